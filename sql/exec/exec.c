@@ -103,6 +103,7 @@ exec__set_bound(struct node *node, uint64_t rows)
         }
         return;
     case PLAN_NEST_LOOP:
+    case PLAN_DISTINCT:
         exec__expect_rows(node->left, rows);
         return;
     case PLAN_SEQ_SCAN:
@@ -118,11 +119,13 @@ exec__set_bound(struct node *node, uint64_t rows)
 void
 exec__expect_rows(struct node *node, uint64_t rows)
 {
+    const unsigned expected = (unsigned)MIN(rows, (uint64_t)BATCH_ROWS_MAX);
     while (node->plan->kind == PLAN_FILTER || node->plan->kind == PLAN_PROJECT ||
-           node->plan->kind == PLAN_NEST_LOOP) {
+           node->plan->kind == PLAN_NEST_LOOP || node->plan->kind == PLAN_DISTINCT) {
+        node->expected = expected;
         node = node->left;
     }
-    node->expected = (unsigned)MIN(rows, (uint64_t)BATCH_ROWS_MAX);
+    node->expected = expected;
 }
 
 struct execution *

@@ -1,7 +1,9 @@
-/* index_scan.c: rows by an index: one key, a range, or a list of keys. The look-up of a single
- * row is the short path of every prepared statement: no allocation once it has run.
+/* index_scan.c: rows by an index: one key, a range or a list of keys, which a skip scan looks
+ * for behind each value of the first column. The look-up of a single row is the short path of
+ * every prepared statement: no allocation once it has run.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/database_rows.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
 
@@ -21,6 +23,7 @@ struct index_scan_node {
     struct scratch key_room;
     struct slice *keys;
     unsigned key_count, next_key;
+    struct buf prefix; /* a skip scan's key of the first column; empty before the first one */
 };
 
 static enum status
@@ -48,6 +51,7 @@ index_scan_node_close(struct node *node)
     index_scan_close(scan->scan);
     buf_deinit(&scan->low);
     buf_deinit(&scan->high);
+    buf_deinit(&scan->prefix);
     scratch__deinit(&scan->key_room);
 }
 
@@ -113,6 +117,8 @@ encode_equal(struct index_scan_node *scan, bool *empty_out)
             unsigned no = scan->next_key++;
             struct slice key = scan->keys[bounds->backward ? scan->key_count - 1 - no : no];
             buf_append(&scan->low, key.data, key.size);
+        } else if (i == 0 && bounds->skips) {
+            buf_append(&scan->low, scan->prefix.data, scan->prefix.size);
         } else if (bounds->equal[i] == NULL) {
             encode_column(scan, i, &null_value, &scan->low);
         } else {
@@ -259,13 +265,51 @@ make_keys(struct index_scan_node *scan)
     return STATUS_OK;
 }
 
+/* ---- skipping ---- */
+
+/* Moves `prefix` to the first column of the first row behind those that have it. */
+static enum status
+next_prefix(struct index_scan_node *scan)
+{
+    struct sql_context *cx = scan->node.ex->cx;
+    const struct plan_node *plan = scan->node.plan;
+    struct arena *arena = &scan->node.scratch.arena;
+    struct index_range range = {.backward = plan->scan.bounds->backward};
+    struct row_view row;
+    unsigned count;
+    *(range.backward ? &range.high : &range.low) = end_of_range(&scan->prefix);
+    TRY(seek(scan, &range));
+    TRY(index_scan_next(scan->scan, &row, 1, &count, cx->diag));
+    scan->ended = count == 0;
+    if (scan->ended) {
+        return STATUS_OK;
+    }
+    const unsigned column_no = plan->scan.index->storage.columns[0].column_no;
+    struct column_value *columns = arena_array(arena, struct column_value, column_no + 1);
+    struct value value = null_value;
+    table_decode_row(&plan->scan.table->storage, row.tuple, column_no + 1, columns);
+    if (!columns[column_no].is_null) {
+        TRY(stored_value_load(cx, plan->scan.table->id, &columns[column_no], arena));
+        value_from_column(key_type(scan, 0), &columns[column_no], &value);
+    }
+    buf_clear(&scan->prefix);
+    encode_column(scan, 0, &value, &scan->prefix);
+    return STATUS_OK;
+}
+
 /* ---- rows ---- */
 
-/* A range that is empty for one key of a list is empty for all. */
+/* A range that is empty for one key of a list, or for one prefix, is empty for all. */
 static enum status
 next_range(struct index_scan_node *scan)
 {
-    if (scan->node.plan->scan.bounds->list_no >= 0 && scan->next_key == scan->key_count) {
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    if (bounds->skips &&
+        (scan->prefix.size == 0 || bounds->list_no < 0 || scan->next_key == scan->key_count)) {
+        TRY(next_prefix(scan));
+        scan->next_key = 0;
+    }
+    if (scan->ended || (bounds->list_no >= 0 && scan->next_key == scan->key_count)) {
         scan->ended = true;
         return STATUS_OK;
     }
@@ -278,6 +322,7 @@ static enum status
 start(struct index_scan_node *scan)
 {
     scan->started = true;
+    buf_clear(&scan->prefix);
     if (scan->node.plan->scan.bounds->list_no >= 0) {
         TRY(make_keys(scan));
     }
@@ -293,7 +338,7 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     unsigned capacity = (unsigned)MIN(scan->view_capacity, MAX(node->bound, 1));
     if (node->expected > 0) {
         capacity = MIN(capacity, node->expected);
-        node->expected = MIN(node->expected * 4, INDEX_ROWS_MAX);
+        node->expected = MIN(node->expected * 2, INDEX_ROWS_MAX);
     }
     if (node->plan->filter != NULL) { /* if it drops these rows, the next fetch takes more */
         node->bound = (uint64_t)capacity * 4;
@@ -312,7 +357,7 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
         }
         return STATUS_OK;
     }
-    if (bounds->list_no >= 0) {
+    if (bounds->list_no >= 0 || bounds->skips) {
         return next_range(scan);
     }
     scan->ended = true;

@@ -1,13 +1,18 @@
 /* join_loop.c: nested loop: for each row of the left side the right side is run again, with the
  * row's values as parameters; a right side that needs none is run once and its rows are kept.
+ * They are also kept for as long as the following rows of the left side have the same values.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
+
+#define KEPT_BYTES_MAX ((size_t)64 << 10) /* of the inner rows for one set of parameters */
 
 struct nest_loop_node {
     struct node node;
     struct batch *outer; /* NULL: none yet, or at the end */
     unsigned outer_row;
     bool ended, kept, inner_open, matched;
+    bool is_keeping; /* the inner rows of this outer row, for the next one */
+    size_t kept_bytes;
     struct rows inner;
     uint32_t inner_next;        /* kept rows: the next to look at */
     struct vector *set_vectors; /* parameters of the outer batch's rows */
@@ -46,7 +51,7 @@ nest_loop_restart(struct node *node)
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
     exec__restart(node->left);
     loop->outer = NULL;
-    loop->ended = loop->kept = loop->inner_open = false;
+    loop->ended = loop->kept = loop->inner_open = loop->is_keeping = false;
     loop->selected_count = loop->selected_at = 0;
     rows__reset(&loop->inner);
 }
@@ -83,6 +88,53 @@ keep_inner(struct nest_loop_node *loop)
     }
 }
 
+/* Values that are equal but written differently, such as 1.0 and 1.00, are not the same. */
+static bool
+is_as_row_before(const struct vector *vector, unsigned row)
+{
+    if (vector->is_constant) {
+        return true;
+    }
+    if (vector_is_null(vector, row) || vector_is_null(vector, row - 1)) {
+        return vector_is_null(vector, row) == vector_is_null(vector, row - 1);
+    }
+    if (vector->type->physical == PHYSICAL_BYTES) {
+        return slice_equal(VECTOR_AT(vector, struct slice, row),
+                           VECTOR_AT(vector, struct slice, row - 1));
+    }
+    const size_t size = physical_size(vector->type->physical);
+    const uint8_t *own = (const uint8_t *)vector->data + row * size;
+    return memcmp(own, own - size, size) == 0;
+}
+
+/* Does this row of the outer batch set the parameters as the one before does? */
+static bool
+repeats_params(const struct nest_loop_node *loop, unsigned row)
+{
+    const struct plan_node *plan = loop->node.plan;
+    bool repeats = plan->join.repeats && row > 0 && row < loop->outer->row_count;
+    for (unsigned i = 0; repeats && i < plan->join.set_count; i++) {
+        repeats = is_as_row_before(&loop->set_vectors[i], row);
+    }
+    return repeats;
+}
+
+/* More rows than a batch holds are not kept: to find them costs little beside reading them. */
+static enum status
+keep_for_next_row(struct nest_loop_node *loop, const struct batch *batch)
+{
+    if (batch == NULL) {
+        loop->kept = true;
+        return STATUS_OK;
+    }
+    loop->kept_bytes +=
+        vectors__bytes(batch->columns, loop->inner.column_count, batch->row_count);
+    loop->is_keeping = loop->inner.count + batch->row_count <= BATCH_ROWS_MAX &&
+                       loop->kept_bytes <= KEPT_BYTES_MAX;
+    return loop->is_keeping ? rows__append(&loop->inner, batch->columns, batch->row_count)
+                            : STATUS_OK;
+}
+
 static enum status
 open_inner(struct nest_loop_node *loop)
 {
@@ -93,6 +145,15 @@ open_inner(struct nest_loop_node *loop)
     loop->inner_next = 0;
     if (!plan->join.depends) {
         return loop->kept ? STATUS_OK : keep_inner(loop);
+    }
+    loop->kept = loop->kept && repeats_params(loop, loop->outer_row);
+    if (loop->kept) {
+        return STATUS_OK;
+    }
+    loop->is_keeping = repeats_params(loop, loop->outer_row + 1);
+    if (loop->is_keeping) {
+        rows__reset(&loop->inner);
+        loop->kept_bytes = 0;
     }
     for (unsigned i = 0; i < plan->join.set_count; i++) {
         exec__set_param(node->ex, plan->join.sets[i].param_no, &loop->set_vectors[i],
@@ -116,14 +177,14 @@ next_inner(struct nest_loop_node *loop)
     unsigned left_count = node->plan->left->column_count;
     unsigned right_count = node->plan->right->column_count;
     struct vector *columns = loop->pair.columns + left_count;
-    if (node->plan->join.depends) {
+    if (!loop->kept) {
         struct batch *batch;
         TRY(exec__next(node->right, &batch));
         loop->pair.row_count = batch == NULL ? 0 : batch->row_count;
         if (batch != NULL && right_count > 0) {
             memcpy(columns, batch->columns, right_count * sizeof(*columns));
         }
-        return STATUS_OK;
+        return loop->is_keeping ? keep_for_next_row(loop, batch) : STATUS_OK;
     }
     unsigned count = MIN(loop->inner.count - loop->inner_next, batch_rows(node));
     for (unsigned i = 0; count > 0 && i < right_count; i++) {
@@ -188,6 +249,21 @@ give_unmatched(struct nest_loop_node *loop)
     give_pairs(loop, &row, 1);
 }
 
+static enum status
+select_pairs(struct nest_loop_node *loop)
+{
+    struct node *node = &loop->node;
+    if (node->plan->join.on != NULL) {
+        return px__select(node->ex, node->plan->join.on, &loop->pair, &loop->pair_scratch.arena,
+                          loop->selected, &loop->selected_count);
+    }
+    loop->selected_count = loop->pair.row_count;
+    for (unsigned i = 0; i < loop->selected_count; i++) {
+        loop->selected[i] = (uint16_t)i;
+    }
+    return STATUS_OK;
+}
+
 /* A batch of inner rows for the outer row, or its end. */
 static enum status
 join_some(struct nest_loop_node *loop)
@@ -208,16 +284,40 @@ join_some(struct nest_loop_node *loop)
         loop->outer_row++;
         return STATUS_OK;
     }
-    if (node->plan->join.on != NULL) {
-        TRY(px__select(node->ex, node->plan->join.on, &loop->pair, &loop->pair_scratch.arena,
-                       loop->selected, &loop->selected_count));
-    } else {
-        loop->selected_count = loop->pair.row_count;
-        for (unsigned i = 0; i < loop->selected_count; i++) {
-            loop->selected[i] = (uint16_t)i;
+    TRY(select_pairs(loop));
+    loop->matched = loop->matched || loop->selected_count > 0;
+    return STATUS_OK;
+}
+
+/* Pairs that a LIMIT would not reach must not be tested, for they might fail. */
+static bool
+may_join_batch(const struct nest_loop_node *loop)
+{
+    const struct node *node = &loop->node;
+    return loop->kept && loop->inner.count == 1 && loop->outer_row == 0 && !loop->inner_open &&
+           !node->plan->join.depends && !node->plan->join.is_paced &&
+           node->plan->join.kind == JOIN_INNER && node->bound == ROWS_UNBOUNDED &&
+           node->expected == 0;
+}
+
+/* Joins all rows of the outer batch to the only inner row at once. */
+static enum status
+join_batch(struct nest_loop_node *loop)
+{
+    struct node *node = &loop->node;
+    const unsigned left_count = node->plan->left->column_count;
+    loop->pair.row_count = loop->outer_row = loop->outer->row_count;
+    scratch__reset(&loop->pair_scratch);
+    for (unsigned c = 0; c < node->plan->column_count; c++) {
+        if (c < left_count) {
+            loop->pair.columns[c] = loop->outer->columns[c];
+        } else {
+            rows__window(&loop->inner, c - left_count, 0, &loop->pair.columns[c]);
+            loop->pair.columns[c].is_constant = true;
         }
     }
-    loop->matched = loop->matched || loop->selected_count > 0;
+    TRY(select_pairs(loop));
+    loop->selected_at = 0;
     return STATUS_OK;
 }
 
@@ -239,6 +339,10 @@ nest_loop_next(struct node *node, struct batch **batch_out)
 {
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
     uint64_t full = MIN(node->bound, (uint64_t)batch_rows(node));
+    if (node->expected > 0) {
+        full = MIN(full, node->expected);
+        node->expected = MIN(node->expected * 2, BATCH_ROWS_MAX);
+    }
     start_batch(node);
     if (node->plan->join.waiting == JOIN_SIDE_LEFT && !loop->kept) {
         TRY(keep_inner(loop));
@@ -252,7 +356,7 @@ nest_loop_next(struct node *node, struct batch **batch_out)
             loop->selected_at += count;
         } else if (loop->outer != NULL && loop->outer_row < loop->outer->row_count) {
             TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
-            TRY(join_some(loop));
+            TRY(may_join_batch(loop) ? join_batch(loop) : join_some(loop));
         } else if (node->out.row_count > 0) {
             break;
         } else {

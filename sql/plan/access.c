@@ -11,8 +11,7 @@
 #include <limits.h>
 
 #define ROWS_UNKNOWN 1000.0
-#define RANGE_BOTH 0.05    /* between two bounds, where nothing is known */
-#define RANGE_OF_ROW 0.005 /* the same if the outer row of a loop gives both */
+#define RANGE_OF_ROW 0.005 /* between two bounds that the outer row of a loop gives */
 #define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
 
 static bool
@@ -49,6 +48,7 @@ struct scan_path {
     unsigned equal_count;
     int equal[INDEX_COLUMNS_MAX];
     int list_no; /* the column whose condition in `equal` is a list; -1: none */
+    bool skips;  /* as of index_bounds; equal[0] is -1 */
     int low, high;
     unsigned ordered; /* as of a rel */
     bool single, backward;
@@ -63,7 +63,8 @@ struct scan_path {
 static bool
 is_fixed(const struct scan_path *path, unsigned column_no)
 {
-    return column_no < path->equal_count && (int)column_no != path->list_no;
+    return column_no < path->equal_count && (int)column_no != path->list_no &&
+           path->equal[column_no] >= 0;
 }
 
 static bool
@@ -125,13 +126,19 @@ share_of(const struct scan_request *request, int condition)
                          : plan__selectivity(request->pl, request->conjuncts[condition].expr);
 }
 
+static double
+share_in_turn(const struct scan_request *request, unsigned condition)
+{
+    const struct conjunct *cond = &request->conjuncts[condition];
+    return plan__share_after(request->pl, condition > 0 ? cond[-1].expr : NULL, cond->expr);
+}
+
 static bool
 reads_outer(const struct scan_request *request, int condition)
 {
     return condition >= 0 && (request->conjuncts[condition].mask & request->outer_mask) != 0;
 }
 
-/* What is above one bound and below the other is in both: the rest is counted once. */
 static double
 range_share(const struct scan_request *request, int low, int high)
 {
@@ -145,7 +152,8 @@ range_share(const struct scan_request *request, int low, int high)
     if (reads_outer(request, low) && reads_outer(request, high)) {
         return RANGE_OF_ROW;
     }
-    return above + below > 1 ? above + below - 1 : RANGE_BOTH;
+    return plan__share_between(request->pl, request->conjuncts[low].expr,
+                               request->conjuncts[high].expr);
 }
 
 /* "deleted_at IS NULL" and "active" are as often true of all rows as of few. Without statistics
@@ -217,11 +225,15 @@ find_side(const struct scan_request *request, const struct scan_path *path, char
     return best;
 }
 
+/* `skipped`: how many values the first column has, if the scan is to skip over them; else 0. */
 static struct scan_path
-index_path(const struct scan_request *request, const struct index_keys *keys)
+bounded_path(const struct scan_request *request, const struct index_keys *keys, double skipped)
 {
     struct scan_path path = {.index = keys->index,
                              .keys = keys,
+                             .skips = skipped > 0,
+                             .equal_count = skipped > 0,
+                             .equal = {-1},
                              .list_no = -1,
                              .low = -1,
                              .high = -1,
@@ -243,8 +255,8 @@ index_path(const struct scan_request *request, const struct index_keys *keys)
             break;
         }
     }
-    bool is_unique =
-        storage->unique && path.equal_count == storage->column_count && !path.has_null;
+    bool is_unique = storage->unique && path.equal_count == storage->column_count &&
+                     !path.has_null && !path.skips;
     path.single = is_unique && path.list_no < 0;
     path.rows = MAX(is_unique ? MIN(path.rows, path.look_ups) : path.rows, 1);
     path.cost = path.single ? 0.5 : LOOK_UP_COST + path.rows * FETCH_COST;
@@ -253,8 +265,28 @@ index_path(const struct scan_request *request, const struct index_keys *keys)
     }
     path.cost += (path.rows - 1) *
                  plan__scatter_cost(request->table, request->table_rows, &keys->columns[0]);
+    path.cost += skipped * (path.look_ups + 1) * LOOP_LOOK_UP_COST;
     path.ordered = serves_order(request, &path);
     return path;
+}
+
+/* An index whose first column has no condition and few values serves those on the next ones. */
+static struct scan_path
+index_path(const struct scan_request *request, const struct index_keys *keys)
+{
+    const struct scan_path plain = bounded_path(request, keys, 0);
+    const struct table_def *table = request->table;
+    if (plain.equal_count > 0 || plain.low >= 0 || plain.high >= 0 || request->count == 0 ||
+        keys->index->storage.column_count < 2 || index_is_inverted(&keys->index->storage) ||
+        keys->columns[0].column_no == COLUMN_COMPUTED || table->as_of != NULL ||
+        table->id.v < CATALOG_OBJECT_ID_END) {
+        return plain;
+    }
+    const double values = plan__values_in_rows(table->columns[keys->columns[0].column_no].stats,
+                                               request->table_rows);
+    const struct scan_path skipping = values > 0 ? bounded_path(request, keys, values) : plain;
+    const bool is_bounded = skipping.equal_count > 1 || skipping.low >= 0 || skipping.high >= 0;
+    return is_bounded && skipping.cost < plain.cost ? skipping : plain;
 }
 
 /* Sorting what a sequential scan gives is counted as a few more rows each. */
@@ -393,16 +425,13 @@ cost_with_order(const struct scan_request *request, const struct scan_path *path
     if (path->ordered == 0) {
         return path->cost + sort_cost(pl, path->rows);
     }
-    if (plan__is_final_order(pl, path->ordered)) {
-        return pl->rows_wanted != 0 ? stops_early : path->cost;
-    }
     double rows = request->table_rows;
-    for (int i = 0; i < (int)request->count; i++) {
-        rows *= share_of(request, i);
+    for (unsigned i = 0; i < request->count; i++) {
+        rows *= share_in_turn(request, i);
     }
     rows = MAX(MIN(rows, path->rows), 1);
-    return MAX(stops_early,
-               (path->cost + sort_cost(pl, rows)) * plan__share_read(pl, rows, path->ordered));
+    const double sort = plan__is_final_order(pl, path->ordered) ? 0 : sort_cost(pl, rows);
+    return MAX(stops_early, (path->cost + sort) * plan__share_read(pl, rows, path->ordered));
 }
 
 /* Replaces *path_io if several indexes together are better. The other path would ask each of
@@ -507,7 +536,8 @@ make_bounds(const struct scan_request *request, const struct scan_path *path, bo
     bounds->backward = path->ordered && path->backward;
     bounds->is_single = path->single;
     bounds->list_no = path->list_no;
-    for (unsigned i = 0; i < path->equal_count; i++) {
+    bounds->skips = path->skips;
+    for (unsigned i = path->skips ? 1 : 0; i < path->equal_count; i++) {
         const struct expr *expr = request->conjuncts[path->equal[i]].expr, *value;
         if ((int)i == path->list_no) {
             TRY(any_scalar(request, path->equal[i], &keys[i], &bounds->equal[i]));
@@ -571,7 +601,7 @@ scan_filter(const struct scan_request *request, const struct scan_path *path, co
             exprs[count++] = request->conjuncts[i].expr;
             bool is_counted = (int)i == path->low || (int)i == path->high ||
                               &request->conjuncts[i] == path->either;
-            *rows = is_counted ? *rows : MAX(*rows * share_of(request, (int)i), 1);
+            *rows = is_counted ? *rows : MAX(*rows * share_in_turn(request, i), 1);
         }
     }
     struct outer_refs *loop = request->pl->loop;

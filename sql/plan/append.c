@@ -15,6 +15,7 @@
 #include "sql/func/func_session.h"
 #include "sql/plan/access.h"
 #include "sql/plan/explain_internal.h"
+#include "sql/plan/path.h"
 #include "sql/plan/prune.h"
 #include "sql/plan/rewrite.h"
 
@@ -299,6 +300,78 @@ add_scans(struct stand_in *s, const struct leaves *leaves, double first_rows, st
     return STATUS_OK;
 }
 
+/* ---- partitions merged in ORDER BY's order ---- */
+/* Each scan is started before the first row comes, and keeps a batch. */
+#define MERGED_SCANS_MAX 256U
+
+/* The leading keys of ORDER BY that are columns of the scan; *count_out may be 0. */
+static struct plan_sort_key *
+merge_keys(struct planner *pl, const struct rel *rel, unsigned *count_out)
+{
+    struct plan_sort_key *keys =
+        arena_array(pl->cx->arena, struct plan_sort_key, pl->order_keys);
+    for (*count_out = 0; *count_out < pl->order_keys; ++*count_out) {
+        const struct sort_key *key = &pl->query->sort_keys[*count_out];
+        const struct expr *expr = pl->query->targets[key->target_no].expr;
+        const int slot =
+            expr->kind == EXPR_COLUMN && expr->column.level == 0
+                ? layout__find(&rel->layout, expr->column.range_no, expr->column.column_no)
+                : -1;
+        if (slot < 0) {
+            break;
+        }
+        keys[*count_out] = (struct plan_sort_key){
+            plan__slot(pl, (unsigned)slot, expr->type, -1), key->descending, key->nulls_first};
+    }
+    return keys;
+}
+
+/* A balanced tree of merges. */
+static struct plan_node *
+merge_scans(struct planner *pl, struct plan_node *const *scans, unsigned count,
+            struct plan_sort_key *keys, unsigned key_count)
+{
+    if (count == 1) {
+        return scans[0];
+    }
+    struct plan_node *node =
+        plan__filter_above(pl, merge_scans(pl, scans, count / 2, keys, key_count), NULL);
+    node->kind = PLAN_MERGE_APPEND;
+    node->right = merge_scans(pl, scans + count / 2, count - count / 2, keys, key_count);
+    node->rows += node->right->rows;
+    node->cost += node->right->cost;
+    node->sort.keys = keys;
+    node->sort.key_count = key_count;
+    return node;
+}
+
+/* Replaces *rel, a plain APPEND, if all partitions have an index for the order, and that is
+ * needed or gives the wanted rows sooner. */
+static enum status
+merge_if_better(struct stand_in *s, const struct leaves *leaves, enum wanted_order order,
+                struct rel *rel)
+{
+    struct planner *pl = s->request.pl;
+    struct plan_append scans = {
+        .scans = arena_array(pl->cx->arena, struct plan_node *, leaves->count)};
+    struct rel merged = *rel;
+    merged.node = &(struct plan_node){.range = rel->node->range, .scan.append = &scans};
+    struct plan_sort_key *keys = merge_keys(pl, rel, &merged.ordered);
+    pl->wants_order = ORDER_NEEDED;
+    TRY(merged.ordered > 0 ? add_scans(s, leaves, 0, &merged) : STATUS_OK);
+    if (merged.ordered == 0) {
+        return STATUS_OK;
+    }
+    merged.node = merge_scans(pl, scans.scans, scans.count, keys, merged.ordered);
+    struct path early = path__of_rel(&merged);
+    const struct path whole = path__of_rel(rel);
+    early.start = MIN(scans.count * LOOP_LOOK_UP_COST, early.cost);
+    if (order == ORDER_NEEDED || path__price(pl, &early) < path__price(pl, &whole)) {
+        *rel = merged;
+    }
+    return STATUS_OK;
+}
+
 /* Takes the volatile conditions on this range out of the request: one filter above all scans
  * asks them, so that a LIMIT can pace it. */
 static struct conjuncts
@@ -344,8 +417,14 @@ append__plan(struct scan_request request, struct rel *rel)
         order != ORDER_ANY && follow_in_order(&request, &leaves) ? pl->order_keys : 0;
     const double first_rows = rel->ordered == 0 ? plan__first_rows(pl) : 0;
     pl->wants_order = rel->ordered > 0 || first_rows > 0 ? order : ORDER_ANY;
+    const bool may_merge = order != ORDER_ANY && pl->wants_order == ORDER_ANY &&
+                           pl->may_segment && leaves.levels == NULL &&
+                           leaves.count <= MERGED_SCANS_MAX;
     stand_in_begin(&stand_in, &request);
     status = add_scans(&stand_in, &leaves, first_rows, rel);
+    if (status == STATUS_OK && may_merge) {
+        status = merge_if_better(&stand_in, &leaves, order, rel);
+    }
     stand_in_end(&stand_in);
     pl->wants_order = order;
     TRY(status);

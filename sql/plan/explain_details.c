@@ -110,7 +110,7 @@ write_index_bounds(struct explainer *e, const struct plan_node *node, struct tex
 {
     const struct index_bounds *bounds = node->scan.bounds;
     const bool is_tid = node->kind == PLAN_TID_SCAN;
-    for (unsigned i = 0; i < bounds->equal_count; i++) {
+    for (unsigned i = bounds->skips ? 1 : 0; i < bounds->equal_count; i++) {
         const char *key = is_tid ? "ctid" : index_key(e, node, i);
         const struct explain_row row = {.rest = key};
         if (bounds->equal[i] == NULL) {

@@ -164,8 +164,11 @@ is_cheap_call(const struct expr *expr)
     if (expr->kind == EXPR_CAST) {
         return is_time || (expr->type->category == 'N' && expr->args[0]->type->category == 'N');
     }
-    return expr->kind == EXPR_FUNC && is_time && expr->op.user_call == NULL &&
-           expr->op.func->volatility != VOLATILITY_VOLATILE &&
+    bool is_arithmetic = type_is_integer(expr->type) && expr->kind == EXPR_FUNC &&
+                         expr->op.func->volatility == VOLATILITY_IMMUTABLE &&
+                         expr->arg_count > 0 && type_is_integer(expr->args[0]->type);
+    return expr->kind == EXPR_FUNC && (is_time || is_arithmetic) &&
+           expr->op.user_call == NULL && expr->op.func->volatility != VOLATILITY_VOLATILE &&
            expr->arg_count <= PRESENT_ARGS_MAX;
 }
 

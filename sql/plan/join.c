@@ -1,6 +1,8 @@
 /* join.c: the operators of FROM: parts, then the joins that the search has chosen (path.h).
  *
  * Inner joins and comma lists are one group of parts; a part is a range or an outer join.
+ * While all orders can be compared, a LEFT JOIN is taken apart: its left side belongs to the
+ * group, and its right side is a part with an option.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
 #include "sql/plan/rewrite.h"
@@ -57,6 +59,7 @@ set_loop_params(const struct join_request *request, const struct rel *right, str
         outer_refs__add(pl, &rel->loop, request->left->loop.refs[i]);
     }
     rel->node->join.depends = here.count > 0;
+    rel->node->join.repeats = here.count > 0 && !query_has_effects(pl->query);
     return plan__param_sets(pl, &here, &request->left->layout, &rel->node->join.set_count,
                             &rel->node->join.sets);
 }
@@ -214,15 +217,21 @@ make_path(struct planner *pl, const struct path *path, const struct conjuncts *c
     struct conjunct *list = arena_array(pl->cx->arena, struct conjunct, MAX(conds->count, 1U));
     TRY(thread_check_stack(pl->cx->diag));
     TRY(make_path(pl, path->left, conds, &left));
-    struct join_request request = {
+    unsigned later_count;
+    const struct join_sides sides =
+        path__sides(pl, conds, path->left, path->right, list, &later_count);
+    const struct join_request request = {
         .pl = pl,
         .left = &left,
         .right = path->right,
-        .kind = path->right->test != NULL ? path->right->test->kind : JOIN_INNER,
-        .conds = list,
-        .count = path__conditions_between(conds, path->left, path->right, list),
+        .kind = sides.kind,
+        .conds = sides.conds,
+        .count = sides.count,
     };
-    return make_join(&request, path, rel_out);
+    TRY(make_join(&request, path, rel_out));
+    TRY(plan__filter(pl, list, later_count, rel_out));
+    rel_out->node->rows = path->rows;
+    return STATUS_OK;
 }
 
 /* The terms of rel's filter that are the same for all rows become a filter of their own. If
@@ -265,7 +274,8 @@ plan__filter(struct planner *pl, const struct conjunct *conds, unsigned count, s
     node->rows = rel->node->rows;
     for (unsigned i = 0; i < count; i++) {
         exprs[i] = conds[i].expr;
-        node->rows = MAX(node->rows * plan__selectivity(pl, exprs[i]), 1);
+        node->rows =
+            MAX(node->rows * plan__share_after(pl, i > 0 ? exprs[i - 1] : NULL, exprs[i]), 1);
     }
     node->left = rel->node;
     node->cost = rel->node->cost + rel->node->rows * 0.1;
@@ -359,61 +369,126 @@ add_condition(struct planner *pl, struct conjuncts *conds, const struct expr *wr
     return STATUS_OK;
 }
 
-/* `conds`: conditions of WHERE on this join alone; all of them are applied here. */
+static struct from_item *
+kept_side(const struct from_item *outer)
+{
+    return outer->join == JOIN_RIGHT ? outer->right : outer->left;
+}
+
+static struct from_item *
+optional_side(const struct from_item *outer)
+{
+    return outer->join == JOIN_RIGHT ? outer->left : outer->right;
+}
+
+/* Plans that side of an outer join and gives it its option. `known` is true of all rows of the
+ * other side that matter. */
+static enum status
+plan_optional(struct planner *pl, const struct from_item *outer, const struct conjuncts *known,
+              struct rel *rel_out)
+{
+    struct from_item *side = optional_side(outer);
+    struct conjuncts on = {0}, own = {0};
+    bool never_fits;
+    TRY(add_condition(pl, &on, outer->on, 0));
+    TRY(keep_false_term(pl, &on, &never_fits));
+    if (outer->join != JOIN_FULL) {
+        /* Then the side does not run, and so locks nothing. */
+        conjuncts__add(pl, &own, never_fits ? on.list[0].expr : NULL);
+        move_conditions(pl, &on, from__mask(side), &own);
+        plan__carry_values(pl, known, &on, from__mask(side), &own);
+    }
+    struct part_source *source = loop_part__source(pl, side, &own);
+    TRY(plan__group(pl, &side, 1, &own, rel_out));
+    struct part_option *option = arena_new(pl->cx->arena, struct part_option);
+    struct conjunct *list;
+    option->count = unplaced(pl, &on, UINT64_MAX, &list);
+    option->on = list;
+    for (unsigned i = 0; i < option->count; i++) {
+        option->needs |= list[i].mask & ~from__mask(side);
+    }
+    rel_out->source = source;
+    rel_out->option = option;
+    return STATUS_OK;
+}
+
+/* An outer join as one part. `conds`: conditions of WHERE on it alone; all are applied here. */
 static enum status
 plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *conds,
            struct rel *rel_out)
 {
-    struct from_item *left = item->join == JOIN_RIGHT ? item->right : item->left;
-    struct from_item *right = item->join == JOIN_RIGHT ? item->left : item->right;
+    struct from_item *left = kept_side(item);
     bool full = item->join == JOIN_FULL;
-    struct conjuncts on = {0}, left_conds = {0}, right_conds = {0};
-    TRY(add_condition(pl, &on, item->on, 0));
-    bool never_fits;
-    TRY(keep_false_term(pl, &on, &never_fits));
-    if (!full && never_fits) { /* the right side does not run, and so locks nothing */
-        conjuncts__add(pl, &right_conds, on.list[0].expr);
-    }
+    struct conjuncts left_conds = {0};
     if (!full) {
         move_conditions(pl, conds, from__mask(left), &left_conds);
-        move_conditions(pl, &on, from__mask(right), &right_conds);
-        plan__carry_values(pl, &left_conds, &on, from__mask(right), &right_conds);
     }
     struct rel left_rel, right_rel;
     enum wanted_order order = pl->wants_order;
     pl->wants_order = full ? ORDER_ANY : order;
     TRY(plan__group(pl, &left, 1, &left_conds, &left_rel));
     pl->wants_order = ORDER_ANY;
-    struct part_source *source = loop_part__source(pl, right, &right_conds);
-    TRY(plan__group(pl, &right, 1, &right_conds, &right_rel));
-    right_rel.source = source;
+    TRY(plan_optional(pl, item, &left_conds, &right_rel));
     pl->wants_order = order;
-    struct conjunct *list;
-    struct join_request request = {
+    const struct join_request request = {
         .pl = pl,
         .left = &left_rel,
         .right = &right_rel,
         .kind = full ? JOIN_FULL : JOIN_LEFT,
-        .count = unplaced(pl, &on, UINT64_MAX, &list),
+        .conds = right_rel.option->on,
+        .count = right_rel.option->count,
     };
-    request.conds = list;
     TRY(make_outer_join(&request, rel_out));
+    struct conjunct *list;
     unsigned count = unplaced(pl, conds, UINT64_MAX, &list);
     return plan__filter(pl, list, count, rel_out);
 }
 
 struct parts {
+    bool opens_outer_joins;
     unsigned count;
     struct from_item *items[RANGES_MAX];
-    const struct from_item *tests[RANGES_MAX]; /* the join that asks it; NULL: none */
+    const struct from_item *tests[RANGES_MAX];  /* the join that asks it; NULL: none */
+    const struct from_item *outers[RANGES_MAX]; /* whose optional side it is; NULL: none */
 };
 
 static void
-add_part(struct parts *parts, struct from_item *item, const struct from_item *test)
+add_part(struct parts *parts, struct from_item *item, const struct from_item *test,
+         const struct from_item *outer)
 {
     ASSERT(parts->count < RANGES_MAX);
     parts->items[parts->count] = item;
+    parts->outers[parts->count] = outer;
     parts->tests[parts->count++] = test;
+}
+
+static bool
+is_one_sided(const struct from_item *item)
+{
+    return item->is_join && (item->join == JOIN_LEFT || item->join == JOIN_RIGHT);
+}
+
+/* If its outer joins are taken apart. */
+static unsigned
+count_parts(const struct from_item *item)
+{
+    return !item->is_join || item->join == JOIN_FULL ? 1
+           : is_one_sided(item) || item->asked != NULL
+               ? count_parts(kept_side(item)) + 1
+               : count_parts(item->left) + count_parts(item->right);
+}
+
+/* Another order would change how often, and for which rows, effects take place. */
+static bool
+may_open_outer_joins(const struct planner *pl, struct from_item *const *items, unsigned count)
+{
+    unsigned part_count = 0;
+    bool has_outer_join = false;
+    for (unsigned i = 0; i < count; i++) {
+        part_count += count_parts(items[i]);
+        has_outer_join |= from__has_outer_join(items[i]);
+    }
+    return has_outer_join && part_count <= PARTS_SEARCHED && !query_has_effects(pl->query);
 }
 
 static enum status
@@ -427,11 +502,16 @@ flatten(struct planner *pl, struct from_item *item, struct parts *parts,
     }
     if (item->is_join && item->asked != NULL) {
         TRY(flatten(pl, item->left, parts, conds));
-        add_part(parts, item->right, item);
+        add_part(parts, item->right, item, NULL);
         return add_condition(pl, conds, item->on,
                              item->join == JOIN_ANTI ? from__mask(item->right) : 0);
     }
-    add_part(parts, item, NULL);
+    if (is_one_sided(item) && parts->opens_outer_joins) {
+        TRY(flatten(pl, kept_side(item), parts, conds));
+        add_part(parts, optional_side(item), NULL, item);
+        return STATUS_OK;
+    }
+    add_part(parts, item, NULL, NULL);
     return STATUS_OK;
 }
 
@@ -441,6 +521,9 @@ plan_part(struct planner *pl, const struct parts *parts, unsigned no, struct con
 {
     struct conjuncts own = {0};
     struct from_item *item = parts->items[no];
+    if (parts->outers[no] != NULL) {
+        return plan_optional(pl, parts->outers[no], conds, rel_out);
+    }
     move_conditions(pl, conds, from__mask(item), &own);
     struct part_source *source = parts->count > 1 ? loop_part__source(pl, item, &own) : NULL;
     TRY(!item->is_join             ? plan__leaf(pl, item->range_no, &own, rel_out)
@@ -459,12 +542,17 @@ order_part(struct planner *pl, struct join_search *search)
     for (unsigned i = 0; i < search->count; i++) {
         const struct rel *part = &search->parts[i];
         const bool has_key = range_no < RANGES_MAX && (part->mask >> range_no & 1) != 0;
-        if (has_key && part->test == NULL && (part->is_leaf || part->source != NULL)) {
+        if (has_key && part->test == NULL && part->option == NULL &&
+            (part->is_leaf || part->source != NULL)) {
             TRY(part->is_leaf ? plan__scan_in_order(pl, part, ordered)
                               : loop_part__in_order(pl, part, ordered));
             search->ordered = ordered->ordered ? ordered : NULL;
             search->ordered_no = i;
         }
+    }
+    if (search->ordered != NULL) { /* its cost may be that of its first rows only */
+        const double whole = search->parts[search->ordered_no].node->cost;
+        ordered->node->cost = MAX(ordered->node->cost, whole + 1);
     }
     return STATUS_OK;
 }
@@ -492,7 +580,7 @@ enum status
 plan__group(struct planner *pl, struct from_item *const *items, unsigned item_count,
             struct conjuncts *conds, struct rel *rel_out)
 {
-    struct parts parts = {0};
+    struct parts parts = {.opens_outer_joins = may_open_outer_joins(pl, items, item_count)};
     for (unsigned i = 0; i < item_count; i++) {
         TRY(flatten(pl, items[i], &parts, conds));
     }

@@ -1,4 +1,4 @@
-/* join_order.c: in which order the parts of a group of inner joins are joined.
+/* join_order.c: in which order the parts of a group are joined.
  *
  * Up to PARTS_SEARCHED parts: for each set of parts, from the small to the large, the best way
  * to get it by one part more than a smaller set (dynamic programming). Beyond: the cheapest
@@ -10,7 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
 
-#define PARTS_SEARCHED 10U
+#define PARTS_FEW 6U
 
 struct best {
     bool found;
@@ -29,21 +29,30 @@ says_the_same(const struct conjunct *cond, const struct conjunct *list, unsigned
     return found;
 }
 
-unsigned
-path__conditions_between(const struct conjuncts *conds, const struct path *left,
-                         const struct rel *right, struct conjunct *list_out)
+struct join_sides
+path__sides(struct planner *pl, const struct conjuncts *conds, const struct path *left,
+            const struct rel *right, struct conjunct *room, unsigned *later_count_out)
 {
-    uint64_t shown = left->mask & ~left->hidden;
-    unsigned count = 0;
+    const uint64_t shown = left->mask & ~left->hidden;
+    struct join_sides sides = {.pl = pl, .left = left, .right = right, .conds = room};
     for (unsigned i = 0; i < conds->count; i++) {
         const struct conjunct *cond = &conds->list[i];
         if (!cond->placed && (cond->mask & ~(shown | right->mask)) == 0 &&
-            (cond->mask & shown) != 0 && (cond->mask & right->mask) != 0 &&
-            !says_the_same(cond, list_out, count)) {
-            list_out[count++] = *cond;
+            (cond->mask & right->mask) != 0 &&
+            (right->option != NULL ||
+             ((cond->mask & shown) != 0 && !says_the_same(cond, room, sides.count)))) {
+            room[sides.count++] = *cond;
         }
     }
-    return count;
+    sides.kind = right->test != NULL ? right->test->kind : JOIN_INNER;
+    *later_count_out = 0;
+    if (right->option != NULL) {
+        *later_count_out = sides.count;
+        sides.kind = JOIN_LEFT;
+        sides.conds = right->option->on;
+        sides.count = right->option->count;
+    }
+    return sides;
 }
 
 static void
@@ -68,12 +77,13 @@ mask_of_all(const struct join_search *search)
     return mask;
 }
 
-/* What LATERAL reads, and what a test asks about, has to be joined before. */
+/* What LATERAL or the ON of an outer join reads, and what a test asks about, comes before. */
 static bool
 may_follow(const struct join_search *search, uint64_t joined, unsigned part)
 {
     const struct rel *rel = &search->parts[part];
-    uint64_t before = rel->depends | (rel->test != NULL ? rel->test->needs : 0);
+    uint64_t before = rel->depends | (rel->test != NULL ? rel->test->needs : 0) |
+                      (rel->option != NULL ? rel->option->needs : 0);
     return (before & mask_of_all(search) & ~joined) == 0;
 }
 
@@ -85,7 +95,7 @@ first_form(const struct join_search *search, unsigned part)
     if (rel->test != NULL) {
         return rel->test->distinct;
     }
-    return may_follow(search, 0, part) ? rel : NULL;
+    return rel->option == NULL && may_follow(search, 0, part) ? rel : NULL;
 }
 
 static bool
@@ -101,17 +111,21 @@ is_linked(const struct join_search *search, uint64_t joined, unsigned part)
     return (rel->depends & joined) != 0;
 }
 
-/* Which parts may be joined next: those that are linked, or all if none is. */
+/* Which parts may be joined next: those that are linked, or all if none is. Among many parts
+ * only the first side of an outer join is tried: it drops no rows, so its place is minor. */
 static uint64_t
 next_parts(const struct join_search *search, uint64_t joined)
 {
-    uint64_t linked = 0, others = 0;
+    uint64_t linked = 0, others = 0, optional = 0;
     for (unsigned i = 0; i < search->count; i++) {
         if ((search->parts[i].mask & joined) == 0 && may_follow(search, joined, i)) {
-            *(is_linked(search, joined, i) ? &linked : &others) |= UINT64_C(1) << i;
+            *(search->parts[i].option != NULL ? &optional
+              : is_linked(search, joined, i)  ? &linked
+                                              : &others) |= UINT64_C(1) << i;
         }
     }
-    return linked != 0 ? linked : others;
+    optional &= search->count > PARTS_FEW ? -optional : optional;
+    return (linked != 0 ? linked : others) | optional;
 }
 
 static void
@@ -119,17 +133,16 @@ join_part(const struct join_search *search, const struct path *left, unsigned pa
           struct best *best)
 {
     struct path ways[JOIN_WAYS_MAX];
-    const struct rel *right = &search->parts[part];
-    struct join_sides sides = {
-        .pl = search->pl,
-        .left = left,
-        .right = right,
-        .kind = right->test != NULL ? right->test->kind : JOIN_INNER,
-        .conds = search->between,
-        .count = path__conditions_between(search->conds, left, right, search->between),
-    };
+    unsigned later_count;
+    const struct join_sides sides = path__sides(
+        search->pl, search->conds, left, &search->parts[part], search->between, &later_count);
     unsigned count = path__join(&sides, ways);
+    double share = 1;
+    for (unsigned i = 0; i < later_count; i++) {
+        share *= plan__selectivity(search->pl, search->between[i].expr);
+    }
     for (unsigned i = 0; i < count; i++) {
+        ways[i].rows = MAX(ways[i].rows * share, 1);
         keep_better(search->pl, &ways[i], best);
     }
 }

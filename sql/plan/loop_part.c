@@ -77,7 +77,10 @@ bool
 loop_part__takes(uint64_t left, uint64_t right, const struct expr *condition)
 {
     bool flipped;
-    return path__is_hash_key(left, right, condition, &flipped) &&
+    const uint64_t mask = expr__mask(condition);
+    const bool is_either = condition->kind == EXPR_OR && (mask & left) != 0 &&
+                           (mask & right) != 0 && (mask & ~(left | right)) == 0;
+    return (is_either || path__is_hash_key(left, right, condition, &flipped)) &&
            !expr__has_query_inside(condition);
 }
 

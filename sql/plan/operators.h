@@ -122,6 +122,7 @@ struct index_bounds {
     unsigned equal_count;
     struct px *equal[INDEX_COLUMNS_MAX]; /* NULL: IS NULL */
     int list_no; /* this one of them is a whole IN or = ANY condition; -1: none */
+    bool skips;  /* the first column has no condition, and takes each of its values in turn */
     struct index_side low, high;
     bool backward;
     bool
@@ -307,6 +308,7 @@ struct plan_node {
             unsigned set_count;
             struct param_set *sets; /* over left's row, before right is run again */
             bool depends;           /* right depends on parameters: no keeping of its rows */
+            bool repeats;           /* the same parameters give the same rows, and no effects */
             struct px *on;          /* what the keys do not say */
             bool is_paced;          /* one pair of rows at a time */
             enum join_side waiting; /* it runs only if the other side has a row */

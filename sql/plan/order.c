@@ -6,7 +6,6 @@
 
 #define LIMIT_UNKNOWN 0.1  /* the share of the rows that a LIMIT $1 or a cursor reads */
 #define VALUES_UNKNOWN 200 /* of a key without statistics */
-#define HAVING_SHARE 0.1   /* of the groups that a HAVING keeps */
 #define FIRST_ROWS_MAX 1e9 /* a double holds this exactly */
 
 /* Each row of FROM is one of the result, in the same order. */
@@ -97,10 +96,10 @@ double
 plan__share_read(const struct planner *pl, double rows, unsigned ordered)
 {
     const struct query *query = pl->query;
-    if (pl->rows_wanted == 0 || (ordered == 0 && !gives_rows_as_they_come(query))) {
+    if (pl->rows_wanted == 0 || (ordered == 0 && !plan__is_final_order(pl, 0))) {
         return 1;
     }
-    if (ordered == 0 || plan__is_final_order(pl, ordered)) {
+    if (plan__is_final_order(pl, ordered)) {
         return pl->rows_wanted < 0 ? LIMIT_UNKNOWN : MIN(pl->rows_wanted / rows, 1);
     }
     double values = 1;
@@ -124,8 +123,8 @@ plan__first_rows(const struct planner *pl)
     const bool is_known =
         query->limit != NULL && pl->rows_wanted > 0 && pl->rows_wanted <= FIRST_ROWS_MAX;
     return is_known && pl->wants_order == ORDER_WELCOME && pl->may_segment &&
-                   query->range_count == 1 && query->lock.mode == 0 &&
-                   gives_rows_as_they_come(query)
+                   query->from_count == 1 && !query->from[0]->is_join &&
+                   query->lock.mode == 0 && gives_rows_as_they_come(query)
                ? pl->rows_wanted
                : 0;
 }

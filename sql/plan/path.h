@@ -1,6 +1,6 @@
 /* path.h: ways to join parts of FROM, compared before any operator is made (this folder only).
  *
- * Picture:  parts (ranges, outer joins: planned already)
+ * Picture:  parts (ranges, sides of outer joins: planned already)
  *           -- join_order.c: for each set of parts its best paths, by what join_cost.c says
  *           -- join.c: the operators of the winner
  * Owns:     paths lie in cx->arena.
@@ -61,6 +61,7 @@ const struct rel *loop_part__plan(const struct join_sides *sides);
 bool loop_part__takes(uint64_t left, uint64_t right, const struct expr *condition);
 
 /* ---- join_order.c ---- */
+#define PARTS_SEARCHED 10U /* in all orders */
 struct join_search {
     struct planner *pl;
     unsigned count;
@@ -75,6 +76,8 @@ struct join_search {
 /* Fails where LATERAL references go round in a circle. */
 MUST_CHECK enum status path__search(const struct join_search *search,
                                     const struct path **path_out);
-/* Conditions that the join of a path and a part has to apply; list_out has room for all. */
-unsigned path__conditions_between(const struct conjuncts *conds, const struct path *left,
-                                  const struct rel *right, struct conjunct *list_out);
+/* The join of a path and a part. `room` holds all of `conds`. The conditions that an outer join
+ * leaves to a filter above it are the first *later_count_out there. */
+struct join_sides path__sides(struct planner *pl, const struct conjuncts *conds,
+                              const struct path *left, const struct rel *right,
+                              struct conjunct *room, unsigned *later_count_out);

@@ -324,7 +324,8 @@ plan_groups(struct planner *pl, struct rel *rel)
     TRY(parts.status);
     struct plan_node *node = plan__node(pl, PLAN_AGGREGATE);
     node->left = rel->node;
-    node->rows = query->group_count == 0 ? 1 : MAX(rel->node->rows / 10, 1);
+    node->rows =
+        plan__group_count(pl, query->group_targets, query->group_count, rel->node->rows);
     node->cost = rel->node->cost + rel->node->rows;
     plan__grouping_sets(pl, parts.group_count, node);
     TRY(compile_groups(pl, &parts, &rel->layout, node));
@@ -332,6 +333,7 @@ plan_groups(struct planner *pl, struct rel *rel)
     *rel = (struct rel){.node = node, .layout = parts.layout};
     if (query->having != NULL) {
         const struct expr *all = expr__flatten(pl->cx->arena, query->having, EXPR_AND);
+        node->rows = MAX(node->rows * HAVING_SHARE, 1);
         return plan__conjunction(pl, (const struct expr *const *)all->args, all->arg_count,
                                  &rel->layout, &node->filter);
     }
@@ -483,6 +485,8 @@ distinct_on(struct planner *pl, struct plan_node *input, const unsigned *place)
 {
     const struct query *query = pl->query;
     struct plan_node *node = above(pl, PLAN_DISTINCT, input);
+    node->rows =
+        plan__group_count(pl, query->distinct_on, query->distinct_on_count, input->rows);
     node->distinct.key_count = query->distinct_on_count;
     node->distinct.keys = arena_array(pl->cx->arena, unsigned, query->distinct_on_count);
     for (unsigned i = 0; i < query->distinct_on_count; i++) {

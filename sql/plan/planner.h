@@ -11,6 +11,7 @@
 #define RANGE_NO_EXPR UINT32_MAX    /* a slot that holds an expression: of an aggregate */
 #define NODES_BEFORE_TRIAL_MAX 2000 /* bounds the work of planning parts twice at each level */
 #define PLAN_NODES_MAX 30000 /* bounds the depth for passes that do not check the stack */
+#define HAVING_SHARE 0.1     /* of the groups that a HAVING keeps */
 /* An EXPR_PARAM from this number on is a parameter of the executor, which a loop sets. Its
  * outer_ref starts at this level, which is beyond that of any query. */
 #define LOOP_PARAM_FIRST (1U << 30)
@@ -63,6 +64,14 @@ struct part_test {
     const struct rel *distinct; /* its rows, each once: may be joined like others; NULL: no */
 };
 
+/* The side of a LEFT JOIN that may have no row. What it adds to a row depends only on the
+ * ranges that ON reads, so it may be joined at any time after these. */
+struct part_option {
+    uint64_t needs;
+    const struct conjunct *on; /* without those on the side alone */
+    unsigned count;
+};
+
 /* A part of FROM that is planned: its operator, and what its slots mean. */
 struct rel {
     uint64_t mask;
@@ -72,10 +81,11 @@ struct rel {
     struct outer_refs loop; /* parameters that the loop sets */
     bool is_leaf;
     unsigned range_no;
-    struct conjuncts own;         /* leaf: conditions on it alone */
-    unsigned ordered;             /* by how many leading keys of ORDER BY its rows come */
-    const struct part_test *test; /* NULL: its rows are part of the result */
-    struct part_source *source;   /* to plan it again for a loop (loop_part.c); or NULL */
+    struct conjuncts own;             /* leaf: conditions on it alone */
+    unsigned ordered;                 /* by how many leading keys of ORDER BY its rows come */
+    const struct part_test *test;     /* NULL: its rows are part of the result */
+    const struct part_option *option; /* NULL: a row that finds none of it is dropped */
+    struct part_source *source;       /* to plan it again for a loop (loop_part.c); or NULL */
 };
 
 /* A WITH query of the query being planned, once a range has named it. */
@@ -126,6 +136,7 @@ struct planner {
     bool has_window_order;  /* FROM gives its rows in the order of the only window */
     bool has_segments;      /* a SEGMENT waits for its INCREMENTAL */
     bool has_params;        /* of the client, in its conditions or its LIMIT */
+    bool has_switch;        /* a condition asks whether one of them is NULL */
     bool runs_once;         /* in an execution; else it may be started again */
     struct with_plan *with; /* [query->with_count] */
     unsigned round_of;      /* as that of a plan_with */
@@ -225,8 +236,8 @@ MUST_CHECK enum status plan__function_scan(struct planner *pl, const struct rang
 /* ---- fold.c ---- */
 /* Constants in, a constant out, where that cannot fail. */
 void plan__fold(struct sql_context *cx, struct px *px);
-/* The present value of a constant, of a cast number or of a time such as now() - '1 day'. It is
- * for estimates only. False: it is unknown or NULL. */
+/* The present value of a constant, of arithmetic on integers or of a time such as
+ * now() - '1 day'. It is for estimates only. False: it is unknown or NULL. */
 bool plan__present_value(struct sql_context *cx, const struct expr *expr,
                          struct value *value_out);
 
@@ -322,13 +333,23 @@ bool plan__prefix_range(struct planner *pl, const struct expr *expr, struct pref
 /* ---- selectivity.c ---- */
 /* The part of the rows, above 0 and up to 1. */
 double plan__selectivity(struct planner *pl, const struct expr *expr);
+/* The same of the rows that have passed `before`, the term in front of it or NULL. */
+double plan__share_after(struct planner *pl, const struct expr *before,
+                         const struct expr *expr);
+/* The same for two bounds on opposite sides of one key. */
+double plan__share_between(struct planner *pl, const struct expr *a, const struct expr *b);
 /* How many values an IN list or the array of an ANY has; a guess for an unknown array. */
 double plan__list_length(const struct expr *expr);
 /* What a row that an index finds costs more because it is not on the page of the row before. */
 double plan__scatter_cost(const struct table_def *table, double table_rows,
                           const struct index_key *first);
-/* Of a column of a table, in its whole; 0: not known. */
+/* Of a column of a table or sub-query, in its whole; 0: not known. */
 double plan__distinct_values(const struct planner *pl, const struct expr *expr);
+/* The same by the statistics, which may be NULL, of a table of so many rows. */
+double plan__values_in_rows(const struct column_stats *stats, double rows);
+/* Into how many groups these targets divide the rows. */
+double plan__group_count(const struct planner *pl, const unsigned *targets, unsigned count,
+                         double rows);
 const struct column_stats *plan__column_stats(const struct planner *pl,
                                               const struct expr *expr); /* NULL: none */
 

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/statistics.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
 #include "sql/types/array.h"
 #include "sql/types/cross_type.h"
 
@@ -10,6 +11,9 @@
 #define RANGE_SELECTIVITY 0.33
 #define OTHER_SELECTIVITY 0.33
 #define PREFIX_SELECTIVITY 0.02
+#define BETWEEN_SELECTIVITY 0.05
+#define GROUP_ROWS_UNKNOWN 10
+#define QUERY_DEPTH_MAX 6 /* of the sub-queries through which statistics are looked for */
 #define ARRAY_LENGTH_UNKNOWN 5
 #define SMALLEST 1e-7
 #define SCATTER_COST 15.0   /* in rows of a sequential scan: measured, see ADR 0041 */
@@ -46,18 +50,71 @@ column_type(const struct planner *pl, const struct expr *expr)
 }
 
 double
+plan__values_in_rows(const struct column_stats *stats, double rows)
+{
+    return stats == NULL || stats->distinct == 0
+               ? 0
+               : MAX(stats->distinct < 0 ? -stats->distinct * rows : stats->distinct, 1);
+}
+
+/* At most so many values has a column of the query's result; 0: that is not known. */
+static double
+values_of_result(const struct query *query, unsigned column_no, unsigned depth)
+{
+    if (depth == QUERY_DEPTH_MAX || query->kind != QUERY_SELECT || query->recursion != NULL) {
+        return 0;
+    }
+    if (query->set_operation != SET_NONE) {
+        const double left = values_of_result(query->left, column_no, depth + 1);
+        const double right = values_of_result(query->right, column_no, depth + 1);
+        return left > 0 && right > 0 ? left + right : 0;
+    }
+    const struct expr *expr = query->targets[query__target_of_column(query, column_no)].expr;
+    if (expr->kind != EXPR_COLUMN || expr->column.level != 0 ||
+        expr->column.column_no >= COLUMN_NO_ROW_ID) {
+        return 0;
+    }
+    const struct range *range = &query->ranges[expr->column.range_no];
+    return range->kind == RANGE_SUBQUERY
+               ? values_of_result(range->subquery, expr->column.column_no, depth + 1)
+           : range->kind == RANGE_TABLE
+               ? plan__values_in_rows(range->table->columns[expr->column.column_no].stats,
+                                      range->table->row_count)
+               : 0;
+}
+
+double
 plan__distinct_values(const struct planner *pl, const struct expr *expr)
 {
     const struct column_stats *stats = plan__column_stats(pl, expr);
-    if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
-        expr->column.column_no == COLUMN_NO_CTID) {
-        return pl->total_rows[expr->column.range_no];
+    if (stats != NULL) {
+        return plan__values_in_rows(stats, pl->total_rows[__builtin_ctzll(expr__mask(expr))]);
     }
-    if (stats == NULL || stats->distinct == 0) {
+    if (expr->kind != EXPR_COLUMN || expr->column.level != 0) {
         return 0;
     }
-    double rows = pl->total_rows[expr__mask(expr) == 0 ? 0 : __builtin_ctzll(expr__mask(expr))];
-    return MAX(stats->distinct < 0 ? -stats->distinct * rows : stats->distinct, 1);
+    const struct range *range = &pl->query->ranges[expr->column.range_no];
+    const double rows = pl->total_rows[expr->column.range_no];
+    if (expr->column.column_no >= COLUMN_NO_ROW_ID) {
+        return expr->column.column_no == COLUMN_NO_CTID ? rows : 0;
+    }
+    return range->kind == RANGE_SUBQUERY
+               ? MIN(values_of_result(range->subquery, expr->column.column_no, 0), rows)
+               : 0;
+}
+
+/* Several keys often depend on each other, so their product only bounds the estimate. */
+double
+plan__group_count(const struct planner *pl, const unsigned *targets, unsigned count,
+                  double rows)
+{
+    double most = 0, product = 1;
+    for (unsigned i = 0; i < count; i++) {
+        const double values = plan__distinct_values(pl, pl->query->targets[targets[i]].expr);
+        most = MAX(most, values);
+        product = MIN(product * (values > 0 ? values : rows), rows);
+    }
+    return MAX(MIN(MAX(most, rows / GROUP_ROWS_UNKNOWN), product), 1);
 }
 
 double
@@ -176,12 +233,36 @@ range_share(const struct planner *pl, const struct expr *column, const struct ex
     return clamp(value->kind == EXPR_FUNC ? MAX(fits, EQUAL_SELECTIVITY) : fits);
 }
 
+/* "column sign value", whichever way round it was written. */
+struct comparison {
+    const struct expr *column, *value;
+    char side; /* '<' or '>'; 0: it is no bound */
+};
+
+static struct comparison
+read_comparison(const struct planner *pl, const struct expr *expr)
+{
+    const char *name = expr->kind == EXPR_FUNC && expr->arg_count == 2
+                           ? func_comparison_name(expr->op.func)
+                           : NULL;
+    if (name == NULL) {
+        return (struct comparison){0};
+    }
+    const bool flipped =
+        plan__column_stats(pl, expr->args[0]) == NULL &&
+        (expr__mask(expr->args[0]) == 0 || plan__column_stats(pl, expr->args[1]) != NULL);
+    struct comparison read = {expr->args[flipped ? 1 : 0], expr->args[flipped ? 0 : 1], 0};
+    if (name[0] != '=' && name[1] != '>') {
+        read.side = (name[0] == '<') != flipped ? '<' : '>';
+    }
+    return read;
+}
+
 static double
 comparison_share(const struct planner *pl, const struct expr *expr, const char *name)
 {
-    bool flipped = plan__column_stats(pl, expr->args[0]) == NULL;
-    const struct expr *column = expr->args[flipped ? 1 : 0],
-                      *value = expr->args[flipped ? 0 : 1];
+    const struct comparison read = read_comparison(pl, expr);
+    const struct expr *column = read.column, *value = read.value;
     if (strcmp(name, "=") == 0) {
         return equal_share(pl, column, value);
     }
@@ -190,7 +271,39 @@ comparison_share(const struct planner *pl, const struct expr *expr, const char *
                    ? RANGE_SELECTIVITY
                    : clamp(1 - equal_share(pl, column, value));
     }
-    return range_share(pl, column, value, (name[0] == '<') != flipped, name[1] == '=');
+    return range_share(pl, column, value, read.side == '<', name[1] == '=');
+}
+
+static bool
+is_known_bound(const struct planner *pl, const struct comparison *bound)
+{
+    struct value constant;
+    return bound->side != 0 && plan__column_stats(pl, bound->column) != NULL &&
+           constant_of(pl, column_type(pl, bound->column), bound->value, &constant);
+}
+
+/* What is above one bound and below the other is in both: the rest is counted once. */
+double
+plan__share_between(struct planner *pl, const struct expr *a, const struct expr *b)
+{
+    const struct comparison of_a = read_comparison(pl, a), of_b = read_comparison(pl, b);
+    double share = plan__selectivity(pl, a) + plan__selectivity(pl, b) - 1;
+    if (!is_known_bound(pl, &of_a) || !is_known_bound(pl, &of_b)) {
+        return share > 0 ? share : BETWEEN_SELECTIVITY;
+    }
+    share += plan__column_stats(pl, of_a.column)->null_share;
+    return share > SMALLEST ? clamp(share) : EQUAL_SELECTIVITY;
+}
+
+double
+plan__share_after(struct planner *pl, const struct expr *before, const struct expr *expr)
+{
+    const struct comparison own = read_comparison(pl, expr);
+    const struct comparison other =
+        before != NULL && own.side != 0 ? read_comparison(pl, before) : (struct comparison){0};
+    return other.side != 0 && other.side != own.side && expr_equal(own.column, other.column)
+               ? clamp(plan__share_between(pl, before, expr) / plan__selectivity(pl, before))
+               : plan__selectivity(pl, expr);
 }
 
 /* A few percent, unless the bounds say more: most such conditions look for something rare. */
@@ -272,8 +385,10 @@ plan__selectivity(struct planner *pl, const struct expr *expr)
     case EXPR_AND:
     case EXPR_OR: /* as if they had nothing to do with each other */
         for (unsigned i = 0; i < expr->arg_count; i++) {
-            double one = plan__selectivity(pl, expr->args[i]);
-            share *= expr->kind == EXPR_AND ? one : 1 - one;
+            share *=
+                expr->kind == EXPR_OR
+                    ? 1 - plan__selectivity(pl, expr->args[i])
+                    : plan__share_after(pl, i > 0 ? expr->args[i - 1] : NULL, expr->args[i]);
         }
         return clamp(expr->kind == EXPR_AND ? share : 1 - share);
     case EXPR_CASE:

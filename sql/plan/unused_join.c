@@ -1,5 +1,5 @@
-/* unused_join.c: a LEFT JOIN to at most one row of a table whose columns nobody reads gives
- * each row of its other side once. Views and ORMs have many. The table is still locked.
+/* unused_join.c: a LEFT JOIN to at most one row or group whose columns nobody reads gives
+ * each row of its other side once. Views and ORMs have many. The tables are still locked.
  *
  *   SELECT sale.id FROM sale LEFT JOIN product ON product.id = sale.product
  *   SELECT sale.id FROM sale
@@ -58,6 +58,44 @@ finds_one_row(struct planner *pl, unsigned range_no, const struct expr *on)
     return finds;
 }
 
+static bool
+is_plain_table(const struct range *range)
+{
+    return range->kind == RANGE_TABLE && !range_has_partitions(range) &&
+           range->table->as_of == NULL && range->table->id.v >= CATALOG_OBJECT_ID_END;
+}
+
+/* Does ON give a value to each target by which the sub-query is grouped or DISTINCT ON? */
+static bool
+finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
+{
+    const struct query *query = pl->query->ranges[range_no].subquery;
+    const bool is_grouped = query->group_count > 0 && query->grouping_set_count == 0;
+    const unsigned count = is_grouped ? query->group_count : query->distinct_on_count;
+    const unsigned *targets = is_grouped ? query->group_targets : query->distinct_on;
+    const struct scan_request request = {
+        .pl = pl, .range_no = range_no, .outer_mask = ~(UINT64_C(1) << range_no)};
+    const struct expr *terms = expr__flatten(pl->cx->arena, on, EXPR_AND);
+    bool finds = count > 0 && query->set_operation == SET_NONE && !query->has_set_calls &&
+                 !query_has_effects(query);
+    for (unsigned i = 0; finds && i < count; i++) {
+        const struct target *target = &query->targets[targets[i]];
+        const struct index_key key = {.column_no = (uint16_t)targets[i],
+                                      .type = target->expr->type};
+        for (unsigned k = 0; k <= targets[i]; k++) {
+            finds &= !query->targets[k].junk; /* so the target's number is its column's */
+        }
+        finds = finds && has_value(&request, terms, &key);
+    }
+    for (unsigned i = 0; finds && i < query->range_count; i++) {
+        finds = is_plain_table(&query->ranges[i]) && !query->ranges[i].table->is_unpopulated;
+    }
+    for (unsigned i = 0; finds && i < query->range_count; i++) {
+        plan__lock_table(pl, query->ranges[i].table->id, TABLE_LOCK_ACCESS_SHARE);
+    }
+    return finds;
+}
+
 /* `optional` is the side of `join` that may have no row. */
 static bool
 is_unused(struct planner *pl, const struct from_item *join, const struct from_item *optional,
@@ -65,8 +103,7 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
 {
     const struct range *range =
         optional->is_join ? NULL : &pl->query->ranges[optional->range_no];
-    if (range == NULL || range->kind != RANGE_TABLE || range_has_partitions(range) ||
-        range->table->as_of != NULL || range->table->id.v < CATALOG_OBJECT_ID_END ||
+    if (range == NULL || (!is_plain_table(range) && range->kind != RANGE_SUBQUERY) ||
         join->on == NULL || expr__is_volatile(join->on) || expr__has_query_inside(join->on)) {
         return false;
     }
@@ -74,7 +111,8 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
     rest.step = -1;
     expr_walk(join->on, 0, count_use, &rest);
     if (rest.counts[optional->range_no] > 0 ||
-        !finds_one_row(pl, optional->range_no, join->on)) {
+        !(range->kind == RANGE_TABLE ? finds_one_row : finds_one_group)(pl, optional->range_no,
+                                                                        join->on)) {
         return false;
     }
     *uses = rest;

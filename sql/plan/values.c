@@ -21,6 +21,17 @@ is_client_param(const struct expr *expr)
     return expr->kind == EXPR_PARAM && expr->param_no < LOOP_PARAM_FIRST;
 }
 
+/* $1 IS NULL, which turns an optional filter off. */
+static bool
+is_switch(const struct expr *expr)
+{
+    const struct expr *tested = expr->kind == EXPR_IS_NULL ? expr->args[0] : NULL;
+    while (tested != NULL && tested->kind == EXPR_CAST) {
+        tested = tested->args[0];
+    }
+    return tested != NULL && is_client_param(tested);
+}
+
 static struct expr *
 constant_like(struct planner *pl, const struct expr *expr, struct value value)
 {
@@ -81,6 +92,7 @@ give_values(struct planner *pl, struct expr **expr_io)
         (expr->kind == EXPR_CASE && expr->op.has_operand)) {
         return STATUS_OK;
     }
+    pl->has_switch |= is_switch(expr);
     TRY(thread_check_stack(pl->cx->diag));
     for (unsigned i = 0; i < expr->arg_count; i++) {
         struct expr *arg = expr->args[i];
@@ -222,6 +234,7 @@ finds_equal_keys(const struct planner *pl, const struct plan_node *node)
            pl->query->range_count == 1;
 }
 
+/* An optional filter may keep any share of the rows, so a LIMIT may not end the work early. */
 void
 plan__note_blind_cost(struct planner *pl, const struct rel *rel)
 {
@@ -230,6 +243,9 @@ plan__note_blind_cost(struct planner *pl, const struct rel *rel)
         const struct path path = path__of_rel(rel);
         usual.rows_wanted = pl->rows_wanted < 0 ? USUAL_LIMIT : pl->rows_wanted;
         pl->plan->blind_cost += path__price(&usual, &path);
+        for (unsigned i = 0; pl->has_switch && i < pl->query->range_count; i++) {
+            pl->plan->blind_cost += pl->total_rows[i];
+        }
         pl->plan->guesses |= !finds_single_rows(rel->node) && !finds_equal_keys(pl, rel->node);
     }
 }
