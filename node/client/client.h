@@ -38,15 +38,15 @@ struct client {
     struct list link, ready_link;
     struct lane *lane;
     struct stream *stream;
-    bool queued;         /* in lane->ready */
-    bool busy;           /* a thread is in client_run, perhaps alone */
-    bool disconnected;   /* the other side is gone: delete when not busy */
-    bool answered;       /* what CLIENT_WAITING waits for has come */
-    bool input_waits;    /* bytes came while busy */
-    uint8_t early_byte;  /* of that input: read to see whether the connection has ended */
-    bool shut_down;      /* 57P01 is due before it goes */
-    bool reads_late;     /* its messages wait until it has read answers */
-    int64_t deadline_ns; /* client_limits.c looks then; 0: none */
+    bool queued;             /* in lane->ready */
+    bool busy;               /* a thread is in client_run, perhaps alone */
+    bool disconnected;       /* the other side is gone: delete when not busy */
+    bool answered;           /* what CLIENT_WAITING waits for has come */
+    atomic_bool input_waits; /* bytes came while busy; the runner may look */
+    uint8_t early_byte;      /* of that input: read to see whether the connection has ended */
+    bool shut_down;          /* 57P01 is due before it goes */
+    bool reads_late;         /* its messages wait until it has read answers */
+    int64_t deadline_ns;     /* client_limits.c looks then; 0: none */
     int64_t accepted_ns;
     int64_t carried_since_ns; /* by tls_carrier.h; 0: it is not. Fixed */
     struct address machine;   /* of the other end; fixed */

@@ -42,7 +42,7 @@ relay_take_link(struct client *client)
 {
     struct relay *relay = client->relay;
     if (relay == NULL || relay->link_state != RELAY_UP || relay->primary_id == 0 ||
-        relay->in.size > relay->in_used || relay->out.size > 0 ||
+        relay->early_begin.size > 0 || relay->in.size > relay->in_used || relay->out.size > 0 ||
         (relay->txn_status == SQL_TXN_IDLE && !relay->keeps && relay->lock_stamp_there == 0)) {
         return NULL;
     }
@@ -205,6 +205,7 @@ relay_describe(struct client *client, struct buf *out)
     relay__describe_notes(relay, out);
     describe_values(client, out);
     relay__describe_statements(relay, out);
+    buf_bytes(out, buf_slice(&relay->early_begin));
 }
 
 enum status
@@ -217,6 +218,8 @@ relay_resume(struct client *client, struct slice description, struct diag *diag)
     relay__resume_described_notes(relay, &in);
     TRY(resume_values(client, &in, diag));
     relay__resume_statements(relay, &in);
+    struct slice early_begin = read_bytes(&in);
+    buf_append(&relay->early_begin, early_begin.data, early_begin.size);
     if (relay_is_down(relay) && relay->txn_status == SQL_TXN_IDLE && !relay->keeps) {
         relay_hang_up(relay); /* else the next unit finds the link lost */
     }

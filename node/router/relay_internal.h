@@ -12,7 +12,8 @@
 
 #define LAST_ANSWERS "123TnCIs" /* one of them ends each extended message that succeeds */
 #define SENT_AS_PLACEHOLDER UINT64_MAX
-#define RECORD_CLAIM 'A' /* with a stamp of 8 bytes: relay_locks.c */
+#define RECORD_CLAIM 'A'       /* with a stamp of 8 bytes: relay_locks.c */
+#define RECORD_BLOCK_CHECK 'B' /* it fails outside a block: relay_begin.c */
 
 /* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {
@@ -69,9 +70,10 @@ struct relay {
     bool lost_kept;            /* that is gone: the client's session ends, too */
     uint64_t lock_stamp_there; /* sql_lock_stamp() of the session there */
     bool has_changed_locks;    /* that stamp is not adopted yet */
-    struct buf block;     /* the record that continues the block there; empty: it cannot move */
-    bool moves_block;     /* `steps` continue the client's block */
-    struct buf sequences; /* the values of rustydb.sequences, until they are adopted */
+    struct buf block; /* the record that continues the block there; empty: it cannot move */
+    bool moves_block; /* `steps` continue the client's block */
+    struct buf early_begin;   /* the text of a BEGIN that only the router has answered so far */
+    struct buf sequences;     /* the values of rustydb.sequences, until they are adopted */
     bool changes_channels;    /* the commit of the block there will */
     struct buf channels;      /* the value of rustydb.channels, until it is adopted */
     struct buf literals;      /* the values of rustydb.literals in the answers to the unit */
@@ -173,6 +175,8 @@ bool relay__next_message(struct unit_reader *reader, struct wire_message *messag
 const char *relay__statement_named(const struct wire_message *message);
 /* The portal that a Bind, Execute, Describe or Close names; else NULL. */
 const char *relay__portal_named(const struct wire_message *message);
+/* How many of these extended messages get an answer. */
+unsigned relay__answers_due(struct slice unit);
 /* It ends with a Flush, and goes on after it. */
 bool relay__is_part(struct slice unit);
 /* The SQL text of a Query or Parse; else NULL. */
@@ -269,8 +273,6 @@ void relay__write_roles(struct relay *relay, struct buf *out);
 void relay__write_portal_close(struct buf *out, const char *name, const uint64_t *snapshot);
 
 /* ---- relay_there.c ---- */
-/* How many of these extended messages get an answer. */
-unsigned relay__answers_due(struct slice unit);
 void relay__send_empty(struct relay *relay, char type);
 /* One unit on the primary, whoever that is by then. False: it is to run here: this node is the
  * primary now, or the unit ends a block that is lost (a failed one in the session here). */
@@ -283,6 +285,14 @@ void relay__end_session(struct client *client);
 void relay__check_copy(struct client *client);
 /* CopyDone or CopyFail was sent: passes on the answers, to the end of the Query or Execute. */
 void relay__end_copy(struct client *client);
+
+/* ---- relay_begin.c ---- */
+/* On a ready link. True: the unit is a BEGIN, and has been sent and answered. */
+bool relay__begins_early(struct client *client, struct slice unit);
+/* Appends the message that goes before the unit behind such a BEGIN, or returns false. */
+bool relay__write_block_check(struct relay *relay, struct buf *out);
+/* Its link is lost before the primary's answer: fills relay->block with a block like it. */
+void relay__replace_early_begin(struct relay *relay);
 
 /* ---- relay_doubt.c ---- */
 /* Names the next unit that is sent, if all nodes can read its receipts. */

@@ -11,6 +11,7 @@
  * A block that has only read moves in the same way when the primary changes. Its session tells
  * the router the one step that this takes, as rustydb.block.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "base/memory.h"
 #include "base/release.h"
 #include "node/router/relay_internal.h"
@@ -108,6 +109,12 @@ relay_close_portal(struct client *client, const char *name, struct reader *rest,
     if (is_routers && reader_left(rest) > 0 && rest->next[0] == RECORD_CLAIM) {
         UNUSED(read_u8(rest));
         return relay__take_claim(client, rest, diag);
+    }
+    if (is_routers && reader_left(rest) > 0 && rest->next[0] == RECORD_BLOCK_CHECK) {
+        return sql_txn_status(client->session) == SQL_TXN_BLOCK
+                   ? STATUS_OK
+                   : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
+                               "the transaction block has not begun");
     }
     if (is_routers && reader_left(rest) > 0) {
         struct slice record = read_slice(rest, reader_left(rest));

@@ -286,6 +286,7 @@ relay__forget_session(struct relay *relay)
     forget_notes(&relay->configured);
     forget_notes(&relay->notes);
     forget_executed(relay);
+    buf_deinit(&relay->early_begin);
     parameters_deinit(&relay->parameters);
 }
 

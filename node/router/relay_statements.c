@@ -604,6 +604,9 @@ relay__send_unit(struct relay *relay, struct slice unit)
     buf_clear(&relay->prepared);
     buf_clear(&relay->literals);
     relay->signatures_noted = 0;
+    if (relay__write_block_check(relay, &sending.bytes)) {
+        count_message(&sending, true);
+    }
     if (relay__write_name(relay, &sending.bytes)) {
         count_message(&sending, true);
     }

@@ -288,19 +288,6 @@ count_answer(struct relay *relay, char type, struct attempt *attempt)
     attempt->ended = attempt->due == 0;
 }
 
-unsigned
-relay__answers_due(struct slice unit)
-{
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
-    unsigned count = 0;
-    while (relay__next_message(&reader, &message, &whole)) {
-        count += message.type != 'H';
-    }
-    return count;
-}
-
 void
 relay__send_empty(struct relay *relay, char type)
 {
@@ -343,6 +330,21 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
         relay__send_empty(relay, 'S');
     }
     return false;
+}
+
+/* These come before the answers of the unit, which has not run if the BEGIN has failed. */
+static void
+take_begin_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
+{
+    char type = (char)message->data[0];
+    if (type == 'S') {
+        take_parameter(relay, message, true);
+    } else if (type == 'Z' && message->data[5] == SQL_TXN_BLOCK) {
+        buf_deinit(&relay->early_begin);
+        replay_complete_begin(relay->client);
+    } else if (type == 'Z' || type == 'E') {
+        attempt->not_primary = attempt->ended = true;
+    }
 }
 
 static void
@@ -439,7 +441,9 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
     enum status status = STATUS_OK;
     while (status == STATUS_OK && !attempt->ended) {
         status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
-        if (status == STATUS_OK) {
+        if (status == STATUS_OK && relay->early_begin.size > 0) {
+            take_begin_answer(relay, &message, attempt);
+        } else if (status == STATUS_OK) {
             take_answer(relay, &message, attempt);
             if (relay->client->out.size > PUSH_BYTES && !attempt->ended) {
                 attempt->pushed = true;
@@ -586,12 +590,15 @@ leaves_failed_block(const struct attempt *attempt, unsigned said)
     return attempt->block != SQL_TXN_IDLE || said == (SQL_SAYS_BEGIN | SQL_SAYS_OTHER);
 }
 
-/* The client hears of it, and of its block that is failed now. */
+/* The client hears of it, and of its block that is failed now. So is one whose BEGIN alone has
+ * failed, if the client has sent more without waiting: that must not commit by itself. */
 static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
 {
-    bool in_block = leaves_failed_block(attempt, said);
+    bool in_block =
+        leaves_failed_block(attempt, said) ||
+        (said == SQL_SAYS_BEGIN && (client->in.size > client->in_used || client->input_waits));
     if (in_block) {
         sql_enter_failed_block(client->session);
     }
@@ -700,6 +707,7 @@ static enum verdict
 judge(struct client *client, const struct attempt *attempt, unsigned said, enum status status,
       struct diag *diag)
 {
+    relay__replace_early_begin(client->relay);
     if (!attempt->not_primary || attempt->is_stopped) {
         sql_trace_set_second_run(client->session, true);
     }
@@ -806,7 +814,7 @@ try_unit(struct client *client, struct slice unit)
                               .is_skipped = relay->there == THERE_PART_FAILED,
                               .out_size = client->out.size};
     enum status status = STATUS_OK;
-    if (!attempt.goes_on) {
+    if (!attempt.goes_on && relay->early_begin.size == 0) {
         relay->commits_part = false;
         relay->part_status = 0;
         status = relay_ready_link(relay, relay->patience_end_ns, &diag);
@@ -828,6 +836,9 @@ try_unit(struct client *client, struct slice unit)
     }
     if (status != STATUS_OK) {
         tell_loss(client, &attempt, unit_says(client, unit), &diag);
+        return UNIT_TOLD;
+    }
+    if (relay__begins_early(client, unit)) {
         return UNIT_TOLD;
     }
     status = exchange(relay, &attempt, &diag);

@@ -158,3 +158,16 @@ relay__expand_part(void *arg, const struct sql_part *part)
     }
     sql_text_deinit(&text);
 }
+
+unsigned
+relay__answers_due(struct slice unit)
+{
+    struct unit_reader reader = {unit};
+    struct wire_message message;
+    struct slice whole;
+    unsigned count = 0;
+    while (relay__next_message(&reader, &message, &whole)) {
+        count += message.type != 'H';
+    }
+    return count;
+}

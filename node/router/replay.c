@@ -40,6 +40,7 @@ struct replay {
     size_t limit_bytes;       /* of both buffers */
     uint64_t term;            /* that this node led at the block's start; 0: none */
     struct sql_series series; /* at the block's start */
+    bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
     bool has_failed;          /* a unit of it has, within a savepoint */
 
     /* the unit at hand */
@@ -87,7 +88,7 @@ drop_record(struct client *client, enum replay_fate fate)
     struct replay *replay = client->replay;
     replay->stage = STAGE_UNRECORDED;
     replay->fate = fate;
-    replay->is_due = false;
+    replay->is_due = replay->lacks_first_trace = false;
     replay->answered_bytes = 0;
     empty(&replay->messages);
     empty(&replay->units);
@@ -174,11 +175,11 @@ replay_runs(const struct client *client)
            (client->replay->stage == STAGE_COMPARING || client->replay->stage == STAGE_UNDOING);
 }
 
-static void
-add_to_digest(struct replay *replay, struct slice bytes)
+static struct hash128
+digest_with(struct hash128 digest, struct slice bytes)
 {
-    struct hash128 next = hash128(bytes, replay->digest.low);
-    replay->digest = (struct hash128){next.low, next.high + replay->digest.high};
+    struct hash128 next = hash128(bytes, digest.low);
+    return (struct hash128){next.low, next.high + digest.high};
 }
 
 /* ParameterStatus, a notification and the end of the session answer no message. */
@@ -220,7 +221,7 @@ digest_answers(struct client *client, bool takes_out)
             slice_make(out->data + at, 1 + (size_t)get_be32(out->data + at + 1));
         bool is_answer = !is_news(message);
         if (is_answer && message.data[0] != '1' && message.data[0] != '3') {
-            add_to_digest(replay, message);
+            replay->digest = digest_with(replay->digest, message);
         }
         replay->has_mishap |= is_answer && is_mishap(message);
         if (takes_out && !is_answer) {
@@ -253,12 +254,17 @@ seal_unit(struct client *client, char txn_status, struct slice *trace_out)
         !sql_trace_is_repeatable(client->session)) {
         return REPLAY_UNREPEATABLE;
     }
+    if (replay->lacks_first_trace &&
+        (replay->stage == STAGE_RECORDING ? replay->units.size : replay->unit_at) == 0) {
+        *trace_out = NO_TRACE;
+        return REPLAY_CARRIED;
+    }
     *trace_out = buf_slice(&replay->told);
     bool is_here = sql_txn_status(client->session) != SQL_TXN_IDLE;
     if (is_here ? !sql_trace_end(client->session, trace_out) : replay->told.size == 0) {
         return REPLAY_OVER_LIMIT;
     }
-    add_to_digest(replay, *trace_out);
+    replay->digest = digest_with(replay->digest, *trace_out);
     return REPLAY_CARRIED;
 }
 
@@ -286,6 +292,34 @@ record_unit(struct client *client, char txn_status)
     }
 }
 
+void
+replay_note_early_begin(struct client *client)
+{
+    client->replay->lacks_first_trace = replay_is_recording(client);
+}
+
+void
+replay_complete_begin(struct client *client)
+{
+    struct replay *replay = client->replay;
+    struct slice trace = buf_slice(&replay->told);
+    if (!replay->lacks_first_trace) {
+        return;
+    }
+    if (trace.size == 0) {
+        drop_record(client, replay->is_unrepeatable ? REPLAY_UNREPEATABLE : REPLAY_OVER_LIMIT);
+    } else if (make_room(client, &replay->units, trace.size)) {
+        struct unit_head head;
+        memcpy(&head, replay->units.data, sizeof(head));
+        head.trace_bytes = trace.size;
+        head.digest = digest_with(head.digest, trace);
+        memcpy(replay->units.data, &head, sizeof(head));
+        buf_append(&replay->units, trace.data, trace.size);
+        buf_clear(&replay->told);
+        replay->lacks_first_trace = false;
+    }
+}
+
 /* ---- in a handover ---- */
 
 void
@@ -301,6 +335,7 @@ replay_describe(const struct client *client, struct buf *out)
     buf_u8(out, replay->has_failed);
     buf_bytes(out, buf_slice(&replay->messages));
     buf_bytes(out, buf_slice(&replay->units));
+    buf_u8(out, replay->lacks_first_trace);
 }
 
 void
@@ -323,6 +358,7 @@ replay_resume(struct client *client, struct slice description)
     buf_append(&replay->messages, messages.data, messages.size);
     buf_append(&replay->units, units.data, units.size);
     replay->answered_bytes = messages.size;
+    replay->lacks_first_trace = read_u8(&in) != 0;
     replay->stage = STAGE_RECORDING;
     begin_unit(client, NO_TRACE);
 }

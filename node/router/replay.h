@@ -39,6 +39,9 @@ void replay_note_loss(struct client *client, enum replay_loss loss);
 bool replay_is_recording(const struct client *client);
 /* The first unit of a record is sent to a second primary, which is the replay of its block. */
 void replay_note_repeat(struct client *client);
+/* The router answers a BEGIN before the primary has; and that one's answers have come. */
+void replay_note_early_begin(struct client *client);
+void replay_complete_begin(struct client *client);
 /* Recorded units are being run again. */
 bool replay_runs(const struct client *client);
 

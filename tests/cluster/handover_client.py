@@ -130,6 +130,9 @@ def rolling():
         settle_in(session)
         holder.expect(f"SELECT pg_advisory_lock({number})", " SELECT 1 I")
     open_blocks(blocks)
+    begun = sessions()
+    for session in begun:
+        session.expect("BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN T")
     with ThreadPoolExecutor(len(quiet)) as pool:
         writers = [pool.submit(write, session, key, stop) for key, session in enumerate(sessions())]
         try:
@@ -139,6 +142,8 @@ def rolling():
                     is_as_before(session)
                 if number == 0:
                     commit_blocks(blocks)
+                    for session in begun:
+                        session.expect("SHOW transaction_isolation; COMMIT", "repeatable read SHOW COMMIT I")
                     cancels(holders[0], "SELECT pg_advisory_lock(1)", "I")
         finally:
             stop.set()
