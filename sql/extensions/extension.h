@@ -13,21 +13,44 @@
 typedef enum status extension_fn(struct func_call *call, const struct value *v,
                                  struct value *out);
 
+/* Takes the result of a query as texts, which are borrowed for one call or are NULL. */
+struct extension_reader {
+    enum status (*take_row)(struct extension_reader *reader, const char *const *texts);
+    const struct type_field *columns; /* are set before the first row */
+    unsigned column_count;
+};
+
+/* A call of a function that returns a set. */
+struct extension_call {
+    struct arena *arena; /* lasts as long as the call */
+    struct sql_context *cx;
+    const struct value *args;
+    unsigned arg_count;
+    const struct type_field *columns; /* of the result */
+    unsigned column_count;
+    /* Runs the statements of the text with the caller's rights, and reads the last one. */
+    enum status (*query)(struct extension_call *call, const char *text,
+                         struct extension_reader *reader);
+    /* Adds a row to the result. Each text is read by the type of its column. */
+    enum status (*give_row)(struct extension_call *call, const char *const *texts);
+};
+
 /* CREATE EXTENSION makes a function of each. */
 struct extension_function {
     const char *name;
     const char *symbol; /* pg_proc.prosrc. It is stored and finds `run`, so it never changes. */
-    /* It has one of these three; with none, a call answers 0A000. */
+    /* It has one of these four; with none, a call answers 0A000. */
     extension_fn *run; /* is called as a user's function is */
     func_fn batch;     /* is called as a built-in function is, so an index can hold it */
-    const char *sql;   /* a body in SQL */
+    enum status (*rows)(struct extension_call *call); /* of one that returns a set */
+    const char *sql;                                  /* a body in SQL */
     enum volatility volatility;
     bool is_pure; /* it is STABLE as in PostgreSQL, but `batch` reads its arguments only */
     const struct type *result;
     const struct type *args[FUNC_ARGS_DECLARED_MAX]; /* up to the first NULL */
     const char *arg_names[FUNC_ARGS_DECLARED_MAX];   /* NULL: it has none */
     bool takes_nulls;                                /* it is not strict */
-    bool returns_set;                                /* then it has no code in C */
+    bool returns_set;                                /* then it has `rows` or `sql` */
     unsigned column_count; /* so many of the last `args` are its OUT parameters */
     const char *signs[2];  /* of the operators that it computes with `batch` */
     const char *aggregate; /* of which it is the transition function; NULL: none */
@@ -78,7 +101,8 @@ struct extension {
     const struct extension_function *functions;
     unsigned function_count;
     /* The models of its types, each of which acts as itself. A model's name is stored. In
-     * `functions`, the model's `array_type` stands for the array of the type. */
+     * `functions`, the model's `array_type` stands for the array of the type. A composite
+     * model has only a name and fields. */
     const struct type *types;
     unsigned type_count;
     const struct operator_class *classes;

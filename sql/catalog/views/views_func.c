@@ -259,7 +259,7 @@ add_member_casts(struct sql_context *cx, struct view_rows *rows)
         TRY(catalog_extension_types(cx, one, &types));
         for (unsigned k = 0; k < types.count; k++) {
             const struct type_extras *extras = types.items[k]->extras;
-            for (unsigned i = 0; i < extras->cast_count; i++) {
+            for (unsigned i = 0; extras != NULL && i < extras->cast_count; i++) {
                 struct cast_entry cast = extras->casts[i];
                 cast.from = member_types_own(types, cast.from);
                 cast.to = member_types_own(types, cast.to);

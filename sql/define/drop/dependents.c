@@ -7,6 +7,7 @@
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -952,6 +953,13 @@ dependents__add_member(struct dependents *d, const struct table_def *table)
     }
     if (owner.v != 0) {
         return STATUS_OK; /* it goes with its column */
+    }
+    struct installed_extension *extension = NULL;
+    if (table->kind == RELATION_COMPOSITE) {
+        TRY(catalog_extension_of_member(session_context(d->session), table->id.v, &extension));
+    }
+    if (extension != NULL) {
+        return dependents__add_extension_with(d, table->id.v, d->schema_text);
     }
     struct dependent one = {
         .text = with_kind(session_context(d->session), table),

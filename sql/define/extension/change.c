@@ -104,8 +104,7 @@ move_type(struct sql_session *session, const struct installed_extension *install
     if (before != installed->schema) {
         return refuse_stray(cx, installed, dependents__type_name(cx, type));
     }
-    TRY(ddl__check_free_type(cx, schema, type->name));
-    return catalog_move_type(cx, type, schema, type->name);
+    return ddl__move_type(session, type, schema, type->name);
 }
 
 static enum status

@@ -4,6 +4,7 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/define/common.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
@@ -102,32 +103,37 @@ add_callers(const struct installer *in, const struct extension_function *member,
     return store_routine(in, &made);
 }
 
+static const struct type *
+own_type(const struct installer *in, const struct type *type)
+{
+    return type_is_composite(type) ? in->types.items[type - in->extension->types]
+                                   : member_types_own(in->types, type);
+}
+
 static enum status
 add_function(const struct installer *in, const struct extension_function *member)
 {
     struct sql_context *cx = session_context(in->session);
     const struct installed_extension *installed = in->installed;
-    struct user_function function = {
-        .func = {.name = member->name,
-                 .result = member_types_own(in->types, member->result),
-                 .strict = !member->takes_nulls,
-                 .volatility = member->volatility},
-        .kind = ROUTINE_FUNCTION,
-        .schema = installed->schema,
-        .library = member->sql == NULL ? installed->name : NULL,
-        .body = member->sql == NULL ? member->symbol : member->sql,
-        .returns_set = member->returns_set,
-        .cost = member->sql == NULL ? 1 : 0,
-        .parallel = 's'};
+    struct user_function function = {.func = {.name = member->name,
+                                              .result = own_type(in, member->result),
+                                              .strict = !member->takes_nulls,
+                                              .volatility = member->volatility},
+                                     .kind = ROUTINE_FUNCTION,
+                                     .schema = installed->schema,
+                                     .library = member->sql == NULL ? installed->name : NULL,
+                                     .body = member->sql == NULL ? member->symbol : member->sql,
+                                     .returns_set = member->returns_set,
+                                     .cost = member->sql == NULL ? 1 : 0,
+                                     .parallel = 's'};
     struct user_parameter *parameters =
         arena_array(cx->arena, struct user_parameter, FUNC_ARGS_DECLARED_MAX);
     unsigned count = 0;
     for (; count < FUNC_ARGS_DECLARED_MAX && member->args[count] != NULL; count++) {
         const char *name = member->arg_names[count];
-        parameters[count] =
-            (struct user_parameter){.name = name != NULL ? name : "",
-                                    .type = member_types_own(in->types, member->args[count]),
-                                    .mode = PARAMETER_IN};
+        parameters[count] = (struct user_parameter){.name = name != NULL ? name : "",
+                                                    .type = own_type(in, member->args[count]),
+                                                    .mode = PARAMETER_IN};
     }
     for (unsigned i = count - member->column_count; i < count; i++) {
         parameters[i].mode = PARAMETER_OUT;
@@ -145,13 +151,34 @@ add_function(const struct installer *in, const struct extension_function *member
 }
 
 static enum status
+add_composite(const struct installer *in, const struct type *model,
+              const struct type **type_out)
+{
+    struct sql_context *cx = session_context(in->session);
+    const uint32_t schema = in->installed->schema;
+    struct new_column *fields = arena_array(cx->arena, struct new_column, model->field_count);
+    const struct table_def *relation;
+    bool taken;
+    for (unsigned i = 0; i < model->field_count; i++) {
+        const struct type_field *field = &model->fields[i];
+        fields[i] = (struct new_column){.name = field->name, .type = field->type, .typmod = -1};
+    }
+    TRY(ddl__check_free_name(in->session, schema, model->name, false, NULL, &taken));
+    TRY(catalog_add_composite(cx, schema, model->name, fields, model->field_count));
+    TRY(catalog_find_table_in(cx, schema, model->name, &relation));
+    *type_out = catalog_row_type(cx, relation);
+    return STATUS_OK;
+}
+
+static enum status
 add_type(struct installer *in, const struct type *model)
 {
     struct sql_context *cx = session_context(in->session);
     struct installed_extension *installed = in->installed;
     const struct type **type = &in->types.items[in->types.count++];
     TRY(ddl__check_free_type(cx, installed->schema, model->name));
-    TRY(catalog_add_member_type(cx, installed->schema, model, type));
+    TRY(type_is_composite(model) ? add_composite(in, model, type)
+                                 : catalog_add_member_type(cx, installed->schema, model, type));
     installed->members[installed->member_count++] = (*type)->oid;
     return STATUS_OK;
 }

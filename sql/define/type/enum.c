@@ -223,6 +223,18 @@ move_composite(struct sql_session *session, const struct table_def *relation, ui
 }
 
 enum status
+ddl__move_type(struct sql_session *session, const struct type *type, uint32_t schema,
+               const char *name)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *relation;
+    TRY(ddl__check_free_type(cx, schema, name));
+    TRY(find_relation(cx, type, &relation));
+    return relation != NULL ? move_composite(session, relation, schema, name)
+                            : catalog_move_type(cx, type, schema, name);
+}
+
+enum status
 statement_move_type(struct sql_session *session, struct run *run, struct sql_sink *sink,
                     struct sql_result *result)
 {
@@ -232,7 +244,6 @@ statement_move_type(struct sql_session *session, struct run *run, struct sql_sin
     struct sql_context *cx = session_context(session);
     const char *name = ast->new_name != NULL ? ast->new_name : ast->type.name;
     const struct type *type;
-    const struct table_def *relation;
     uint32_t schema;
     TRY(ddl_find_type(cx, &ast->type, &type));
     if (ast->is_domain && type->base == NULL) {
@@ -254,8 +265,5 @@ statement_move_type(struct sql_session *session, struct run *run, struct sql_sin
             return STATUS_OK;
         }
     }
-    TRY(ddl__check_free_type(cx, schema, name));
-    TRY(find_relation(cx, type, &relation));
-    return relation != NULL ? move_composite(session, relation, schema, name)
-                            : catalog_move_type(cx, type, schema, name);
+    return ddl__move_type(session, type, schema, name);
 }

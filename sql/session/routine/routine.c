@@ -413,7 +413,7 @@ run_batch_of_one(const struct func_call *outer, struct routine_call *inner)
     return STATUS_OK;
 }
 
-/* A function of an extension runs no statement, so it needs no context of its own. */
+/* Only a function that returns a set runs statements, and needs a context of its own. */
 static enum status
 run_code(struct func_call *call, struct routine_call *inner)
 {
@@ -421,6 +421,9 @@ run_code(struct func_call *call, struct routine_call *inner)
     const struct extension_function *code = inner->routine->code;
     if (code != NULL && code->batch != NULL) {
         return run_batch_of_one(call, inner);
+    }
+    if (code != NULL && code->rows != NULL) {
+        return visit(call->cx, inner, routine_code__run);
     }
     if (code == NULL || code->run == NULL) {
         return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -436,8 +439,11 @@ static enum status
 call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
             const struct run *run, struct row_taker *rows, struct value *result_out)
 {
-    struct routine_call inner = {
-        .args = args, .result_arena = call->arena, .result.is_null = true, .rows = rows};
+    struct routine_call inner = {.args = args,
+                                 .callee = call->callee,
+                                 .result_arena = call->arena,
+                                 .result.is_null = true,
+                                 .rows = rows};
     struct routine_key key = {.oid = oid, .is_ascii = call->is_ascii};
     key.instance = call->callee != NULL && call->callee->declared != NULL ? call->callee : NULL;
     TRY(get_routine(call->cx, &key, &inner.routine));

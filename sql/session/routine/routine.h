@@ -50,7 +50,8 @@ struct routine_call {
     struct sql_session *session;
     struct routine *routine;
     const struct value *args;
-    struct trigger_call *trigger; /* in place of arguments and result; else NULL */
+    const struct user_function *callee; /* as the binder has chosen it; may be NULL */
+    struct trigger_call *trigger;       /* in place of arguments and result; else NULL */
     struct arena *result_arena;
     struct value result;       /* NULL until routine__give() */
     struct row_taker *rows;    /* of a set-returning function */
@@ -188,3 +189,6 @@ MUST_CHECK enum status routine__renew_snapshot(struct sql_session *session, stru
 MUST_CHECK enum status routine_sql__read(struct sql_session *session, struct routine *routine);
 MUST_CHECK enum status routine_sql__check(struct routine_call *call);
 MUST_CHECK enum status routine_sql__run(struct routine_call *call);
+
+/* ---- routine_code.c: functions of extensions that return a set ---- */
+MUST_CHECK enum status routine_code__run(struct routine_call *call);
