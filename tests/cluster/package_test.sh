@@ -122,11 +122,15 @@ maintainer_script rustydb postinst configure || fail "postinst again: $(cat "$WO
 equal "the chosen version" "$MACHINE/opt/rustydb/0.6.2" "$(readlink "$MACHINE/opt/rustydb/current")"
 grep -q "listen_port = $P" "$INSTANCE/conf/rustydb.toml" || fail "postinst replaced the configuration"
 
-# In place: the same process reports twice that it is ready, and never that it stops.
+# In place: the same process reports twice that it is ready, and never that it stops. A client stays.
+open_session 1 "$P"
+expect 1 "SET work_mem = '7MB'" SET
 pid=$(cat "$INSTANCE/run/rustydb.pid")
 timeout 100 "$BIN/rusty-db-cluster" upgrade --rollback --accept-downtime >"$WORK/rollback" 2>&1 || fail "$(cat "$WORK/rollback")"
 wait_for 30 version_is 0.6.1
 wait_for 30 events_are "$pid" "READY=1 READY=1"
+expect 1 "SHOW work_mem" "work_mem; 7MB"
+close_session 1
 equal "the data" 42 "$(must "$P" 'SELECT n FROM kept')"
 
 # All of that was routine: the guide's search for errors finds nothing, and the slow query is there.

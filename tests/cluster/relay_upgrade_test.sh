@@ -3,10 +3,13 @@
 "$(dirname "$0")/../releases/build_first.sh" || exit
 source "$(dirname "$0")/lib.sh"
 BIN=$BUILD/releases/0.6.0/bin up 2
-replica=$(node_names | grep -vx "$(primary_name)")
+old=$(primary_name)
+replica=$(node_names | grep -vx "$old")
 cluster local stop "$replica" --dir "$DIR" >/dev/null || fail "stopping $replica"
 cluster local start "$replica" --dir "$DIR" >/dev/null || fail "starting $replica"
 wait_for 30 all_healthy
+# A slow restart costs the primary its majority, and either node may win the election.
+primary_is "$old" || cluster switchover --from "$replica" --to "$old" --allow-older >/dev/null || fail "switchover to $old"
 
 converse() {
     PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
@@ -26,7 +29,6 @@ equal "a PREPARE behind a SET" "1 2 C[SET] 1 2 C[PREPARE] 1 2 C[DELETE 0] 1 2 C[
         "P DELETE FROM public.kept" R "P EXECUTE v" R S)"
 
 # A router of 0.6.0 passes on the bytes behind a Close, so the primary must not take them for a router's.
-old=$(primary_name)
 cluster --switchover --from "$old" --to "$replica" --dir "$DIR" >/dev/null || fail "switchover to $replica"
 replica=$old
 equal "the option of a router from its client" f "$(PGOPTIONS='-c _pq_.rustydb.tls=on' must "$(port_of "$replica")" \
