@@ -1,8 +1,9 @@
 /* join_loop.c: nested loop: for each row of the left side the right side is run again, with the
  * row's values as parameters; a right side that needs none is run once and its rows are kept.
  * They are also kept for as long as the following rows of the left side have the same values.
+ * A merge join is such a loop whose right side is read through a cursor.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/exec/exec_internal.h"
+#include "sql/exec/merge_cursor.h"
 
 #define KEPT_BYTES_MAX ((size_t)64 << 10) /* of the inner rows for one set of parameters */
 
@@ -14,6 +15,7 @@ struct nest_loop_node {
     bool is_keeping; /* the inner rows of this outer row, for the next one */
     size_t kept_bytes;
     struct rows inner;
+    struct merge_cursor merge;
     uint32_t inner_next;        /* kept rows: the next to look at */
     struct vector *set_vectors; /* parameters of the outer batch's rows */
     struct scratch outer_scratch;
@@ -32,6 +34,7 @@ nest_loop_open(struct node *node)
     loop->set_vectors = arena_array(arena, struct vector, MAX(plan->join.set_count, 1U));
     loop->pair.column_count = plan->column_count;
     loop->pair.columns = arena_array(arena, struct vector, MAX(plan->column_count, 1U));
+    loop->merge.join = node;
     rows__init(&loop->inner, node->ex, plan->right->types, plan->right->column_count);
     return STATUS_OK;
 }
@@ -41,6 +44,7 @@ nest_loop_close(struct node *node)
 {
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
     rows__deinit(&loop->inner);
+    merge_cursor__deinit(&loop->merge);
     scratch__deinit(&loop->outer_scratch);
     scratch__deinit(&loop->pair_scratch);
 }
@@ -51,6 +55,7 @@ nest_loop_restart(struct node *node)
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
     exec__restart(node->left);
     loop->outer = NULL;
+    loop->merge.is_started = false;
     loop->ended = loop->kept = loop->inner_open = loop->is_keeping = false;
     loop->selected_count = loop->selected_at = 0;
     rows__reset(&loop->inner);
@@ -121,18 +126,16 @@ repeats_params(const struct nest_loop_node *loop, unsigned row)
 
 /* More rows than a batch holds are not kept: to find them costs little beside reading them. */
 static enum status
-keep_for_next_row(struct nest_loop_node *loop, const struct batch *batch)
+keep_for_next_row(struct nest_loop_node *loop, const struct vector *columns, unsigned count)
 {
-    if (batch == NULL) {
+    if (count == 0) {
         loop->kept = true;
         return STATUS_OK;
     }
-    loop->kept_bytes +=
-        vectors__bytes(batch->columns, loop->inner.column_count, batch->row_count);
-    loop->is_keeping = loop->inner.count + batch->row_count <= BATCH_ROWS_MAX &&
-                       loop->kept_bytes <= KEPT_BYTES_MAX;
-    return loop->is_keeping ? rows__append(&loop->inner, batch->columns, batch->row_count)
-                            : STATUS_OK;
+    loop->kept_bytes += vectors__bytes(columns, loop->inner.column_count, count);
+    loop->is_keeping =
+        loop->inner.count + count <= BATCH_ROWS_MAX && loop->kept_bytes <= KEPT_BYTES_MAX;
+    return loop->is_keeping ? rows__append(&loop->inner, columns, count) : STATUS_OK;
 }
 
 static enum status
@@ -155,6 +158,10 @@ open_inner(struct nest_loop_node *loop)
         rows__reset(&loop->inner);
         loop->kept_bytes = 0;
     }
+    if (plan_node_merges(plan)) {
+        merge_cursor__move(&loop->merge, &loop->set_vectors[0], loop->outer_row);
+        return STATUS_OK;
+    }
     for (unsigned i = 0; i < plan->join.set_count; i++) {
         exec__set_param(node->ex, plan->join.sets[i].param_no, &loop->set_vectors[i],
                         loop->outer_row);
@@ -169,6 +176,19 @@ batch_rows(const struct node *node)
     return node->plan->join.is_paced ? 1 : BATCH_ROWS_MAX;
 }
 
+static enum status
+read_right(struct node *node, struct vector *columns_out, unsigned *count_out)
+{
+    const unsigned column_count = node->plan->right->column_count;
+    struct batch *batch;
+    TRY(exec__next(node->right, &batch));
+    *count_out = batch == NULL ? 0 : batch->row_count;
+    if (batch != NULL && column_count > 0) {
+        memcpy(columns_out, batch->columns, column_count * sizeof(*columns_out));
+    }
+    return STATUS_OK;
+}
+
 /* Inner rows for the outer one, behind the outer columns; row_count 0 at the end. */
 static enum status
 next_inner(struct nest_loop_node *loop)
@@ -178,13 +198,10 @@ next_inner(struct nest_loop_node *loop)
     unsigned right_count = node->plan->right->column_count;
     struct vector *columns = loop->pair.columns + left_count;
     if (!loop->kept) {
-        struct batch *batch;
-        TRY(exec__next(node->right, &batch));
-        loop->pair.row_count = batch == NULL ? 0 : batch->row_count;
-        if (batch != NULL && right_count > 0) {
-            memcpy(columns, batch->columns, right_count * sizeof(*columns));
-        }
-        return loop->is_keeping ? keep_for_next_row(loop, batch) : STATUS_OK;
+        unsigned *count = &loop->pair.row_count;
+        TRY(plan_node_merges(node->plan) ? merge_cursor__next(&loop->merge, columns, count)
+                                         : read_right(node, columns, count));
+        return loop->is_keeping ? keep_for_next_row(loop, columns, *count) : STATUS_OK;
     }
     unsigned count = MIN(loop->inner.count - loop->inner_next, batch_rows(node));
     for (unsigned i = 0; count > 0 && i < right_count; i++) {

@@ -25,6 +25,18 @@ is_exact(const struct expr *expr)
             type_is_integer(expr->args[1]->type));
 }
 
+struct expr *
+plan__equated_column(const struct expr *condition, const struct expr *column)
+{
+    if (!is_exact(condition) || !is_own_column(condition->args[0]) ||
+        !is_own_column(condition->args[1])) {
+        return NULL;
+    }
+    return expr_equal(condition->args[0], column)   ? condition->args[1]
+           : expr_equal(condition->args[1], column) ? condition->args[0]
+                                                    : NULL;
+}
+
 /* Does `expr` say what value the column has? NULL: no. The value reads no row of this query. */
 static struct expr *
 value_of(const struct expr *expr, const struct expr *column)

@@ -150,7 +150,7 @@ write_join(struct explainer *e, const struct plan_node *node)
                        explain__scalar(e, node->join.right_keys[i], &right));
     }
     add_conditions(e, &others, node->join.on, &both, &keys);
-    write_conditions(e, "Hash Cond", &keys);
+    write_conditions(e, plan_node_merges(node) ? "Merge Cond" : "Hash Cond", &keys);
     write_conditions(e, "Join Filter", &others);
 }
 

@@ -68,11 +68,14 @@ name_operator(struct arena *arena, const struct plan_node *node, struct operator
     head->title = head->type =
         scans_transition(node) ? "Named Tuplestore Scan" : node_types[node->kind];
     if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
+        const char *method = node->kind == PLAN_HASH_JOIN ? "Hash" : head->type;
+        if (plan_node_merges(node)) {
+            head->title = head->type = "Merge Join";
+            method = "Merge";
+        }
         head->join = joins[node->join.kind];
         if (node->join.kind != JOIN_INNER && node->join.kind != JOIN_CROSS) {
-            head->title =
-                arena_printf(arena, "%s %s Join",
-                             node->kind == PLAN_HASH_JOIN ? "Hash" : head->type, head->join);
+            head->title = arena_printf(arena, "%s %s Join", method, head->join);
         }
     } else if (node->kind == PLAN_DISTINCT && node->distinct.key_count > 0) {
         head->title = head->type = "Unique";

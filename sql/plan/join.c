@@ -127,6 +127,21 @@ hash_keys(const struct join_request *request, bool *taken, struct plan_node *nod
     return STATUS_OK;
 }
 
+static enum status
+make_merge(const struct join_request *request, const struct merge_way *way, struct rel *rel_out)
+{
+    struct join_request of_key = *request;
+    bool *taken = arena_array(request->pl->cx->arena, bool, request->count);
+    of_key.right = way->inner;
+    of_key.conds += way->condition_no;
+    of_key.count = 1;
+    *rel_out = start_join(request, PLAN_NEST_LOOP, way->inner);
+    rel_out->node->join.descends = way->descends;
+    TRY(hash_keys(&of_key, taken + way->condition_no, rel_out->node));
+    TRY(set_loop_params(request, way->inner, rel_out));
+    return residual(request, taken, rel_out);
+}
+
 /* A semi or anti join gives the columns of its left side. */
 static void
 hide_right(const struct join_request *request, struct rel *rel)
@@ -173,6 +188,8 @@ make_join(const struct join_request *request, const struct path *path, struct re
     struct join_request swapped = *request;
     swapped.left = request->right;
     swapped.right = request->left;
+    const struct merge_way merge =
+        merge_join__plan(request->pl, path, request->conds, request->count);
     enum status status = STATUS_OK;
     switch (path->method) {
     case JOIN_BY_HASH:
@@ -185,10 +202,12 @@ make_join(const struct join_request *request, const struct path *path, struct re
         status = make_loop(request, rel_out);
         break;
     case JOIN_BY_INDEX:
-        status = make_index_loop(request, rel_out);
+        status = merge.inner != NULL ? make_merge(request, &merge, rel_out)
+                                     : make_index_loop(request, rel_out);
         break;
     case JOIN_BY_PART:
-        status = make_part_loop(request, path->inner, rel_out);
+        status = merge.inner != NULL ? make_merge(request, &merge, rel_out)
+                                     : make_part_loop(request, path->inner, rel_out);
         break;
     case JOIN_BY_ASKING:
         status = make_filter(request, rel_out);
@@ -533,26 +552,62 @@ plan_part(struct planner *pl, const struct parts *parts, unsigned no, struct con
     return STATUS_OK;
 }
 
-/* Another way to have the rows of one part: in ORDER BY's order, by an index. */
-static enum status
-order_part(struct planner *pl, struct join_search *search)
+/* A column of the part that all rows of the result have equal to the first key of ORDER BY. */
+static struct expr *
+stand_in_for_key(const struct planner *pl, const struct conjuncts *conds,
+                 const struct rel *part)
 {
-    struct rel *ordered = arena_new(pl->cx->arena, struct rel);
-    unsigned range_no = plan__order_range(pl);
-    for (unsigned i = 0; i < search->count; i++) {
-        const struct rel *part = &search->parts[i];
-        const bool has_key = range_no < RANGES_MAX && (part->mask >> range_no & 1) != 0;
-        if (has_key && part->test == NULL && part->option == NULL &&
-            (part->is_leaf || part->source != NULL)) {
-            TRY(part->is_leaf ? plan__scan_in_order(pl, part, ordered)
-                              : loop_part__in_order(pl, part, ordered));
-            search->ordered = ordered->ordered ? ordered : NULL;
-            search->ordered_no = i;
+    const struct expr *key = pl->query->targets[pl->query->sort_keys[0].target_no].expr;
+    for (unsigned i = 0; pl->may_segment && i < conds->count; i++) {
+        struct expr *column =
+            conds->list[i].inside == 0 ? plan__equated_column(conds->list[i].expr, key) : NULL;
+        if (column != NULL && (expr__mask(column) & part->mask) != 0) {
+            return column;
         }
     }
-    if (search->ordered != NULL) { /* its cost may be that of its first rows only */
-        const double whole = search->parts[search->ordered_no].node->cost;
-        ordered->node->cost = MAX(ordered->node->cost, whole + 1);
+    return NULL;
+}
+
+/* Another way to have the rows of a part: in ORDER BY's order, by an index. */
+static enum status
+order_part(struct planner *pl, const struct rel *part, struct rel *rel_out)
+{
+    if (part->test != NULL || part->option != NULL ||
+        (!part->is_leaf && part->source == NULL)) {
+        return STATUS_OK;
+    }
+    TRY(part->is_leaf ? plan__scan_in_order(pl, part, rel_out)
+                      : loop_part__in_order(pl, part, rel_out));
+    if (rel_out->ordered > 0) { /* its cost may be that of its first rows only */
+        rel_out->node->cost = MAX(rel_out->node->cost, part->node->cost + 1);
+    }
+    return STATUS_OK;
+}
+
+/* A column that equals the key serves only if the key itself cannot, for it may begin with many
+ * values that the key does not have. */
+static enum status
+order_parts(struct planner *pl, struct join_search *search)
+{
+    const unsigned range_no = plan__order_range(pl);
+    search->ordered = arena_array(pl->cx->arena, struct rel, search->count);
+    for (unsigned i = 0; range_no < RANGES_MAX && i < search->count; i++) {
+        if ((search->parts[i].mask >> range_no & 1) != 0) {
+            TRY(order_part(pl, &search->parts[i], &search->ordered[i]));
+            if (search->ordered[i].ordered > 0) {
+                return STATUS_OK;
+            }
+        }
+    }
+    for (unsigned i = 0; range_no < RANGES_MAX && i < search->count; i++) {
+        struct expr *stand_in = stand_in_for_key(pl, search->conds, &search->parts[i]);
+        if (stand_in != NULL) {
+            const struct planner before = *pl;
+            plan__want_order_of(pl, stand_in, pl->query->sort_keys[0].descending);
+            const enum status status = order_part(pl, &search->parts[i], &search->ordered[i]);
+            plan__want_order_as(pl, &before);
+            TRY(status);
+        }
     }
     return STATUS_OK;
 }
@@ -565,7 +620,7 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
     const struct path *path;
     search.between = arena_array(pl->cx->arena, struct conjunct, MAX(conds->count, 1U));
     if (pl->wants_order != ORDER_ANY) {
-        TRY(order_part(pl, &search));
+        TRY(order_parts(pl, &search));
     }
     TRY(path__search(&search, &path));
     TRY(make_path(pl, path, conds, rel_out));

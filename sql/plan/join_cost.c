@@ -78,18 +78,30 @@ distinct_values(const struct planner *pl, const struct expr *expr)
 }
 
 static double
+share_of_pairs(const struct join_sides *sides, const struct expr *condition)
+{
+    bool flipped;
+    double values = 0;
+    if (condition->kind == EXPR_OR) {
+        double none = 1;
+        for (unsigned i = 0; i < condition->arg_count; i++) {
+            none *= 1 - share_of_pairs(sides, condition->args[i]);
+        }
+        return 1 - none;
+    }
+    if (path__is_hash_key(sides->left->mask, sides->right->mask, condition, &flipped)) {
+        values = MAX(distinct_values(sides->pl, condition->args[0]),
+                     distinct_values(sides->pl, condition->args[1]));
+    }
+    return values >= 1 ? 1 / values : plan__selectivity(sides->pl, condition);
+}
+
+static double
 join_rows(const struct join_sides *sides)
 {
     double left = sides->left->rows, right = sides->right->node->rows, rows = left * right;
     for (unsigned i = 0; i < sides->count; i++) {
-        const struct expr *expr = sides->conds[i].expr;
-        bool flipped;
-        double values = 0;
-        if (path__is_hash_key(sides->left->mask, sides->right->mask, expr, &flipped)) {
-            values = MAX(distinct_values(sides->pl, expr->args[0]),
-                         distinct_values(sides->pl, expr->args[1]));
-        }
-        rows *= values >= 1 ? 1 / values : plan__selectivity(sides->pl, expr);
+        rows *= share_of_pairs(sides, sides->conds[i].expr);
     }
     rows = sides->kind == JOIN_INNER ? rows : MAX(rows, left);
     return MAX(sides->kind == JOIN_FULL ? MAX(rows, right) : rows, 1);
@@ -123,8 +135,8 @@ test_rows(const struct join_sides *sides)
     return MAX(sides->left->rows * (sides->kind == JOIN_SEMI ? share : 1 - share), 1);
 }
 
-static bool
-has_hash_key(const struct join_sides *sides)
+bool
+path__has_hash_key(const struct join_sides *sides)
 {
     bool flipped;
     for (unsigned i = 0; i < sides->count; i++) {
@@ -150,7 +162,7 @@ price_hash(const struct join_sides *sides, struct path *path)
         (keeps_left ? left->cost : right->cost + left->start) + build * HASH_BUILD_COST;
     path->cost = left->cost + right->cost + build * HASH_BUILD_COST + probe * HASH_PROBE_COST +
                  path->rows * PAIR_COST;
-    if (!has_hash_key(sides)) {
+    if (!path__has_hash_key(sides)) {
         path->cost += build * probe * PAIR_COST;
     }
     path->ordered = 0; /* beyond its memory it joins in parts */
@@ -254,7 +266,7 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
     if (price_index(sides, &path)) {
         ways_out[count++] = path;
     }
-    bool needs_loop = !has_hash_key(sides) && sides->kind != JOIN_FULL;
+    bool needs_loop = !path__has_hash_key(sides) && sides->kind != JOIN_FULL;
     if (needs_loop || (sides->kind != JOIN_FULL && gives_one_row(sides->right->node))) {
         path.method = JOIN_BY_LOOP;
         price_loop(sides, false, &path);

@@ -162,8 +162,8 @@ begin(const struct join_search *search, unsigned part, struct best *best)
 {
     struct path path = path__of_rel(first_form(search, part));
     keep_better(search->pl, &path, best);
-    if (search->ordered != NULL && search->ordered_no == part) {
-        path = path__of_rel(search->ordered);
+    if (search->ordered != NULL && search->ordered[part].ordered > 0) {
+        path = path__of_rel(&search->ordered[part]);
         keep_better(search->pl, &path, best);
     }
 }

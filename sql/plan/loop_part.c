@@ -127,19 +127,21 @@ forget_parameters(struct outer_refs *outer, unsigned first, unsigned end)
 
 /* A failure only rules this way out. A cancel or a lack of memory shows again at the next step
  * of planning. */
-static const struct rel *
-plan_trial(const struct join_sides *sides, const struct trial *trial)
+struct rel *
+loop_part__with(struct planner *pl, uint64_t left, const struct rel *part,
+                const struct expr *const *conditions, unsigned count)
 {
-    struct planner *pl = sides->pl;
-    const struct part_source *source = sides->right->source;
     struct arena *arena = pl->cx->arena;
-    struct outer_row row = {.pl = pl, .mask = sides->left->mask};
-    struct conjuncts conds = copy_conditions(pl, &source->conds);
+    struct from_item table = {.range_no = part->range_no};
+    struct from_item *item = part->source != NULL ? part->source->item : &table;
+    struct outer_row row = {.pl = pl, .mask = left};
+    struct conjuncts conds =
+        copy_conditions(pl, part->source != NULL ? &part->source->conds : &part->own);
     const unsigned first_param = pl->plan->param_count;
-    for (unsigned i = 0; i < trial->count; i++) {
+    for (unsigned i = 0; i < count; i++) {
         conjuncts__add(
             pl, &conds,
-            expr_copy(&(struct tree_copy){arena, as_parameter, &row}, trial->keys[i], 0));
+            expr_copy(&(struct tree_copy){arena, as_parameter, &row}, conditions[i], 0));
     }
     const struct planner before = *pl;
     const size_t size = pl->query->range_count * sizeof(*pl->total_rows);
@@ -148,22 +150,33 @@ plan_trial(const struct join_sides *sides, const struct trial *trial)
     diag_clear(&ignored);
     pl->cx->diag = &ignored;
     pl->total_rows = memcpy(arena_alloc(arena, size), before.total_rows, size);
-    pl->wants_order = ORDER_ANY;
-    pl->rows_wanted = 0;
     pl->runs_once = false;
-    const enum status status = plan__group(pl, &source->item, 1, &conds, rel);
+    const enum status status = plan__group(pl, &item, 1, &conds, rel);
     pl->cx->diag = diag;
     pl->total_rows = before.total_rows;
-    pl->wants_order = before.wants_order;
-    pl->rows_wanted = before.rows_wanted;
     pl->runs_once = before.runs_once;
     forget_parameters(&pl->outer, first_param, first_param + row.refs.count);
-    if (status != STATUS_OK || rel->loop.count > 0 ||
-        rel->node->cost > sides->right->node->cost * COST_SHARE_MAX) {
+    if (status != STATUS_OK || rel->loop.count > 0) {
         return NULL;
     }
     rel->loop = row.refs;
     return rel;
+}
+
+static const struct rel *
+plan_trial(const struct join_sides *sides, const struct trial *trial)
+{
+    struct planner *pl = sides->pl;
+    const enum wanted_order order = pl->wants_order;
+    const double rows_wanted = pl->rows_wanted;
+    pl->wants_order = ORDER_ANY;
+    pl->rows_wanted = 0;
+    const struct rel *rel =
+        loop_part__with(pl, sides->left->mask, sides->right, trial->keys, trial->count);
+    pl->wants_order = order;
+    pl->rows_wanted = rows_wanted;
+    return rel != NULL && rel->node->cost <= sides->right->node->cost * COST_SHARE_MAX ? rel
+                                                                                       : NULL;
 }
 
 static bool
@@ -171,7 +184,10 @@ may_pay(const struct join_sides *sides)
 {
     const struct planner *pl = sides->pl;
     const struct path *left = sides->left;
-    const double loops = left->rows * plan__share_read(pl, left->rows, left->ordered);
+    /* Without a hash key, the other way meets all rows of the part for each of the left. */
+    const double loops = path__has_hash_key(sides)
+                             ? left->rows * plan__share_read(pl, left->rows, left->ordered)
+                             : 0;
     return sides->right->node->cost > (loops + 2) * 2 * LOOP_LOOK_UP_COST;
 }
 

@@ -312,6 +312,7 @@ struct plan_node {
             struct px *on;          /* what the keys do not say */
             bool is_paced;          /* one pair of rows at a time */
             enum join_side waiting; /* it runs only if the other side has a row */
+            bool descends;          /* the key of a merge join */
             unsigned key_count;
             struct px **left_keys, **right_keys;
         } join;
@@ -386,6 +387,13 @@ static inline bool
 plan_node_changes(const struct plan_node *node)
 {
     return node->kind >= PLAN_INSERT;
+}
+
+/* A loop with a key, a column on each side, is a merge join: merge_join.c. */
+static inline bool
+plan_node_merges(const struct plan_node *node)
+{
+    return node->kind == PLAN_NEST_LOOP && node->join.key_count > 0;
 }
 
 /* The time zone in which values of two types are compared (sql/types/cross_type.h). */

@@ -86,6 +86,34 @@ plan__want_order(struct planner *pl)
     pl->wants_order = pl->order_keys > 0 ? ORDER_WELCOME : ORDER_ANY;
 }
 
+void
+plan__want_order_of(struct planner *pl, struct expr *column, bool descends)
+{
+    struct arena *arena = pl->cx->arena;
+    struct query *copy = memcpy(arena_new(arena, struct query), pl->query, sizeof(*copy));
+    copy->targets = arena_new(arena, struct target);
+    copy->targets[0] = (struct target){.expr = column};
+    copy->sort_keys = arena_new(arena, struct sort_key);
+    copy->sort_keys[0] = (struct sort_key){.descending = descends, .nulls_first = descends};
+    copy->target_count = copy->sort_count = 1;
+    copy->group_count = copy->window_count = copy->distinct_on_count = 0;
+    copy->has_aggregates = copy->has_set_calls = copy->distinct = copy->with_ties = false;
+    copy->having = NULL;
+    pl->query = copy;
+    pl->order_keys = 1;
+    pl->may_segment = true;
+}
+
+void
+plan__want_order_as(struct planner *pl, const struct planner *before)
+{
+    pl->query = before->query;
+    pl->wants_order = before->wants_order;
+    pl->rows_wanted = before->rows_wanted;
+    pl->order_keys = before->order_keys;
+    pl->may_segment = before->may_segment;
+}
+
 bool
 plan__is_final_order(const struct planner *pl, unsigned ordered)
 {

@@ -53,12 +53,27 @@ double path__price(const struct planner *pl, const struct path *path);
  * argument is of `right`. */
 bool path__is_hash_key(uint64_t left, uint64_t right, const struct expr *expr,
                        bool *flipped_out);
+bool path__has_hash_key(const struct join_sides *sides);
 
 /* ---- loop_part.c ---- */
 /* The right side for one row of the left, with the conditions of the join that it takes. NULL:
  * no index makes that much cheaper than all of its rows. */
 const struct rel *loop_part__plan(const struct join_sides *sides);
 bool loop_part__takes(uint64_t left, uint64_t right, const struct expr *condition);
+/* A table or a part that has a source, planned again with further conditions, in which the
+ * columns of `left` are parameters. NULL: that failed. */
+struct rel *loop_part__with(struct planner *pl, uint64_t left, const struct rel *part,
+                            const struct expr *const *conditions, unsigned count);
+
+/* ---- merge_join.c ---- */
+struct merge_way {
+    const struct rel *inner; /* runs in the place of the right side; NULL: there is no merge */
+    unsigned condition_no;   /* which has the key */
+    bool descends;
+};
+/* A better way to run the loop that `path` ends with. `conds` are those of that join. */
+struct merge_way merge_join__plan(struct planner *pl, const struct path *path,
+                                  const struct conjunct *conds, unsigned count);
 
 /* ---- join_order.c ---- */
 #define PARTS_SEARCHED 10U /* in all orders */
@@ -66,10 +81,8 @@ struct join_search {
     struct planner *pl;
     unsigned count;
     const struct rel *parts;
-    const struct rel
-        *ordered; /* another way to have the rows of part `ordered_no`, in the order
-                                  of ORDER BY; NULL: none */
-    unsigned ordered_no;
+    /* By part: another way to have its rows, in ORDER BY's order, unless `ordered` is 0. */
+    struct rel *ordered;
     const struct conjuncts *conds;
     struct conjunct *between; /* room for all of them */
 };

@@ -272,6 +272,10 @@ enum table_lock_mode plan__lock_mode(const struct planner *pl, unsigned range_no
 double plan__rows_wanted(const struct planner *pl);
 /* Sets the planner's wants_order, rows_wanted, order_keys and may_segment. */
 void plan__want_order(struct planner *pl);
+/* Makes the planner want the first rows of a part in the order of one column, as if the query
+ * had no other clauses. The second function undoes that. */
+void plan__want_order_of(struct planner *pl, struct expr *column, bool descends);
+void plan__want_order_as(struct planner *pl, const struct planner *before);
 /* Are rows of FROM with this rel.ordered the result's, in its order? */
 bool plan__is_final_order(const struct planner *pl, unsigned ordered);
 /* The share of these rows of FROM that is read, if they need no sort as a whole. */
@@ -423,6 +427,8 @@ bool plan__is_hashable(const struct expr *expr);
 bool plan__types_hash(const struct type *a, const struct type *b);
 
 /* ---- equal.c ---- */
+/* The other column, if the condition says that two are equal which sort alike; else NULL. */
+struct expr *plan__equated_column(const struct expr *condition, const struct expr *column);
 /* A column that equals one whose value is known gets a condition of its own, in the place of
  * the one that links the two. */
 void plan__spread_values(struct planner *pl, struct conjuncts *conds);

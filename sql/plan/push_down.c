@@ -136,6 +136,20 @@ ask(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
+/* An operand that reads no row, as in "a = 1 OR a = $1 + 1", fails for all rows or for none. */
+static bool
+may_fail_by_row(const struct expr *condition)
+{
+    if (condition->kind != EXPR_AND && condition->kind != EXPR_OR) {
+        return !expr_is_leakproof(condition);
+    }
+    bool may = false;
+    for (unsigned i = 0; !may && i < condition->arg_count; i++) {
+        may = may_fail_by_row(condition->args[i]);
+    }
+    return may;
+}
+
 /* Rows that the condition drops must have no part in those that stay. */
 static bool
 takes(const struct query *query, const struct expr *condition, bool *needs_groups_out)
@@ -149,7 +163,7 @@ takes(const struct query *query, const struct expr *condition, bool *needs_group
         return false;
     }
     /* Below a window the condition meets rows that another one on its result would drop. */
-    if (query->window_count > 0 && !expr_is_leakproof(condition) && !query_has_effects(query)) {
+    if (query->window_count > 0 && may_fail_by_row(condition) && !query_has_effects(query)) {
         return false;
     }
     expr_walk(condition, 0, ask, &question);

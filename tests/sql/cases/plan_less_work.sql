@@ -1,4 +1,4 @@
--- Plans that read less: outer joins in any order, skip scans, merged partitions, and loops that do not repeat a look-up.
+-- Plans that read less: outer joins in any order, skip scans, merged partitions, merge joins, and loops that do not repeat a look-up.
 \pset format unaligned
 \pset tuples_only on
 SET random_page_cost = 1.1;
@@ -34,6 +34,10 @@ SELECT within(300, 'SELECT t.*, name FROM takings t JOIN shop ON shop.id = t.sho
 \echo the order of a grouped view leads a join
 SELECT within(400, 'SELECT t.shop, a.name, b.town FROM takings t LEFT JOIN shop a ON a.id = t.shop + 1 JOIN shop b ON b.id = t.shop ORDER BY 1, 2 LIMIT 4');
 
+\echo a column that equals the key of ORDER BY gives the order
+SELECT within(1000, 'SELECT s.shop, count(*) FROM (SELECT DISTINCT ON (shop) shop FROM sale ORDER BY shop) s JOIN shop ON shop.id = s.shop JOIN sale a ON a.shop = shop.id OR a.id = shop.id GROUP BY 1 ORDER BY 1 DESC LIMIT 3');
+SELECT s.cents, s.id FROM sale s JOIN shop ON shop.town = s.cents AND s.id = shop.id ORDER BY s.cents DESC NULLS LAST, s.id LIMIT 3;
+
 \echo an inner join comes before the outer joins that are written first
 SELECT within(400, 'SELECT count(s.note), count(*) FROM shop a LEFT JOIN sale s ON s.shop = a.id JOIN shop b ON b.town = a.id OR b.id = a.id + 1 WHERE b.id = 9');
 SELECT a.id, s.id, b.id FROM shop a LEFT JOIN sale s ON s.shop = a.id AND s.cents = 21 JOIN shop b ON b.id = coalesce(s.cents, a.id) WHERE a.id < 5 ORDER BY 1;
@@ -48,6 +52,10 @@ SELECT a.id, l.n FROM shop a LEFT JOIN LATERAL (SELECT max(id) n FROM sale WHERE
 
 \echo an OR of a join reaches the indexes below a UNION ALL
 SELECT within(150, 'SELECT u.id FROM shop JOIN (SELECT id, shop FROM sale UNION ALL SELECT id, town FROM shop) u ON u.shop = shop.id OR u.id = shop.town WHERE shop.id = 1999 ORDER BY 1');
+SELECT within(400, 'SELECT count(*) FROM shop JOIN (SELECT id, shop FROM sale UNION ALL SELECT id, town FROM shop) u ON u.shop = shop.id OR u.id = shop.town + 1 WHERE shop.id + 0 = 1999');
+
+\echo an OR with computed values reaches the index below a window
+SELECT within(200, 'SELECT max(n) FROM (SELECT shop, rank() OVER (PARTITION BY shop ORDER BY cents) n FROM sale) r WHERE shop = 59 OR shop BETWEEN 87 AND 87 + 1');
 
 \echo a LEFT JOIN to groups that nobody reads
 SELECT within(50, 'SELECT count(name) FROM shop LEFT JOIN takings t ON t.shop = shop.id');
@@ -69,6 +77,42 @@ SELECT v, (l.*) FROM (VALUES (1.0), (1.00), (1.00), (NULL), (NULL), (2)) x (v)
 SELECT count(*), sum(l.id) FROM (VALUES (1500), (1500), (3), (3)) x (v), LATERAL (SELECT id FROM sale WHERE id <= v OFFSET 0) l;
 SELECT count(DISTINCT r) FROM (VALUES (1), (1), (1)) x (v), LATERAL (SELECT random() + v AS r OFFSET 0) l;
 SELECT count(*), min(name) FROM sale s JOIN shop ON shop.id = s.shop OR shop.id = s.cents + 1 WHERE shop.id = 65;
+
+\echo merge joins
+CREATE TABLE stock (item bigint, code text, amount numeric, note text);
+INSERT INTO stock SELECT nullif(CASE WHEN n < 600 THEN n / 3 - 20 WHEN n < 700 THEN n * 9 WHEN n < 3000 THEN 7000 ELSE 7000 + n END, 5),
+    'c' || n / 2, n / 2, repeat('x', 200) FROM generate_series(1, 9000) n;
+CREATE INDEX ON stock (item);
+CREATE INDEX ON stock (code);
+CREATE INDEX ON stock (amount);
+VACUUM ANALYZE stock;
+CREATE FUNCTION plan_of(query text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY EXECUTE 'EXPLAIN ' || query; END $$;
+SELECT bool_or(line LIKE '%Merge Join%') FROM plan_of('SELECT name, cents FROM sale JOIN shop ON shop.id = sale.shop ORDER BY sale.shop LIMIT 200') line;
+SELECT s.item, sale.id FROM stock s LEFT JOIN sale ON sale.id = s.item ORDER BY s.item, s.amount LIMIT 9 OFFSET 58;
+SELECT s.item, sale.id FROM stock s LEFT JOIN sale ON sale.id = s.item AND sale.cents <> s.amount ORDER BY s.item DESC LIMIT 6;
+SELECT sale.id, s.amount FROM sale JOIN stock s ON s.item = sale.id AND s.amount > sale.cents ORDER BY sale.id, 2 LIMIT 5 OFFSET 2;
+SELECT sale.id, count(*) FROM sale JOIN stock s ON s.item = sale.id GROUP BY 1 ORDER BY 1 DESC LIMIT 3;
+SELECT a.code, b.amount FROM stock a JOIN stock b ON b.code = a.code ORDER BY a.code, 2 LIMIT 5 OFFSET 60;
+SELECT a.amount, b.code FROM stock a JOIN stock b ON b.amount = a.amount ORDER BY a.amount DESC, 2 LIMIT 7;
+SELECT shop.id, t.cents FROM shop LEFT JOIN takings t ON t.shop = shop.id ORDER BY shop.id LIMIT 5;
+SELECT id, (SELECT sum(cents) FROM (SELECT cents FROM sale JOIN stock ON item = sale.id WHERE cents > shop.id ORDER BY sale.id LIMIT 4) l) FROM shop WHERE id < 4 ORDER BY 1;
+-- A cursor reads on over gaps, and over a key whose rows fill several batches.
+CREATE FUNCTION digest_of(query text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE rows refcursor; a bigint; b numeric; total numeric := 0; n int := 0;
+BEGIN
+    OPEN rows FOR EXECUTE query;
+    LOOP
+        FETCH rows INTO a, b;
+        EXIT WHEN NOT FOUND;
+        n := n + 1;
+        total := total + coalesce(a * b, 1);
+    END LOOP;
+    RETURN n || ' ' || total;
+END $$;
+SELECT digest_of('SELECT sale.id, amount FROM sale JOIN stock ON item = sale.id WHERE sale.id * 2 > 0 ORDER BY sale.id LIMIT 99999 + 0');
+SELECT digest_of('SELECT item, cents FROM stock LEFT JOIN sale ON item = sale.id ORDER BY item DESC LIMIT 99999 + 0');
+DROP FUNCTION digest_of, plan_of;
+DROP TABLE stock;
 
 \echo an optional filter is planned with its value
 CREATE FUNCTION sales(of_id int, of_shop int) RETURNS text LANGUAGE plpgsql AS $$ BEGIN
