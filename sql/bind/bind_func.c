@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/func/base_type.h"
 #include "sql/types/postgres_names.h"
 
 const char *
@@ -100,7 +101,7 @@ try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
         }
     }
     TRY(catalog_find_type(b->cx, NULL, ast->op.name, &info));
-    if (info == NULL || type_is_row(info) || type_is_row(arg->type) ||
+    if (info == NULL || type_is_shell(info) || type_is_row(info) || type_is_row(arg->type) ||
         strcmp(info->name, ast->op.name) != 0) {
         return STATUS_OK;
     }

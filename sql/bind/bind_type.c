@@ -1,6 +1,7 @@
 /* bind_type.c: type names, conversions, literals and parameters that get their types.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
 #include "sql/types/postgres_names.h"
 
@@ -399,6 +400,11 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
     bool is_spelling = info != NULL && strcmp(info->name, name->name) != 0; /* "integer" */
     if (info == NULL || is_spelling || name->is_setof) {
         return no_such_type(b, name);
+    }
+    if (type_is_shell(type_named(info))) {
+        return bind__fail_at(b, name->position,
+                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                                       "type \"%s\" is only a shell", name->name));
     }
     if (name->modifier_count > 0) {
         enum status status = type_read_typmod(info, name->modifiers, name->modifier_count,

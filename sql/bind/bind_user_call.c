@@ -12,6 +12,7 @@
 #include "sql/bind/stored.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/instance.h"
 #include "sql/func/polymorphic.h"
 #include "sql/types/span.h"
@@ -171,7 +172,9 @@ list_candidates(struct binder *b, const struct user_function *list, const struct
     struct candidate *all = NULL;
     bool has_exact = false;
     for (struct candidate **end = &all; list != NULL; list = list->next) {
-        *end = list->kind == ROUTINE_AGGREGATE ? NULL : make_candidate(b, list, ast, args);
+        *end = list->kind == ROUTINE_AGGREGATE || user_function_is_internal(list)
+                   ? NULL
+                   : make_candidate(b, list, ast, args);
         if (*end != NULL) {
             has_exact |= (*end)->is_exact;
             end = &(*end)->next;
@@ -601,6 +604,11 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         }
     }
     choices.of_users = list_candidates(b, list, ast, args);
+    if (choices.of_users == NULL && list != NULL && user_function_is_internal(list) &&
+        !builtin_proc_has_name(ast->op.name)) {
+        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a call of a function in language internal is not supported");
+    }
     if (ast->op.schema != NULL && !choices.with_builtins) { /* for messages */
         choices.name = arena_printf(b->arena, "%s.%s", ast->op.schema, ast->op.name);
     }

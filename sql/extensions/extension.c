@@ -1,5 +1,6 @@
 /* extension.c: see extension.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/extensions/extension.h"
+#include "sql/func/base_type.h"
 
 #include <strings.h>
 
@@ -51,7 +52,7 @@ extension_model(const char *name)
             }
         }
     }
-    return NULL;
+    return base_type_by_name(name);
 }
 
 const struct extension_setting *

@@ -119,5 +119,6 @@ const struct extension *extension_at(unsigned no);
 const struct extension *extension_by_name(const char *name);
 /* NULL: it is not built. */
 const struct extension_function *extension_function(const char *extension, const char *symbol);
+/* Also finds those of base types (func/base_type.h). */
 const struct type *extension_model(const char *name);
 const struct extension_setting *extension_setting(const char *name);

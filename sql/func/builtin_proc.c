@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+static const struct type_ops no_ops;
 static const struct type signature_types[] = {
 #define SIGNATURE_TYPE(oid_, name_, sql_name_, length_, align_, storage_, category_, ...)      \
     {.oid = oid_,                                                                              \
@@ -14,6 +15,7 @@ static const struct type signature_types[] = {
      .align = align_,                                                                          \
      .storage = storage_,                                                                      \
      .category = category_,                                                                    \
+     .ops = &no_ops,                                                                           \
      .io = {__VA_ARGS__}},
 #include "sql/func/signature_types.def"
 #undef SIGNATURE_TYPE

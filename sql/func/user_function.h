@@ -90,7 +90,8 @@ struct user_function {
     enum aggregate_kind aggregate_kind; /* of a built-in aggregate */
     const char *body;
     enum body_form body_form;
-    const char *library; /* the extension that has the code named by `body`; NULL: none */
+    /* The extension with the code that `body` names; "" in the language internal; or NULL. */
+    const char *library;
     bool is_plpgsql;
     float cost, rows; /* 0: the default; ROWS is only kept and shown */
     char parallel;    /* pg_proc.proparallel: kept and shown */
@@ -212,3 +213,10 @@ MUST_CHECK enum status type_common_by(const struct user_function *casts,
                                       const struct type *const *types, unsigned count,
                                       const char *what, const struct type **type_out,
                                       struct diag *diag);
+
+/* Is it the input or the output of a base type (base_type.h)? No statement can call it. */
+static inline bool
+user_function_is_internal(const struct user_function *function)
+{
+    return function->library != NULL && function->library[0] == '\0';
+}

@@ -915,6 +915,7 @@ struct ast_statement {
         struct ast_create_composite create_composite;
         struct ast_move_type move_type;
         struct ast_create_range create_range;
+        struct ast_create_base create_base;
         struct ast_alter_enum alter_enum;
         struct ast_create_domain create_domain;
         struct ast_alter_domain alter_domain;

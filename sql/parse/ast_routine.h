@@ -42,7 +42,7 @@ struct ast_create_function {
     struct ast_statement *statements; /* RETURN is a SELECT */
     bool is_return;
     bool or_replace, returns_set;
-    bool is_plpgsql; /* else the language is SQL */
+    bool is_plpgsql, is_internal; /* with neither, the language is SQL */
     struct ast_routine_options options;
     const char *new_name, *new_schema; /* of ALTER; both NULL: it changes options */
     const char *comment;               /* of COMMENT; NULL: it goes */

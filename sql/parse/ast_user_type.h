@@ -59,3 +59,11 @@ struct ast_alter_domain {
     struct ast_constraint check;
     bool if_exists;
 };
+
+/* Without attributes, it makes a shell. Names that are NULL were not given. */
+struct ast_create_base {
+    struct ast_relation name;
+    bool is_shell;
+    struct ast_type_name functions[2], like; /* INPUT and OUTPUT; LIKE */
+    struct ast_option_list layout;           /* all other attributes */
+};

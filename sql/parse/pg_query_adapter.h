@@ -245,6 +245,9 @@ MUST_CHECK enum status parse__fields(struct reader *reader, size_t count, PgQuer
                                      struct ast_field_list *list_out);
 MUST_CHECK enum status parse__create_type(struct reader *reader, const PgQuery__Node *node,
                                           struct ast_statement *statement);
+MUST_CHECK enum status parse__create_base(struct reader *reader,
+                                          const PgQuery__DefineStmt *node,
+                                          struct ast_create_base *create);
 /* The tree of ALTER TYPE does not tell an empty label from none; the words do. */
 void parse__find_empty_label(struct reader *reader, struct ast_statement *statement);
 /* Reads the name in a RENAME or SET SCHEMA. False: the object is neither a type nor a

@@ -896,6 +896,9 @@ read_define(struct reader *reader, const PgQuery__DefineStmt *node,
     case PG_QUERY__OBJECT_TYPE__OBJECT_OPERATOR:
         statement->kind = AST_CREATE_OPERATOR;
         return parse__create_operator(reader, node, &statement->create_function);
+    case PG_QUERY__OBJECT_TYPE__OBJECT_TYPE:
+        statement->kind = AST_CREATE_BASE;
+        return parse__create_base(reader, node, &statement->create_base);
     default:
         return STATUS_NOT_FOUND;
     }

@@ -182,14 +182,15 @@ read_options(struct reader *reader, size_t count, PgQuery__Node *const *nodes,
 
 static enum status
 read_language(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
-              bool *is_plpgsql_out)
+              struct ast_create_function *create)
 {
     for (size_t i = 0; i < node->n_options; i++) {
         const PgQuery__DefElem *option = node->options[i]->def_elem;
         if (strcmp(option->defname, "language") == 0) {
             const char *name = parse__string(reader, option->arg);
-            *is_plpgsql_out = strcmp(name, "plpgsql") == 0;
-            return *is_plpgsql_out || strcmp(name, "sql") == 0
+            create->is_plpgsql = strcmp(name, "plpgsql") == 0;
+            create->is_internal = strcmp(name, "internal") == 0;
+            return create->is_plpgsql || create->is_internal || strcmp(name, "sql") == 0
                        ? STATUS_OK
                        : parse__unsupported(reader,
                                             arena_printf(reader->arena,
@@ -229,7 +230,7 @@ static enum status
 read_standard_body(struct reader *reader, const PgQuery__Node *body,
                    struct ast_create_function *create)
 {
-    if (create->body != NULL || create->is_plpgsql) {
+    if (create->body != NULL || create->is_plpgsql || create->is_internal) {
         return invalid(reader, create->body != NULL
                                    ? "duplicate function body specified"
                                    : "inline SQL function body only valid for language SQL");
@@ -255,7 +256,7 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
 {
     *create = (struct ast_create_function){.signature.kind = node->is_procedure ? 'p' : 'f',
                                            .or_replace = node->replace};
-    TRY(read_language(reader, node, &create->is_plpgsql));
+    TRY(read_language(reader, node, create));
     parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
     TRY(parse__parameters(reader, node->n_parameters, node->parameters, create));
     TRY(read_options(reader, node->n_options, node->options, create));

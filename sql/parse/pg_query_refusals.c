@@ -119,11 +119,7 @@ enum status
 parse__refuse_statement(struct reader *reader, const PgQuery__Node *node)
 {
     if (node->node_case == PG_QUERY__NODE__NODE_DEFINE_STMT) {
-        return parse__refuse_object(reader, "CREATE", node->define_stmt->kind,
-                                    node->define_stmt->kind ==
-                                            PG_QUERY__OBJECT_TYPE__OBJECT_TYPE
-                                        ? " of a base or shell type"
-                                        : "");
+        return parse__refuse_object(reader, "CREATE", node->define_stmt->kind, "");
     }
     const char *name = find_name(statements, ARRAY_SIZE(statements), (int)node->node_case,
                                  "this kind of statement");

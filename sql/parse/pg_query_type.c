@@ -1,4 +1,4 @@
-/* pg_query_type.c: CREATE TYPE .. AS (..) and AS RANGE, lists of fields, new names of types.
+/* pg_query_type.c: base, composite and range types, lists of fields, new names of types.
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "sql/parse/parse_limits.h"
@@ -36,6 +36,21 @@ read_composite(struct reader *reader, const PgQuery__CompositeTypeStmt *node,
 }
 
 static enum status
+read_named_option(struct reader *reader, const PgQuery__DefElem *option,
+                  struct ast_type_name *to)
+{
+    if (option->arg != NULL && option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
+        return parse__type(reader, option->arg->type_name, to);
+    }
+    if (option->arg != NULL && option->arg->node_case == PG_QUERY__NODE__NODE_STRING) {
+        to->name = parse__string(reader, option->arg);
+        return STATUS_OK;
+    }
+    return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                     "argument of %s must be a name", option->defname);
+}
+
+static enum status
 read_range_option(struct reader *reader, const PgQuery__DefElem *option,
                   struct ast_create_range *range)
 {
@@ -55,15 +70,35 @@ read_range_option(struct reader *reader, const PgQuery__DefElem *option,
                                     : "conflicting or redundant options",
                          name);
     }
-    if (option->arg != NULL && option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
-        return parse__type(reader, option->arg->type_name, to);
+    return read_named_option(reader, option, to);
+}
+
+enum status
+parse__create_base(struct reader *reader, const PgQuery__DefineStmt *node,
+                   struct ast_create_base *create)
+{
+    PgQuery__Node **others =
+        arena_array(reader->arena, PgQuery__Node *, node->n_definition + 1);
+    size_t count = 0;
+    parse__last_names(reader, node->n_defnames, node->defnames, &create->name);
+    create->is_shell = node->n_definition == 0;
+    for (size_t i = 0; i < node->n_definition; i++) {
+        const PgQuery__DefElem *option = node->definition[i]->def_elem;
+        struct ast_type_name *to = strcmp(option->defname, "input") == 0 ? &create->functions[0]
+                                   : strcmp(option->defname, "output") == 0
+                                       ? &create->functions[1]
+                                   : strcmp(option->defname, "like") == 0 ? &create->like
+                                                                          : NULL;
+        if (to == NULL) {
+            others[count++] = node->definition[i];
+        } else if (to->name != NULL) {
+            return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                             "conflicting or redundant options");
+        } else {
+            TRY(read_named_option(reader, option, to));
+        }
     }
-    if (option->arg != NULL && option->arg->node_case == PG_QUERY__NODE__NODE_STRING) {
-        to->name = parse__string(reader, option->arg);
-        return STATUS_OK;
-    }
-    return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                     "argument of %s must be a name", name);
+    return parse__options(reader, count, others, &create->layout);
 }
 
 enum status

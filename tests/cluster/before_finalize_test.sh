@@ -10,6 +10,7 @@ WAITING=(
     "CREATE TYPE dense AS ENUM ('1', '2'); DO \$\$ BEGIN FOR n IN 3..24 LOOP EXECUTE format('ALTER TYPE dense ADD VALUE %L %s %L',
         n, CASE WHEN n % 4 IN (3, 0) THEN 'BEFORE' ELSE 'AFTER' END, n - 1); END LOOP; END \$\$"
     "GRANT MAINTAIN ON t TO PUBLIC"
+    "CREATE TYPE shell"
     "CREATE DOMAIN bytewise AS text COLLATE \"C\""
     "CREATE VIEW v2 AS SELECT (r).f1 FROM (SELECT (SELECT ROW(1, 2)) AS r) x"
     "CREATE VIEW v7 AS WITH unused AS (SELECT timeofday()) SELECT 1"

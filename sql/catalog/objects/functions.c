@@ -9,6 +9,8 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/func/base_type.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/instance.h"
 #include "sql/types/array.h"
 
@@ -28,6 +30,13 @@ open_or_empty(const struct type *type, const struct value *value)
 }
 
 static enum status
+find_signature_type(struct sql_context *cx, uint32_t oid, const struct type **type_out)
+{
+    *type_out = oid == CSTRING_OID ? signature_type_by_oid(oid) : NULL;
+    return *type_out != NULL ? STATUS_OK : catalog__named_type(cx, oid, type_out);
+}
+
+static enum status
 read_parameters(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
     unsigned column = v[COL_RUSTYDB_FUNCTION_PROALLARGTYPES].is_null
@@ -41,7 +50,7 @@ read_parameters(struct sql_context *cx, const struct value *v, struct user_funct
     struct user_parameter *all = arena_array(cx->arena, struct user_parameter, types.count + 1);
     struct value one;
     for (unsigned i = 0; array_next(&types, &one); i++) {
-        TRY(catalog__named_type(cx, one.u32, &all[i].type));
+        TRY(find_signature_type(cx, one.u32, &all[i].type));
         all[i].mode = array_next(&modes, &one) ? (enum parameter_mode)one.b : PARAMETER_IN;
         all[i].name = array_next(&names, &one) ? copy_text(cx, &one) : "";
         if (array_next(&defaults, &one) && !one.is_null) {
@@ -109,13 +118,16 @@ read_body(struct sql_context *cx, const struct value *v, struct user_function *o
         size_t size = strcspn(out->body, " ");
         out->library = arena_strndup(cx->arena, out->body, size);
         out->body += size + (out->body[size] != '\0');
+    } else if (v[COL_RUSTYDB_FUNCTION_PROLANG].u32 == LANGUAGE_INTERNAL_OID &&
+               v[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_FUNCTION) {
+        out->library = "";
     }
 }
 
 static const char *
 stored_body(struct arena *arena, const struct user_function *function)
 {
-    return function->library == NULL
+    return function->library == NULL || user_function_is_internal(function)
                ? function->body
                : arena_printf(arena, "%s %s", function->library, function->body);
 }
@@ -156,7 +168,7 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
                                              v[COL_RUSTYDB_FUNCTION_OPRJOIN].u32};
     }
     TRY(read_parameters(cx, v, out));
-    TRY(catalog__named_type(cx, v[COL_RUSTYDB_FUNCTION_PRORETTYPE].u32, &func->result));
+    TRY(find_signature_type(cx, v[COL_RUSTYDB_FUNCTION_PRORETTYPE].u32, &func->result));
     return catalog__schema_name(cx, out->schema, cx->arena, &out->schema_name);
 }
 
@@ -350,10 +362,11 @@ catalog_parameter_arrays(struct arena *arena, const struct user_function *functi
 uint32_t
 catalog_language_of(const struct user_function *function)
 {
-    return function->kind == ROUTINE_AGGREGATE ? LANGUAGE_INTERNAL_OID
-           : function->library != NULL         ? LANGUAGE_C_OID
-           : function->is_plpgsql              ? LANGUAGE_PLPGSQL_OID
-                                               : LANGUAGE_SQL_OID;
+    return function->kind == ROUTINE_AGGREGATE || user_function_is_internal(function)
+               ? LANGUAGE_INTERNAL_OID
+           : function->library != NULL ? LANGUAGE_C_OID
+           : function->is_plpgsql      ? LANGUAGE_PLPGSQL_OID
+                                       : LANGUAGE_SQL_OID;
 }
 
 struct value

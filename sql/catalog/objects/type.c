@@ -1,4 +1,4 @@
-/* type.c: enums, domains, ranges and extensions' types: rows of rustydb_type and pg_enum.
+/* type.c: all types of users but composite ones: rows of rustydb_type and pg_enum.
  *
  * Rows, indexes and definitions hold the value of an enum's label, so that never changes. It is
  * the label's sort order times ORDER_SCALE, until a new value is too fine for a float4. From
@@ -15,6 +15,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/base_type.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -111,8 +112,9 @@ struct type_row {
     struct type_description of;
     uint32_t base, subtype, multirange;
     struct range_options options;
-    const char *code;   /* of an extension's type, in place of a default: its model's name */
-    const char *values; /* of an enum that lists them; else NULL */
+    const char *code; /* of an extension's type, in place of a default: its model's name */
+    uint32_t functions[BASE_FUNCTION_COUNT]; /* of a base type; there, too, as ":oid:oid" */
+    const char *values;                      /* of an enum that lists them; else NULL */
 };
 
 static enum status
@@ -139,8 +141,12 @@ read_row(struct sql_context *cx, uint32_t index, const struct value *keys, unsig
                               : v[COL_RUSTYDB_TYPE_TYPMULTIRANGE].u32;
         if (out->base == 0 && !v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN].is_null) {
             struct slice code = v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN].bytes;
-            const char *text = arena_strndup(cx->arena, code.data, code.size);
+            char *text = arena_strndup(cx->arena, code.data, code.size);
             *(text[0] == '{' ? &out->values : &out->code) = text;
+            (void)strsep(&text, ":");
+            for (unsigned i = 0; text != NULL && i < BASE_FUNCTION_COUNT; i++) {
+                out->functions[i] = (uint32_t)strtoul(strsep(&text, ":"), NULL, 10);
+            }
         }
         if (!v[COL_RUSTYDB_TYPE_RNGCOLLATION].is_null) {
             out->options = (struct range_options){v[COL_RUSTYDB_TYPE_RNGCOLLATION].u32,
@@ -418,17 +424,39 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
 }
 
 enum status
-catalog_add_member_type(struct sql_context *cx, uint32_t schema, const struct type *model,
-                        const struct type **type_out)
+catalog_add_model_type(struct sql_context *cx, uint32_t schema, const char *name,
+                       const struct type *model, const struct type **type_out)
 {
     struct catalog_row row;
-    TRY(begin_type(cx, schema, model->name, &row));
+    TRY(begin_type(cx, schema, name, &row));
     const uint32_t oid = row.values[COL_RUSTYDB_TYPE_OID].u32;
     row.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] = value_text(model->name);
     TRY(catalog__add_securable(cx, ACL_TYPE, oid, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     TRY(catalog__finish_change(cx));
     return catalog__named_type(cx, oid, type_out);
+}
+
+enum status
+catalog_fill_shell(struct sql_context *cx, const struct type *shell, const struct type *model,
+                   const uint32_t functions[2])
+{
+    const struct value key = value_oid(shell->oid);
+    const char *code = arena_printf(cx->arena, "%s:%u:%u", model->name, functions[BASE_INPUT],
+                                    functions[BASE_OUTPUT]);
+    return catalog__set_field(cx, TYPE_OID_INDEX, &key, 1, COL_RUSTYDB_TYPE_TYPDEFAULTBIN,
+                              value_text(code));
+}
+
+enum status
+catalog_type_functions(struct sql_context *cx, const struct type *type,
+                       uint32_t functions_out[2])
+{
+    const struct value key = value_oid(type->oid);
+    struct type_row row = {0};
+    TRY(type_is_user_base(type) ? read_row(cx, TYPE_OID_INDEX, &key, 1, &row) : STATUS_OK);
+    memcpy(functions_out, row.functions, sizeof(row.functions));
+    return STATUS_OK;
 }
 
 enum status

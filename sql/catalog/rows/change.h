@@ -481,9 +481,16 @@ MUST_CHECK enum status catalog_add_enum_label(struct sql_context *cx, const stru
 MUST_CHECK enum status catalog_rename_enum_label(struct sql_context *cx,
                                                  const struct type *type, unsigned place,
                                                  const char *label);
-MUST_CHECK enum status catalog_add_member_type(struct sql_context *cx, uint32_t schema,
-                                               const struct type *model,
-                                               const struct type **type_out);
+MUST_CHECK enum status catalog_add_model_type(struct sql_context *cx, uint32_t schema,
+                                              const char *name, const struct type *model,
+                                              const struct type **type_out);
+/* Makes a base type of a locked shell. `functions` are its input and its output. */
+MUST_CHECK enum status catalog_fill_shell(struct sql_context *cx, const struct type *shell,
+                                          const struct type *model,
+                                          const uint32_t functions[2]);
+/* Those two of a user's base type; of any other type they are 0. */
+MUST_CHECK enum status catalog_type_functions(struct sql_context *cx, const struct type *type,
+                                              uint32_t functions_out[2]);
 MUST_CHECK enum status catalog_drop_type(struct sql_context *cx, const struct type *type);
 /* A type of a user, in that schema. */
 MUST_CHECK enum status catalog_type_name_taken(struct sql_context *cx, uint32_t schema,

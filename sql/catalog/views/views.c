@@ -10,6 +10,7 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/catalog/views/view_keys.h"
+#include "sql/func/base_type.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func.h"
@@ -119,12 +120,12 @@ add_type(void *arg, const struct type *type, uint32_t schema)
                                                                             : 'b');
     v[COL_PG_TYPE_TYPCATEGORY] = value_char(type->category);
     v[COL_PG_TYPE_TYPISPREFERRED] = value_bool(type->preferred);
-    v[COL_PG_TYPE_TYPISDEFINED] = value_bool(true);
+    v[COL_PG_TYPE_TYPISDEFINED] = value_bool(!type_is_shell(type));
     v[COL_PG_TYPE_TYPDELIM] = value_char(array_delimiter(type_named(type)));
     v[COL_PG_TYPE_TYPRELID] = value_oid(type_is_of_relation(type) ? type->oid : 0);
     bool has_elements = type->category != 'R' && type->base == NULL;
     v[COL_PG_TYPE_TYPELEM] = value_oid(has_elements ? type_oid(type->element_type) : 0);
-    v[COL_PG_TYPE_TYPARRAY] = value_oid(type_oid(type->array_type));
+    v[COL_PG_TYPE_TYPARRAY] = value_oid(type_is_shell(type) ? 0 : type_oid(type->array_type));
     for (unsigned c = 0; c < ARRAY_SIZE(type->io); c++) {
         v[COL_PG_TYPE_TYPINPUT + c] = value_oid(type->io[c]); /* typinput .. typsend */
     }
@@ -185,6 +186,14 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
                                 (struct object_ref){ACL_TYPE, type_securable_id(type), 0},
                                 &both[COL_PG_TYPE_TYPOWNER], &both[COL_PG_TYPE_TYPACL]));
     both[width + COL_PG_TYPE_TYPOWNER] = both[COL_PG_TYPE_TYPOWNER];
+    if (type_is_shell(type)) {
+        types->rows->count--; /* it has no arrays yet */
+    } else if (type_is_user_base(type)) {
+        uint32_t functions[BASE_FUNCTION_COUNT];
+        TRY(catalog_type_functions(types->cx, type, functions));
+        both[COL_PG_TYPE_TYPINPUT] = value_oid(functions[BASE_INPUT]);
+        both[COL_PG_TYPE_TYPOUTPUT] = value_oid(functions[BASE_OUTPUT]);
+    }
     return STATUS_OK;
 }
 

@@ -125,7 +125,7 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
                                     &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]));
         v[COL_PG_PROC_PROLANG] = value_oid(catalog_language_of(one));
-        if (one->library != NULL) {
+        if (catalog_language_of(one) == LANGUAGE_C_OID) {
             v[COL_PG_PROC_PROBIN] =
                 value_text(arena_printf(cx->arena, "$libdir/%s", one->library));
         }

@@ -11,6 +11,7 @@
 #include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
+#include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
 #include "sql/session/session.h"
 #include "sql/session/transaction.h"
@@ -709,8 +710,11 @@ static enum status
 add_going_type(struct dependents *d, const struct type *type, const char *needs)
 {
     struct sql_context *cx = session_context(d->session);
-    if (type->extras != NULL && type->base == NULL) {
+    if (type->extras != NULL && type->base == NULL && !type_is_user_base(type)) {
         return dependents__add_extension_with(d, type->oid, needs);
+    }
+    if (type->oid == d->dropped) {
+        return STATUS_OK;
     }
     for (unsigned i = 0; i < d->count; i++) {
         if (d->items[i].type == type->oid) {
@@ -841,6 +845,15 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
                      one->parts.function == function ||
                      (one->func.oid != function && routine_names(&names, one));
         TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
+        if (one->func.oid == function && user_function_is_internal(one)) {
+            const struct type *served =
+                one->func.result->oid == CSTRING_OID ? one->func.args[0] : one->func.result;
+            uint32_t used[BASE_FUNCTION_COUNT];
+            TRY(catalog_type_functions(cx, served, used));
+            TRY(used[BASE_INPUT] == function || used[BASE_OUTPUT] == function
+                    ? add_going_type(d, served, needs)
+                    : STATUS_OK);
+        }
     }
     TRY(dependents__add_event_triggers(d, function, needs));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));

@@ -39,6 +39,7 @@ struct dependents {
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;
     const struct going_tree *trees; /* of the partitioned tables that are dropped */
+    uint32_t dropped;               /* the type or function that is; else 0 */
     uint32_t schema;                /* that is dropped; else 0 */
     const char *schema_text;        /* "schema s", which its members have as `needs` */
     unsigned count, capacity;

@@ -152,7 +152,7 @@ dependents__add_routine(struct dependents *d, const struct user_function *routin
     struct sql_context *cx = session_context(d->session);
     struct dependent going = {.needs = needs, .function = routine->func.oid};
     struct installed_extension *extension;
-    if (is_listed(d, going.function)) {
+    if (is_listed(d, going.function) || going.function == d->dropped) {
         return STATUS_OK;
     }
     TRY(catalog_extension_of_member(cx, going.function, &extension));

@@ -177,8 +177,9 @@ add_type(struct installer *in, const struct type *model)
     struct installed_extension *installed = in->installed;
     const struct type **type = &in->types.items[in->types.count++];
     TRY(ddl__check_free_type(cx, installed->schema, model->name));
-    TRY(type_is_composite(model) ? add_composite(in, model, type)
-                                 : catalog_add_member_type(cx, installed->schema, model, type));
+    TRY(type_is_composite(model)
+            ? add_composite(in, model, type)
+            : catalog_add_model_type(cx, installed->schema, model->name, model, type));
     installed->members[installed->member_count++] = (*type)->oid;
     return STATUS_OK;
 }

@@ -38,8 +38,7 @@ find_builtin(struct sql_context *cx, struct builtin_search *search)
     search->wanted.args = args;
     search->wanted.arg_count = ast->parameters.count;
     for (unsigned i = 0; i < ast->parameters.count; i++) {
-        int32_t ignored;
-        TRY(bind_type_name(cx, &ast->parameters.items[i].type, &args[i], &ignored));
+        TRY(ddl__signature_type(cx, &ast->parameters.items[i].type, &args[i]));
     }
     builtin_procs_each(consider, search);
     return STATUS_OK;

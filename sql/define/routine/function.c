@@ -35,6 +35,7 @@ read_default(struct sql_context *cx, const struct ast_expr *ast, struct user_par
     if (!parameter_is_input(out->mode)) {
         return invalid(cx, "only input parameters can have default values");
     }
+    TRY(out->type->oid == CSTRING_OID ? ddl__refuse_pseudo_type(cx, out->type) : STATUS_OK);
     TRY(bind_parameter_default(cx, ast, out->type, &expr));
     TRY(stored_make(cx, expr, NULL, &stored));
     out->default_sql = stored.text;
@@ -109,8 +110,7 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
         const struct ast_column_def *one = &ast->parameters.items[i];
         all[i].name = one->name != NULL ? one->name : "";
         all[i].mode = modes != NULL ? (enum parameter_mode)modes[i] : PARAMETER_IN;
-        int32_t ignored;
-        TRY(bind_type_name(cx, &one->type, &all[i].type, &ignored));
+        TRY(ddl__signature_type(cx, &one->type, &all[i].type));
         TRY(one->default_expr == NULL ? STATUS_OK
                                       : read_default(cx, one->default_expr, &all[i]));
         TRY(check_parameter(cx, all, &all[i]));
@@ -160,7 +160,7 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
     if (out->output_count == 0) {
         TRY(ast->result.name == NULL
                 ? invalid(cx, "function result type must be specified")
-                : bind_type_name(cx, &ast->result, &out->func.result, &ignored));
+                : ddl__signature_type(cx, &ast->result, &out->func.result));
         return ast->returns_set                         ? STATUS_OK
                : out->func.result == TYPE_TRIGGER       ? check_trigger_function(cx, out)
                : out->func.result == TYPE_EVENT_TRIGGER ? check_event_trigger_function(cx, out)
@@ -384,8 +384,11 @@ statement_create_function(struct sql_session *session, struct run *run, struct s
     function.is_plpgsql = ast->is_plpgsql;
     function.func.volatility = VOLATILITY_VOLATILE;
     TRY(read_result(cx, ast, &function));
-    TRY(ddl__check_pseudo_types(cx, &function));
+    TRY(ast->is_internal ? STATUS_OK : ddl__check_pseudo_types(cx, &function));
     TRY(ddl__apply_options(session, &ast->options, &function));
+    if (ast->is_internal) {
+        return ddl__create_internal(session, ast, &function);
+    }
     TRY(access_require(cx, ACL_LANGUAGE, catalog_language_of(&function), RIGHT_USAGE));
     TRY(ddl__store_with_body(session, ast, &function)); /* a quoted body may call it */
     bool checks =
@@ -580,7 +583,8 @@ ddl__drop_function(struct sql_session *session, const struct ast_drop *statement
         diag_hint(cx->diag, "Use DROP AGGREGATE to drop aggregate functions.");
         return STATUS_INVALID;
     }
-    struct dependents dependents = {.session = session, .cascade = statement->cascade};
+    struct dependents dependents = {
+        .session = session, .cascade = statement->cascade, .dropped = function->func.oid};
     TRY(dependents__function_name(cx, function, &name));
     TRY(dependents__refuse_member(&dependents, function->func.oid, name));
     TRY(dependents__add_callers(&dependents, function->func.oid, name));

@@ -5,6 +5,7 @@
 
 #include "sql/catalog/objects/functions.h"
 #include "sql/define/define.h"
+#include "sql/func/base_type.h"
 
 /* 42809 if the routine is not of the kind that `ast` says. 42883 if no user has made it;
  * with `missing_ok`, *function_out is NULL. */
@@ -74,3 +75,16 @@ MUST_CHECK enum status ddl__check_redefinable(struct sql_context *cx,
 MUST_CHECK enum status ddl__apply_options(struct sql_session *session,
                                           const struct ast_routine_options *ast,
                                           struct user_function *function);
+
+/* ---- internal.c ---- */
+/* As bind_type_name(), but it also finds cstring and shells. */
+MUST_CHECK enum status ddl__signature_type(struct sql_context *cx,
+                                           const struct ast_type_name *name,
+                                           const struct type **type_out);
+/* Checks and stores a function in the language internal, of which all but the body is read. */
+MUST_CHECK enum status ddl__create_internal(struct sql_session *session,
+                                            const struct ast_create_function *ast,
+                                            struct user_function *function);
+/* The type that such a function reads or shows. NULL: its signature does not fit that role. */
+const struct type *ddl__served_type(const struct user_function *function,
+                                    enum base_function role);

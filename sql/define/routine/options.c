@@ -102,6 +102,11 @@ apply_settings(struct sql_session *session, const struct ast_routine_options *as
 enum status
 ddl__check_redefinable(struct sql_context *cx, const struct user_function *function)
 {
+    if (user_function_is_internal(function)) {
+        return diag_fail(
+            cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "another definition of a function in language internal is not supported");
+    }
     return function->library == NULL
                ? STATUS_OK
                : diag_fail(

@@ -198,7 +198,8 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
         diag_hint(cx->diag, "You can drop %s %s instead.", kind, owner);
         return STATUS_INVALID;
     }
-    struct dependents dependents = {.session = session, .cascade = statement->cascade};
+    struct dependents dependents = {
+        .session = session, .cascade = statement->cascade, .dropped = type->oid};
     TRY(dependents__refuse_member(&dependents, type->oid, dependents__type_name(cx, type)));
     TRY(dependents__add_type(&dependents, type));
     TRY(dependents__release(&dependents, dependents__type_name(cx, type), sink));

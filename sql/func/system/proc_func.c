@@ -162,10 +162,11 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
     buf_append_text(out, is_procedure ? ")" : ")\n RETURNS ");
     TRY(is_procedure ? STATUS_OK : append_result(cx, proc, out));
     buf_printf(out, "\n LANGUAGE %s\n",
-               proc->func.oid < CATALOG_OBJECT_ID_END ? "internal"
-               : proc->library != NULL                ? "c"
-               : proc->is_plpgsql                     ? "plpgsql"
-                                                      : "sql");
+               proc->func.oid < CATALOG_OBJECT_ID_END || user_function_is_internal(proc)
+                   ? "internal"
+               : proc->library != NULL ? "c"
+               : proc->is_plpgsql      ? "plpgsql"
+                                       : "sql");
     size_t before = out->size;
     buf_printf(out, "%s%s%s", volatilities[proc->func.volatility],
                proc->parallel == 's'   ? " PARALLEL SAFE"
@@ -191,7 +192,7 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
         return STATUS_OK;
     }
     buf_append_text(out, "AS ");
-    if (proc->library != NULL) {
+    if (proc->library != NULL && !user_function_is_internal(proc)) {
         buf_printf(out, "'$libdir/%s', ", proc->library);
     }
     append_body(proc->body, is_procedure ? "$procedure" : "$function", out);
