@@ -8,6 +8,7 @@
 #include "node/background/checkpointer.h"
 #include "node/background/jobs.h"
 #include "node/background/tablespaces.h"
+#include "node/client/client.h"
 #include "node/client/frontend.h"
 #include "node/crash/crashed_statements.h"
 #include "node/integrity/integrity.h"
@@ -101,7 +102,7 @@ leadership(void *arg, uint64_t term, bool leader)
         scheduler_wake(node->services->scheduler, TASK_SETTINGS);
     } else if (engine != NULL) {
         sql_locks_end_term(engine);
-        sql_engine_end_temporary(engine);
+        sql_engine_end_term(engine, sessions_may_move(node->services));
     }
 }
 

@@ -104,9 +104,10 @@ MUST_CHECK enum status sql_engine_examine_index(struct sql_engine *engine,
                                                 struct computed_index *index_io,
                                                 struct index_name *name_out, struct diag *diag);
 
-/* This node is not the primary any more: sessions that have temporary tables or advisory locks
- * end, for their next statements would run elsewhere, without them. Any thread. */
-void sql_engine_end_temporary(struct sql_engine *engine);
+/* This node is not the primary any more: sessions that still hold advisory locks end, for their
+ * next statements would run elsewhere, without them. So do those with temporary tables, unless
+ * they `may_move`. The others are woken, and ask sql_must_pack(). Any thread. */
+void sql_engine_end_term(struct sql_engine *engine, bool may_move);
 
 /* One end of a client's connection. */
 struct sql_end {
@@ -127,6 +128,9 @@ struct sql_session_options {
     void (*terminate)(void *arg);
     /* Any thread: sql_has_notifications() has become true. NULL: the session receives none. */
     void (*notified)(void *arg);
+    /* Any thread: sql_must_pack() may have become true. True: a router awaits the image, so
+     * the session must not be ended for its advisory locks. NULL is fine. */
+    bool (*term_ended)(void *arg);
     /* Session's thread: runs a query for one number in the session that a router keeps for this
      * one on the primary; `may_connect`: or in a new one. False: there is no such session, or
      * it failed. NULL is fine. */

@@ -55,6 +55,22 @@ void sql_set_lock_stamp(struct sql_session *session, uint64_t stamp);
 MUST_CHECK enum status sql_claim_locks(struct sql_session *session, uint64_t stamp,
                                        struct diag *diag);
 
+/* ---- temporary objects and held cursors ---- */
+#define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)
+/* The session has some from a term that has ended. */
+bool sql_must_pack(struct sql_session *session);
+/* Takes them out of the session, and appends them to `image`. An open transaction fails. After
+ * an error they are lost: 54000 beyond the bound, 0A000 for the child of a permanent table. */
+MUST_CHECK enum status sql_pack(struct sql_session *session, struct buf *image,
+                                struct diag *diag);
+/* Gives them to a session between two transactions, all or none. STATUS_NOT_LEADER: the caller
+ * may try again, here or on the primary. */
+MUST_CHECK enum status sql_unpack(struct sql_session *session, struct slice image,
+                                  struct diag *diag);
+/* The open transaction, or else the last one, has fetched from a held cursor or closed one. No
+ * rollback takes that back, so its statements must not run a second time. */
+bool sql_has_used_held_cursor(const struct sql_session *session);
+
 /* ---- currval() and lastval() ---- */
 /* Appends a text, with its zero byte, of the values that the client's other session lacks.
  * False: it lacks none. */

@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define PUSH_POLL_NS (INT64_C(1000) * 1000)
 #define READ_BYTES ((size_t)16 << 10)
 #define READ_TURN_BYTES (16 * READ_BYTES)      /* then others have their turn */
 #define HELD_BYTES_MAX 8192                    /* of answers that wait for a Sync or Flush */
@@ -154,6 +155,23 @@ client_push(struct client *client)
     return full ? waiter_wait(&client->waiter, WAIT_FOREVER) : STATUS_OK;
 }
 
+void
+client_push_all(struct client *client)
+{
+    enum status status = client_push(client);
+    while (status != STATUS_CANCELLED && status != STATUS_IO) {
+        mutex_lock(&client->mu);
+        bool is_over = client->flushing.size == 0 || client->out_broken;
+        mutex_unlock(&client->mu);
+        if (is_over) {
+            return;
+        }
+        waiter_arm(&client->waiter);
+        status = waiter_wait(&client->waiter,
+                             clock_monotonic_ns(client->services->env.clock) + PUSH_POLL_NS);
+    }
+}
+
 /* A router hears what `out` has before the statement goes on. */
 static void
 send_now(struct client *client)
@@ -230,7 +248,8 @@ after_run(struct client *client)
         stream_ping(client->stream);
     }
     client_limit(client);
-    client->has_more = client->has_more || client_awaits_notifications(client);
+    client->has_more =
+        client->has_more || client_awaits_notifications(client) || relay_must_pack(client);
     client->reads_late = client->has_more && unsent_bytes(client) > CLIENT_OUT_BYTES_MAX;
     if (client->answered || (client->has_more && !client->reads_late)) {
         lane_make_ready(client->lane, client);

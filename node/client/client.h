@@ -126,7 +126,8 @@ struct client {
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;
     size_t customs_told;             /* how many of the custom settings the router knows */
-    bool keeps_told;                 /* to it: sql_session_keeps() */
+    _Atomic(bool) keeps_told;        /* to it: sql_session_keeps(); a drain reads it */
+    bool has_sent_image;             /* to it: relay_image.c */
     uint64_t lock_stamp_told;        /* to it: sql_lock_stamp() */
     struct buf block_told;           /* to it: the record of sql_describe_block(), or nothing */
     struct sql_series series_there;  /* what the other session of this client has */
@@ -208,6 +209,7 @@ void client_fail(struct client *client, const char *severity, const struct diag 
 void client_fail_extended(struct client *client, const struct diag *diag);
 /* Runner: `out` has grown: hands it to the lane and waits for room if need be. */
 MUST_CHECK enum status client_push(struct client *client);
+void client_push_all(struct client *client); /* the same, until the kernel has the last byte */
 void client_sink_init(struct client *client);
 /* sql_session_options.committed; apply thread. */
 void client_committed(void *arg);

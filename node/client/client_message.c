@@ -775,6 +775,9 @@ step_input(struct client *client)
         }
         return is_over;
     }
+    if (UNLIKELY(relay_must_pack(client))) {
+        return relay_pack(client);
+    }
     struct wire_message message;
     struct diag diag = {0};
     size_t size = 0;

@@ -316,6 +316,7 @@ client_session_options(struct client *client)
                                         .submitting = client_submitting,
                                         .commits_part = client_commits_part,
                                         .terminate = client_terminate,
+                                        .term_ended = relay_note_term_end,
                                         .notified = client_notified,
                                         .ask_primary = relay_ask_primary,
                                         .arg = client,

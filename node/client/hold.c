@@ -143,6 +143,20 @@ is_in_transaction(const struct client *client)
     return atomic_load(&client->hold_state) != HOLD_AT_REST;
 }
 
+/* A former primary that stops first sends temporary tables and held cursors to the routers. */
+static bool
+owes_image(const struct client *client)
+{
+    return client->keeps_told && !role_is_primary(client->services->role) &&
+           sessions_may_move(client->services);
+}
+
+static bool
+delays_stop(const struct client *client)
+{
+    return is_in_transaction(client) || owes_image(client);
+}
+
 static bool
 is_active(const struct client *client)
 {
@@ -162,7 +176,7 @@ is_drained(struct frontend *frontend, bool is_for_stop, int64_t waited_ns)
 {
     bool (*counts)(const struct client *) = would_be_harmed;
     if (is_for_stop || !sessions_may_move(frontend->services)) {
-        counts = is_in_transaction;
+        counts = is_for_stop ? delays_stop : is_in_transaction;
     } else if (waited_ns < SHORT_READ_NS) {
         counts = is_active;
     }
@@ -217,7 +231,8 @@ static bool
 is_in_unit(const struct client *client)
 {
     enum unit_state state = atomic_load(&client->unit_state);
-    return state == UNIT_NOT_KEPT ? is_worth_finishing(client) : state != UNIT_BETWEEN;
+    return state == UNIT_NOT_KEPT ? is_worth_finishing(client) || owes_image(client)
+                                  : state != UNIT_BETWEEN;
 }
 
 static bool

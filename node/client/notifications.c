@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/client.h"
+#include "node/router/relay.h"
 
 /* sql_notification_fn */
 static bool
@@ -69,7 +70,7 @@ client_heed_notifications(void *arg)
 {
     struct client *client = arg;
     if (client->stream != NULL && !client->busy && !client->reads_late &&
-        client_awaits_notifications(client)) {
+        (client_awaits_notifications(client) || relay_must_pack(client))) {
         lane_make_ready(client->lane, client);
     }
 }

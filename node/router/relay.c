@@ -310,6 +310,7 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->literals);
     buf_deinit(&relay->channels);
     buf_deinit(&relay->block);
+    buf_deinit(&relay->image);
     buf_deinit(&relay->sequences);
     buf_deinit(&relay->signatures);
     relay__forget_session(relay);
@@ -378,7 +379,7 @@ relay_hang_up(struct relay *relay)
     mutex_unlock(&relay->mu);
     relay->txn_status = SQL_TXN_IDLE;
     relay->lost_kept = relay->lost_kept || relay->keeps;
-    relay->keeps = false;
+    relay->keeps = relay->has_heard_image = relay->has_fetched = false;
     relay->idle_timeout_ns = 0;
     relay__move_there(relay, THERE_ON_HANG_UP);
     relay__untell(relay);
@@ -472,6 +473,9 @@ is_given_up(struct relay *relay, enum relay_wait wait)
     if (wait == RELAY_WAIT_LINK) {
         return primary_moved(relay) || now(relay) >= relay->attempt_end_ns;
     }
+    if (wait == RELAY_WAIT_IMAGE && now(relay) >= relay->attempt_end_ns) {
+        return true;
+    }
     if (cluster_leader_id(relay->client->services->cluster) == relay->primary_id) {
         relay->deposed_ns = 0;
         return false;
@@ -499,8 +503,15 @@ relay_receive(struct relay *relay, enum relay_wait wait, struct buf *message_out
 {
     for (;;) {
         waiter_arm(&relay->client->waiter);
-        if (take_message(relay, message_out)) {
-            return STATUS_OK;
+        while (take_message(relay, message_out)) {
+            if (message_out->data[0] != MESSAGE_IMAGE) {
+                return STATUS_OK;
+            }
+            relay__hear_image(relay, slice_make(message_out->data + HEADER_BYTES,
+                                                message_out->size - HEADER_BYTES));
+            if (wait == RELAY_WAIT_IMAGE) {
+                return STATUS_OK;
+            }
         }
         if (link_of(relay) != RELAY_UP) {
             return STATUS_IO;
@@ -670,6 +681,15 @@ relay__run_own_part(struct relay *relay, struct slice messages, unsigned *succee
     return status;
 }
 
+enum status
+relay__run_own_unit(struct relay *relay, struct slice messages, struct diag *diag)
+{
+    relay->own_error[0] = '\0';
+    relay_send(relay, messages);
+    relay__send_empty(relay, 'S');
+    return skip_to_ready(relay, diag);
+}
+
 /* Nothing may run there under another role. 42501: the primary refuses the session's. */
 static enum status
 tell_roles(struct relay *relay, struct diag *diag)
@@ -712,33 +732,6 @@ tell_custom_settings(struct relay *relay, struct diag *diag)
     return STATUS_OK;
 }
 
-/* The claim comes last, because the locks end with the link from then on. STATUS_CONFLICT: they
- * are lost. */
-static enum status
-tell_sequences_and_locks(struct relay *relay, struct diag *diag)
-{
-    if (relay->primary_release == RELEASE_FIRST &&
-        sql_lock_stamp(relay->client->session) != 0) {
-        relay->lost_kept = true; /* it would ignore the claim */
-        return STATUS_CONFLICT;
-    }
-    struct buf unit = BUF_EMPTY;
-    bool has_sequences = relay__write_sequences(relay, &unit);
-    if (!relay__write_claim(relay, &unit) && !has_sequences) {
-        return STATUS_OK;
-    }
-    wire_empty(&unit, 'S');
-    relay_send(relay, buf_slice(&unit));
-    buf_deinit(&unit);
-    relay->own_error[0] = '\0';
-    TRY(skip_to_ready(relay, diag));
-    if (strcmp(relay->own_error, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
-        relay->lost_kept = true;
-        return STATUS_CONFLICT;
-    }
-    return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
-}
-
 /* Settings that were SET here since. */
 static enum status
 prime(struct relay *relay, struct diag *diag)
@@ -750,6 +743,7 @@ prime(struct relay *relay, struct diag *diag)
         buf_clear(&relay->closes);
         TRY(skip_to_ready(relay, diag));
     }
+    TRY(relay__tell_image(relay, diag)); /* a PREPARE may name a temporary table */
     TRY(tell_custom_settings(relay, diag));
     for (const char *text; (text = relay__untold(relay, &relay->closes)) != NULL;) {
         if (relay->closes.size > 0) {
@@ -761,7 +755,9 @@ prime(struct relay *relay, struct diag *diag)
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */
     }
     TRY(tell_roles(relay, diag));
-    return tell_sequences_and_locks(relay, diag);
+    TRY(relay__tell_sequences_and_locks(relay, diag));
+    relay__note_image_taken(relay);
+    return STATUS_OK;
 }
 
 /* The value of a DataRow that has one column, a number. */
@@ -822,7 +818,8 @@ static bool
 link_once(struct relay *relay)
 {
     struct diag ignored = {0};
-    if (!relay_is_down(relay) || relay->keeps || sql_lock_stamp(relay->client->session) != 0) {
+    if (!relay_is_down(relay) || relay->keeps || relay->image.size > 0 ||
+        sql_lock_stamp(relay->client->session) != 0) {
         return false;
     }
     relay->attempt_end_ns = now(relay) + ATTEMPT_NS;
@@ -906,7 +903,7 @@ relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag)
 bool
 relay_is_up(struct relay *relay)
 {
-    return link_of(relay) == RELAY_UP && !primary_moved(relay);
+    return link_of(relay) == RELAY_UP && !primary_moved(relay) && !relay->has_heard_image;
 }
 
 bool
@@ -938,10 +935,11 @@ enum status
 relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
 {
     relay->attempt_end_ns = deadline_ns;
-    if (relay_is_up(relay) && prime(relay, NULL) == STATUS_OK) {
+    relay__pack_here(relay->client);
+    if (!relay->lost_kept && relay_is_up(relay) && prime(relay, NULL) == STATUS_OK) {
         return STATUS_OK;
     }
-    if (relay->txn_status != SQL_TXN_IDLE || relay->keeps) {
+    if (relay->txn_status != SQL_TXN_IDLE || relay->keeps || relay->lost_kept) {
         return STATUS_CONFLICT;
     }
     if (link_of(relay) != RELAY_DOWN) {

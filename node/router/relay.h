@@ -130,3 +130,9 @@ void relay_describe(struct client *client, struct buf *out);       /* lane */
 /* Runner, with a new session. Fails with 42501 if that may not take the client's role. */
 MUST_CHECK enum status relay_resume(struct client *client, struct slice description,
                                     struct diag *diag);
+
+/* The session has temporary objects or held cursors of a term that has ended, and is at a point
+ * where relay_pack() can take them out. That returns false if it has ended the session. */
+bool relay_must_pack(const struct client *client);
+bool relay_pack(struct client *client);
+bool relay_note_term_end(void *client); /* sql_session_options.term_ended */

@@ -36,11 +36,19 @@ relay_give_up_block(struct client *client)
     relay->primary_id = 0; /* a link from earlier has no such block */
 }
 
-/* A primary says nothing between two units, unless it ends the session. */
+/* A primary says nothing between two units, unless it sends an image or ends the session. */
 struct stream *
 relay_take_link(struct client *client)
 {
     struct relay *relay = client->relay;
+    struct wire_message next;
+    size_t size = 0;
+    if (relay != NULL && relay->in.size > relay->in_used &&
+        wire_read(slice_make(relay->in.data + relay->in_used, relay->in.size - relay->in_used),
+                  false, &next, &size, NULL) == STATUS_OK &&
+        next.type == MESSAGE_IMAGE) {
+        relay__hear_image(relay, next.body);
+    }
     if (relay == NULL || relay->link_state != RELAY_UP || relay->primary_id == 0 ||
         relay->early_begin.size > 0 || relay->in.size > relay->in_used || relay->out.size > 0 ||
         (relay->txn_status == SQL_TXN_IDLE && !relay->keeps && relay->lock_stamp_there == 0)) {
@@ -85,6 +93,9 @@ describe_there(const struct relay *relay, struct buf *out)
     buf_u8(out, relay->lacks_role);
     buf_u8(out, relay->keeps);
     buf_u8(out, relay->lost_kept);
+    buf_bytes(out, buf_slice(&relay->image));
+    buf_u8(out, relay->has_heard_image);
+    buf_u8(out, relay->has_fetched);
     buf_u8(out, relay->changes_channels);
     buf_u64(out, relay->lock_stamp_there);
     buf_u64(out, client->series_there.words[0]);
@@ -121,6 +132,10 @@ resume_there(struct relay *relay, struct reader *in)
     relay->lacks_role = read_u8(in) != 0;
     relay->keeps = read_u8(in) != 0;
     relay->lost_kept = read_u8(in) != 0;
+    struct slice image = read_bytes(in);
+    buf_append(&relay->image, image.data, image.size);
+    relay->has_heard_image = read_u8(in) != 0;
+    relay->has_fetched = read_u8(in) != 0;
     relay->changes_channels = read_u8(in) != 0;
     relay->lock_stamp_there = read_u64(in);
     client->series_there.words[0] = read_u64(in);

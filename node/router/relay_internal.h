@@ -14,6 +14,8 @@
 #define SENT_AS_PLACEHOLDER UINT64_MAX
 #define RECORD_CLAIM 'A'       /* with a stamp of 8 bytes: relay_locks.c */
 #define RECORD_BLOCK_CHECK 'B' /* it fails outside a block: relay_begin.c */
+#define RECORD_IMAGE 'I'       /* with an image: relay_image.c */
+#define MESSAGE_IMAGE 'k'      /* the same, from a former primary to a router */
 
 /* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {
@@ -68,6 +70,9 @@ struct relay {
     bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
+    struct buf image;          /* temporary objects and held cursors that no session has now */
+    bool has_heard_image;      /* from the session there, which runs nothing any more */
+    bool has_fetched;          /* with that: its last transaction has used a held cursor */
     uint64_t lock_stamp_there; /* sql_lock_stamp() of the session there */
     bool has_changed_locks;    /* that stamp is not adopted yet */
     struct buf block; /* the record that continues the block there; empty: it cannot move */
@@ -131,6 +136,9 @@ bool relay__begin_there(struct relay *relay, const char *begin);
  * open. STATUS_INVALID: one of them has failed with that error, which ends the transaction. */
 MUST_CHECK enum status relay__run_own_part(struct relay *relay, struct slice messages,
                                            unsigned *succeeded_out, struct diag *diag);
+/* Runner: the same with a Sync behind them. An error is left in relay->own_error. */
+MUST_CHECK enum status relay__run_own_unit(struct relay *relay, struct slice messages,
+                                           struct diag *diag);
 /* Runner: a pause before another try; 57P03 at the deadline. */
 MUST_CHECK enum status relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag);
 /* Runner: gives the link up (broken, or to a node that is not the primary). */
@@ -146,6 +154,7 @@ MUST_CHECK enum status relay_wait_for_room(struct relay *relay, struct diag *dia
 enum relay_wait {
     RELAY_WAIT_LINK,   /* nothing is lost by another try: end of the attempt or of its lead */
     RELAY_WAIT_ANSWER, /* a unit was sent: it does not lead any more, and is silent */
+    RELAY_WAIT_IMAGE,  /* the same, or the end of the attempt */
 };
 /* Runner: the next whole message from there, in `message_out` (copied); STATUS_IO: the link is
  * lost, or it is not worth waiting any longer. */
@@ -407,14 +416,28 @@ void relay__adopt_sequences(struct relay *relay);
 /* ---- relay_locks.c ---- */
 void relay__hear_locks(struct relay *relay, const char *value);
 void relay__adopt_locks(struct relay *relay); /* after the statements that run here again */
-/* The session is outside a block here, and has advisory locks that it does not hold here. */
-bool relay__locks_are_elsewhere(const struct client *client);
-/* Appends a message for the session there, or returns false: it has the locks. */
-bool relay__write_claim(struct relay *relay, struct buf *out);
-/* On the primary, for that message or for a client of its own. As sql_claim_locks(). */
+/* The session is outside a block here, and has advisory locks or an image that it cannot use
+ * here. */
+bool relay__state_is_elsewhere(const struct client *client);
+/* Gives the session there the values of currval() and the locks. This comes last on a new link,
+ * because the locks end with the link from then on. STATUS_CONFLICT: they are lost. */
+MUST_CHECK enum status relay__tell_sequences_and_locks(struct relay *relay, struct diag *diag);
+/* On the primary, for that claim or for a client of its own. As sql_claim_locks(). */
 MUST_CHECK enum status relay__take_claim(struct client *client, struct reader *record,
                                          struct diag *diag);
 MUST_CHECK enum status relay__claim_here(struct client *client);
+
+/* ---- relay_image.c ---- */
+/* Packs what the session here must, unless it is in a block. Sets lost_kept if that fails. */
+void relay__pack_here(struct client *client);
+void relay__hear_image(struct relay *relay, struct slice body); /* of a MESSAGE_IMAGE */
+/* Before the hang-up of a link to a former primary. Other answers are dropped. */
+void relay__await_image(struct relay *relay);
+/* Gives the session there the image. STATUS_CONFLICT: it is refused for good. The router keeps
+ * its copy until the link is ready. */
+MUST_CHECK enum status relay__tell_image(struct relay *relay, struct diag *diag);
+void relay__note_image_taken(struct relay *relay);
+MUST_CHECK enum status relay__unpack_here(struct client *client); /* as sql_unpack() */
 
 /* ---- relay_literals.c ---- */
 void relay__tell_literals(struct client *client); /* on the primary, before ReadyForQuery */

@@ -4,6 +4,7 @@
  * here keeps it. Nothing more runs for the client until a session on the next primary, or the
  * one here, has claimed the locks with that stamp. If they are lost, the client's session ends.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "node/router/relay_internal.h"
 #include "sql/sql_move.h"
 
@@ -58,15 +59,19 @@ relay__adopt_locks(struct relay *relay)
 }
 
 bool
-relay__locks_are_elsewhere(const struct client *client)
+relay__state_is_elsewhere(const struct client *client)
 {
-    return sql_lock_stamp(client->session) != 0 &&
-           sql_txn_status(client->session) == SQL_TXN_IDLE &&
-           (sql_locks_are_away(client->session) || !role_is_primary(client->services->role));
+    const struct relay *relay = client->relay;
+    return ((relay != NULL && (relay->image.size > 0 || relay->lost_kept)) ||
+            (sql_lock_stamp(client->session) != 0 &&
+             (sql_locks_are_away(client->session) ||
+              !role_is_primary(client->services->role)))) &&
+           sql_txn_status(client->session) == SQL_TXN_IDLE;
 }
 
-bool
-relay__write_claim(struct relay *relay, struct buf *out)
+/* False: the session there has the locks. */
+static bool
+write_claim(struct relay *relay, struct buf *out)
 {
     uint64_t stamp = sql_lock_stamp(relay->client->session);
     if (stamp == 0 || stamp == relay->lock_stamp_there) {
@@ -77,6 +82,29 @@ relay__write_claim(struct relay *relay, struct buf *out)
     relay__write_record(out, slice_make(record, sizeof(record)));
     relay->lock_stamp_there = stamp;
     return true;
+}
+
+enum status
+relay__tell_sequences_and_locks(struct relay *relay, struct diag *diag)
+{
+    if (relay->primary_release == RELEASE_FIRST &&
+        sql_lock_stamp(relay->client->session) != 0) {
+        relay->lost_kept = true; /* it would ignore the claim */
+        return STATUS_CONFLICT;
+    }
+    struct buf unit = BUF_EMPTY;
+    bool has_sequences = relay__write_sequences(relay, &unit);
+    if (!write_claim(relay, &unit) && !has_sequences) {
+        return STATUS_OK;
+    }
+    enum status status = relay__run_own_unit(relay, buf_slice(&unit), diag);
+    buf_deinit(&unit);
+    TRY(status);
+    if (strcmp(relay->own_error, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
+        relay->lost_kept = true;
+        return STATUS_CONFLICT;
+    }
+    return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
 }
 
 enum status

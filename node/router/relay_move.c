@@ -116,6 +116,10 @@ relay_close_portal(struct client *client, const char *name, struct reader *rest,
                    : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                                "the transaction block has not begun");
     }
+    if (is_routers && reader_left(rest) > 0 && rest->next[0] == RECORD_IMAGE) {
+        UNUSED(read_u8(rest));
+        return sql_unpack(client->session, read_slice(rest, reader_left(rest)), diag);
+    }
     if (is_routers && reader_left(rest) > 0) {
         struct slice record = read_slice(rest, reader_left(rest));
         return relay__take_carried(client, record)

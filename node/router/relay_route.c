@@ -233,7 +233,7 @@ block_is_there(struct client *client)
 {
     const struct relay *relay = client->relay;
     return (relay != NULL && (relay->txn_status != SQL_TXN_IDLE || relay->keeps)) ||
-           relay__locks_are_elsewhere(client);
+           relay__state_is_elsewhere(client);
 }
 
 static const char *
@@ -269,7 +269,8 @@ relay_takes(struct client *client, const struct wire_message *message)
     bool primary = role_is_primary(client->services->role);
     char type = message->type;
     if (client->is_relayed) {
-        return !primary && client->state == CLIENT_IDLE && refuse_as_replica(client, message);
+        return (!primary || client->has_sent_image) && client->state == CLIENT_IDLE &&
+               refuse_as_replica(client, message);
     }
     bool there = relay_in_block(client) || block_is_there(client);
     if ((primary && !there) || type == 'X' || type == '\0' ||
@@ -384,7 +385,7 @@ relay_cuts_query(struct client *client)
     relay->query_in_block = false;
     const char *text = sql_script_text(client->script);
     size_t rest_at = sql_script_rest_offset(client->script);
-    if (rest_at == 0 || !(block_is_here(client) || relay__locks_are_elsewhere(client) ||
+    if (rest_at == 0 || !(block_is_here(client) || relay__state_is_elsewhere(client) ||
                           chars_need_primary(client, text + rest_at))) {
         return false;
     }

@@ -628,8 +628,14 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     bool refused = attempt->not_primary && !cancelled;
     bool in_doubt =
         relay->commits_part || (!refused && may_have_committed(client, attempt, said));
+    /* A session that has sent its image first has not begun the unit. */
+    bool may_have_run = attempt->has_heard && !relay->has_heard_image;
+    if (refused && (attempt->has_heard || relay->there == THERE_NOTHING)) {
+        relay__await_image(relay);
+    }
     bool is_undone = !attempt->pushed && !attempt->goes_on && !cancelled &&
-                     !attempt->committed && !relay->has_changed_locks;
+                     !attempt->committed && !relay->has_changed_locks &&
+                     !(may_have_run && relay->has_fetched);
     relay__adopt_channels(relay);
     relay__adopt_locks(relay);
     relay->lost_kept |= (in_doubt && relay->changes_channels) ||
@@ -637,9 +643,9 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     bool moves_block = attempt->block == SQL_TXN_BLOCK && refused && is_undone && !in_doubt &&
                        !gives_up_block(attempt, said) && relay__take_block(relay);
     bool in_block = block_goes_on(client, attempt, said);
-    enum replay_loss loss = !refused && is_suspect(relay, attempt) ? LOSS_SUSPECT
-                            : is_undone && in_block                ? LOSS_THERE
-                                                                   : LOSS_MIDWAY;
+    enum replay_loss loss = !refused && is_suspect(relay, attempt)         ? LOSS_SUSPECT
+                            : is_undone && in_block && !relay->has_fetched ? LOSS_THERE
+                                                                           : LOSS_MIDWAY;
     bool is_innocent = relay__is_plain(attempt->unit, said) ||
                        (attempt->outcome == OUTCOME_ABORTED && loss != LOSS_SUSPECT);
     bool repeats = refused || (is_innocent && relay->lost_count++ == 0);
@@ -788,6 +794,7 @@ come_here(struct client *client, const struct attempt *attempt)
 {
     struct diag diag = {0};
     enum status status = relay__claim_here(client);
+    status = status == STATUS_OK ? relay__unpack_here(client) : status;
     if (status == STATUS_NOT_LEADER) {
         return UNIT_AGAIN;
     }

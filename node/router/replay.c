@@ -447,7 +447,7 @@ may_take_back(struct client *client, enum replay_loss loss)
         return false;
     }
     return loss == LOSS_THERE ||
-           (!sql_session_keeps(session) && !sql_trace_reads_sequences(session) &&
+           (!sql_has_used_held_cursor(session) && !sql_trace_reads_sequences(session) &&
             clock_monotonic_ns(client->services->env.clock) < client_patience_end(client));
 }
 

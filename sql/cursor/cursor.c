@@ -24,6 +24,22 @@ cursor_is_at_end(const struct cursor *cursor)
     return cursor->is_behind;
 }
 
+const struct sql_column *
+cursor_columns(const struct cursor *cursor, unsigned *count_out)
+{
+    *count_out = cursor->column_count;
+    return cursor->columns;
+}
+
+static void
+attach(struct portal *portal, struct cursor *cursor)
+{
+    cursor->text = portal->run.prepared->text;
+    cursor->columns = portal->run.unit->columns;
+    cursor->column_count = portal->run.unit->column_count;
+    portal->cursor = cursor;
+}
+
 void
 cursor_delete(struct cursor *cursor)
 {
@@ -94,7 +110,7 @@ make_cursor(struct sql_session *session, struct portal *portal,
         .limit_bytes =
             is_said ? session_settings(session)->statement_memory_bytes : KEPT_BYTES_MAX,
     };
-    portal->cursor = cursor;
+    attach(portal, cursor);
     portal->created_us = session_context(session)->statement_start_us;
 }
 
@@ -219,7 +235,7 @@ make_cursor_of_portal(struct sql_session *session, struct portal *portal,
         cursor->rows.lent_first_no = position - run->first_row + 1;
         cursor->rows.read_count += run->batch->row_count - run->first_row;
     }
-    portal->cursor = cursor;
+    attach(portal, cursor);
     return STATUS_OK;
 }
 
@@ -257,6 +273,7 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
         return refuse_to_run(portal, &result->diag);
     }
     run->cx.diag = &result->diag;
+    portal_note_use(session, portal);
     struct crash_context scope;
     enum status status = STATUS_OK;
     if (reads) {
@@ -288,7 +305,7 @@ fetch_by_name(struct sql_session *session, const struct ast_fetch *ast, struct s
     TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
     if (!ast->is_move) {
         sink->binary = portal->cursor->is_binary && !run_replaces_execute(session);
-        sink->columns(sink, portal->run.unit->columns, portal->run.unit->column_count);
+        sink->columns(sink, portal->cursor->columns, portal->cursor->column_count);
     }
     enum status status =
         fetch(session, portal, ast, ast->is_move ? NULL : sink, result, count_out);
@@ -577,8 +594,9 @@ list_one(struct view_rows *rows, const char *name, const struct run *run,
     struct value *v = view_rows_add(rows);
     v[COL_PG_CURSORS_NAME] =
         (struct value){.bytes = arena_copy(rows->arena, slice_from_text(name))};
+    const char *text = cursor != NULL ? cursor->text : run->prepared->text;
     v[COL_PG_CURSORS_STATEMENT] =
-        (struct value){.bytes = arena_copy(rows->arena, slice_from_text(run->prepared->text))};
+        (struct value){.bytes = arena_copy(rows->arena, slice_from_text(text))};
     v[COL_PG_CURSORS_IS_HOLDABLE] = (struct value){.b = cursor != NULL && cursor->with_hold};
     v[COL_PG_CURSORS_IS_BINARY] = (struct value){.b = cursor != NULL && cursor->is_binary};
     v[COL_PG_CURSORS_IS_SCROLLABLE] = (struct value){.b = cursor != NULL && cursor->scrolls};

@@ -23,6 +23,7 @@ void cursor_delete(struct cursor *cursor); /* NULL is fine; the struct lies in i
 bool cursor_is_held(const struct cursor *cursor);
 /* Returns whether the cursor stands after its last row. */
 bool cursor_is_at_end(const struct cursor *cursor);
+const struct sql_column *cursor_columns(const struct cursor *cursor, unsigned *count_out);
 
 /* Fails with 34000. */
 MUST_CHECK enum status cursor_find(struct sql_session *session, const char *name,
@@ -54,3 +55,10 @@ MUST_CHECK enum status cursor_row_of(struct sql_context *cx, const char *name,
                                      bool *found_out);
 /* Adds the rows of pg_cursors. */
 MUST_CHECK enum status cursors_list(struct sql_context *cx, struct view_rows *rows);
+
+/* ---- cursor_image.c: held cursors follow their session to the next primary ---- */
+/* STATUS_LIMIT if `image` would grow beyond `limit_bytes`. */
+MUST_CHECK enum status cursors_pack(struct sql_session *session, size_t limit_bytes,
+                                    struct buf *image, struct diag *diag);
+/* The session has a snapshot. Those that were made before a failure stay open. */
+MUST_CHECK enum status cursors_unpack(struct sql_session *session, struct reader *image);

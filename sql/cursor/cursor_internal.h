@@ -35,6 +35,10 @@ struct cursor {
     bool is_behind;    /* the last row; `position` is that row's */
     uint64_t position; /* 0: before the first row */
     struct cursor_rows rows;
+    /* Borrowed from the portal's run, or from its arena if it has come from another node. */
+    const char *text;
+    const struct sql_column *columns;
+    unsigned column_count;
 };
 
 /* ---- cursor_move.c ---- */
@@ -49,5 +53,8 @@ MUST_CHECK enum status cursor_rows__find(struct cursor_rows *rows, uint64_t no,
                                          const struct batch **batch_out, unsigned *row_out);
 /* Reads all that is left, and keeps it from row `from_no` on. */
 MUST_CHECK enum status cursor_rows__keep_rest(struct cursor_rows *rows, uint64_t from_no);
+/* Keeps a copy of the rows of a batch from `from` on. */
+void cursor_rows__add(struct cursor_rows *rows, const struct batch *batch, unsigned from,
+                      uint64_t first_no);
 void cursor_rows__deinit(struct cursor_rows *rows);
 enum status cursor__fail_backward(struct diag *diag);

@@ -21,7 +21,7 @@ send(struct cursor *cursor, const struct batch *batch, unsigned row, unsigned co
     struct arena arena;
     arena_init(&arena);
     struct batch *part = run_cut_batch(&arena, batch, row, count);
-    part->column_count = run->unit->column_count;
+    part->column_count = cursor->column_count;
     enum status status = run_sink_status(&run->cx, sink->rows(sink, part, run->cx.diag));
     arena_deinit(&arena);
     return status;

@@ -34,8 +34,9 @@ cursor_rows__deinit(struct cursor_rows *rows)
     rows->capacity = 0;
 }
 
-static void
-add_chunk(struct cursor_rows *rows, const struct batch *batch, unsigned from, uint64_t first_no)
+void
+cursor_rows__add(struct cursor_rows *rows, const struct batch *batch, unsigned from,
+                 uint64_t first_no)
 {
     struct arena arena;
     arena_init(&arena);
@@ -78,7 +79,7 @@ read_more(struct cursor_rows *rows)
         rows->lent_first_no = first_no;
         return STATUS_OK;
     }
-    add_chunk(rows, batch, 0, first_no);
+    cursor_rows__add(rows, batch, 0, first_no);
     if (rows->bytes > rows->limit_bytes && rows->stops_at_limit) {
         return sql_out_of_memory(&run->cx);
     }
@@ -134,7 +135,7 @@ cursor_rows__keep_rest(struct cursor_rows *rows, uint64_t from_no)
 {
     if (rows->lent != NULL && from_no <= rows->read_count) {
         unsigned from = (unsigned)(MAX(from_no, rows->lent_first_no) - rows->lent_first_no);
-        add_chunk(rows, rows->lent, from, rows->lent_first_no + from);
+        cursor_rows__add(rows, rows->lent, from, rows->lent_first_no + from);
     }
     rows->lent = NULL;
     rows->keeps = rows->stops_at_limit = true;

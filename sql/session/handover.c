@@ -247,7 +247,7 @@ has_live_portal(struct sql_session *session, bool runs)
     const struct portal *unnamed = portal_find(session, "");
     bool is_spent =
         unnamed != NULL && (runs || unnamed->run.finished || unnamed->is_superseded);
-    return session->portals.count > (is_spent ? 1 : 0);
+    return session->portals.count > (is_spent ? 1 : 0) + portal__held_count(session);
 }
 
 static bool
@@ -258,8 +258,7 @@ block_may_move(struct sql_session *session, bool runs)
            !(transaction->repeatable_read && (runs || transaction->snapshot_taken)) &&
            transaction->savepoints == NULL && transaction->large_descriptors == NULL &&
            transaction->deferrable == AST_CHOICE_DEFAULT && !transaction->executed.is_pending &&
-           sql_setting_changes(session) == 0 && !has_live_portal(session, runs) &&
-           !temporary_used(&session->cx);
+           sql_setting_changes(session) == 0 && !has_live_portal(session, runs);
 }
 
 bool
@@ -296,11 +295,10 @@ sql_transaction_outlasts_primary(struct sql_session *session)
 {
     switch (session->transaction.block) {
     case BLOCK_FAILED:
-        return session->transaction.txn == NULL && !sql_session_keeps(session);
+        return session->transaction.txn == NULL;
     case BLOCK_IMPLICIT:
         return has_only_read(session) && session->transaction.has_read &&
-               !session->transaction.repeatable_read && !has_live_portal(session, false) &&
-               !temporary_used(&session->cx);
+               !session->transaction.repeatable_read && !has_live_portal(session, false);
     default:
         return sql_block_may_stay(session) || block_may_move(session, false);
     }
@@ -318,7 +316,6 @@ session__read_outlasts_primary(struct sql_session *session, const struct run *ru
     const struct ast_statement *ast = run->compiled->ast;
     if ((ast->kind != AST_SELECT && ast->kind != AST_COPY && ast->kind != AST_FETCH) ||
         run->prepared->needs_primary || (run->unit != NULL && !run->unit->query->reads_only) ||
-        temporary_used(&session->cx) ||
         (session->activity.router_id != 0 && sql_lock_stamp(session) != 0)) {
         return false;
     }

@@ -57,9 +57,22 @@ portal_is_active(const struct sql_session *session, const struct portal *portal)
            &portal->run == session->copying;
 }
 
+static bool
+is_held(const struct portal *portal)
+{
+    return portal->cursor != NULL && cursor_is_held(portal->cursor);
+}
+
+void
+portal_note_use(struct sql_session *session, const struct portal *portal)
+{
+    session->has_used_held |= is_held(portal) && !portal->awaits_commit;
+}
+
 void
 portal_close(struct sql_session *session, struct portal *portal)
 {
+    portal_note_use(session, portal);
     if (session->driven_portal == portal) {
         session->driven_portal = NULL;
     }
@@ -83,12 +96,6 @@ portal_close(struct sql_session *session, struct portal *portal)
     arena_deinit(&portal->arena);
     memory_free((char *)(uintptr_t)portal->named.name);
     memory_free(portal);
-}
-
-static bool
-is_held(const struct portal *portal)
-{
-    return portal->cursor != NULL && cursor_is_held(portal->cursor);
 }
 
 /* A loop over names begins again when one was removed. */
@@ -187,15 +194,14 @@ portal__fail_since(struct sql_session *session, uint64_t savepoint)
     }
 }
 
-bool
-portal__any_held(struct sql_session *session)
+size_t
+portal__held_count(struct sql_session *session)
 {
+    size_t count = 0;
     for (struct named *named = NULL; (named = names_next(&session->portals, named)) != NULL;) {
-        if (is_held(CONTAINER_OF(named, struct portal, named))) {
-            return true;
-        }
+        count += is_held(CONTAINER_OF(named, struct portal, named));
     }
-    return false;
+    return count;
 }
 
 void
@@ -580,8 +586,7 @@ own_columns(struct sql_session *session, const struct portal *portal, unsigned *
 {
     struct sql_prepared *prepared = portal->run.prepared;
     if (portal->cursor != NULL) {
-        *count_out = portal->run.unit->column_count;
-        return portal->run.unit->columns;
+        return cursor_columns(portal->cursor, count_out);
     }
     if (has_nothing_to_run(session, &portal->run)) {
         *count_out = 0;

@@ -46,6 +46,8 @@ void portal_close_others(struct sql_session *session, const struct run *run);
 /* Charges the portal's growth to the session; 53200 if that exceeds the session's budget. */
 MUST_CHECK enum status portal_take_bytes(struct sql_session *session, struct portal *portal,
                                          struct diag *diag);
+/* Before a fetch from its cursor. See sql_has_used_held_cursor(). */
+void portal_note_use(struct sql_session *session, const struct portal *portal);
 /* At COMMIT: the portal outlives the transaction, provided that the commit succeeds. */
 void portal_hold(struct sql_session *session, struct portal *portal);
 

@@ -209,6 +209,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->commits_part = options->commits_part;
     session->ask_primary = options->ask_primary;
     session->terminate = options->terminate;
+    session->term_ended = options->term_ended;
     session->node_arg = options->arg;
     session->client = options->client;
     session->server = options->server;
@@ -446,13 +447,6 @@ note_value(struct sql_session *session, uint32_t sequence, int64_t value)
     return seen;
 }
 
-/* The id of a temporary sequence means nothing on another node. */
-static uint32_t
-id_for_others(uint32_t sequence)
-{
-    return object_is_temporary((struct object_id){sequence}) ? 0 : sequence;
-}
-
 /* The text has the sequence that was used last, and then pairs of a sequence and its value. */
 bool
 sql_describe_sequences(struct sql_session *session, struct buf *text_out)
@@ -462,11 +456,11 @@ sql_describe_sequences(struct sql_session *session, struct buf *text_out)
         return false;
     }
     session->has_untold_sequences = false;
-    snprintf(words, sizeof(words), "%u", id_for_others(session->last_sequence));
+    snprintf(words, sizeof(words), "%u", session->last_sequence);
     buf_append_text(text_out, words);
     for (unsigned i = 0; i < session->sequence_count; i++) {
         struct sequence_seen *seen = &session->sequences[i];
-        if (seen->is_untold && id_for_others(seen->sequence) != 0) {
+        if (seen->is_untold) {
             snprintf(words, sizeof(words), " %u %lld", seen->sequence, (long long)seen->value);
             buf_append_text(text_out, words);
         }
@@ -758,14 +752,17 @@ session__interrupt(struct sql_context *cx, uint64_t session_no, bool terminates,
 }
 
 void
-sql_engine_end_temporary(struct sql_engine *engine)
+sql_engine_end_term(struct sql_engine *engine, bool may_move)
 {
+    atomic_fetch_add(&engine->ended_terms, 1);
     mutex_lock(&engine->sessions_mu);
     LIST_EACH(it, &engine->sessions)
     {
         struct sql_session *session = LIST_ITEM(it, struct sql_session, link);
-        if (atomic_load(&session->temporary.used) ||
-            atomic_load(&session->advisory.hold_count) > 0) {
+        bool is_awaited =
+            may_move && session->term_ended != NULL && session->term_ended(session->node_arg);
+        if ((atomic_load(&session->temporary.used) && !may_move) ||
+            (atomic_load(&session->advisory.hold_count) > 0 && !is_awaited)) {
             (void)interrupt(session, true);
         }
     }

@@ -88,6 +88,6 @@ MUST_CHECK enum status run__nested(struct sql_session *session, struct run *run,
                                    struct sql_sink *sink, uint64_t *changed_out);
 
 /* ---- portal.c ---- */
-bool portal__any_held(struct sql_session *session);
+size_t portal__held_count(struct sql_session *session);
 /* Would the run, as far as is known before its step, go on if this node ceased to lead? */
 bool session__read_outlasts_primary(struct sql_session *session, const struct run *run);

@@ -42,8 +42,9 @@ struct sql_engine {
     struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
     struct list sessions;
     uint64_t retired_counters[SQL_COUNTERS]; /* of sessions that have ended */
-    struct list left;    /* pending_commit that a late call may still name */
-    _Atomic(bool) ready; /* catalogs seen; never unset */
+    struct list left;              /* pending_commit that a late call may still name */
+    _Atomic(bool) ready;           /* catalogs seen; never unset */
+    _Atomic(uint64_t) ended_terms; /* in which this node was the primary */
 };
 
 struct named_prepared {
@@ -191,6 +192,7 @@ struct sql_session {
     void (*submitting)(void *arg);
     void (*commits_part)(void *arg);
     void (*terminate)(void *arg);
+    bool (*term_ended)(void *arg);
     sql_write_receipt_fn write_receipt; /* NULL: its commits have none */
     bool (*ask_primary)(void *arg, const char *query, bool may_connect, int64_t *number_out);
     void *node_arg; /* of these functions */
@@ -224,6 +226,8 @@ struct sql_session {
     struct temporary temporary;
     struct own_changes changes;
     struct buf on_commit; /* define/table/temporary.c */
+    uint64_t ended_terms; /* the engine's, when the session had nothing to move: kept.c */
+    bool has_used_held;   /* sql_has_used_held_cursor() */
 
     struct advisory_owner advisory;
     struct session_notify notify;

@@ -129,6 +129,8 @@ def rolling():
     for number, (session, holder) in enumerate(zip(quiet, holders)):
         settle_in(session)
         holder.expect(f"SELECT pg_advisory_lock({number})", " SELECT 1 I")
+        session.expect("CREATE TEMP TABLE mine AS SELECT 7", "SELECT 1 I")
+        holder.expect("DECLARE held CURSOR WITH HOLD FOR SELECT 8", "DECLARE CURSOR I")
     open_blocks(blocks)
     begun = sessions()
     for session in begun:
@@ -140,6 +142,7 @@ def rolling():
                 change_version(number)
                 for session in quiet:
                     is_as_before(session)
+                    session.expect("TABLE mine", "7 SELECT 1 I")
                 if number == 0:
                     commit_blocks(blocks)
                     for session in begun:
@@ -149,6 +152,7 @@ def rolling():
             stop.set()
         counts = [writer.result() for writer in writers]
     for number, (session, holder) in enumerate(zip(quiet, holders)):
+        holder.expect("FETCH held", "8 FETCH 1 I")
         cancels(session, "SELECT pg_sleep(50)", "I")
         while len(session.heard) < sum(counts):
             session.message()

@@ -75,6 +75,8 @@ struct reference {
     bool is_type;
     bool is_constant;                /* a regclass or regnamespace in a stored text */
     const struct object_kind *named; /* of a constant; NULL: it never named an object */
+    bool is_parent;                  /* a temporary table inherits from it */
+    uint64_t shape;                  /* of a published one: find_shape() */
 };
 
 uint32_t
@@ -108,6 +110,7 @@ reference_of(struct sql_context *cx, const struct reference_column *column,
     if (reference.object != 0 && column->table == PG_DEPEND_OID) {
         reference.attribute_no = (uint32_t)values[COL_RUSTYDB_DEPEND_REFOBJSUBID].i32;
     }
+    reference.is_parent = column->table == INHERIT_OID;
     return reference;
 }
 
@@ -656,6 +659,32 @@ references_find_lost(struct sql_context *cx, struct lost_constant **lost_out)
     return STATUS_OK;
 }
 
+static uint64_t
+shape_of_type(const struct type *type)
+{
+    const struct type *inner = type->base != NULL ? type->base : type->element_type;
+    uint64_t shape = hash_word(type->oid ^ (inner != NULL ? shape_of_type(inner) : 0));
+    for (unsigned i = 0; i < type->field_count; i++) {
+        shape = hash_word(shape ^ shape_of_type(type->fields[i].type));
+    }
+    return shape;
+}
+
+/* A digest of what others may not change while the reference is published: the type of a
+ * column, or the types within a type. */
+static enum status
+find_shape(struct sql_context *cx, struct reference one, uint64_t *shape_out)
+{
+    uint32_t oid = one.is_type ? one.object : 0;
+    const struct type *type = NULL;
+    TRY(one.attribute_no != 0
+            ? read_oid(cx, txn_newest_snapshot(cx->txn), ATTRIBUTE_INDEX, one, &oid)
+            : STATUS_OK);
+    TRY(one.is_type ? catalog_type_by_oid(cx, oid, &type) : STATUS_OK);
+    *shape_out = type != NULL ? shape_of_type(type) : oid;
+    return STATUS_OK;
+}
+
 enum status
 references_publish(struct sql_context *cx)
 {
@@ -669,6 +698,10 @@ references_publish(struct sql_context *cx)
         status = collect_of_texts(cx, mentioning_tables[i], &references);
     }
     status = status == STATUS_OK ? forget_bare_numbers(cx, &references) : status;
+    struct reference *all = (void *)references.data;
+    for (size_t i = 0; status == STATUS_OK && i < references.size / sizeof(*all); i++) {
+        status = find_shape(cx, all[i], &all[i].shape);
+    }
     if (status != STATUS_OK) {
         buf_deinit(&references);
         return status;
@@ -681,6 +714,90 @@ void
 references_withdraw(struct catalogs *catalogs, struct temporary *temporary)
 {
     replace_published(catalogs, temporary, BUF_EMPTY);
+}
+
+enum { IS_TYPE = 1, IS_CONSTANT = 2, OF_RELATION = 4, OF_SCHEMA = 8 };
+
+enum status
+references_pack(const struct temporary *temporary, struct buf *image, struct diag *diag)
+{
+    const struct reference *all = (const void *)temporary->references.data;
+    const size_t count = temporary->references.size / sizeof(*all);
+    buf_varint(image, count);
+    for (size_t i = 0; i < count; i++) {
+        if (all[i].is_parent) { /* the next primary could add a column to the parent alone */
+            return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "a temporary table inherits from a permanent one");
+        }
+        buf_be32(image, all[i].object);
+        buf_be32(image, all[i].attribute_no);
+        buf_be64(image, all[i].shape);
+        buf_u8(image, (all[i].is_type ? IS_TYPE : 0) | (all[i].is_constant ? IS_CONSTANT : 0) |
+                          (all[i].named == &relation_kind ? OF_RELATION : 0) |
+                          (all[i].named == &schema_kind ? OF_SCHEMA : 0));
+    }
+    return STATUS_OK;
+}
+
+/* Ids are unique among the objects of all these catalogs. */
+static enum status
+check_unchanged(struct sql_context *cx, struct reference one)
+{
+    static const uint32_t homes[][2] = {{PG_CLASS_OID, CLASS_OID_INDEX},
+                                        {RUSTYDB_TYPE_OID, TYPE_OID_INDEX},
+                                        {RUSTYDB_FUNCTION_OID, FUNCTION_OID_INDEX},
+                                        {PG_NAMESPACE_OID, NAMESPACE_OID_INDEX},
+                                        {RUSTYDB_TABLESPACE_OID, TABLESPACE_OID_INDEX}};
+    uint32_t found = 0;
+    uint64_t shape = 0;
+    for (size_t i = 0; found == 0 && i < ARRAY_SIZE(homes); i++) {
+        bool exists = false;
+        TRY(catalog__has_table(cx, homes[i][0], &exists));
+        TRY(exists ? read_oid(cx, txn_newest_snapshot(cx->txn), homes[i][1], one, &found)
+                   : STATUS_OK);
+    }
+    TRY(found != 0 ? find_shape(cx, one, &shape) : STATUS_OK);
+    return found != 0 && shape == one.shape
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                           "object %u, which a temporary object needs, was dropped or changed",
+                           one.object);
+}
+
+enum status
+references_unpack(struct sql_context *cx, struct reader *image)
+{
+    struct buf references = BUF_EMPTY;
+    for (uint64_t left = read_varint(image); left > 0 && !image->failed; left--) {
+        struct reference one = {.object = read_be32(image)};
+        one.attribute_no = read_be32(image);
+        one.shape = read_be64(image);
+        const unsigned flags = read_u8(image);
+        one.is_type = (flags & IS_TYPE) != 0;
+        one.is_constant = (flags & IS_CONSTANT) != 0;
+        one.named = (flags & OF_RELATION) != 0 ? &relation_kind
+                    : (flags & OF_SCHEMA) != 0 ? &schema_kind
+                                               : NULL;
+        buf_append(&references, &one, sizeof(one));
+    }
+    replace_published(cx->catalog->catalogs, cx->temporary, references);
+    const struct reference *all = (const void *)references.data;
+    for (size_t i = 0; i < references.size / sizeof(*all); i++) {
+        TRY(all[i].is_constant ? STATUS_OK
+                               : table_lock(cx->txn, (struct object_id){all[i].object},
+                                            TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+    }
+    return STATUS_OK;
+}
+
+enum status
+references_check_unpacked(struct sql_context *cx)
+{
+    const struct reference *all = (const void *)cx->temporary->references.data;
+    for (size_t i = 0; i < cx->temporary->references.size / sizeof(*all); i++) {
+        TRY(all[i].is_constant ? STATUS_OK : check_unchanged(cx, all[i]));
+    }
+    return STATUS_OK;
 }
 
 static bool

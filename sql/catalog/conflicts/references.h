@@ -32,6 +32,13 @@ MUST_CHECK enum status references_publish(struct sql_context *cx);
 struct catalogs;
 void references_withdraw(struct catalogs *catalogs,
                          struct temporary *temporary); /* at the session's end */
+/* What is published follows its session to the next primary, which has not guarded it so far.
+ * references_unpack() publishes and locks the objects. With a snapshot that is newer than these
+ * locks, references_check_unpacked() fails with 42704 if one was dropped or changed. */
+MUST_CHECK enum status references_pack(const struct temporary *temporary, struct buf *image,
+                                       struct diag *diag);
+MUST_CHECK enum status references_unpack(struct sql_context *cx, struct reader *image);
+MUST_CHECK enum status references_check_unpacked(struct sql_context *cx);
 /* 2BP01 if a temporary object of another session names the object, or that column of it
  * (`attribute_no` not 0). Only its own session can drop it, so CASCADE does not help. */
 MUST_CHECK enum status references_check_others(struct sql_context *cx, uint32_t object,

@@ -13,15 +13,21 @@
 
 #define FIRST_CSN ((struct csn){1}) /* the catalogs' own: no snapshot is older */
 
+static void
+set_schema(struct temporary *temporary, uint32_t schema)
+{
+    temporary->schema = schema;
+    snprintf(temporary->schema_name, sizeof(temporary->schema_name), "pg_temp_%u",
+             schema - TEMPORARY_OBJECT_ID + 1);
+}
+
 uint32_t
 temporary_schema(struct sql_context *cx)
 {
     struct temporary *temporary = cx->temporary;
     ASSERT(temporary != NULL);
     if (temporary->schema == 0) {
-        temporary->schema = object_id_temporary(cx->store).v;
-        snprintf(temporary->schema_name, sizeof(temporary->schema_name), "pg_temp_%u",
-                 temporary->schema - TEMPORARY_OBJECT_ID + 1);
+        set_schema(temporary, object_id_temporary(cx->store).v);
     }
     return temporary->schema;
 }
@@ -189,6 +195,36 @@ temporary_aborted(struct temporary *temporary)
 {
     if (temporary->was_unused) {
         atomic_store(&temporary->used, false);
+    }
+}
+
+void
+temporary_pack(const struct temporary *temporary, struct buf *image)
+{
+    buf_be32(image, temporary->schema);
+    buf_u8(image, (uint8_t)temporary->copy_count);
+    for (unsigned i = 0; i < temporary->copy_count; i++) {
+        buf_be32(image, temporary->copies[i].of.v);
+        buf_be32(image, temporary->copies[i].table.v);
+        for (unsigned k = 0; k < TEMPORARY_INDEXES_MAX; k++) {
+            buf_be32(image, temporary->copies[i].indexes[k].v);
+        }
+    }
+}
+
+void
+temporary_unpack(struct temporary *temporary, struct reader *image)
+{
+    set_schema(temporary, read_be32(image));
+    const unsigned count = read_u8(image);
+    image->failed |= count > TEMPORARY_COPIES_MAX;
+    temporary->copy_count = image->failed ? 0 : count;
+    for (unsigned i = 0; i < temporary->copy_count; i++) {
+        temporary->copies[i].of.v = read_be32(image);
+        temporary->copies[i].table.v = read_be32(image);
+        for (unsigned k = 0; k < TEMPORARY_INDEXES_MAX; k++) {
+            temporary->copies[i].indexes[k].v = read_be32(image);
+        }
     }
 }
 

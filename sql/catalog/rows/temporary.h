@@ -60,5 +60,8 @@ struct object_id temporary_copy_of(const struct sql_context *cx, struct object_i
 MUST_CHECK enum status temporary_is_empty(struct sql_context *cx, bool *is_empty_out);
 void temporary_committed(struct temporary *temporary); /* after each commit */
 void temporary_aborted(struct temporary *temporary);
+/* The schema and the ids of the copies, for the session on the next primary (sql_move.h). */
+void temporary_pack(const struct temporary *temporary, struct buf *image);
+void temporary_unpack(struct temporary *temporary, struct reader *image);
 /* Storage forgets it all. No transaction of the session is open any more. */
 void temporary_close(struct temporary *temporary, struct store *store);

@@ -19,5 +19,6 @@ struct objects {
     unsigned temporary_count;               /* of object_count; guarded by mu */
     bool has_misplaced;                     /* guarded by mu: see placement.c */
     uint32_t next_temporary;                /* guarded by mu */
+    uint64_t temporary_term;                /* to which that number belongs; guarded by mu */
     struct view_cache *apply_views;         /* apply only */
 };

@@ -1,0 +1,108 @@
+#!/usr/bin/env bash
+# temporary_moves_test.sh: temporary objects and cursors WITH HOLD follow their session at a switchover, through every node,
+# also if the former primary stops. A session that cannot have them back is ended. SPDX-License-Identifier: Apache-2.0
+source "$(dirname "$0")/lib.sh"
+up 3
+name_of_next() { node_names | grep -vx "$(primary_name)" | head -n 1; }
+move_to() { cluster switchover --to "$1" "${@:2}" >/dev/null || fail "switchover to $1"; }
+is_ended() {
+    send "$1" "$2"
+    last_words "$1"
+    [[ $GOT == *"FATAL:  57P01"* ]] || fail "session $1 goes on: $GOT"
+}
+must "$P" "CREATE TYPE mood AS ENUM ('low', 'high'); CREATE TYPE pair AS (m mood, n int); CREATE TABLE kept (n int);
+    CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql IMMUTABLE RETURN \$1 * 2" >/dev/null
+
+say "all kinds of objects"
+MAKE="CREATE TEMP TABLE t (id serial PRIMARY KEY, gone int, p pair, tags int[], body text CHECK (body <> ''));
+    CREATE INDEX ON t (twice(id)); CREATE INDEX ON t USING gin (tags);
+    INSERT INTO t (p, tags, body) SELECT ('low', i)::pair, ARRAY[i], (SELECT string_agg(md5((i * k)::text), '')
+        FROM generate_series(1, i * i) k) FROM generate_series(1, 40) i;
+    ALTER TABLE t DROP gone, ADD late text DEFAULT 'late'; DELETE FROM t WHERE id = 3;
+    CREATE TEMP TABLE child (id int REFERENCES t ON DELETE CASCADE); CREATE TEMP VIEW v AS SELECT count(*) FROM t, kept;
+    CREATE TEMP TABLE parts (n int) PARTITION BY LIST (n); CREATE TEMP TABLE rest PARTITION OF parts DEFAULT;
+    CREATE TEMP TABLE brief (n int) ON COMMIT DELETE ROWS; INSERT INTO parts VALUES (5);
+    CREATE FUNCTION pg_temp.one() RETURNS int LANGUAGE sql AS 'SELECT 1'; PREPARE last AS SELECT max(id) FROM t;
+    DECLARE c SCROLL CURSOR WITH HOLD FOR SELECT i, i / 4.0 AS x, nullif(i % 2, 0) AS odd, ('high', i)::pair, ROW(i, 'low'::mood, ARRAY[ROW('r')]),
+        i * interval '1 day 1 s' AS d, point(i, 0) FROM generate_series(1, 3000) i; MOVE 1500 IN c"
+LOOK="SET enable_seqscan = off; SELECT md5(string_agg(t::text, '' ORDER BY id)), 't'::regclass::oid, pg_temp.one(),
+    (SELECT id FROM t WHERE twice(id) = 8), (SELECT id FROM t WHERE tags @> '{7}'), (TABLE v), (TABLE parts) FROM t WHERE id <= 40;
+    INSERT INTO brief VALUES (1); TABLE brief; FETCH RELATIVE 0 IN c; FETCH RELATIVE 1500 IN c; MOVE RELATIVE -1500 IN c;
+    SELECT * FROM pg_cursors"
+declare -a SEEN
+for n in 1 2 3; do
+    open_session $n "$(port_of n$n)"
+    ask $n "SELECT pg_advisory_lock($n); $MAKE"
+    [[ $GOT != *ERROR* ]] || fail "$GOT"
+    ask $n "$LOOK"
+    [[ $GOT == *"|1|4|7|0|5"*"1500|375"*"3000|750"* ]] || fail "$GOT"
+    SEEN[n]=$GOT
+done
+id=40
+for _ in 1 2; do
+    for next in $(node_names | grep -vx "$(primary_name)"); do
+        move_to "$next"
+        id=$((id + 1))
+        for n in 1 2 3; do
+            expect $n "SELECT lastval()" "lastval; $((id - 1))"
+            ask $n "$LOOK"
+            equal "session $n on $next" "${SEEN[n]}" "$GOT"
+            expect $n "INSERT INTO t (body) VALUES ('new'); EXECUTE last" "INSERT 0 1; max; $id"
+            expect $n "INSERT INTO t (id) VALUES (1)" "ERROR:  23505"
+            expect $n "INSERT INTO child VALUES (3)" "ERROR:  23503"
+            expect $n "CREATE TEMP TABLE more_$id (n int UNIQUE)" "CREATE TABLE"
+        done
+    done
+done
+equal "a type that they use" 2BP01 "$(sqlstate_of "$P" "DROP TYPE pair CASCADE")"
+
+say "there and back while the sessions are idle"
+HOME_NODE=$(primary_name)
+move_to "$(name_of_next)"
+move_to "$HOME_NODE"
+for n in 1 2 3; do
+    ask $n "$LOOK"
+    equal "session $n" "${SEEN[n]}" "$GOT"
+done
+
+say "open blocks"
+for n in 1 2 3; do expect $n "BEGIN; FETCH c" "BEGIN; i|"; done
+move_to "$(name_of_next)"
+for n in 1 2 3; do expect $n "INSERT INTO parts VALUES (6); COMMIT; FETCH c" "INSERT 0 1; COMMIT; i|x|odd|row|row|d|point; 1502|"; done
+for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (7)" "BEGIN; INSERT"; done
+move_to "$(name_of_next)" --drain-timeout 0
+for n in 1 2 3; do expect $n "SELECT sum(n) FROM parts; COMMIT" "sum; 18; (1 row); COMMIT"; done
+# A replay would fetch a second time.
+for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (8); MOVE c" "BEGIN; INSERT 0 1; MOVE 1"; done
+move_to "$(name_of_next)" --drain-timeout 0
+for n in 1 2 3; do
+    expect $n "INSERT INTO parts VALUES (9)" "ERROR:  40001"
+    expect $n "ROLLBACK; SELECT sum(n) FROM parts; FETCH c" "ROLLBACK; sum; 18; (1 row); i|x|odd|row|row|d|point; 1504|"
+done
+
+say "the primary stops, and has 20 MiB of each session"
+OLD=$(primary_name)
+for n in 1 2 3; do
+    expect $n "CREATE TEMP TABLE big AS SELECT i, repeat(md5(i::text), 32) FROM generate_series(1, 20000) i" "SELECT 20000"
+done
+cluster local stop "$OLD" --dir "$DIR" >/dev/null || fail "stopping $OLD"
+for n in 1 2 3; do
+    [ "n$n" = "$OLD" ] || expect $n "SELECT count(*) FROM big WHERE repeat = repeat(md5(i::text), 32)" "count; 20000"
+    close_session $n
+done
+up_again
+
+say "what cannot follow ends its session"
+OLD=$(primary_name)
+NEW=$(name_of_next)
+must "$P" "CREATE TYPE passing AS ENUM ('a'); CREATE TYPE changing AS (n int)" >/dev/null
+for n in 4 5 6; do open_session $n "$(port_of "$NEW")"; done
+for n in 7 8; do open_session $n "$(port_of "$OLD")"; done
+for n in 4 7; do expect $n "CREATE TEMP TABLE t AS SELECT 'a'::passing" "SELECT 1"; done
+expect 5 "CREATE TEMP TABLE t AS SELECT ARRAY[ROW(1)::changing]" "SELECT 1"
+for n in 6 8; do
+    expect $n "CREATE TEMP TABLE t AS SELECT repeat('x', 1000000) FROM generate_series(1, 140)" "SELECT 140"
+done
+move_to "$NEW"
+must "$(port_of "$NEW")" "DROP TYPE passing; ALTER TYPE changing ALTER ATTRIBUTE n TYPE text" >/dev/null
+for n in 4 5 6 7 8; do is_ended $n "TABLE t LIMIT 0"; done
