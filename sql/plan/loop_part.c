@@ -179,13 +179,15 @@ plan_trial(const struct join_sides *sides, const struct trial *trial)
                                                                                        : NULL;
 }
 
+/* The other way may cost more than all rows of the part: without a hash key it meets them for
+ * each row of the left, and a hash join loses the order that lets a LIMIT end the work. */
 static bool
 may_pay(const struct join_sides *sides)
 {
     const struct planner *pl = sides->pl;
     const struct path *left = sides->left;
-    /* Without a hash key, the other way meets all rows of the part for each of the left. */
-    const double loops = path__has_hash_key(sides)
+    const bool ends_early = left->ordered > 0 && pl->rows_wanted != 0;
+    const double loops = path__has_hash_key(sides) && !ends_early
                              ? left->rows * plan__share_read(pl, left->rows, left->ordered)
                              : 0;
     return sides->right->node->cost > (loops + 2) * 2 * LOOP_LOOK_UP_COST;

@@ -136,6 +136,9 @@ plan__share_read(const struct planner *pl, double rows, unsigned ordered)
         values = MIN(values * (known > 0 ? known : VALUES_UNKNOWN), rows);
     }
     double results = query->group_count > 0 || query->distinct ? values : rows;
+    if (query->distinct && query->distinct_on_count == 0 && query->target_count > ordered) {
+        results = MAX(results, rows / 2); /* other columns tell the rows of a value apart */
+    }
     results *= query->having != NULL ? HAVING_SHARE : 1;
     /* The rows of the last value are read to their end. */
     return MIN((pl->rows_wanted < 0 ? LIMIT_UNKNOWN : pl->rows_wanted / results) + 1 / values,

@@ -18,6 +18,7 @@ INSERT INTO tick SELECT nullif(id, 5), id % 30, shop, note FROM sale;
 CREATE INDEX ON tick (id);
 CREATE VIEW takings AS SELECT shop, sum(cents) AS cents FROM sale GROUP BY shop;
 VACUUM ANALYZE shop, sale, tick;
+CREATE FUNCTION plan_of(query text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY EXECUTE 'EXPLAIN ' || query; END $$;
 CREATE FUNCTION within(most int, query text) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE answer text; plan json; pages bigint;
 BEGIN
@@ -33,6 +34,12 @@ SELECT within(300, 'SELECT t.*, name FROM takings t JOIN shop ON shop.id = t.sho
 
 \echo the order of a grouped view leads a join
 SELECT within(400, 'SELECT t.shop, a.name, b.town FROM takings t LEFT JOIN shop a ON a.id = t.shop + 1 JOIN shop b ON b.id = t.shop ORDER BY 1, 2 LIMIT 4');
+
+\echo a join to a small join keeps the order, and so does a DISTINCT over more columns than the key
+SELECT within(600, 'SELECT s.id, x.id FROM sale s LEFT JOIN (shop a JOIN shop b ON b.id = a.town) ON a.id = s.shop LEFT JOIN sale x ON x.shop = b.id ORDER BY s.id DESC, x.id LIMIT 200 OFFSET 0') LIKE '%pages';
+-- PostgreSQL 15 sorts all rows for this DISTINCT, so only the plan of RustyDB is judged.
+SELECT bool_or(line LIKE '%Seq Scan%') AND current_setting('rustydb.statement_memory', true) IS NOT NULL
+    FROM plan_of('SELECT DISTINCT s.shop, s.id, x.id FROM sale s JOIN sale x ON x.shop = s.shop ORDER BY 1, 2, 3 LIMIT 1000') line;
 
 \echo a column that equals the key of ORDER BY gives the order
 SELECT within(1000, 'SELECT s.shop, count(*) FROM (SELECT DISTINCT ON (shop) shop FROM sale ORDER BY shop) s JOIN shop ON shop.id = s.shop JOIN sale a ON a.shop = shop.id OR a.id = shop.id GROUP BY 1 ORDER BY 1 DESC LIMIT 3');
@@ -86,7 +93,6 @@ CREATE INDEX ON stock (item);
 CREATE INDEX ON stock (code);
 CREATE INDEX ON stock (amount);
 VACUUM ANALYZE stock;
-CREATE FUNCTION plan_of(query text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY EXECUTE 'EXPLAIN ' || query; END $$;
 SELECT bool_or(line LIKE '%Merge Join%') FROM plan_of('SELECT name, cents FROM sale JOIN shop ON shop.id = sale.shop ORDER BY sale.shop LIMIT 200') line;
 SELECT s.item, sale.id FROM stock s LEFT JOIN sale ON sale.id = s.item ORDER BY s.item, s.amount LIMIT 9 OFFSET 58;
 SELECT s.item, sale.id FROM stock s LEFT JOIN sale ON sale.id = s.item AND sale.cents <> s.amount ORDER BY s.item DESC LIMIT 6;
