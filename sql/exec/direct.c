@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 
+#define DIRECT_ARGS_MAX 3U
+
 static bool
 is_pure_function(const struct func *func)
 {
@@ -54,6 +56,30 @@ plan_is_direct(const struct plan *plan)
     return is;
 }
 
+/* Calls and their parameters go from value to value. All else is a batch of one row. */
+static enum status
+compute(struct execution *ex, const struct px *px, struct value *value_out)
+{
+    struct sql_context *cx = ex->cx;
+    if (px->kind == EXPR_PARAM && !px->of_executor && px->no < cx->param_count) {
+        *value_out = cx->params[px->no];
+        return STATUS_OK;
+    }
+    if (px->kind != EXPR_FUNC || px->func->run == NULL || px->arg_count > DIRECT_ARGS_MAX) {
+        return px__value(ex, px, cx->arena, value_out);
+    }
+    struct value values[DIRECT_ARGS_MAX];
+    struct vector args[DIRECT_ARGS_MAX], result;
+    TRY(thread_check_stack(cx->diag));
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        TRY(compute(ex, px->args[i], &values[i]));
+        args[i] = vector__borrow(px->args[i]->type, &values[i]);
+    }
+    TRY(px__call(ex, px, px->func, px->type, args, px->arg_count, 1, cx->arena, &result));
+    vector_get(&result, 0, value_out);
+    return STATUS_OK;
+}
+
 enum status
 execution_compute_directly(struct execution *ex, struct sql_context *cx,
                            struct value *values_out)
@@ -61,7 +87,7 @@ execution_compute_directly(struct execution *ex, struct sql_context *cx,
     const struct plan_node *root = ex->plan->root;
     execution__renew(ex, cx);
     for (unsigned i = 0; i < root->column_count; i++) {
-        TRY(px__value(ex, root->project.targets[i], cx->arena, &values_out[i]));
+        TRY(compute(ex, root->project.targets[i], &values_out[i]));
     }
     return STATUS_OK;
 }

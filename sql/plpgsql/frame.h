@@ -6,6 +6,7 @@
 #pragma once
 
 #include "sql/plpgsql/program.h"
+#include "sql/types/json_offsets.h"
 
 struct typed_value {
     const struct type *type;
@@ -32,8 +33,9 @@ struct pl_frame {
     const struct type **types;
     const struct row_shape **shapes;
     struct buf *bytes;
-    size_t byte_count;   /* of all variables */
-    uint64_t catalog_no; /* when the call began */
+    struct json_buffers documents; /* the same bytes, with the offsets of jsonb in them */
+    size_t byte_count;             /* of all variables */
+    uint64_t catalog_no;           /* when the call began */
     /* The EXIT, CONTINUE or RETURN that statements are being left for; NULL: none. */
     const struct pl_statement *leaving;
     uint64_t row_count;

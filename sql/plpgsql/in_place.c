@@ -69,6 +69,7 @@ pl__change_in_place(struct pl_frame *f, const struct pl_variable *variable,
 {
     const struct expr *call = NULL;
     const enum variable_change kind = query_variable_change(query, &call);
+    json_offsets_forget(&f->documents.offsets, buf_slice(&f->bytes[variable->no]));
     if (may_change(f, variable, call, operands) && change(f, variable->no, kind, operands)) {
         value_out->type = NULL;
         return STATUS_OK;

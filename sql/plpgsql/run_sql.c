@@ -121,6 +121,7 @@ pl__open_static(struct pl_frame *f, struct pl_sql *sql, bool copies,
         enum status status = routine_query__open(query, f->call, sql->prepared, compiled,
                                                  copies ? copy_variables(f, sql) : f->values);
         if (status == STATUS_OK && !(is_query && find_retyped(f, sql, &no))) {
+            query->run.cx.variables = copies ? NULL : &f->documents;
             return STATUS_OK;
         }
         routine_query__close(query);
@@ -237,7 +238,7 @@ evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
         (unit->column_count != 1 && !gives_operands(sql, unit))) {
         return evaluate_by_query(f, sql, value_out);
     }
-    TRY(routine_query__compute(f->call, compiled, f->values, &f->scratch, row));
+    TRY(routine_query__compute(f->call, compiled, f->values, &f->documents, &f->scratch, row));
     for (unsigned i = 0; i < unit->column_count; i++) {
         row[i] = copy_value(f, unit->columns[i].type, row[i]);
     }
@@ -485,8 +486,10 @@ run_static(struct pl_frame *f, struct pl_rows *rows)
     struct pl_sql *sql = rows->statement->sql;
     struct routine_query query;
     ask(f, rows->statement, sql->prepared->text);
-    TRY(pl__name_statement(f, pl__open_static(f, sql, rows->statement->targets != NULL, &query),
-                           "SQL statement", sql->prepared->text));
+    const bool assigns_early =
+        rows->statement->targets != NULL && rows->statement->kind != PL_SQL;
+    TRY(pl__name_statement(f, pl__open_static(f, sql, assigns_early, &query), "SQL statement",
+                           sql->prepared->text));
     enum status status = take_rows(f, rows, &query, sql->prepared->text);
     routine_query__close(&query);
     return status;
@@ -661,12 +664,27 @@ pl__run_call(struct pl_frame *f, const struct pl_statement *s)
     return pl__each_row(f, &(struct pl_rows){.statement = s, .take = take_outputs});
 }
 
+/* Can the variable take the value without a cast, a check or memory of its own? */
+static bool
+is_plain_copy(const struct pl_frame *f, const struct pl_target *target,
+              const struct typed_value *value)
+{
+    const struct pl_variable *variable = target->variable;
+    return target->field == NULL && value->type->physical != PHYSICAL_BYTES &&
+           value->type == variable->declared.type && value->type == f->types[variable->no] &&
+           variable->declared.typmod < 0 && !variable->is_dynamic && !value->value.is_null;
+}
+
 enum status
 pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
 {
     struct typed_value value;
     TRY(pl__evaluate(f, s->sql, &value));
     if (value.type == NULL) { /* it was changed in place */
+        return STATUS_OK;
+    }
+    if (is_plain_copy(f, s->targets, &value)) {
+        f->values[s->targets->variable->no] = value.value;
         return STATUS_OK;
     }
     if (!has_from(s->sql)) {

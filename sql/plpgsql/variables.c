@@ -22,6 +22,8 @@ pl__open_variables(struct pl_frame *f)
     f->types = arena_array(&f->scratch, const struct type *, count);
     f->shapes = arena_array(&f->scratch, const struct row_shape *, count);
     f->bytes = arena_array(&f->scratch, struct buf, count);
+    f->documents.items = f->bytes;
+    f->documents.count = count;
     for (const struct pl_variable *one = f->program->variables; one != NULL; one = one->next) {
         f->values[one->no].is_null = true;
         f->types[one->no] = one->declared.type;
@@ -32,6 +34,7 @@ pl__open_variables(struct pl_frame *f)
 void
 pl__close_variables(struct pl_frame *f)
 {
+    json_offsets_deinit(&f->documents.offsets);
     for (unsigned i = 0; i < f->program->variable_count; i++) {
         buf_deinit(&f->bytes[i]);
     }
@@ -215,6 +218,7 @@ keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
     struct buf *bytes = &f->bytes[no];
     bool has_bytes = !value.value.is_null && value.type->physical == PHYSICAL_BYTES;
     size_t size = has_bytes ? value.value.bytes.size : 0;
+    json_offsets_forget(&f->documents.offsets, buf_slice(bytes));
     size_t total = f->byte_count - bytes->size + size;
     if ((f->cx->memory_limit_bytes != 0 && total > f->cx->memory_limit_bytes) ||
         (size > bytes->size && !buf_try_reserve(bytes, size - bytes->size))) {

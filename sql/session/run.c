@@ -37,6 +37,7 @@ run_init(struct run *run, struct sql_session *session, struct sql_prepared *prep
     run->cx.params = NULL;
     run->cx.param_types = NULL;
     run->cx.param_count = 0;
+    run->cx.variables = NULL;
     run->execution = NULL;
     run->spool = NULL;
     run->batch = NULL;

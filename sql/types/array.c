@@ -196,17 +196,23 @@ array_put_in_place(const struct type *type, struct buf *bytes, const int32_t *su
     } else {
         put_u32(bytes->data + HEADER_BYTES, array.count + 1);
     }
-    struct array_builder one;
-    array_begin(&one, array.element);
-    array_add(&one, value);
-    const size_t rest = bytes->size - end, new_end = start + one.bytes.size;
+    uint8_t scratch[16];
+    struct column_value column;
+    struct buf size = BUF_EMPTY;
+    value_to_column(array.element, value, scratch, &column);
+    if (column_kind_size(array.element->column_kind) == 0) {
+        buf_varint(&size, column.bytes.size);
+    }
+    const size_t rest = bytes->size - end, new_end = start + size.size + column.bytes.size;
     if (new_end != end) {
         (void)buf_extend(bytes, new_end - MIN(new_end, end));
         memmove(bytes->data + new_end, bytes->data + end, rest);
-        bytes->size = new_end + rest;
     }
-    memcpy(bytes->data + start, one.bytes.data, one.bytes.size);
-    array_abandon(&one);
+    bytes->size = start; /* the room is there, so nothing moves */
+    buf_append(bytes, size.data, size.size);
+    buf_append(bytes, column.bytes.data, column.bytes.size);
+    bytes->size = new_end + rest;
+    buf_deinit(&size);
     return true;
 }
 

@@ -2,8 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/json/json_func.h"
 #include "base/errors.h"
+#include "sql/context.h"
 #include "sql/func/implement.h"
 #include "sql/types/array.h"
+#include "sql/types/json_offsets.h"
 
 enum status
 func__json_text(struct func_call *call, const struct json *json, struct value *out)
@@ -44,6 +46,59 @@ func__json_index(struct slice text, int32_t *out)
     return any && at == text.size && value >= INT32_MIN && value <= INT32_MAX;
 }
 
+/* ---- searches ---- */
+
+/* The rows of a batch may share a document, and its bytes stay while the batch is computed. */
+static enum status
+run_searches(FUNC_PARAMETERS, func_typed_row_fn row)
+{
+    struct json_offsets of_batch;
+    of_batch.count = 0;
+    call->state = &of_batch;
+    enum status status = func__run_typed_rows(call, args, count, result, call->arg_count, row);
+    call->state = NULL;
+    json_offsets_deinit(&of_batch);
+    return status;
+}
+
+/* As DEFINE_ROWS_OF, for a function that calls find_field() or find_element(). */
+#define DEFINE_SEARCH(name)                                                                    \
+    static enum status name##_row(struct func_call *call, const struct type *const *types,     \
+                                  const struct value *v, struct value *out);                   \
+    enum status name(FUNC_PARAMETERS)                                                          \
+    {                                                                                          \
+        return run_searches(call, args, count, result, name##_row);                            \
+    }                                                                                          \
+    static enum status name##_row(struct func_call *call, const struct type *const *types,     \
+                                  const struct value *v, struct value *out)
+
+/* Those of a variable last from one statement to the next. */
+static struct json_offsets *
+offsets_for(const struct func_call *call, const struct json *container)
+{
+    struct json_buffers *variables = call->cx != NULL ? call->cx->variables : NULL;
+    return variables != NULL && json_buffers_hold(variables, container) ? &variables->offsets
+                                                                        : call->state;
+}
+
+static bool
+find_field(struct func_call *call, const struct json *object, struct slice key,
+           struct json *value_out)
+{
+    return json_is_worth_offsets(object)
+               ? json_offsets_field(offsets_for(call, object), object, key, value_out)
+               : json_field(object, key, call->arena, value_out);
+}
+
+static bool
+find_element(struct func_call *call, const struct json *array, int32_t number,
+             struct json *value_out)
+{
+    return json_is_worth_offsets(array)
+               ? json_offsets_element(offsets_for(call, array), array, number, value_out)
+               : json_element(array, number, call->arena, value_out);
+}
+
 /* ---- ->, ->> ---- */
 
 /* The document that a path leads to, or its text. */
@@ -65,15 +120,14 @@ field(struct func_call *call, const struct type *type, const struct value *v, bo
 {
     struct json document = func__json(type, &v[0]), found;
     TRY(func__json_check(call, &document));
-    bool has =
-        document.kind == JSON_OBJECT && json_field(&document, v[1].bytes, call->arena, &found);
+    bool has = document.kind == JSON_OBJECT && find_field(call, &document, v[1].bytes, &found);
     return give(call, has, &found, as_text, out);
 }
-DEFINE_ROWS_OF(json_object_field, 2)
+DEFINE_SEARCH(json_object_field)
 {
     return field(call, types[0], v, false, out);
 }
-DEFINE_ROWS_OF(json_object_field_text, 2)
+DEFINE_SEARCH(json_object_field_text)
 {
     return field(call, types[0], v, true, out);
 }
@@ -84,19 +138,18 @@ element(struct func_call *call, const struct type *type, const struct value *v, 
 {
     struct json document = func__json(type, &v[0]), found;
     TRY(func__json_check(call, &document));
-    bool has =
-        document.kind == JSON_ARRAY && json_element(&document, v[1].i32, call->arena, &found);
+    bool has = document.kind == JSON_ARRAY && find_element(call, &document, v[1].i32, &found);
     if (document.is_binary && document.kind < JSON_ARRAY) { /* as an array of one */
         has = v[1].i32 == 0 || v[1].i32 == -1;
         found = document;
     }
     return give(call, has, &found, as_text, out);
 }
-DEFINE_ROWS_OF(json_array_element, 2)
+DEFINE_SEARCH(json_array_element)
 {
     return element(call, types[0], v, false, out);
 }
-DEFINE_ROWS_OF(json_array_element_text, 2)
+DEFINE_SEARCH(json_array_element_text)
 {
     return element(call, types[0], v, true, out);
 }
@@ -108,10 +161,10 @@ step(struct func_call *call, struct json *json, struct slice name)
 {
     struct json inner;
     int32_t index;
-    bool found = json->kind == JSON_OBJECT  ? json_field(json, name, call->arena, &inner)
-                 : json->kind == JSON_ARRAY ? func__json_index(name, &index) &&
-                                                  json_element(json, index, call->arena, &inner)
-                                            : false;
+    bool found = json->kind == JSON_OBJECT ? find_field(call, json, name, &inner)
+                 : json->kind == JSON_ARRAY
+                     ? func__json_index(name, &index) && find_element(call, json, index, &inner)
+                     : false;
     if (found) {
         *json = inner;
     }
@@ -132,11 +185,11 @@ follow(struct func_call *call, const struct type *type, const struct value *v, b
     }
     return give(call, found, &document, as_text, out);
 }
-DEFINE_ROWS_OF(json_path, 2)
+DEFINE_SEARCH(json_path)
 {
     return follow(call, types[0], v, false, out);
 }
-DEFINE_ROWS_OF(json_path_text, 2)
+DEFINE_SEARCH(json_path_text)
 {
     return follow(call, types[0], v, true, out);
 }
@@ -154,11 +207,11 @@ extract(struct func_call *call, const struct type *type, const struct value *v, 
     }
     return give(call, found, &document, as_text, out);
 }
-DEFINE_ROWS_OF(json_extract_path, call->arg_count)
+DEFINE_SEARCH(json_extract_path)
 {
     return extract(call, types[0], v, false, out);
 }
-DEFINE_ROWS_OF(json_extract_path_text, call->arg_count)
+DEFINE_SEARCH(json_extract_path_text)
 {
     return extract(call, types[0], v, true, out);
 }
@@ -277,11 +330,11 @@ DEFINE_ROWS(jsonb_contained, 2)
 /* ---- ?, ?|, ?&: a field of that name, or a string in an array ---- */
 
 static bool
-exists(const struct json *document, struct slice name)
+exists(struct func_call *call, const struct json *document, struct slice name)
 {
     struct json found;
     if (document->kind == JSON_OBJECT) {
-        return json_field(document, name, NULL, &found);
+        return find_field(call, document, name, &found);
     }
     if (document->kind == JSON_STRING) {
         return slice_equal(json_unquoted(document, NULL), name);
@@ -295,36 +348,36 @@ exists(const struct json *document, struct slice name)
     }
     return false;
 }
-DEFINE_ROWS(jsonb_exists, 2)
+DEFINE_SEARCH(jsonb_exists)
 {
-    UNUSED(call);
+    UNUSED(types);
     struct json document = json_open(true, v[0].bytes);
-    out->b = exists(&document, v[1].bytes);
+    out->b = exists(call, &document, v[1].bytes);
     return STATUS_OK;
 }
 
 static bool
-exists_of(const struct value *v, bool all)
+exists_of(struct func_call *call, const struct value *v, bool all)
 {
     struct json document = json_open(true, v[0].bytes);
     struct array names = array_open(TYPE_TEXT_ARRAY, v[1].bytes);
     struct value name;
     bool answer = all;
     while (answer == all && array_next(&names, &name) && !waiter_work(v[0].bytes.size / 8)) {
-        answer = name.is_null ? answer : exists(&document, name.bytes);
+        answer = name.is_null ? answer : exists(call, &document, name.bytes);
     }
     return answer;
 }
-DEFINE_ROWS(jsonb_exists_any, 2)
+DEFINE_SEARCH(jsonb_exists_any)
 {
-    UNUSED(call);
-    out->b = exists_of(v, false);
+    UNUSED(types);
+    out->b = exists_of(call, v, false);
     return STATUS_OK;
 }
-DEFINE_ROWS(jsonb_exists_all, 2)
+DEFINE_SEARCH(jsonb_exists_all)
 {
-    UNUSED(call);
-    out->b = exists_of(v, true);
+    UNUSED(types);
+    out->b = exists_of(call, v, true);
     return STATUS_OK;
 }
 

@@ -159,8 +159,9 @@ bool routine_query__is_direct(const struct routine_call *call, const struct comp
 /* Computes that row. Its values may borrow from `params`, `arena` and the plan. */
 MUST_CHECK enum status routine_query__compute(const struct routine_call *call,
                                               const struct compiled *compiled,
-                                              const struct value *params, struct arena *arena,
-                                              struct value *values_out);
+                                              const struct value *params,
+                                              struct json_buffers *variables,
+                                              struct arena *arena, struct value *values_out);
 /* *batch_out is NULL at the end; else it has rows, and is borrowed until the next call. */
 MUST_CHECK enum status routine_query__next(struct routine_query *query,
                                            struct batch **batch_out);

@@ -138,15 +138,24 @@ routine_query__is_direct(const struct routine_call *call, const struct compiled 
 
 enum status
 routine_query__compute(const struct routine_call *call, const struct compiled *compiled,
-                       const struct value *params, struct arena *arena,
-                       struct value *values_out)
+                       const struct value *params, struct json_buffers *variables,
+                       struct arena *arena, struct value *values_out)
 {
-    struct sql_context cx = call->session->cx;
-    cx.arena = arena;
-    cx.params = params;
-    cx.param_types = compiled->params.types;
-    cx.param_count = compiled->params.count;
-    return execution_compute_directly(compiled->unit->idle, &cx, values_out);
+    struct sql_context *cx = &call->session->cx; /* a copy would cost as much as the rest */
+    struct arena *const outer_arena = cx->arena;
+    const struct value *const outer_params = cx->params;
+    const unsigned outer_count = cx->param_count;
+    struct json_buffers *const outer_variables = cx->variables;
+    cx->arena = arena;
+    cx->params = params;
+    cx->param_count = compiled->params.count;
+    cx->variables = variables;
+    enum status status = execution_compute_directly(compiled->unit->idle, cx, values_out);
+    cx->arena = outer_arena;
+    cx->params = outer_params;
+    cx->param_count = outer_count;
+    cx->variables = outer_variables;
+    return status;
 }
 
 /* ---- utility statements ---- */
