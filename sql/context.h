@@ -58,7 +58,7 @@ struct acting {
 
 /* The enable_* settings that are off, of those that the planner follows. */
 struct disabled_methods {
-    bool seq_scan, index_scan, bitmap_scan, partition_pruning;
+    bool seq_scan, index_scan, index_only_scan, bitmap_scan, partition_pruning;
 };
 
 struct sql_context {

@@ -17,7 +17,8 @@ struct index_scan_node {
     struct decoder decoder;
     struct row_view *views;
     unsigned view_capacity, view_count, next_view;
-    bool is_open, started, ended;
+    bool is_open, started, ended, is_index_only;
+    unsigned decoded_count; /* of an index-only scan: leading columns of the key */
     struct buf low, high;
     /* IN (..): keys of that column in order, each once; a restart frees them */
     struct scratch key_room;
@@ -31,6 +32,7 @@ index_scan_node_open(struct node *node)
 {
     struct index_scan_node *scan = (struct index_scan_node *)node;
     decoder__init(&scan->decoder, node->plan, &node->ex->arena);
+    scan->is_index_only = plan_node_is_index_only(node->plan, &scan->decoded_count);
     scan->view_capacity = node->plan->scan.bounds->is_single ? 1 : INDEX_ROWS_MAX;
     scan->views = arena_array(&node->ex->arena, struct row_view, scan->view_capacity);
     return STATUS_OK;
@@ -200,6 +202,11 @@ seek(struct index_scan_node *scan, const struct index_range *range)
     TRY(index_scan_reopen(ex->cx->txn, scan->node.plan->scan.index->id, range, &scan->scan,
                           ex->cx->diag));
     scan->is_open = true;
+    if (scan->is_index_only) {
+        index_scan_spare_heap(scan->scan, scan->decoded_count,
+                              ex->counts != NULL ? &ex->counts[scan->node.plan->no].heap_fetches
+                                                 : NULL);
+    }
     return STATUS_OK;
 }
 

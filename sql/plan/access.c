@@ -722,6 +722,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     node->scan.cursor = cursor;
     node->scan.cursor_param_no = pl->query->cursor_param_no;
     node->scan.index = path.index;
+    node->scan.may_skip_heap = !access__disabled(pl).index_only_scan;
     if (kind == PLAN_SEQ_SCAN && request->table->id.v >= CATALOG_OBJECT_ID_END &&
         !object_is_temporary(request->table->id)) {
         node->scan.wanted = plan__wanted_index(request);

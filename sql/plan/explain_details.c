@@ -290,6 +290,10 @@ explain__details(struct explainer *e, const struct plan_node *top)
         uint64_t before = node->kind == PLAN_GIN_FETCH ? scan->rows : scan->rows_read;
         write_removed(e, "Rows Removed by Filter", scan, before - counts[top->no].rows);
     }
+    unsigned key_count;
+    if (counts != NULL && plan_node_is_index_only(node, &key_count)) {
+        explain_number(e->out, "Heap Fetches", (double)counts[node->no].heap_fetches, 0);
+    }
     if (counts != NULL && e->options->buffers) {
         write_buffers(e, &counts[top->no].pages);
     }

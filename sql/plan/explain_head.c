@@ -65,8 +65,11 @@ name_operator(struct arena *arena, const struct plan_node *node, struct operator
                                            [SET_INTERSECT_ALL] = "Intersect All",
                                            [SET_EXCEPT] = "Except",
                                            [SET_EXCEPT_ALL] = "Except All"};
-    head->title = head->type =
-        scans_transition(node) ? "Named Tuplestore Scan" : node_types[node->kind];
+    unsigned key_count;
+    head->title = head->type = scans_transition(node) ? "Named Tuplestore Scan"
+                               : plan_node_is_index_only(node, &key_count)
+                                   ? "Index Only Scan"
+                                   : node_types[node->kind];
     if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
         const char *method = node->kind == PLAN_HASH_JOIN ? "Hash" : head->type;
         if (plan_node_merges(node)) {

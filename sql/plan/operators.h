@@ -277,6 +277,7 @@ struct plan_node {
             unsigned cursor_param_no; /* that has its name instead; 0: none */
             const struct index_def *index;
             struct index_bounds *bounds;
+            bool may_skip_heap;              /* INDEX_SCAN: see plan_node_is_index_only() */
             const struct gin_search *search; /* GIN_SEARCH, GIN_FETCH */
             struct scan_column *columns;     /* column_count */
             struct wanted_index wanted;      /* SEQ_SCAN */
@@ -452,3 +453,6 @@ system_column_bit(unsigned column_no)
 {
     return 1U << (column_no - COLUMN_NO_PARTITION);
 }
+
+/* Is it an index scan that needs only the first *key_count_out columns of its keys? */
+bool plan_node_is_index_only(const struct plan_node *node, unsigned *key_count_out);

@@ -56,6 +56,7 @@ struct plan_counts {
     uint64_t loops, rows;       /* times started; rows given out in all of them */
     int64_t start_ns, total_ns; /* until the first batch; in all. With what is below it */
     uint64_t rows_read;         /* by a scan of a table, before its filter */
+    uint64_t heap_fetches;      /* of an index-only scan */
     struct page_counts pages;   /* with what is below it */
 };
 struct explain_options {

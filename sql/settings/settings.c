@@ -248,6 +248,7 @@ note_disabled_methods(struct settings *settings)
     const struct disabled_methods disabled = {
         .seq_scan = is_off(settings, SETTING_ENABLE_SEQSCAN),
         .index_scan = is_off(settings, SETTING_ENABLE_INDEXSCAN),
+        .index_only_scan = is_off(settings, SETTING_ENABLE_INDEXONLYSCAN),
         .bitmap_scan = is_off(settings, SETTING_ENABLE_BITMAPSCAN),
         .partition_pruning = is_off(settings, SETTING_ENABLE_PARTITION_PRUNING),
     };

@@ -115,6 +115,10 @@ struct btree_cursor {
     struct buf bytes;             /* keys of the entries */
     struct btree_copied *entries; /* of the leaf last read, in the cursor's direction */
     unsigned count, capacity;
+    struct btree_link leaf; /* that they are of */
+    unsigned first_slot;
+    bool copies_notes; /* the caller's to set; a start leaves it */
+    struct buf note;   /* of that leaf (page/page_note.h); empty: it has none */
 };
 
 void btree_cursor_init(struct btree_cursor *cursor);
@@ -139,6 +143,13 @@ btree_cursor_entry(const struct btree_cursor *cursor, unsigned i)
     return (struct btree_entry){
         .key = slice_make(cursor->bytes.data + copied->offset, copied->size),
         .row = copied->row};
+}
+
+/* Where that entry lay on its leaf. */
+static inline unsigned
+btree_cursor_slot(const struct btree_cursor *cursor, unsigned i)
+{
+    return cursor->backward ? cursor->first_slot - i : cursor->first_slot + i;
 }
 
 #define BTREE_ROWS_END UINT64_MAX

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/btree/btree.h"
+#include "storage/page/page_note.h"
 #include <stdlib.h>
 
 void
@@ -19,6 +20,7 @@ btree_cursor_deinit(struct btree_cursor *cursor)
     buf_deinit(&cursor->to);
     buf_deinit(&cursor->upper);
     buf_deinit(&cursor->bytes);
+    buf_deinit(&cursor->note);
     free(cursor->entries);
     memset(cursor, 0, sizeof(*cursor));
 }
@@ -104,10 +106,26 @@ pin_shared(const struct btree *tree, struct btree_link link, struct page **page_
     return STATUS_OK;
 }
 
+static void
+keep_note(struct btree_cursor *cursor, struct page *leaf)
+{
+    const void *note = page_note(leaf);
+    cursor->leaf = (struct btree_link){page_number(leaf), btree_page_use(page_data(leaf))};
+    buf_clear(&cursor->note);
+    if (note != NULL) {
+        buf_append(&cursor->note, note, page_note_bytes(cursor->tree.page_size));
+    }
+}
+
 /* ---- forward ---- */
 static void
-copy_forward(struct btree_cursor *cursor, const uint8_t *data, unsigned slot)
+copy_forward(struct btree_cursor *cursor, struct page *leaf, unsigned slot)
 {
+    const uint8_t *data = page_data(leaf);
+    if (cursor->copies_notes) {
+        keep_note(cursor, leaf);
+    }
+    cursor->first_slot = slot;
     unsigned count = btree_page_count(data);
     struct slice to = buf_slice(&cursor->to);
     for (; slot < count; slot++) {
@@ -161,8 +179,7 @@ find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *dia
 {
     struct page *leaf = NULL;
     TRY(find_leaf(&cursor->tree, from, &leaf, diag));
-    const uint8_t *data = page_data(leaf);
-    copy_forward(cursor, data, btree_page_lower_bound(data, from));
+    copy_forward(cursor, leaf, btree_page_lower_bound(page_data(leaf), from));
     let_go(leaf);
     return STATUS_OK;
 }
@@ -183,7 +200,7 @@ read_forward(struct btree_cursor *cursor, struct diag *diag)
         buf_deinit(&key);
         return status;
     }
-    copy_forward(cursor, page_data(page), 0);
+    copy_forward(cursor, page, 0);
     let_go(page);
     return STATUS_OK;
 }
@@ -228,8 +245,12 @@ last_child_below(const struct btree_cursor *cursor, const uint8_t *data)
 }
 
 static void
-copy_backward(struct btree_cursor *cursor, const uint8_t *data)
+copy_backward(struct btree_cursor *cursor, struct page *leaf)
 {
+    const uint8_t *data = page_data(leaf);
+    if (cursor->copies_notes) {
+        keep_note(cursor, leaf);
+    }
     struct slice from = buf_slice(&cursor->from);
     for (unsigned slot = btree_page_count(data); slot-- > 0;) {
         struct btree_entry entry = btree_page_item(data, slot).entry;
@@ -240,6 +261,7 @@ copy_backward(struct btree_cursor *cursor, const uint8_t *data)
             cursor->done = true;
             return;
         }
+        cursor->first_slot = slot + cursor->count;
         keep_entry(cursor, entry);
     }
 }
@@ -269,7 +291,7 @@ descend_backward(struct btree_cursor *cursor, struct fence *fence, struct diag *
             }
             at = item.child;
         } else {
-            copy_backward(cursor, data);
+            copy_backward(cursor, page);
             let_go(page);
             return STATUS_OK;
         }

@@ -369,6 +369,7 @@ reuse_frame(struct pages *pages, uint64_t key)
     }
     page_dirty(page);
     memset(page->data, 0, pages->page_size);
+    page->has_note = false;
     return page;
 }
 
@@ -454,12 +455,17 @@ void
 page_latch_exclusive(struct page *page)
 {
     latch_exclusive(&page->latch);
+    page->has_note = false;
 }
 
 bool
 page_try_latch_exclusive(struct page *page)
 {
-    return latch_try_exclusive(&page->latch);
+    if (!latch_try_exclusive(&page->latch)) {
+        return false;
+    }
+    page->has_note = false;
+    return true;
 }
 
 void

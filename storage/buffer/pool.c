@@ -4,6 +4,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/thread.h"
+#include "storage/page/page_note.h"
 #include "storage/page/spaces.h"
 
 #include <stdlib.h>
@@ -50,7 +51,8 @@ allocate(struct pool *pool, uint32_t frame_count, uint32_t bucket_count)
     pool->buckets = (void *)(pool->memory + buckets_offset);
     pool->free_list = calloc(frame_count, sizeof(*pool->free_list));
     pool->ring = calloc(pool->ring_size, sizeof(*pool->ring));
-    return pool->free_list != NULL && pool->ring != NULL;
+    pool->notes = calloc(frame_count, page_note_bytes(pool->page_size));
+    return pool->free_list != NULL && pool->ring != NULL && pool->notes != NULL;
 }
 
 static void
@@ -104,6 +106,7 @@ pool_deinit(struct pool *pool)
     }
     free(pool->free_list);
     free(pool->ring);
+    free(pool->notes);
     for (unsigned i = 0; i < POOL_PARTITIONS; i++) {
         mutex_deinit(&pool->partitions[i]);
     }
@@ -234,6 +237,7 @@ pool_link(struct pool *pool, struct page *page, uint64_t key, uint32_t bits, boo
     bool free_key = find_in_chain(pool, key) == NULL;
     if (free_key) {
         _Atomic(uint32_t) *bucket = &pool->buckets[bucket_of(pool, key)];
+        page->has_note = false;
         atomic_store_explicit(&page->key, key, memory_order_relaxed);
         atomic_store_explicit(&page->usage, scan ? 0 : 1, memory_order_relaxed);
         atomic_store_explicit(&page->scan, scan ? 1 : 0, memory_order_relaxed);

@@ -46,6 +46,7 @@ struct page { /* a frame */
     _Atomic(uint8_t) usage;        /* times the clock hand passes by */
     _Atomic(uint8_t) scan;         /* came by a scan and nobody else wanted it */
     bool aside_listed;             /* guarded by pages->aside_mu, as aside_next */
+    bool has_note;                 /* page_note.h; guarded by the latch */
     _Atomic(uint64_t) dirty_epoch; /* while dirty: of the newest change; set under the exclusive
                                       latch */
     _Atomic(struct aside *) aside; /* an older image, which goes out first; then it is dirty */
@@ -62,6 +63,7 @@ struct pool_counter {
 struct pool {
     struct page *frames;
     uint8_t *memory;
+    uint8_t *notes; /* of each frame; untouched until a note is made */
     size_t memory_bytes;
     uint32_t frame_count, bucket_mask, page_size;
     _Atomic(uint32_t) *buckets; /* index + 1 of a chain's first frame */

@@ -6,6 +6,7 @@
 #include "base/thread.h"
 #include "storage/heap/free_space.h"
 #include "storage/heap/index/key_claims.h"
+#include "storage/heap/index/key_losses.h"
 #include "storage/heap/index/page_watch.h"
 #include "storage/store_shared.h"
 
@@ -23,6 +24,7 @@ struct table_memory {
     _Atomic(uint32_t) scans; /* that are open, and the bit MOVING */
     struct free_space free_space;
     struct key_claims claims;
+    struct key_losses losses;
     struct page_watch watch;
 };
 
@@ -47,6 +49,7 @@ table_memory_delete(struct table_memory *memory)
         free_space_deinit(&memory->free_space);
         page_watch_deinit(&memory->watch);
         key_claims_deinit(&memory->claims);
+        key_losses_deinit(&memory->losses);
         free(memory);
     }
 }
@@ -110,6 +113,12 @@ struct key_claims *
 heap_memory_claims(const struct heap *heap)
 {
     return &heap->memory->claims;
+}
+
+struct key_losses *
+heap_memory_losses(const struct heap *heap)
+{
+    return &heap->memory->losses;
 }
 
 bool

@@ -167,6 +167,15 @@ MUST_CHECK enum status index_scan_open(struct txn *txn, struct object_id index,
 MUST_CHECK enum status index_scan_next(struct index_scan *scan, struct row_view *rows,
                                        unsigned capacity, unsigned *count_out,
                                        struct diag *diag);
+/* How many leading columns of a key must be read to get the exact value of that column of the
+ * table. 0: the keys do not have it. */
+unsigned index_keys_for_column(const struct index_definition *index,
+                               const struct table_definition *table, unsigned column_no);
+/* The caller needs no writer, and no columns but those in the first `key_count` of the key: the
+ * scan may then make a tuple from its entry. Call it before the first row; it lasts until the
+ * scan stops. The visits to the heap are added to *fetch_count_io, unless that is NULL. */
+void index_scan_spare_heap(struct index_scan *scan, unsigned key_count,
+                           uint64_t *fetch_count_io);
 /* Starts over with another range, keeping memory: for nested loops and prepared look-ups. */
 MUST_CHECK enum status index_scan_restart(struct index_scan *scan,
                                           const struct index_range *range, struct diag *diag);

@@ -8,6 +8,7 @@
 #include "base/errors.h"
 #include "base/fault.h"
 #include "storage/heap/index/index_build.h"
+#include "storage/heap/index/key_losses.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/index/page_watch.h"
 #include "storage/heap/index/row_keys.h"
@@ -110,6 +111,9 @@ mark_old(struct applying *a, struct xid xid)
     }
     old.lock_mode = ROW_LOCK_UPDATE;
     heap_page_write_header(page_data(page), a->walk.at.line, &old);
+    if (a->effect->kind == EFFECT_DELETE || (a->version.flags & VERSION_KEYS_SAME) == 0) {
+        key_losses_note(&a->heap, old.row);
+    }
     page_unlatch(page);
     atomic_fetch_add_explicit(&a->heap.body->dead_rows, 1, memory_order_relaxed);
 }

@@ -5,6 +5,7 @@
  * or locked, or else what must happen before the next try.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/index/key_losses.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/index/page_watch.h"
 #include "storage/heap/index/row_keys.h"
@@ -52,6 +53,9 @@ mark_old(struct change *change, uint8_t *data, struct version *old)
     /* As in PostgreSQL, an update behind FOR UPDATE counts as a change of the key. */
     old->lock_mode = (uint8_t)MAX(change->access.mode, change->access.lock.held);
     heap_page_write_header(data, change->old_at.line, old);
+    if (change->kind == ACCESS_DELETE || change->keys_changed != 0) {
+        key_losses_note(&change->heap, old->row);
+    }
     change->claimed = true;
     atomic_fetch_add_explicit(&change->heap.body->dead_rows, 1, memory_order_relaxed);
 }

@@ -1,10 +1,13 @@
 /* index_scan.c: rows by key. An entry only says that some version of its row had this key: the
  * version that the snapshot sees is found through the row map and its key compared (rule 8).
+ * A caller that needs only keys is spared that for entries which were confirmed before.
  * The tuples are copied into the scan, which holds no page between calls.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/btree/key.h"
 #include "storage/btree/key_cursor.h"
+#include "storage/btree/key_decode.h"
+#include "storage/heap/index/confirmed_entries.h"
 #include "storage/heap/index/dead_entries.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
@@ -51,6 +54,10 @@ struct index_scan {
     struct buf from, to;          /* with a layout: the bounds that the cursor began with */
     struct csn horizon;           /* 0 until an entry led to no row */
     bool leaf_is_dead;            /* so are all entries that were read of the leaf in hand */
+    bool spares_heap;             /* and then: */
+    struct confirmer confirmer;
+    struct key_decoder decoder;
+    uint64_t *fetch_count;
     unsigned dead_count;
     uint16_t dead[DEAD_MAX]; /* numbers of the cursor's entries that look dead for everybody */
 };
@@ -171,6 +178,14 @@ index_scan_reopen(struct txn *txn, struct object_id index, const struct index_ra
     return STATUS_OK;
 }
 
+void
+index_scan_spare_heap(struct index_scan *scan, unsigned key_count, uint64_t *fetch_count_io)
+{
+    scan->spares_heap = scan->cursor.pieces.copies_notes = true;
+    scan->fetch_count = fetch_count_io;
+    key_decoder_start(&scan->decoder, scan->index->index_def, scan->heap.definition, key_count);
+}
+
 enum status
 index_scan_restart(struct index_scan *scan, const struct index_range *range, struct diag *diag)
 {
@@ -270,10 +285,16 @@ has_outlived_key(struct index_scan *scan, const struct version *seen)
            !version_begins_after(scan->heap.store, seen, horizon_of(scan));
 }
 
+static bool
+may_confirm(const struct index_scan *scan)
+{
+    return scan->spares_heap && scan->cursor.depth == 0;
+}
+
 /* Appends the row's tuple if the version seen has the entry's key. */
 static enum status
-take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out,
-         bool *taken_out, struct diag *diag)
+fetch_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out,
+          bool *taken_out, struct diag *diag)
 {
     struct walk walk;
     bool there = false, is_dead = false;
@@ -293,6 +314,10 @@ take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out
             status = row_append_whole(&scan->heap, scan->txn, tuple, &scan->tuples, diag);
             *writer_out = walk.version.writer;
             *taken_out = true;
+            scan->usage.fetched++;
+            if (may_confirm(scan)) {
+                confirmer_add(&scan->confirmer, scan->next_entry - 1, &walk.version);
+            }
         }
         is_dead = !*taken_out && has_outlived_key(scan, &walk.version);
         key_source_forget(&scan->key_source);
@@ -304,6 +329,23 @@ take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out
         scan->leaf_is_dead = false;
     }
     return status;
+}
+
+static enum status
+take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out,
+         bool *taken_out, struct diag *diag)
+{
+    if (may_confirm(scan) && confirmer_holds(&scan->confirmer, scan->next_entry - 1)) {
+        key_decode(&scan->decoder, entry.key, &scan->tuples);
+        scan->leaf_is_dead = false;
+        *writer_out = 0;
+        *taken_out = true;
+        return STATUS_OK;
+    }
+    if (UNLIKELY(scan->fetch_count != NULL)) {
+        ++*scan->fetch_count;
+    }
+    return fetch_row(scan, entry, writer_out, taken_out, diag);
 }
 
 /* Sizes first, for the buffer moves as it grows; then the places. */
@@ -330,6 +372,18 @@ remove_dead(struct index_scan *scan)
 }
 
 static enum status
+note_confirmed(struct index_scan *scan, struct diag *diag)
+{
+    if (!scan->spares_heap) {
+        return STATUS_OK;
+    }
+    struct page_counts before = pages_counts_of_thread();
+    TRY(confirmer_flush(&scan->confirmer, diag));
+    page_counts_add_since(&scan->usage.pages, before);
+    return STATUS_OK;
+}
+
+static enum status
 next_leaf(struct index_scan *scan, struct diag *diag)
 {
     /* The last few entries of a leaf go as well, so that the leaf itself can go. */
@@ -337,6 +391,7 @@ next_leaf(struct index_scan *scan, struct diag *diag)
         (scan->dead_count > 0 && scan->leaf_is_dead && !key_cursor_is_done(&scan->cursor))) {
         remove_dead(scan);
     }
+    TRY(note_confirmed(scan, diag));
     struct page_counts before = pages_counts_of_thread();
     scan->next_entry = scan->dead_count = 0;
     scan->leaf_is_dead = true;
@@ -378,6 +433,9 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         forget(scan);
         scan->remembered_for = snapshot;
     }
+    if (scan->spares_heap) {
+        confirmer_begin(&scan->confirmer, &scan->heap, &scan->cursor.pieces, snapshot.csn);
+    }
     struct page_counts pages_before = pages_counts_of_thread();
     while (count < capacity && scan->tuples.size < WHOLE_ROWS_BYTES_MAX) {
         if (scan->next_entry == scan->cursor.count) {
@@ -404,9 +462,9 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
     if (UNLIKELY(scan->dead_count >= DEAD_MIN)) {
         remove_dead(scan);
     }
+    TRY(note_confirmed(scan, diag));
     TRY(scan->layout != 0 ? note_progress(scan, diag) : STATUS_OK);
     place_rows(scan, rows, count);
-    scan->usage.fetched += count;
     page_counts_add_since(&scan->all_pages, pages_before);
     *count_out = count;
     return STATUS_OK;
@@ -430,6 +488,8 @@ free_buffers(struct index_scan *scan)
     buf_deinit(&scan->key);
     buf_deinit(&scan->from);
     buf_deinit(&scan->to);
+    buf_deinit(&scan->confirmer.found);
+    key_decoder_deinit(&scan->decoder);
 }
 
 void
@@ -448,6 +508,8 @@ index_scan_stop(struct index_scan *scan)
         free_buffers(scan);
     }
     scan->txn = NULL;
+    scan->spares_heap = scan->cursor.pieces.copies_notes = false;
+    scan->fetch_count = NULL;
     scan->remembered = NULL;
     scan->horizon.v = 0;
     scan->remembered_for = (struct snapshot){0};

@@ -132,9 +132,9 @@ static const struct {
     {"with z as (select * from t) select * from z where id = 5",
      "Index Scan using t_pkey on t"},
     {"select * from (select id from t union all select id from u) z where id = 5",
-     "Append; Index Scan using t_pkey on t; Index Scan using u_pkey on u"},
+     "Append; Index Only Scan using t_pkey on t; Index Only Scan using u_pkey on u"},
     {"select * from (select id, count(*) from t group by id) z where id = 5",
-     "HashAggregate; Index Scan using t_pkey on t"},
+     "HashAggregate; Index Only Scan using t_pkey on t"},
     {"select * from t left join u on t.id = u.id where u.id = 5",
      "Nested Loop; Index Scan using t_pkey on t; Index Scan using u_pkey on u"},
     /* a join keeps the order of its left side: LIMIT stops early */
