@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/columns.h"
 #include "sql/catalog/objects/inheritance.h"
 
 #include <stdlib.h>
@@ -60,6 +61,20 @@ is_dropped(const struct range *range, unsigned column_no)
     return range->kind == RANGE_TABLE && range->table->columns[column_no].dropped;
 }
 
+struct expr *
+bind__shown_column(struct binder *b, const struct query *query, unsigned range_no, unsigned no)
+{
+    const struct range *range = &query->ranges[range_no];
+    struct expr *args[2] = {bind__range_column(b, query, range_no, no)};
+    if (range->kind != RANGE_TABLE || no != COL_PG_ATTRIBUTE_ATTMISSINGVAL ||
+        range->table->id.v >= CATALOG_OBJECT_ID_END ||
+        strcmp(range->table->name, "pg_attribute") != 0) {
+        return args[0];
+    }
+    args[1] = bind__range_column(b, query, range_no, COL_PG_ATTRIBUTE_ATTTYPID);
+    return bind__syntax_call(b, "missing_value", TYPE_TEXT_ARRAY, 2, args);
+}
+
 struct name_space *
 bind__range_names(struct binder *b, const struct query *query, unsigned range_no,
                   const char *schema)
@@ -71,7 +86,7 @@ bind__range_names(struct binder *b, const struct query *query, unsigned range_no
         if (!is_dropped(range, i)) {
             names->columns[names->column_count++] = (struct visible_column){
                 .name = range->columns[i].name,
-                .expr = bind__range_column(b, query, range_no, i),
+                .expr = bind__shown_column(b, query, range_no, i),
             };
         }
     }

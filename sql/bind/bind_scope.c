@@ -431,8 +431,7 @@ stored_column(struct binder *b, struct scope *scope, const char *name, struct ex
         return diag_fail(b->cx->diag, STATUS_CORRUPT, SQLSTATE_INTERNAL_ERROR,
                          "the stored text of a view does not fit what it reads");
     }
-    *expr_out = bind__range_column(b, query, numbers[1], numbers[2]);
-    (*expr_out)->column.level = numbers[0];
+    *expr_out = bind__copy(b, bind__shown_column(b, query, numbers[1], numbers[2]), numbers[0]);
     return STATUS_OK;
 }
 

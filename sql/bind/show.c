@@ -553,6 +553,9 @@ show_call(struct shower *s, const struct expr *expr)
     if (expr_makes_row(expr)) {
         return show__row(s, expr);
     }
+    if (expr_calls(expr, "missing_value")) {
+        return show__expr(s, expr->args[0], false);
+    }
     if (expr_calls(expr, "record_field")) {
         return show__field(s, expr);
     }

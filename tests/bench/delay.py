@@ -1,4 +1,4 @@
-"""delay.py ROUND_TRIP_MS MARK DISTANCE PORT...: a proxy for long_link.sh. It listens at each PORT + DISTANCE of loopback,
+"""delay.py ROUND_TRIP_MS MARK DISTANCE PORT...: a proxy for long_link.sh. It listens at each PORT + DISTANCE,
 and passes the bytes on to the PORT, half a round trip late in each direction. Its own connections carry the MARK."""
 import asyncio
 import contextlib

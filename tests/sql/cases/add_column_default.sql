@@ -8,6 +8,10 @@ ALTER TABLE t ADD n int NOT NULL DEFAULT 7 REFERENCES p ON UPDATE CASCADE, ADD n
 ALTER TABLE t ADD o tone DEFAULT 'high', ADD at timestamptz DEFAULT now(), ADD i interval DEFAULT '1 day';
 SELECT attname, atthasmissing FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > 0 ORDER BY attnum;
 ALTER TYPE tone RENAME VALUE 'high' TO 'top';
+CREATE VIEW missing AS SELECT attname, left(a.attmissingval::text, 12) FROM pg_attribute a WHERE attrelid = 't'::regclass AND attnum > 0 AND attname <> 'at';
+SELECT * FROM missing ORDER BY 1;
+DROP VIEW missing;
+SELECT to_json(a) ->> 'attmissingval' AS shown FROM pg_attribute a WHERE attrelid = 't'::regclass AND attname = 'o';
 ALTER TABLE t ALTER e SET DEFAULT 'later';
 INSERT INTO t (id, s) VALUES (501, NULL);
 SELECT n, nothing, length(s), e, o, i, count(*), count(DISTINCT at) FROM t GROUP BY 1, 2, 3, 4, 5, 6 ORDER BY 7;
