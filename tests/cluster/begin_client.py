@@ -19,7 +19,13 @@ PIPELINES = {
     f"P BEGIN|R|P {INSERT}|R|S|Q {INSERT}|Q COMMIT": ["ERROR 57P03 E", "ERROR 25P02 E", "ROLLBACK I"],
     "Q BEGIN": ["ERROR 57P03 I"],
 }
-BEGINS = {"BEGIN": "BEGIN T", "start transaction isolation level serializable, read write": "START TRANSACTION T"}
+# The answer to each, and the isolation level of its block.
+BEGINS = {
+    "Q BEGIN": ("BEGIN T", "read committed"),
+    "Q start transaction isolation level serializable, read write": ("START TRANSACTION T", "serializable"),
+    "P BEGIN ISOLATION LEVEL REPEATABLE READ|R|S": ("BEGIN T", "repeatable read"),
+    "R:named|S": ("BEGIN T", "read committed"),
+}
 
 
 def expect(said, wanted):
@@ -38,6 +44,8 @@ def pause_others():
 def linked():
     client = Client(PORT)
     expect(client.query("DELETE FROM t"), "DELETE 0 I")
+    client.socket.sendall(encode("P:named BEGIN") + encode("S"))
+    expect(client.until_ready(), "I")
     return client
 
 
@@ -53,7 +61,8 @@ late = Client(PORT)
 pause_others()
 try:
     for text, client in early.items():
-        if client.query(text) != BEGINS[text]:
+        client.socket.sendall(b"".join(map(encode, text.split("|"))))
+        if client.until_ready() != BEGINS[text][0]:
             sys.exit(3)
     for steps, client in pipelined.items():
         client.socket.sendall(b"".join(map(encode, steps.split("|"))))
@@ -75,8 +84,8 @@ while (said := Client(PORT).query("DELETE FROM t WHERE n = 0")).startswith(("ERR
 expect(said, "DELETE 0 I")
 
 # Whatever has become of their primary, these are blocks with their modes.
-for (text, client), level in zip(early.items(), ("read committed", "serializable")):
+for text, client in early.items():
     expect(client.query("INSERT INTO t VALUES (1)"), "INSERT 0 1 T")
-    expect(client.query("SHOW transaction_isolation"), level + " SHOW T")
+    expect(client.query("SHOW transaction_isolation"), BEGINS[text][1] + " SHOW T")
     expect(client.query("ROLLBACK"), "ROLLBACK I")
     expect(client.query("DELETE FROM t"), "DELETE 0 I")
