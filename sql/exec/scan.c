@@ -413,15 +413,40 @@ view_scan_restart(struct node *node)
     ((struct view_scan_node *)node)->next_row = 0;
 }
 
+/* Another scan of the same computed catalog that has its rows from this run, or NULL. The
+ * definition of pg_depend alone reads pg_trigger seven times. */
+static const struct view_scan_node *
+find_twin(const struct view_scan_node *view)
+{
+    const struct table_def *table = view->node.plan->scan.table;
+    const struct node *node =
+        relation_is_computed_catalog(table) ? view->node.ex->newest : NULL;
+    for (; node != NULL; node = node->older) {
+        const struct view_scan_node *twin = (const struct view_scan_node *)node;
+        if (node->ops == view->node.ops && node->plan->scan.table == table &&
+            twin->run_no == node->ex->run_no) {
+            return twin;
+        }
+    }
+    return NULL;
+}
+
 static enum status
 view_scan_fetch(struct view_scan_node *view)
 {
     struct execution *ex = view->node.ex;
     const struct table_def *table = view->node.plan->scan.table;
-    if (view->run_no != ex->run_no) {
-        TRY(catalog_view_rows(ex->cx, table, &view->values, &view->row_count));
-        view->run_no = ex->run_no;
+    if (view->run_no == ex->run_no) {
+        return STATUS_OK;
     }
+    const struct view_scan_node *twin = find_twin(view);
+    if (twin != NULL) {
+        view->values = twin->values;
+        view->row_count = twin->row_count;
+    } else {
+        TRY(catalog_view_rows(ex->cx, table, &view->values, &view->row_count));
+    }
+    view->run_no = ex->run_no;
     return STATUS_OK;
 }
 
