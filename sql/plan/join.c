@@ -58,8 +58,11 @@ set_loop_params(const struct join_request *request, const struct rel *right, str
     for (unsigned i = 0; i < request->left->loop.count; i++) {
         outer_refs__add(pl, &rel->loop, request->left->loop.refs[i]);
     }
-    rel->node->join.depends = here.count > 0;
-    rel->node->join.repeats = here.count > 0 && !query_has_effects(pl->query);
+    /* LATERAL has its effects for each row, even if nobody reads what it takes from the row. */
+    const bool is_lateral = here.count > 0 || (right->depends & request->left->mask) != 0;
+    const bool has_effects = is_lateral && query_has_effects(pl->query);
+    rel->node->join.depends = here.count > 0 || has_effects;
+    rel->node->join.repeats = here.count > 0 && !has_effects;
     return plan__param_sets(pl, &here, &request->left->layout, &rel->node->join.set_count,
                             &rel->node->join.sets);
 }

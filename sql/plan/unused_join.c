@@ -11,6 +11,7 @@
 struct uses {
     int step;
     int counts[RANGES_MAX];
+    bool reads_outer_row;
 };
 
 /* expr_visit_fn */
@@ -21,6 +22,7 @@ count_use(void *arg, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
         uses->counts[expr->column.range_no] += uses->step;
     }
+    uses->reads_outer_row |= expr->kind == EXPR_COLUMN && expr->column.level > depth;
 }
 
 static bool
@@ -153,6 +155,9 @@ plan__drop_unused_joins(struct planner *pl)
     }
     struct uses uses = {.step = 1};
     query_walk(query, 0, count_use, &uses);
+    if (uses.reads_outer_row && query__is_volatile(query)) {
+        return; /* a join may be all that makes the query run again for each outer row */
+    }
     struct query *less = arena_new(pl->cx->arena, struct query);
     *less = *query;
     less->from = arena_array(pl->cx->arena, struct from_item *, query->from_count);

@@ -83,6 +83,9 @@ SELECT v, (l.*) FROM (VALUES (1.0), (1.00), (1.00), (NULL), (NULL), (2)) x (v)
     LEFT JOIN LATERAL (SELECT v::text || id FROM shop WHERE id <= v ORDER BY id LIMIT 2) l ON true;
 SELECT count(*), sum(l.id) FROM (VALUES (1500), (1500), (3), (3)) x (v), LATERAL (SELECT id FROM sale WHERE id <= v OFFSET 0) l;
 SELECT count(DISTINCT r) FROM (VALUES (1), (1), (1)) x (v), LATERAL (SELECT random() + v AS r OFFSET 0) l;
+SELECT count(DISTINCT r) FROM generate_series(1, 3) v, LATERAL (SELECT gen_random_uuid() AS r, v) l;
+SELECT count(DISTINCT (SELECT gen_random_uuid() FROM sale s LEFT JOIN shop ON shop.id = v WHERE s.id = 1))
+    FROM generate_series(1, 3) v;
 SELECT count(*), min(name) FROM sale s JOIN shop ON shop.id = s.shop OR shop.id = s.cents + 1 WHERE shop.id = 65;
 
 \echo merge joins
