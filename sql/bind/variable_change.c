@@ -58,5 +58,6 @@ query_variable_change(const struct query *query, const struct expr **call_out)
         return CHANGE_NONE;
     }
     *call_out = query->targets[query->target_count - 1].expr;
-    return change_of(*call_out);
+    /* Only bind_as_change() makes such a query, so the name needs no second look. */
+    return (*call_out)->arg_count == 3 ? CHANGE_SETS_ELEMENT : change_of(*call_out);
 }

@@ -56,28 +56,37 @@ plan_is_direct(const struct plan *plan)
     return is;
 }
 
-/* Calls and their parameters go from value to value. All else is a batch of one row. */
+/* NULL: it must be computed. */
+static const struct value *
+known_value(const struct sql_context *cx, const struct px *px)
+{
+    if (px->kind == EXPR_PARAM && !px->of_executor && px->no < cx->param_count) {
+        return &cx->params[px->no];
+    }
+    return px->kind == EXPR_CONST ? &px->constant : NULL;
+}
+
+/* Calls read their parameters and constants where they lie. All else is a batch of one row. */
 static enum status
-compute(struct execution *ex, const struct px *px, struct value *value_out)
+compute(struct execution *ex, const struct px *px, struct vector *out)
 {
     struct sql_context *cx = ex->cx;
-    if (px->kind == EXPR_PARAM && !px->of_executor && px->no < cx->param_count) {
-        *value_out = cx->params[px->no];
-        return STATUS_OK;
-    }
     if (px->kind != EXPR_FUNC || px->func->run == NULL || px->arg_count > DIRECT_ARGS_MAX) {
-        return px__value(ex, px, cx->arena, value_out);
+        return px__eval(ex, px, &(const struct batch){.row_count = 1}, cx->arena, out);
     }
-    struct value values[DIRECT_ARGS_MAX];
-    struct vector args[DIRECT_ARGS_MAX], result;
-    TRY(thread_check_stack(cx->diag));
+    struct vector args[DIRECT_ARGS_MAX];
     for (unsigned i = 0; i < px->arg_count; i++) {
-        TRY(compute(ex, px->args[i], &values[i]));
-        args[i] = vector__borrow(px->args[i]->type, &values[i]);
+        const struct px *arg = px->args[i];
+        const struct value *value = known_value(cx, arg);
+        if (value != NULL && !value->is_null) { /* a function does not change its arguments */
+            args[i] = (struct vector){
+                .type = arg->type, .is_constant = true, .data = (void *)&value->bytes};
+        } else {
+            TRY(thread_check_stack(cx->diag));
+            TRY(compute(ex, arg, &args[i]));
+        }
     }
-    TRY(px__call(ex, px, px->func, px->type, args, px->arg_count, 1, cx->arena, &result));
-    vector_get(&result, 0, value_out);
-    return STATUS_OK;
+    return px__call(ex, px, px->func, px->type, args, px->arg_count, 1, cx->arena, out);
 }
 
 enum status
@@ -87,7 +96,14 @@ execution_compute_directly(struct execution *ex, struct sql_context *cx,
     const struct plan_node *root = ex->plan->root;
     execution__renew(ex, cx);
     for (unsigned i = 0; i < root->column_count; i++) {
-        TRY(compute(ex, root->project.targets[i], &values_out[i]));
+        const struct value *known = known_value(cx, root->project.targets[i]);
+        if (known != NULL) {
+            values_out[i] = *known;
+            continue;
+        }
+        struct vector result;
+        TRY(compute(ex, root->project.targets[i], &result));
+        vector_get(&result, 0, &values_out[i]);
     }
     return STATUS_OK;
 }

@@ -9,13 +9,12 @@
 #define FETCH_FIRST 10U /* rows that a FOR loop reads ahead, as in PostgreSQL */
 #define FETCH_NEXT 50U
 
-static struct value
-copy_value(struct pl_frame *f, const struct type *type, struct value value)
+static void
+own_bytes(struct pl_frame *f, const struct type *type, struct value *value_io)
 {
-    if (!value.is_null && type->physical == PHYSICAL_BYTES) {
-        value.bytes = arena_copy(&f->scratch, value.bytes);
+    if (!value_io->is_null && type->physical == PHYSICAL_BYTES) {
+        value_io->bytes = arena_copy(&f->scratch, value_io->bytes);
     }
-    return value;
 }
 
 /* A statement may copy one large variable many times. */
@@ -70,8 +69,8 @@ copy_variables(struct pl_frame *f, const struct pl_sql *sql)
     struct value *params = arena_array(&f->scratch, struct value, f->program->variable_count);
     for (unsigned i = 0; i < f->program->variable_count; i++) {
         bool may_use = sql->prepared->statements[0].unit == NULL || sql->variables.used[i];
-        params[i] = may_use ? copy_value(f, f->types[i], f->values[i])
-                            : (struct value){.is_null = true};
+        params[i] = may_use ? f->values[i] : (struct value){.is_null = true};
+        own_bytes(f, f->types[i], &params[i]);
     }
     return params;
 }
@@ -208,7 +207,7 @@ read_result(struct pl_frame *f, const struct pl_sql *sql, struct routine_query *
     if (batch != NULL) {
         for (unsigned i = 0; i < query->column_count; i++) {
             vector_get(&batch->columns[i], 0, &row[i]);
-            row[i] = copy_value(f, query->columns[i].type, row[i]);
+            own_bytes(f, query->columns[i].type, &row[i]);
         }
         TRY(routine_query__next(query, &batch));
     }
@@ -240,7 +239,7 @@ evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
     }
     TRY(routine_query__compute(f->call, compiled, f->values, &f->documents, &f->scratch, row));
     for (unsigned i = 0; i < unit->column_count; i++) {
-        row[i] = copy_value(f, unit->columns[i].type, row[i]);
+        own_bytes(f, unit->columns[i].type, &row[i]);
     }
     return take_result(f, sql, unit, row, value_out);
 }
