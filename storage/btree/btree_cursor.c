@@ -128,17 +128,19 @@ copy_forward(struct btree_cursor *cursor, struct page *leaf, unsigned slot)
     cursor->first_slot = slot;
     unsigned count = btree_page_count(data);
     struct slice to = buf_slice(&cursor->to);
+    struct btree_entry high;
+    const bool is_last =
+        !btree_page_high(data, &high) || (to.size > 0 && slice_compare(high.key, to) >= 0);
     for (; slot < count; slot++) {
         struct btree_entry entry = btree_page_item(data, slot).entry;
-        if (to.size > 0 && slice_compare(entry.key, to) >= 0) {
+        if (is_last && to.size > 0 && slice_compare(entry.key, to) >= 0) {
             cursor->done = true;
             return;
         }
         keep_entry(cursor, entry);
     }
-    struct btree_entry high;
     cursor->next = btree_page_right(data);
-    if (!btree_page_high(data, &high) || (to.size > 0 && slice_compare(high.key, to) >= 0)) {
+    if (is_last) {
         cursor->done = true;
         return;
     }

@@ -15,7 +15,7 @@ same_rows() {
 }
 
 uses_index() {
-    timeout 60 psql -XAtq -p "$1" -c "EXPLAIN $by_index" | grep -q 'Index Scan'
+    timeout 60 psql -XAtq -p "$1" -c "EXPLAIN $by_index" | grep -q 'Index Only Scan'
 }
 
 up 3
