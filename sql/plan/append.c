@@ -395,6 +395,24 @@ take_volatile(struct scan_request *request)
     return taken;
 }
 
+/* Does a condition name one partition, by a parameter or an outer row? */
+static bool
+names_one_partition(const struct scan_request *request)
+{
+    const struct partitioning *p = request->table->partitioning;
+    if (p == NULL) {
+        return false;
+    }
+    const struct index_key key = {.column_no = p->keys[0].column_no, .type = p->keys[0].type};
+    const struct expr *value;
+    for (unsigned i = 0; p->key_count == 1 && i < request->count; i++) {
+        if (key_match__equal(request, request->conjuncts[i].expr, &key, &value)) {
+            return !access__disabled(request->pl).partition_pruning;
+        }
+    }
+    return false;
+}
+
 enum status
 append__plan(struct scan_request request, struct rel *rel)
 {
@@ -421,6 +439,7 @@ append__plan(struct scan_request request, struct rel *rel)
                            pl->may_segment && leaves.levels == NULL &&
                            leaves.count <= MERGED_SCANS_MAX;
     stand_in_begin(&stand_in, &request);
+    const unsigned nodes_before = pl->plan->node_count;
     status = add_scans(&stand_in, &leaves, first_rows, rel);
     if (status == STATUS_OK && may_merge) {
         status = merge_if_better(&stand_in, &leaves, order, rel);
@@ -428,6 +447,10 @@ append__plan(struct scan_request request, struct rel *rel)
     stand_in_end(&stand_in);
     pl->wants_order = order;
     TRY(status);
+    if (pl->has_params && append->levels != NULL && rel->loop.count == 0 &&
+        names_one_partition(&request)) {
+        pl->plan->prunable_count += pl->plan->node_count - nodes_before;
+    }
     append->backward = rel->ordered && pl->query->sort_keys[0].descending;
     node->rows = MAX(node->rows, 1);
     pl->total_rows[request.range_no] = MAX(pl->total_rows[request.range_no], 1);
@@ -441,24 +464,6 @@ append__plan(struct scan_request request, struct rel *rel)
 }
 
 /* ---- in a loop ---- */
-/* Does an outer row name one partition? */
-static bool
-is_pruned_by_outer_row(const struct scan_request *request)
-{
-    const struct partitioning *p = request->table->partitioning;
-    if (p == NULL) {
-        return false;
-    }
-    const struct index_key key = {.column_no = p->keys[0].column_no, .type = p->keys[0].type};
-    const struct expr *value;
-    for (unsigned i = 0; p->key_count == 1 && i < request->count; i++) {
-        if (key_match__equal(request, request->conjuncts[i].expr, &key, &value)) {
-            return !access__disabled(request->pl).partition_pruning;
-        }
-    }
-    return false;
-}
-
 bool
 append__look_up_cost(const struct scan_request *request, const struct plan_node *planned,
                      double *cost_out)
@@ -477,6 +482,6 @@ append__look_up_cost(const struct scan_request *request, const struct plan_node 
         *cost_out += cost;
     }
     stand_in_end(&stand_in);
-    *cost_out /= is_pruned_by_outer_row(request) ? MAX(count, 1U) : 1;
+    *cost_out /= names_one_partition(request) ? MAX(count, 1U) : 1;
     return uses_index;
 }

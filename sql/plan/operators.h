@@ -446,6 +446,7 @@ struct plan {
     bool has_values;         /* its conditions have the values of the parameters: values.c */
     bool guesses;      /* other values in those conditions may call for other scans or joins */
     double blind_cost; /* of the queries whose conditions have parameters instead */
+    unsigned prunable_count; /* operators of partitions among which a parameter chooses one */
 };
 
 static inline unsigned

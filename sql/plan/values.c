@@ -11,6 +11,7 @@
 /* Of planning a statement and each of its operators, in rows of a sequential scan. */
 #define STATEMENT_PLANNING_COST 500.0
 #define OPERATOR_PLANNING_COST 100.0
+#define PRUNABLE_COST 8.0 /* of the lock on a partition that is pruned at run time */
 #define USUAL_LIMIT 20.0
 
 static const struct layout no_columns = {0};
@@ -253,8 +254,10 @@ plan__note_blind_cost(struct planner *pl, const struct rel *rel)
 double
 plan_worth_of_values(const struct plan *plan)
 {
-    return plan->blind_cost /
-           (STATEMENT_PLANNING_COST + plan->node_count * OPERATOR_PLANNING_COST);
+    const double planning = STATEMENT_PLANNING_COST + plan->node_count * OPERATOR_PLANNING_COST;
+    const double pruned_planning = planning - plan->prunable_count * OPERATOR_PLANNING_COST;
+    return MAX(plan->blind_cost / planning,
+               plan->prunable_count * PRUNABLE_COST / pruned_planning);
 }
 
 bool
