@@ -143,6 +143,11 @@ struct sql_session_options {
     /* The node's own: it acts as the first superuser, even if that role may not log in, and
      * takes no stored settings. `user` is only shown. */
     bool is_of_node;
+    /* Of a session that stands in for an earlier login: it takes the stored settings of these
+     * names only, because others were stored since. The list ends with NULL. NULL: all. */
+    const char *const *stored_names;
+    /* A replica first tries to catch up, so that the login takes the newest stored settings. */
+    bool catches_up;
 };
 /* 28000 for an unknown user, 3D000 for an unknown database. */
 MUST_CHECK enum status sql_session_open(struct sql_engine *engine,
@@ -423,6 +428,11 @@ void sql_take_setting_change(struct sql_session *session, struct buf *record);
 /* Appends the two records that give the session's roles to another one of the same login. */
 void sql_describe_roles(const struct sql_session *session, struct buf *first,
                         struct buf *second);
+/* The settings and roles of a session outside a transaction, for the same session in the next
+ * binary. They were allowed when they were set, so no right is checked again. */
+void sql_describe_settings(const struct sql_session *session, struct buf *out);
+MUST_CHECK enum status sql_adopt_settings(struct sql_session *session, struct slice description,
+                                          struct diag *diag);
 /* Applies one record, outside a block. An error ends the transaction: 40001 if REPEATABLE READ
  * cannot have its snapshot here, or what SET would answer. */
 MUST_CHECK enum status sql_apply_record(struct sql_session *session, struct slice record,

@@ -190,9 +190,6 @@ bool client_is_at_rest(const struct client *client);
 bool client_step(struct client *client);
 bool client_step_startup(struct client *client);
 struct sql_session_options client_session_options(struct client *client);
-/* A start-up setting from a server of another release, which may have more settings. */
-MUST_CHECK enum status client_set_if_known(struct client *client, const char *name,
-                                           const char *value, struct diag *diag);
 /* The connection has ended before it had a session. Records a failed TLS handshake. */
 void client_startup_broken(struct client *client);
 /* For an error that says that no primary is reached. If the cause lies with this node, detail

@@ -7,6 +7,7 @@
 #include "node/client/frontend_internal.h"
 #include "node/router/relay.h"
 #include "node/router/replay.h"
+#include "sql/sql_move.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -24,13 +25,6 @@ client_is_handed_over(const struct client *client)
 }
 
 /* ---- describing ---- */
-
-static void
-describe_setting(void *out, const char *name, const char *value)
-{
-    wire_cstring(out, name);
-    wire_cstring(out, value);
-}
 
 /* The log is not applied any further, so these are all that this binary will have. */
 static void
@@ -84,7 +78,7 @@ client_describe(struct client *client, struct buf *out)
     buf_bytes(out, buf_slice(&client->flushing));
 
     buf_u8(out, client->state == CLIENT_IDLE); /* else it has missed notifications */
-    sql_each_startup_setting(client->session, describe_setting, &section);
+    sql_describe_settings(client->session, &section);
     buf_bytes(out, buf_slice(&section));
     parameters_write(&client->told, out);
     buf_clear(&section);
@@ -148,7 +142,7 @@ client_adopt(struct frontend *frontend, struct slice description)
 
 /* Limits of connections that were lowered since the login do not apply. */
 static enum status
-reopen_session(struct client *client, struct reader settings, struct diag *diag)
+reopen_session(struct client *client, struct slice settings, struct diag *diag)
 {
     struct login login = {.logins = client->frontend->logins,
                           .waiter = &client->waiter,
@@ -161,19 +155,16 @@ reopen_session(struct client *client, struct reader settings, struct diag *diag)
                                         .role_count_max = -1,
                                         .database_count_max = -1};
     TRY(clients_admit(&client->frontend->clients, client, &admission, diag));
-    const struct sql_session_options options = client_session_options(client);
+    struct sql_session_options options = client_session_options(client);
+    options.stored_names = (const char *const[]){NULL};
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
-    for (const char *name, *value; (name = read_cstring(&settings)) != NULL &&
-                                   (value = read_cstring(&settings)) != NULL;) {
-        TRY(client_set_if_known(client, name, value, diag));
-    }
-    return STATUS_OK;
+    return sql_adopt_settings(client->session, settings, diag);
 }
 
 static enum status
 resume(struct client *client, struct reader *in, struct diag *diag)
 {
-    TRY(reopen_session(client, reader_make(read_bytes(in)), diag));
+    TRY(reopen_session(client, read_bytes(in), diag));
     struct parameters told = {0};
     size_t out_size = client->out.size;
     parameters_read(&told, in);
@@ -181,7 +172,7 @@ resume(struct client *client, struct reader *in, struct diag *diag)
     parameters_deinit(&told);
     client->out.size = out_size; /* it has heard them */
     client_move(client, CLIENT_ON_SESSION);
-    TRY(relay_resume(client, read_bytes(in), diag));
+    relay_resume(client, read_bytes(in));
     client->at_unit_end = !relay_in_block(client);
     replay_resume(client, read_bytes(in));
     return STATUS_OK;

@@ -168,9 +168,8 @@ apply_options(struct client *client, const char *options, struct diag *diag)
 }
 
 /* Otherwise one ALTER SYSTEM of a newer setting would lock all clients of that server out. */
-enum status
-client_set_if_known(struct client *client, const char *name, const char *value,
-                    struct diag *diag)
+static enum status
+set_if_known(struct client *client, const char *name, const char *value, struct diag *diag)
 {
     bool is_unknown = strchr(name, '.') == NULL && sql_setting(client->session, name) == NULL;
     return is_unknown ? STATUS_OK : sql_set(client->session, name, value, diag);
@@ -183,7 +182,7 @@ apply_option(struct client *client, const char *name, const char *value, struct 
     if (strcmp(name, "options") == 0) {
         return apply_options(client, value, diag);
     }
-    return client->is_relayed ? client_set_if_known(client, name, value, diag)
+    return client->is_relayed ? set_if_known(client, name, value, diag)
                               : sql_set(client->session, name, value, diag);
 }
 
@@ -197,6 +196,22 @@ is_operators(const struct startup *startup)
                     strncmp(startup->options[i].value, "rusty-db-", 9) == 0);
     }
     return is;
+}
+
+/* The level is set only after the login, which must know it earlier. */
+static bool
+asks_for_stale_reads(const struct startup *startup)
+{
+    bool asks = false;
+    for (unsigned i = 0; i < startup->option_count; i++) {
+        const char *name = startup->options[i].name, *value = startup->options[i].value;
+        asks |= strcmp(name, "options") == 0
+                    ? strstr(value, "read_consistency=local") != NULL ||
+                          strstr(value, "read_consistency=bounded") != NULL
+                    : strcmp(name, "rustydb.read_consistency") == 0 &&
+                          (strcmp(value, "local") == 0 || strcmp(value, "bounded") == 0);
+    }
+    return asks;
 }
 
 static enum status
@@ -343,6 +358,12 @@ open_session(struct client *client, const struct startup *startup, struct diag *
         options.session_no = startup->pid;
         options.client = end_named(startup->peer);
     }
+    const char *names[OPTIONS_MAX + 1] = {0}; /* a router sends all that the login has given */
+    for (unsigned i = 0; i < startup->option_count; i++) {
+        names[i] = startup->options[i].name;
+    }
+    options.stored_names = startup->router_id != 0 ? names : NULL;
+    options.catches_up = startup->router_id == 0 && !asks_for_stale_reads(startup);
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
     client->is_relayed = startup->router_id != 0;
     client->router_repeats = client->is_relayed && startup->repeats;

@@ -127,9 +127,8 @@ void relay_give_up_block(struct client *client);
 struct stream *relay_take_link(struct client *client);
 void relay_adopt_link(struct client *client, struct stream *link); /* lane; takes link */
 void relay_describe(struct client *client, struct buf *out);       /* lane */
-/* Runner, with a new session. Fails with 42501 if that may not take the client's role. */
-MUST_CHECK enum status relay_resume(struct client *client, struct slice description,
-                                    struct diag *diag);
+/* Runner, with a new session that has the settings and roles of the former one. */
+void relay_resume(struct client *client, struct slice description);
 
 /* The session has temporary objects or held cursors of a term that has ended, and is at a point
  * where relay_pack() can take them out. That returns false if it has ended the session. */

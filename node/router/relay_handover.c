@@ -4,7 +4,6 @@
  * binary rebuilds its own session from that, much as a primary does. The link comes along only
  * if its session has something that would be lost: a block, locks or temporary tables.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/errors.h"
 #include "node/router/relay_internal.h"
 #include "sql/sql_move.h"
 
@@ -90,6 +89,7 @@ describe_there(const struct relay *relay, struct buf *out)
     buf_bytes(out, buf_slice(&relay->closes));
     parameters_write(&relay->parameters, out);
     wire_cstring(out, relay->roles);
+    buf_u64(out, relay->customs_told);
     buf_u8(out, relay->lacks_role);
     buf_u8(out, relay->keeps);
     buf_u8(out, relay->lost_kept);
@@ -129,6 +129,7 @@ resume_there(struct relay *relay, struct reader *in)
     buf_append(&relay->closes, closes.data, closes.size);
     parameters_read(&relay->parameters, in);
     snprintf(relay->roles, sizeof(relay->roles), "%s", text_in(in));
+    relay->customs_told = read_u64(in);
     relay->lacks_role = read_u8(in) != 0;
     relay->keeps = read_u8(in) != 0;
     relay->lost_kept = read_u8(in) != 0;
@@ -142,37 +143,12 @@ resume_there(struct relay *relay, struct reader *in)
     client->series_there.words[1] = read_u64(in);
 }
 
-/* ---- what the session here has beside its notes and statements ---- */
-
-static void
-describe_customs(const struct relay *relay, struct buf *out)
-{
-    struct buf texts = BUF_EMPTY;
-    for (size_t no = 0; sql_custom_setting_statement(relay->client->session, no, &texts);) {
-        no++;
-    }
-    buf_bytes(out, buf_slice(&texts));
-    buf_u64(out, relay->customs_told);
-    buf_deinit(&texts);
-}
-
-static void
-resume_customs(struct relay *relay, struct reader *in)
-{
-    struct reader texts = reader_make(read_bytes(in));
-    for (const char *text; (text = read_cstring(&texts)) != NULL;) {
-        UNUSED(relay__run_quietly(relay->client, text));
-    }
-    relay->customs_told = read_u64(in);
-}
+/* ---- what the session here has beside its settings and statements ---- */
 
 static void
 describe_values(struct client *client, struct buf *out)
 {
     struct sql_session *session = client->session;
-    char roles[SQL_ROLE_TEXT_MAX];
-    sql_role_statements(session, roles);
-    wire_cstring(out, roles);
     sql_describe_channels(session, out);
     buf_u8(out, client->channels_there == sql_channels_version(session));
     sql_untell_sequences(session);
@@ -184,18 +160,10 @@ describe_values(struct client *client, struct buf *out)
     buf_u64(out, sql_lock_stamp(session));
 }
 
-/* Nothing may run under another role than the client has set. */
-static enum status
-resume_values(struct client *client, struct reader *in, struct diag *diag)
+static void
+resume_values(struct client *client, struct reader *in)
 {
     struct sql_session *session = client->session;
-    char roles[SQL_ROLE_TEXT_MAX];
-    const char *wanted = text_in(in);
-    sql_role_statements(session, roles);
-    if (strcmp(roles, wanted) != 0 && !relay__run_quietly(client, wanted)) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                         "permission denied to set the session's role after an upgrade");
-    }
     sql_adopt_channels(session, text_in(in));
     client->channels_there = read_u8(in) != 0 ? sql_channels_version(session) : UINT64_MAX;
     sql_adopt_sequences(session, text_in(in));
@@ -204,7 +172,6 @@ resume_values(struct client *client, struct reader *in, struct diag *diag)
     series.words[1] = read_u64(in);
     sql_set_series(session, series);
     sql_set_lock_stamp(session, read_u64(in));
-    return STATUS_OK;
 }
 
 /* ---- the whole ---- */
@@ -216,22 +183,20 @@ relay_describe(struct client *client, struct buf *out)
     relay__note_unnamed(client);
     relay__note_literals(relay);
     describe_there(relay, out);
-    describe_customs(relay, out);
     relay__describe_notes(relay, out);
     describe_values(client, out);
     relay__describe_statements(relay, out);
     buf_bytes(out, buf_slice(&relay->early_begin));
 }
 
-enum status
-relay_resume(struct client *client, struct slice description, struct diag *diag)
+void
+relay_resume(struct client *client, struct slice description)
 {
     struct relay *relay = relay_of(client);
     struct reader in = reader_make(description);
     resume_there(relay, &in);
-    resume_customs(relay, &in);
     relay__resume_described_notes(relay, &in);
-    TRY(resume_values(client, &in, diag));
+    resume_values(client, &in);
     relay__resume_statements(relay, &in);
     struct slice early_begin = read_bytes(&in);
     buf_append(&relay->early_begin, early_begin.data, early_begin.size);
@@ -239,5 +204,4 @@ relay_resume(struct client *client, struct slice description, struct diag *diag)
         relay_hang_up(relay); /* else the next unit finds the link lost */
     }
     sql_activity_end(client->session, (enum sql_txn_status)relay->txn_status);
-    return STATUS_OK;
 }

@@ -850,20 +850,18 @@ resume_list(struct relay *relay, struct list *notes, struct reader *in)
     }
 }
 
-/* Settings go first, as in next_untold(). */
+/* The session has its settings already. */
 void
 relay__resume_described_notes(struct relay *relay, struct reader *in)
 {
     resume_list(relay, &relay->notes, in);
     resume_list(relay, &relay->block_notes, in);
     resume_list(relay, &relay->bound_texts, in);
-    for (int turn = 0; turn < 2; turn++) {
-        LIST_EACH(link, &relay->notes)
-        {
-            const struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-            if ((note->own == SQL_OWN_PREPARED) == (turn == 1)) {
-                repeat_here(relay->client, note);
-            }
+    LIST_EACH(link, &relay->notes)
+    {
+        const struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (note->own == SQL_OWN_PREPARED) {
+            repeat_here(relay->client, note);
         }
     }
 }

@@ -7,27 +7,35 @@
  *   chunk:   number of its first row | rows | for each column its type and its values
  *
  * A zero byte ends the list of cursors. Values are in the executor's form: a value of a fixed
- * size is its 16 bytes without the zeros at their end. A `record` has the oid of each field's
- * type in place of its address.
+ * size is its 16 bytes without the zeros at their end. A type is its oid and a digest of its
+ * shape, 4 bytes each. A `record` has that for each field in place of the type's address.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/cursor/cursor_internal.h"
 #include "sql/types/record.h"
 
 enum { SCROLLS = 1, HAS_SCROLL = 2, IS_BINARY = 4, IS_BEHIND = 8 };
 
-static enum status
-find_type(struct sql_context *cx, uint32_t oid, const struct type **type_out)
+static uint64_t
+type_key(const struct type *type)
 {
-    TRY(catalog_type_by_oid(cx, oid, type_out));
-    return *type_out != NULL
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                           "type %u, which a held cursor needs, was dropped", oid);
+    return (uint64_t)type->oid << 32 | (uint32_t)references_shape(type);
 }
 
-/* Changes the records within a value in place: addresses of types become oids if `cx` is NULL,
- * and else the oids become addresses again. */
+static enum status
+find_type(struct sql_context *cx, uint64_t key, const struct type **type_out)
+{
+    const uint32_t oid = (uint32_t)(key >> 32);
+    TRY(catalog_type_by_oid(cx, oid, type_out));
+    return *type_out != NULL && type_key(*type_out) == key
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                           "type %u, which a held cursor needs, was dropped or changed", oid);
+}
+
+/* Changes the records within a value in place: addresses of types become keys if `cx` is NULL,
+ * and else the keys become addresses again. */
 static enum status
 relink(struct sql_context *cx, const struct type *type, struct value value)
 {
@@ -44,14 +52,13 @@ relink(struct sql_context *cx, const struct type *type, struct value value)
         uint8_t *link = (uint8_t *)(uintptr_t)record.reader.next;
         struct record_field field = {0};
         if (cx != NULL) {
-            TRY(find_type(cx, get_be32(link), &field.type));
+            TRY(find_type(cx, get_be64(link), &field.type));
             memcpy(link, &field.type, sizeof(void *));
         }
         UNUSED(record_next(&record, &field));
         TRY(relink(cx, field.type, field.value));
         if (cx == NULL) {
-            memset(link, 0, sizeof(void *));
-            put_be32(link, field.type->oid);
+            put_be64(link, type_key(field.type));
         }
     }
     return STATUS_OK;
@@ -66,7 +73,7 @@ pack_text(const char *text, struct buf *image)
 static void
 pack_vector(const struct vector *column, unsigned row_count, struct buf *image)
 {
-    buf_be32(image, column->type->oid);
+    buf_be64(image, type_key(column->type));
     for (unsigned row = 0; row < row_count; row++) {
         buf_u8(image, vector_is_null(column, row));
         if (vector_is_null(column, row)) {
@@ -109,7 +116,7 @@ pack_head(const struct portal *portal, struct buf *image)
         buf_be32(image, column->table_id);
         buf_be16(image, column->attribute_no);
         buf_be32(image, (uint32_t)column->typmod);
-        buf_be32(image, column->type->oid);
+        buf_be64(image, type_key(column->type));
     }
     buf_u8(image, cursor->rows.ended);
     buf_be32(image, cursor->rows.count);
@@ -154,7 +161,7 @@ unpack_vector(struct sql_context *cx, struct reader *image, unsigned row_count,
               struct vector *column)
 {
     const struct type *type = NULL;
-    TRY(find_type(cx, read_be32(image), &type));
+    TRY(find_type(cx, read_be64(image), &type));
     vector_init(column, type, row_count, cx->arena);
     for (unsigned row = 0; row < row_count; row++) {
         if (read_u8(image) != 0 || image->failed) {
@@ -227,7 +234,7 @@ unpack_cursor(struct sql_session *session, struct reader *image, struct sql_prep
         columns[i].table_id = read_be32(image);
         columns[i].attribute_no = read_be16(image);
         columns[i].typmod = (int32_t)read_be32(image);
-        TRY(find_type(cx, read_be32(image), &columns[i].type));
+        TRY(find_type(cx, read_be64(image), &columns[i].type));
     }
     TRY(unpack_rows(cx, image, cursor));
     return portal_take_bytes(session, portal, cx->diag);

@@ -97,6 +97,19 @@ sql_describe_roles(const struct sql_session *session, struct buf *first, struct 
     write_change(session, settings_as_change(settings, SETTING_ROLE), second);
 }
 
+void
+sql_describe_settings(const struct sql_session *session, struct buf *out)
+{
+    settings_pack(&session->settings, out);
+}
+
+enum status
+sql_adopt_settings(struct sql_session *session, struct slice description, struct diag *diag)
+{
+    struct reader in = reader_make(description);
+    return settings_unpack(&session->settings, &in, diag);
+}
+
 struct sql_series
 sql_series(const struct sql_session *session)
 {

@@ -197,8 +197,17 @@ apply_stored(struct sql_context *cx, const struct role_setting *setting)
     }
 }
 
+static bool
+is_among(const char *const *names, const char *name)
+{
+    while (*names != NULL && strcasecmp(*names, name) != 0) {
+        names++;
+    }
+    return *names != NULL;
+}
+
 enum status
-session__apply_role_settings(struct sql_session *session)
+session__apply_role_settings(struct sql_session *session, const char *const *names)
 {
     struct sql_context *cx = &session->cx;
     uint32_t role = session->login_role, database = cx->database_id;
@@ -207,7 +216,9 @@ session__apply_role_settings(struct sql_session *session)
         struct role_setting *one;
         TRY(catalog_role_settings(cx, keys[i][0], keys[i][1], &one));
         for (; one != NULL; one = one->next) {
-            apply_stored(cx, one);
+            if (names == NULL || is_among(names, one->name)) {
+                apply_stored(cx, one);
+            }
         }
     }
     return STATUS_OK;

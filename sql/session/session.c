@@ -55,6 +55,15 @@ take_locale(struct sql_session *session, const struct database *database)
     session->cx.knows_ascii_only = database_knows_ascii_only(database);
 }
 
+static void
+catch_up_for_login(struct sql_session *session)
+{
+    struct sql_context *cx = &session->cx;
+    if (session__in_recovery(cx) && cx->host->catch_up != NULL) {
+        (void)cx->host->catch_up(cx->host_arg, session->waiter);
+    }
+}
+
 /* The session is in `postgres` so far, and stays there if the name is unknown: the role is
  * checked first. A client may come at once after CREATE DATABASE, so a replica catches up. */
 static enum status
@@ -63,9 +72,7 @@ enter_database(struct sql_session *session, struct diag *diag)
     struct sql_context *cx = &session->cx;
     struct database database;
     const bool is_replica = session__in_recovery(cx);
-    if (is_replica && cx->host->catch_up != NULL) {
-        (void)cx->host->catch_up(cx->host_arg, session->waiter);
-    }
+    catch_up_for_login(session);
     TRY(begin_startup(session, diag));
     TRY(catalog_database_by_name(cx, session->database, &database));
     if (database.id == 0) {
@@ -84,7 +91,7 @@ enter_database(struct sql_session *session, struct diag *diag)
     return session_snapshot(session, diag);
 }
 
-/* This login waits for neither a lock nor the primary, unless the database has been dropped. */
+/* This waits for neither a lock nor the primary, unless the database has been dropped. */
 static enum status
 enter_postgres(struct sql_session *session, struct diag *diag)
 {
@@ -112,11 +119,15 @@ check_node_login(struct sql_session *session, struct role *role_out)
 }
 
 static enum status
-log_in(struct sql_session *session, struct diag *diag)
+log_in(struct sql_session *session, const struct sql_session_options *options,
+       struct diag *diag)
 {
     struct role role;
-    TRY(strcmp(session->database, DATABASE_POSTGRES_NAME) == 0 ? enter_postgres(session, diag)
-                                                               : enter_database(session, diag));
+    const bool is_postgres = strcmp(session->database, DATABASE_POSTGRES_NAME) == 0;
+    if (is_postgres && options->catches_up) {
+        catch_up_for_login(session);
+    }
+    TRY(is_postgres ? enter_postgres(session, diag) : enter_database(session, diag));
     TRY(session->is_of_node
             ? check_node_login(session, &role)
             : catalog_check_login(&session->cx, session->user, session->database, &role));
@@ -126,7 +137,8 @@ log_in(struct sql_session *session, struct diag *diag)
     accounted_login(session);
     TRY(settings_set_role(&session->settings, SETTING_SESSION_AUTHORIZATION, &role,
                           SCOPE_STARTUP, diag));
-    return session->is_of_node ? STATUS_OK : session__apply_role_settings(session);
+    return session->is_of_node ? STATUS_OK
+                               : session__apply_role_settings(session, options->stored_names);
 }
 
 static void
@@ -237,7 +249,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     mutex_lock(&engine->sessions_mu);
     list_push_back(&engine->sessions, &session->link);
     mutex_unlock(&engine->sessions_mu);
-    enum status status = end_startup(session, log_in(session, diag));
+    enum status status = end_startup(session, log_in(session, options, diag));
     if (status != STATUS_OK) {
         sql_session_close(session);
         return status;

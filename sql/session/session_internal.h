@@ -34,7 +34,8 @@ MUST_CHECK enum status session__reads_all_settings(struct sql_context *cx, bool 
 MUST_CHECK enum status session__read_setting(struct sql_context *cx, const char *name,
                                              const char **value_out);
 /* At the login: what ALTER ROLE .. SET has stored becomes the defaults. */
-MUST_CHECK enum status session__apply_role_settings(struct sql_session *session);
+MUST_CHECK enum status session__apply_role_settings(struct sql_session *session,
+                                                    const char *const *names);
 
 /* ---- reads.c ---- */
 /* As it was set; else strong if a primary has ever served the session, and session if not. */

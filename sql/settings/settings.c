@@ -1,5 +1,6 @@
 /* settings.c: see settings.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/settings/settings.h"
+#include "base/codec.h"
 #include "base/errors.h"
 #include "base/memory.h"
 #include "base/release.h"
@@ -825,6 +826,67 @@ settings_each_startup(const struct settings *settings,
             each(arg, name_of(settings, i), startup_value(settings, i));
         }
     }
+}
+
+static void
+describe_value(const char *value, struct buf *out)
+{
+    buf_u8(out, value != NULL);
+    if (value != NULL) {
+        buf_append(out, value, strlen(value) + 1);
+    }
+}
+
+void
+settings_pack(const struct settings *settings, struct buf *out)
+{
+    buf_u64(out, settings->role_changes);
+    for (size_t i = 0; i < settings->slot_count; i++) {
+        const struct setting_slot *slot = &settings->slots[i];
+        if (slot->startup != NULL || slot->value != NULL || i >= SETTING_COUNT) {
+            describe_value(name_of(settings, i), out);
+            describe_value(slot->startup, out);
+            describe_value(slot->value, out);
+        }
+    }
+    describe_value(NULL, out);
+}
+
+static const char *
+described_value(struct reader *in)
+{
+    return read_u8(in) != 0 ? read_cstring(in) : NULL;
+}
+
+static enum status
+adopt_value(struct settings *settings, const char *name, const char *value,
+            enum setting_scope scope, struct diag *diag)
+{
+    const enum setting_id id = settings_role_id(name);
+    if (id == SETTING_COUNT) {
+        return scope == SCOPE_STARTUP ? settings_set_startup(settings, name, value, diag)
+                                      : settings_set(settings, name, value, false, false, diag);
+    }
+    struct setting_slot *slot = &settings->slots[id];
+    char **text = scope == SCOPE_STARTUP ? &slot->startup : &slot->value;
+    memory_free(*text);
+    *text = memory_strdup_anyway(value);
+    note_change(settings);
+    return STATUS_OK;
+}
+
+enum status
+settings_unpack(struct settings *settings, struct reader *in, struct diag *diag)
+{
+    settings->role_changes = read_u64(in);
+    for (const char *name; (name = described_value(in)) != NULL;) {
+        const char *startup = described_value(in), *value = described_value(in);
+        if (strchr(name, '.') != NULL || find_slot(settings, name) != NO_SLOT) {
+            TRY(adopt_value(settings, name, startup, SCOPE_STARTUP, diag));
+            TRY(adopt_value(settings, name, value, SCOPE_SESSION, diag));
+        }
+    }
+    return STATUS_OK;
 }
 
 static struct value

@@ -119,6 +119,12 @@ enum setting_scope { SCOPE_SESSION, SCOPE_LOCAL, SCOPE_STARTUP };
 MUST_CHECK enum status settings_set_role(struct settings *settings, enum setting_id id,
                                          const struct role *role, enum setting_scope scope,
                                          struct diag *diag);
+/* All values outside a transaction, with the ids of roles. Names that this release does not
+ * know are passed over. */
+struct reader;
+void settings_pack(const struct settings *settings, struct buf *out);
+MUST_CHECK enum status settings_unpack(struct settings *settings, struct reader *in,
+                                       struct diag *diag);
 /* Leaves the roles as they are. */
 void settings_reset_all(struct settings *settings, bool in_transaction);
 size_t settings_mark(const struct settings *settings);

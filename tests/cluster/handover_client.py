@@ -124,6 +124,26 @@ def commit_blocks(blocks):
         block.expect(f"SELECT n || current_setting('work_mem') FROM account WHERE k = {50 + number}", "19MB SELECT 1 I")
 
 
+def outdated_logins():
+    """Sessions whose roles and stored settings have changed since they took them."""
+    admin = Session(PORTS[0], False)
+    assert "ERROR" not in admin.query("CREATE ROLE staff; CREATE ROLE chief SUPERUSER; "
+                                      "CREATE USER ann IN ROLE staff, chief; "
+                                      "ALTER ROLE ann SET track_functions = pl"), admin.error
+    all_ann = sessions(user="ann")
+    for session in all_ann:
+        session.expect("SET ROLE chief; SET temp_file_limit = '9MB'; SET ROLE staff", "SET SET SET I")
+    assert "ERROR" not in admin.query("ALTER ROLE staff RENAME TO crew; CREATE ROLE staff SUPERUSER ROLE ann; "
+                                      "ALTER ROLE ann RESET ALL; ALTER ROLE ann SET role = chief"), admin.error
+    return all_ann
+
+
+def keeps_its_login(session):
+    session.expect("SELECT current_user; SHOW temp_file_limit; SHOW track_functions",
+                   "crew SELECT 1 9MB SHOW pl SHOW I")
+    session.expect("RESET ROLE; SELECT current_user", "RESET ann SELECT 1 I")
+
+
 def rolling():
     quiet, holders, blocks, stop = sessions(TimeZone="Asia/Tokyo"), sessions(), sessions(), threading.Event()
     for number, (session, holder) in enumerate(zip(quiet, holders)):
@@ -132,7 +152,7 @@ def rolling():
         session.expect("CREATE TEMP TABLE mine AS SELECT 7", "SELECT 1 I")
         holder.expect("DECLARE held CURSOR WITH HOLD FOR SELECT 8", "DECLARE CURSOR I")
     open_blocks(blocks)
-    begun = sessions()
+    begun, outdated = sessions(), outdated_logins()
     for session in begun:
         session.expect("BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN T")
     with ThreadPoolExecutor(len(quiet)) as pool:
@@ -151,6 +171,8 @@ def rolling():
         finally:
             stop.set()
         counts = [writer.result() for writer in writers]
+    for session in outdated:
+        keeps_its_login(session)
     for number, (session, holder) in enumerate(zip(quiet, holders)):
         holder.expect("FETCH held", "8 FETCH 1 I")
         cancels(session, "SELECT pg_sleep(50)", "I")

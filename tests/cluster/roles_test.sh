@@ -15,6 +15,9 @@ equal "set-up" 0 "$(play "$replica" -c "CREATE USER ann; CREATE ROLE crew ROLE a
 
 equal "a login" "ann ann ERROR: 42501 ERROR: 42501" "$(play "$replica" -U ann -d postgres -c "$here" -c "$there" -c "TABLE secret" -c "DELETE FROM secret")"
 equal "an option" "crew crew" "$(PGOPTIONS=--role=crew play "$replica" -c "$here" -c "$there")"
+equal "a setting that was stored after the login" "ann ann" \
+    "$(play "$replica" -U ann -c "\\! psql -Xq -p $replica -c 'ALTER ROLE ann SET role = crew'" -c "$here" -c "$there")"
+equal "and the next login" "crew crew" "$(play "$replica" -U ann -c "$here" -c "$there" -c "SET ROLE NONE" -c "ALTER ROLE ann RESET role")"
 equal "RESET ALL" "crew crew" "$(play "$replica" -c "SET ROLE crew" -c "RESET ALL" -c "$here" -c "$there")"
 equal "RESET SESSION AUTHORIZATION" postgres "$(play "$replica" -c "SET ROLE crew" -c "RESET SESSION AUTHORIZATION" -c "$there")"
 equal "a new role in a block" "fresh fresh" "$(play "$replica" -c BEGIN -c "CREATE ROLE fresh" -c "SET ROLE fresh" -c COMMIT -c "$here" -c "$there")"

@@ -10,7 +10,7 @@ is_ended() {
     last_words "$1"
     [[ $GOT == *"FATAL:  57P01"* ]] || fail "session $1 goes on: $GOT"
 }
-must "$P" "CREATE TYPE mood AS ENUM ('low', 'high'); CREATE TYPE pair AS (m mood, n int); CREATE TABLE kept (n int);
+must "$P" "CREATE TYPE mood AS ENUM ('low', 'high'); CREATE TYPE pair AS (m mood, n int); CREATE TABLE kept (n int); CREATE ROLE guest;
     CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql IMMUTABLE RETURN \$1 * 2" >/dev/null
 
 say "all kinds of objects"
@@ -21,7 +21,7 @@ MAKE="CREATE TEMP TABLE t (id serial PRIMARY KEY, gone int, p pair, tags int[], 
     ALTER TABLE t DROP gone, ADD late text DEFAULT 'late'; DELETE FROM t WHERE id = 3;
     CREATE TEMP TABLE child (id int REFERENCES t ON DELETE CASCADE); CREATE TEMP VIEW v AS SELECT count(*) FROM t, kept;
     CREATE TEMP TABLE parts (n int) PARTITION BY LIST (n); CREATE TEMP TABLE rest PARTITION OF parts DEFAULT;
-    CREATE TEMP TABLE brief (n int) ON COMMIT DELETE ROWS; INSERT INTO parts VALUES (5);
+    CREATE TEMP TABLE brief (n int) ON COMMIT DELETE ROWS; INSERT INTO parts VALUES (5); CREATE POLICY few ON brief TO guest USING (n < 3);
     CREATE FUNCTION pg_temp.one() RETURNS int LANGUAGE sql AS 'SELECT 1'; PREPARE last AS SELECT max(id) FROM t;
     DECLARE c SCROLL CURSOR WITH HOLD FOR SELECT i, i / 4.0 AS x, nullif(i % 2, 0) AS odd, ('high', i)::pair, ROW(i, 'low'::mood, ARRAY[ROW('r')]),
         i * interval '1 day 1 s' AS d, point(i, 0) FROM generate_series(1, 3000) i; MOVE 1500 IN c"
@@ -96,13 +96,15 @@ say "what cannot follow ends its session"
 OLD=$(primary_name)
 NEW=$(name_of_next)
 must "$P" "CREATE TYPE passing AS ENUM ('a'); CREATE TYPE changing AS (n int)" >/dev/null
-for n in 4 5 6; do open_session $n "$(port_of "$NEW")"; done
+for n in 4 5 6 9; do open_session $n "$(port_of "$NEW")"; done
 for n in 7 8; do open_session $n "$(port_of "$OLD")"; done
 for n in 4 7; do expect $n "CREATE TEMP TABLE t AS SELECT 'a'::passing" "SELECT 1"; done
 expect 5 "CREATE TEMP TABLE t AS SELECT ARRAY[ROW(1)::changing]" "SELECT 1"
+expect 9 "DECLARE c CURSOR WITH HOLD FOR SELECT ROW(1)::changing" "DECLARE"
 for n in 6 8; do
     expect $n "CREATE TEMP TABLE t AS SELECT repeat('x', 1000000) FROM generate_series(1, 140)" "SELECT 140"
 done
 move_to "$NEW"
 must "$(port_of "$NEW")" "DROP TYPE passing; ALTER TYPE changing ALTER ATTRIBUTE n TYPE text" >/dev/null
 for n in 4 5 6 7 8; do is_ended $n "TABLE t LIMIT 0"; done
+is_ended 9 "FETCH c"

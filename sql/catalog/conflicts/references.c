@@ -659,13 +659,14 @@ references_find_lost(struct sql_context *cx, struct lost_constant **lost_out)
     return STATUS_OK;
 }
 
-static uint64_t
-shape_of_type(const struct type *type)
+uint64_t
+references_shape(const struct type *type)
 {
     const struct type *inner = type->base != NULL ? type->base : type->element_type;
-    uint64_t shape = hash_word(type->oid ^ (inner != NULL ? shape_of_type(inner) : 0));
+    uint64_t shape = hash_word(type->oid ^ (inner != NULL ? references_shape(inner) : 0));
     for (unsigned i = 0; i < type->field_count; i++) {
-        shape = hash_word(shape ^ shape_of_type(type->fields[i].type));
+        const struct type_field *field = &type->fields[i];
+        shape = hash_word(shape ^ references_shape(field->type)) + field->attribute_no;
     }
     return shape;
 }
@@ -681,7 +682,7 @@ find_shape(struct sql_context *cx, struct reference one, uint64_t *shape_out)
             ? read_oid(cx, txn_newest_snapshot(cx->txn), ATTRIBUTE_INDEX, one, &oid)
             : STATUS_OK);
     TRY(one.is_type ? catalog_type_by_oid(cx, oid, &type) : STATUS_OK);
-    *shape_out = type != NULL ? shape_of_type(type) : oid;
+    *shape_out = type != NULL ? references_shape(type) : oid;
     return STATUS_OK;
 }
 
@@ -747,6 +748,7 @@ check_unchanged(struct sql_context *cx, struct reference one)
                                         {RUSTYDB_TYPE_OID, TYPE_OID_INDEX},
                                         {RUSTYDB_FUNCTION_OID, FUNCTION_OID_INDEX},
                                         {PG_NAMESPACE_OID, NAMESPACE_OID_INDEX},
+                                        {PG_AUTHID_OID, AUTHID_OID_INDEX},
                                         {RUSTYDB_TABLESPACE_OID, TABLESPACE_OID_INDEX}};
     uint32_t found = 0;
     uint64_t shape = 0;

@@ -32,6 +32,8 @@ MUST_CHECK enum status references_publish(struct sql_context *cx);
 struct catalogs;
 void references_withdraw(struct catalogs *catalogs,
                          struct temporary *temporary); /* at the session's end */
+/* A digest of the types within a type. Values of one shape cannot be read as of another. */
+uint64_t references_shape(const struct type *type);
 /* What is published follows its session to the next primary, which has not guarded it so far.
  * references_unpack() publishes and locks the objects. With a snapshot that is newer than these
  * locks, references_check_unpacked() fails with 42704 if one was dropped or changed. */
