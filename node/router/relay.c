@@ -7,7 +7,6 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "base/tls.h"
-#include "cluster/archive.h"
 #include "cluster/transport/proof.h"
 #include "node/router/relay_internal.h"
 #include "node/security/certificate.h"
@@ -25,9 +24,6 @@
 #define ATTEMPT_NS (2000 * MS) /* of one link, until it is ready */
 #define CANCEL_NS (500 * MS)   /* of passing a cancel request on */
 #define LOOK_NS (40 * MS)      /* who waits looks that often who the primary is */
-/* A member that is up says something every heartbeat. */
-#define SILENCE_NS_MAX (500 * MS)
-#define DEPOSED_NS_MAX (5000 * MS) /* of waiting for what a former primary may say */
 
 /* ---- lane ---- */
 
@@ -425,74 +421,14 @@ now(const struct relay *relay)
     return clock_monotonic_ns(relay->client->services->env.clock);
 }
 
-/* Another node leads, as far as this one knows. */
-static bool
-primary_moved(const struct relay *relay)
-{
-    uint64_t leader_id = cluster_leader_id(relay->client->services->cluster);
-    return leader_id != 0 && leader_id != relay->primary_id;
-}
-
-static int64_t
-primary_silent_ns(const struct relay *relay)
-{
-    struct services *services = relay->client->services;
-    struct cluster_state state;
-    cluster_state(services->cluster, &state);
-    for (unsigned i = 0; i < state.member_count; i++) {
-        if (state.members[i].member.id == relay->primary_id) {
-            return now(relay) - state.members[i].heard_ns;
-        }
-    }
-    return INT64_MAX;
-}
-
-/* It has applied an entry of a later primary, so it will answer each unit by itself. */
-static bool
-former_primary_follows(const struct relay *relay)
-{
-    struct cluster *cluster = relay->client->services->cluster;
-    struct cluster_state state;
-    cluster_state(cluster, &state);
-    for (unsigned i = 0; i < state.member_count; i++) {
-        if (state.members[i].member.id == relay->primary_id) {
-            return primary_moved(relay) &&
-                   cluster_term_of(cluster, MIN(state.members[i].applied_index,
-                                                state.durable_index)) == state.term;
-        }
-    }
-    return false;
-}
-
-/* While a link is made nothing is lost by trying another node. A former primary that is alive
- * says soon what became of a unit: one waits until it is silent, for it hangs or is cut off;
- * but not for long unless it follows the new one, for it may be heard and hear nothing. */
-static bool
-is_given_up(struct relay *relay, enum relay_wait wait)
-{
-    if (wait == RELAY_WAIT_LINK) {
-        return primary_moved(relay) || now(relay) >= relay->attempt_end_ns;
-    }
-    if (wait == RELAY_WAIT_IMAGE && now(relay) >= relay->attempt_end_ns) {
-        return true;
-    }
-    if (cluster_leader_id(relay->client->services->cluster) == relay->primary_id) {
-        relay->deposed_ns = 0;
-        return false;
-    }
-    relay->deposed_ns = relay->deposed_ns == 0 ? now(relay) : relay->deposed_ns;
-    return (now(relay) - relay->deposed_ns >= DEPOSED_NS_MAX &&
-            !former_primary_follows(relay)) ||
-           (primary_moved(relay) && primary_silent_ns(relay) >= SILENCE_NS_MAX);
-}
-
 /* After waiter_arm(). STATUS_IO: it is not worth waiting any longer. */
 static enum status
 wait_a_turn(struct relay *relay, enum relay_wait wait, struct diag *diag)
 {
     enum status status = waiter_wait(&relay->client->waiter, now(relay) + LOOK_NS);
-    if (status == STATUS_TIMEOUT) {
-        return is_given_up(relay, wait) ? STATUS_IO : STATUS_OK;
+    if (status == STATUS_TIMEOUT ||
+        (status == STATUS_CANCELLED && relay__puts_cancel_off(relay, wait))) {
+        return relay__is_given_up(relay, wait) ? STATUS_IO : STATUS_OK;
     }
     return status == STATUS_OK ? STATUS_OK : patience_ended(relay, status, diag);
 }
@@ -872,7 +808,8 @@ relay_send_cancel(struct relay *relay)
     struct relay *link = relay->cancel_link;
     link->primary_id = relay->primary_id;
     link->attempt_end_ns = now(relay) + CANCEL_NS;
-    bool sent = connect_to(link, &relay->callee, NULL) == STATUS_OK && relay_is_up(link);
+    bool sent =
+        connect_to(link, &relay->callee, NULL) == STATUS_OK && link_of(link) == RELAY_UP;
     if (sent) {
         struct buf packet = BUF_EMPTY;
         buf_be32(&packet, 8 + sizeof(relay->cancel_key));
@@ -903,7 +840,8 @@ relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag)
 bool
 relay_is_up(struct relay *relay)
 {
-    return link_of(relay) == RELAY_UP && !primary_moved(relay) && !relay->has_heard_image;
+    return link_of(relay) == RELAY_UP && !relay__primary_moved(relay) &&
+           !relay->has_heard_image;
 }
 
 bool

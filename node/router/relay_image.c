@@ -154,6 +154,7 @@ relay__tell_image(struct relay *relay, struct diag *diag)
         return status;
     }
     if (strcmp(refusal.sqlstate, SQLSTATE_NOT_PRIMARY) == 0 ||
+        strcmp(refusal.sqlstate, SQLSTATE_QUERY_CANCELED) == 0 ||
         strcmp(refusal.sqlstate, SQLSTATE_ADMIN_SHUTDOWN) == 0) {
         return STATUS_IO;
     }
@@ -181,7 +182,7 @@ relay__unpack_here(struct client *client)
     const enum status status = sql_unpack(client->session, buf_slice(&relay->image), &diag);
     if (status == STATUS_OK) {
         buf_deinit(&relay->image);
-    } else if (status != STATUS_NOT_LEADER) {
+    } else if (status != STATUS_NOT_LEADER && status != STATUS_CANCELLED) {
         note_loss(relay, diag.message);
     }
     return status;

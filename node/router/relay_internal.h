@@ -70,6 +70,7 @@ struct relay {
     bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
+    bool owes_cancel;          /* a cancel request came before the unit at hand was sent */
     struct buf image;          /* temporary objects and held cursors that no session has now */
     bool has_heard_image;      /* from the session there, which runs nothing any more */
     bool has_fetched;          /* with that: its last transaction has used a held cursor */
@@ -388,6 +389,12 @@ void relay__forget_session(struct relay *relay);
 void relay__note_parameter(struct relay *relay, struct slice body);
 /* Returns false for a setting that is neither sent at start-up nor taken from the primary. */
 bool relay__shares_setting(const struct relay *relay, const char *name);
+
+/* ---- relay_wait.c ---- */
+bool relay__primary_moved(const struct relay *relay); /* as far as this node knows */
+bool relay__is_given_up(struct relay *relay, enum relay_wait wait);
+/* The waiter is cancelled. True: it is not any more, and the wait goes on. */
+bool relay__puts_cancel_off(struct relay *relay, enum relay_wait wait);
 
 /* ---- relay_carry.c ---- */
 /* Each appends one message for the session there, or returns false: none is needed. */

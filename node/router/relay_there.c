@@ -26,7 +26,7 @@
 #include <stdlib.h>
 
 #define PUSH_BYTES ((size_t)256 << 10) /* of answers, before they go on to the client */
-/* A lost primary is noticed within this time: by pings, or by is_given_up() of relay.c. */
+/* A lost primary is noticed within this time: by pings, or by relay__is_given_up(). */
 #define NOTICE_NS (STREAM_PING_NS + INT64_C(1000) * 1000 * 1000)
 #define COMMIT_AT_STOP_NS (INT64_C(5000) * 1000 * 1000)
 #define COMMIT_POLL_US 1000
@@ -484,6 +484,10 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     relay__move_there(relay, is_query           ? THERE_ON_QUERY
                              : attempt->is_part ? THERE_ON_PART
                                                 : THERE_ON_SYNC);
+    if (relay->owes_cancel) {
+        relay->owes_cancel = false;
+        waiter_cancel(&relay->client->waiter);
+    }
     return pass_answers(relay, attempt, diag);
 }
 
@@ -795,7 +799,7 @@ come_here(struct client *client, const struct attempt *attempt)
     struct diag diag = {0};
     enum status status = relay__claim_here(client);
     status = status == STATUS_OK ? relay__unpack_here(client) : status;
-    if (status == STATUS_NOT_LEADER) {
+    if (status == STATUS_NOT_LEADER || status == STATUS_CANCELLED) {
         return UNIT_AGAIN;
     }
     if (status != STATUS_OK) {
@@ -897,6 +901,7 @@ relay__run_there(struct client *client, struct slice unit)
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->relay->patience_end_ns = client_patience_end(client);
     client->relay->lost_count = 0;
+    client->relay->owes_cancel = false;
     show_activity(client, unit);
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {
         struct diag diag = {0};

@@ -67,8 +67,14 @@ sql_pack(struct sql_session *session, struct buf *image, struct diag *diag)
         session__abort(session,
                        sql_txn_status(session) == SQL_TXN_IDLE ? BLOCK_NONE : BLOCK_FAILED);
     }
-    waiter_reset_cancel(session->waiter); /* it was meant for a statement */
-    const enum status status = pack(session, image, diag);
+    const size_t start = image->size;
+    enum status status;
+    do {
+        waiter_reset_cancel(session->waiter); /* it was meant for a statement */
+        diag_clear(diag);
+        image->size = start;
+        status = pack(session, image, diag);
+    } while (status != STATUS_OK && atomic_load(&session->waiter->cancelled) == CANCEL_USER);
     portal__close_held(session);
     forget_temporary(session);
     return status;

@@ -80,6 +80,45 @@ for n in 1 2 3; do
     expect $n "ROLLBACK; SELECT sum(n) FROM parts; FETCH c" "ROLLBACK; sum; 18; (1 row); i|x|odd|row|row|d|point; 1504|"
 done
 
+say "cancel requests, also for a query on the former primary"
+# shellcheck disable=SC2046
+PYTHONPATH=$ROOT/tests/cluster python3 -B - "$BIN/rusty-db-cluster" $(all_ports) <<'PYTHON' || fail "cancel requests"
+import subprocess
+import sys
+from protocol_client import Client
+
+
+def cancel(client):
+    while not client.speaks(0):
+        client.cancel()
+    assert client.until_ready() == "ERROR 57014 I"
+
+
+clients = [Client(int(port)) for port in sys.argv[2:]]
+for client in clients:
+    assert client.query("CREATE TEMP TABLE t AS SELECT 7") == "SELECT 1 I"
+    for _ in range(20):
+        client.send("Q", b"SELECT pg_sleep(50) FROM t\0")
+        cancel(client)
+    client.send("Q", b"SELECT pg_sleep(50) FROM t\0")
+subprocess.run([sys.argv[1], "switchover"], check=True, stdout=subprocess.DEVNULL)
+for client in clients:
+    cancel(client)
+    assert client.query("TABLE t") == "7 SELECT 1 I"
+    assert client.query("INSERT INTO t SELECT generate_series(1, 99999)") == "INSERT 0 99999 I"
+
+# These requests come while the tables are packed and unpacked.
+switchover = subprocess.Popen([sys.argv[1], "switchover"], stdout=subprocess.DEVNULL)
+while switchover.poll() is None:
+    for client in clients:
+        client.cancel()
+assert switchover.returncode == 0
+for client in clients:
+    client.send("Q", b"SELECT pg_sleep(50) FROM t\0")
+    cancel(client)
+    assert client.query("SELECT count(*) FROM t") == "100000 SELECT 1 I"
+PYTHON
+
 say "the primary stops, and has 20 MiB of each session"
 OLD=$(primary_name)
 for n in 1 2 3; do

@@ -1,0 +1,92 @@
+/* relay_wait.c: what ends a wait for the primary, and what does not.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "cluster/archive.h"
+#include "node/router/relay_internal.h"
+
+#define MS ((int64_t)1000 * 1000)
+/* A member that is up says something every heartbeat. */
+#define SILENCE_NS_MAX (500 * MS)
+#define DEPOSED_NS_MAX (5000 * MS) /* of waiting for what a former primary may say */
+
+static int64_t
+now(const struct relay *relay)
+{
+    return clock_monotonic_ns(relay->client->services->env.clock);
+}
+
+bool
+relay__primary_moved(const struct relay *relay)
+{
+    uint64_t leader_id = cluster_leader_id(relay->client->services->cluster);
+    return leader_id != 0 && leader_id != relay->primary_id;
+}
+
+static int64_t
+primary_silent_ns(const struct relay *relay)
+{
+    struct services *services = relay->client->services;
+    struct cluster_state state;
+    cluster_state(services->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (state.members[i].member.id == relay->primary_id) {
+            return now(relay) - state.members[i].heard_ns;
+        }
+    }
+    return INT64_MAX;
+}
+
+/* It has applied an entry of a later primary, so it will answer each unit by itself. */
+static bool
+former_primary_follows(const struct relay *relay)
+{
+    struct cluster *cluster = relay->client->services->cluster;
+    struct cluster_state state;
+    cluster_state(cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (state.members[i].member.id == relay->primary_id) {
+            return relay__primary_moved(relay) &&
+                   cluster_term_of(cluster, MIN(state.members[i].applied_index,
+                                                state.durable_index)) == state.term;
+        }
+    }
+    return false;
+}
+
+/* While a link is made nothing is lost by trying another node. A former primary that is alive
+ * says soon what became of a unit: one waits until it is silent, for it hangs or is cut off;
+ * but not for long unless it follows the new one, for it may be heard and hear nothing. */
+bool
+relay__is_given_up(struct relay *relay, enum relay_wait wait)
+{
+    if (wait == RELAY_WAIT_LINK) { /* a cancel request is also for a former primary */
+        return (relay == relay->client->relay && relay__primary_moved(relay)) ||
+               now(relay) >= relay->attempt_end_ns;
+    }
+    if (wait == RELAY_WAIT_IMAGE && now(relay) >= relay->attempt_end_ns) {
+        return true;
+    }
+    if (cluster_leader_id(relay->client->services->cluster) == relay->primary_id) {
+        relay->deposed_ns = 0;
+        return false;
+    }
+    relay->deposed_ns = relay->deposed_ns == 0 ? now(relay) : relay->deposed_ns;
+    return (now(relay) - relay->deposed_ns >= DEPOSED_NS_MAX &&
+            !former_primary_follows(relay)) ||
+           (relay__primary_moved(relay) && primary_silent_ns(relay) >= SILENCE_NS_MAX);
+}
+
+/* An exchange of the router's own that is broken off costs the link, and all that the session
+ * there has. So a cancel request waits for the client's unit, or joins the one that is sent. */
+bool
+relay__puts_cancel_off(struct relay *relay, enum relay_wait wait)
+{
+    struct client *client = relay->client;
+    bool is_own = wait != RELAY_WAIT_ANSWER || relay->there == THERE_NOTHING;
+    bool has_much = relay != client->relay || relay->keeps || relay->lock_stamp_there != 0;
+    if (!is_own || !has_much || atomic_load(&client->waiter.cancelled) != CANCEL_USER) {
+        return false;
+    }
+    waiter_reset_cancel(&client->waiter);
+    relay->owes_cancel = true;
+    return true;
+}
