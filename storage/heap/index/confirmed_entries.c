@@ -72,7 +72,8 @@ renew(const struct confirmer *confirmer, const uint8_t *leaf, struct leaf_note *
     note->stamps_mask = confirmer->stamps->mask;
 }
 
-/* The leaf may have changed since the cursor read it, so each entry is compared. */
+/* The leaf may have changed since the cursor read it, so each entry is compared. Its stamp is
+ * read again: another scan may have moved the note beyond a loss that followed our look. */
 static void
 add_found(const struct confirmer *confirmer, const uint8_t *leaf, struct leaf_note *note)
 {
@@ -84,8 +85,9 @@ add_found(const struct confirmer *confirmer, const uint8_t *leaf, struct leaf_no
     for (size_t at = 0; at < confirmer->found.size; at += sizeof(uint16_t)) {
         const unsigned no = get_u16(confirmer->found.data + at);
         const unsigned slot = btree_cursor_slot(confirmer->cursor, no);
-        if (slot < count && btree_compare(btree_page_item(leaf, slot).entry,
-                                          btree_cursor_entry(confirmer->cursor, no)) == 0) {
+        const struct btree_entry entry = btree_cursor_entry(confirmer->cursor, no);
+        if (slot < count && btree_compare(btree_page_item(leaf, slot).entry, entry) == 0 &&
+            last_key_loss(confirmer->stamps, entry.row).v < confirmer->snapshot.v) {
             note->slots[slot / 8] |= (uint8_t)(1U << slot % 8);
         }
     }

@@ -2,6 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/rng.h"
 #include "base/thread.h"
+#include "storage/heap/index/confirmed_entries.h"
+#include "storage/heap/walk.h"
+#include "storage/txn/snapshot.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
 
@@ -133,6 +136,38 @@ scan__table_outgrows_its_stamps__remembers_losses(void **state)
     insert(f, 1, ROWS_MAX - ROWS - 1);
     (void)compare_anew(&f->a, 0);
     assert_int_equal(compare_anew(&f->a, 0), 1);
+}
+
+/* The steps of b's scan, with a delete and another scan between its look and its note. */
+static void
+confirmer__note_has_passed_a_later_loss__adds_no_entry(void **state)
+{
+    struct table_fixture *f = *state;
+    struct btree_cursor cursor = {.copies_notes = true};
+    struct confirmer confirmer = {0};
+    struct walk walk;
+    bool is_there = false;
+    insert(f, 1, KEYS);
+    session_begin(&f->b, ISOLATION_REPEATABLE_READ);
+    const struct heap heap =
+        heap_of(f->world.store, objects_table_read(f->b.txn, WORLD_TABLE)->table);
+    const struct btree tree =
+        btree_of(f->world.store, objects_index_read(f->b.txn, WORLD_INDEX_N));
+    btree_cursor_start(&cursor, &tree, (struct btree_bound){0}, (struct btree_bound){0}, false);
+    assert_int_equal(btree_cursor_next(&cursor, NULL), STATUS_OK);
+    confirmer_begin(&confirmer, &heap, &cursor, txn_snapshot_csn(f->b.txn));
+    walk_init(&walk, &heap, cursor.entries[0].row, NULL);
+    assert_int_equal(walk_visible(&walk, f->b.txn, &is_there, NULL), STATUS_OK);
+    confirmer_add(&confirmer, 0, &walk.version);
+    walk_end(&walk);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_fixture_delete(f, &f->a, cursor.entries[0].row), STATUS_OK);
+    session_commit(&f->a);
+    (void)compare_anew(&f->a, 0);
+    assert_int_equal(confirmer_flush(&confirmer, NULL), STATUS_OK);
+    assert_int_equal(compare_anew(&f->a, 0), 1);
+    buf_deinit(&confirmer.found);
+    btree_cursor_deinit(&cursor);
 }
 
 /* ---- beside writers, vacuum and apply ---- */
@@ -291,6 +326,7 @@ main(void)
         T(scan__second_time__visits_only_rows_that_lost_a_key),
         T(scan__older_snapshot__does_not_trust_newer_scans),
         T(scan__table_outgrows_its_stamps__remembers_losses),
+        T(confirmer__note_has_passed_a_later_loss__adds_no_entry),
         T(scan__on_follower__sees_applied_losses),
         T(scan__beside_writers_vacuum_and_apply__equals_sequential_scan),
     };
