@@ -112,11 +112,17 @@ entry_decode(struct slice bytes, struct entry_view *view_out, struct diag *diag)
 
 /* ---- effects ---- */
 
+static bool
+is_only_a_number(enum effect_kind kind)
+{
+    return kind == EFFECT_SAVEPOINT || kind == EFFECT_WRITER || kind == EFFECT_ROLLBACK;
+}
+
 void
 effect_encode(struct buf *out, const struct effect *effect)
 {
     buf_u8(out, (uint8_t)effect->kind);
-    if (effect->kind == EFFECT_SAVEPOINT || effect->kind == EFFECT_WRITER) {
+    if (is_only_a_number(effect->kind)) {
         buf_varint(out, effect->number);
         return;
     }
@@ -159,6 +165,7 @@ effect_encode(struct buf *out, const struct effect *effect)
     case EFFECT_DROP:
     case EFFECT_SAVEPOINT:
     case EFFECT_WRITER:
+    case EFFECT_ROLLBACK:
         break;
     }
 }
@@ -261,6 +268,7 @@ read_effect_body(struct reader *reader, struct effect *effect)
     case EFFECT_DROP:
     case EFFECT_SAVEPOINT:
     case EFFECT_WRITER:
+    case EFFECT_ROLLBACK:
         break;
     }
 }
@@ -273,11 +281,11 @@ effect_decode(struct reader *reader, struct effect *effect_out, struct diag *dia
         return STATUS_NOT_FOUND;
     }
     uint8_t kind = read_u8(reader);
-    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_WRITER) {
+    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_ROLLBACK) {
         return corrupt(diag, "unknown effect");
     }
     effect_out->kind = (enum effect_kind)kind;
-    if (effect_out->kind == EFFECT_SAVEPOINT || effect_out->kind == EFFECT_WRITER) {
+    if (is_only_a_number(effect_out->kind)) {
         effect_out->number = read_varint(reader);
     } else {
         effect_out->object = read_object(reader);

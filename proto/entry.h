@@ -56,8 +56,9 @@ enum effect_kind {
                                 the value any more */
     EFFECT_INSERT_ROWS = 11, /* object, row = the first, number of rows, their tuples */
     EFFECT_DISCARD = 12,     /* object, bytes: the values of some columns leave the state */
-    EFFECT_MESSAGE = 13, /* object 0, bytes: for the sessions of all nodes; no state changes */
-    EFFECT_WRITER = 14,  /* number: the `writer` of the rows that follow */
+    EFFECT_MESSAGE = 13,  /* object 0, bytes: for the sessions of all nodes; no state changes */
+    EFFECT_WRITER = 14,   /* number: the `writer` of the rows that follow */
+    EFFECT_ROLLBACK = 15, /* number: a savepoint with effects in earlier parts is undone */
 };
 
 enum generation_reason {

@@ -24,7 +24,7 @@ struct early {
     struct gtid gtid;
     struct foreign foreign;
     size_t part_count;  /* of its parts the first ones, applied */
-    uint64_t savepoint; /* whose effects are among them; 0: none */
+    uint64_t savepoint; /* the highest whose effects are among them; 0: none */
     bool closed;        /* the rest waits for the commit */
     bool commits;       /* in the entry in hand */
 };

@@ -6,9 +6,10 @@
  * of this may be given up at any time; the commit then finds the parts in the log, as it does
  * after a restart, which aborts what was in progress (rule 10).
  *
- * Effects of a savepoint may be rolled back, and the log tells that only with the commit. So
- * nothing may be built on them: early work ends with the effects of the first savepoint, and
- * is given up if the commit names that savepoint.
+ * Effects of a savepoint may be rolled back, and nothing may be built on them then. A part that
+ * names its writer says so before its next effect, and early work ends there. Release 0.6.0
+ * tells it only with the commit, so with its parts early work ends behind the first savepoint.
+ * The work is given up if the commit names a savepoint that may be among its effects.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/store_apply.h"
 #include "storage/store_shared.h"
@@ -38,25 +39,29 @@ find_or_add(struct store *store, struct gtid gtid)
     return early;
 }
 
-/* Rows, tables and indexes may be; a sequence is not versioned. Notes the first savepoint. */
+/* Rows, tables and indexes may be; a sequence is not versioned. Notes the highest savepoint. */
 static bool
 may_be_early(struct early *early, struct slice effects)
 {
     struct reader in = reader_make(effects);
     struct effect effect;
     enum status status;
-    uint64_t first = early->savepoint, current = 0;
+    uint64_t highest = early->savepoint, current = 0;
+    bool tells_rollbacks = false, leaves_savepoint = false;
     while ((status = effect_decode(&in, &effect, NULL)) == STATUS_OK) {
-        if (effect.kind == EFFECT_SAVEPOINT) {
-            current = effect.number;
-            first = first == 0 ? current : first;
-        }
-        if (effect.kind == EFFECT_SEQUENCE_SET || current != first) {
+        if (effect.kind == EFFECT_SEQUENCE_SET || effect.kind == EFFECT_ROLLBACK) {
             return false;
         }
+        current = effect.kind == EFFECT_SAVEPOINT ? effect.number : current;
+        leaves_savepoint |= highest != 0 && current != highest;
+        highest = MAX(highest, current);
+        tells_rollbacks |= effect.kind == EFFECT_WRITER;
     }
-    early->savepoint = first;
-    return status == STATUS_NOT_FOUND;
+    if (status != STATUS_NOT_FOUND || (leaves_savepoint && !tells_rollbacks)) {
+        return false;
+    }
+    early->savepoint = highest;
+    return true;
 }
 
 static enum status

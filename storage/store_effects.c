@@ -222,6 +222,7 @@ apply_effect(struct store *store, const struct effect *effect, int64_t *patience
         break;
     case EFFECT_SAVEPOINT:
     case EFFECT_WRITER:
+    case EFFECT_ROLLBACK:
         break;
     }
     return status;
@@ -344,7 +345,7 @@ store__apply_record(struct store *store, const struct txn_record *record, struct
     struct apply_scratch *a = store->apply;
     struct early *early = early_find(store, record->gtid);
     TRY(note_rolled_back(a, record->rolled_back, diag));
-    if (early != NULL && is_rolled_back(a, early->savepoint)) {
+    if (early != NULL && a->rolled_back_count > 0 && a->rolled_back[0] <= early->savepoint) {
         early_drop(store, record->gtid);
         early = NULL;
     }

@@ -64,6 +64,7 @@ close_chunk(struct txn *txn)
         ASSERT(txn->chunks != NULL);
     }
     txn->chunks[txn->chunk_count++] = txn->redo;
+    txn->closed_count++;
     txn->redo = BUF_EMPTY;
     txn->redo_number = 0;
     txn->redo_has_writer = false;
@@ -88,6 +89,34 @@ redo_for(struct txn *txn, size_t size)
         txn->redo_has_writer = true;
     }
     return &txn->redo;
+}
+
+struct redo_mark
+redo_mark(const struct txn *txn)
+{
+    return (struct redo_mark){txn->closed_count, txn->redo.size, txn->redo_number,
+                              txn->redo_has_writer};
+}
+
+bool
+redo_take_back(struct txn *txn, const struct txn_level *level)
+{
+    const struct redo_mark start = level->start;
+    if (start.closed_count != txn->closed_count) {
+        if (txn->writer != 0) { /* else a follower may be of release 0.6.0 */
+            effect_encode(redo_for(txn, EFFECT_HEAD_MAX),
+                          &(struct effect){.kind = EFFECT_ROLLBACK, .number = level->number});
+        }
+        return false;
+    }
+    const bool had_effects = txn->redo.size > 0;
+    txn->redo.size = start.size;
+    txn->redo_number = start.number;
+    txn->redo_has_writer = start.has_writer;
+    if (had_effects && txn->redo.size == 0) { /* its commit is logged, as others have met it */
+        effect_encode(&txn->redo, &(struct effect){.kind = EFFECT_SAVEPOINT});
+    }
+    return true;
 }
 
 static void

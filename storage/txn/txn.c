@@ -170,7 +170,7 @@ txn_has_writes(const struct txn *txn)
 bool
 txn_has_redo(const struct txn *txn)
 {
-    /* what a savepoint's rollback has undone stays in the redo, but no xid of it does */
+    /* a savepoint's rollback leaves something in the redo, but no xid of it stays */
     return txn_has_writes(txn) && (txn->redo.size > 0 || txn->chunk_count > 0 || txn->shipped);
 }
 
@@ -475,8 +475,8 @@ txn_savepoint(struct txn *txn)
         txn->levels = realloc(txn->levels, txn->level_capacity * sizeof(*txn->levels));
         ASSERT(txn->levels != NULL);
     }
-    txn->levels[++txn->depth] =
-        (struct txn_level){.name = ++txn->last_name, .number = ++txn->last_number};
+    txn->levels[++txn->depth] = (struct txn_level){
+        .name = ++txn->last_name, .number = ++txn->last_number, .start = redo_mark(txn)};
     return txn->last_name;
 }
 
@@ -509,9 +509,14 @@ void
 txn_rollback_to(struct txn *txn, uint64_t savepoint)
 {
     unsigned depth = depth_of(txn, savepoint);
+    const size_t named_size = txn->rolled_back.size;
     gate_enter(txn->store->pages); /* rule 4 reads the xids with the gate closed */
     undo_xids(txn, depth);
     gate_leave(txn->store->pages);
+    if (redo_take_back(txn, &txn->levels[depth])) {
+        txn->rolled_back.size = named_size;
+    }
+    txn->levels[depth].start = redo_mark(txn);
     txn__drop_deltas(txn, depth);
     size_t ddl_kept = txn->ddl.count;
     while (ddl_kept > 0 && txn->ddl.items[ddl_kept - 1].depth >= depth) {

@@ -20,5 +20,10 @@ struct txn *txn__by_number(struct store *store, uint64_t number);
 /* What was added at that depth or deeper is undone. Before the bodies may go (ddl_undo). */
 void txn__drop_deltas(struct txn *txn, unsigned depth);
 MUST_CHECK enum status txn__ship_all_but_tail(struct txn *txn, struct diag *diag);
+struct txn_level;
+struct redo_mark redo_mark(const struct txn *txn);
+/* The effects of the level and of those within it are rolled back. True: they were cut from the
+ * redo, so the commit need not name them. */
+bool redo_take_back(struct txn *txn, const struct txn_level *level);
 void redo_reset(struct txn *txn);
 void redo_free(struct txn *txn);

@@ -26,11 +26,20 @@ struct txn_xid {
     unsigned depth;
 };
 
+/* A place in the redo of a transaction. */
+struct redo_mark {
+    uint64_t closed_count; /* the fields of the transaction at that time */
+    size_t size;
+    uint64_t number;
+    bool has_writer;
+};
+
 /* A savepoint that is on the stack. levels[0] is the transaction itself. */
 struct txn_level {
     uint64_t name;   /* what txn_savepoint() returned */
     uint64_t number; /* in the redo; a fresh one after each ROLLBACK TO */
     struct xid xid;  /* 0: wrote nothing yet */
+    struct redo_mark start;
 };
 
 struct view_cache {
@@ -109,6 +118,7 @@ struct txn {
     struct buf *chunks;
     size_t chunk_count, chunk_capacity;
     uint64_t redo_number;   /* savepoint number last said in redo */
+    uint64_t closed_count;  /* chunks that were set aside, ever */
     bool redo_has_writer;   /* EFFECT_WRITER is in `redo` */
     struct buf rolled_back; /* varints */
     struct buf left_tables; /* u32 ids: txn_leave_replaced_rows() */

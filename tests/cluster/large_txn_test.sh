@@ -65,3 +65,29 @@ close_session 1
 must "$port" "BEGIN; DELETE FROM small; SAVEPOINT s; TRUNCATE big; CREATE INDEX ON big (id);
               INSERT INTO big SELECT g, repeat('x', 1000) FROM generate_series(1, 5000) g; ROLLBACK TO s; COMMIT"
 expect_one_hash
+
+say "several savepoints are applied before the commit, also behind a small one that was rolled back"
+must "$port" "CREATE TABLE keyed (id int PRIMARY KEY, what text)"
+has_pages() { [ "$(sql "$(port_of "$standby")" "SELECT pg_relation_size('keyed') > 6000000")" = t ]; }
+open_session 1 "$port"
+expect 1 "BEGIN; SAVEPOINT a; INSERT INTO small VALUES (1); RELEASE a; SAVEPOINT b; INSERT INTO keyed VALUES (1); ROLLBACK TO b;
+          INSERT INTO keyed SELECT g, repeat('x', 1000) FROM generate_series(1, 10000) g" "BEGIN"
+wait_for 60 has_pages
+expect 1 "COMMIT" "COMMIT"
+close_session 1
+
+say "nested savepoints of all sizes, of which some are rolled back"
+must "$port" "CREATE FUNCTION churn(depth int, undone float8) RETURNS void LANGUAGE plpgsql AS \$\$
+    DECLARE first int := random() * 10000; count int := 4000 ^ random(); BEGIN
+        DELETE FROM keyed WHERE id BETWEEN first AND first + count / 2;
+        FOR i IN 1 .. depth LOOP PERFORM churn(depth - 1, undone); END LOOP;
+        INSERT INTO keyed SELECT g, repeat(md5(random()::text), 20) FROM generate_series(first, first + count) g
+            ON CONFLICT (id) DO UPDATE SET what = excluded.what;
+        IF random() < undone THEN RAISE 'undone'; END IF;
+    EXCEPTION WHEN raise_exception THEN END \$\$"
+for undone in 0 0.1 0.2 0.5; do
+    must "$port" "SELECT setseed(($SEED % 1000 + $undone) / 1001.0); SELECT churn(3, $undone)" >/dev/null
+done
+expect_one_hash
+ROWS="SET rustydb.read_consistency = strong; SELECT count(*), sum(hashtext(id || what)) FROM keyed"
+equal "rows on the standby" "$(must "$port" "$ROWS")" "$(must "$(port_of "$standby")" "$ROWS")"

@@ -28,7 +28,7 @@ fuzz_seeds(struct buf *seeds_out)
                             .reason = GENERATION_CREATE,
                             .number = 2,
                             .bytes = tuples[0]};
-    for (effect.kind = EFFECT_INSERT; effect.kind <= EFFECT_WRITER; effect.kind++) {
+    for (effect.kind = EFFECT_INSERT; effect.kind <= EFFECT_ROLLBACK; effect.kind++) {
         if (effect.kind == EFFECT_INSERT_ROWS) {
             effect_encode_rows(&effects, effect.object, effect.row, tuples, ARRAY_SIZE(tuples));
         } else {

@@ -105,6 +105,7 @@ static const struct effect effects[] = {
     {.kind = EFFECT_BUILD_INDEX, .object = {7}, .table = {5}, .bytes = {(void *)"idx", 3}},
     {.kind = EFFECT_SAVEPOINT, .number = 300},
     {.kind = EFFECT_WRITER, .number = 70000},
+    {.kind = EFFECT_ROLLBACK, .number = 300},
     {.kind = EFFECT_PIECE, .object = {3}, .row = {77}, .bytes = {(void *)"piece", 5}},
     {.kind = EFFECT_PIECES_END, .object = {3}, .row = {77}, .number = 25000},
     {.kind = EFFECT_SEQUENCE_SET,
