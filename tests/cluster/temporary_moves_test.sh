@@ -69,7 +69,7 @@ say "open blocks"
 for n in 1 2 3; do expect $n "BEGIN; FETCH c" "BEGIN; i|"; done
 move_to "$(name_of_next)"
 for n in 1 2 3; do expect $n "INSERT INTO parts VALUES (6); COMMIT; FETCH c" "INSERT 0 1; COMMIT; i|x|odd|row|row|d|point; 1502|"; done
-for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (7)" "BEGIN; INSERT"; done
+for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (7); INSERT INTO t DEFAULT VALUES" "BEGIN; INSERT 0 1; INSERT"; done
 move_to "$(name_of_next)" --drain-timeout 0
 for n in 1 2 3; do expect $n "SELECT sum(n) FROM parts; COMMIT" "sum; 18; (1 row); COMMIT"; done
 # A replay would fetch a second time.

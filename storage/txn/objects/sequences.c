@@ -407,7 +407,9 @@ sequence_take_again(struct txn *txn, struct object_id sequence, int64_t value, s
         return unknown_sequence(sequence, diag);
     }
     mutex_lock(&store->objects.mu);
-    bool is_same = g->created_by.v == 0 && g->created_csn.v <= drawn.v;
+    /* A temporary one is made anew when it moves, and nobody else can have altered it. */
+    bool is_same =
+        g->created_by.v == 0 && (g->created_csn.v <= drawn.v || object_is_temporary(sequence));
     mutex_unlock(&store->objects.mu);
     const struct sequence_state *state = g->body->sequence;
     mutex_lock(&store->sequences_mu);
