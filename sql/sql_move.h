@@ -78,6 +78,25 @@ bool sql_describe_sequences(struct sql_session *session, struct buf *text_out);
 void sql_adopt_sequences(struct sql_session *session, const char *text);
 void sql_untell_sequences(struct sql_session *session); /* the other session is gone */
 
+/* ---- roles, whose names may have gone to others ---- */
+/* Appends their ids as a comment to the text of sql_role_statements(). */
+void sql_append_role_ids(const struct sql_session *session, char text_io[SQL_ROLE_TEXT_MAX]);
+/* Appends a record for sql_apply_record() with the role that a start-up option or a stored
+ * setting has given. False: there is none. */
+bool sql_describe_startup_role(const struct sql_session *session, struct buf *record);
+
+/* ---- settings that only a superuser may change ---- */
+bool sql_is_superuser_setting(const char *name);
+/* On the primary: fills an empty buffer with the committed values. False: they were told. */
+bool sql_tell_superuser_settings(struct sql_session *session, struct buf *values_out);
+/* In the router's session, as the rest: notes those values. */
+void sql_hear_superuser_settings(struct sql_session *session, struct slice values);
+/* Appends a record for sql_apply_record(). False: the session on the primary needs none. */
+bool sql_share_superuser_settings(struct sql_session *session, struct buf *record_out);
+/* The session on the primary has taken them or run a unit. Its values now hold here. */
+void sql_follow_superuser_settings(struct sql_session *session);
+void sql_untell_superuser_settings(struct sql_session *session); /* that session is gone */
+
 /* ---- transactions that have only read ---- */
 /* Appends the record by which sql_apply_record() continues the open block in another session.
  * False: the block has something that could not follow, or there is none. */

@@ -9,6 +9,7 @@
 #include "node/router/relay.h"
 #include "node/security/certificate.h"
 #include "node/services/held_files.h"
+#include "sql/sql_move.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -181,6 +182,9 @@ apply_option(struct client *client, const char *name, const char *value, struct 
 {
     if (strcmp(name, "options") == 0) {
         return apply_options(client, value, diag);
+    }
+    if (client->router_repeats && sql_is_superuser_setting(name)) {
+        return STATUS_OK; /* its value follows in a record */
     }
     return client->is_relayed ? set_if_known(client, name, value, diag)
                               : sql_set(client->session, name, value, diag);

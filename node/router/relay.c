@@ -467,6 +467,9 @@ static void
 startup_setting(void *arg, const char *name, const char *value)
 {
     const struct startup_packet *packet = arg;
+    if (packet->relay->primary_release > RELEASE_FIRST && strcmp(name, "role") == 0) {
+        return; /* see tell_startup_role() */
+    }
     if (relay__shares_setting(packet->relay, name) && !relay_is_option(name)) {
         wire_cstring(packet->bytes, name);
         wire_cstring(packet->bytes, value);
@@ -653,6 +656,49 @@ tell_roles(struct relay *relay, struct diag *diag)
     return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
 }
 
+/* Takes `record`. 42501: the primary refuses what that sets. */
+static enum status
+tell_record(struct relay *relay, struct buf *record, const char *what, struct diag *diag)
+{
+    struct buf unit = BUF_EMPTY;
+    relay__write_record(&unit, buf_slice(record));
+    const enum status status = relay__run_own_unit(relay, buf_slice(&unit), diag);
+    buf_deinit(record);
+    buf_deinit(&unit);
+    TRY(status);
+    if (strcmp(relay->own_error, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                         "permission denied to set the session's %s on the primary", what);
+    }
+    return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
+}
+
+/* By its id, because another role may have got its name since the login. */
+static enum status
+tell_startup_role(struct relay *relay, struct diag *diag)
+{
+    struct buf record = BUF_EMPTY;
+    return relay->primary_release > RELEASE_FIRST &&
+                   sql_describe_startup_role(relay->client->session, &record)
+               ? tell_record(relay, &record, "role", diag)
+               : STATUS_OK;
+}
+
+/* After the notes, which have run under other roles than at first. */
+static enum status
+tell_superuser_settings(struct relay *relay, struct diag *diag)
+{
+    struct buf record = BUF_EMPTY;
+    if (relay->primary_release <= RELEASE_FIRST || relay->txn_status != SQL_TXN_IDLE) {
+        return STATUS_OK;
+    }
+    if (sql_share_superuser_settings(relay->client->session, &record)) {
+        TRY(tell_record(relay, &record, "superuser parameters", diag));
+    }
+    sql_follow_superuser_settings(relay->client->session);
+    return STATUS_OK;
+}
+
 static enum status
 tell_custom_settings(struct relay *relay, struct diag *diag)
 {
@@ -691,6 +737,7 @@ prime(struct relay *relay, struct diag *diag)
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */
     }
     TRY(tell_roles(relay, diag));
+    TRY(tell_superuser_settings(relay, diag));
     TRY(relay__tell_sequences_and_locks(relay, diag));
     relay__note_image_taken(relay);
     return STATUS_OK;
@@ -746,6 +793,7 @@ try_link(struct relay *relay, struct diag *diag)
     send_startup(relay);
     TRY(connect_to(relay, &primary->member, diag));
     TRY(skip_to_ready(relay, diag));
+    TRY(tell_startup_role(relay, diag));
     return prime(relay, diag);
 }
 

@@ -690,6 +690,16 @@ tell_block_gtid(struct client *client)
     }
 }
 
+static void
+tell_superuser_settings(struct client *client)
+{
+    struct buf values = BUF_EMPTY;
+    if (sql_tell_superuser_settings(client->session, &values)) {
+        relay__tell_bytes(client, "rustydb.superuser_settings", buf_slice(&values));
+    }
+    buf_deinit(&values);
+}
+
 void
 relay_tell_position(struct client *client)
 {
@@ -707,10 +717,14 @@ relay_tell_position(struct client *client)
         char roles[SQL_ROLE_TEXT_MAX];
         client->role_changes_told = sql_role_changes(client->session);
         sql_role_statements(client->session, roles);
+        if (client->router_repeats) {
+            sql_append_role_ids(client->session, roles);
+        }
         wire_parameter(&client->out, "rustydb.roles", roles);
     }
     if (client->router_repeats) {
         relay__tell_literals(client);
+        tell_superuser_settings(client);
         relay__tell_series(client);
         relay__tell_channels(client);
         relay_tell_sequences(client);

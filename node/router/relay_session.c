@@ -217,6 +217,7 @@ relay__untell(struct relay *relay)
     buf_clear(&relay->block);
     buf_clear(&relay->sequences);
     sql_untell_sequences(relay->client->session);
+    sql_untell_superuser_settings(relay->client->session);
     parameters_deinit(&relay->parameters);
     forget_notes(&relay->bound_texts);
     if (relay->executed != NULL && relay->executed->ran_there) {
@@ -313,6 +314,12 @@ relay__note_parameter(struct relay *relay, struct slice body)
     if (value != NULL && strcmp(name, "rustydb.block") == 0) {
         relay__hear_bytes(value, &relay->block); /* also behind a BEGIN of the router */
     }
+    if (value != NULL && strcmp(name, "rustydb.superuser_settings") == 0) {
+        struct buf values = BUF_EMPTY; /* also behind a SET that the router repeats */
+        relay__hear_bytes(value, &values);
+        sql_hear_superuser_settings(relay->client->session, buf_slice(&values));
+        buf_deinit(&values);
+    }
     if (name == NULL || value == NULL || strncmp(name, "rustydb.", 8) == 0 ||
         !relay__shares_setting(relay, name)) {
         return;
@@ -362,6 +369,17 @@ relay__run_quietly(struct client *client, const char *text)
     return result.state != SQL_FAILED;
 }
 
+/* As the primary would tell them. */
+static const char *
+roles_here(const struct relay *relay, char roles_out[SQL_ROLE_TEXT_MAX])
+{
+    sql_role_statements(relay->client->session, roles_out);
+    if (relay->primary_release > RELEASE_FIRST) {
+        sql_append_role_ids(relay->client->session, roles_out);
+    }
+    return roles_out;
+}
+
 const char *
 relay__untold_roles(struct relay *relay)
 {
@@ -370,8 +388,9 @@ relay__untold_roles(struct relay *relay)
         relay->txn_status != SQL_TXN_IDLE) {
         return NULL;
     }
-    sql_role_statements(relay->client->session, roles);
-    return strcmp(roles, relay->roles) == 0 ? NULL : memcpy(relay->roles, roles, sizeof(roles));
+    return strcmp(roles_here(relay, roles), relay->roles) == 0
+               ? NULL
+               : memcpy(relay->roles, roles, sizeof(roles));
 }
 
 void
@@ -381,9 +400,10 @@ relay__adopt_roles(struct relay *relay)
     if (relay->roles[0] == '\0' || relay->lacks_role) {
         return;
     }
-    sql_role_statements(relay->client->session, roles);
     /* This node may not know the role yet. Nothing must run here under the former one. */
-    if (strcmp(roles, relay->roles) != 0 && !relay__run_quietly(relay->client, relay->roles)) {
+    if (strcmp(roles_here(relay, roles), relay->roles) != 0 &&
+        (!relay__run_quietly(relay->client, relay->roles) ||
+         strcmp(roles_here(relay, roles), relay->roles) != 0)) {
         relay->keeps = relay->lacks_role = true;
     }
 }

@@ -554,6 +554,7 @@ note_unit(struct client *client, const struct attempt *attempt)
     relay__adopt_literals(client->relay);
     relay__adopt_channels(client->relay);
     relay__adopt_sequences(client->relay);
+    sql_follow_superuser_settings(client->session);
     relay__adopt_locks(client->relay);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
         client->relay->changes_channels = false;

@@ -5,14 +5,19 @@
  *        SET CONSTRAINTS its constraint (4 bytes) and whether that is deferred (1 byte)
  *   'V'  enum value_flag (1 byte), name and value, each with a zero byte, and the id of the
  *        role that the value names, or 0 (4 bytes)
+ *   'O'  the role that the login has set: its name with a zero byte, and its id (4 bytes)
+ *   'G'  see superuser_settings.c
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/portal.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/session/superuser_settings.h"
 #include "sql/sql_move.h"
 #include "storage/txn/serial/serial.h"
+
+#include <stdio.h>
 
 enum mode_flag {
     MODE_REPEATABLE_READ = 1,
@@ -98,16 +103,44 @@ sql_describe_roles(const struct sql_session *session, struct buf *first, struct 
 }
 
 void
+sql_append_role_ids(const struct sql_session *session, char text_io[SQL_ROLE_TEXT_MAX])
+{
+    const size_t size = strlen(text_io);
+    snprintf(text_io + size, SQL_ROLE_TEXT_MAX - size, " -- %u %u",
+             session->settings.roles.session, session->settings.roles.current);
+}
+
+bool
+sql_describe_startup_role(const struct sql_session *session, struct buf *record)
+{
+    const struct role role = settings_startup_role(&session->settings);
+    if (role.id != 0) {
+        buf_u8(record, 'O');
+        buf_append(record, role.name, strlen(role.name) + 1);
+        buf_be32(record, role.id);
+    }
+    return role.id != 0;
+}
+
+void
 sql_describe_settings(const struct sql_session *session, struct buf *out)
 {
+    const struct superuser_settings *state = &session->superuser_settings;
     settings_pack(&session->settings, out);
+    buf_bytes(out, buf_slice(&state->there));
+    buf_u8(out, state->is_shared);
+    buf_u8(out, state->is_unconfirmed);
 }
 
 enum status
 sql_adopt_settings(struct sql_session *session, struct slice description, struct diag *diag)
 {
     struct reader in = reader_make(description);
-    return settings_unpack(&session->settings, &in, diag);
+    TRY(settings_unpack(&session->settings, &in, diag));
+    sql_hear_superuser_settings(session, read_bytes(&in));
+    session->superuser_settings.is_shared = read_u8(&in) != 0;
+    session->superuser_settings.is_unconfirmed = read_u8(&in) != 0;
+    return STATUS_OK;
 }
 
 struct sql_series
@@ -223,6 +256,22 @@ apply_value(struct sql_session *session, struct reader *record, struct diag *dia
     return STATUS_OK;
 }
 
+static enum status
+apply_startup_role(struct sql_session *session, struct reader *record, struct diag *diag)
+{
+    struct setting_change change = {.name = "role", .value = read_cstring(record)};
+    bool is_first = false;
+    change.role_id = read_be32(record);
+    if (!reader_done(record) || session->transaction.block != BLOCK_NONE) {
+        return refuse_record(diag);
+    }
+    TRY(session__begin(session, BLOCK_IMPLICIT, diag));
+    TRY(session_begin_lookup(session, &is_first));
+    TRY(assume_role(&session->cx, change, SCOPE_STARTUP));
+    session_end_lookup(session, is_first);
+    return STATUS_OK;
+}
+
 enum status
 sql_apply_record(struct sql_session *session, struct slice record, struct diag *diag)
 {
@@ -233,6 +282,8 @@ sql_apply_record(struct sql_session *session, struct slice record, struct diag *
     session->cx.arena = &session->statement;
     enum status status = kind == 'T'   ? apply_transaction(session, &reader, diag)
                          : kind == 'V' ? apply_value(session, &reader, diag)
+                         : kind == 'O' ? apply_startup_role(session, &reader, diag)
+                         : kind == 'G' ? superuser_settings_apply(session, &reader, diag)
                                        : refuse_record(diag);
     arena_rewind(&session->statement, mark);
     if (status != STATUS_OK) {

@@ -6,6 +6,8 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/session/superuser_settings.h"
+#include "sql/sql_move.h"
 
 #include <strings.h>
 
@@ -25,25 +27,10 @@ session_end_lookup(struct sql_session *session, bool is_first)
     }
 }
 
-bool
-session_is_superuser_setting(const char *name)
-{
-    static const char *const names[] = {"deadlock_timeout",     "lc_messages",
-                                        "lo_compat_privileges", "log_min_duration_statement",
-                                        "log_statement",        "session_replication_role",
-                                        "temp_file_limit",      "track_functions",
-                                        "track_io_timing",      "plpgsql.variable_conflict"};
-    bool found = false;
-    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
-        found |= strcasecmp(name, names[i]) == 0;
-    }
-    return found;
-}
-
 enum status
 session_may_store_setting(struct sql_context *cx, const char *name, bool *may_out)
 {
-    *may_out = !session_is_superuser_setting(name) && strchr(name, '.') == NULL;
+    *may_out = !sql_is_superuser_setting(name) && strchr(name, '.') == NULL;
     return *may_out ? STATUS_OK
                     : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, may_out);
 }
@@ -51,7 +38,7 @@ session_may_store_setting(struct sql_context *cx, const char *name, bool *may_ou
 bool
 session__guards_setting(const char *name)
 {
-    return settings_role_id(name) != SETTING_COUNT || session_is_superuser_setting(name);
+    return settings_role_id(name) != SETTING_COUNT || sql_is_superuser_setting(name);
 }
 
 static enum status
@@ -156,11 +143,13 @@ session__set(struct sql_context *cx, const char *name, const char *value,
     if (id != SETTING_COUNT) {
         return set_role(cx, id, value, scope);
     }
-    TRY(session_is_superuser_setting(name)
-            ? access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may)
-            : STATUS_OK);
-    if (!may) {
-        return refuse_setting(cx, name);
+    if (sql_is_superuser_setting(name)) {
+        TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may));
+        if (!may) {
+            return refuse_setting(cx, name);
+        }
+        cx->session->superuser_settings.is_unconfirmed |=
+            scope != SCOPE_LOCAL && cx->acting.role == 0 && session__in_recovery(cx);
     }
     /* Code that the server runs as a table's owner must not prepare a trap, such as a
      * search_path, for the session. */
@@ -221,6 +210,7 @@ session__apply_role_settings(struct sql_session *session, const char *const *nam
             }
         }
     }
+    superuser_settings_end_login(session);
     return STATUS_OK;
 }
 

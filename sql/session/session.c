@@ -59,8 +59,9 @@ static void
 catch_up_for_login(struct sql_session *session)
 {
     struct sql_context *cx = &session->cx;
-    if (session__in_recovery(cx) && cx->host->catch_up != NULL) {
-        (void)cx->host->catch_up(cx->host_arg, session->waiter);
+    if (session__in_recovery(cx) && cx->host->catch_up != NULL &&
+        cx->host->catch_up(cx->host_arg, session->waiter)) {
+        session->superuser_settings.is_unconfirmed = false;
     }
 }
 
@@ -124,6 +125,7 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
 {
     struct role role;
     const bool is_postgres = strcmp(session->database, DATABASE_POSTGRES_NAME) == 0;
+    session->superuser_settings.is_unconfirmed = session__in_recovery(&session->cx);
     if (is_postgres && options->catches_up) {
         catch_up_for_login(session);
     }
@@ -294,6 +296,7 @@ sql_session_close(struct sql_session *session)
     arena_deinit(&session->routines.raised);
     zones_close(session->settings.facts.zones);
     settings_deinit(&session->settings);
+    buf_deinit(&session->superuser_settings.there);
     encoding_maps_delete(session->encoding_maps);
     arena_deinit(&session->statement);
     arena_deinit(&session->transaction.arena);

@@ -46,7 +46,6 @@ MUST_CHECK enum status session_forbid_maintenance(struct sql_session *session,
 MUST_CHECK enum status session_check_changed_tables(const struct sql_session *session,
                                                     struct sql_context *cx,
                                                     const struct query *query);
-bool session_is_superuser_setting(const char *name);
 /* May the role keep a value of the setting with a role, a database or a routine? As in
  * PostgreSQL, custom settings are for superusers, too. */
 MUST_CHECK enum status session_may_store_setting(struct sql_context *cx, const char *name,

@@ -171,6 +171,13 @@ struct statement_cache {
     struct names listings;          /* of statements in another session: prepared_view.h */
 };
 
+/* What the client's other session has of them: superuser_settings.c. */
+struct superuser_settings {
+    struct buf there;    /* its values */
+    bool is_shared;      /* it is on the primary, and was given those of this session */
+    bool is_unconfirmed; /* only a replica has checked the right to a value of this session */
+};
+
 /* What the session has changed, for its prepared statements: literals.c. */
 struct own_changes {
     struct buf ids;       /* of the objects that its transaction has changed */
@@ -221,6 +228,7 @@ struct sql_session {
     bool read_awaited;        /* it or its message has waited for a fresh enough state */
 
     struct settings settings;
+    struct superuser_settings superuser_settings;
     struct encoding_map *encoding_maps; /* those that it has needed */
     struct temp_use temp_use;
     struct temporary temporary;

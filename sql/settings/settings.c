@@ -726,6 +726,12 @@ settings_as_change(const struct settings *settings, size_t slot)
                                    .role_id = holds_role(slot) ? role_in(value).id : 0};
 }
 
+struct role
+settings_startup_role(const struct settings *settings)
+{
+    return role_in(settings->slots[SETTING_ROLE].startup);
+}
+
 struct setting_change
 settings_newest_change(const struct settings *settings)
 {

@@ -152,6 +152,7 @@ struct setting_change {
     bool is_local;
 };
 struct setting_change settings_as_change(const struct settings *settings, size_t slot);
+struct role settings_startup_role(const struct settings *settings); /* id 0: none */
 /* Of the transaction, which must have made one. */
 struct setting_change settings_newest_change(const struct settings *settings);
 /* Only members of pg_read_all_settings may see its value. */

@@ -10,10 +10,10 @@ for name in "$primary" "$replica"; do
     python3 "$ROOT/tests/cluster/relayed_session_client.py" "$(port_of "$name")" || fail "through $name"
 done
 
-say "a setting of the start-up that the primary refuses is named"
+say "a role of the start-up that was dropped has only the rights of PUBLIC"
 must "$(port_of "$replica")" "CREATE ROLE gone"
 PGOPTIONS='-c role=gone' open_session 1 "$(port_of "$replica")"
 expect 1 "SHOW role" "role; gone"
 must "$P" "DROP ROLE gone"
-expect 1 "INSERT INTO t VALUES (1)" 'ERROR:  22023: role "gone" does not exist'
+expect 1 "INSERT INTO t VALUES (1)" 'ERROR:  42501: permission denied for table t'
 close_session 1

@@ -18,12 +18,37 @@ equal "an option" "crew crew" "$(PGOPTIONS=--role=crew play "$replica" -c "$here
 equal "a setting that was stored after the login" "ann ann" \
     "$(play "$replica" -U ann -c "\\! psql -Xq -p $replica -c 'ALTER ROLE ann SET role = crew'" -c "$here" -c "$there")"
 equal "and the next login" "crew crew" "$(play "$replica" -U ann -c "$here" -c "$there" -c "SET ROLE NONE" -c "ALTER ROLE ann RESET role")"
+must "$replica" "CREATE ROLE cook"
+equal "an option whose role was renamed" "chef chef" "$(PGOPTIONS=--role=cook play "$replica" \
+    -c "\\! PGOPTIONS= psql -Xq -p $replica -c 'ALTER ROLE cook RENAME TO chef; CREATE ROLE cook'" -c "$there" -c "$here")"
+equal "a computed role with the name of the former one" "cook" "$(play "$replica" -c "SET ROLE cook" \
+    -c "\\! psql -Xq -p $replica -c 'ALTER ROLE cook RENAME TO baker; CREATE ROLE cook'" -c "DO 'BEGIN SET ROLE cook; END'" -c "$here")"
 equal "RESET ALL" "crew crew" "$(play "$replica" -c "SET ROLE crew" -c "RESET ALL" -c "$here" -c "$there")"
 equal "RESET SESSION AUTHORIZATION" postgres "$(play "$replica" -c "SET ROLE crew" -c "RESET SESSION AUTHORIZATION" -c "$there")"
 equal "a new role in a block" "fresh fresh" "$(play "$replica" -c BEGIN -c "CREATE ROLE fresh" -c "SET ROLE fresh" -c COMMIT -c "$here" -c "$there")"
 equal "a computed role" "crew crew" "$(play "$replica" -c "SELECT set_config('role', 'cr' || 'ew', false)" -c "$here")"
 equal "an error after the COMMIT" "ERROR: 22012 crew crew" "$(play "$replica" -c "BEGIN; SET ROLE crew; COMMIT; SELECT 1/0" -c "$here" -c "$there")"
 equal "an error after a local COMMIT" "ERROR: 22012 crew crew" "$(play "$replica" -c "BEGIN READ ONLY; SET ROLE crew; COMMIT; SELECT 1/0" -c "$here" -c "$there")"
+
+must "$replica" "CREATE ROLE chief SUPERUSER ROLE ann; CREATE USER bob;
+    CREATE FUNCTION mute() RETURNS void SECURITY DEFINER LANGUAGE plpgsql AS 'BEGIN SET session_replication_role = replica; END'"
+mode="current_setting('session_replication_role')"
+mode_here="SELECT $mode"
+mode_there="INSERT INTO visits VALUES ($mode) RETURNING who"
+as_chief() { echo "SET ROLE chief; $1; RESET ROLE"; }
+mute=$(as_chief "SET session_replication_role = replica")
+equal "a setting and its RESET under a former role" "replica origin" \
+    "$(play "$replica" -U ann -c "$mute" -c "$mode_there" -c "$(as_chief "RESET session_replication_role")" -c "$mode_there")"
+equal "a setting under a local role" "replica" \
+    "$(play "$replica" -U ann -c "BEGIN; SET LOCAL ROLE chief; SET session_replication_role = replica; COMMIT" -c "$mode_here")"
+equal "a setting of a definer" "replica replica origin" \
+    "$(play "$replica" -U bob -c "BEGIN READ ONLY; SELECT mute(); COMMIT" -c "$mode_there" -c "BEGIN; RESET ALL; SELECT mute(); COMMIT" -c "$mode_here" \
+        -c "RESET ALL" -c "$mode_there")"
+equal "a setting and a role as options" "replica" "$(PGOPTIONS="-c session_replication_role=replica -c role=crew" play "$replica" -c "$mode_there")"
+equal "a superuser setting that was stored anew" "1GB" "$(play "$replica" -U ann -c "\\! psql -Xq -p $replica -c 'ALTER ROLE ann SET temp_file_limit = 9'" \
+    -c "INSERT INTO visits VALUES (current_setting('temp_file_limit')) RETURNING who" -c "$(as_chief "ALTER ROLE ann RESET ALL")")"
+equal "a setting that no primary has allowed" "ERROR: 42501 origin" \
+    "$(play "$replica" -U ann -c "$mute" -c "\\! psql -Xq -p $replica -c 'REVOKE chief FROM ann'" -c "$mode_there" -c "RESET ALL" -c "$mode_there")"
 
 equal "a procedure that writes" called "$(play "$replica" -c "CREATE PROCEDURE visit(name) LANGUAGE sql AS 'INSERT INTO visits VALUES (\$1)'" \
     -c "CALL visit('called')" -c "SELECT who FROM visits WHERE who = 'called'")"
@@ -53,6 +78,11 @@ for port in $(all_ports); do
     to=$(node_names | grep -vx "$from" | head -n 1)
     equal "a switchover, seen through $port" "crew crew crew ann" "$(play "$port" -c "SET SESSION AUTHORIZATION ann" -c "SET ROLE crew" -c "$there" \
         -c "\\! $BIN/rusty-db-cluster --switchover --from $from --to $to --dir $DIR >/dev/null" -c "$here" -c "$there" -c "RESET ROLE" -c "$there")"
+done
+for port in $(all_ports); do
+    must "$port" "GRANT chief TO ann"
+    equal "a setting outlasts its role and a switchover, seen through $port" "replica replica replica" "$(play "$port" -U ann -c "$mute" -c "$mode_there" \
+        -c "\\! psql -Xq -p $port -c 'REVOKE chief FROM ann'; $BIN/rusty-db-cluster switchover --dir $DIR >/dev/null" -c "$mode_here" -c "$mode_there")"
 done
 
 for port in $(all_ports); do

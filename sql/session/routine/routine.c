@@ -15,6 +15,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
+#include "sql/sql_move.h"
 #include "sql/types/record.h"
 
 #include <stdio.h>
@@ -100,7 +101,7 @@ take_settings(struct sql_context *cx, struct routine *routine, struct settings_c
     }
     for (unsigned i = 0; i < function->setting_count; i++) {
         const char *name = function->settings[i].name;
-        bool may = !session_is_superuser_setting(name) || strchr(name, '.') != NULL;
+        bool may = !sql_is_superuser_setting(name) || strchr(name, '.') != NULL;
         TRY(may ? STATUS_OK : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may));
         if (!may) {
             return access_deny(cx, "permission denied to set parameter \"%s\"", name);
