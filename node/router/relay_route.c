@@ -447,9 +447,10 @@ relay_before_anew(struct client *client, struct diag *diag)
 {
     struct relay *relay = relay_of(client);
     sql_set_series(client->session, client->query_series); /* it draws the same again */
-    /* If it leads again, it is about to take writes. Until then the statement would be refused
-     * again and again. */
-    return cluster_leader_id(client->services->cluster) == client->services->identity.id
+    /* If it leads again, it is about to take writes; if it has just stepped down, its role is
+     * about to change. Until then the statement would be refused again and again. */
+    return cluster_leader_id(client->services->cluster) == client->services->identity.id ||
+                   role_is_primary(client->services->role)
                ? relay_rest(relay, INT64_MAX, diag)
                : STATUS_OK;
 }
