@@ -10,6 +10,18 @@ up 3
 timeout 120 pgbench -q -i -s 6 -p "$P" >"$WORK/init.log" 2>&1 || fail "pgbench -i"
 cluster wait --timeout 60 >/dev/null || fail "the replicas do not catch up"
 seconds=$((rounds / 2 + 5))
+# Each node also has a session that idles in a block after a read, one that reads in a READ ONLY block, and one with long reads.
+READ='SELECT count(*) FROM pgbench_branches'
+printf '%s\n' 'BEGIN;' "$READ;" '\sleep 3 s' 'COMMIT;' >"$WORK/idle.sql"
+printf '%s\n' 'BEGIN READ ONLY;' "$READ;" '\sleep 1 s' "$READ;" 'COMMIT;' >"$WORK/reading.sql"
+echo "$READ, pg_sleep(3);" >"$WORK/long.sql"
+readers=()
+for name in $(node_names); do
+    for kind in idle reading long; do
+        pgbench -n -f "$WORK/$kind.sql" -T $seconds -p "$(port_of "$name")" >"$WORK/$name.$kind.log" 2>&1 &
+        readers+=($!)
+    done
+done
 for name in $(node_names); do
     (trap - EXIT && bench "$name" -M prepared -c 2 -T $seconds -l --log-prefix="$WORK/$name.times" -p "$(port_of "$name")") &
     HELPERS+=($!)
@@ -47,3 +59,5 @@ print(f"{len(windows)} switchovers, {len(spans)} transactions, none failed; usua
 print(f"added latency: median {statistics.median(added):.0f} ms, "
       f"p99 {added[(len(added) * 99 + 99) // 100 - 1]:.0f} ms, worst {added[-1]:.0f} ms")
 PYTHON
+for reader in "${readers[@]}"; do wait "$reader" || fail "a reader has failed: $(grep -h error "$WORK"/n?.*.log | head -n 3)"; done
+if grep -h 'failed transactions: [1-9]' "$WORK"/n?.*.log; then fail "a reader has met a conflict"; fi
