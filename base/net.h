@@ -111,6 +111,10 @@ MUST_CHECK enum status net_listen(struct net *net, struct loop *loop, const char
                                   struct listener **listener_out, struct diag *diag);
 uint16_t listener_port(struct listener *listener);
 void listener_close(struct listener *listener); /* takes listener; NULL is fine */
+/* Any thread. From now on the kernel refuses new handshakes, and completes those under way.
+ * listener_close() then accepts what is queued, which the kernel would reset. False: it is
+ * another kind of listener, or Linux is older than 5.7. */
+bool net_system_refuse_new(struct listener *listener);
 /* `on_connect` comes exactly once, later. */
 MUST_CHECK enum status net_connect(struct net *net, struct loop *loop, const char *host,
                                    uint16_t port, net_connect_fn on_connect, void *arg,

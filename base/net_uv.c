@@ -18,9 +18,11 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -332,6 +334,7 @@ struct tcp_listener {
     unsigned open_handle_count;
     net_accept_fn on_accept;
     void *arg;
+    atomic_bool refuses_new;
     bool closed; /* its memory stays until libuv has let go of it */
 };
 
@@ -344,21 +347,27 @@ on_pause_over(uv_timer_t *timer)
     ASSERT(uv_poll_start(&listener->poll, UV_READABLE, on_acceptable) == 0);
 }
 
+/* False: errno says why there is no further connection now. */
+static bool
+accept_next(struct tcp_listener *listener)
+{
+    struct sockaddr_storage peer = {0};
+    socklen_t size = sizeof(peer);
+    int fd =
+        accept4(listener->fd, (struct sockaddr *)&peer, &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    if (fd >= 0) {
+        listener->on_accept(listener->arg, stream_of_fd(fd, &peer));
+    }
+    return fd >= 0 || errno == EINTR || errno == ECONNABORTED;
+}
+
 static void
 on_acceptable(uv_poll_t *uv, int status, int events)
 {
     UNUSED(events);
     struct tcp_listener *listener = CONTAINER_OF(uv, struct tcp_listener, poll);
     for (unsigned i = 0; (i < ACCEPTS_MAX || status < 0) && !listener->closed; i++) {
-        struct sockaddr_storage peer = {0};
-        socklen_t size = sizeof(peer);
-        int fd = accept4(listener->fd, (struct sockaddr *)&peer, &size,
-                         SOCK_NONBLOCK | SOCK_CLOEXEC);
-        if (fd >= 0) {
-            listener->on_accept(listener->arg, stream_of_fd(fd, &peer));
-            continue;
-        }
-        if (errno == EINTR || errno == ECONNABORTED) {
+        if (accept_next(listener)) {
             continue;
         }
         if (errno != EAGAIN || status < 0) { /* after an error libuv watches no more */
@@ -383,10 +392,27 @@ static void
 tcp_listener_close(struct listener *base)
 {
     struct tcp_listener *listener = CONTAINER_OF(base, struct tcp_listener, base);
+    while (listener->refuses_new && accept_next(listener)) {
+    }
     listener->closed = true;
     uv_close((uv_handle_t *)&listener->poll, listener_handle_closed);
     uv_close((uv_handle_t *)&listener->pause, listener_handle_closed);
     close(listener->fd);
+}
+
+/* No packet comes from an interface that does not exist. So a SYN finds no listener, and is
+ * refused at once, where a socket filter would make its sender wait for a second. */
+bool
+net_system_refuse_new(struct listener *listener)
+{
+    const int no_interface = INT_MAX;
+    if (listener->net != net_system()) {
+        return false;
+    }
+    struct tcp_listener *tcp = CONTAINER_OF(listener, struct tcp_listener, base);
+    tcp->refuses_new = setsockopt(tcp->fd, SOL_SOCKET, SO_BINDTOIFINDEX, &no_interface,
+                                  sizeof(no_interface)) == 0;
+    return tcp->refuses_new;
 }
 
 static uint16_t

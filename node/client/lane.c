@@ -12,7 +12,8 @@
 
 #define LANES_MAX 16
 #define SHUT_POLL_US 1000
-#define WATCH_US 20000 /* a client that runs longer goes on alone */
+#define HANDSHAKE_US 100000 /* a round trip between sites */
+#define WATCH_US 20000      /* a client that runs longer goes on alone */
 
 /* A thread that drives a lane, or waits to. */
 struct driver {
@@ -433,6 +434,9 @@ void
 lanes_close_port(struct frontend *frontend, int64_t timeout_ns)
 {
     struct lane *first = &frontend->lanes[0];
+    if (first->listener != NULL && net_system_refuse_new(first->listener)) {
+        thread_sleep_us(HANDSHAKE_US);
+    }
     int64_t end_ns = clock_monotonic_ns(frontend->services->env.clock) + timeout_ns;
     atomic_store(&first->closes_port, true);
     loop_post(first->loop, &first->wake_call);

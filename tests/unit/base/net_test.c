@@ -4,6 +4,7 @@
 
 #include <arpa/inet.h>
 #include <dlfcn.h>
+#include <errno.h>
 #include <netdb.h>
 #include <stdatomic.h>
 #include <string.h>
@@ -86,6 +87,44 @@ stream_watch__connection_reset__is_reported_behind_its_bytes(void **state)
     loop_delete(meeting.loop);
 }
 
+static void
+count_and_close(void *count, struct stream *stream)
+{
+    ++*(unsigned *)count;
+    stream_close(stream);
+}
+
+static void
+net_system_refuse_new__queued_connections__are_accepted_at_close(void **state)
+{
+    UNUSED(state);
+    struct loop *loop = NULL;
+    struct listener *listener = NULL;
+    unsigned count = 0;
+    int fds[40];
+    assert_int_equal(loop_new_system(&loop, NULL), STATUS_OK);
+    assert_int_equal(net_listen(net_system(), loop, "127.0.0.1", 0, count_and_close, &count,
+                                &listener, NULL),
+                     STATUS_OK);
+    struct sockaddr_in at = {.sin_family = AF_INET,
+                             .sin_port = htons(listener_port(listener)),
+                             .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    for (size_t i = 0; i < ARRAY_SIZE(fds); i++) {
+        fds[i] = connected_socket(listener_port(listener));
+    }
+    assert_true(net_system_refuse_new(listener));
+    int late = socket(AF_INET, SOCK_STREAM, 0);
+    assert_int_equal(connect(late, (struct sockaddr *)&at, sizeof(at)), -1);
+    assert_int_equal(errno, ECONNREFUSED);
+    listener_close(listener);
+    assert_int_equal(count, ARRAY_SIZE(fds));
+    for (size_t i = 0; i < ARRAY_SIZE(fds); i++) {
+        close(fds[i]);
+    }
+    close(late);
+    loop_delete(loop);
+}
+
 #define TEST_NAME "member.invalid"
 
 static enum { NAMES_WORK, NAMES_FAIL, NAMES_HANG } _Atomic name_service;
@@ -162,6 +201,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(stream_watch__connection_reset__is_reported_behind_its_bytes),
+        cmocka_unit_test(net_system_refuse_new__queued_connections__are_accepted_at_close),
         cmocka_unit_test(net_connect__name_service_fails_or_hangs__takes_last_good_address),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
