@@ -1,4 +1,10 @@
-/* superuser_settings.h: for this folder. A router uses the functions of sql/sql_move.h.
+/* superuser_settings.h: the settings that only a superuser may change, in the two sessions of a
+ * router's client. It is for this folder; a router uses the functions of sql/sql_move.h.
+ *
+ * Promises: both sessions have the same values, whichever role is in effect by then. A value
+ *           whose right only a replica has checked is checked again on the primary.
+ * Owns:     nothing; the values are part of the session.
+ * Thread:   the one that runs the session.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
