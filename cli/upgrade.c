@@ -1,7 +1,8 @@
 /* upgrade.c: rusty-db-cluster upgrade and finalize.
  *
  *   wait until the cluster is at rest -> every node checks its step, and changes nothing
- *   -> for each node, the primary last: switchover if it leads, restart, wait until it serves
+ *   -> for each node, the primary last: if it leads, wait for long work and switch over;
+ *      restart, which waits for long work too; wait until it serves
  *
  * The steps follow from v$cluster_nodes alone, so the command can be repeated after any
  * interruption. The checks are the nodes' own (node/operate/upgrade.c).
@@ -15,6 +16,9 @@
 
 #define POLL_US 100000
 #define SETTLE_S 10
+#define PROGRESS_S 10
+#define ANSWER_BYTES 128
+#define NS_PER_S INT64_C(1000000000)
 #define NODES "SELECT * FROM v$cluster_nodes WHERE membership <> 'invited' "
 #define IN_ORDER NODES "ORDER BY role = 'primary', membership = 'voter', node_name"
 /* Does every node that $1 names, NULL for all, serve? $2, unless NULL, is its version. It must
@@ -25,6 +29,11 @@
     "coalesce(replication_lag_seconds OPERATOR(pg_catalog.<) 3, false) AND "                   \
     "last_heartbeat >= now() - $3::float8 * interval '1 s') "                                  \
     "FROM (" NODES ") n WHERE node_name = coalesce($1::text, node_name)"
+/* For whom a node waits, or NULL. */
+#define WAITS                                                                                  \
+    "SELECT count(*) || CASE count(*) WHEN 1 THEN ' session' ELSE ' sessions' END || "         \
+    "'; pid ' || (array_agg(pid ORDER BY seconds DESC))[1] || ' has been at work for ' || "    \
+    "max(seconds) || ' s' FROM v$upgrade_waits WHERE pid <> pg_backend_pid()"
 /* Was the cluster version raised after the last change of a node's version? Such a change has
  * no `pause_ms`, unlike the first start of a node. */
 #define LAST_VERSION_EVENT                                                                     \
@@ -39,8 +48,12 @@ struct rollout {
     struct verb verb;
     const char *version;
     bool dry_run, accepts_downtime;
-    double timeout_s;
+    double timeout_s, drain_s;
     json_t *steps;
+
+    /* of the node at hand */
+    bool drains; /* release 0.6.0 does not wait for long work */
+    int64_t drain_end_ns, progress_ns;
 };
 
 /* Takes both texts. */
@@ -73,11 +86,14 @@ ignore_notice(void *arg, const char *message)
     (void)message;
 }
 
-/* A node that restarts keeps the connection, and answers only when it is back. */
+/* The only value of a query; "" for NULL. False: there is none by `end_ns`. A node that
+ * restarts keeps the connection, and answers only when it is back. */
 static bool
-says_true(PGconn *connection, const char *const *values, int64_t end_ns)
+ask(PGconn *connection, const char *query, const char *const *values, int count, int64_t end_ns,
+    char text_out[ANSWER_BYTES])
 {
-    bool is_sent = PQsendQueryParams(connection, SERVE, 3, NULL, values, NULL, NULL, 0) == 1;
+    bool is_sent =
+        PQsendQueryParams(connection, query, count, NULL, values, NULL, NULL, 0) == 1;
     while (is_sent && PQconsumeInput(connection) == 1 && PQisBusy(connection) == 1) {
         if (clock_monotonic_ns(clock_system()) >= end_ns) {
             PQreset(connection);
@@ -86,13 +102,43 @@ says_true(PGconn *connection, const char *const *values, int64_t end_ns)
         (void)poll(&(struct pollfd){.fd = PQsocket(connection), .events = POLLIN}, 1,
                    POLL_US / 1000);
     }
-    bool is_true = false;
+    bool has_value = false;
     for (PGresult *result; is_sent && (result = PQgetResult(connection)) != NULL;) {
-        is_true =
-            PQresultStatus(result) == PGRES_TUPLES_OK && PQgetvalue(result, 0, 0)[0] == 't';
+        has_value = PQresultStatus(result) == PGRES_TUPLES_OK;
+        snprintf(text_out, ANSWER_BYTES, "%s", has_value ? PQgetvalue(result, 0, 0) : "");
         PQclear(result);
     }
-    return is_true;
+    return has_value;
+}
+
+static double
+drain_left_s(const struct rollout *rollout)
+{
+    int64_t left_ns = rollout->drain_end_ns - clock_monotonic_ns(clock_system());
+    return left_ns > 0 ? (double)left_ns / 1e9 : 0;
+}
+
+static bool
+ask_for_waits(PGconn *connection, char waits_out[ANSWER_BYTES])
+{
+    return ask(connection, WAITS, NULL, 0,
+               clock_monotonic_ns(clock_system()) + SETTLE_S * NS_PER_S, waits_out);
+}
+
+/* Until the node has no long work, or the drain timeout is over. */
+static void
+await_long_work(struct rollout *rollout, PGconn *connection, const char *name)
+{
+    char waits[ANSWER_BYTES];
+    while (drain_left_s(rollout) > 0 && ask_for_waits(connection, waits) && waits[0] != '\0') {
+        int64_t now_ns = clock_monotonic_ns(clock_system());
+        if (now_ns >= rollout->progress_ns) {
+            fprintf(stderr, "waiting up to %.0f s on %s for %s\n", drain_left_s(rollout), name,
+                    waits);
+            rollout->progress_ns = now_ns + PROGRESS_S * NS_PER_S;
+        }
+        usleep(POLL_US);
+    }
 }
 
 /* Connects anew whenever the node has ended the connection. Only heartbeats from after the call
@@ -101,7 +147,7 @@ says_true(PGconn *connection, const char *const *values, int64_t end_ns)
 static bool
 wait_until_serving(PGconn *connection, const char *name, const char *version, double seconds)
 {
-    char waited[32];
+    char waited[32], answer[ANSWER_BYTES];
     const char *values[] = {name, version, waited};
     int64_t start_ns = clock_monotonic_ns(clock_system());
     int64_t end_ns = start_ns + (int64_t)(seconds * 1e9);
@@ -112,7 +158,8 @@ wait_until_serving(PGconn *connection, const char *name, const char *version, do
         }
         snprintf(waited, sizeof(waited), "%.3f",
                  (double)(clock_monotonic_ns(clock_system()) - start_ns) / 1e9);
-        bool serves = says_true(connection, values, end_ns + SETTLE_S * INT64_C(1000000000));
+        bool serves = ask(connection, SERVE, values, 3, end_ns + SETTLE_S * NS_PER_S, answer) &&
+                      answer[0] == 't';
         if (serves || clock_monotonic_ns(clock_system()) >= end_ns) {
             return serves;
         }
@@ -125,10 +172,13 @@ static int
 ask_for_restart(const struct rollout *rollout, const char *name, bool dry_run)
 {
     json_t *answer = NULL;
-    int status = verb_call(&rollout->verb, name, "/api/v1/cluster/upgrade-node",
-                           json_pack("{s:s, s:b, s:b}", "version", rollout->version, "dry_run",
-                                     dry_run, "accept_downtime", rollout->accepts_downtime),
-                           &answer);
+    json_t *request = json_pack("{s:s, s:b, s:b}", "version", rollout->version, "dry_run",
+                                dry_run, "accept_downtime", rollout->accepts_downtime);
+    if (rollout->drains) {
+        json_object_set_new(request, "drain_seconds", json_real(drain_left_s(rollout)));
+    }
+    int status =
+        verb_call(&rollout->verb, name, "/api/v1/cluster/upgrade-node", request, &answer);
     json_decref(answer);
     return status;
 }
@@ -163,6 +213,9 @@ hand_over_if_primary(struct rollout *rollout, PGconn *connection, const char *na
                          ? successor(rollout, nodes, last)
                          : NULL;
     int status = nodes == NULL ? EXIT_FAILED : EXIT_DONE;
+    if (to != NULL && !rollout->dry_run) {
+        await_long_work(rollout, connection, name);
+    }
     if (to != NULL) {
         status = members_call(&rollout->verb, "switchover",
                               json_pack("{s:s, s:s, s:b, s:b}", "from", name, "to", to,
@@ -177,10 +230,25 @@ hand_over_if_primary(struct rollout *rollout, PGconn *connection, const char *na
     return status;
 }
 
+/* False also if the node does not answer. */
+static bool
+runs_former(const struct rollout *rollout, PGconn *connection)
+{
+    char answer[ANSWER_BYTES];
+    return ask(connection, "SELECT strpos(version(), 'RustyDB ' || $1::text || ')')",
+               &rollout->version, 1, clock_monotonic_ns(clock_system()) + SETTLE_S * NS_PER_S,
+               answer) &&
+           strcmp(answer, "0") == 0;
+}
+
 /* The connection outlasts the restart, and is answered before the node takes logins again. */
 static bool
-wait_until_back(const struct rollout *rollout, PGconn *connection, const char *name)
+wait_until_back(struct rollout *rollout, PGconn *connection, const char *name)
 {
+    while (rollout->drains && drain_left_s(rollout) > 0 && runs_former(rollout, connection)) {
+        await_long_work(rollout, connection, name);
+        usleep(POLL_US);
+    }
     if (!wait_until_serving(connection, name, rollout->version, rollout->timeout_s)) {
         return false;
     }
@@ -189,7 +257,7 @@ wait_until_back(const struct rollout *rollout, PGconn *connection, const char *n
 }
 
 static int
-restart(const struct rollout *rollout, PGconn *connection, const char *name)
+restart(struct rollout *rollout, PGconn *connection, const char *name)
 {
     int status = ask_for_restart(rollout, name, false);
     if (status == EXIT_DONE && !wait_until_back(rollout, connection, name)) {
@@ -216,6 +284,9 @@ replace_binary(struct rollout *rollout, const char *name)
     /* The node that was restarted last may serve before this one has heard from it again. If
      * that takes longer, the node's own checks say what is wrong. */
     (void)wait_until_serving(there, NULL, NULL, rollout->dry_run ? 0 : SETTLE_S);
+    rollout->drains = ask_for_waits(there, (char[ANSWER_BYTES]){0});
+    rollout->progress_ns = clock_monotonic_ns(clock_system());
+    rollout->drain_end_ns = rollout->progress_ns + (int64_t)(rollout->drain_s * 1e9);
     int status = hand_over_if_primary(rollout, there, name);
     if (status == EXIT_DONE && !rollout->dry_run) {
         status = restart(rollout, there, name);
@@ -311,12 +382,13 @@ int
 upgrade_main(int argc, char **argv)
 {
     struct rollout rollout = {0};
-    const char *timeout = "300";
+    const char *timeout = "300", *drain_timeout = "300";
     bool rolls_back = false;
     const struct verb_option options[] = {
         {"to", .text = &rollout.version},
         {"rollback", .flag = &rolls_back},
         {"timeout", .text = &timeout},
+        {"drain-timeout", .text = &drain_timeout},
         {"accept-downtime", .flag = &rollout.accepts_downtime},
         {"dry-run", .flag = &rollout.dry_run},
         {0}};
@@ -326,6 +398,7 @@ upgrade_main(int argc, char **argv)
         return verb_usage(argv[0], stderr);
     }
     rollout.timeout_s = verb_number("timeout", timeout, 1, 86400);
+    rollout.drain_s = verb_number("drain-timeout", drain_timeout, 0, 86400);
     PGconn *connection = connect_open(&rollout.verb.connect);
     if (connection == NULL) {
         return EXIT_NO_CONNECTION;

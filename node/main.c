@@ -417,6 +417,9 @@ static enum node_end
 run_node(struct server *server)
 {
     struct node *node = server->node; /* nobody else sets it */
+    if (node_wait(node) == NODE_RESTARTS) {
+        node_await_clients(node);
+    }
     enum node_end end = node_wait(node);
     if (end == NODE_DAMAGED) {
         node_leave_clients(node);

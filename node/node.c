@@ -35,6 +35,7 @@
 #include "node/operate/operate.h"
 #include "node/operate/overrides.h"
 #include "node/operate/switchover.h"
+#include "node/operate/upgrade.h"
 #include "node/rest/rest.h"
 #include "node/rpc/dispatcher.h"
 #include "node/rpc/peer_calls.h"
@@ -583,16 +584,47 @@ hands_clients_over(struct node *node)
            installed_chosen(services->settings.home) > RELEASE_FIRST;
 }
 
-/* False: some clients are still in work. */
-static bool
-drain_clients(struct node *node)
+static void
+step_back(struct node *node)
+{
+    switchover_away(node->switchover, "it is being stopped");
+    if (lifecycle_has_reason(node->services->lifecycle, NODE_RESTARTS)) {
+        thread_sleep_us(RESTART_NOTICE_US);
+    }
+}
+
+void
+node_await_clients(struct node *node)
 {
     if (!hands_clients_over(node)) {
-        return hold_drain_for_stop(node->frontend, DRAIN_SECONDS);
+        return;
     }
-    /* The clients will wait for the last checkpoint, which has little to write after this. */
-    STATUS_IGNORED(checkpointer_run_now(node->checkpointer, &(struct diag){0}));
-    return hold_drain_for_handover(node->frontend, DRAIN_SECONDS);
+    const int64_t end_ns = upgrade_drain_end_ns(node->upgrade);
+    UNUSED(restart_await_long_work(node->frontend, end_ns));
+    step_back(node);
+    do { /* The clients will wait for the last checkpoint, which has little to write then. */
+        STATUS_IGNORED(checkpointer_run_now(node->checkpointer, &(struct diag){0}));
+    } while (hands_clients_over(node) && !restart_freeze(node->frontend) &&
+             restart_await_long_work(node->frontend, end_ns));
+}
+
+static void
+drain_clients(struct node *node)
+{
+    struct services *services = node->services;
+    if (hands_clients_over(node)) {
+        if (!restart_interrupt(node->frontend)) {
+            log_warning(&services->log, "node",
+                        "some statements do not heed their cancel, so their sessions end");
+        }
+        return;
+    }
+    step_back(node);
+    if (!lifecycle_has_reason(services->lifecycle, NODE_DAMAGED) &&
+        !hold_drain_for_stop(node->frontend, DRAIN_SECONDS)) {
+        log_warning(&services->log, "node", "transactions still run after %d s, and are ended",
+                    DRAIN_SECONDS);
+    }
 }
 
 bool
@@ -600,15 +632,7 @@ node_stop(struct node *node)
 {
     log_info(&node->services->log, "node", "stopping");
     cluster_note_trouble(node->services->cluster, TROUBLE_STOPPING, true);
-    switchover_away(node->switchover, "it is being stopped");
-    if (lifecycle_has_reason(node->services->lifecycle, NODE_RESTARTS)) {
-        thread_sleep_us(RESTART_NOTICE_US);
-    }
-    if (!lifecycle_has_reason(node->services->lifecycle, NODE_DAMAGED) &&
-        !drain_clients(node)) {
-        log_warning(&node->services->log, "node",
-                    "transactions still run after %d s, and are ended", DRAIN_SECONDS);
-    }
+    drain_clients(node);
     bool is_quiet = end_work(node);
     lanes_close_port(node->frontend, LOGIN_PATIENCE_NS);
     if (!is_quiet) {

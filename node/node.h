@@ -47,6 +47,9 @@ MUST_CHECK enum status node_reload(struct node *node, struct buf *waiting_out,
                                    struct diag *diag);
 /* Sleeps until the node is to be closed, and says why. */
 enum node_end node_wait(struct node *node);
+/* After NODE_RESTARTS: serves until the restart would harm no client's work, its drain time is
+ * over, or there is another reason to end. Then node_wait() has the last word. */
+void node_await_clients(struct node *node);
 const struct diag *node_fault(const struct node *node); /* why it was NODE_DAMAGED */
 /* After NODE_DAMAGED: it is a bad page, which the node repairs when it is opened anew. */
 bool node_wants_repair(struct node *node);

@@ -101,6 +101,9 @@ void sql_untell_superuser_settings(struct sql_session *session); /* that session
 /* Appends the record by which sql_apply_record() continues the open block in another session.
  * False: the block has something that could not follow, or there is none. */
 bool sql_describe_block(struct sql_session *session, struct buf *record);
+bool sql_block_may_move(struct sql_session *session); /* it could be described */
+/* The open transaction is READ ONLY, and keeps one snapshot for all its statements. */
+bool sql_has_read_only_snapshot(const struct sql_session *session);
 /* Ends that block here. */
 void sql_leave_block(struct sql_session *session);
 /* The transaction is READ ONLY, and may go on here when this node is a replica. */

@@ -15,6 +15,7 @@
 #include "node/client/client_state.h"
 #include "node/client/clients.h"
 #include "node/client/hold.h"
+#include "node/client/interrupt.h"
 #include "node/client/lane.h"
 #include "node/client/parameters.h"
 #include "node/client/receipts.h"
@@ -70,6 +71,8 @@ struct client {
     struct buf in;           /* lane reads into it, and only while not busy */
     size_t in_used;          /* of `in`: taken in this run */
     size_t in_decoded;       /* of the rest: put back, and so past client_decode_message() */
+    size_t in_rewound;       /* of what follows: decoded too, but to be recorded again */
+    bool skips_to_sync;      /* the unit at hand was ended by interrupt.h */
     bool has_more;           /* it may go on as soon as there is room for answers */
     bool wants_tls;          /* the lane answers its SSLRequest after this run */
     uint8_t encryption_request_count; /* SSLRequest and GSSENCRequest */
@@ -115,9 +118,15 @@ struct client {
     char user[64], database[64];
     uint32_t role_id;      /* that logged in; fixed, as `database` is, once it has a place */
     uint32_t rest_role_id; /* as which a REST call has logged in; 0: not such a client */
-    _Atomic(enum hold_state) hold_state; /* any thread reads it */
-    _Atomic(enum unit_state) unit_state; /* the same */
-    bool is_relayed;                     /* the other end is a replica's router */
+    _Atomic(enum hold_state) hold_state;     /* any thread reads it */
+    _Atomic(enum unit_state) unit_state;     /* the same */
+    _Atomic(enum interruption) interruption; /* the lane begins one */
+    _Atomic(int64_t)
+        work_since_ns;           /* of what a restart would harm; 0: none. Any thread reads */
+    _Atomic(uint32_t) shown_pid; /* that of its router's client, or `pid` */
+    _Atomic(bool) keeps_here;    /* sql_session_keeps() between two units; a drain reads it */
+    int64_t pause_end_ns;        /* for a restart that has waited for it */
+    bool is_relayed;             /* the other end is a replica's router */
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
     bool has_committed_part;       /* a statement of the running unit has, or is about to */

@@ -88,6 +88,8 @@ client_describe(struct client *client, struct buf *out)
     replay_describe(client, &section);
     buf_bytes(out, buf_slice(&section));
     buf_deinit(&section);
+    buf_u64(out, client->in_rewound);
+    buf_u8(out, client->skips_to_sync);
 }
 
 /* ---- rebuilding ---- */
@@ -118,7 +120,7 @@ client_adopt(struct frontend *frontend, struct slice description)
         return;
     }
     struct memory_account *before = memory_swap_account(client->memory);
-    client->pid = read_u32(&in);
+    client->shown_pid = client->pid = read_u32(&in);
     client->secret = read_u32(&in);
     client->role_id = read_u32(&in);
     client->carried_since_ns = (int64_t)read_u64(&in);
@@ -175,6 +177,8 @@ resume(struct client *client, struct reader *in, struct diag *diag)
     relay_resume(client, read_bytes(in));
     client->at_unit_end = !relay_in_block(client);
     replay_resume(client, read_bytes(in));
+    client->in_rewound = read_u64(in);
+    client->skips_to_sync = read_u8(in) != 0;
     return STATUS_OK;
 }
 

@@ -114,6 +114,8 @@ report_failure(struct client *client, const struct diag *diag)
                by_router ? SQLSTATE_NOT_PRIMARY : SQLSTATE_SERIALIZATION_FAILURE,
                sizeof(refusal.sqlstate));
         diag = &refusal;
+    } else if (diag->status == STATUS_CANCELLED) {
+        replay_note_cancel(client);
     }
     client_fail(client, "ERROR", diag);
 }
@@ -764,6 +766,39 @@ route_message(struct client *client, const struct wire_message *message, bool *c
     return go_on;
 }
 
+/* `size`: of the whole message, which is the next one of the input. */
+static bool
+take_message(struct client *client, struct wire_message *message, size_t size)
+{
+    const size_t decoded_size = MIN(client->in_decoded, size);
+    const size_t rewound_size = decoded_size == 0 ? MIN(client->in_rewound, size) : 0;
+    struct buf copy = BUF_EMPTY;
+    if (decoded_size == 0 && rewound_size == 0) {
+        client_decode_message(client, message, &copy);
+    }
+    if (decoded_size == 0 && !client->comes_again) {
+        replay_note_message(client, message);
+    }
+    client->in_used += size;
+    client->in_decoded -= decoded_size;
+    client->in_rewound -= rewound_size;
+    client->skips_to_sync = false;
+    client->holds_answers = memchr("PBDEC", message->type, 5) != NULL &&
+                            (client->holds_answers || client->out.size == 0);
+    bool comes_again = false;
+    bool go_on = route_message(client, message, &comes_again);
+    client->comes_again = comes_again;
+    if (comes_again) { /* it stays in the input until its read is admitted */
+        client->in_used -= size;
+        client->in_decoded += decoded_size;
+        client->in_rewound += rewound_size;
+    }
+    if (copy.data != NULL) {
+        buf_deinit(&copy);
+    }
+    return go_on;
+}
+
 /* The next whole message of the input, if there is one. */
 static bool
 step_input(struct client *client)
@@ -785,38 +820,20 @@ step_input(struct client *client)
         slice_make(client->in.data + client->in_used, client->in.size - client->in_used);
     enum status status = wire_read(bytes, false, &message, &size, &diag);
     if (status == STATUS_AGAIN) {
-        return false;
+        return interrupt_completes_unit(client);
     }
     if (status != STATUS_OK) {
         client_fail(client, "FATAL", &diag);
         return false;
     }
+    if (UNLIKELY(client->skips_to_sync) && message.type != 'S' && message.type != 'X') {
+        client->in_used += size;
+        return true;
+    }
     if (message.type != 'X' && !hold_admits(client)) {
         return false; /* hold_release() makes the client ready again */
     }
-    const size_t decoded_size = MIN(client->in_decoded, size);
-    struct buf copy = BUF_EMPTY;
-    if (decoded_size == 0) {
-        client_decode_message(client, &message, &copy);
-    }
-    if (decoded_size == 0 && !client->comes_again) {
-        replay_note_message(client, &message);
-    }
-    client->in_used += size;
-    client->in_decoded -= decoded_size;
-    client->holds_answers = memchr("PBDEC", message.type, 5) != NULL &&
-                            (client->holds_answers || client->out.size == 0);
-    bool comes_again = false;
-    bool go_on = route_message(client, &message, &comes_again);
-    client->comes_again = comes_again;
-    if (comes_again) { /* it stays in the input until its read is admitted */
-        client->in_used -= size;
-        client->in_decoded += decoded_size;
-    }
-    if (copy.data != NULL) {
-        buf_deinit(&copy);
-    }
-    return go_on;
+    return take_message(client, &message, size);
 }
 
 bool
@@ -842,6 +859,9 @@ client_step(struct client *client)
     }
     if (client->relay != NULL) {
         relay_note_activity(client);
+    }
+    if (UNLIKELY(atomic_load(&client->interruption) != INTERRUPTION_NONE)) {
+        interrupt_explain(client);
     }
     replay_after_step(client);
     hold_note_step(client);

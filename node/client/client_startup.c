@@ -369,6 +369,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     options.stored_names = startup->router_id != 0 ? names : NULL;
     options.catches_up = startup->router_id == 0 && !asks_for_stale_reads(startup);
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
+    client->shown_pid = (uint32_t)options.session_no;
     client->is_relayed = startup->router_id != 0;
     client->router_repeats = client->is_relayed && startup->repeats;
     atomic_store(&client->router_id, startup->router_id);

@@ -146,6 +146,18 @@ clients_count_if(struct clients *clients, bool (*counts)(const struct client *))
     return count;
 }
 
+void
+clients_each(struct clients *clients, void (*each)(void *, const struct client *), void *arg)
+{
+    mutex_lock(&clients->mu);
+    for (unsigned i = 0; i < clients->slot_count; i++) {
+        if (clients->slots[i] != NULL) {
+            each(arg, clients->slots[i]);
+        }
+    }
+    mutex_unlock(&clients->mu);
+}
+
 /* Under mu. */
 static enum status
 check_limits(const struct clients *clients, const struct client *client,

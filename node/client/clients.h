@@ -46,6 +46,9 @@ void clients_remove(struct clients *clients, struct client *client);
 unsigned clients_count_in(struct clients *clients, enum client_place place);
 /* `counts` may read only what is atomic or fixed in a client. */
 unsigned clients_count_if(struct clients *clients, bool (*counts)(const struct client *));
+/* So may `each`, which must not block. */
+void clients_each(struct clients *clients, void (*each)(void *, const struct client *),
+                  void *arg);
 /* Ends the client with this pid; nothing if there is none. */
 void clients_end(struct clients *clients, uint32_t pid);
 /* Ends the sessions that serve clients of that node; how many they are. */

@@ -87,9 +87,16 @@ bool hold_has_active_sessions(struct frontend *frontend);
 /* From now on logins get 57P03, and sessions 57P01 in place of their next transaction. Waits
  * for the open ones, for `seconds` at most. True: all have ended. */
 bool hold_drain_for_stop(struct frontend *frontend, double seconds);
-/* The same before a restart that keeps connections. Sessions wait instead of ending, and those
- * that are between two units then are not shut. */
-bool hold_drain_for_handover(struct frontend *frontend, double seconds);
+
+/* ---- a restart that keeps connections: restart_drain.c ---- */
+/* Serves clients until none has long work. False: the time is over, or the node is to stop. */
+bool restart_await_long_work(struct frontend *frontend, int64_t end_ns);
+/* Logins get 57P03, and sessions wait in place of their next unit. False: some work has become
+ * long meanwhile, and the restart would harm it. */
+bool restart_freeze(struct frontend *frontend);
+/* Freezes, and ends the units that are left (interrupt.h). Sessions that are between two units
+ * then are not shut. False: some are not. */
+bool restart_interrupt(struct frontend *frontend);
 
 /* ---- connections outlast an upgrade: handover.h ---- */
 /* When all of the node is closed but its TLS: leaves the connections to the program that this

@@ -15,8 +15,8 @@
 #define DRAIN_POLL_US 1000
 /* A short read is waited for, because its unit may go on with a write. */
 #define SHORT_READ_NS (INT64_C(20) * 1000 * 1000)
-/* A transaction that takes longer is handed over between two of its statements. */
-#define SHORT_TRANSACTION_SECONDS 1
+/* A client with one long statement after another must leave a restart its chance. */
+#define PAUSE_AFTER_LONG_WORK_NS (INT64_C(5000) * 1000 * 1000)
 #define MOVES_SINCE RELEASE_NUMBER(0, 6, 1)
 
 bool
@@ -25,12 +25,20 @@ sessions_may_move(const struct services *services)
     return pages_versions(store_pages(services->store)).cluster >= MOVES_SINCE;
 }
 
+static int64_t
+now_ns(const struct client *client)
+{
+    return clock_monotonic_ns(client->services->env.clock);
+}
+
 static bool
 waits_for_handover(const struct client *client)
 {
     enum handover_stage stage = atomic_load(&client->frontend->hold.stage);
+    bool pauses = stage == HANDOVER_DRAINS ||
+                  (stage == HANDOVER_WAITS && now_ns(client) < client->pause_end_ns);
     return stage == HANDOVER_FROZEN ||
-           (stage == HANDOVER_DRAINS && atomic_load(&client->hold_state) == HOLD_AT_REST);
+           (pauses && atomic_load(&client->hold_state) == HOLD_AT_REST);
 }
 
 /* It looks again after it has said so, as below. The first look keeps a frozen client from
@@ -52,6 +60,10 @@ hold_admits(struct client *client)
     enum unit_state unit_state = atomic_load(&client->unit_state);
     if (unit_state == UNIT_BETWEEN && !begins_unit(client)) {
         return false;
+    }
+    if (atomic_load(&client->work_since_ns) == 0) {
+        atomic_store_explicit(&client->work_since_ns, MAX(now_ns(client), 1),
+                              memory_order_release);
     }
     enum hold_state before = atomic_load(&client->hold_state);
     if (before == HOLD_ACTIVE) {
@@ -75,12 +87,42 @@ hold_admits(struct client *client)
     return false;
 }
 
+/* A replay would give a READ ONLY block a later snapshot, and its client expects no 40001. A
+ * block on another node goes on with its link. */
+static bool
+would_lose_block(struct client *client)
+{
+    if (sql_txn_status(client->session) != SQL_TXN_BLOCK) {
+        return false;
+    }
+    return replay_may_save(client) ? sql_has_read_only_snapshot(client->session)
+                                   : !sql_block_may_move(client->session);
+}
+
+static void
+note_unit_end(struct client *client)
+{
+    int64_t since_ns = atomic_load(&client->work_since_ns);
+    if (since_ns != 0 && !would_lose_block(client)) {
+        if (atomic_load(&client->frontend->hold.stage) != HANDOVER_NONE &&
+            now_ns(client) - since_ns >= LONG_WORK_NS) {
+            client->pause_end_ns = now_ns(client) + PAUSE_AFTER_LONG_WORK_NS;
+        }
+        atomic_store_explicit(&client->work_since_ns, 0, memory_order_release);
+    }
+    if (atomic_load(&client->unit_state) == UNIT_UNDER_WAY) {
+        atomic_store_explicit(&client->keeps_here, sql_session_keeps(client->session),
+                              memory_order_release);
+        atomic_store_explicit(&client->unit_state, UNIT_BETWEEN, memory_order_release);
+    }
+}
+
 void
 hold_note_step(struct client *client)
 {
-    if (atomic_load(&client->unit_state) == UNIT_UNDER_WAY && client->state == CLIENT_IDLE &&
-        client->in_decoded == 0 && relay_is_between_units(client) && !replay_runs(client)) {
-        atomic_store_explicit(&client->unit_state, UNIT_BETWEEN, memory_order_release);
+    if (client->state == CLIENT_IDLE && client->in_decoded == 0 &&
+        relay_is_between_units(client) && !replay_runs(client)) {
+        note_unit_end(client);
     }
     if (atomic_load(&client->hold_state) != HOLD_ACTIVE || client->state != CLIENT_IDLE) {
         return;
@@ -143,18 +185,24 @@ is_in_transaction(const struct client *client)
     return atomic_load(&client->hold_state) != HOLD_AT_REST;
 }
 
-/* A former primary that stops first sends temporary tables and held cursors to the routers. */
-static bool
-owes_image(const struct client *client)
+bool
+hold_owes_image(const struct client *client)
 {
-    return client->keeps_told && !role_is_primary(client->services->role) &&
-           sessions_may_move(client->services);
+    return (client->keeps_told || client->keeps_here) &&
+           !role_is_primary(client->services->role) && sessions_may_move(client->services);
+}
+
+bool
+hold_ends_block(const struct client *client)
+{
+    return atomic_load(&client->frontend->hold.interrupts) &&
+           atomic_load(&client->unit_state) == UNIT_BETWEEN && client->state == CLIENT_IDLE;
 }
 
 static bool
 delays_stop(const struct client *client)
 {
-    return is_in_transaction(client) || owes_image(client);
+    return is_in_transaction(client) || (client->keeps_told && hold_owes_image(client));
 }
 
 static bool
@@ -216,50 +264,8 @@ bool
 hold_drain_for_stop(struct frontend *frontend, double seconds)
 {
     atomic_store(&frontend->hold.stops, true);
+    handover_thaw(frontend); /* the stop may have overtaken a restart */
     return drain(frontend, true, seconds);
-}
-
-/* A router's block on a former primary is lost already. */
-static bool
-is_worth_finishing(const struct client *client)
-{
-    return is_in_transaction(client) &&
-           (atomic_load(&client->router_id) == 0 || role_is_primary(client->services->role));
-}
-
-static bool
-is_in_unit(const struct client *client)
-{
-    enum unit_state state = atomic_load(&client->unit_state);
-    return state == UNIT_NOT_KEPT ? is_worth_finishing(client) || owes_image(client)
-                                  : state != UNIT_BETWEEN;
-}
-
-static bool
-await_none(struct frontend *frontend, bool (*counts)(const struct client *), double seconds)
-{
-    struct clock *clock = frontend->services->env.clock;
-    int64_t end_ns = clock_monotonic_ns(clock) + (int64_t)(seconds * 1e9);
-    while (clients_count_if(&frontend->clients, counts) > 0) {
-        if (clock_monotonic_ns(clock) >= end_ns) {
-            return false;
-        }
-        jobs_end_waits(frontend->jobs);
-        thread_sleep_us(DRAIN_POLL_US);
-    }
-    return true;
-}
-
-/* Open transactions go on while any statement runs, because that may wait for their locks. */
-bool
-hold_drain_for_handover(struct frontend *frontend, double seconds)
-{
-    atomic_store(&frontend->hold.stage, HANDOVER_DRAINS);
-    atomic_store(&frontend->hold.stops, true);
-    UNUSED(await_none(frontend, is_worth_finishing, SHORT_TRANSACTION_SECONDS));
-    UNUSED(await_none(frontend, is_in_unit, seconds - 2 * SHORT_TRANSACTION_SECONDS));
-    atomic_store(&frontend->hold.stage, HANDOVER_FROZEN);
-    return await_none(frontend, is_in_unit, SHORT_TRANSACTION_SECONDS);
 }
 
 bool

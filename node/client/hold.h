@@ -14,9 +14,13 @@ struct client;
 struct frontend;
 struct lane;
 
+/* A restart waits for longer work without holding the other clients. */
+#define LONG_WORK_NS INT64_C(1000000000)
+
 /* What a restart that keeps connections (handover.h) does to the clients that it keeps. */
 enum handover_stage {
     HANDOVER_NONE,
+    HANDOVER_WAITS,  /* only one that was waited for pauses before its next transaction */
     HANDOVER_DRAINS, /* they begin no transaction */
     HANDOVER_FROZEN, /* they begin no unit */
 };
@@ -31,7 +35,8 @@ enum unit_state {
 struct hold {
     _Atomic(enum handover_stage) stage;
     _Atomic(bool) held;
-    _Atomic(bool) stops; /* never unset */
+    _Atomic(bool) stops;      /* unset only when a restart goes back to waiting */
+    _Atomic(bool) interrupts; /* a restart waits no longer */
 };
 
 enum hold_state {
@@ -44,6 +49,11 @@ enum hold_state {
 bool hold_admits(struct client *client);
 /* Runner, after each step: the session may have come to rest, or to a pause. */
 void hold_note_step(struct client *client);
+/* Any thread: its temporary tables or held cursors have yet to leave this former primary. */
+bool hold_owes_image(const struct client *client);
+/* A restart is about to hand this client over, so a block of its session here ends anyway. */
+bool hold_ends_block(const struct client *client);
 void hold_lane_init(struct lane *lane);
+void restart_lane_init(struct lane *lane); /* restart_drain.c */
 /* Any thread: every session looks at its input again. */
 void hold_wake_clients(struct frontend *frontend);

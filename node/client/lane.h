@@ -40,14 +40,15 @@ struct lane {
     /* Odd while the lane is lent. Whoever makes it even has the lane: the thread that lent it,
      * or the watch. It only grows, so that a thread cannot take a later turn for its own. */
     _Atomic(uint64_t) turn;
-    uint64_t watched_turn;      /* watch: as it was at the last look */
-    struct loop_call shut_call; /* tells clients to go */
-    struct loop_call stop_call; /* ends the driving */
-    struct loop_call wake_call; /* after a hold: clients look at their input again */
-    _Atomic(bool) stopping;     /* clients are told to go, new ones refused */
-    bool ending;                /* lane thread: the driving ends when no client is in work */
-    _Atomic(bool) quiet;        /* stopping, and no client is in work */
-    struct list lingering;      /* lane thread: lingering_close.h */
+    uint64_t watched_turn;           /* watch: as it was at the last look */
+    struct loop_call shut_call;      /* tells clients to go */
+    struct loop_call stop_call;      /* ends the driving */
+    struct loop_call wake_call;      /* after a hold: clients look at their input again */
+    struct loop_call interrupt_call; /* a restart waits no longer for their units */
+    _Atomic(bool) stopping;          /* clients are told to go, new ones refused */
+    bool ending;           /* lane thread: the driving ends when no client is in work */
+    _Atomic(bool) quiet;   /* stopping, and no client is in work */
+    struct list lingering; /* lane thread: lingering_close.h */
     unsigned lingering_count;
     struct loop_timer *look_timer; /* client_limits.c */
     bool looks;                    /* it runs */

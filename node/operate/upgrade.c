@@ -19,7 +19,8 @@
 struct upgrade {
     struct services *services;
     struct history *history;
-    atomic_bool is_busy; /* a step of an upgrade is under way here */
+    atomic_bool is_busy;  /* a step of an upgrade is under way here */
+    int64_t drain_end_ns; /* set before the restart is requested */
 };
 
 struct upgrade *
@@ -227,8 +228,16 @@ restart(struct upgrade *upgrade, const struct upgrade_request *request, struct d
     }
     log_info(&upgrade->services->log, "node", "restarts as RustyDB %s, asked by %s",
              release_text(request->version).text, request->user);
+    upgrade->drain_end_ns = clock_monotonic_ns(upgrade->services->env.clock) +
+                            (int64_t)(request->drain_seconds * 1e9);
     lifecycle_request_restart(upgrade->services->lifecycle);
     return STATUS_OK;
+}
+
+int64_t
+upgrade_drain_end_ns(const struct upgrade *upgrade)
+{
+    return upgrade->drain_end_ns;
 }
 
 enum status

@@ -25,6 +25,7 @@ struct upgrade_request {
     bool dry_run;
     bool accepts_downtime; /* of a restart: the others need not be a majority */
     bool caller_installs; /* of a restart: installed.h is left out, as a simulated node needs */
+    double drain_seconds; /* of a restart: how long it may wait for the work of clients */
     const char *user;
     struct waiter *waiter;
 };
@@ -34,6 +35,8 @@ struct upgrade_request {
 MUST_CHECK enum status upgrade_restart(struct upgrade *upgrade,
                                        const struct upgrade_request *request,
                                        struct diag *diag);
+/* After that: when its `drain_seconds` are over, on the monotonic clock. */
+int64_t upgrade_drain_end_ns(const struct upgrade *upgrade);
 /* On the primary: raises the cluster version to `version`, which all members must run. */
 MUST_CHECK enum status upgrade_finalize(struct upgrade *upgrade,
                                         const struct upgrade_request *request,

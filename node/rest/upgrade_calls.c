@@ -5,6 +5,9 @@
 #include "node/rest/rest_internal.h"
 #include "storage/page/pages_versions.h"
 
+#define DRAIN_SECONDS 60
+#define DRAIN_SECONDS_MAX 86400
+
 static struct upgrade_request
 request_of(struct rest_call *call, uint32_t version)
 {
@@ -27,6 +30,8 @@ rest__upgrade_node(struct rest_call *call, struct diag *diag)
         diag_hint(diag, "Write three numbers, as in 0.6.1.");
         return STATUS_INVALID;
     }
+    TRY(rest__check_range(call, "drain_seconds", 0, DRAIN_SECONDS_MAX, diag));
+    request.drain_seconds = rest_number(call, "drain_seconds", DRAIN_SECONDS);
     if (request.version != release_running()->version) {
         TRY(upgrade_restart(call->rest->of.upgrade, &request, diag));
         outcome = request.dry_run ? "can restart as" : "restarts as";

@@ -120,8 +120,8 @@ void relay_delete(struct relay *relay); /* takes relay; NULL is fine */
 /* ---- relay_handover.c, for node/client/handover.h ---- */
 /* Runner, between two messages: no unit is under way, here or on the primary. */
 bool relay_is_between_units(const struct client *client);
-/* Lane: a block of the session here becomes one whose link is lost. It then moves, is replayed
- * or fails, as after a change of the primary. */
+/* Lane or runner: a block of the session here becomes one whose link is lost. It then moves, is
+ * replayed or fails, as after a change of the primary. */
 void relay_give_up_block(struct client *client);
 /* Lane: the link, which is the caller's from now on; NULL if it is not worth keeping. */
 struct stream *relay_take_link(struct client *client);

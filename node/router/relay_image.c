@@ -41,7 +41,7 @@ relay_must_pack(const struct client *client)
     }
     return client->is_relayed ? (client->state == CLIENT_IDLE && client->at_unit_end) ||
                                     client->state == CLIENT_SKIPPING
-                              : client_is_at_rest(client);
+                              : client_is_at_rest(client) || hold_ends_block(client);
 }
 
 void
@@ -53,6 +53,7 @@ relay__pack_here(struct client *client)
         sql_pack(client->session, &relay_of(client)->image, &diag) != STATUS_OK) {
         note_loss(client->relay, diag.message);
     }
+    client->keeps_here = sql_session_keeps(client->session);
 }
 
 static void
@@ -80,6 +81,10 @@ relay_pack(struct client *client)
     if (client->is_relayed) {
         send_image(client);
         return true;
+    }
+    if (sql_txn_status(client->session) != SQL_TXN_IDLE) {
+        relay_of(client)->has_fetched = sql_has_used_held_cursor(client->session);
+        relay_give_up_block(client);
     }
     relay__pack_here(client);
     if (client->relay != NULL && client->relay->lost_kept) {

@@ -21,6 +21,7 @@
 /* Values of REPLAY_PARAMETER that are no trace. */
 #define TOLD_UNREPEATABLE "-"
 #define TOLD_PARTIAL "+"
+#define TOLD_UNDONE "=" /* by a cancel; the trace of a block follows */
 
 enum stage { STAGE_BETWEEN, STAGE_RECORDING, STAGE_UNRECORDED, STAGE_COMPARING, STAGE_UNDOING };
 
@@ -42,6 +43,7 @@ struct replay {
     struct sql_series series; /* at the block's start */
     bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
     bool has_failed;          /* a unit of it has, within a savepoint */
+    bool is_lost_to_router;   /* a unit of it has told its router that it is unrepeatable */
 
     /* the unit at hand */
     struct hash128 digest;
@@ -50,6 +52,7 @@ struct replay {
     char ready_status;     /* of its ReadyForQuery; 0: that is to come */
     struct buf told;       /* its trace on the primary; empty: there is none */
     bool is_unrepeatable;  /* by the primary's word */
+    bool is_undone;        /* it was cancelled, and has left nothing */
     bool has_query;        /* as its last message */
     bool has_mishap;       /* an error that would not come again */
     bool is_due;           /* it is lost, and a replay may begin */
@@ -105,6 +108,7 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     replay->digest = (struct hash128){.low = client->secret};
     replay->out_at = client->out.size;
     replay->has_sent = replay->is_unrepeatable = replay->has_mishap = replay->has_query = false;
+    replay->is_undone = false;
     buf_clear(&replay->told);
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
 }
@@ -322,6 +326,36 @@ replay_complete_begin(struct client *client)
 
 /* ---- in a handover ---- */
 
+bool
+replay_may_save(const struct client *client)
+{
+    const struct replay *replay = client->replay;
+    return client->is_relayed
+               ? replay != NULL && replay->limit_bytes > 0 && !replay->is_lost_to_router
+               : replay_is_recording(client);
+}
+
+void
+replay_note_cancel(struct client *client)
+{
+    struct sql_session *session = client->session;
+    if (client->replay == NULL || client->has_committed_part ||
+        !sql_trace_is_repeatable(session) || sql_trace_reads_sequences(session) ||
+        sql_has_used_held_cursor(session)) {
+        return;
+    }
+    client->replay->is_undone = true;
+    if (client->is_relayed) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNDONE);
+    }
+}
+
+size_t
+replay_answers_at(const struct client *client)
+{
+    return replay_is_recording(client) || replay_runs(client) ? client->replay->out_at : 0;
+}
+
 void
 replay_describe(const struct client *client, struct buf *out)
 {
@@ -392,6 +426,9 @@ replay_note_ready(struct client *client, enum sql_txn_status txn_status)
     if (txn_status != SQL_TXN_IDLE && replay->limit_bytes > 0) {
         tell_trace(client);
     }
+    replay->is_lost_to_router =
+        txn_status != SQL_TXN_IDLE &&
+        (replay->is_lost_to_router || !sql_trace_is_repeatable(client->session));
     sql_trace_set_second_run(client->session, false);
     replay->stage = STAGE_BETWEEN;
 }
@@ -411,6 +448,7 @@ replay_hear_trace(struct client *client, const char *value)
 {
     struct replay *replay = client->replay;
     if (replay->stage == STAGE_RECORDING || replay->stage == STAGE_COMPARING) {
+        replay->is_undone |= strcmp(value, TOLD_UNDONE) == 0;
         replay->is_unrepeatable = strcmp(value, TOLD_UNREPEATABLE) == 0;
         relay__hear_bytes(value, &replay->told); /* nothing of a single character */
     }
@@ -640,6 +678,53 @@ report_failure(struct client *client)
     }
 }
 
+/* A block on the primary is given up with its link, which must carry nothing else. */
+static bool
+may_rewind(struct client *client, char txn_status)
+{
+    struct replay *replay = client->replay;
+    const struct relay *relay = relay_of(client);
+    bool is_possible = !replay->has_sent && !replay->has_failed && client->in_decoded == 0 &&
+                       (txn_status != SQL_TXN_IDLE || replay->answered_bytes == 0) &&
+                       (relay->txn_status == SQL_TXN_IDLE ||
+                        (!relay->keeps && relay->lock_stamp_there == 0)) &&
+                       replay_statements__plan(buf_slice(&replay->messages),
+                                               replay->answered_bytes, false, &replay->skips);
+    empty(&replay->skips);
+    return is_possible;
+}
+
+/* Afterwards the client is as before the unit at hand, which is its next input. */
+static void
+rewind_unit(struct client *client)
+{
+    struct replay *replay = client->replay;
+    struct relay *relay = client->relay;
+    const struct slice unit = unit_at_hand(replay);
+    digest_answers(client, true);
+    relay_give_up_block(client);
+    if (relay->txn_status != SQL_TXN_IDLE) {
+        const int64_t idle_timeout_ns = relay->idle_timeout_ns;
+        relay_hang_up(relay);
+        buf_clear(&relay->block);
+        relay->txn_status = replay->answered_bytes == 0 ? SQL_TXN_IDLE : SQL_TXN_BLOCK;
+        relay->idle_timeout_ns = idle_timeout_ns;
+    }
+    replay_statements__close(client, unit, 'P', NO_TRACE);
+    client_put_back(client, unit);
+    client->in_decoded = 0;
+    client->in_rewound += unit.size;
+    client->at_unit_end = !relay_in_block(client);
+    replay->messages.size = replay->answered_bytes;
+    if (replay->answered_bytes > 0) {
+        begin_unit(client, NO_TRACE);
+        return;
+    }
+    sql_set_series(client->session, replay->series);
+    drop_record(client, REPLAY_UNREPEATABLE);
+    replay->stage = STAGE_BETWEEN;
+}
+
 static void
 end_unit(struct client *client, char txn_status)
 {
@@ -656,6 +741,10 @@ end_unit(struct client *client, char txn_status)
         } else {
             undo_replay(client); /* a cancel request has hit it */
         }
+    } else if (UNLIKELY(replay->is_undone) && replay->stage == STAGE_RECORDING &&
+               atomic_load(&client->interruption) == INTERRUPTION_CANCELLED &&
+               may_rewind(client, txn_status)) {
+        rewind_unit(client);
     } else if (txn_status == SQL_TXN_IDLE) {
         drop_record(client, REPLAY_UNREPEATABLE);
         replay->stage = STAGE_BETWEEN;

@@ -46,6 +46,14 @@ void replay_complete_begin(struct client *client);
 bool replay_runs(const struct client *client);
 
 /* ---- in a handover, between two units; the router's turn comes first ---- */
+/* The open block of the session here is recorded, by this node or by its client's router. */
+bool replay_may_save(const struct client *client);
+/* Before the error of a cancel. If the unit has left nothing, it may run again after an
+ * interruption (node/client/interrupt.h): replay_after_step() takes its answers back, and puts
+ * its messages into the input again. Its block is then one whose primary is lost. */
+void replay_note_cancel(struct client *client);
+/* The answers in `out` from here on are not digested yet, and may be changed. */
+size_t replay_answers_at(const struct client *client);
 void replay_describe(const struct client *client, struct buf *out);
 void replay_resume(struct client *client, struct slice description);
 

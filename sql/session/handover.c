@@ -344,6 +344,20 @@ sql_commit_checks_reads(const struct sql_session *session)
 }
 
 bool
+sql_block_may_move(struct sql_session *session)
+{
+    return block_may_move(session, false);
+}
+
+bool
+sql_has_read_only_snapshot(const struct sql_session *session)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    return transaction->txn != NULL && txn_read_only(transaction->txn) &&
+           transaction->repeatable_read && transaction->snapshot_taken;
+}
+
+bool
 sql_block_may_stay(const struct sql_session *session)
 {
     const struct session_transaction *transaction = &session->transaction;

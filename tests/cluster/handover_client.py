@@ -199,7 +199,7 @@ def alone():
     half = encode("Q SELECT 'whole'")
     unread.socket.sendall(encode("Q SELECT repeat('x', 900000)") + half[:9])
     assert unread.speaks(30)
-    change_version(0, "--accept-downtime")
+    change_version(0, "--accept-downtime", "--drain-timeout", "0")
 
     plain.expect("R|S", "unnamed SELECT 1 I")
     is_as_before(plain)

@@ -1,0 +1,114 @@
+/* interrupt.c: see interrupt.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/client/interrupt.h"
+#include "base/errors.h"
+#include "node/client/client.h"
+#include "node/router/relay.h"
+#include "node/router/replay.h"
+
+/* The Describe of this portal fails the unit, on whichever node it runs. */
+#define NO_PORTAL "rustydb.interrupted"
+
+void
+interrupt_unit(struct client *client)
+{
+    enum interruption none = INTERRUPTION_NONE;
+    UNUSED(
+        atomic_compare_exchange_strong(&client->interruption, &none, INTERRUPTION_CANCELLED));
+    if (client->busy) {
+        waiter_cancel(&client->waiter);
+    } else {
+        lane_make_ready(client->lane, client);
+    }
+}
+
+bool
+interrupt_completes_unit(struct client *client)
+{
+    if (atomic_load(&client->interruption) != INTERRUPTION_CANCELLED ||
+        atomic_load(&client->unit_state) != UNIT_UNDER_WAY) {
+        return false;
+    }
+    struct buf messages = BUF_EMPTY;
+    bool copies = client_is(client, CLIENT_COPYING) || relay_copies_in(client);
+    size_t start = wire_begin(&messages, copies ? 'f' : 'D');
+    wire_cstring(&messages, copies ? "" : "P" NO_PORTAL);
+    wire_end(&messages, start);
+    if (!copies) {
+        wire_empty(&messages, 'S');
+        atomic_store(&client->interruption, INTERRUPTION_SYNCS);
+    }
+    waiter_reset_cancel(&client->waiter);
+    client_put_back(client, buf_slice(&messages));
+    client->in_decoded -= messages.size; /* they are recorded like the client's own */
+    buf_deinit(&messages);
+    return true;
+}
+
+static size_t
+size_at(const struct buf *out, size_t at)
+{
+    return 1 + (size_t)get_be32(out->data + at + 1);
+}
+
+/* Where the last such message begins; SIZE_MAX: there is none behind `from`. */
+static size_t
+find_answer(const struct buf *out, size_t from, char type)
+{
+    size_t found = SIZE_MAX;
+    for (size_t at = from; at < out->size; at += size_at(out, at)) {
+        found = out->data[at] == (uint8_t)type ? at : found;
+    }
+    return found;
+}
+
+static void
+replace(struct buf *out, size_t at, struct slice by)
+{
+    struct buf rest = BUF_EMPTY;
+    const size_t end = at + size_at(out, at);
+    buf_append(&rest, out->data + end, out->size - end);
+    out->size = at;
+    buf_append(out, by.data, by.size);
+    buf_append(out, rest.data, rest.size);
+    buf_deinit(&rest);
+}
+
+static void
+explain_error(struct buf *out, size_t at, bool syncs)
+{
+    const char *code =
+        wire_report_field(slice_make(out->data + at + 5, size_at(out, at) - 5), 'C');
+    if (strcmp(code, SQLSTATE_QUERY_CANCELED) != 0 &&
+        !(syncs && strcmp(code, SQLSTATE_INVALID_CURSOR_NAME) == 0)) {
+        return;
+    }
+    struct diag diag = {0};
+    struct buf error = BUF_EMPTY;
+    UNUSED(diag_fail(&diag, STATUS_CANCELLED, SQLSTATE_QUERY_CANCELED,
+                     "canceling statement because the node restarts for an upgrade"));
+    diag_hint(&diag, "Run it again on this connection. `rusty-db-cluster upgrade "
+                     "--drain-timeout` sets how long a node waits for statements.");
+    wire_report(&error, 'E', "ERROR", &diag);
+    replace(out, at, buf_slice(&error));
+    buf_deinit(&error);
+}
+
+/* The client gets no ReadyForQuery for a Sync that it has not sent. */
+void
+interrupt_explain(struct client *client)
+{
+    const bool syncs = atomic_load(&client->interruption) == INTERRUPTION_SYNCS;
+    const size_t from = replay_answers_at(client);
+    size_t at = find_answer(&client->out, from, 'E');
+    if (at != SIZE_MAX) {
+        explain_error(&client->out, at, syncs);
+    }
+    if (syncs && client->state == CLIENT_IDLE && relay_is_between_units(client)) {
+        at = find_answer(&client->out, from, 'Z');
+        if (at != SIZE_MAX) {
+            replace(&client->out, at, slice_make("", 0));
+        }
+        client->skips_to_sync = true;
+        atomic_store(&client->interruption, INTERRUPTION_NONE);
+    }
+}

@@ -1,0 +1,26 @@
+/* interrupt.h: a restart that keeps connections can wait no longer for a client's unit.
+ *
+ * Promises: the unit ends, and its connection stays. A unit that has left nothing and told the
+ *           client nothing runs again in the next binary (node/router/replay.h). Any other
+ *           gets 57014, and what the client still sends of it is skipped up to its Sync.
+ * Picture:  NONE --cancel--> CANCELLED --the unit waits for its client--> SYNCS --> NONE
+ * Thread:   the client's runner, unless a function says otherwise.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include <stdbool.h>
+
+struct client;
+
+enum interruption {
+    INTERRUPTION_NONE,
+    INTERRUPTION_CANCELLED,
+    INTERRUPTION_SYNCS, /* the node has put a Sync of its own into the input */
+};
+
+/* Lane. It is repeated until the unit has ended, because a cancel may hit nothing. */
+void interrupt_unit(struct client *client);
+/* The input has no whole message. True: now it has some, which end the unit. */
+bool interrupt_completes_unit(struct client *client);
+/* After a step: the error of a cancel names its reason. */
+void interrupt_explain(struct client *client);

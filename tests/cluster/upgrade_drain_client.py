@@ -1,0 +1,152 @@
+"""upgrade_drain_client.py CASE CLUSTER NAME=PORT...: clients that never retry, for upgrade_drain_test.sh.
+
+waits       their long work at each node ends only after the tool has said that it waits for it
+interrupts  the tool does not wait
+stops       a node that waits gets SIGTERM
+"""
+import re
+import subprocess
+import sys
+import time
+
+from conversations_client import encode
+from protocol_client import Client
+
+CASE, CLUSTER = sys.argv[1:3]
+PORTS = {name: int(port) for name, port in (node.split("=") for node in sys.argv[3:])}
+LONG_COPY = "COPY (SELECT repeat('x', 10000) FROM generate_series(1, 3000)) TO STDOUT"
+SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT n FROM counter"
+
+
+class Session(Client):
+    def __init__(self, node, *first, **options):
+        super().__init__(PORTS[node], **options)
+        self.node, self.error, self.sent = node, "", ""
+        self.socket.settimeout(120)
+        for text in first:
+            assert "ERROR" not in self.query(text), self.error
+
+    def begin(self, text):
+        """`text` is a Query, or steps of conversations_client.py with "|" before each."""
+        self.sent += text
+        self.socket.sendall(b"".join(map(encode, text.split("|")[1:] if text[0] == "|" else ["Q " + text])))
+        return self
+
+    def gets(self, wanted):
+        said = self.until_ready()
+        assert said == wanted, f"{self.node}: {self.sent}: {said[:200]}, not {wanted}; {self.error}"
+        assert "57014" not in said or "upgrade" in self.error, self.error
+        return self
+
+    def expect(self, text, wanted):
+        return self.begin(text).gets(wanted)
+
+
+def value(node, query):
+    return Session(node).query(query).split()[0]
+
+
+def wait_for(node, query, wanted):
+    for _ in range(600):
+        if value(node, query) == wanted:
+            return
+        time.sleep(0.1)
+    raise AssertionError(f"{node}: {query} is not {wanted}")
+
+
+def change_version(*more):
+    is_new = value("n1", "SELECT version() LIKE '%0.6.2%'") == "t"
+    return subprocess.Popen([CLUSTER, "upgrade", *(["--rollback"] if is_new else ["--to", "0.6.2"]), *more],
+                            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+
+
+def primary():
+    return value("n1", "SELECT node_name FROM v$cluster_nodes WHERE role = 'primary'")
+
+
+def waits():
+    admin, last = Session("n1", "CREATE TABLE counter AS SELECT 0 AS n; CREATE TABLE log (node text)"), primary()
+    for node in PORTS:
+        wait_for(node, "SELECT n FROM counter", "0")
+    snapshots = {node: Session(node, SNAPSHOT) for node in PORTS}
+    copies = {node: Session(node).begin(LONG_COPY) for node in PORTS}
+    dumps = [Session(node, "BEGIN", "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY",
+                     "COPY counter TO STDOUT") for node in PORTS]
+    temporary = [Session(node, "CREATE TEMP TABLE mine AS SELECT 1 AS n", "BEGIN", "UPDATE mine SET n = n + 1",
+                         f"INSERT INTO log VALUES ('{node}')") for node in PORTS]
+    sleepers = [Session(node).begin("SELECT 'slept' FROM pg_sleep(12)") for node in PORTS]
+    admin.expect("UPDATE counter SET n = 1", "UPDATE 1 I")
+    wait_for(last, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {dumps[0].pid}", "1")
+    tool = change_version()
+    for line in tool.stderr:
+        found = re.match(r"waiting up to \d+ s on (\w+) for \d+ sessions?; pid \d+ has been at work for \d+ s", line)
+        assert found or "healthy" in line, line
+        if found and found[1] in snapshots:
+            node = found[1]
+            Session(node).expect("UPDATE counter SET n = n + 1", "UPDATE 1 I")
+            copies[node].gets("COPY 3000 I")
+            for reader in [snapshots.pop(node)] + (dumps if node == last else []):
+                reader.expect("SELECT n FROM counter; COMMIT", "0 SELECT 1 COMMIT I")
+    assert tool.wait() == 0 and not snapshots
+    for session in sleepers:
+        session.gets("slept SELECT 1 I")
+    for session in temporary:
+        session.expect("UPDATE mine SET n = n + 1 RETURNING n", "3 UPDATE 1 T").expect("COMMIT", "COMMIT I")
+    admin.expect("SELECT count(*) FROM log", "3 SELECT 1 I")
+
+
+def first_run_sleeps(admin, name):
+    admin.expect(f"CREATE SEQUENCE {name}", "CREATE SEQUENCE I")
+    return f"INSERT INTO once SELECT '{name}' FROM pg_sleep(CASE nextval('{name}') WHEN 1 THEN 600 ELSE 0 END)"
+
+
+def repeatable(admin, node):
+    """Sessions whose statement runs again, each with its answer."""
+    version = Session(node).query("SELECT version()").split()[3]
+    read = f"SELECT length('\\\\') FROM pg_sleep(CASE WHEN strpos(version(), '{version}') > 0 THEN 600 ELSE 0 END)"
+    block = Session(node, "BEGIN", f"INSERT INTO once VALUES ('early_{node}')")
+    return [(Session(node, "SET standard_conforming_strings = off").begin(read), "1 SELECT 1 I"),
+            (Session(node).begin(f"|P:named {first_run_sleeps(admin, 'alone_' + node)}|R:named|S"), "INSERT 0 1 I"),
+            (Session(node).begin("BEGIN; " + first_run_sleeps(admin, "begun_" + node)), "BEGIN INSERT 0 1 T"),
+            (block.begin(first_run_sleeps(admin, "late_" + node) + "; COMMIT"), "INSERT 0 1 COMMIT I")]
+
+
+def unrepeatable(node):
+    """Sessions whose statement is lost, each with what it sends afterwards, and its answer."""
+    commits = f"BEGIN; INSERT INTO once VALUES ('part_{node}'); COMMIT; SELECT pg_sleep(600)"
+    return [(Session(node).begin(LONG_COPY), None, "ERROR 57014 I"),
+            (Session(node).begin(f"|P {LONG_COPY}|R|S"), None, "ERROR 57014 I"),
+            (Session(node, "CREATE TEMP TABLE mine ()").begin(commits), None,
+             "BEGIN INSERT 0 1 COMMIT ERROR 57014 I"),
+            (Session(node).expect("COPY once FROM STDIN", "copy").begin("|d lost"), "|d lost|c", "ERROR 57014 I"),
+            (Session(node).expect("|P COPY once FROM STDIN|R|S", "copy"), "|d lost|c|S", "ERROR 57014 I"),
+            (Session(node).begin("|P INSERT INTO once VALUES ('lost')|R|H"), "|R|S", "INSERT 0 1 ERROR 57014 I"),
+            (Session(node).begin("|P VALUES (1), (2)|R 1|H"), "|E|S", "1 ERROR 57014 I")]
+
+
+def interrupts():
+    admin = Session(primary(), "CREATE TABLE once (name text PRIMARY KEY)")
+    again = [case for node in PORTS for case in repeatable(admin, node)]
+    lost = [case for node in PORTS for case in unrepeatable(node)]
+    for session, *_ in again + lost:
+        wait_for(session.node, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {session.pid}", "1")
+    tool = change_version("--drain-timeout", "0")
+    assert tool.wait() == 0, tool.stderr.read()
+    for session, wanted in again:
+        session.gets(wanted).expect("COMMIT", "COMMIT I")
+    for session, rest, wanted in lost:
+        (session.begin(rest) if rest else session).gets(wanted)
+        session.expect("SELECT pg_backend_pid()", f"{session.pid} SELECT 1 I")
+    admin.expect("SELECT count(*) || '/' || count(*) FILTER (WHERE name = 'lost') FROM once", "15/0 SELECT 1 I")
+
+
+def stops():
+    readers = {node: Session(node, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT 1") for node in PORTS}
+    tool = change_version("--timeout", "5")
+    node = next(found[1] for line in tool.stderr if (found := re.search(r" on (\w+) for ", line)))
+    subprocess.run([CLUSTER, "local", "stop", node], check=True, stdout=subprocess.DEVNULL)
+    readers[node].gets("FATAL 57P01 end")
+    assert tool.wait() == 1
+
+
+{"waits": waits, "interrupts": interrupts, "stops": stops}[CASE]()
