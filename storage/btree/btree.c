@@ -5,6 +5,7 @@
 #include "storage/btree/btree.h"
 #include "base/errors.h"
 #include "base/wait.h"
+#include "storage/btree/btree_leaf.h"
 
 static enum status
 too_deep(struct diag *diag, const struct btree *tree)
@@ -138,14 +139,13 @@ struct insertion {
     struct buf separator_key;
 };
 
-/* The root is full: its content moves down to a new page, so that a split can follow. */
+/* The root is full and dirty. Its content moves to a new page, so that a split can follow. */
 static enum status
 push_root_down(struct insertion *in, struct page *root, struct diag *diag)
 {
     struct btree_link link;
     struct page *below = NULL;
     TRY(btree__new_page(in->tree, in->warm, root, &link, &below, diag));
-    page_dirty(root);
     btree_page_push_down(page_data(root), page_data(below), link, in->tree->page_size);
     page_unlatch(below);
     page_unpin(below);
@@ -153,8 +153,25 @@ push_root_down(struct insertion *in, struct page *root, struct diag *diag)
     return STATUS_AGAIN;
 }
 
-/* Splits `page`, which is latched; the item goes to its side if it fits there. STATUS_AGAIN
- * without it. */
+/* Returns false if the page has no room. A key that was checked for uniqueness is hardly ever
+ * repeated, so it does not look for an item to join. */
+static bool
+add_item(const struct insertion *in, uint8_t *data, unsigned slot)
+{
+    const struct btree *tree = in->tree;
+    if (in->level == 0) {
+        return btree_leaf_add(data, tree->page_size, slot, in->item.entry,
+                              in->hooks->check == NULL && btree_leaf_may_list(tree->pages));
+    }
+    bool fits = btree_page_fits(data, tree->page_size, in->item.entry.key.size);
+    if (fits) {
+        btree_page_insert(data, tree->page_size, slot, &in->item);
+    }
+    return fits;
+}
+
+/* Splits `page`, which is latched and dirty; the item goes to its side if it fits there.
+ * STATUS_AGAIN without it. */
 static enum status
 split(struct insertion *in, struct page *page, unsigned slot, struct diag *diag)
 {
@@ -162,7 +179,6 @@ split(struct insertion *in, struct page *page, unsigned slot, struct diag *diag)
     struct btree_link link;
     struct page *right = NULL;
     TRY(btree__new_page(tree, in->warm, NULL, &link, &right, diag));
-    page_dirty(page);
     uint8_t *left_data = page_data(page), *right_data = page_data(right);
     buf_clear(&in->separator_key);
     in->separator.entry.row = btree_page_split(left_data, right_data, link, tree->page_size,
@@ -172,11 +188,7 @@ split(struct insertion *in, struct page *page, unsigned slot, struct diag *diag)
     in->split = true;
     bool to_right = btree_compare(in->item.entry, in->separator.entry) >= 0;
     uint8_t *data = to_right ? right_data : left_data;
-    bool fits = btree_page_fits(data, tree->page_size, in->item.entry.key.size);
-    if (fits) {
-        btree_page_insert(data, tree->page_size, btree_page_lower_bound(data, in->item.entry),
-                          &in->item);
-    }
+    bool fits = add_item(in, data, btree_page_lower_bound(data, in->item.entry));
     page_unlatch(right);
     page_unpin(right);
     return fits ? STATUS_OK : STATUS_AGAIN;
@@ -201,22 +213,34 @@ put_on_page(struct insertion *in, struct page *page, struct diag *diag)
     if (in->level > 0) {
         slot = MAX(slot, 1U); /* slot 0 stands for everything below */
     }
-    if (slot < btree_page_count(data) &&
-        btree_compare(btree_page_item(data, slot).entry, in->item.entry) == 0) {
-        return STATUS_OK; /* there already */
+    if (btree_leaf_has(data, slot, in->item.entry)) { /* an inner item is one without a list */
+        return STATUS_OK;
     }
-    if (btree_page_fits(data, in->tree->page_size, in->item.entry.key.size)) {
-        if (in->level == 0 && slot == btree_page_count(data)) {
+    const bool is_at_end = in->level == 0 && slot == btree_page_count(data);
+    page_dirty(page);
+    if (add_item(in, data, slot)) {
+        if (is_at_end) {
             btree__note_last_leaf(in->tree, page);
         }
-        page_dirty(page);
-        btree_page_insert(data, in->tree->page_size, slot, &in->item);
         return STATUS_OK;
     }
     if (page_number(page).v == 0) {
         return push_root_down(in, page, diag);
     }
     return split(in, page, slot, diag);
+}
+
+static enum status
+check_rows(struct insertion *in, const struct btree_item *item, struct diag *diag)
+{
+    struct row_id rows[ROW_LIST_MAX];
+    const unsigned count = row_list_read(item->entry.row, item->gaps, rows);
+    for (unsigned i = 0; i < count; i++) {
+        if (rows[i].v != in->item.entry.row.v) {
+            TRY(in->hooks->check(in->hooks->arg, rows[i], diag));
+        }
+    }
+    return STATUS_OK;
 }
 
 /* Asks about every entry of the same key, from `first` (latched, covers (key, row 0)) to the
@@ -231,13 +255,11 @@ check_unique(struct insertion *in, struct page *first, struct diag *diag)
     for (unsigned slot = btree_page_lower_bound(page_data(page), from);; slot++) {
         const uint8_t *data = page_data(page);
         if (slot < btree_page_count(data)) {
-            struct btree_entry entry = btree_page_item(data, slot).entry;
-            if (!slice_equal(entry.key, own.key)) {
+            const struct btree_item item = btree_page_item(data, slot);
+            if (!slice_equal(item.entry.key, own.key)) {
                 break;
             }
-            if (entry.row.v != own.row.v) {
-                status = in->hooks->check(in->hooks->arg, entry.row, diag);
-            }
+            status = check_rows(in, &item, diag);
             if (status != STATUS_OK) {
                 break;
             }

@@ -100,7 +100,8 @@ struct btree_bound {
 };
 
 struct btree_copied {
-    uint32_t offset, size; /* of the key in `bytes` */
+    uint16_t offset, size; /* of the key in `bytes` */
+    uint16_t slot, mark;   /* where it lay on its leaf; see btree_page_mark() */
     struct row_id row;
 };
 
@@ -112,13 +113,13 @@ struct btree_cursor {
     struct buf upper;       /* backward: go on below this entry; forward: from it on */
     struct row_id upper_row;
     bool upper_open;              /* backward: from the very end */
+    bool is_within_leaf;          /* forward: `upper` is where it has stopped on a leaf */
     struct buf bytes;             /* keys of the entries */
     struct btree_copied *entries; /* of the leaf last read, in the cursor's direction */
     unsigned count, capacity;
     struct btree_link leaf; /* that they are of */
-    unsigned first_slot;
-    bool copies_notes; /* the caller's to set; a start leaves it */
-    struct buf note;   /* of that leaf (page/page_note.h); empty: it has none */
+    bool copies_notes;      /* the caller's to set; a start leaves it */
+    struct buf note;        /* of that leaf (page/page_note.h); empty: it has none */
 };
 
 void btree_cursor_init(struct btree_cursor *cursor);
@@ -126,7 +127,8 @@ void btree_cursor_deinit(struct btree_cursor *cursor);
 /* Starts (over), keeping memory. The bounds are copied. */
 void btree_cursor_start(struct btree_cursor *cursor, const struct btree *tree,
                         struct btree_bound low, struct btree_bound high, bool backward);
-/* Copies the entries within the bounds of the next leaf that has some; count 0: the end. */
+/* Copies the entries within the bounds of the next leaf that has some; count 0: the end. A leaf
+ * with long lists of rows comes in several parts. */
 MUST_CHECK enum status btree_cursor_next(struct btree_cursor *cursor, struct diag *diag);
 
 static inline size_t
@@ -143,13 +145,6 @@ btree_cursor_entry(const struct btree_cursor *cursor, unsigned i)
     return (struct btree_entry){
         .key = slice_make(cursor->bytes.data + copied->offset, copied->size),
         .row = copied->row};
-}
-
-/* Where that entry lay on its leaf. */
-static inline unsigned
-btree_cursor_slot(const struct btree_cursor *cursor, unsigned i)
-{
-    return cursor->backward ? cursor->first_slot - i : cursor->first_slot + i;
 }
 
 #define BTREE_ROWS_END UINT64_MAX

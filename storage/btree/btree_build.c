@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/btree/btree.h"
+#include "storage/btree/btree_leaf.h"
 #include <stdlib.h>
 
 #define FIRST_USE 1 /* of each page but the root: none was freed so far */
@@ -17,6 +18,7 @@ struct btree_build {
     struct btree tree;
     struct warm warm;
     size_t reserve_bytes; /* left free on each page */
+    bool may_list;
     struct build_level levels[BTREE_LEVELS_MAX];
     unsigned level_count;
 };
@@ -28,6 +30,7 @@ btree_build_new(const struct btree *tree, size_t longest_key)
     ASSERT(build != NULL);
     build->tree = *tree;
     build->reserve_bytes = btree_build_reserve_bytes(tree->page_size, longest_key);
+    build->may_list = btree_leaf_may_list(tree->pages);
     return build;
 }
 
@@ -159,7 +162,7 @@ btree_build_add(struct btree_build *build, struct btree_entry entry, struct diag
         ASSERT(root.v == 0);
         start_level(build, 0);
     }
-    const uint8_t *leaf = build->levels[0].data;
+    uint8_t *leaf = build->levels[0].data;
     unsigned count = btree_page_count(leaf);
     struct btree_item item = {.entry = entry};
     struct btree_entry last = {0};
@@ -168,7 +171,9 @@ btree_build_add(struct btree_build *build, struct btree_entry entry, struct diag
         ASSERT(btree_compare(last, entry) < 0);
     }
     if (!is_full(build, 0, entry.key.size)) {
-        append_item(build, 0, &item);
+        const bool fits =
+            btree_leaf_add(leaf, build->tree.page_size, count, entry, build->may_list);
+        ASSERT(fits);
         return STATUS_OK;
     }
     struct btree_entry separator = entry;

@@ -46,7 +46,7 @@ btree_cursor_start(struct btree_cursor *cursor, const struct btree *tree,
     cursor->backward = backward;
     cursor->done = false;
     cursor->next.page.v = PAGE_NO_NONE;
-    cursor->upper_open = false;
+    cursor->upper_open = cursor->is_within_leaf = false;
     buf_clear(&cursor->from);
     buf_clear(&cursor->to);
     buf_clear(&cursor->upper);
@@ -70,19 +70,38 @@ btree_cursor_start(struct btree_cursor *cursor, const struct btree *tree,
     cursor->count = 0;
 }
 
-static void
-keep_entry(struct btree_cursor *cursor, struct btree_entry entry)
+/* Appends the entries of an item, which is at `slot`, in the cursor's direction: those whose
+ * rows are at least `least` and at most `most`. */
+static inline void
+keep_item(struct btree_cursor *cursor, const uint8_t *leaf, unsigned slot,
+          const struct btree_item *item, uint64_t least, uint64_t most)
 {
-    if (cursor->count == cursor->capacity) {
-        cursor->capacity = MAX(16U, cursor->capacity * 2);
+    if (cursor->count + item->gaps.size >= cursor->capacity) {
+        cursor->capacity = MAX(16U, cursor->capacity * 2) + (unsigned)item->gaps.size;
         cursor->entries = realloc(cursor->entries, cursor->capacity * sizeof(*cursor->entries));
         ASSERT(cursor->entries != NULL);
     }
-    cursor->entries[cursor->count++] =
-        (struct btree_copied){.offset = (uint32_t)cursor->bytes.size,
-                              .size = (uint32_t)entry.key.size,
-                              .row = entry.row};
-    buf_append(&cursor->bytes, entry.key.data, entry.key.size);
+    struct btree_copied copied = {.offset = (uint16_t)cursor->bytes.size,
+                                  .size = (uint16_t)item->entry.key.size,
+                                  .slot = (uint16_t)slot};
+    struct row_id rows[ROW_LIST_MAX];
+    rows[0] = item->entry.row;
+    const unsigned count = item->gaps.size == 0 ? 1 : row_list_read(rows[0], item->gaps, rows);
+    for (unsigned i = 0; i < count; i++) {
+        const unsigned index = cursor->backward ? count - 1 - i : i;
+        copied.row = rows[index];
+        copied.mark = cursor->copies_notes ? (uint16_t)btree_page_mark(leaf, slot, index) : 0;
+        cursor->entries[cursor->count] = copied;
+        cursor->count += copied.row.v >= least && copied.row.v <= most;
+    }
+    buf_append(&cursor->bytes, item->entry.key.data, item->entry.key.size);
+}
+
+/* A scan that ends early is not to unpack thousands of rows. Only lists reach this number. */
+static bool
+has_enough(const struct btree_cursor *cursor)
+{
+    return cursor->count >= cursor->tree.page_size / 8;
 }
 
 static void
@@ -119,34 +138,46 @@ keep_note(struct btree_cursor *cursor, struct page *leaf)
 
 /* ---- forward ---- */
 static void
-copy_forward(struct btree_cursor *cursor, struct page *leaf, unsigned slot)
+go_on_from(struct btree_cursor *cursor, struct btree_entry entry)
+{
+    buf_clear(&cursor->upper);
+    buf_append(&cursor->upper, entry.key.data, entry.key.size);
+    cursor->upper_row = entry.row;
+}
+
+/* Copies from `slot` on, and of that slot the rows from `least` on. */
+static void
+copy_forward(struct btree_cursor *cursor, struct page *leaf, unsigned slot, uint64_t least)
 {
     const uint8_t *data = page_data(leaf);
     if (cursor->copies_notes) {
         keep_note(cursor, leaf);
     }
-    cursor->first_slot = slot;
+    cursor->is_within_leaf = false;
     unsigned count = btree_page_count(data);
     struct slice to = buf_slice(&cursor->to);
     struct btree_entry high;
     const bool is_last =
         !btree_page_high(data, &high) || (to.size > 0 && slice_compare(high.key, to) >= 0);
-    for (; slot < count; slot++) {
-        struct btree_entry entry = btree_page_item(data, slot).entry;
-        if (is_last && to.size > 0 && slice_compare(entry.key, to) >= 0) {
+    for (; slot < count; slot++, least = 0) {
+        const struct btree_item item = btree_page_item(data, slot);
+        if (is_last && to.size > 0 && slice_compare(item.entry.key, to) >= 0) {
             cursor->done = true;
             return;
         }
-        keep_entry(cursor, entry);
+        if (has_enough(cursor)) {
+            go_on_from(cursor, btree_item_first(&item));
+            cursor->is_within_leaf = true;
+            return;
+        }
+        keep_item(cursor, data, slot, &item, least, UINT64_MAX);
     }
     cursor->next = btree_page_right(data);
     if (is_last) {
         cursor->done = true;
         return;
     }
-    buf_clear(&cursor->upper);
-    buf_append(&cursor->upper, high.key.data, high.key.size);
-    cursor->upper_row = high.row;
+    go_on_from(cursor, high);
 }
 
 /* The leaf that covers `from`, pinned and latched. */
@@ -181,7 +212,11 @@ find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *dia
 {
     struct page *leaf = NULL;
     TRY(find_leaf(&cursor->tree, from, &leaf, diag));
-    copy_forward(cursor, leaf, btree_page_lower_bound(page_data(leaf), from));
+    const uint8_t *data = page_data(leaf);
+    const unsigned slot = btree_page_lower_bound(data, from);
+    const bool is_of_key = from.row.v > 0 && slot < btree_page_count(data) &&
+                           slice_equal(btree_page_item(data, slot).entry.key, from.key);
+    copy_forward(cursor, leaf, slot, is_of_key ? from.row.v : 0);
     let_go(leaf);
     return STATUS_OK;
 }
@@ -189,12 +224,14 @@ find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *dia
 static enum status
 read_forward(struct btree_cursor *cursor, struct diag *diag)
 {
-    if (cursor->next.page.v == PAGE_NO_NONE) {
+    if (cursor->next.page.v == PAGE_NO_NONE && !cursor->is_within_leaf) {
         return find_from(cursor, (struct btree_entry){.key = buf_slice(&cursor->from)}, diag);
     }
     struct page *page = NULL;
-    TRY(pin_shared(&cursor->tree, cursor->next, &page, diag));
-    if (UNLIKELY(page == NULL)) {
+    if (!cursor->is_within_leaf) {
+        TRY(pin_shared(&cursor->tree, cursor->next, &page, diag));
+    }
+    if (page == NULL) {
         struct buf key = BUF_EMPTY; /* copy_forward() writes to `upper` */
         buf_append(&key, cursor->upper.data, cursor->upper.size);
         struct btree_entry from = {.key = buf_slice(&key), .row = cursor->upper_row};
@@ -202,7 +239,7 @@ read_forward(struct btree_cursor *cursor, struct diag *diag)
         buf_deinit(&key);
         return status;
     }
-    copy_forward(cursor, page, 0);
+    copy_forward(cursor, page, 0, 0);
     let_go(page);
     return STATUS_OK;
 }
@@ -246,25 +283,35 @@ last_child_below(const struct btree_cursor *cursor, const uint8_t *data)
     return low;
 }
 
+/* Raises the fence to where it has stopped, if that is within the leaf. */
 static void
-copy_backward(struct btree_cursor *cursor, struct page *leaf)
+copy_backward(struct btree_cursor *cursor, struct page *leaf, struct fence *fence)
 {
     const uint8_t *data = page_data(leaf);
     if (cursor->copies_notes) {
         keep_note(cursor, leaf);
     }
     struct slice from = buf_slice(&cursor->from);
-    for (unsigned slot = btree_page_count(data); slot-- > 0;) {
-        struct btree_entry entry = btree_page_item(data, slot).entry;
-        if (!below_upper(cursor, entry)) {
-            continue;
+    const struct btree_entry upper = {buf_slice(&cursor->upper), cursor->upper_row};
+    const unsigned count = btree_page_count(data);
+    unsigned slot = cursor->upper_open ? count : btree_page_lower_bound(data, upper);
+    if (slot < count && upper.row.v > 0) { /* the bound may lie within a list */
+        const struct btree_item item = btree_page_item(data, slot);
+        if (slice_equal(item.entry.key, upper.key)) {
+            keep_item(cursor, data, slot, &item, 0, upper.row.v - 1);
         }
-        if (slice_compare(entry.key, from) < 0) {
+    }
+    while (slot-- > 0) {
+        const struct btree_item item = btree_page_item(data, slot);
+        if (slice_compare(item.entry.key, from) < 0) {
             cursor->done = true;
             return;
         }
-        cursor->first_slot = slot + cursor->count;
-        keep_entry(cursor, entry);
+        if (has_enough(cursor)) {
+            fence_set(fence, btree_cursor_entry(cursor, cursor->count - 1));
+            return;
+        }
+        keep_item(cursor, data, slot, &item, 0, UINT64_MAX);
     }
 }
 
@@ -293,7 +340,7 @@ descend_backward(struct btree_cursor *cursor, struct fence *fence, struct diag *
             }
             at = item.child;
         } else {
-            copy_backward(cursor, page);
+            copy_backward(cursor, page, fence);
             let_go(page);
             return STATUS_OK;
         }
@@ -320,8 +367,8 @@ enum status
 btree_cursor_next(struct btree_cursor *cursor, struct diag *diag)
 {
     cursor->count = 0;
-    buf_clear(&cursor->bytes);
     while (cursor->count == 0 && !cursor->done) {
+        buf_clear(&cursor->bytes);
         if (space_page_count(cursor->tree.pages, cursor->tree.space) == 0) {
             cursor->done = true;
             break;
@@ -338,15 +385,22 @@ copy_rows(const uint8_t *data, struct btree_entry from, struct btree_rows *rows)
     struct btree_entry entry;
     for (unsigned slot = btree_page_lower_bound(data, from); slot < btree_page_count(data);
          slot++) {
-        entry = btree_page_item(data, slot).entry;
-        if (!slice_equal(entry.key, from.key)) {
+        const struct btree_item item = btree_page_item(data, slot);
+        if (!slice_equal(item.entry.key, from.key)) {
             return;
         }
-        if (rows->count == rows->capacity) {
-            rows->rest = entry.row;
-            return;
+        struct row_id listed[ROW_LIST_MAX];
+        const unsigned count = row_list_read(item.entry.row, item.gaps, listed);
+        for (unsigned i = 0; i < count; i++) {
+            if (listed[i].v < from.row.v) {
+                continue;
+            }
+            if (rows->count == rows->capacity) {
+                rows->rest = listed[i];
+                return;
+            }
+            rows->items[rows->count++] = listed[i];
         }
-        rows->items[rows->count++] = entry.row;
     }
     if (btree_page_high(data, &entry) && slice_equal(entry.key, from.key)) {
         rows->rest = entry.row;

@@ -19,6 +19,8 @@ enum {
 #define LEAF_ITEM_BYTES 8   /* row, then the key */
 #define INNER_ITEM_BYTES 16 /* row, child, its use, then the key */
 #define BTREE_PAGE_SIZE_MAX 32768
+#define HAS_LIST                                                                               \
+    0x8000U /* in a slot's size: behind the key are gaps, and a byte with their size */
 
 size_t
 btree_key_max(uint32_t page_size)
@@ -26,10 +28,16 @@ btree_key_max(uint32_t page_size)
     return (page_size - BTREE_SLOTS_AT) / 5 - SLOT_BYTES - INNER_ITEM_BYTES + 1;
 }
 
-size_t
-btree_leaf_entry_bytes(size_t key_size)
+static size_t
+list_bytes(const struct btree_item *item)
 {
-    return SLOT_BYTES + LEAF_ITEM_BYTES + key_size;
+    return item->gaps.size + (item->gaps.size > 0);
+}
+
+size_t
+btree_leaf_bytes(const struct btree_item *item)
+{
+    return SLOT_BYTES + LEAF_ITEM_BYTES + item->entry.key.size + list_bytes(item);
 }
 
 size_t
@@ -89,6 +97,12 @@ slot_at(const uint8_t *page, unsigned slot)
 }
 
 static size_t
+item_size(const uint8_t *page, unsigned slot)
+{
+    return get_u16(slot_at(page, slot) + 2) & ~HAS_LIST;
+}
+
+static size_t
 data_begin(const uint8_t *page, uint32_t page_size)
 {
     size_t begin = get_u16(page + AT_DATA_BEGIN);
@@ -103,11 +117,17 @@ entry_at(const uint8_t *page, size_t header, size_t offset, size_t size)
                                 .row = {get_u64(page + offset)}};
 }
 
-static struct btree_entry
+static inline struct btree_entry
 slot_entry(const uint8_t *page, size_t header, unsigned slot)
 {
     const uint8_t *at = slot_at(page, slot);
-    return entry_at(page, header, get_u16(at), get_u16(at + 2));
+    size_t offset = get_u16(at), size = get_u16(at + 2);
+    if (size >= HAS_LIST) {
+        size -= HAS_LIST + 1;
+        ASSERT(offset + size < BTREE_PAGE_SIZE_MAX && page[offset + size] <= size);
+        size -= page[offset + size];
+    }
+    return entry_at(page, header, offset, size);
 }
 
 bool
@@ -131,8 +151,20 @@ btree_page_item(const uint8_t *page, unsigned slot)
     if (page[AT_LEVEL] != 0) {
         const uint8_t *at = page + get_u16(slot_at(page, slot));
         item.child = (struct btree_link){{get_u32(at + 8)}, get_u32(at + 12)};
+    } else if (get_u16(slot_at(page, slot) + 2) >= HAS_LIST) {
+        const struct slice key = item.entry.key;
+        item.gaps = slice_make(key.data + key.size,
+                               item_size(page, slot) - LEAF_ITEM_BYTES - key.size - 1);
     }
     return item;
+}
+
+/* An item has eight bytes for one row, and at least one more for each other row. So its marks
+ * end before those of the item that lies behind it. */
+unsigned
+btree_page_mark(const uint8_t *page, unsigned slot, unsigned index)
+{
+    return get_u16(slot_at(page, slot)) / 8U + index / 8;
 }
 
 unsigned
@@ -207,12 +239,16 @@ take_bytes(uint8_t *page, uint32_t page_size, size_t size)
     return offset;
 }
 
-static void
-put_item(uint8_t *page, uint32_t page_size, unsigned slot, const struct btree_item *item)
+static size_t
+size_on(const uint8_t *page, const struct btree_item *item)
 {
-    size_t header = item_header(page);
-    size_t size = header + item->entry.key.size;
-    size_t offset = take_bytes(page, page_size, size);
+    return item_header(page) + item->entry.key.size + list_bytes(item);
+}
+
+static void
+write_item(uint8_t *page, unsigned slot, size_t offset, const struct btree_item *item)
+{
+    size_t header = item_header(page), size = size_on(page, item);
     put_u64(page + offset, item->entry.row.v);
     if (page[AT_LEVEL] != 0) {
         put_u32(page + offset + 8, item->child.page.v);
@@ -221,9 +257,20 @@ put_item(uint8_t *page, uint32_t page_size, unsigned slot, const struct btree_it
     if (item->entry.key.size > 0) { /* the key of a leftmost child is nothing at all */
         memcpy(page + offset + header, item->entry.key.data, item->entry.key.size);
     }
+    if (item->gaps.size > 0) {
+        memcpy(page + offset + header + item->entry.key.size, item->gaps.data, item->gaps.size);
+        page[offset + size - 1] = (uint8_t)item->gaps.size;
+        size |= HAS_LIST;
+    }
     uint8_t *at = page + BTREE_SLOTS_AT + (size_t)slot * SLOT_BYTES;
     put_u16(at, (uint16_t)offset);
     put_u16(at + 2, (uint16_t)size);
+}
+
+static void
+put_item(uint8_t *page, uint32_t page_size, unsigned slot, const struct btree_item *item)
+{
+    write_item(page, slot, take_bytes(page, page_size, size_on(page, item)), item);
 }
 
 static void
@@ -268,8 +315,7 @@ void
 btree_page_insert(uint8_t *page, uint32_t page_size, unsigned slot,
                   const struct btree_item *item)
 {
-    size_t size = SLOT_BYTES + item_header(page) + item->entry.key.size;
-    if (contiguous(page, page_size) < size) {
+    if (contiguous(page, page_size) < SLOT_BYTES + size_on(page, item)) {
         compact(page, page_size);
     }
     unsigned count = btree_page_count(page);
@@ -280,15 +326,48 @@ btree_page_insert(uint8_t *page, uint32_t page_size, unsigned slot,
     put_item(page, page_size, slot, item);
 }
 
+static void
+add_garbage(uint8_t *page, size_t size)
+{
+    put_u16(page + AT_GARBAGE, (uint16_t)(get_u16(page + AT_GARBAGE) + size));
+}
+
 void
 btree_page_delete(uint8_t *page, unsigned slot)
 {
     unsigned count = btree_page_count(page);
     ASSERT(slot < count);
     uint8_t *at = page + BTREE_SLOTS_AT + (size_t)slot * SLOT_BYTES;
-    put_u16(page + AT_GARBAGE, (uint16_t)(get_u16(page + AT_GARBAGE) + get_u16(at + 2)));
+    add_garbage(page, item_size(page, slot));
     memmove(at, at + SLOT_BYTES, (size_t)(count - slot - 1) * SLOT_BYTES);
     put_u16(page + AT_COUNT, (uint16_t)(count - 1));
+}
+
+/* The item that was written last grows where it is, so a sorted load leaves no garbage. */
+void
+btree_page_replace(uint8_t *page, uint32_t page_size, unsigned slot,
+                   const struct btree_item *item)
+{
+    const size_t offset = get_u16(slot_at(page, slot)), size = size_on(page, item);
+    const size_t room = contiguous(page, page_size), old_size = item_size(page, slot);
+    if (offset == data_begin(page, page_size) && size <= room + old_size) {
+        put_u16(page + AT_DATA_BEGIN, (uint16_t)(offset + old_size));
+        put_item(page, page_size, slot, item);
+    } else if (size <= room) {
+        add_garbage(page, old_size);
+        put_item(page, page_size, slot, item);
+    } else {
+        btree_page_delete(page, slot);
+        btree_page_insert(page, page_size, slot, item);
+    }
+}
+
+void
+btree_page_shrink(uint8_t *page, unsigned slot, const struct btree_item *item)
+{
+    ASSERT(size_on(page, item) <= item_size(page, slot));
+    add_garbage(page, item_size(page, slot) - size_on(page, item));
+    write_item(page, slot, get_u16(slot_at(page, slot)), item);
 }
 
 size_t
@@ -309,7 +388,7 @@ btree_separator(struct btree_entry left, struct btree_entry right, struct row_id
 static size_t
 item_bytes(const uint8_t *page, unsigned slot)
 {
-    return SLOT_BYTES + (size_t)get_u16(slot_at(page, slot) + 2);
+    return SLOT_BYTES + item_size(page, slot);
 }
 
 /* Of an ascending load: as many as fit beside the high key that the page gets now. */
@@ -330,15 +409,46 @@ full_left(const uint8_t *page, uint32_t page_size, size_t new_key_size)
     return keep;
 }
 
-/* How many items stay left, so that the new one of `key_size` at `slot` likely fits on its
- * side. An ascending load (the last slot of the last page) leaves the left page full. */
+static bool
+has_key(const uint8_t *leaf, unsigned slot, struct slice key)
+{
+    return slice_equal(slot_entry(leaf, LEAF_ITEM_BYTES, slot).key, key);
+}
+
+/* If the rows of `key` take half of the leaf and end in or just before `slot`, returns the
+ * slot behind them. Otherwise returns 0. */
 static unsigned
-split_point(const uint8_t *page, uint32_t page_size, unsigned slot, size_t key_size)
+end_of_long_run(const uint8_t *leaf, uint32_t page_size, unsigned slot, struct slice key)
+{
+    const unsigned count = btree_page_count(leaf);
+    const unsigned end = slot < count && has_key(leaf, slot, key) ? slot + 1 : slot;
+    struct btree_entry high;
+    if (end < count ? has_key(leaf, end, key)
+                    : btree_page_high(leaf, &high) && slice_equal(high.key, key)) {
+        return 0;
+    }
+    size_t bytes = 0;
+    for (unsigned i = end; i > 0 && has_key(leaf, i - 1, key); i--) {
+        bytes += item_bytes(leaf, i - 1);
+    }
+    return bytes >= page_size / 2 ? end : 0;
+}
+
+/* How many items stay left, so that the new one of `key` at `slot` likely fits on its side. An
+ * ascending load (the last slot of the last page) leaves the left page full. The rows of a
+ * frequent key are such a load, too: the key gets a last leaf of its own, and fills it. */
+static unsigned
+split_point(const uint8_t *page, uint32_t page_size, unsigned slot, struct slice key)
 {
     unsigned count = btree_page_count(page);
-    size_t bytes = SLOT_BYTES + item_header(page) + key_size;
+    size_t bytes = SLOT_BYTES + item_header(page) + key.size;
     if (slot == count && btree_page_right(page).page.v == PAGE_NO_NONE) {
-        return full_left(page, page_size, key_size);
+        return full_left(page, page_size, key.size);
+    }
+    unsigned end = page[AT_LEVEL] == 0 ? end_of_long_run(page, page_size, slot, key) : 0;
+    if (end > 0) { /* a new row within the last list is not beyond all items */
+        end = MIN(end, slot == count ? count : count - 1);
+        return MIN(end, full_left(page, page_size, key.size));
     }
     size_t total = bytes, left = 0;
     for (unsigned i = 0; i < count; i++) {
@@ -361,11 +471,11 @@ btree_page_split(uint8_t *left, uint8_t *right, struct btree_link right_link,
     ASSERT(page_size <= sizeof(old));
     memcpy(old, left, page_size);
     unsigned count = btree_page_count(old);
-    unsigned keep = split_point(old, page_size, slot, item->entry.key.size);
+    unsigned keep = split_point(old, page_size, slot, item->entry.key);
     ASSERT(keep > 0 && keep <= count);
     struct btree_entry left_last = btree_page_item(old, keep - 1).entry;
-    struct btree_entry right_first =
-        keep < count ? btree_page_item(old, keep).entry : item->entry;
+    const struct btree_item right_item = keep < count ? btree_page_item(old, keep) : *item;
+    struct btree_entry right_first = btree_item_first(&right_item);
     struct btree_entry separator = right_first, high;
     if (btree_page_level(old) == 0) {
         separator.key.size = btree_separator(left_last, right_first, &separator.row);
@@ -535,15 +645,27 @@ check_order(const uint8_t *page)
     unsigned count = btree_page_count(page);
     unsigned first = btree_page_level(page) == 0 ? 0 : 1; /* slot 0 of an inner page: any key */
     for (unsigned slot = first; slot < count; slot++) {
-        struct btree_entry entry = btree_page_item(page, slot).entry;
-        if (slot > first && btree_compare(btree_page_item(page, slot - 1).entry, entry) >= 0) {
+        const struct btree_item item = btree_page_item(page, slot);
+        if (!row_list_is_valid(item.entry.row, item.gaps)) {
+            return "a list of rows is damaged";
+        }
+        if (slot > first && btree_compare(btree_page_item(page, slot - 1).entry,
+                                          btree_item_first(&item)) >= 0) {
             return "items are out of order";
         }
-        if (bounded && btree_compare(entry, high) >= 0) {
+        if (bounded && btree_compare(item.entry, high) >= 0) {
             return "an item is not below the high key";
         }
     }
     return NULL;
+}
+
+/* Can the item, which ends at `end` and has `size` bytes, have the list that it claims? */
+static bool
+holds_list(const uint8_t *page, size_t end, size_t size)
+{
+    return page[AT_LEVEL] == 0 && page[end - 1] > 0 &&
+           LEAF_ITEM_BYTES + (size_t)page[end - 1] < size;
 }
 
 bool
@@ -557,9 +679,14 @@ btree_page_check(const uint8_t *page, uint32_t page_size, const char **why_out)
         return false;
     }
     for (unsigned slot = 0; slot < count; slot++) {
-        size_t offset = get_u16(slot_at(page, slot)), size = get_u16(slot_at(page, slot) + 2);
+        size_t offset = get_u16(slot_at(page, slot)), size = item_size(page, slot);
         if (offset < begin || size < item_header(page) || offset + size > page_size) {
             *why_out = "a slot points outside the items";
+            return false;
+        }
+        if (get_u16(slot_at(page, slot) + 2) >= HAS_LIST &&
+            !holds_list(page, offset + size, size)) {
+            *why_out = "a list of rows does not fit its item";
             return false;
         }
         used += size;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "base/codec.h"
+#include "storage/btree/row_list.h"
 #include "storage/page/pages.h"
 
 #define BTREE_SLOTS_AT 64
@@ -28,11 +29,18 @@ struct btree_link {
 };
 #define BTREE_ROOT ((struct btree_link){0})
 
-/* What a page holds in a slot; `child` of inner pages only. Borrowed from the page. */
+/* What a page holds in a slot. Borrowed from the page. */
 struct btree_item {
-    struct btree_entry entry;
-    struct btree_link child;
+    struct btree_entry entry; /* with a list: the last of its entries */
+    struct btree_link child;  /* inner pages only */
+    struct slice gaps; /* leaves only: the lower rows of the key (row_list.h), or empty */
 };
+
+static inline struct btree_entry
+btree_item_first(const struct btree_item *item)
+{
+    return (struct btree_entry){item->entry.key, row_list_first(item->entry.row, item->gaps)};
+}
 
 static inline bool
 btree_link_equal(struct btree_link a, struct btree_link b)
@@ -58,7 +66,10 @@ uint32_t btree_page_use(const uint8_t *page);
 /* Everything on the page and under it is below the high key. False: there is none. */
 bool btree_page_high(const uint8_t *page, struct btree_entry *high_out);
 struct btree_item btree_page_item(const uint8_t *page, unsigned slot);
-/* First slot whose entry is >= `entry`; the count when none is. Leaves. */
+/* A number below an eighth of the page size for the row at `index` in the item of a leaf. Up to
+ * eight neighbours in one list share it. It holds until the page changes. */
+unsigned btree_page_mark(const uint8_t *page, unsigned slot, unsigned index);
+/* First slot that has an entry >= `entry`; the count when none has. Leaves. */
 unsigned btree_page_lower_bound(const uint8_t *page, struct btree_entry entry);
 /* Inner pages: the slot whose child covers `entry`; slot 0 stands for everything below slot 1.
  */
@@ -71,6 +82,11 @@ bool btree_page_fits(const uint8_t *page, uint32_t page_size, size_t key_size);
 void btree_page_insert(uint8_t *page, uint32_t page_size, unsigned slot,
                        const struct btree_item *item);
 void btree_page_delete(uint8_t *page, unsigned slot);
+/* In these two, `item` borrows nothing from the page. It fits in place of the old one. */
+void btree_page_replace(uint8_t *page, uint32_t page_size, unsigned slot,
+                        const struct btree_item *item);
+/* It is no larger than the old one. Nothing else moves. */
+void btree_page_shrink(uint8_t *page, unsigned slot, const struct btree_item *item);
 /* Moves the upper part of `left` to the empty page `right` (at right_link), so that `item`,
  * which belongs at `slot`, likely fits on its side; links them. An item beyond all others of
  * the last page leaves `left` full and `right` empty. The separator (new high key of left) is
@@ -109,7 +125,7 @@ unsigned btree_page_free_count(const uint8_t *list);
 struct page_no btree_page_free_item(const uint8_t *list, unsigned i);
 
 size_t btree_page_used(const uint8_t *page, uint32_t page_size);
-size_t btree_leaf_entry_bytes(size_t key_size); /* with its slot */
+size_t btree_leaf_bytes(const struct btree_item *item); /* with its slot */
 /* What a bulk build leaves free on each page: for the high key, and for later inserts. */
 size_t btree_build_reserve_bytes(uint32_t page_size, size_t longest_key);
 /* Shortest key that is > `left` and <= `right`: its size as a prefix of right's key; its row.

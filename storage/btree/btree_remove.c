@@ -1,6 +1,7 @@
 /* btree_remove.c: sorted entries go, a leaf at a time.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/btree.h"
+#include "storage/btree/btree_leaf.h"
 #include "storage/btree/key_list.h"
 
 struct removal {
@@ -39,14 +40,13 @@ remove_entry(struct removal *removal, struct page *leaf, struct btree_entry entr
     uint8_t *data = page_data(leaf);
     unsigned slot = btree_page_lower_bound(data, entry);
     bool stays = false;
-    if (slot == btree_page_count(data) ||
-        btree_compare(btree_page_item(data, slot).entry, entry) != 0) {
+    if (!btree_leaf_has(data, slot, entry)) {
         return STATUS_OK; /* it is gone */
     }
     TRY(removal->keep(removal->arg, entry, &stays, diag));
     if (!stays) {
         page_dirty(leaf);
-        btree_page_delete(data, slot);
+        btree_leaf_remove(data, slot, entry);
         removal->removed++;
     }
     return STATUS_OK;

@@ -2,6 +2,7 @@
  * that is there already) is left to btree_insert(), which knows about splits and questions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/btree.h"
+#include "storage/btree/btree_leaf.h"
 #include "storage/btree/key_list.h"
 
 /* May `entry` go to `slot` of the leaf without a question? The leaf covers (key, row 0), so
@@ -21,31 +22,27 @@ key_is_new(const uint8_t *data, unsigned slot, struct btree_entry entry)
 
 /* The leaf is latched. False: the entry is not for it, or not for us. */
 static bool
-put(const struct btree *tree, uint8_t *data, struct btree_entry entry, bool checked)
+put(const struct btree *tree, uint8_t *data, struct btree_entry entry, bool checked,
+    bool may_list)
 {
     struct btree_entry high;
     if (btree_page_high(data, &high) && btree_compare(entry, high) >= 0) {
         return false;
     }
     unsigned slot = btree_page_lower_bound(data, entry);
-    if (checked && !key_is_new(data, slot, entry)) {
-        return false;
+    if (checked) {
+        return key_is_new(data, slot, entry) &&
+               btree_leaf_add(data, tree->page_size, slot, entry, false);
     }
-    if (slot < btree_page_count(data) &&
-        btree_compare(btree_page_item(data, slot).entry, entry) == 0) {
-        return true; /* there already */
-    }
-    if (!btree_page_fits(data, tree->page_size, entry.key.size)) {
-        return false;
-    }
-    btree_page_insert(data, tree->page_size, slot, &(struct btree_item){.entry = entry});
-    return true;
+    return btree_leaf_has(data, slot, entry) ||
+           btree_leaf_add(data, tree->page_size, slot, entry, may_list);
 }
 
 static size_t
 fill_leaf(const struct btree *tree, struct page *leaf, const struct key_list *list, size_t at,
           bool unique)
 {
+    const bool may_list = btree_leaf_may_list(tree->pages);
     size_t done = 0;
     page_dirty(leaf);
     while (at + done < list->count) {
@@ -53,7 +50,7 @@ fill_leaf(const struct btree *tree, struct page *leaf, const struct key_list *li
         struct btree_entry entry = key_list_entry(list, at + done, &has_null);
         key_list_prefetch(list, at + done);
         if (entry.key.size > btree_key_max(tree->page_size) ||
-            !put(tree, page_data(leaf), entry, unique && !has_null)) {
+            !put(tree, page_data(leaf), entry, unique && !has_null, may_list)) {
             break;
         }
         done++;

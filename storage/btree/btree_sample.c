@@ -21,14 +21,15 @@ static void
 add_leaf(struct sampling *sampling, const uint8_t *page, double weight)
 {
     unsigned count = btree_page_count(page);
-    size_t bytes = 0;
+    size_t bytes = 0, entries = 0;
     for (unsigned slot = 0; slot < count; slot++) {
-        size_t key_size = btree_page_item(page, slot).entry.key.size;
-        sampling->longest_key = MAX(sampling->longest_key, key_size);
-        bytes += btree_leaf_entry_bytes(key_size);
+        const struct btree_item item = btree_page_item(page, slot);
+        sampling->longest_key = MAX(sampling->longest_key, item.entry.key.size);
+        bytes += btree_leaf_bytes(&item);
+        entries += row_list_count(item.gaps);
     }
     sampling->sum.leaves += weight;
-    sampling->sum.entries += weight * count;
+    sampling->sum.entries += weight * (double)entries;
     sampling->sum.entry_bytes += weight * (double)bytes;
 }
 

@@ -69,13 +69,18 @@ check_page(struct tree_check *check, struct page_no no, unsigned level)
     unsigned count = btree_page_count(check->data);
     unsigned first = level == 0 ? 0 : 1;
     struct btree_entry fence = {.key = buf_slice(&check->fence), .row = check->fence_row};
-    if (count > first && btree_compare(btree_page_item(check->data, first).entry, fence) < 0) {
-        return broken(check, no, "an item lies below the page's lower fence");
+    if (count > first) {
+        const struct btree_item lowest = btree_page_item(check->data, first);
+        if (btree_compare(btree_item_first(&lowest), fence) < 0) {
+            return broken(check, no, "an item lies below the page's lower fence");
+        }
     }
     if (level > 0 && count == 0) {
         return broken(check, no, "an inner page is empty");
     }
-    check->entry_count += level == 0 ? count : 0;
+    for (unsigned slot = 0; level == 0 && slot < count; slot++) {
+        check->entry_count += row_list_count(btree_page_item(check->data, slot).gaps);
+    }
     return true;
 }
 

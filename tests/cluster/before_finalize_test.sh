@@ -131,6 +131,11 @@ done
 waits "INSERT INTO t VALUES ('a')"
 waits "INSERT INTO parts VALUES ('a')"
 must "$P" "INSERT INTO t VALUES (NULL); REINDEX TABLE t"
+must "$P" "CREATE TABLE repeated (a int); CREATE INDEX filled ON repeated (a);
+           INSERT INTO repeated SELECT g % 3 FROM generate_series(1, 9000) g; CREATE INDEX built ON repeated ((-a))"
+repeated_keys() {
+    PGOPTIONS="-c enable_seqscan=off" must "$P" "SELECT (SELECT count(*) FROM repeated WHERE a = 1), (SELECT count(*) FROM repeated WHERE -a = -2)"
+}
 
 say "after a rollback"
 cluster upgrade --rollback --accept-downtime >/dev/null || fail "rollback"
@@ -139,6 +144,7 @@ pg_dump -p "$P" >/dev/null || fail "pg_dump"
 must "$P" "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relkind = 'r'" >/dev/null
 equal "keys after a rollback" 2 "$(grep -cE '= (7|77)$' "$DIR/n1/conf/rustydb.auto.toml")"
 equal "a field of a row" 1 "$(must "$P" "TABLE first_field")"
+equal "repeated keys after a rollback" "3000|3000" "$(repeated_keys)"
 equal "rows" 1 "$(must "$P" "SELECT count(*) FROM t")"
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "the second upgrade"
 wait_for 30 all_healthy
@@ -148,6 +154,8 @@ cluster finalize >/dev/null || fail "finalize"
 for statement in "${WAITING[@]}"; do
     must "$P" "$statement"
 done
+must "$P" "INSERT INTO repeated SELECT g % 3 FROM generate_series(1, 9000) g"
+equal "repeated keys of both formats" "6000|6000" "$(repeated_keys)"
 equal "keys from before finalize" "7 77|0" "$(own_keys)"
 must "$P" "ALTER SYSTEM RESET scrub_rate_mb"
 equal "after RESET" "16 77|1" "$(own_keys)"

@@ -1,5 +1,15 @@
 /* tree.c: see tree.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/lib/tree.h"
+#include "base/release.h"
+#include "storage/page/pages_versions.h"
+
+void
+tree_allow_lists(struct pages *pages)
+{
+    gate_enter(pages);
+    pages_raise_cluster_version(pages, release_running()->version);
+    gate_leave(pages);
+}
 
 static enum status
 let_it_go(void *arg, struct btree_entry entry, bool *keep_out, struct diag *diag)

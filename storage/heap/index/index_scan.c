@@ -123,6 +123,7 @@ start(struct index_scan *scan, const struct index_range *range)
     struct btree_bound high = {.key = range->high, .inclusive = range->high_inclusive};
     scan->tree = btree_of(scan->heap.store, scan->index); /* a rebuild may have replaced it */
     key_cursor_start(&scan->cursor, &scan->tree, low, high, range->backward);
+    confirmer_forget(&scan->confirmer);
     scan->next_entry = scan->dead_count = 0;
     if (scan->layout != 0) {
         buf_clear(&scan->from);
@@ -392,6 +393,7 @@ next_leaf(struct index_scan *scan, struct diag *diag)
         remove_dead(scan);
     }
     TRY(note_confirmed(scan, diag));
+    confirmer_forget(&scan->confirmer);
     struct page_counts before = pages_counts_of_thread();
     scan->next_entry = scan->dead_count = 0;
     scan->leaf_is_dead = true;

@@ -26,6 +26,7 @@ struct shared {
     struct env env;
     struct pages *pages;
     struct btree tree;
+    unsigned rows_per_key;
     _Atomic(uint32_t) last_leaf;
     _Atomic(int) states[KEYS]; /* enum state */
     atomic_bool stop;
@@ -38,13 +39,22 @@ struct runner {
     struct thread thread;
 };
 
+#define ROW_SHIFT 30 /* so that rows lie far apart, and lists fill leaves, too */
+
 /* Long enough that few of them fill a page. */
 static struct btree_entry
-entry_of(uint32_t number, uint8_t key[100])
+entry_of(const struct shared *shared, uint32_t number, uint8_t key[100])
 {
     memset(key, 7, 100);
-    put_be32(key, number);
-    return (struct btree_entry){.key = slice_make(key, 100), .row = {number + 1}};
+    put_be32(key, number / shared->rows_per_key);
+    return (struct btree_entry){.key = slice_make(key, 100),
+                                .row = {((uint64_t)number << ROW_SHIFT) + 1}};
+}
+
+static uint32_t
+number_of(struct btree_entry entry)
+{
+    return (uint32_t)(entry.row.v >> ROW_SHIFT);
 }
 
 static void
@@ -62,7 +72,7 @@ insert(struct shared *shared, uint32_t number, struct warm *warm)
     uint8_t key[100];
     struct diag diag = {0};
     struct btree_hooks hooks = {.warm = warm};
-    must(btree_insert(&shared->tree, entry_of(number, key), &hooks, &diag), &diag);
+    must(btree_insert(&shared->tree, entry_of(shared, number, key), &hooks, &diag), &diag);
 }
 
 /* Fills stretches of absent keys. */
@@ -95,7 +105,7 @@ collect(const struct shared *shared, uint32_t begin, struct key_list *list)
     key_list_clear(list);
     for (uint32_t i = begin; i < MIN(begin + KEYS / 4, KEYS); i++) {
         if (i % STAYS != 0 && atomic_load(&shared->states[i]) == STATE_PRESENT) {
-            key_list_add(list, entry_of(i, key), false);
+            key_list_add(list, entry_of(shared, i, key), false);
         }
     }
 }
@@ -123,7 +133,7 @@ remove_all(void *arg)
         for (size_t i = 0; i < list.count; i++) {
             bool ignored;
             struct btree_entry entry = key_list_entry(&list, i, &ignored);
-            atomic_store(&shared->states[get_be32(entry.key.data)], STATE_ABSENT);
+            atomic_store(&shared->states[number_of(entry)], STATE_ABSENT);
         }
         atomic_fetch_add(&shared->removed, (unsigned)removed);
         warm_release(&warm);
@@ -150,7 +160,7 @@ scan_all(void *arg)
         do {
             must(btree_cursor_next(&cursor, &diag), &diag);
             for (unsigned i = 0; i < cursor.count; i++) {
-                int64_t number = get_be32(btree_cursor_entry(&cursor, i).key.data);
+                int64_t number = number_of(btree_cursor_entry(&cursor, i));
                 if (backward ? number >= last : number <= last) {
                     fprintf(stderr, "key %d after %d\n", (int)number, (int)last);
                     abort();
@@ -183,6 +193,7 @@ open_tree(struct shared *shared)
         .env = &shared->env, .dir = "pages", .page_size = 4096, .pool_pages = 2048};
     assert_int_equal(pages_open(&options, &shared->pages, &root, &diag), STATUS_OK);
     pages_root_forget(shared->pages);
+    tree_allow_lists(shared->pages);
     gate_enter(shared->pages);
     shared->tree = (struct btree){.pages = shared->pages,
                                   .space = space_create(shared->pages),
@@ -202,12 +213,12 @@ open_tree(struct shared *shared)
 static void
 btree_remove__beside_inserts_and_scans__nothing_is_lost(void **state)
 {
-    UNUSED(state);
     static void (*const runs[WORKERS])(void *) = {insert_all, insert_all, remove_all, scan_all,
                                                   scan_all};
     struct shared *shared = calloc(1, sizeof(*shared));
     struct runner runners[WORKERS];
     struct diag diag = {0};
+    shared->rows_per_key = *(unsigned *)*state;
     open_tree(shared);
     for (unsigned i = 0; i < WORKERS; i++) {
         runners[i] = (struct runner){.shared = shared, .number = i};
@@ -238,8 +249,12 @@ btree_remove__beside_inserts_and_scans__nothing_is_lost(void **state)
 int
 main(void)
 {
+    unsigned rows_per_key[] = {1, 3000};
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(btree_remove__beside_inserts_and_scans__nothing_is_lost),
+        cmocka_unit_test_prestate(btree_remove__beside_inserts_and_scans__nothing_is_lost,
+                                  &rows_per_key[0]),
+        cmocka_unit_test_prestate(btree_remove__beside_inserts_and_scans__nothing_is_lost,
+                                  &rows_per_key[1]),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,6 +6,7 @@
 #include "storage/heap/walk.h"
 #include "storage/txn/snapshot.h"
 #include "tests/lib/table_fixture.h"
+#include "tests/lib/tree.h"
 #include "tests/lib/unit.h"
 
 #define ROWS 2000
@@ -104,6 +105,25 @@ scan__second_time__visits_only_rows_that_lost_a_key(void **state)
     session_commit(&f->a);
     assert_in_range(compare_anew(&f->b, 1), 1, 16);
     assert_int_equal(compare_anew(&f->b, 0), 1);
+}
+
+/* Eight rows of a list share a mark, also if a batch ends among them. */
+static void
+scan__lists_of_rows__trusts_only_marks_whose_rows_all_hold(void **state)
+{
+    struct table_fixture *f = *state;
+    tree_allow_lists(store_pages(f->world.store));
+    for (int64_t round = 0; round < 2; round++) {
+        insert(f, round * ROWS + 1, (round + 1) * ROWS);
+        assert_true(compare_anew(&f->a, 96 + (uint64_t)round) >= ROWS);
+        assert_int_equal(compare_anew(&f->a, 0), 0);
+    }
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_fixture_delete(f, &f->a, (struct row_id){100}), STATUS_OK);
+    session_commit(&f->a);
+    assert_in_range(compare_anew(&f->a, 1), 1, 2 * 16 * 8); /* two groups share a stamp */
+    assert_in_range(compare_anew(&f->a, 0), 1, 2 * 16 * 8);
+    assert_in_range(compare_anew(&f->a, 1), 1, 8);
 }
 
 static void
@@ -274,8 +294,11 @@ scan__beside_writers_vacuum_and_apply__equals_sequential_scan(void **state)
     void (*const parts[])(void *) = {write_rows, write_rows, read_rows,
                                      maintain,   read_rows,  maintain};
     struct actor actors[ARRAY_SIZE(parts)];
-    insert(f, 1, ROWS);
+    insert(f, 1, ROWS / 2);
+    tree_allow_lists(store_pages(f->world.store));
+    insert(f, ROWS / 2 + 1, ROWS);
     world_open_follower(&follower, 4096, 256);
+    tree_allow_lists(store_pages(follower.store));
     world_follow(&follower, &f->world);
     for (unsigned i = 0; i < ARRAY_SIZE(actors); i++) {
         const bool follows = i >= WRITERS + 2;
@@ -324,6 +347,7 @@ main(void)
     cmocka_unit_test_setup_teardown(name, table_fixture_setup, table_fixture_teardown)
     const struct CMUnitTest tests[] = {
         T(scan__second_time__visits_only_rows_that_lost_a_key),
+        T(scan__lists_of_rows__trusts_only_marks_whose_rows_all_hold),
         T(scan__older_snapshot__does_not_trust_newer_scans),
         T(scan__table_outgrows_its_stamps__remembers_losses),
         T(confirmer__note_has_passed_a_later_loss__adds_no_entry),
