@@ -31,6 +31,7 @@
 #include "sql/session/session_state.h"
 #include "storage/txn/outcomes.h"
 #include "storage/txn/serial/serial.h"
+#include "storage/txn/txn_id.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -490,6 +491,9 @@ static enum status
 become_writer(struct sql_session *session, struct diag *diag)
 {
     struct txn *txn = session->transaction.txn;
+    if (!needs_entry(session)) {
+        session->transaction.id_was_shown = txn_hide_id(txn);
+    }
     if (!session->transaction.id_was_shown || txn_has_writes(txn)) {
         return STATUS_OK;
     }

@@ -198,7 +198,7 @@ txn_id_snapshot(struct txn *txn, struct arena *arena, struct id_snapshot *snapsh
     TRY(check_primary(store, diag));
     for (struct txn *one = atomic_load(&store->txns.all); one != NULL; one = one->all_next) {
         const uint64_t rank = running_rank(one);
-        if (rank != 0) {
+        if (txn_show_id(one, rank)) {
             buf_append(&found, &rank, sizeof(rank));
         }
     }

@@ -39,6 +39,33 @@ txn_assign_id(struct txn *txn, struct diag *diag)
     return status;
 }
 
+/* txn.id_use is twice a rank, plus 1 if that was shown. The first use of a rank decides, and is
+ * returned. Ranks rise, so the word needs no reset when the transaction's memory is reused. */
+static bool
+settle_use(struct txn *txn, uint64_t rank, bool shows)
+{
+    uint64_t use = atomic_load(&txn->id_use);
+    while (use / 2 < rank) {
+        if (atomic_compare_exchange_weak(&txn->id_use, &use, 2 * rank + shows)) {
+            return shows;
+        }
+    }
+    return use == 2 * rank + 1;
+}
+
+bool
+txn_show_id(struct txn *txn, uint64_t rank)
+{
+    return rank != 0 && settle_use(txn, rank, true);
+}
+
+bool
+txn_hide_id(struct txn *txn)
+{
+    const uint64_t rank = atomic_load(&txn->rank);
+    return rank != 0 && settle_use(txn, rank, false);
+}
+
 uint32_t
 txn_writer(const struct txn *txn)
 {

@@ -17,6 +17,9 @@ uint64_t txn_id(const struct txn *txn); /* 0: none yet. Any thread */
 /* Gives the transaction an id unless it has one, also if it is read-only. Fails as
  * txn_claim_term() does. */
 MUST_CHECK enum status txn_assign_id(struct txn *txn, struct diag *diag);
+/* To be called before a commit without redo. True: a snapshot or a list of locks has shown its
+ * id, so the commit has to be logged. False: none shows it from now on. */
+bool txn_hide_id(struct txn *txn);
 /* What its row versions carry: the low 32 bits of its id. It is 0 before its first write, and
  * while the cluster version is below WRITERS_SINCE. */
 uint32_t txn_writer(const struct txn *txn);
@@ -29,5 +32,7 @@ uint64_t txn_id_of_rank(uint64_t rank);
 uint64_t txn_rank_of_id(uint64_t id); /* 0: no transaction has that id */
 /* Before a term admits writers. `applied_index` includes the first entry of that term. */
 void txn_ids_begin_term(struct store *store, uint64_t applied_index);
+/* Any thread, before it gives out the id of that rank. False: the transaction is ending. */
+bool txn_show_id(struct txn *txn, uint64_t rank);
 void txn_take_rank(struct txn *txn);
 void txn_choose_writer(struct txn *txn); /* with its first xid */

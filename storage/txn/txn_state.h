@@ -73,6 +73,7 @@ struct txn {
     _Atomic(uint64_t) announced; /* lowest CSN that its snapshot may be; 0: none (rule 7) */
     _Atomic(uint64_t) term;      /* 0: no write and no lock yet (rule 1) */
     _Atomic(uint64_t) rank;      /* see txn_rank_of(); only with a term */
+    _Atomic(uint64_t) id_use;    /* see txn_show_id() */
     struct fast_lock fast[FAST_LOCKS];
     _Atomic(unsigned) fast_count; /* slots ever used in this life */
     _Atomic(bool) has_end_waiters, is_taking_rank;

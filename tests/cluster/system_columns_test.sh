@@ -38,6 +38,14 @@ unwritten=$(for text in "SELECT txid_current()" "BEGIN; SET TRANSACTION READ ONL
     "BEGIN; SAVEPOINT s; $writes; ROLLBACK TO s; COMMIT"; do
     must "$replica" "$text" | grep -xE '[0-9]+'
 done | paste -sd,)
+# These do not ask for their ids, but another session sees them.
+open_session 1 "$P"
+expect 1 "BEGIN; SELECT FROM t WHERE id = 1 FOR UPDATE" BEGIN
+unwritten+=,$(must "$P" "SELECT txid_snapshot_xmin(txid_current_snapshot())")
+expect 1 "COMMIT; BEGIN; CREATE TEMP TABLE scratch ON COMMIT DROP AS SELECT 1" "COMMIT; BEGIN; SELECT 1"
+unwritten+=,$(must "$P" "SELECT max(transactionid::text::int8) FROM pg_locks")
+expect 1 COMMIT COMMIT
+close_session 1
 last_id=0
 check() {
     local port id
@@ -45,7 +53,7 @@ check() {
         equal "$1: ctid and xmin on port $port" "$expected" "$(must "$port" "$digest")"
         equal "$1: outcomes on port $port" "committed|aborted|t" "$(must "$port" "SELECT txid_status($kept),
             txid_status($undone), txid_snapshot_xmin(txid_current_snapshot()) > $undone")"
-        equal "$1: commits without changes on port $port" 4 \
+        equal "$1: commits without changes on port $port" 6 \
             "$(must "$port" "SELECT count(*) FROM unnest('{$unwritten}'::int8[]) id WHERE txid_status(id) = 'committed'")"
         id=$(must "$port" "SELECT txid_current()")
         [ "$id" -gt "$last_id" ] || fail "$1: the transaction id $id follows $last_id"

@@ -38,9 +38,9 @@ add_modes(struct listing *listing, uint32_t table, unsigned modes)
 }
 
 static void
-list_held(struct listing *listing, const struct txn *txn)
+list_held(struct listing *listing, struct txn *txn)
 {
-    if (txn->in_running) {
+    if (txn->in_running && txn_show_id(txn, atomic_load(&txn->rank))) {
         listing->report = (struct lock_report){.owner = txn->owner,
                                                .kind = LOCK_OF_TRANSACTION,
                                                .number = txn_id(txn),
