@@ -292,6 +292,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
         TRY(bind__check_comparable(b, args[i], false, args[i]->position));
     }
     TRY(check_form(b, ast, match.aggregate->kind));
+    TRY(arg_count == 1 ? bind__check_inner_comparison(b, ast->op.name, args[0]) : STATUS_OK);
     if (given != TYPE_INVALID && given->base != NULL && given->array_type != TYPE_INVALID &&
         match.aggregate->args[0] == TYPE_ANYNONARRAY) {
         match.result = given->array_type; /* array_agg() of a domain */

@@ -178,7 +178,7 @@ resolve_operator(struct binder *b, const char *name, struct expr **args, unsigne
         TRY(bind__coerce(b, args[i], match_out->arg_types[i], -1, CAST_IMPLICIT, position,
                          &args[i]));
     }
-    TRY(bind__check_box_comparison(b, match_out->func, args[0]));
+    TRY(bind__check_inner_comparison(b, match_out->func->name, args[0]));
     return bind__cast_to_own_text(b, match_out->func, args, count);
 }
 
@@ -703,6 +703,7 @@ bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(bind__coerce(b, args[i], match.arg_types[i == 0 ? 0 : 1], -1, CAST_IMPLICIT,
                          ast->position, &args[i]));
     }
+    TRY(bind__check_inner_comparison(b, match.func->name, args[0]));
     struct expr *expr =
         bind__new(b, EXPR_IN_LIST, TYPE_BOOL, bind__leftmost(ast->position, count, args));
     expr->op.func = match.func;

@@ -312,7 +312,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         TRY(bind__set_call(b, scope, ast, &match, args, expr_out));
     } else {
         TRY(ast->args.count == 0 ? STATUS_OK
-                                 : bind__check_box_comparison(b, match.func, args[0]));
+                                 : bind__check_inner_comparison(b, match.func->name, args[0]));
         *expr_out = new_call(b, ast, &match, args);
     }
     bool reads_fields = first != NULL && strstr(ast->op.name, "_populate_record") != NULL;

@@ -667,9 +667,9 @@ MUST_CHECK enum status bind__limit(struct binder *b, struct scope *scope,
 /* 42883 for types such as json and point, which can be neither sorted nor grouped. */
 MUST_CHECK enum status bind__check_comparable(struct binder *b, const struct expr *expr,
                                               bool orders, int position);
-/* 42883 if the function would compare the boxes inside its first argument. */
-MUST_CHECK enum status bind__check_box_comparison(struct binder *b, const struct func *func,
-                                                  const struct expr *first);
+/* 42883 if the function would compare boxes or users' base types in its first argument. */
+MUST_CHECK enum status bind__check_inner_comparison(struct binder *b, const char *name,
+                                                    const struct expr *first);
 /* 42803 for columns neither grouped nor aggregated. */
 MUST_CHECK enum status bind__check_groups(struct binder *b, const struct query *query);
 

@@ -4,6 +4,7 @@
 #include "base/thread.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/func/base_type.h"
 
 #define TARGET_STEPS 32 /* to compare a target with a new one, and to copy it */
 
@@ -107,12 +108,28 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     return STATUS_OK;
 }
 
+/* A box or a user's base type within the type; NULL: there is none, or the statement is to end.
+ * Arrays and rows of json and point compare by their bytes, because release 0.6.0 does so. */
+static const struct type *
+incomparable_part(const struct type *type)
+{
+    for (type = type_named(type); type->base != NULL;) {
+        type = type_named(type->base);
+    }
+    const struct type *found = type == TYPE_BOX || type_is_user_base(type) ? type : NULL;
+    for (unsigned i = 0; found == NULL && i < type->field_count && !waiter_work(1); i++) {
+        found = incomparable_part(type->fields[i].type);
+    }
+    return found;
+}
+
 enum status
 bind__check_comparable(struct binder *b, const struct expr *expr, bool orders, int position)
 {
     const struct type *type = type_named(expr->type)->acts_as;
-    if (type->operator_class != 0 || operator_func("=", type, type) != NULL) {
-        return STATUS_OK;
+    if ((type->operator_class != 0 || operator_func("=", type, type) != NULL) &&
+        incomparable_part(expr->type) == NULL) {
+        return waiter_report_work(b->cx->diag);
     }
     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
               "could not identify an %s operator for type %s", orders ? "ordering" : "equality",
@@ -123,31 +140,31 @@ bind__check_comparable(struct binder *b, const struct expr *expr, bool orders, i
     return bind__fail_at(b, position, STATUS_INVALID);
 }
 
-/* Arrays and rows of json and point compare by their bytes, because release 0.6.0 does so. */
 enum status
-bind__check_box_comparison(struct binder *b, const struct func *func, const struct expr *first)
+bind__check_inner_comparison(struct binder *b, const char *name, const struct expr *first)
 {
     static const char *const equalities[] = {
         "array_eq",      "array_ne",       "arraycontained",  "arraycontains",
         "arrayoverlap",  "array_position", "array_positions", "array_remove",
         "array_replace", "record_eq",      "record_ne"};
     static const char *const orders[] = {"array_lt",  "array_le",  "array_gt",  "array_ge",
-                                         "record_lt", "record_le", "record_gt", "record_ge"};
+                                         "record_lt", "record_le", "record_gt", "record_ge",
+                                         "min",       "max"};
     const char *lacking = NULL;
-    if (!type_contains(first->type, TYPE_BOX->oid)) {
-        return STATUS_OK;
+    const struct type *part = incomparable_part(first->type);
+    if (part == NULL) {
+        return waiter_report_work(b->cx->diag);
     }
     for (size_t i = 0; i < ARRAY_SIZE(equalities); i++) {
-        lacking = strcmp(func->name, equalities[i]) == 0 ? "an equality operator" : lacking;
+        lacking = strcmp(name, equalities[i]) == 0 ? "an equality operator" : lacking;
     }
     for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
-        lacking = strcmp(func->name, orders[i]) == 0 ? "a comparison function" : lacking;
+        lacking = strcmp(name, orders[i]) == 0 ? "a comparison function" : lacking;
     }
-    TRY(waiter_report_work(b->cx->diag)); /* type_contains() says yes when it has to give up */
-    TRY(thread_check_stack(b->cx->diag));
     return lacking == NULL ? STATUS_OK
                            : diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
-                                       "could not identify %s for type box", lacking);
+                                       "could not identify %s for type %s", lacking,
+                                       bind__type_text(b, part));
 }
 
 /* A literal that sorts or groups is text; other targets may get their types later. */
