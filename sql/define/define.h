@@ -59,6 +59,9 @@ MUST_CHECK enum status ddl_drop_schemas(struct sql_session *session,
 /* ---- temporary objects ---- */
 /* Runs the ON COMMIT actions of temporary tables, in the transaction that is about to end. */
 MUST_CHECK enum status ddl_run_on_commit(struct sql_session *session, struct diag *diag);
+/* Fails if rows that came from the former primary break a rule that their domain has got on
+ * the way. */
+MUST_CHECK enum status ddl_check_arrived_rows(struct sql_session *session);
 /* Before a statement, with its snapshot: drops the CHECKs, indexes and other temporary objects
  * whose constants name what another session has dropped with CASCADE. */
 MUST_CHECK enum status ddl_finish_cascades(struct sql_session *session, struct diag *diag);

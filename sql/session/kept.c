@@ -3,8 +3,10 @@
  *   u8 version | held cursors | u8 whether there are temporary objects | their schema and
  *   copies of catalogs | ON COMMIT actions | permanent objects that they name | storage
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/conflicts/domain_rules.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/cursor/cursor.h"
+#include "sql/define/define.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/sql_move.h"
@@ -104,12 +106,16 @@ unpack(struct sql_session *session, struct reader *image, struct diag *diag)
     TRY(references_unpack(&session->cx, image));
     TRY(check_image(image, diag));
     TRY(session_snapshot(session, diag));
+    TRY(domain_rules_await(&session->cx));
+    TRY(session_snapshot(session, diag));
     TRY(references_check_unpacked(&session->cx));
     TRY(store_unpack_temporary(session->cx.store, session->waiter,
                                read_slice(image, reader_left(image)), &temporary->objects,
                                diag));
     atomic_store(&temporary->used, true);
-    return STATUS_OK;
+    txn_set_read_only(session->transaction.txn, true); /* a CHECK may call any function */
+    TRY(session_snapshot(session, diag));
+    return ddl_check_arrived_rows(session);
 }
 
 enum status

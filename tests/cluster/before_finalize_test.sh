@@ -90,6 +90,7 @@ must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX
            CREATE TABLE keys (s text); CREATE UNIQUE INDEX ON keys (regexp_instr(s, 'a', 1, 1, 0, '', 1));
            INSERT INTO keys VALUES ('a'); CREATE TABLE ids (id int PRIMARY KEY);
            CREATE TABLE w (a int, b int); CREATE VIEW whole AS SELECT count(w) FROM w;
+           CREATE TABLE elder (n int); CREATE VIEW only_elder AS SELECT n FROM ONLY elder;
            CREATE VIEW frozen AS SELECT datfrozenxid FROM pg_database"
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "BEGIN; $statement; ROLLBACK"
@@ -173,6 +174,8 @@ for name in postgres shop; do
 done
 equal "a large object from before" old "$(must "$P" "SELECT encode(lo_get(4710), 'escape')")"
 equal "a view of 0.6.0 keeps its type" oid "$(must "$P" "SELECT DISTINCT pg_typeof(datfrozenxid) FROM frozen")"
+said=$(must "$P" "CREATE VIEW newer AS TABLE elder; CREATE TABLE younger () INHERITS (elder)" 2>&1)
+[[ $said == *'WARNING:  view "only_elder" will read the children'* && $said != *'"newer"'* ]] || fail "ONLY in a view of 0.6.0: $said"
 equal "the age after finalize" 0 "$(must "$P" "SELECT max(age(datfrozenxid)) FROM pg_database")"
 equal "keys that differ in COLLATE, as 0.6.0 accepts them" 2 \
     "$(must "$P" "SELECT DISTINCT ON (a COLLATE \"C\") b FROM (VALUES ('x', 1), ('x', 2)) v (a, b) ORDER BY a, b DESC")"

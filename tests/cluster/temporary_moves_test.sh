@@ -147,3 +147,19 @@ move_to "$NEW"
 must "$(port_of "$NEW")" "DROP TYPE passing; ALTER TYPE changing ALTER ATTRIBUTE n TYPE text" >/dev/null
 for n in 4 5 6 7 8; do is_ended $n "TABLE t LIMIT 0"; done
 is_ended 9 "FETCH c"
+
+say "rows are checked against the rules that their domain got on the way"
+OLD=$(primary_name)
+NEW=$(name_of_next)
+must "$(port_of "$OLD")" "CREATE DOMAIN small AS int; CREATE DOMAIN smaller AS small; CREATE DOMAIN known AS int NOT NULL" >/dev/null
+open_session 4 "$(port_of "$OLD")"
+for n in 5 6 7; do open_session $n "$(port_of "$NEW")"; done
+expect 4 "CREATE TEMP TABLE t AS SELECT 10::smaller n" "SELECT 1"
+expect 5 "CREATE TEMP TABLE t AS SELECT 10::small n" "SELECT 1"
+expect 6 "CREATE TEMP TABLE t AS SELECT NULL::small n" "SELECT 1"
+# An outer join gets a NULL past the domain, and an older rule is not asked again.
+expect 7 "CREATE TEMP TABLE t AS SELECT 1::small n, k FROM (SELECT) a LEFT JOIN (SELECT 1::known k) b ON false" "SELECT 1"
+move_to "$NEW"
+must "$(port_of "$NEW")" "ALTER DOMAIN small ADD CHECK (VALUE < 5); ALTER DOMAIN small SET NOT NULL; ALTER DOMAIN small ADD CHECK (VALUE > 1) NOT VALID" >/dev/null
+for n in 4 5 6; do is_ended $n "TABLE t"; done
+expect 7 "TABLE t" "n|k; 1|"

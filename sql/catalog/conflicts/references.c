@@ -4,6 +4,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/conflicts.h"
+#include "sql/catalog/conflicts/domain_rules.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
@@ -708,6 +709,19 @@ references_publish(struct sql_context *cx)
         return status;
     }
     replace_published(cx->catalog->catalogs, cx->temporary, references);
+    return domain_rules_note(cx);
+}
+
+enum status
+references_each_type(struct sql_context *cx,
+                     enum status (*visit)(void *arg, const struct type *type), void *arg)
+{
+    const struct reference *all = (const void *)cx->temporary->references.data;
+    for (size_t i = 0; i < cx->temporary->references.size / sizeof(*all); i++) {
+        const struct type *type = NULL;
+        TRY(all[i].is_type ? catalog_type_by_oid(cx, all[i].object, &type) : STATUS_OK);
+        TRY(type != NULL ? visit(arg, type) : STATUS_OK);
+    }
     return STATUS_OK;
 }
 

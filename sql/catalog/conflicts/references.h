@@ -29,6 +29,10 @@ MUST_CHECK enum status references_check_seen(struct sql_context *cx, struct obje
 /* Tells other sessions what the temporary objects of this one name. To be called before a
  * commit, while the locks are held; it costs nothing if they name nothing. */
 MUST_CHECK enum status references_publish(struct sql_context *cx);
+/* Visits the types that this session has published, some perhaps twice. */
+MUST_CHECK enum status
+references_each_type(struct sql_context *cx,
+                     enum status (*visit)(void *arg, const struct type *type), void *arg);
 struct catalogs;
 void references_withdraw(struct catalogs *catalogs,
                          struct temporary *temporary); /* at the session's end */

@@ -138,7 +138,7 @@ catalog_add_composite(struct sql_context *cx, uint32_t schema, const char *name,
                       const struct new_column *fields, unsigned count)
 {
     struct object_id id;
-    TRY(catalog__relation_id(cx, schema, &id));
+    TRY(catalog__type_id(cx, schema, name, &id));
     if (!relation_has_row_type(id)) {
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                          "the object ids of composite types are used up");

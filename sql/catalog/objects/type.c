@@ -7,13 +7,16 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "base/thread.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/base_type.h"
 
@@ -228,9 +231,9 @@ catalog_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type **ty
     return *type_out != NULL ? STATUS_OK : catalog__row_type_by_oid(cx, oid, type_out);
 }
 
-static enum status
-load_named(struct sql_context *cx, const char *name, uint32_t schema,
-           const struct type **type_out)
+enum status
+catalog_type_in_schema(struct sql_context *cx, uint32_t schema, const char *name,
+                       const struct type **type_out)
 {
     const struct value keys[2] = {value_text(name), value_oid(schema)};
     const struct table_def *table = NULL;
@@ -263,24 +266,14 @@ catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
     if (schema != NULL) {
         uint32_t id;
         TRY(catalog__usable_schema(cx, schema, &id));
-        return id == 0 ? STATUS_OK : load_named(cx, name, id, type_out);
+        return id == 0 ? STATUS_OK : catalog_type_in_schema(cx, id, name, type_out);
     }
     struct search_path_walk walk;
     TRY(search_path_first_for(cx, name, &walk));
     while (walk.schema != 0 && *type_out == NULL) {
-        TRY(load_named(cx, name, walk.schema, type_out));
+        TRY(catalog_type_in_schema(cx, walk.schema, name, type_out));
         TRY(search_path_next(cx, &walk));
     }
-    return STATUS_OK;
-}
-
-enum status
-catalog_type_name_taken(struct sql_context *cx, uint32_t schema, const char *name,
-                        bool *taken_out)
-{
-    const struct type *type = NULL;
-    TRY(load_named(cx, name, schema, &type));
-    *taken_out = type != NULL;
     return STATUS_OK;
 }
 
@@ -369,12 +362,34 @@ insert_label(struct sql_context *cx, uint32_t type, const struct label_row *one)
     return catalog__insert(cx, PG_ENUM_OID, row.values);
 }
 
+enum status
+catalog__type_id(struct sql_context *cx, uint32_t schema, const char *name,
+                 struct object_id *id_out)
+{
+    const struct value keys[2] = {value_text(name), value_oid(schema)};
+    const struct type *shell = NULL;
+    TRY(schema_is_temporary(schema) ? STATUS_OK
+                                    : load_type(cx, TYPE_NAME_INDEX, keys, 2, &shell));
+    if (shell == NULL || !type_is_shell(shell)) {
+        return catalog__relation_id(cx, schema, id_out);
+    }
+    const struct value key = value_oid(shell->oid);
+    id_out->v = shell->oid;
+    TRY(access_require_type(cx, shell, RIGHT_OWNER));
+    TRY(table_lock(cx->txn, *id_out, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
+    TRY(catalog_refuse_changed(cx, shell->oid, catalog_seen_csn(cx)));
+    TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1));
+    TRY(catalog__drop_securable(cx, shell->oid));
+    txn_next_command(cx->txn);
+    return STATUS_OK;
+}
+
 /* Nobody else sees it yet; `values` are those of a row, of which its maker fills the rest. */
 static enum status
 begin_type(struct sql_context *cx, uint32_t schema, const char *name, struct catalog_row *row)
 {
     struct object_id id, array;
-    TRY(object_id_next(cx->txn, &id, cx->diag));
+    TRY(catalog__type_id(cx, schema, name, &id));
     TRY(object_id_next(cx->txn, &array, cx->diag));
     TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     catalog__row_init(cx->catalog->catalogs, row, RUSTYDB_TYPE_OID);

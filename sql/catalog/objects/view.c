@@ -221,7 +221,7 @@ catalog_add_view(struct sql_context *cx, uint32_t schema, const struct new_view 
         txn_next_command(cx->txn);
         TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_class, &edit));
     } else {
-        TRY(catalog__relation_id(cx, schema, &id));
+        TRY(catalog__type_id(cx, schema, view->name, &id));
         struct class_row row = {
             id.v, schema, view->name, RELATION_VIEW, view->column_count, view->options};
         TRY(catalog__add_class_row(cx, &row));

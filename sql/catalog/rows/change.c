@@ -185,7 +185,7 @@ catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
         TRY(catalog_hold_domains(cx, columns[i].type));
         definition->kinds[i] = columns[i].type->column_kind;
     }
-    TRY(catalog__relation_id(cx, schema, id_out));
+    TRY(catalog__type_id(cx, schema, name, id_out));
     TRY(table_create(cx->txn, *id_out, definition, cx->diag));
     struct class_row class_row = {id_out->v,      schema,       name,
                                   RELATION_TABLE, column_count, options};

@@ -492,9 +492,9 @@ MUST_CHECK enum status catalog_fill_shell(struct sql_context *cx, const struct t
 MUST_CHECK enum status catalog_type_functions(struct sql_context *cx, const struct type *type,
                                               uint32_t functions_out[2]);
 MUST_CHECK enum status catalog_drop_type(struct sql_context *cx, const struct type *type);
-/* A type of a user, in that schema. */
-MUST_CHECK enum status catalog_type_name_taken(struct sql_context *cx, uint32_t schema,
-                                               const char *name, bool *taken_out);
+/* A type of a user, in that schema. *type_out NULL: there is none. */
+MUST_CHECK enum status catalog_type_in_schema(struct sql_context *cx, uint32_t schema,
+                                              const char *name, const struct type **type_out);
 /* All types of users, with their schemas. */
 MUST_CHECK enum status
 catalog_each_type(struct sql_context *cx,

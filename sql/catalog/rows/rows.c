@@ -239,6 +239,20 @@ catalog__scan_copy(struct sql_context *cx, const struct catalog_scan *scan)
 }
 
 enum status
+catalog__row_writer(struct sql_context *cx, uint32_t index_id, uint32_t oid,
+                    uint32_t *writer_out)
+{
+    const struct value key = value_oid(oid);
+    struct catalog_scan scan;
+    bool found = false;
+    TRY(catalog__scan(cx, index_id, &key, 1, &scan));
+    const enum status status = catalog__scan_next(cx, &scan, &found);
+    *writer_out = status == STATUS_OK && found ? scan.rows[scan.next_row - 1].writer : 0;
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
 catalog__read_row(struct sql_context *cx, uint32_t index_id, const struct value *keys,
                   unsigned key_count, struct value **row_out)
 {

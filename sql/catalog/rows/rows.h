@@ -249,9 +249,17 @@ const struct temporary_copy *temporary__find(const struct sql_context *cx,
                                              struct object_id table);
 MUST_CHECK enum status temporary__make(struct sql_context *cx, const struct table_def *table,
                                        const struct temporary_copy **copy_out);
+/* The txn_writer() of the first row that has the oid as its first key. 0: there is no row, or
+ * it was written before the upgrade to 0.6.1 was finalized. */
+MUST_CHECK enum status catalog__row_writer(struct sql_context *cx, uint32_t index_id,
+                                           uint32_t oid, uint32_t *writer_out);
 /* A number for a new relation, and for what belongs to one: an index, a constraint. */
 MUST_CHECK enum status catalog__relation_id(struct sql_context *cx, uint32_t schema,
                                             struct object_id *id_out);
+/* The same for a new type, or a relation with a row type. It takes the place and the number of
+ * a shell that has its name. */
+MUST_CHECK enum status catalog__type_id(struct sql_context *cx, uint32_t schema,
+                                        const char *name, struct object_id *id_out);
 MUST_CHECK enum status catalog__part_id(struct sql_context *cx, struct object_id relation,
                                         struct object_id *id_out);
 

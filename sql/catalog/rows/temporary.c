@@ -202,6 +202,7 @@ void
 temporary_pack(const struct temporary *temporary, struct buf *image)
 {
     buf_be32(image, temporary->schema);
+    buf_bytes(image, buf_slice(&temporary->domain_rules));
     buf_u8(image, (uint8_t)temporary->copy_count);
     for (unsigned i = 0; i < temporary->copy_count; i++) {
         buf_be32(image, temporary->copies[i].of.v);
@@ -216,6 +217,8 @@ void
 temporary_unpack(struct temporary *temporary, struct reader *image)
 {
     set_schema(temporary, read_be32(image));
+    const struct slice rules = read_bytes(image);
+    buf_append(&temporary->domain_rules, rules.data, rules.size);
     const unsigned count = read_u8(image);
     image->failed |= count > TEMPORARY_COPIES_MAX;
     temporary->copy_count = image->failed ? 0 : count;
@@ -237,5 +240,6 @@ temporary_close(struct temporary *temporary, struct store *store)
             store, (const struct object_id *)(const void *)temporary->objects.data, count);
     }
     buf_deinit(&temporary->objects);
+    buf_deinit(&temporary->domain_rules);
     *temporary = (struct temporary){0};
 }

@@ -33,7 +33,8 @@ struct temporary {
     char schema_name[32];
     unsigned copy_count;
     struct temporary_copy copies[TEMPORARY_COPIES_MAX];
-    struct buf objects; /* struct object_id: what storage may have of it */
+    struct buf objects;      /* struct object_id: what storage may have of it */
+    struct buf domain_rules; /* see domain_rules.h */
     /* references.c; the last two are guarded by catalogs->mu */
     bool may_refer;       /* to permanent objects of users */
     uint64_t checked_csn; /* at this catalog CSN, all that their constants name was there */
@@ -60,7 +61,7 @@ struct object_id temporary_copy_of(const struct sql_context *cx, struct object_i
 MUST_CHECK enum status temporary_is_empty(struct sql_context *cx, bool *is_empty_out);
 void temporary_committed(struct temporary *temporary); /* after each commit */
 void temporary_aborted(struct temporary *temporary);
-/* The schema and the ids of the copies, for the session on the next primary (sql_move.h). */
+/* The schema, the domain rules and the ids of the copies, for the next primary (sql_move.h). */
 void temporary_pack(const struct temporary *temporary, struct buf *image);
 void temporary_unpack(struct temporary *temporary, struct reader *image);
 /* Storage forgets it all. No transaction of the session is open any more. */

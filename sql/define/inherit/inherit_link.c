@@ -8,6 +8,7 @@
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/trigger.h"
+#include "sql/session/notice.h"
 #include "sql/session/session.h"
 #include "sql/session/transaction.h"
 
@@ -86,6 +87,41 @@ refuse_constant_tableoid(struct sql_context *cx, const struct table_def *parent)
     return STATUS_UNSUPPORTED;
 }
 
+/* Nothing tells whether such a view was written with ONLY, so its owner has to decide. */
+static enum status
+warn_of_old_view(struct sql_session *session, const struct table_def *parent,
+                 struct object_id id)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *view;
+    bool may_lack_only;
+    TRY(catalog_view_may_lack_only(cx, id, &may_lack_only));
+    TRY(catalog_table_by_id(cx, id, &view));
+    if (may_lack_only && view->view_query != NULL &&
+        !has_text(view->view_query,
+                  arena_printf(cx->arena, "ONLY \"$\".\"%u\"", parent->id.v))) {
+        session_notice(session, session_sink(session), "WARNING", SQLSTATE_WARNING,
+                       "view \"%s\" will read the children of table \"%s\"; if it was written "
+                       "with ONLY, which release 0.6.0 did not keep, define it again",
+                       view->name, parent->name);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+warn_of_old_views(struct sql_session *session, const struct table_def *parent)
+{
+    struct buf views = BUF_EMPTY;
+    enum status status = catalog_view_users(session_context(session), parent->id, 0, &views);
+    for (size_t at = 0; status == STATUS_OK && at < views.size;
+         at += sizeof(struct object_id)) {
+        status =
+            warn_of_old_view(session, parent, (struct object_id){get_u32(views.data + at)});
+    }
+    buf_deinit(&views);
+    return status;
+}
+
 enum status
 inherit__lock_parent(struct sql_session *session, const struct ast_relation *name,
                      uint32_t schema, const struct table_def **parent_out)
@@ -100,8 +136,11 @@ inherit__lock_parent(struct sql_session *session, const struct ast_relation *nam
         TRY(ddl_name_moved(cx, name, id, &moved));
     }
     TRY(ddl__get_owned(cx, name, parent_out));
-    return (*parent_out)->child_count > 0 ? STATUS_OK
-                                          : refuse_constant_tableoid(cx, *parent_out);
+    if ((*parent_out)->child_count > 0) {
+        return STATUS_OK;
+    }
+    TRY(refuse_constant_tableoid(cx, *parent_out));
+    return warn_of_old_views(session, *parent_out);
 }
 
 /* Children may come and go until their parent is locked, so the tree is read until all of it is

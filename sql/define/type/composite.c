@@ -28,7 +28,7 @@ statement_create_composite(struct sql_session *session, struct run *run, struct 
     uint32_t schema;
     bool taken;
     TRY(ddl__schema(session, &ast->name, &schema));
-    TRY(ddl__check_free_type(cx, schema, ast->name.name));
+    TRY(ddl__check_free_or_shell(cx, schema, ast->name.name));
     TRY(ddl__check_free_name(session, schema, ast->name.name, false, sink, &taken));
     TRY(catalog_check_column_count(cx, count));
     struct new_column *fields = arena_array(cx->arena, struct new_column, count + 1);

@@ -5,6 +5,7 @@
 #include "sql/bind/added.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/cache/mentions.h"
+#include "sql/catalog/conflicts/domain_rules.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/define/common.h"
 #include "sql/define/define.h"
@@ -115,11 +116,10 @@ lock_if_used(const struct domain_use *use, const struct table_def **table_io)
 }
 
 static enum status
-check_table(void *arg, struct sql_context *cx, const struct table_def *table)
+check_columns(const struct domain_use *use, const struct table_def *table)
 {
-    const struct domain_use *use = arg;
-    TRY(lock_if_used(use, &table));
-    for (unsigned i = 0; table != NULL && i < table->column_count; i++) {
+    struct sql_context *cx = session_context(use->session);
+    for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (column->dropped) {
             continue;
@@ -140,6 +140,14 @@ check_table(void *arg, struct sql_context *cx, const struct table_def *table)
 }
 
 static enum status
+check_table(void *use, struct sql_context *cx, const struct table_def *table)
+{
+    UNUSED(cx);
+    TRY(lock_if_used(use, &table));
+    return table == NULL ? STATUS_OK : check_columns(use, table);
+}
+
+static enum status
 check_rows(struct sql_session *session, const struct table_def *domain, const char *condition)
 {
     struct sql_context *cx = session_context(session);
@@ -147,6 +155,31 @@ check_rows(struct sql_session *session, const struct table_def *domain, const ch
     TRY(references_check_values(cx, domain->id.v, domain->name));
     struct domain_use use = {session, domain->id.v, condition};
     return mentions_each_holder(cx, domain->id.v, check_table, &use);
+}
+
+static enum status
+check_temporary_table(void *use, struct sql_context *cx, const struct table_def *table)
+{
+    UNUSED(cx);
+    return object_is_temporary(table->id) && relation_stores_rows(table)
+               ? check_columns(use, table)
+               : STATUS_OK;
+}
+
+/* domain_rule_fn */
+static enum status
+check_temporary_rows(void *session, uint32_t domain, const char *condition)
+{
+    struct domain_use use = {session, domain, condition};
+    return mentions_each_holder(session_context(session), domain, check_temporary_table, &use);
+}
+
+enum status
+ddl_check_arrived_rows(struct sql_session *session)
+{
+    struct sql_context *cx = session_context(session);
+    TRY(domain_rules_each_new(cx, check_temporary_rows, session));
+    return domain_rules_note(cx);
 }
 
 /* ---- constraints and defaults ---- */
@@ -239,7 +272,7 @@ statement_create_domain(struct sql_session *session, struct run *run, struct sql
     struct new_column domain = {.name = statement->name.name, .not_null = statement->not_null};
     uint32_t schema, oid;
     TRY(ddl__schema(session, &statement->name, &schema));
-    TRY(ddl__check_free_type(cx, schema, statement->name.name));
+    TRY(ddl__check_free_or_shell(cx, schema, statement->name.name));
     enum status status = bind_type_name(cx, &statement->type, &domain.type, &domain.typmod);
     if (status != STATUS_OK) {
         cx->diag->position = 0; /* PostgreSQL shows none here */

@@ -5,24 +5,38 @@
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/type/user_type.h"
+#include "sql/func/base_type.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
 
-enum status
-ddl__check_free_type(struct sql_context *cx, uint32_t schema, const char *name)
+static enum status
+check_name(struct sql_context *cx, uint32_t schema, const char *name, bool fills_shell)
 {
     if (schema_is_temporary(schema)) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "temporary types are not supported");
     }
-    bool taken;
-    TRY(catalog_type_name_taken(cx, schema, name, &taken));
-    return !taken ? STATUS_OK
-                  : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
-                              "type \"%s\" already exists", name);
+    const struct type *type;
+    TRY(catalog_type_in_schema(cx, schema, name, &type));
+    return type == NULL || (fills_shell && type_is_shell(type))
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                           "type \"%s\" already exists", name);
+}
+
+enum status
+ddl__check_free_type(struct sql_context *cx, uint32_t schema, const char *name)
+{
+    return check_name(cx, schema, name, false);
+}
+
+enum status
+ddl__check_free_or_shell(struct sql_context *cx, uint32_t schema, const char *name)
+{
+    return check_name(cx, schema, name, true);
 }
 
 enum status
@@ -50,7 +64,7 @@ statement_create_enum(struct sql_session *session, struct run *run, struct sql_s
     struct sql_context *cx = session_context(session);
     uint32_t schema;
     TRY(ddl__schema(session, &statement->name, &schema));
-    TRY(ddl__check_free_type(cx, schema, statement->name.name));
+    TRY(ddl__check_free_or_shell(cx, schema, statement->name.name));
     for (unsigned i = 0; i < statement->labels.count; i++) {
         TRY(waiter_progress(i, cx->diag));
         for (unsigned k = 0; k < i; k++) {

@@ -124,10 +124,10 @@ statement_create_range(struct sql_session *session, struct run *run, struct sql_
         .schema = ast->multirange.name != NULL ? ast->multirange.schema : ast->name.schema,
         .name = range.multirange_name};
     TRY(ddl__schema(session, &ast->name, &range.schema));
-    TRY(ddl__check_free_type(cx, range.schema, range.name));
+    TRY(ddl__check_free_or_shell(cx, range.schema, range.name));
     TRY(find_subtype(cx, &ast->subtype, &range.subtype));
     TRY(read_options(cx, ast, &range));
     TRY(ddl__schema(session, &multirange, &range.multirange_schema));
-    TRY(ddl__check_free_type(cx, range.multirange_schema, range.multirange_name));
+    TRY(ddl__check_free_or_shell(cx, range.multirange_schema, range.multirange_name));
     return catalog_add_range(cx, &range);
 }

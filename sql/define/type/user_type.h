@@ -22,6 +22,9 @@ MUST_CHECK enum status ddl__lock_type(struct sql_session *session,
 /* Fails with 42710 if the schema has a type of that name. */
 MUST_CHECK enum status ddl__check_free_type(struct sql_context *cx, uint32_t schema,
                                             const char *name);
+/* The same for a new type that may fill a shell. */
+MUST_CHECK enum status ddl__check_free_or_shell(struct sql_context *cx, uint32_t schema,
+                                                const char *name);
 /* Gives a locked type that schema and name, if they are free. */
 MUST_CHECK enum status ddl__move_type(struct sql_session *session, const struct type *type,
                                       uint32_t schema, const char *name);
