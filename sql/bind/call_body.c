@@ -42,10 +42,7 @@ bind_body(struct sql_context *quiet, const struct expr *call, bool may_have_from
     const bool is_bound =
         bind_query(quiet, script.statements[0], &params, &query) == STATUS_OK &&
         query_authorize(quiet, query) == STATUS_OK && query->refusal == NULL;
-    return is_bound && !quiet->now_was_read && !quiet->style_was_read &&
-                   !query_has_effects(query)
-               ? query
-               : NULL;
+    return is_bound && !quiet->now_was_read && !quiet->style_was_read ? query : NULL;
 }
 
 struct query *
@@ -58,7 +55,7 @@ call_body(struct sql_context *cx, const struct expr *call)
     if (query != NULL) {
         note_grouping_sets(&has_grouping_sets, query);
     }
-    return has_grouping_sets ? NULL : query;
+    return query == NULL || has_grouping_sets || query_has_effects(query) ? NULL : query;
 }
 
 struct expr *
@@ -72,10 +69,35 @@ call_body_value(struct sql_context *cx, const struct expr *call)
     const struct query *query = is_plain ? bind_body(&quiet, call, false) : NULL;
     struct binder b = {.cx = &quiet, .arena = quiet.arena};
     struct expr *value = NULL;
-    return query != NULL && query_is_one_expression(query) &&
+    return query != NULL && query_is_one_expression(query) && !query_has_effects(query) &&
                    bind__coerce(&b, query->targets[0].expr, result, -1, CAST_ASSIGNMENT, 0,
                                 &value) == STATUS_OK &&
                    value->type == call->type
                ? value
                : NULL;
+}
+
+/* expr_visit_fn */
+static void
+note_read(void *is_ignored, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr->kind == EXPR_PARAM) {
+        ((bool *)is_ignored)[expr->param_no] = false;
+    }
+}
+
+const bool *
+call_body_ignored_args(struct sql_context *cx, const struct expr *call)
+{
+    struct sql_context quiet = *cx;
+    quiet.diag = &(struct diag){0};
+    const struct query *query =
+        call->op.user_call->function->func.strict ? NULL : bind_body(&quiet, call, false);
+    bool *is_ignored = arena_array(cx->arena, bool, FUNC_ARGS_MAX + 1);
+    if (query != NULL && query_is_one_expression(query)) {
+        memset(is_ignored + 1, true, call->arg_count - 1);
+        query_walk(query, 0, note_read, is_ignored);
+    }
+    return is_ignored;
 }

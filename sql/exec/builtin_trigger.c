@@ -1,5 +1,7 @@
 /* builtin_trigger.c: see builtin_trigger.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/builtin_trigger.h"
+#include "base/wait.h"
+#include "sql/func/system/postgres_form.h"
 
 static bool
 same_bytes(const struct type *type, const struct value *a, const struct value *b)
@@ -11,6 +13,36 @@ same_bytes(const struct type *type, const struct value *a, const struct value *b
                ? slice_equal(a->bytes, b->bytes)
                : memcmp(&a->bytes, &b->bytes, physical_size(type->physical)) ==
                      0; /* the union */
+}
+
+/* PostgreSQL compares a stored value as it lies in the row. A computed one is not compressed
+ * yet, and that of another column refers to other pieces outside the row. */
+static bool
+changes_stored_form(const struct trigger_call *call)
+{
+    const unsigned count = call->table->column_count;
+    bool may_change = false, changes = false;
+    for (unsigned i = 0; call->sources != NULL && i < count; i++) {
+        const struct column_def *column = &call->table->columns[i];
+        may_change |= call->sources[i] != SOURCE_SAME_COLUMN && column->type->length == -1;
+    }
+    if (!may_change) {
+        return false;
+    }
+    struct form_column *row = arena_array(call->arena, struct form_column, count);
+    for (unsigned i = 0; i < count; i++) {
+        const struct column_def *column = &call->table->columns[i];
+        row[i] = (struct form_column){.type = column->type,
+                                      .value = call->old[i],
+                                      .storage = column->storage_mode,
+                                      .compression = column->compression};
+    }
+    form_store_row(call->arena, row, count);
+    for (unsigned i = 0; i < count; i++) {
+        changes |= (call->sources[i] == SOURCE_EXPRESSION && row[i].place != FORM_PLAIN) ||
+                   (call->sources[i] == SOURCE_OTHER_COLUMN && row[i].place == FORM_OUTSIDE);
+    }
+    return changes;
 }
 
 enum status
@@ -31,9 +63,9 @@ trigger_suppress_redundant(struct sql_context *cx, struct trigger_call *call)
         is_same = column->dropped || column->generated ||
                   same_bytes(column->type, &call->old[i], &call->new[i]);
     }
-    if (!is_same) {
+    if (!is_same || changes_stored_form(call)) {
         call->result = arena_array(call->arena, struct value, table->column_count);
         memcpy(call->result, call->new, table->column_count * sizeof(*call->new));
     }
-    return STATUS_OK;
+    return waiter_report_work(cx->diag);
 }

@@ -387,6 +387,7 @@ struct row_writer {
     struct triggers *triggers;        /* triggers.h; NULL: the table has none */
     struct triggers *source_triggers; /* those of `source` */
     const bool *is_assigned;          /* by column_no: an UPDATE sets it; NULL: none is set */
+    const uint8_t *sources;           /* by column_no: enum update_source; NULL as above */
     bool is_routed;                   /* `target` is chosen for the row that is encoded next */
 };
 void row_writer__init(struct row_writer *writer, const struct table_def *table,

@@ -343,6 +343,20 @@ check_stays(const struct triggers *t, struct sql_context *cx, const struct trigg
     return STATUS_UNSUPPORTED;
 }
 
+static const uint8_t *
+own_sources(struct triggers *t, const struct row_writer *writer)
+{
+    if (t->columns == NULL || writer->sources == NULL) {
+        return writer->sources;
+    }
+    uint8_t *sources = arena_array(&t->scratch.arena, uint8_t, t->table->column_count + 1);
+    for (unsigned i = 0; i < t->table->column_count; i++) {
+        sources[i] = t->columns[i] == COLUMN_ABSENT ? SOURCE_SAME_COLUMN
+                                                    : writer->sources[t->columns[i]];
+    }
+    return sources;
+}
+
 enum status
 triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_type event,
                      struct row_writer *new, bool *goes_on_out)
@@ -362,6 +376,7 @@ triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_ty
         if (call.trigger == NULL) {
             continue;
         }
+        call.sources = event == TRIGGER_UPDATE && new != NULL ? own_sources(t, new) : NULL;
         TRY(cx->session_hooks->call_trigger(cx, &call));
         *goes_on_out = call.result != NULL;
         if (*goes_on_out && new != NULL) {

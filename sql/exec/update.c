@@ -36,6 +36,7 @@ change_open(struct node *node)
     change->writer.updates = true;
     change->writer.is_given = node->plan->modify.is_given;
     change->writer.is_assigned = node->plan->modify.is_assigned;
+    change->writer.sources = node->plan->modify.sources;
     row_writer__set_checks(&change->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
     returning__init(&change->returning, node);

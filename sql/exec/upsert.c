@@ -33,6 +33,7 @@ upsert__init(struct upsert *upsert, struct node *node)
     row_writer__init(&upsert->writer, node->plan->modify.table, &node->ex->arena);
     upsert->writer.updates = upsert->writer.is_upsert = true;
     upsert->writer.is_assigned = node->plan->modify.is_assigned;
+    upsert->writer.sources = node->plan->modify.sources;
     upsert->writer.is_given = node->plan->modify.is_given;
     row_writer__set_checks(&upsert->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);

@@ -273,6 +273,8 @@ struct type_extras {
     const struct func *subscript, *assignment;
     /* Appends what to_json() gives. NULL: that is a string. */
     void (*append_json)(struct slice value, struct buf *out);
+    /* Appends what PostgreSQL stores behind the length. NULL: the same bytes. */
+    void (*append_form)(struct slice value, struct buf *out);
 };
 /* Has PUBLIC no EXECUTE on this built-in function until it is granted? pg_init_privs
  * (system_views.def) names the restricted ones for pg_dump. */

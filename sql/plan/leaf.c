@@ -56,6 +56,36 @@ function_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
     return STATUS_OK;
 }
 
+/* Would PostgreSQL make the lateral sub-query a part of the join around it? Then those of its
+ * ranges that read no outer row are computed once, even if they are volatile. */
+static bool
+joins_as_ranges(const struct planner *pl, const struct range *range, const struct query *query)
+{
+    bool joins = (pl->is_joined || (pl->runs_once && range__depends(range) != 0)) &&
+                 query__is_flat(query) && query->sort_count == 0 && query->with_count == 0 &&
+                 !range_is_barrier(range);
+    for (unsigned i = 0; joins && i < query->target_count; i++) {
+        joins = !expr__is_volatile(query->targets[i].expr);
+    }
+    return joins;
+}
+
+/* expr_visit_fn */
+static void
+note_outer_column(void *found, struct expr *expr, unsigned depth)
+{
+    *(bool *)found |= expr->kind == EXPR_COLUMN && expr->column.level > depth;
+}
+
+/* Columns that nobody reads count, too. */
+static bool
+names_outer_row(const struct query *query)
+{
+    bool found = false;
+    query_walk(query, 0, note_outer_column, &found);
+    return found;
+}
+
 /* Conditions that can be asked inside are taken out of `conjuncts`. */
 static enum status
 subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
@@ -65,11 +95,15 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     const struct range *range = &pl->query->ranges[range_no];
     const struct query *query =
         query__drop_targets(pl->cx->arena, range->subquery, pl->used[range_no]);
+    const bool runs_apart =
+        pl->is_joined && query__is_volatile(query) && !names_outer_row(range->subquery);
     struct conjuncts outside = {0};
     for (unsigned i = 0; i < conjuncts->count; i++) {
         const struct expr *expr = conjuncts->list[i].expr;
         const struct query *with =
-            i < PUSHED_CONDITIONS_MAX && (!range_is_barrier(range) || expr_is_leakproof(expr))
+            i < PUSHED_CONDITIONS_MAX &&
+                    (!range_is_barrier(range) || expr_is_leakproof(expr)) &&
+                    !(runs_apart && expr__outer_mask(expr) != 0)
                 ? query__push_down(pl->cx->arena, query, range_no, expr)
                 : NULL;
         query = with != NULL ? with : query;
@@ -78,10 +112,11 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     *conjuncts = outside;
     TRY(plan__ordered_subquery(pl, query, &child, rel));
     if (rel->ordered == 0) {
+        pl->joined_child = joins_as_ranges(pl, range, query) ? query : NULL;
         TRY(plan__child(pl, query, plan__starts_once(pl), &child, &rel->node));
     }
     /* x > ANY (query) is asked for each row, but the query's effects happen once. */
-    if (pl->query->compares_rows && !pl->runs_once && child.outer.count == 0 &&
+    if ((pl->query->compares_rows || runs_apart) && !pl->runs_once && child.outer.count == 0 &&
         query_has_effects(query)) {
         plan__keep_rows(pl, range, &rel->node);
     }

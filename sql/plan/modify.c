@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/implied.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -262,6 +263,31 @@ static const enum plan_kind change_kinds[] = {[QUERY_INSERT] = PLAN_INSERT,
                                               [QUERY_DELETE] = PLAN_DELETE,
                                               [QUERY_MERGE] = PLAN_MERGE};
 
+static uint8_t *
+value_sources(const struct planner *pl, const struct assignment *assignments, unsigned count)
+{
+    const struct query *query = pl->query;
+    uint8_t *sources = arena_array(pl->cx->arena, uint8_t, query->table->column_count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        const struct expr *value = assignments[i].expr;
+        const unsigned no = assignments[i].column_no;
+        while (value->kind == EXPR_CAST && value->op.cast.method == CAST_RELABEL) {
+            value = value->args[0];
+        }
+        sources[no] = SOURCE_EXPRESSION;
+        if (value->kind != EXPR_COLUMN || value->column.level > 0) {
+            continue;
+        }
+        if (value->column.range_no == 0 && value->column.column_no == no) {
+            sources[no] = SOURCE_SAME_COLUMN;
+        } else if (query->conflict == NULL &&
+                   query->ranges[value->column.range_no].kind == RANGE_TABLE) {
+            sources[no] = SOURCE_OTHER_COLUMN;
+        }
+    }
+    return sources;
+}
+
 /* The values of an INSERT are by column, those of an UPDATE by assignment. */
 static enum status
 plan_assignments(struct planner *pl, const struct assignment *assignments, unsigned count,
@@ -270,6 +296,7 @@ plan_assignments(struct planner *pl, const struct assignment *assignments, unsig
     bool by_column = node->kind == PLAN_INSERT;
     unsigned value_count = by_column ? node->modify.table->column_count : count;
     node->modify.row_lock = lock_for(node->modify.table, assignments, count);
+    node->modify.sources = value_sources(pl, assignments, count);
     node->modify.value_count = value_count;
     node->modify.column_nos = arena_array(pl->cx->arena, unsigned, MAX(count, 1U));
     node->modify.values = arena_array(pl->cx->arena, struct px *, MAX(value_count, 1U));
@@ -396,6 +423,10 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     node->modify.table = query->table;
     node->modify.is_given = given_columns(pl->cx->arena, query, false);
     node->modify.is_assigned = given_columns(pl->cx->arena, query, true);
+    if (query->conflict != NULL) {
+        node->modify.sources =
+            value_sources(pl, query->conflict->assignments, query->conflict->assignment_count);
+    }
     node->range = &query->ranges[0];
     *node_out = node;
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {

@@ -149,10 +149,41 @@ give_to_joins(const struct giver *giver, struct from_item *item)
     }
 }
 
+/* expr_replace_fn */
+static struct expr *
+put_value(void *arg, const struct expr *expr, unsigned depth)
+{
+    if (expr->kind != EXPR_COLUMN || expr->column.level != depth) {
+        return NULL;
+    }
+    struct expr own = *expr;
+    own.column.level = 0;
+    return value_behind(arg, &own);
+}
+
+/* A volatile range that takes only such values from its left side runs once. */
+static void
+give_to_lateral(struct giver *giver, struct range *range)
+{
+    const struct tree_copy copy = {giver->arena, put_value, giver};
+    if (range->kind == RANGE_SUBQUERY && query__mask(range->subquery) != 0 &&
+        query__is_volatile(range->subquery)) {
+        query_edit(&copy, range->subquery, 1);
+    }
+    for (unsigned i = 0; range->kind == RANGE_FUNCTION && i < range->call_count; i++) {
+        if (expr__mask(range->calls[i]) != 0 && expr__is_volatile(range->calls[i])) {
+            range->calls[i] = expr_copy(&copy, range->calls[i], 0);
+        }
+    }
+}
+
 void
 query__give_values(struct arena *arena, struct query *query)
 {
     struct giver giver = {arena, query, .gives_all = false};
+    for (unsigned i = 0; i < query->range_count; i++) {
+        give_to_lateral(&giver, &query->ranges[i]);
+    }
     for (unsigned i = 0; i < query->range_count; i++) {
         const struct range *range = &query->ranges[i];
         giver.gives_all |=

@@ -378,6 +378,7 @@ struct plan_node {
             struct plan_check *checks;
             bool *is_given;    /* by column_no: the statement names a value for it */
             bool *is_assigned; /* by column_no: an UPDATE sets it; NULL if no trigger can ask */
+            uint8_t *sources;  /* UPDATE, by column_no: enum update_source */
             unsigned action_count; /* MERGE */
             struct plan_action *actions;
         } modify;

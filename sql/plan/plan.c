@@ -69,6 +69,13 @@ static void
 visit_used(void *arg, struct expr *expr, unsigned depth)
 {
     struct planner *pl = arg;
+    const struct expr *measured = expr__measured_column(expr);
+    if (measured != NULL && measured->column.level == depth) {
+        const struct range *range = &pl->query->ranges[measured->column.range_no];
+        for (unsigned i = 0; range->kind == RANGE_TABLE && i < range->column_count; i++) {
+            pl->used[measured->column.range_no][i] |= !range->table->columns[i].dropped;
+        }
+    }
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
         ASSERT(expr->column.range_no < pl->query->range_count);
         if (expr->column.column_no == COLUMN_NO_ROW_ID) {
@@ -643,6 +650,7 @@ plan__child_for_rows(struct planner *pl, const struct query *query, bool runs_on
         .parent = pl,
         .query = query,
         .runs_once = pl->runs_once && runs_once,
+        .is_joined = pl->joined_child == query,
         .round_of = pl->round_of,
         .rows_asked = rows,
     };
@@ -763,6 +771,7 @@ static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
     pl->query = plan__inline_functions(pl, pl->query);
+    TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
     plan__drop_unused_joins(pl);

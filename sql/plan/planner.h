@@ -142,6 +142,9 @@ struct planner {
     unsigned round_of;      /* as that of a plan_with */
     struct planned_subquery *subqueries; /* that are compiled more than once: scalar.c */
     bool shares_subqueries;
+    /* A plain LATERAL sub-query, whose ranges count as those of a query that runs once. */
+    bool is_joined;
+    const struct query *joined_child;  /* such a sub-query of this one, while it is planned */
     struct lateral_recheck **laterals; /* [range], or NULL: recheck.c */
 };
 
@@ -160,6 +163,16 @@ void conjuncts__add(struct planner *pl, struct conjuncts *list, const struct exp
 void conjuncts__add_inside(struct planner *pl, struct conjuncts *list, const struct expr *expr,
                            uint64_t inside);
 uint64_t conjunct__mask(const struct expr *expr, uint64_t inside);
+
+/* ---- column_size.c ---- */
+/* The column of varying size that a call of pg_column_size() takes as it is; else NULL. */
+const struct expr *expr__measured_column(const struct expr *expr);
+/* What computes such a call for the column of a table. Others are returned as they are. */
+const struct expr *plan__measure_in_row(struct planner *pl, const struct expr *call,
+                                        const struct layout *layout);
+
+/* ---- dead_operands.c ---- */
+MUST_CHECK enum status plan__drop_dead_operands(struct planner *pl);
 
 /* ---- scalar.c ---- */
 MUST_CHECK enum status plan__scalar(struct planner *pl, const struct expr *expr,

@@ -27,7 +27,8 @@ void query__pull_up(struct arena *arena, struct query *query);
 bool query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no);
 
 /* ---- one_row.c ---- */
-/* Conditions get the values of sub-queries that have one row. Changes WHERE and FROM. */
+/* Conditions get the values of sub-queries that have one row. Changes WHERE and FROM.
+ * Volatile LATERAL ranges get them, too. */
 void query__give_values(struct arena *arena, struct query *query);
 
 /* ---- row_test.c ---- */

@@ -5,7 +5,6 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
-#define COLUMN_SIZE_OID 1269U /* pg_column_size() */
 #define HASHED_LIST_MIN 9U
 
 void
@@ -340,41 +339,12 @@ plan__require_call(struct planner *pl, const struct expr *expr)
                     : pl->cx->catalog_hooks->require(pl->cx, ACL_FUNCTION, oid, RIGHT_EXECUTE);
 }
 
-/* pg_column_size() has other rules for a value that comes unchanged from a row of a table. */
-static const struct func *
-size_func(const struct planner *pl, const struct expr *call)
-{
-    const struct expr *expr = call->args[0];
-    while (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL) {
-        expr = expr->args[0];
-    }
-    if (expr->kind != EXPR_COLUMN) {
-        return call->op.func;
-    }
-    for (unsigned level = expr->column.level; level > 0 && pl != NULL; level--) {
-        pl = pl->parent;
-    }
-    const struct query *query = pl == NULL ? NULL : pl->query;
-    if (query == NULL || expr->column.range_no >= query->range_count ||
-        query->ranges[expr->column.range_no].kind != RANGE_TABLE) {
-        return call->op.func;
-    }
-    const struct table_def *table = query->ranges[expr->column.range_no].table;
-    const unsigned no = expr->column.column_no;
-    const bool packs = relation_stores_rows(table) && no < table->storage.column_count &&
-                       (table->storage.storage_flags[no] & COLUMN_NOT_PACKED) == 0;
-    return func_behind_syntax(packs ? "packed_column_size" : "stored_column_size");
-}
-
 static void
 take_operation(struct planner *pl, const struct expr *expr, struct px *px)
 {
     px->negated = expr->op.negated;
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
-        if (px->func != NULL && px->func->oid == COLUMN_SIZE_OID) {
-            px->func = size_func(pl, expr);
-        }
         px->is_ascii = call_is_ascii(pl->cx, expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
             px->user_function = expr->op.user_call->function;
@@ -458,6 +428,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
                          "aggregate functions are not allowed here");
     }
     TRY(plan__require_call(pl, expr));
+    expr = plan__measure_in_row(pl, expr, layout);
     struct px *px = new_px(pl, expr->kind, expr->type, expr->typmod);
     px->position = expr->position;
     take_operation(pl, expr, px);

@@ -53,13 +53,17 @@ struct trigger_def {
         index; /* of an internal trigger (key_triggers.h): that of its key; else 0 */
 };
 
+/* Where an UPDATE takes a column's new value from. */
+enum update_source { SOURCE_SAME_COLUMN, SOURCE_OTHER_COLUMN, SOURCE_EXPRESSION };
+
 /* One call of a trigger's function. Rows are by column_no, and NULL if the event has none. */
 struct trigger_call {
     const struct trigger_def *trigger;
     const struct table_def *table;
     enum trigger_type event;
     const struct value *old, *new;
-    bool is_of_older_form; /* `old` was stored before a column was added or dropped */
+    bool is_of_older_form;  /* `old` was stored before a column was added or dropped */
+    const uint8_t *sources; /* enum update_source, before an UPDATE of a row; else NULL */
     /* What a queued function reads unless it is VOLATILE. NULL: that state is lost, because an
      * earlier trigger has changed definitions. */
     const struct snapshot *snapshot;

@@ -205,6 +205,12 @@ append_json(struct slice bytes, struct buf *out)
     pairs_append_json(pairs_open(bytes), false, NULL, out);
 }
 
+static void
+append_form(struct slice bytes, struct buf *out)
+{
+    pairs_append_hashed(pairs_open(bytes), out);
+}
+
 EXTENSION_ROWS(as_binary)
 {
     struct buf bytes = BUF_EMPTY;
@@ -527,6 +533,7 @@ static const struct type_extras extras = {
                                        .args = FUNC_TYPES(HSTORE, TYPE_TEXT, TYPE_TEXT),
                                        .run = assign},
     .append_json = append_json,
+    .append_form = append_form,
 };
 
 #define ROW(name, symbol, ...) EXTENSION_BATCH(name, "hstore_" symbol, __VA_ARGS__)

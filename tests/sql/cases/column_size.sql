@@ -1,4 +1,4 @@
--- pg_column_size() gives PostgreSQL's sizes of uncompressed values.
+-- pg_column_size() gives PostgreSQL's sizes.
 SELECT pg_column_size('abc'), pg_column_size(''::text), pg_column_size('abc'::bytea), pg_column_size('x'::name), pg_column_size(B'101010101');
 SELECT n, pg_column_size(n + 0) FROM unnest('{0,1,9999,10000,1.5,-123456.789,1e300,1e-70,NaN,Infinity}'::numeric[]) n;
 SELECT pg_column_size('{}'::int[]), pg_column_size('{1,2,3}'::int2[]), pg_column_size('{1,NULL}'::int8[]), pg_column_size('{{1},{2}}'::int[]),
@@ -32,3 +32,25 @@ INSERT INTO long_values SELECT repeat('ab', n), repeat('ab', n), (SELECT string_
 SELECT pg_column_size(packed) BETWEEN 10 AND length(packed) / 50 AS packed, pg_column_size(packed || '') - length(packed) AS computed,
   pg_column_size(apart) >= length(apart) AS apart, pg_column_size(noise) >= length(noise) AS noise FROM long_values;
 DROP TABLE long_values;
+-- Whether a value is compressed depends on its whole row.
+CREATE EXTENSION hstore;
+SELECT pg_column_size(''::hstore), pg_column_size('a=>1,bc=>NULL'::hstore), pg_column_size('cat & !(do:* | ox)'::tsquery);
+CREATE FUNCTION words(n int) RETURNS text LANGUAGE sql RETURN (SELECT left(string_agg(left(md5((i::int8 * i % 83)::text), i % 9 + 1) || 'é', ' '), n) FROM generate_series(1, n) i);
+CREATE FUNCTION noise(n int) RETURNS text LANGUAGE sql RETURN (SELECT left(string_agg(md5(i::text), ''), n) FROM generate_series(1, n / 32 + 1) i);
+CREATE TABLE wide (id int, gone text, a text, b varchar, c bytea, e text, m text);
+ALTER TABLE wide DROP gone, ALTER e SET STORAGE EXTERNAL, ALTER m SET STORAGE MAIN;
+INSERT INTO wide SELECT n, repeat('x', n), '', '', '', '' FROM unnest('{1400,1995,1996,1997,2100,70000,900000}'::int[]) n;
+INSERT INTO wide SELECT -n, words(n), repeat('ab', n / 3), noise(n / 2)::bytea, words(n / 4), words(n / 5) FROM unnest('{100,700,800,1000,1500,3000,9000,60000}'::int[]) n;
+INSERT INTO wide VALUES (1, noise(1900), repeat('y', 120), NULL, NULL, NULL), (2, repeat('x', 100), NULL, NULL, NULL, noise(3000)), (3, NULL, NULL, NULL, NULL, noise(9000));
+SELECT id, pg_column_size(a), pg_column_size(b), pg_column_size(c), pg_column_size(e), pg_column_size(m) FROM wide ORDER BY id;
+SELECT sum(pg_column_size(b)), max((SELECT pg_column_size(w.m))) FROM wide w JOIN generate_series(-2000, 0) i ON i = id WHERE pg_column_size(a) > 200;
+SELECT pg_column_size(a) FROM wide WHERE id = 2100 GROUP BY a;
+WITH w AS MATERIALIZED (SELECT b, a FROM wide WHERE id IN (1400, 2100, 70000) ORDER BY id LIMIT 5) SELECT pg_column_size(a), pg_column_size(b) FROM w;
+CREATE TABLE nested (id int, j jsonb, n numeric[], t text[], i int8[], h hstore, v tsvector);
+INSERT INTO nested SELECT n, jsonb_object_agg('key' || i, jsonb_build_array(i / -7.0, i % 2 = 0, NULL, words(i % 9))), array_agg(i % 5 * 1.5), array_agg(nullif(words(i % 7), '')),
+  array_agg(i), hstore(array_agg('k' || i), array_agg(words(i % 9))), string_agg('word' || i || ':' || i, ' ')::tsvector
+  FROM unnest('{5,40,700}'::int[]) n, generate_series(1, n) i GROUP BY n;
+SELECT id, pg_column_size(j), pg_column_size(n), pg_column_size(t), pg_column_size(i), pg_column_size(h), pg_column_size(v) FROM nested ORDER BY id;
+DROP TABLE wide, nested;
+DROP FUNCTION words, noise;
+DROP EXTENSION hstore;

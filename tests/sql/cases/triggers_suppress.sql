@@ -27,3 +27,18 @@ UPDATE t SET v = v;
 CREATE OR REPLACE TRIGGER z BEFORE UPDATE ON t EXECUTE FUNCTION suppress_redundant_updates_trigger();
 UPDATE t SET v = v;
 DROP TABLE t;
+-- A value that was stored compressed or outside its row differs from a computed one.
+CREATE TABLE t (id int PRIMARY KEY, v text, w text) PARTITION BY RANGE (id);
+CREATE TABLE part (w text, id int NOT NULL, v text);
+ALTER TABLE t ATTACH PARTITION part DEFAULT;
+CREATE TRIGGER z BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
+INSERT INTO t VALUES (1, repeat('x', 1900), 'w'), (2, repeat('x', 3000), 'w'), (3, repeat('x', 1100), repeat('w', 1000)), (4, repeat('x', 1000), repeat('w', 1100));
+INSERT INTO t SELECT 5, string_agg(md5(i::text), ''), 'w' FROM generate_series(1, 200) i;
+CREATE TABLE copied AS TABLE t;
+UPDATE t SET v = v, w = w, id = id + 0 RETURNING id;
+WITH u AS (UPDATE t SET v = v || '' RETURNING id) TABLE u ORDER BY 1;
+UPDATE part SET w = w || '' RETURNING id;
+UPDATE t SET v = c.v FROM copied c WHERE c.id = t.id RETURNING t.id;
+INSERT INTO t VALUES (1, repeat('x', 1900)), (2, repeat('x', 3000)) ON CONFLICT (id) DO UPDATE SET v = excluded.v RETURNING id;
+MERGE INTO t USING copied c ON c.id = t.id WHEN MATCHED AND t.id < 3 THEN UPDATE SET v = c.v || '' WHEN MATCHED THEN UPDATE SET v = t.v;
+DROP TABLE t, copied;
