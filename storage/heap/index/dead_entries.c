@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/index/dead_entries.h"
 #include "storage/btree/key.h"
+#include "storage/btree/terms.h"
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
@@ -17,13 +18,29 @@ struct removal {
     struct csn horizon;
     struct warm warm;
     struct buf key;
+    struct term_set terms;
     struct key_source key_source;
 };
+
+/* Returns false if the terms cannot be told without reading long values, or not at all. */
+static bool
+find_terms(struct removal *r, struct slice tuple, struct term_set *terms_out)
+{
+    struct diag ignored;
+    diag_clear(&ignored);
+    return key_source_tuple(&r->key_source, r->heap, r->definition, &tuple) &&
+           terms_from_tuple(terms_out, r->definition, r->heap->definition, tuple, &ignored) ==
+               STATUS_OK &&
+           !term_set_has(terms_out, TERM_OVERFLOW);
+}
 
 static bool
 may_have_key(struct removal *r, struct slice tuple, struct slice key)
 {
     key_source_forget(&r->key_source);
+    if (index_is_inverted(r->definition)) {
+        return !find_terms(r, tuple, &r->terms) || term_set_has(&r->terms, get_be64(key.data));
+    }
     return !key_source_tuple(&r->key_source, r->heap, r->definition, &tuple) ||
            (key_of_version(&r->key, r->definition, r->heap->definition, tuple) != KEY_ABSENT &&
             slice_equal(buf_slice(&r->key), key));
@@ -91,5 +108,34 @@ dead_entries_remove(const struct heap *heap, const struct generation *table,
     warm_release(&r.warm);
     heap_memory_end_vacuum(heap->memory);
     buf_deinit(&r.key);
+    term_set_deinit(&r.terms);
     key_source_deinit(&r.key_source);
+}
+
+/* A row that has never changed is not suspected, so its terms are not computed. */
+bool
+dead_entries_suspect(const struct heap *heap, const struct generation *table,
+                     const struct generation *index, struct row_id row, struct csn horizon,
+                     struct term_set *needed_out)
+{
+    struct store *store = heap->store;
+    struct diag ignored;
+    struct walk walk;
+    bool there = false, is_suspect = false;
+    diag_clear(&ignored);
+    needed_out->count = 0;
+    walk_init(&walk, heap, row, NULL);
+    if (!heap->body->is_temporary && walk_newest(&walk, &there, &ignored) == STATUS_OK) {
+        const struct version *newest = &walk.version;
+        is_suspect = !there || version_expired(store, newest, horizon);
+        if (!is_suspect && !version_at_none(newest->prev) &&
+            !version_begins_after(store, newest, horizon) &&
+            is_committed_generation(store, table) && is_committed_generation(store, index)) {
+            struct removal r = {.heap = heap, .definition = index->index_def};
+            is_suspect = find_terms(&r, newest->tuple, needed_out);
+            key_source_deinit(&r.key_source);
+        }
+    }
+    walk_end(&walk);
+    return is_suspect;
 }

@@ -15,3 +15,8 @@
 /* `heap` is that of the pinned generation `table`. The list has no pieces of long keys. */
 void dead_entries_remove(const struct heap *heap, const struct generation *table,
                          const struct generation *index, struct key_list *entries);
+/* Does the row seem to have left entries in an inverted index? Then `needed_out` has the terms
+ * whose entries must stay. The answer is only a hint for dead_entries_remove(). */
+bool dead_entries_suspect(const struct heap *heap, const struct generation *table,
+                          const struct generation *index, struct row_id row, struct csn horizon,
+                          struct term_set *needed_out);

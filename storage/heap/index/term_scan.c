@@ -7,16 +7,25 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/index/term_scan.h"
 #include "base/arena.h"
+#include "base/errors.h"
 #include "base/memory.h"
 #include "storage/heap/heap.h"
+#include "storage/heap/index/dead_entries.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/serial_keys.h"
+#include "storage/store_shared.h"
 #include "storage/txn/usage.h"
 
 #define REQUIRED_TERMS_MAX ((size_t)32) /* of one query; the others are left to the recheck */
 #define STREAM_ROWS_MAX ((size_t)64)    /* read in one descent */
 #define GROUP_ROWS_MAX ((size_t)2 * TERMS_MAX)
 #define SEEK_STEPS 32U /* for waiter_progress() */
+
+/* A look at a row costs a visit to the heap. So only every LOOK_EVERY-th row gets one, and the
+ * LOOKS_AFTER_DEAD rows that follow a row with a dead entry. */
+#define LOOK_EVERY 16U
+#define LOOKS_AFTER_DEAD 4U
+#define DEAD_MAX 64U /* entries that are removed together */
 
 struct stream {
     struct slice key;
@@ -33,13 +42,18 @@ struct group {
 
 struct term_scan {
     struct arena arena;
-    struct generation *index; /* pinned */
+    struct generation *index, *table; /* pinned */
     struct btree tree;
     struct group *groups, *overflow;
     struct term_set overflow_term;
     uint64_t last;               /* the row given last */
     struct table_scan *all_rows; /* used if there is no group */
     struct scan_usage usage;
+    struct heap heap;
+    struct csn horizon; /* 0 until the first look */
+    unsigned looks_left, rows_unseen;
+    struct term_set needed; /* by the row of the last look */
+    struct key_list dead;
 };
 
 /* ---- opening ---- */
@@ -103,9 +117,18 @@ term_scan_open(struct txn *txn, struct object_id index, const struct term_query 
     struct generation *found = NULL;
     *scan_out = NULL;
     TRY(index_pin_usable(txn, index, &found, diag));
+    const struct table_view *view = objects_table_read(txn, found->table);
+    if (view == NULL) {
+        generation_unpin(found);
+        return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                         "the table of index %u does not exist for this snapshot", index.v);
+    }
     struct term_scan *scan = memory_zalloc_anyway(sizeof(*scan));
     arena_init(&scan->arena);
     scan->index = found;
+    scan->table = view->table;
+    generation_pin(scan->table);
+    scan->heap = heap_of(txn_store(txn), scan->table);
     scan->usage = usage_begin_scan(txn);
     scan->tree = btree_of(txn_store(txn), found);
     term_set_add(&scan->overflow_term, TERM_OVERFLOW);
@@ -134,6 +157,9 @@ term_scan_close(struct term_scan *scan)
         usage_end_scan(&scan->usage, scan->index->id);
         table_scan_close(scan->all_rows);
         generation_unpin(scan->index);
+        generation_unpin(scan->table);
+        term_set_deinit(&scan->needed);
+        key_list_deinit(&scan->dead);
         term_set_deinit(&scan->overflow_term);
         arena_deinit(&scan->arena);
         memory_free(scan);
@@ -200,6 +226,44 @@ seek_all_groups(struct term_scan *scan, uint64_t *row, struct diag *diag)
     return STATUS_OK;
 }
 
+/* ---- dead entries ---- */
+
+/* Of a union, only the entry at the top of the heap is noted. Later scans meet the others. */
+static void
+look_at_last(struct term_scan *scan)
+{
+    const struct row_id row = {scan->last};
+    if (scan->horizon.v == 0) {
+        scan->horizon = store_horizon(scan->heap.store);
+    }
+    scan->looks_left -= scan->looks_left > 0;
+    if (!dead_entries_suspect(&scan->heap, scan->table, scan->index, row, scan->horizon,
+                              &scan->needed)) {
+        return;
+    }
+    for (const struct group *group = scan->groups; group != NULL; group = group->next) {
+        const struct stream *top = group->count > 0 ? group->streams[0] : NULL;
+        if (top != NULL && top->row == row.v &&
+            !term_set_has(&scan->needed, get_be64(top->key.data))) {
+            key_list_add(&scan->dead, (struct btree_entry){top->key, row}, false);
+            scan->looks_left = LOOKS_AFTER_DEAD;
+        }
+    }
+}
+
+static void
+tidy_up(struct term_scan *scan, bool has_ended)
+{
+    if (!has_ended && (scan->looks_left > 0 || ++scan->rows_unseen % LOOK_EVERY == 0)) {
+        look_at_last(scan);
+    }
+    if (scan->dead.count > 0 &&
+        (has_ended || scan->looks_left == 0 || scan->dead.count >= DEAD_MAX)) {
+        dead_entries_remove(&scan->heap, scan->table, scan->index, &scan->dead);
+        key_list_clear(&scan->dead);
+    }
+}
+
 enum status
 term_scan_next(struct term_scan *scan, struct row_id *row_out, struct diag *diag)
 {
@@ -220,5 +284,6 @@ term_scan_next(struct term_scan *scan, struct row_id *row_out, struct diag *diag
         scan->usage.read++;
         row_out->v = scan->last = MIN(matching, overflowing);
     }
+    tidy_up(scan, row_out->v == 0);
     return STATUS_OK;
 }

@@ -2,7 +2,8 @@
  *
  * Promises: gives, once each, the ids of all rows whose visible version satisfies all queries.
  *           It may give others, also of rows that the snapshot does not see.
- * Owns:     a pin on the index.  Borrows: txn and the queries.
+ *           It removes dead entries where it meets many (dead_entries.h).
+ * Owns:     pins on the index and its table.  Borrows: txn and the queries.
  * Thread:   a session's.
  * Fails:    as index_scan_open(); 57014.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -174,6 +174,9 @@ gin__random_changes__finds_what_a_scan_finds(void **state)
         }
         expect_state(&f->b, "END", NULL);
         check_tables(f);
+        if (round == ROUNDS / 2) {
+            lab_finalize(&f->lab); /* from here on, leaves have lists of rows */
+        }
         if (round % 5 == 4) {
             restart(f);
         }
@@ -184,6 +187,52 @@ gin__random_changes__finds_what_a_scan_finds(void **state)
                                       "SELECT FROM t WHERE tags <@ '{a,b,c,d,e,1}'");
     assert_non_null(strstr(plan, "t_doc_tags_idx (actual rows=0 ")); /* no entry is left */
     buf_deinit(&text);
+}
+
+static unsigned long
+candidates(struct lab_session *session)
+{
+    static const char before[] = "t_tags_idx (actual rows=";
+    const char *at =
+        strstr(lab_run(session, "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) "
+                                "SELECT FROM t WHERE tags @> (SELECT '{new,job}'::text[])"),
+               before);
+    assert_non_null(at);
+    return strtoul(at + strlen(before), NULL, 10);
+}
+
+/* The rows were deleted, have lost a term, or were rolled back. */
+static void
+gin__scan_over_dead_entries__removes_those_that_nobody_needs(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->a,
+                 "CREATE TABLE t AS SELECT id, '{new,job}'::text[] tags FROM "
+                 "generate_series(1, 3000) id; "
+                 "CREATE INDEX ON t USING gin (tags)",
+                 NULL);
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t", NULL);
+    expect_state(
+        &f->a,
+        "DELETE FROM t WHERE id <= 1000; UPDATE t SET tags = '{done,job}' WHERE id <= 2000; "
+        "UPDATE t SET tags = '{new,job,urgent}' WHERE id > 2000",
+        NULL);
+    assert_int_equal(candidates(&f->a), 3000);
+    assert_int_equal(candidates(&f->a), 3000);
+    compare(&f->b, "tags @> (SELECT '{new}'::text[])");
+    expect_state(&f->b,
+                 "END; BEGIN; INSERT INTO t SELECT 0, '{new,job}' FROM generate_series(1, "
+                 "500); ROLLBACK",
+                 NULL);
+    assert_int_equal(candidates(&f->a), 3500);
+    assert_in_range(candidates(&f->a), 1000, 1032);
+    compare(&f->a, "tags @> (SELECT '{job}'::text[])");
+    expect_state(&f->a, "UPDATE t SET tags = '{new,job}' WHERE id % 2 = 0", NULL);
+    compare(&f->a, "tags @> (SELECT '{new}'::text[])");
+    check_tables(f);
+    assert_true(vacuum(&f->a));
+    check_tables(f);
 }
 
 struct vacuumer {
@@ -236,6 +285,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(gin__random_changes__finds_what_a_scan_finds),
+        CASE(gin__scan_over_dead_entries__removes_those_that_nobody_needs),
         CASE(gin__terms_return_during_vacuum__keep_their_entries),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
