@@ -1,6 +1,7 @@
 /* owned.c: the objects that name a role: REASSIGN OWNED, DROP OWNED, and what keeps a role from
  * being dropped.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/large_object.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/foreign.h"
@@ -129,7 +130,7 @@ roles__check_unused(struct sql_session *session, const struct role *role)
     }
     lines = arena_printf(cx->arena, "%s%s", lines, elsewhere);
     if (lines[0] == '\0') {
-        return STATUS_OK;
+        return references_check_role(cx, role->id, role->name);
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
               "role \"%s\" cannot be dropped because some objects depend on it", role->name);

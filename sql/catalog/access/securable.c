@@ -377,6 +377,52 @@ collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, st
     return status;
 }
 
+static void
+add_role(struct buf *ids, uint32_t role)
+{
+    if (role >= CATALOG_OBJECT_ID_END &&
+        (ids->size == 0 || get_u32(ids->data + ids->size - sizeof(role)) != role)) {
+        buf_u32(ids, role);
+    }
+}
+
+static enum status
+add_temporary_roles(struct sql_context *cx, const struct acl_place *place, struct buf *ids)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status = STATUS_OK;
+    TRY(catalog__scan_all(cx, place->table, &scan));
+    scan.in_copy = true;
+    while (status == STATUS_OK &&
+           (status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const struct value *v = scan.values;
+        struct acl acl = {0};
+        add_role(ids, place->owner_no == NO_OWNER ? 0 : v[place->owner_no].u32);
+        status =
+            v[place->acl_no].is_null ? STATUS_OK : acl_read(cx, v[place->acl_no].bytes, &acl);
+        for (unsigned i = 0; status == STATUS_OK && i < acl.count; i++) {
+            add_role(ids, acl.items[i].grantor);
+            add_role(ids, acl.items[i].grantee);
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+securables_temporary_roles(struct sql_context *cx, struct buf *ids_out)
+{
+    for (const struct acl_place *place = places; place < places + ARRAY_SIZE(places); place++) {
+        bool exists = false;
+        if (place->kind == 0 || place->kind == ACL_RELATION || place->kind == ACL_COLUMN) {
+            TRY(catalog__has_table(cx, place->table, &exists));
+        }
+        TRY(exists ? add_temporary_roles(cx, place, ids_out) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
 static int
 compare_refs(const void *a, const void *b)
 {

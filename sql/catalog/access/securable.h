@@ -60,6 +60,9 @@ MUST_CHECK enum status securable_set_owner(struct sql_context *cx, struct object
  * out. */
 MUST_CHECK enum status securables_of_role(struct sql_context *cx, uint32_t role,
                                           struct securable_list *list_out);
+/* Appends the u32 id of each user's role that owns a temporary object of the session, or that
+ * its ACL names. */
+MUST_CHECK enum status securables_temporary_roles(struct sql_context *cx, struct buf *ids_out);
 
 /* ---- securable_name.c ---- */
 /* As "does not exist" and dependencies call the kind: "server", not "foreign server". */

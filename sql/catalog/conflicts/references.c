@@ -76,6 +76,7 @@ struct reference {
     bool is_type;
     bool is_constant;                /* a regclass or regnamespace in a stored text */
     const struct object_kind *named; /* of a constant; NULL: it never named an object */
+    bool is_role;                    /* an owner, or one that an ACL names */
     bool is_parent;                  /* a temporary table inherits from it */
     uint64_t shape;                  /* of a published one: find_shape() */
 };
@@ -256,6 +257,15 @@ references_claim_name(struct sql_context *cx, uint32_t table, const struct value
     return STATUS_CONFLICT;
 }
 
+static bool
+names_role(uint32_t table, const struct value *values)
+{
+    return table == PG_CLASS_OID
+               ? values[COL_PG_CLASS_RELOWNER].u32 >= CATALOG_OBJECT_ID_END ||
+                     !values[COL_PG_CLASS_RELACL].is_null
+               : table == PG_ATTRIBUTE_OID && !values[COL_PG_ATTRIBUTE_ATTACL].is_null;
+}
+
 enum status
 references_hold(struct sql_context *cx, uint32_t table, const struct value *values,
                 const struct value *before)
@@ -282,6 +292,9 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
         if (mentioning_tables[i] == table && temporary_used(cx)) {
             cx->temporary->may_refer = true;
         }
+    }
+    if (temporary_used(cx) && names_role(table, values)) {
+        cx->temporary->may_refer = true;
     }
     TRY(check_type_name(cx, new_type_name(table, values, before)));
     /* Waiting before the row is written keeps it out of the other transaction's way. */
@@ -579,6 +592,19 @@ collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
     return status;
 }
 
+static enum status
+collect_roles(struct sql_context *cx, struct buf *out)
+{
+    struct buf ids = BUF_EMPTY;
+    enum status status = securables_temporary_roles(cx, &ids);
+    for (size_t at = 0; at < ids.size; at += sizeof(uint32_t)) {
+        const struct reference role = {.object = get_u32(ids.data + at), .is_role = true};
+        buf_append(out, &role, sizeof(role));
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
 /* Takes `references`. A session is in the list while it has some. */
 static void
 replace_published(struct catalogs *catalogs, struct temporary *temporary, struct buf references)
@@ -699,6 +725,7 @@ references_publish(struct sql_context *cx)
     for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(mentioning_tables); i++) {
         status = collect_of_texts(cx, mentioning_tables[i], &references);
     }
+    status = status == STATUS_OK ? collect_roles(cx, &references) : status;
     status = status == STATUS_OK ? forget_bare_numbers(cx, &references) : status;
     struct reference *all = (void *)references.data;
     for (size_t i = 0; status == STATUS_OK && i < references.size / sizeof(*all); i++) {
@@ -731,7 +758,7 @@ references_withdraw(struct catalogs *catalogs, struct temporary *temporary)
     replace_published(catalogs, temporary, BUF_EMPTY);
 }
 
-enum { IS_TYPE = 1, IS_CONSTANT = 2, OF_RELATION = 4, OF_SCHEMA = 8 };
+enum { IS_TYPE = 1, IS_CONSTANT = 2, OF_RELATION = 4, OF_SCHEMA = 8, IS_ROLE = 16 };
 
 enum status
 references_pack(const struct temporary *temporary, struct buf *image, struct diag *diag)
@@ -749,7 +776,8 @@ references_pack(const struct temporary *temporary, struct buf *image, struct dia
         buf_be64(image, all[i].shape);
         buf_u8(image, (all[i].is_type ? IS_TYPE : 0) | (all[i].is_constant ? IS_CONSTANT : 0) |
                           (all[i].named == &relation_kind ? OF_RELATION : 0) |
-                          (all[i].named == &schema_kind ? OF_SCHEMA : 0));
+                          (all[i].named == &schema_kind ? OF_SCHEMA : 0) |
+                          (all[i].is_role ? IS_ROLE : 0));
     }
     return STATUS_OK;
 }
@@ -790,6 +818,7 @@ references_unpack(struct sql_context *cx, struct reader *image)
         one.shape = read_be64(image);
         const unsigned flags = read_u8(image);
         one.is_type = (flags & IS_TYPE) != 0;
+        one.is_role = (flags & IS_ROLE) != 0;
         one.is_constant = (flags & IS_CONSTANT) != 0;
         one.named = (flags & OF_RELATION) != 0 ? &relation_kind
                     : (flags & OF_SCHEMA) != 0 ? &schema_kind
@@ -822,7 +851,7 @@ refers_to(const struct temporary *temporary, struct reference wanted)
     const struct reference *all =
         (const struct reference *)(const void *)temporary->references.data;
     for (size_t i = 0; i < temporary->references.size / sizeof(*all); i++) {
-        if ((wanted.object == 0 || all[i].object == wanted.object) &&
+        if ((wanted.object == 0 ? !all[i].is_role : all[i].object == wanted.object) &&
             all[i].is_constant == wanted.is_constant &&
             (wanted.attribute_no == 0 || all[i].attribute_no == wanted.attribute_no)) {
             return true;
@@ -831,7 +860,7 @@ refers_to(const struct temporary *temporary, struct reference wanted)
     return false;
 }
 
-/* `wanted.object` 0: any. `ignored` may be NULL. */
+/* `wanted.object` 0: any but a role. `ignored` may be NULL. */
 static bool
 is_published(struct sql_context *cx, struct reference wanted, const struct temporary *ignored)
 {
@@ -873,6 +902,19 @@ references_check_constants(struct sql_context *cx, uint32_t object, const char *
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
               "cannot drop %s because a temporary object of another session depends on it",
               what);
+    diag_hint(cx->diag, "Drop the temporary object in its session, or end that session.");
+    return STATUS_INVALID;
+}
+
+enum status
+references_check_role(struct sql_context *cx, uint32_t role, const char *name)
+{
+    if (!is_published(cx, (struct reference){.object = role}, cx->temporary)) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "role \"%s\" cannot be dropped because some objects depend on it", name);
+    diag_detail(cx->diag, "A temporary object of another session belongs to it, or names it.");
     diag_hint(cx->diag, "Drop the temporary object in its session, or end that session.");
     return STATUS_INVALID;
 }

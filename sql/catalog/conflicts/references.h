@@ -54,6 +54,9 @@ MUST_CHECK enum status references_check_others(struct sql_context *cx, uint32_t 
  * `what` is "table t" or the like. */
 MUST_CHECK enum status references_check_constants(struct sql_context *cx, uint32_t object,
                                                   const char *what);
+/* The same for a role that owns such an object, or that its privileges or policies name. */
+MUST_CHECK enum status references_check_role(struct sql_context *cx, uint32_t role,
+                                             const char *name);
 struct lost_constant {
     struct lost_constant *next;
     uint32_t object;
