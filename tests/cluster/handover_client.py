@@ -227,7 +227,8 @@ def stopped():
     """A stop of the server reaches the clients of the process that carries their TLS."""
     both = sessions()
     change_version(ROUNDS)
-    subprocess.run([CLUSTER, "local", "down"], check=True, stdout=subprocess.DEVNULL)
+    stop = os.environ.get("STOP_COMMAND", "").split() or [CLUSTER, "local", "down"]
+    subprocess.run(stop, check=True, stdout=subprocess.DEVNULL)
     for session in both:
         assert session.until_ready() == "FATAL 57P01 end", session.name
 
