@@ -341,7 +341,8 @@ open_cluster(struct node *node, struct diag *diag)
     cluster_on_request(node->services->cluster, dispatcher_receive, node->dispatcher);
     node__tell_versions(node);
     integrity_announce(node->integrity);
-    history_open(node->history);
+    const struct handover_counts inherited = handover_inherited(node->frontend);
+    history_open(node->history, &inherited);
     return STATUS_OK;
 }
 

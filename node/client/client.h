@@ -72,6 +72,7 @@ struct client {
     size_t in_used;          /* of `in`: taken in this run */
     size_t in_decoded;       /* of the rest: put back, and so past client_decode_message() */
     size_t in_rewound;       /* of what follows: decoded too, but to be recorded again */
+    bool was_interrupted;    /* interrupt.h has failed a statement */
     bool skips_to_sync;      /* the unit at hand was ended by interrupt.h */
     bool has_more;           /* it may go on as soon as there is room for answers */
     bool wants_tls;          /* the lane answers its SSLRequest after this run */

@@ -102,6 +102,12 @@ bool restart_interrupt(struct frontend *frontend);
 /* When all of the node is closed but its TLS: leaves the connections to the program that this
  * process executes next. False: errno says why some are lost. */
 bool handover_bequeath(struct frontend *frontend);
+struct handover_counts {
+    unsigned connections;
+    unsigned rerun, cancelled; /* statements that the drain timeout has interrupted */
+};
+/* After frontend_open(): what the former binary has left to this one. */
+struct handover_counts handover_inherited(const struct frontend *frontend);
 /* After lanes_start(), and before the log is applied: inherited clients get their sessions. */
 void handover_await_sessions(struct frontend *frontend);
 /* The cluster runs: they go on. */

@@ -43,14 +43,14 @@ handover_add(struct client *client)
     struct frontend *frontend = client->frontend;
     struct handover *handover = &frontend->handover;
     struct buf section = BUF_EMPTY;
-    if (handover->count++ == 0) {
+    if (handover->described.connections++ == 0) {
         tls_carrier_init(&handover->carrier);
-        buf_u32(&section, clients_newest_number(&frontend->clients));
-        buf_u64(&section, MAX(log_waits_seen_index(frontend->services->log_waits),
-                              store_applied_index(frontend->services->store)));
-        buf_bytes(&handover->bytes, buf_slice(&section));
-        buf_clear(&section);
+        buf_u32(&handover->head, clients_newest_number(&frontend->clients));
+        buf_u64(&handover->head, MAX(log_waits_seen_index(frontend->services->log_waits),
+                                     store_applied_index(frontend->services->store)));
     }
+    handover->described.rerun += client->in_rewound > 0;
+    handover->described.cancelled += client->was_interrupted && client->in_rewound == 0;
     client_describe(client, &section);
     buf_bytes(&handover->bytes, buf_slice(&section));
     buf_deinit(&section);
@@ -71,23 +71,38 @@ write_file(struct slice bytes)
     return fd >= 0;
 }
 
+static bool
+write_all(struct handover *handover)
+{
+    struct buf file = BUF_EMPTY;
+    buf_u32(&handover->head, handover->described.connections);
+    buf_u32(&handover->head, handover->described.rerun);
+    buf_u32(&handover->head, handover->described.cancelled);
+    buf_bytes(&file, buf_slice(&handover->head));
+    buf_append(&file, handover->bytes.data, handover->bytes.size);
+    bool is_written = write_file(buf_slice(&file));
+    buf_deinit(&file);
+    return is_written;
+}
+
 bool
 handover_bequeath(struct frontend *frontend)
 {
     struct handover *handover = &frontend->handover;
     int error = 0;
-    if (handover->count > 0 &&
+    if (handover->described.connections > 0 &&
         !tls_carrier_start(&handover->carrier, frontend->services->env.tls,
                            buf_slice(&handover->fds))) {
         error = errno; /* the others go on */
     }
-    if (handover->count > 0 && !write_file(buf_slice(&handover->bytes))) {
+    if (handover->described.connections > 0 && !write_all(handover)) {
         error = errno;
         buf_clear(&handover->fds);
     }
     for (size_t at = 0; at < handover->fds.size; at += sizeof(int)) {
         (void)fcntl((int)get_u32(handover->fds.data + at), F_SETFD, 0);
     }
+    buf_deinit(&handover->head);
     buf_deinit(&handover->bytes);
     buf_deinit(&handover->fds);
     errno = error;
@@ -118,7 +133,8 @@ find_file(void)
 void
 handover_inherit(struct frontend *frontend)
 {
-    struct buf *bytes = &frontend->handover.bytes;
+    struct handover *handover = &frontend->handover;
+    struct buf *bytes = &handover->bytes;
     int fd = frontend->services->is_simulated ? -1 : find_file();
     if (fd < 0) {
         return;
@@ -127,6 +143,20 @@ handover_inherit(struct frontend *frontend)
         bytes->size += (size_t)got;
     }
     close(fd);
+    struct reader all = reader_make(buf_slice(bytes));
+    struct reader head = reader_make(read_bytes(&all));
+    clients_continue_numbers(&frontend->clients, read_u32(&head));
+    handover->seen_index = read_u64(&head);
+    handover->inherited.connections = read_u32(&head);
+    handover->inherited.rerun = read_u32(&head);
+    handover->inherited.cancelled = read_u32(&head);
+    buf_consume(bytes, bytes->size - reader_left(&all));
+}
+
+struct handover_counts
+handover_inherited(const struct frontend *frontend)
+{
+    return frontend->handover.inherited;
 }
 
 void
@@ -137,9 +167,6 @@ handover_adopt(struct frontend *frontend)
         return;
     }
     struct reader all = reader_make(buf_slice(&handover->bytes));
-    struct reader head = reader_make(read_bytes(&all));
-    clients_continue_numbers(&frontend->clients, read_u32(&head));
-    handover->seen_index = read_u64(&head);
     atomic_store(&frontend->hold.stage, HANDOVER_FROZEN);
     unsigned count = 0;
     for (; reader_left(&all) > 0 && !all.failed; count++) {

@@ -14,16 +14,17 @@
 #pragma once
 
 #include "base/codec.h"
+#include "node/client/frontend.h"
 #include "node/client/tls_carrier.h"
 
 struct client;
-struct frontend;
 
 struct handover {
-    struct buf bytes; /* the head and a section for each client; empty: there are none */
+    struct buf bytes; /* a section for each client, in the file behind the head */
     struct buf fds;   /* of int: what the next binary is to inherit */
     struct tls_carrier carrier;
-    unsigned count;      /* of the clients that this binary has described */
+    struct buf head;
+    struct handover_counts described, inherited;
     uint64_t seen_index; /* of the log, by the clients that it has inherited */
 };
 

@@ -74,8 +74,9 @@ replace(struct buf *out, size_t at, struct slice by)
 }
 
 static void
-explain_error(struct buf *out, size_t at, bool syncs)
+explain_error(struct client *client, size_t at, bool syncs)
 {
+    struct buf *out = &client->out;
     const char *code =
         wire_report_field(slice_make(out->data + at + 5, size_at(out, at) - 5), 'C');
     if (strcmp(code, SQLSTATE_QUERY_CANCELED) != 0 &&
@@ -91,6 +92,7 @@ explain_error(struct buf *out, size_t at, bool syncs)
     wire_report(&error, 'E', "ERROR", &diag);
     replace(out, at, buf_slice(&error));
     buf_deinit(&error);
+    client->was_interrupted = true;
 }
 
 /* The client gets no ReadyForQuery for a Sync that it has not sent. */
@@ -101,7 +103,7 @@ interrupt_explain(struct client *client)
     const size_t from = replay_answers_at(client);
     size_t at = find_answer(&client->out, from, 'E');
     if (at != SIZE_MAX) {
-        explain_error(&client->out, at, syncs);
+        explain_error(client, at, syncs);
     }
     if (syncs && client->state == CLIENT_IDLE && relay_is_between_units(client)) {
         at = find_answer(&client->out, from, 'Z');

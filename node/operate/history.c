@@ -2,6 +2,7 @@
 #include "node/operate/history.h"
 #include "base/durable_file.h"
 #include "base/release.h"
+#include "node/client/frontend.h"
 #include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 
@@ -23,6 +24,7 @@ struct record {
 };
 
 struct history {
+    struct handover_counts inherited; /* fixed once it is open */
     struct services *services;
     const char *dir;   /* NULL until it is opened */
     uint64_t told_to;  /* watch task: a sum over the connections of its last round */
@@ -171,11 +173,26 @@ history_note_primary(struct history *history, uint64_t term)
     history_note(history, &event);
 }
 
+static void
+describe_restart(const struct handover_counts *counts, char cost_out[TEXT_SIZE])
+{
+    if (counts->connections == 0) {
+        snprintf(cost_out, TEXT_SIZE, "its connections were ended");
+        return;
+    }
+    int size = snprintf(cost_out, TEXT_SIZE, "connections kept: %u", counts->connections);
+    if (counts->rerun + counts->cancelled > 0) {
+        snprintf(cost_out + size, TEXT_SIZE - (size_t)size,
+                 "; statements at the drain timeout: %u ran again, %u cancelled", counts->rerun,
+                 counts->cancelled);
+    }
+}
+
 /* Notes the version of this binary, unless that is the node's newest event of this kind. */
 static void
 note_version(struct history *history)
 {
-    char what[TEXT_SIZE], reason[TEXT_SIZE] = "first start";
+    char what[TEXT_SIZE], cost[TEXT_SIZE], reason[TEXT_SIZE] = "first start";
     struct history_event event = {.kind = "version",
                                   .subject = history->services->settings.instance_name,
                                   .term =
@@ -202,7 +219,8 @@ note_version(struct history *history)
         snprintf(reason, sizeof(reason), "%s from %s",
                  before < release_running()->version ? "upgrade" : "rollback",
                  release_text(before).text);
-        event.cost = "its connections were ended";
+        describe_restart(&history->inherited, cost);
+        event.cost = cost;
         event.pause_ms = -1; /* a pause of writes is an event of the kind "primary" */
     }
     history_note(history, &event);
@@ -283,9 +301,10 @@ history_new(struct services *services)
 }
 
 void
-history_open(struct history *history)
+history_open(struct history *history, const struct handover_counts *inherited)
 {
     struct buf bytes = BUF_EMPTY;
+    history->inherited = *inherited;
     history->dir = arena_printf(&history->services->arena, "%s/raft",
                                 history->services->settings.paths_data_dir);
     if (durable_file_read(history->services->env.vfs, history->dir, HISTORY_NAME, HISTORY_MAGIC,

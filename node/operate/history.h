@@ -10,6 +10,7 @@
 
 #define HISTORY_EVENTS_MAX 1000U /* all fit into one request between nodes */
 
+struct handover_counts;
 struct history;
 struct services;
 
@@ -26,7 +27,7 @@ struct history_event {
 
 struct history *history_new(struct services *services);
 void history_delete(struct history *history);
-void history_open(struct history *history);
+void history_open(struct history *history, const struct handover_counts *inherited);
 void history_note(struct history *history, const struct history_event *event);
 void history_note_primary(struct history *history,
                           uint64_t term); /* this node has begun to serve */

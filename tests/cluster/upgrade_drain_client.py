@@ -8,6 +8,7 @@ import re
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from conversations_client import encode
 from protocol_client import Client
@@ -64,6 +65,12 @@ def primary():
     return value("n1", "SELECT node_name FROM v$cluster_nodes WHERE role = 'primary'")
 
 
+def report_until_end(session, tool):
+    """One long statement follows the other."""
+    while tool.poll() is None:
+        session.expect("SELECT 'slept' FROM pg_sleep(2)", "slept SELECT 1 I")
+
+
 def waits():
     admin, last = Session("n1", "CREATE TABLE counter AS SELECT 0 AS n; CREATE TABLE log (node text)"), primary()
     for node in PORTS:
@@ -74,10 +81,12 @@ def waits():
                      "COPY counter TO STDOUT") for node in PORTS]
     temporary = [Session(node, "CREATE TEMP TABLE mine AS SELECT 1 AS n", "BEGIN", "UPDATE mine SET n = n + 1",
                          f"INSERT INTO log VALUES ('{node}')") for node in PORTS]
+    reporters = [Session(node) for node in PORTS]
     sleepers = [Session(node).begin("SELECT 'slept' FROM pg_sleep(12)") for node in PORTS]
     admin.expect("UPDATE counter SET n = 1", "UPDATE 1 I")
     wait_for(last, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {dumps[0].pid}", "1")
     tool = change_version()
+    reports = [ThreadPoolExecutor().submit(report_until_end, session, tool) for session in reporters]
     for line in tool.stderr:
         found = re.match(r"waiting up to \d+ s on (\w+) for \d+ sessions?; pid \d+ has been at work for \d+ s", line)
         assert found or "healthy" in line, line
@@ -88,6 +97,8 @@ def waits():
             for reader in [snapshots.pop(node)] + (dumps if node == last else []):
                 reader.expect("SELECT n FROM counter; COMMIT", "0 SELECT 1 COMMIT I")
     assert tool.wait() == 0 and not snapshots
+    for report in reports:
+        report.result()
     for session in sleepers:
         session.gets("slept SELECT 1 I")
     for session in temporary:
@@ -120,7 +131,8 @@ def unrepeatable(node):
              "BEGIN INSERT 0 1 COMMIT ERROR 57014 I"),
             (Session(node).expect("COPY once FROM STDIN", "copy").begin("|d lost"), "|d lost|c", "ERROR 57014 I"),
             (Session(node).expect("|P COPY once FROM STDIN|R|S", "copy"), "|d lost|c|S", "ERROR 57014 I"),
-            (Session(node).begin("|P INSERT INTO once VALUES ('lost')|R|H"), "|R|S", "INSERT 0 1 ERROR 57014 I"),
+            (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_{node}')|R|H"), "|R|S",
+             "INSERT 0 1 ERROR 57014 I"),
             (Session(node).begin("|P VALUES (1), (2)|R 1|H"), "|E|S", "1 ERROR 57014 I")]
 
 
@@ -137,7 +149,10 @@ def interrupts():
     for session, rest, wanted in lost:
         (session.begin(rest) if rest else session).gets(wanted)
         session.expect("SELECT pg_backend_pid()", f"{session.pid} SELECT 1 I")
-    admin.expect("SELECT count(*) || '/' || count(*) FILTER (WHERE name = 'lost') FROM once", "15/0 SELECT 1 I")
+    admin.expect("SELECT count(*) || '/' || count(*) FILTER (WHERE name ~ 'lost') FROM once", "15/0 SELECT 1 I")
+    for node in PORTS:
+        wait_for(node, "SELECT cost ~ '^connections kept: 1[2-9]; .* 4 ran again, 7 cancelled$' FROM v$cluster_history "
+                       f"WHERE kind = 'version' AND node_name = '{node}' ORDER BY event_time DESC LIMIT 1", "t")
 
 
 def stops():

@@ -78,6 +78,10 @@ def check_switchover():
     equal("the primary", old, page.tiles()["Primary"])
     page.wait("the lag", lambda: page.row("Nodes", "Node", here).get("Lag", "").endswith("s"), refresh=True)
     equal("the nodes", sorted(ports), [row["Node"].split()[0] for row in page.rows("Nodes")])
+    blocks = [start_session(f"BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT {text};")
+              for text in ("count(*) FROM pg_class", "count(*), clock_timestamp() FROM pg_class", "pg_advisory_xact_lock(1)")]
+    for block in blocks:
+        block.stdout.readline()
     for confirms in (False, True):
         page.choose(f"Make {here} the primary")
         page.wait("the check", lambda: "can take over" in page.text("dialog"))
@@ -91,6 +95,12 @@ def check_switchover():
         page.wait("the primary", lambda: sql("SELECT primary_name FROM v$cluster_status") == (here if confirms else old))
     page.wait("the new primary", lambda: page.tiles()["Primary"] == here, refresh=True)
     page.wait("the history", lambda: page.row("History", "Event", f"switchover from {old} by postgres"), refresh=True)
+    equal("the pause of writes", True, page.row("History", "Event", "switchover from")["Cost"].endswith("s pause"))
+    for block in blocks:
+        block.communicate("SELECT 1; COMMIT;", timeout=60)
+    page.wait("the failed transactions", lambda: page.row("History", "Event", "failed: 1 other answers, 1 not repeatable"), refresh=True)
+    equal("those that went on", True, f"{here} carried over 1 open transaction" in page.row("History", "Event", "failed:")["Event"])
+    screenshot("history")
 
 
 def make_data():
