@@ -378,7 +378,11 @@ catalog__type_id(struct sql_context *cx, uint32_t schema, const char *name,
     TRY(access_require_type(cx, shell, RIGHT_OWNER));
     TRY(table_lock(cx->txn, *id_out, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     TRY(catalog_refuse_changed(cx, shell->oid, catalog_seen_csn(cx)));
-    TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1));
+    struct ddl_log *log = cx->ddl_log;
+    cx->ddl_log = NULL; /* to an event trigger, nothing is dropped */
+    const enum status status = catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1);
+    cx->ddl_log = log;
+    TRY(status);
     TRY(catalog__drop_securable(cx, shell->oid));
     txn_next_command(cx->txn);
     return STATUS_OK;
