@@ -35,14 +35,21 @@ constant(struct arena *arena, const struct type *type, struct value value)
     return expr;
 }
 
-/* `owner` has the column's range. Above a grouping, the other columns are gone. */
+/* `owner` has the column's range. Above a grouping, the other columns are gone. The inner side
+ * of a loop gets them as parameters. */
 static bool
-can_read(const struct query *owner, const struct layout *layout, const struct expr *column,
+can_read(const struct planner *owner, const struct layout *layout, const struct expr *column,
          unsigned no)
 {
-    return column->column.level == 0 ? layout__find(layout, column->column.range_no, no) >= 0
-                                     : owner->kind == QUERY_SELECT && !owner->has_aggregates &&
-                                           owner->group_count == 0 && owner->having == NULL;
+    const struct query *query = owner->query;
+    const unsigned range_no = column->column.range_no;
+    if (column->column.level > 0) {
+        return query->kind == QUERY_SELECT && !query->has_aggregates &&
+               query->group_count == 0 && query->having == NULL;
+    }
+    return layout__find(layout, range_no, no) >= 0 ||
+           (owner->loop != NULL &&
+            layout__find(layout, range_no, column->column.column_no) < 0);
 }
 
 /* Follows a column that sub-queries pass on unchanged. Returns its table, and changes *no_io to
@@ -120,7 +127,7 @@ plan__measure_in_row(struct planner *pl, const struct expr *call, const struct l
         row[i].type = def->type;
         row[i].typmod = def->typmod;
         row[i].column.column_no = i;
-        if (def->dropped || (i != no && !can_read(owner, layout, column, i))) {
+        if (def->dropped || (i != no && !can_read(pl, layout, column, i))) {
             row[i] = *constant(arena, TYPE_BOOL, (struct value){.is_null = true});
         }
     }

@@ -30,7 +30,8 @@ DEFINE_ROWS_OF(stored_column_size, call->arg_count)
                                           .storage = modes[2 * i],
                                           .compression = modes[2 * i + 1]};
     }
-    form_store_row(call->arena, columns, count);
+    const bool is_tiny = form_is_untouched(call->arena, &columns[no]);
+    form_store_row(call->arena, is_tiny ? &columns[no] : columns, is_tiny ? 1 : count);
     out->i32 = (int32_t)MIN(columns[no].size, (size_t)INT32_MAX);
     arena_rewind(call->arena, mark);
     return waiter_report_work(call->diag);

@@ -1,12 +1,12 @@
-/* value_form.c: see postgres_form.h. Sizes are exact, except that of a jsonpath. So are the
- * bytes of texts, numbers, jsonb and arrays of them. Other types have similar bytes, which may
- * compress to another size.
+/* value_form.c: see postgres_form.h. Sizes are exact. So are the bytes of texts, numbers, jsonb
+ * and arrays of them. Other types have similar bytes, which may compress to another size.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func.h"
 #include "sql/func/system/postgres_form.h"
 #include "sql/types/array.h"
 #include "sql/types/inet.h"
 #include "sql/types/json.h"
+#include "sql/types/jsonpath.h"
 #include "sql/types/numeric.h"
 #include "sql/types/record.h"
 #include "sql/types/span.h"
@@ -322,6 +322,53 @@ add_tsquery(const struct form *f, struct slice bytes)
     }
 }
 
+/* An item has its kind, the offset of the next step, its own content, and an offset for each
+ * operand. The operands follow. */
+static void
+add_path(const struct form *f, const struct path_item *item)
+{
+    for (; item != NULL; item = item->next) {
+        const enum path_kind kind = item->kind;
+        const bool has_text = kind == PATH_STRING || kind == PATH_VARIABLE ||
+                              kind == PATH_KEY || kind == PATH_LIKE_REGEX;
+        const bool is_datetime =
+            kind == PATH_METHOD && slice_equal(item->text, slice_from_text("datetime"));
+        const size_t word_count =
+            1U + has_text + (item->left != NULL || is_datetime) + (item->right != NULL) +
+            (kind == PATH_LIKE_REGEX) + (kind == PATH_DESCENDANTS ? 2U : 0U) +
+            (kind == PATH_ELEMENTS ? 1 + 2 * (size_t)item->subscript_count : 0);
+        buf_u8(f->out, (uint8_t)kind);
+        fill_to(f, form_padded(size_of(f), 'i') + word_count * WORD_BYTES);
+        struct value number;
+        if (has_text) {
+            buf_append(f->out, item->text.data, item->text.size);
+            buf_u8(f->out, 0);
+        } else if (kind == PATH_TRUE || kind == PATH_FALSE) {
+            buf_u8(f->out, kind == PATH_TRUE);
+        } else if (kind == PATH_NUMBER &&
+                   value_from_text(TYPE_NUMERIC, -1, item->text, f->arena, &number,
+                                   &(struct diag){0}) == STATUS_OK) {
+            form_append(f->out, f->arena, TYPE_NUMERIC, &number);
+        }
+        add_path(f, item->left);
+        add_path(f, item->right);
+        for (unsigned i = 0; i < item->subscript_count; i++) {
+            add_path(f, item->subscripts[i].from);
+            add_path(f, item->subscripts[i].to);
+        }
+    }
+}
+
+static void
+add_jsonpath(const struct form *f, struct slice text)
+{
+    struct path path;
+    add_word(f, 1); /* the version */
+    if (path_parse(text, f->arena, &path, &(struct diag){0}) == STATUS_OK) {
+        add_path(f, path.root);
+    }
+}
+
 static void
 add_content(const struct form *f, const struct type *type, struct slice bytes)
 {
@@ -338,6 +385,8 @@ add_content(const struct form *f, const struct type *type, struct slice bytes)
         add_numeric(f, bytes);
     } else if (type == TYPE_JSONB) {
         add_jsonb(f, bytes);
+    } else if (type == TYPE_JSONPATH) {
+        add_jsonpath(f, bytes);
     } else if (type == TYPE_TSVECTOR) {
         add_tsvector(f, bytes);
     } else if (type == TYPE_TSQUERY) {

@@ -11,6 +11,8 @@ SELECT pg_column_size(ROW()), pg_column_size(ROW(1, 'a')), pg_column_size(ROW(tr
 SELECT pg_column_size('10.0.0.1'::inet), pg_column_size('::/0'::cidr), pg_column_size('a:1,2 bcd ef:3'::tsvector), pg_column_size(''::tsvector);
 SELECT pg_column_size('empty'::int4range), pg_column_size(int8range(1, NULL)), pg_column_size(numrange(1.5, 20000)), pg_column_size('{}'::int4multirange),
   pg_column_size('{[1,2),[5,)}'::int8multirange), pg_column_size('{[1,2),[5,6.5)}'::nummultirange);
+SELECT p, pg_column_size(p::jsonpath) FROM (VALUES ('$'), ('strict $.a.bcd[*].*'), ('$[1, 2 to last].**{2}.size()'), ('-$.a + 1.5 * $var'), ('$.a.datetime()'),
+  ('$ ? (@.a like_regex "^x" flag "i" && !(@.b == true || exists (@.c)))'), ('($.a starts with "b") is unknown'), ('$.datetime("HH24") > null'), ('(-1).abs()')) v (p);
 -- A short value of a table has one byte for its length.
 CREATE DOMAIN label AS text;
 CREATE TYPE mood AS ENUM ('calm');
@@ -45,6 +47,7 @@ INSERT INTO wide VALUES (1, noise(1900), repeat('y', 120), NULL, NULL, NULL), (2
 SELECT id, pg_column_size(a), pg_column_size(b), pg_column_size(c), pg_column_size(e), pg_column_size(m) FROM wide ORDER BY id;
 SELECT sum(pg_column_size(b)), max((SELECT pg_column_size(w.m))) FROM wide w JOIN generate_series(-2000, 0) i ON i = id WHERE pg_column_size(a) > 200;
 SELECT pg_column_size(a) FROM wide WHERE id = 2100 GROUP BY a;
+SELECT n FROM wide, abs(pg_column_size(b)) n WHERE id = -1000;
 WITH w AS MATERIALIZED (SELECT b, a FROM wide WHERE id IN (1400, 2100, 70000) ORDER BY id LIMIT 5) SELECT pg_column_size(a), pg_column_size(b) FROM w;
 CREATE TABLE nested (id int, j jsonb, n numeric[], t text[], i int8[], h hstore, v tsvector);
 INSERT INTO nested SELECT n, jsonb_object_agg('key' || i, jsonb_build_array(i / -7.0, i % 2 = 0, NULL, words(i % 9))), array_agg(i % 5 * 1.5), array_agg(nullif(words(i % 7), '')),
