@@ -36,6 +36,8 @@ MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *
 
 /* Was a cast between dates and times computed while planning, in the session's time zone? */
 bool plan_has_zoned_constant(const struct plan *plan);
+/* Does it call random() in any order, because the session had no seed? */
+bool plan_ignores_seed(const struct plan *plan);
 
 /* Does it lock, and so read or change, this table? */
 bool plan_locks(const struct plan *plan, struct object_id table);

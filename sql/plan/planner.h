@@ -520,6 +520,8 @@ bool plan__order_calls(struct planner *pl, struct plan_node **root);
 /* ---- sequence_order.c: of a projection, aggregate, row lock or change with its input ---- */
 void plan__order_sequences(struct planner *pl, struct plan_node *node);
 bool plan__uses_sequence(const struct func *func);
+/* Gives px.is_seeded for a call of `func`, which may be NULL. */
+bool plan__note_random(struct planner *pl, const struct func *func);
 struct sequence_use plan__sequence_use(const struct plan_node *root); /* of all its operators */
 /* May a call in the operator's conditions, window or set-returning calls meet another one
  * there, or one in its input? */

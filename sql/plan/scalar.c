@@ -351,6 +351,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
         }
         px->is_volatile = px->func != NULL && px->func->volatility == VOLATILITY_VOLATILE;
         px->is_ordered = plan__note_call(pl, px->func);
+        px->is_seeded = plan__note_random(pl, px->func);
         px->is_safe = px->func != NULL && func_operator_name(px->func) != NULL;
         px->state_no = pl->plan->state_count++;
     }

@@ -24,6 +24,7 @@ struct px {
     enum physical physical;
     bool is_safe;     /* cannot fail and is cheap: may be evaluated on rows nobody asks for */
     bool is_volatile; /* two rows may differ though the arguments do not */
+    bool is_seeded;   /* a call of random() that continues the series of setseed() */
     bool is_ordered;  /* volatile, and must run row by row: call_order.c */
     bool of_executor; /* EXPR_PARAM */
     bool cast_explicit, negated;

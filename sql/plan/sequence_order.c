@@ -2,7 +2,8 @@
  *
  * Operators compute a batch at a time, so nextval('s') in a default would run for many rows
  * before currval('s') in RETURNING runs for the first. Where two calls may meet in a sequence,
- * rows pass one at a time. Calls on different sequences, and random(), keep their batches.
+ * rows pass one at a time. Calls on different sequences keep their batches. After setseed(),
+ * the series of random() counts as a sequence, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/trigger.h"
 #include "sql/plan/planner.h"
@@ -10,6 +11,10 @@
 /* Sets of sequences have one bit for all ids that are equal modulo 64. A false match costs only
  * time. */
 #define ANY_SEQUENCE UINT64_MAX
+#define RANDOM_SERIES UINT64_C(1)
+
+#define RANDOM_OID 1598U
+#define SETSEED_OID 1599U
 
 static bool
 meet(const struct sequence_use *a, const struct sequence_use *b)
@@ -23,12 +28,37 @@ plan__uses_sequence(const struct func *func)
     return (func->flags & (FUNC_WRITES | FUNC_READS_SEQUENCE)) != 0;
 }
 
+/* FROM is compiled first, so a setseed() there counts for the select list. */
+bool
+plan__note_random(struct planner *pl, const struct func *func)
+{
+    struct plan *plan = pl->plan;
+    plan->sets_seed |= func != NULL && func->oid == SETSEED_OID;
+    if (func == NULL || func->oid != RANDOM_OID) {
+        return false;
+    }
+    const bool is_seeded =
+        plan->sets_seed || (pl->cx->rng_is_seeded != NULL && *pl->cx->rng_is_seeded);
+    plan->sequence_count += is_seeded;
+    plan->ignores_seed |= !is_seeded;
+    return is_seeded;
+}
+
+bool
+plan_ignores_seed(const struct plan *plan)
+{
+    return plan->ignores_seed;
+}
+
 /* Of the call itself, without its arguments. A volatile sub-query may use any sequence. */
 static struct sequence_use
 use_of_call(const struct px *px)
 {
     if (px->subplan != NULL) {
         return (struct sequence_use){.used = ANY_SEQUENCE, .moved = ANY_SEQUENCE};
+    }
+    if (px->is_seeded) {
+        return (struct sequence_use){.used = RANDOM_SERIES, .moved = RANDOM_SERIES};
     }
     if (px->kind != EXPR_FUNC || !plan__uses_sequence(px->func)) {
         return (struct sequence_use){0};

@@ -79,6 +79,7 @@ unit_stands(const struct sql_session *session, const struct plan_unit *unit,
     return !unit->is_discarded && catalog_number(unit->catalog) == catalog_number(catalog) &&
            is_for_role(unit, &session->cx) &&
            unit->index_changes == store_index_changes(session->cx.store) &&
+           !(session->rng_is_seeded && plan_ignores_seed(unit->plan)) &&
            unit->meaning_changes + ignored == session->settings.meaning_changes;
 }
 
