@@ -46,6 +46,7 @@ struct waiter {
     void (*breathe)(struct waiter *waiter); /* NULL, or: a statement has run for a while */
     void *owner;                            /* for the hooks */
     struct side_calls *side_calls;          /* NULL: none; see side_call.h */
+    struct core_pool *core_pool;            /* NULL: none; see core_pool.h */
     struct progress *progress;              /* NULL: nobody watches; see progress.h */
 };
 

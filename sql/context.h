@@ -61,6 +61,13 @@ struct disabled_methods {
     bool seq_scan, index_scan, index_only_scan, bitmap_scan, partition_pruning;
 };
 
+/* The settings of parallel scans (sql/exec/gather.h). */
+struct parallel_limits {
+    unsigned worker_count; /* for one scan, beside the session's own thread */
+    uint64_t table_bytes;  /* a smaller table is scanned by one thread */
+    bool is_forced;        /* workers start although no core is idle */
+};
+
 struct sql_context {
     struct sql_engine *engine;
     struct sql_session *session;
@@ -107,6 +114,7 @@ struct sql_context {
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
     const struct disabled_methods *disabled; /* as they are now; NULL: none */
+    const struct parallel_limits *parallel;  /* as they are now; NULL: no parallel scans */
     const bool *is_replica; /* session_replication_role, as it is now; NULL: origin */
     const struct trigger_call *trigger; /* whose function runs this statement itself; or NULL */
     unsigned trigger_depth;             /* how many triggers are running */

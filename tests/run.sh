@@ -227,6 +227,7 @@ stage_asan() {
     start 'build-asan/sql' env RUSTYDB_BIN=build-asan/bin tests/sql/run.sh
     start 'build-asan/simulation' timeout 900 build-asan/tests/sim_test --runs 10 --seconds 10 --no-proof --jobs 1
     process_test build-asan protocol
+    process_test build-asan parallel_scans
     process_test build-asan kill_primary --rounds 1
     fuzz_programs build-asan 5
     unit_programs build-asan
@@ -240,6 +241,7 @@ stage_tsan() { # unit tests: of the layers that have threads of their own
     # The simulator lets one thread run at a time, which orders all accesses. One run checks that it does.
     start 'build-tsan/simulation' timeout 900 build-tsan/tests/sim_test --runs 1 --seconds 5 --no-proof --jobs 1
     process_test build-tsan switchover
+    process_test build-tsan parallel_scans
     process_test build-tsan kill_primary --rounds 1
     unset TSAN_OPTIONS
     unit_programs build-tsan starts_threads

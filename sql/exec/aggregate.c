@@ -13,9 +13,11 @@
  * A group's states lie behind one another in one block; an aggregate is fed a batch at a time
  * with the states of each row's group.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/gather.h"
 #include "sql/exec/scan.h"
 #include "sql/exec/spill.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #define LATE_SHARE 16 /* of work_mem, for the states of one batch of results */
@@ -33,6 +35,7 @@ struct aggregate_node {
     bool is_full;           /* no new groups */
     struct row_split split; /* input columns and keys of rows that were put off */
     struct scratch input;
+    uint64_t row_count; /* taken since aggregate__take_part() */
     void *batch_states[BATCH_ROWS_MAX];
     uint32_t batch_groups[BATCH_ROWS_MAX];
 };
@@ -144,6 +147,16 @@ add_group(struct aggregate_node *agg)
     return STATUS_OK;
 }
 
+static enum status
+find_or_add_groups(struct aggregate_node *agg, const struct hashed_keys *keys)
+{
+    TRY(row_hash__find_or_add(&agg->hash, &agg->groups, keys, agg->batch_groups, NULL));
+    while (agg->state_count < agg->groups.count) {
+        TRY(add_group(agg));
+    }
+    return STATUS_OK;
+}
+
 /* Groups of the rows, by `keys`. Rows whose group has no place any more are put off. What is
  * left of the batch is *in_out. */
 static enum status
@@ -160,11 +173,7 @@ find_groups(struct aggregate_node *agg, const struct batch **in_out, const struc
     }
     struct hashed_keys hashed = hashed_keys__make(keys, keys_count, in->row_count, hashes);
     if (!agg->is_full) {
-        TRY(row_hash__find_or_add(&agg->hash, &agg->groups, &hashed, agg->batch_groups, NULL));
-        while (agg->state_count < agg->groups.count) {
-            TRY(add_group(agg));
-        }
-        return STATUS_OK;
+        return find_or_add_groups(agg, &hashed);
     }
     TRY(row_hash__find(&agg->hash, &agg->groups, &hashed, agg->batch_groups));
     for (unsigned i = 0; i < in->row_count; i++) {
@@ -359,6 +368,38 @@ take_batch(struct aggregate_node *agg, const struct batch *in)
     return plan->aggregate.set_count > 0 ? STATUS_OK : take_rows(agg, in, keys);
 }
 
+/* Takes a batch of aggregate__states(). Its groups get a place also if memory has become full
+ * meanwhile: the gather gives no states once a row may have been put off. */
+static enum status
+take_states(struct aggregate_node *agg, const struct batch *in)
+{
+    const struct plan_node *plan = agg->node.plan;
+    const unsigned keys_count = key_count(plan);
+    uint8_t *const *parts = in->columns[keys_count].data;
+    uint64_t hashes[BATCH_ROWS_MAX];
+    agg->batch_groups[0] = 0;
+    if (keys_count > 0) {
+        struct hashed_keys keys =
+            hashed_keys__make(in->columns, keys_count, in->row_count, hashes);
+        TRY(find_or_add_groups(agg, &keys));
+    }
+    for (unsigned no = 0; no < plan->aggregate.aggregate_count; no++) {
+        const struct plan_aggregate *one = &plan->aggregate.aggregates[no];
+        struct func_call call = {.cx = agg->node.ex->cx,
+                                 .arena = &agg->input.arena,
+                                 .diag = agg->node.ex->cx->diag,
+                                 .result_type = one->type,
+                                 .typmod = -1,
+                                 .state_arena = &agg->arena,
+                                 .aggregate = one->aggregate};
+        void **states = states_of(agg, one, agg->batch_groups, in->row_count);
+        for (unsigned i = 0; i < in->row_count; i++) {
+            TRY(one->aggregate->combine(&call, states[i], parts[i] + one->state_offset));
+        }
+    }
+    return waiter_report_work(agg->node.ex->cx->diag);
+}
+
 static void
 note_memory(struct aggregate_node *agg)
 {
@@ -391,12 +432,49 @@ build(struct aggregate_node *agg)
         }
         TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
         scratch__reset(&agg->input);
-        TRY(take_batch(agg, in));
+        TRY(gather__gave_states(node->left) ? take_states(agg, in) : take_batch(agg, in));
+        agg->row_count += in->row_count;
         TRY(check_memory(agg));
         note_memory(agg);
     }
     agg->built = true;
     return finish_input(agg);
+}
+
+enum status
+aggregate__take_part(struct node *node, uint64_t *row_count_out, struct arena *states)
+{
+    struct aggregate_node *agg = (struct aggregate_node *)node;
+    forget_groups(agg);
+    agg->row_count = 0;
+    TRY(build(agg));
+    *row_count_out = agg->row_count;
+    *states = agg->arena;
+    arena_init(&agg->arena);
+    return STATUS_OK;
+}
+
+struct batch *
+aggregate__states(struct node *node)
+{
+    struct aggregate_node *agg = (struct aggregate_node *)node;
+    const unsigned keys_count = key_count(node->plan);
+    scratch__reset(&node->scratch);
+    struct batch *out = arena_new(&node->scratch.arena, struct batch);
+    out->row_count = MIN(agg->state_count - agg->next_group, BATCH_ROWS_MAX);
+    if (out->row_count == 0) {
+        return NULL;
+    }
+    out->column_count = keys_count + 1;
+    out->columns = arena_array(&node->scratch.arena, struct vector, out->column_count);
+    for (unsigned i = 0; i < keys_count; i++) {
+        rows__window(&agg->groups, i, agg->next_group, &out->columns[i]);
+    }
+    static_assert(sizeof(*agg->states) == sizeof(int64_t), "an address fits a bigint");
+    out->columns[keys_count] =
+        (struct vector){.type = TYPE_INT8, .data = agg->states + agg->next_group};
+    agg->next_group += out->row_count;
+    return out;
 }
 
 static enum status
@@ -548,7 +626,10 @@ aggregate_next(struct node *node, struct batch **batch_out)
 {
     struct aggregate_node *agg = (struct aggregate_node *)node;
     if (!agg->built) {
-        TRY(build(agg));
+        gather__drain(node->left, &(struct gather_groups){node->plan, &agg->is_full});
+        enum status status = build(agg);
+        gather__end_drain(node->left);
+        TRY(status);
     }
     bool any = false;
     while (!any) {

@@ -6,7 +6,8 @@
  *           allocating.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/inheritance.h"
-#include "sql/exec/exec_internal.h"
+#include "sql/exec/gather.h"
+#include "sql/exec/pipeline.h"
 #include "sql/host.h"
 #include "storage/txn/snapshot.h"
 
@@ -58,8 +59,24 @@ exec__ops_of(enum plan_kind kind)
     return ops[kind];
 }
 
-enum status
-exec__open_node(struct execution *ex, const struct plan_node *plan, struct node **node_out)
+struct node *
+exec__make_node(struct execution *ex, const struct plan_node *plan, const struct node_ops *ops)
+{
+    struct node *node = arena_zalloc(&ex->arena, ops->size);
+    node->ops = ops;
+    node->plan = plan;
+    node->ex = ex;
+    node->bound = ROWS_UNBOUNDED;
+    node->out.column_count = plan->column_count;
+    node->out.columns = arena_array(&ex->arena, struct vector, MAX(plan->column_count, 1U));
+    node->older = ex->newest;
+    ex->newest = node;
+    return node;
+}
+
+static enum status
+open_operator(struct execution *ex, const struct plan_node *plan, bool is_in_pipeline,
+              struct node **node_out)
 {
     TRY(thread_check_stack(ex->cx->diag));
     bool changes =
@@ -69,23 +86,30 @@ exec__open_node(struct execution *ex, const struct plan_node *plan, struct node 
         : plan->kind == PLAN_VIEW_SCAN && plan->scan.table->is_transition
             ? &exec__transition_scan_ops
             : exec__ops_of(plan->kind);
-    struct node *node = arena_zalloc(&ex->arena, ops->size);
+    struct node *node = exec__make_node(ex, plan, ops);
     *node_out = node;
-    node->ops = ops;
-    node->plan = plan;
-    node->ex = ex;
-    node->bound = ROWS_UNBOUNDED;
-    node->out.column_count = plan->column_count;
-    node->out.columns = arena_array(&ex->arena, struct vector, MAX(plan->column_count, 1U));
-    node->older = ex->newest;
-    ex->newest = node;
     if (plan->left != NULL) {
-        TRY(exec__open_node(ex, plan->left, &node->left));
+        TRY(is_in_pipeline ? open_operator(ex, plan->left, true, &node->left)
+                           : exec__open_node(ex, plan->left, &node->left));
     }
     if (plan->right != NULL) {
         TRY(exec__open_node(ex, plan->right, &node->right));
     }
     return ops->open == NULL ? STATUS_OK : ops->open(node);
+}
+
+enum status
+exec__open_in_pipeline(struct execution *ex, const struct plan_node *plan,
+                       struct node **node_out)
+{
+    return open_operator(ex, plan, true, node_out);
+}
+
+enum status
+exec__open_node(struct execution *ex, const struct plan_node *plan, struct node **node_out)
+{
+    return pipeline__is_worth_sharing(ex, plan) ? gather__open(ex, plan, node_out)
+                                                : open_operator(ex, plan, false, node_out);
 }
 
 void
@@ -240,6 +264,9 @@ execution_next(struct execution *ex, struct batch **batch_out)
 enum status
 exec__next_measured(struct node *node, struct batch **batch_out)
 {
+    if (node->ops == &exec__gather_ops) { /* it is no operator of the plan */
+        return node->ops->next(node, batch_out);
+    }
     struct plan_counts *counts = &node->ex->counts[node->plan->no];
     struct page_counts before = pages_counts_of_thread();
     int64_t begin_ns = clock_monotonic_ns(node->ex->clock);

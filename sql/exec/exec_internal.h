@@ -38,6 +38,10 @@ struct node_ops {
     MUST_CHECK enum status (*next)(struct node *node, struct batch **batch_out);
     void (*stop)(struct node *node);  /* gives pins and scans back; NULL: has none */
     void (*close)(struct node *node); /* frees what it allocated; NULL: nothing */
+    /* For joins in a pipeline (gather.h); NULL in other operators. */
+    bool (*is_built)(const struct node *node); /* what it keeps of `right` is all in memory */
+    void (*borrow)(struct node *node, const struct node *model); /* that, in a clone */
+    void (*resume)(struct node *node); /* `left` has ended, and now has more rows */
 };
 
 struct node {
@@ -52,6 +56,7 @@ struct node {
     unsigned expected; /* rows that the next batch of an index scan should have; 0: any */
     bool has_begun;    /* since it was started; only kept while the run is measured */
     bool has_failed;   /* at a row behind its last batch: the next call reports `failure` */
+    bool is_shared;    /* clones read what it has built, so that stays when `left` ends */
     struct diag *failure;
 };
 
@@ -88,6 +93,7 @@ struct execution {
     uint64_t run_no;          /* what was kept from an older run is void */
     uint64_t memory_used;     /* by rows kept, of all operators */
     bool has_spilled;         /* an operator has made a temporary file */
+    bool is_clone;            /* of a pipeline, for a parallel worker */
 };
 
 /* ---- failing_row.c ---- */
@@ -102,12 +108,19 @@ MUST_CHECK enum status exec__report_failure(struct node *node);
 /* ---- exec.c ---- */
 MUST_CHECK enum status exec__open_node(struct execution *ex, const struct plan_node *plan,
                                        struct node **node_out);
+/* The same for a plan that is the upper end of a pipeline, or a part of one. */
+MUST_CHECK enum status exec__open_in_pipeline(struct execution *ex,
+                                              const struct plan_node *plan,
+                                              struct node **node_out);
+/* Only the struct: the caller gives it its inputs, and calls ops->open. */
+struct node *exec__make_node(struct execution *ex, const struct plan_node *plan,
+                             const struct node_ops *ops);
 static inline void
 exec__restart(struct node *node)
 {
     node->bound = ROWS_UNBOUNDED;
     node->expected = 0;
-    node->has_begun = node->has_failed = false;
+    node->has_begun = node->has_failed = node->is_shared = false;
     node->ops->restart(node);
 }
 /* The reader will probably stop after so many rows, so the first batches should be small. */
@@ -224,6 +237,8 @@ MUST_CHECK enum status px__eval_subplan(struct execution *ex, const struct px *p
                                         struct vector *out);
 void subplan__forget(struct subplan_state *state); /* results of an older run */
 void subplan__close(struct subplan_state *state);
+/* Lets a clone read the answers that the uncorrelated sub-queries of `model` have by now. */
+void subplan__borrow_answers(struct execution *clone, const struct execution *model);
 /* Elements of an array's text form as values of `type`, in `arena`. */
 MUST_CHECK enum status array__values(struct execution *ex, const struct type *type,
                                      struct slice text, struct arena *arena,

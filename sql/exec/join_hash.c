@@ -11,6 +11,7 @@
  * where most rows have one key, is joined in rounds: its left side is read again for each
  * memory full of its right side (join_input.c).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/gather.h"
 #include "sql/exec/join_input.h"
 
 #include <stdlib.h>
@@ -72,8 +73,10 @@ static void
 hash_join_close(struct node *node)
 {
     struct hash_join_node *join = (struct hash_join_node *)node;
-    rows__deinit(&join->rows);
-    row_hash__deinit(&join->hash);
+    if (node->right != NULL) { /* else they are borrowed */
+        rows__deinit(&join->rows);
+        row_hash__deinit(&join->hash);
+    }
     join_input__deinit(&join->input);
     memory_free(join->right_matched);
 }
@@ -152,6 +155,21 @@ keeps_right_order(const struct node *node)
     return locks_rows(node->ex->plan) || node->plan->right->kind == PLAN_INDEX_SCAN;
 }
 
+static enum status
+fill_memory(struct hash_join_node *join, bool *full_out)
+{
+    const struct sql_context *cx = join->node.ex->cx;
+    while (!*full_out) {
+        TRY(txn_check(cx->txn, cx->diag));
+        TRY(join_input__next_right(&join->input));
+        if (join->input.right.row_count == 0) {
+            break;
+        }
+        TRY(keep_right(join, full_out));
+    }
+    return STATUS_OK;
+}
+
 /* *split_out: there are parts now, and nothing in memory. */
 static enum status
 build(struct hash_join_node *join, bool *split_out)
@@ -159,14 +177,10 @@ build(struct hash_join_node *join, bool *split_out)
     struct node *node = &join->node;
     bool full = false;
     *split_out = false;
-    while (!full) {
-        TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
-        TRY(join_input__next_right(&join->input));
-        if (join->input.right.row_count == 0) {
-            break;
-        }
-        TRY(keep_right(join, &full));
-    }
+    gather__drain(node->right, NULL);
+    enum status status = fill_memory(join, &full);
+    gather__end_drain(node->right);
+    TRY(status);
     if (full && join_input__can_split(&join->input)) {
         *split_out = true;
         return split(join);
@@ -375,7 +389,9 @@ probe(struct hash_join_node *join)
     if (!join->has_left) {
         TRY(next_left(join));
         if (!join->has_left) {
-            join->state = node->plan->join.kind == JOIN_FULL ? HASH_REST : HASH_PART;
+            join->state = node->is_shared                      ? HASH_ENDED
+                          : node->plan->join.kind == JOIN_FULL ? HASH_REST
+                                                               : HASH_PART;
             return STATUS_OK;
         }
         TRY(begin_left(join));
@@ -486,8 +502,33 @@ hash_join_next(struct node *node, struct batch **batch_out)
     return STATUS_OK;
 }
 
+static bool
+hash_join_is_built(const struct node *node)
+{
+    const struct hash_join_node *join = (const struct hash_join_node *)node;
+    return join->state == HASH_PROBE && !join_input__is_on_part(&join->input);
+}
+
+static void
+hash_join_borrow(struct node *node, const struct node *model)
+{
+    struct hash_join_node *join = (struct hash_join_node *)node;
+    join->rows = ((const struct hash_join_node *)model)->rows;
+    join->hash = ((const struct hash_join_node *)model)->hash;
+    join->rows.ex = node->ex;
+}
+
+static void
+hash_join_resume(struct node *node)
+{
+    ((struct hash_join_node *)node)->state = HASH_PROBE;
+}
+
 const struct node_ops exec__hash_join_ops = {.size = sizeof(struct hash_join_node),
                                              .open = hash_join_open,
                                              .restart = hash_join_restart,
                                              .next = hash_join_next,
-                                             .close = hash_join_close};
+                                             .close = hash_join_close,
+                                             .is_built = hash_join_is_built,
+                                             .borrow = hash_join_borrow,
+                                             .resume = hash_join_resume};

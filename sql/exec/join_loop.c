@@ -43,7 +43,9 @@ static void
 nest_loop_close(struct node *node)
 {
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
-    rows__deinit(&loop->inner);
+    if (node->right != NULL) { /* else they are borrowed */
+        rows__deinit(&loop->inner);
+    }
     merge_cursor__deinit(&loop->merge);
     scratch__deinit(&loop->outer_scratch);
     scratch__deinit(&loop->pair_scratch);
@@ -384,8 +386,32 @@ nest_loop_next(struct node *node, struct batch **batch_out)
     return STATUS_OK;
 }
 
+static bool
+nest_loop_is_built(const struct node *node)
+{
+    return node->plan->join.depends || ((const struct nest_loop_node *)node)->kept;
+}
+
+static void
+nest_loop_borrow(struct node *node, const struct node *model)
+{
+    struct nest_loop_node *loop = (struct nest_loop_node *)node;
+    loop->inner = ((const struct nest_loop_node *)model)->inner;
+    loop->inner.ex = node->ex;
+    loop->kept = true;
+}
+
+static void
+nest_loop_resume(struct node *node)
+{
+    ((struct nest_loop_node *)node)->ended = false;
+}
+
 const struct node_ops exec__nest_loop_ops = {.size = sizeof(struct nest_loop_node),
                                              .open = nest_loop_open,
                                              .restart = nest_loop_restart,
                                              .next = nest_loop_next,
-                                             .close = nest_loop_close};
+                                             .close = nest_loop_close,
+                                             .is_built = nest_loop_is_built,
+                                             .borrow = nest_loop_borrow,
+                                             .resume = nest_loop_resume};

@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/exec/advice.h"
+#include "sql/exec/gather.h"
 #include "sql/exec/system_columns.h"
 
 #define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
@@ -239,6 +240,8 @@ struct seq_scan_node {
     unsigned view_count, next_view;
     unsigned target; /* rows wanted in a batch: few at first, LIMIT may stop us */
     struct advised_scan advised;
+    struct node *gather;         /* above its pipeline; NULL: none */
+    struct seq_scan_node *model; /* of a clone, which gets its counts; else NULL */
     bool ended;
 };
 
@@ -255,6 +258,10 @@ static void
 seq_scan_stop(struct node *node)
 {
     struct seq_scan_node *scan = (struct seq_scan_node *)node;
+    if (scan->model != NULL) {
+        scan->model->advised.rows_read += scan->advised.rows_read;
+        scan->model->advised.rows_kept += scan->advised.rows_kept;
+    }
     advice_end_scan(&scan->advised, node->plan->scan.table->id, &node->plan->scan.wanted);
     table_scan_close(scan->scan);
     scan->scan = NULL;
@@ -378,6 +385,9 @@ seq_scan_next(struct node *node, struct batch **batch_out)
             scan->advised.writer = is_advised ? ex->cx->advice : NULL;
             scan->advised.start_us = ex->cx->statement_start_us;
         }
+        if (scan->gather != NULL) {
+            gather__offer(scan->gather);
+        }
         scratch__reset(&node->scratch);
         TRY(seq_scan_fill(scan));
         scan->advised.rows_read += node->out.row_count;
@@ -386,10 +396,45 @@ seq_scan_next(struct node *node, struct batch **batch_out)
     }
     if (any) {
         *batch_out = &node->out;
-    } else {
+    } else if (!node->is_shared) {
         seq_scan_stop(node);
     }
     return STATUS_OK;
+}
+
+void
+seq_scan__set_gather(struct node *node, struct node *gather)
+{
+    ((struct seq_scan_node *)node)->gather = gather;
+}
+
+struct table_scan *
+seq_scan__table_scan(const struct node *node)
+{
+    return ((const struct seq_scan_node *)node)->scan;
+}
+
+uint64_t
+seq_scan__rows_read(const struct node *node)
+{
+    return ((const struct seq_scan_node *)node)->advised.rows_read;
+}
+
+void
+seq_scan__open_beside(struct node *node, struct node *model)
+{
+    struct seq_scan_node *scan = (struct seq_scan_node *)node;
+    scan->model = (struct seq_scan_node *)model;
+    scan->scan = table_scan_open_beside(scan->model->scan, node->ex->cx->txn);
+    scan->target = BATCH_ROWS_MAX;
+}
+
+void
+seq_scan__resume(struct node *node, struct page_range pages)
+{
+    struct seq_scan_node *scan = (struct seq_scan_node *)node;
+    table_scan_set_pages(scan->scan, pages);
+    scan->ended = false;
 }
 
 const struct node_ops exec__seq_scan_ops = {.size = sizeof(struct seq_scan_node),

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sql/exec/exec_internal.h"
+#include "storage/heap/scan_pages.h"
 
 #define PAGE_ROWS_MAX 512U   /* that a scan takes from a page at a time */
 #define SEARCH_ROWS_MAX 128U /* ids in a batch for a GIN_FETCH */
@@ -62,3 +63,11 @@ MUST_CHECK enum status decoder__filter_long(struct decoder *decoder, struct node
 /* The values of the list in the bounds of the node's scan, in the node's scratch. */
 MUST_CHECK enum status scan__list_values(struct node *node, const struct type **type_out,
                                          struct value **values_out, unsigned *count_out);
+
+/* ---- a sequential scan at the bottom of a pipeline (gather.h) ---- */
+void seq_scan__set_gather(struct node *node, struct node *gather);
+struct table_scan *seq_scan__table_scan(const struct node *node); /* NULL unless it runs */
+uint64_t seq_scan__rows_read(const struct node *node);            /* before its filter */
+/* The scan of a clone, while that of its model runs. */
+void seq_scan__open_beside(struct node *node, struct node *model);
+void seq_scan__resume(struct node *node, struct page_range pages);

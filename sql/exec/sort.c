@@ -1,5 +1,6 @@
 /* sort.c: ORDER BY; with a bound only the first rows are kept (top-N).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/gather.h"
 #include "sql/exec/spill.h"
 
 struct sort_node {
@@ -99,7 +100,10 @@ sort_next(struct node *node, struct batch **batch_out)
 {
     struct sort_node *sort = (struct sort_node *)node;
     if (!sort->sorted) {
-        TRY(build(sort));
+        gather__drain(node->left, NULL);
+        enum status status = build(sort);
+        gather__end_drain(node->left);
+        TRY(status);
     }
     scratch__reset(&node->scratch);
     struct arena *arena = &node->scratch.arena;

@@ -7,7 +7,8 @@
 
 struct subplan_state {
     struct node *root;
-    bool ran; /* the answer below is of this run */
+    bool is_constant; /* as the subplan */
+    bool ran;         /* the answer below is of this run */
     uint64_t run_no;
     struct arena arena; /* of kept answers */
     struct value answer;
@@ -18,7 +19,7 @@ struct subplan_state {
 void
 subplan__close(struct subplan_state *state)
 {
-    if (state != NULL) {
+    if (state != NULL && state->root != NULL) { /* else its answer is borrowed */
         arena_deinit(&state->arena);
         row_set__deinit(&state->rows);
     }
@@ -32,12 +33,32 @@ subplan__forget(struct subplan_state *state)
     }
 }
 
+void
+subplan__borrow_answers(struct execution *clone, const struct execution *model)
+{
+    for (unsigned no = 0; no < model->plan->subplan_count; no++) {
+        const struct subplan_state *from = model->subplans[no];
+        if (clone->subplans[no] == NULL && from != NULL && from->is_constant && from->ran &&
+            !from->rows.is_spilled) {
+            struct subplan_state *state = arena_new(&clone->arena, struct subplan_state);
+            *state = (struct subplan_state){
+                .ran = true, .answer = from->answer, .rows = from->rows, .kept_at = UINT64_MAX};
+            state->rows.ex = state->rows.rows.ex = clone;
+            clone->subplans[no] = state;
+        }
+    }
+}
+
 static enum status
 state_of(struct execution *ex, const struct subplan *subplan, struct subplan_state **state_out)
 {
     struct subplan_state **state = &ex->subplans[subplan->no];
     if (*state == NULL) {
+        if (ex->is_clone && subplan->is_constant) {
+            return STATUS_UNSUPPORTED; /* the model has no answer yet, and runs it itself */
+        }
         *state = arena_new(&ex->arena, struct subplan_state);
+        (*state)->is_constant = subplan->is_constant;
         TRY(exec__open_node(ex, subplan->root, &(*state)->root));
     }
     *state_out = *state;

@@ -48,7 +48,8 @@ typedef enum status (*func_fn)(struct func_call *call, const struct vector *args
 
 enum volatility { VOLATILITY_IMMUTABLE, VOLATILITY_STABLE, VOLATILITY_VOLATILE };
 
-/* Only volatile functions have flags. One without any is restricted and ordered. */
+/* All flags but the last are for volatile functions. One without any is restricted and
+ * ordered. */
 enum func_flag {
     FUNC_WRITES = 1 << 0,
     FUNC_READS_SEQUENCE = 1 << 1, /* the value that the session has drawn last */
@@ -64,6 +65,9 @@ enum func_flag {
     /* A block that calls it may be replayed: it takes no advisory lock, and a rollback leaves
      * nothing of it that could harm. */
     FUNC_REPEATS = 1 << 6,
+    /* It is stable, and reads only the text style and the start times of its context. So it may
+     * run in a parallel worker, as immutable functions may. */
+    FUNC_ANY_THREAD = 1 << 7,
 };
 /* A statement that calls a function with one of these runs on the primary. */
 #define FUNC_NEEDS_PRIMARY (FUNC_WRITES | FUNC_READS_SEQUENCE | FUNC_ON_PRIMARY)
@@ -152,6 +156,9 @@ struct aggregate {
     /* Takes out of `state` the rows that `part` was fed with. False: the result would not be
      * exact, and `state` is of no more use. May be NULL. */
     bool (*subtract)(void *state, const void *part);
+    /* Makes `state` exactly what it would be after the rows that `part` was fed with. May be
+     * NULL, as it is for sums of floats, which depend on the order of their additions. */
+    enum status (*combine)(struct func_call *call, void *state, const void *part);
 };
 
 /* A function that looks at the rows around: OVER (..). sql/exec computes them. */

@@ -32,6 +32,7 @@ static const struct operator_entry operators[] = {
 /* The flags as the rows spell them. */
 enum {
     NONE = 0,
+    ANY_THREAD = FUNC_ANY_THREAD,
     WRITES = FUNC_WRITES,
     READS_SEQUENCE = FUNC_READS_SEQUENCE,
     ON_PRIMARY = FUNC_ON_PRIMARY,

@@ -294,6 +294,9 @@ explain__details(struct explainer *e, const struct plan_node *top)
     if (counts != NULL && plan_node_is_index_only(node, &key_count)) {
         explain_number(e->out, "Heap Fetches", (double)counts[node->no].heap_fetches, 0);
     }
+    if (counts != NULL && counts[node->no].worker_count > 0) {
+        explain_number(e->out, "Workers Launched", counts[node->no].worker_count, 0);
+    }
     if (counts != NULL && e->options->buffers) {
         write_buffers(e, &counts[top->no].pages);
     }

@@ -59,6 +59,7 @@ struct plan_counts {
     int64_t start_ns, total_ns; /* until the first batch; in all. With what is below it */
     uint64_t rows_read;         /* by a scan of a table, before its filter */
     uint64_t heap_fetches;      /* of an index-only scan */
+    unsigned worker_count;      /* of a sequential scan: the most that ran beside its session */
     struct page_counts pages;   /* with what is below it */
 };
 struct explain_options {

@@ -169,6 +169,7 @@ fill_context(struct sql_session *session)
         .database_id = DATABASE_POSTGRES_OID,
         .search_path = &session->settings.search_path,
         .disabled = &session->settings.disabled,
+        .parallel = &session->settings.parallel,
         .is_replica = &session->settings.is_replica,
         .style = &session->settings.style,
     };

@@ -257,6 +257,22 @@ note_disabled_methods(struct settings *settings)
     settings->disabled = disabled;
 }
 
+/* An execution that is kept has decided by `is_forced` whether small tables are worth it. */
+static void
+note_parallel_limits(struct settings *settings)
+{
+    const bool is_forced = !is_off(settings, SETTING_FORCE_PARALLEL_MODE);
+    settings->meaning_changes += is_forced != settings->parallel.is_forced;
+    settings->parallel = (struct parallel_limits){
+        .worker_count =
+            (unsigned)MIN(number_of(settings, SETTING_MAX_PARALLEL_WORKERS_PER_GATHER),
+                          number_of(settings, SETTING_MAX_PARALLEL_WORKERS)),
+        .table_bytes = (uint64_t)number_of(settings, SETTING_MIN_PARALLEL_TABLE_SCAN_SIZE)
+                       << 13,
+        .is_forced = is_forced,
+    };
+}
+
 static void
 note_encoding(struct settings *settings)
 {
@@ -317,6 +333,7 @@ note_change(struct settings *settings)
     settings->change_count++;
     note_style(settings);
     note_disabled_methods(settings);
+    note_parallel_limits(settings);
 }
 
 static bool

@@ -84,6 +84,7 @@ struct settings {
     const struct encoding *client_encoding; /* NULL: it needs no conversion */
     bool refuses_escaped_quotes, warns_of_escapes;
     struct disabled_methods disabled;
+    struct parallel_limits parallel;
     bool read_only, says_uncommitted, serializable;
     bool repeatable_read;                  /* also under SERIALIZABLE */
     bool tracks_plpgsql, tracks_sql;       /* track_functions */

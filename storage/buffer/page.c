@@ -202,6 +202,13 @@ pages_counts_of_thread(void)
     return thread_counts;
 }
 
+void
+pages_count_for_thread(struct page_counts counts)
+{
+    thread_counts.hits += counts.hits;
+    thread_counts.reads += counts.reads;
+}
+
 /* Which file and what it belongs to: for who has to look at the disk. */
 static void
 say_where(struct pages *pages, struct page_identity identity, uint32_t slot, struct diag *diag)

@@ -6,6 +6,7 @@
 #include "base/wait.h"
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/scan_pages.h"
 #include "storage/heap/scan_value.h"
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
@@ -40,21 +41,15 @@ no_table(struct diag *diag, struct object_id table)
                      "table %u does not exist for this snapshot", table.v);
 }
 
-enum status
-table_scan_open(struct txn *txn, struct object_id table, struct table_scan **scan_out,
-                struct diag *diag)
+static struct table_scan *
+open_scan(struct txn *txn, struct generation *generation)
 {
-    *scan_out = NULL;
-    const struct table_view *view = objects_table_read(txn, table);
-    if (view == NULL) {
-        return no_table(diag, table);
-    }
     struct store *store = txn_store(txn);
     size_t rows = heap_page_rows_max(pages_page_size(store->pages));
     struct table_scan *scan = malloc(sizeof(*scan) + rows * sizeof(scan->found[0]));
     ASSERT(scan != NULL);
     *scan = (struct table_scan){.txn = txn,
-                                .generation = view->table,
+                                .generation = generation,
                                 .must_note = serial_is_watched(txn),
                                 .usage = usage_begin_scan(txn)};
     generation_pin(scan->generation);
@@ -64,8 +59,44 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
     if (scan->page_count > store->options.pool_pages / 4) {
         scan->pin_flags = PIN_SCAN;
     }
-    *scan_out = scan;
-    return STATUS_OK;
+    return scan;
+}
+
+enum status
+table_scan_open(struct txn *txn, struct object_id table, struct table_scan **scan_out,
+                struct diag *diag)
+{
+    const struct table_view *view = objects_table_read(txn, table);
+    *scan_out = view == NULL ? NULL : open_scan(txn, view->table);
+    return view == NULL ? no_table(diag, table) : STATUS_OK;
+}
+
+struct table_scan *
+table_scan_open_beside(const struct table_scan *scan, struct txn *reader)
+{
+    struct table_scan *own = open_scan(reader, scan->generation);
+    own->page_count = 0;
+    own->usage.scans = 0;
+    return own;
+}
+
+struct page_range
+table_scan_pages_left(const struct table_scan *scan)
+{
+    return (struct page_range){scan->next_page, scan->page_count};
+}
+
+size_t
+table_scan_page_bytes(const struct table_scan *scan)
+{
+    return scan->heap.page_size;
+}
+
+void
+table_scan_set_pages(struct table_scan *scan, struct page_range pages)
+{
+    scan->next_page = pages.first;
+    scan->page_count = pages.end;
 }
 
 unsigned

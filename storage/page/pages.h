@@ -147,6 +147,8 @@ struct page_counts {
     uint64_t hits, reads;
 };
 struct page_counts pages_counts_of_thread(void);
+/* Adds pages that another thread has pinned on behalf of this one. */
+void pages_count_for_thread(struct page_counts counts);
 
 /* Since the newest root. Vacuum changes pages without a log entry. */
 bool pages_have_changed(struct pages *pages);

@@ -13,6 +13,7 @@ ask() {
     psql -X -q -A -t -p "$1" >"$WORK/$1" 2>&1 <<SQL
 SET statement_timeout = '60s';
 SET work_mem = '64MB';
+SET max_parallel_workers_per_gather = 0;
 SELECT $server AS server \gset
 \setenv SERVER :server
 $2 \g /dev/null

@@ -616,6 +616,62 @@ numeric_sum_subtract(void *state, const void *part)
            !__builtin_sub_overflow(s->fixed, gone->fixed, &s->fixed);
 }
 
+/* ---- states of parallel workers ---- */
+
+static enum status
+count_combine(struct func_call *call, void *state, const void *part)
+{
+    UNUSED(call);
+    ((struct count_state *)state)->count += ((const struct count_state *)part)->count;
+    return STATUS_OK;
+}
+
+static enum status
+int_combine(struct func_call *call, void *state, const void *part)
+{
+    UNUSED(call);
+    struct int_state *s = state;
+    const struct int_state *more = part;
+    s->sum += more->sum;
+    s->count += more->count;
+    return STATUS_OK;
+}
+
+static enum status
+numeric_sum_combine(struct func_call *call, void *state, const void *part)
+{
+    struct numeric_state *s = state;
+    const struct numeric_state *more = part;
+    struct numeric n;
+    s->count += more->count;
+    s->nan_count += more->nan_count;
+    s->infinity_count += more->infinity_count;
+    s->minus_infinity_count += more->minus_infinity_count;
+    s->scale = MAX(s->scale, more->scale); /* only subtract() needs count_at_scale */
+    if (more->has_rest) {
+        numeric_decode(slice_make(more->rest.data, more->rest.size), call->arena, &n);
+        TRY(add_rest(call, s, &n));
+    }
+    __int128 sum;
+    if (!__builtin_add_overflow(s->fixed, more->fixed, &sum)) {
+        s->fixed = sum;
+        return STATUS_OK;
+    }
+    fixed_to_numeric(more->fixed, call->arena, &n);
+    return add_rest(call, s, &n);
+}
+
+/* For min() and its like: the result of some rows stands for these rows. */
+static enum status
+combine_as_row(struct func_call *call, void *state, const void *part)
+{
+    struct value value;
+    struct vector row;
+    TRY(call->aggregate->finish(call, part, &value));
+    vector_set_constant(&row, call->result_type, &value, call->arena);
+    return call->aggregate->update(call, &state, &row, 1);
+}
+
 /* ---- the table ---- */
 
 /* What follows from the type of the state. */
@@ -627,6 +683,10 @@ numeric_sum_subtract(void *state, const void *part)
 #define SUBTRACT(state) \
     _Generic(state, struct count_state *: count_subtract, struct int_state *: int_subtract, \
              struct numeric_state *: numeric_sum_subtract, default: NULL)
+#define COMBINE(state) \
+    _Generic(state, struct count_state *: count_combine, struct int_state *: int_combine, \
+             struct numeric_state *: numeric_sum_combine, struct bool_state *: combine_as_row, \
+             struct extreme_state *: combine_as_row, default: NULL)
 /* clang-format on */
 
 /* States begin as zeros; nothing more to do. */
@@ -650,6 +710,7 @@ init_nothing(void *state)
      .grows = GROWS((struct state_ *)NULL),                                                    \
      .preview = PREVIEW((struct state_ *)NULL),                                                \
      .subtract = SUBTRACT((struct state_ *)NULL),                                              \
+     .combine = COMBINE((struct state_ *)NULL),                                                \
      .update = update_,                                                                        \
      .finish = finish_},
 #define AGGREGATE(...) AGGREGATE_OF(PLAIN, __VA_ARGS__)

@@ -1,0 +1,207 @@
+/* pipeline.c: see pipeline.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/pipeline.h"
+
+/* A scan of fewer rows ends before a worker is awake. The gather looks at the real size. */
+#define SCAN_COST_MIN 2000.0
+
+static bool is_safe_plan(const struct plan_node *plan);
+
+/* Texts of object names need the catalog, and so do rows, whose fields may be anything. */
+static bool
+is_safe_type(const struct type *type)
+{
+    type = type_without_domain(type);
+    if (type->element_type != NULL) {
+        return is_safe_type(type->element_type);
+    }
+    return !type_is_named(type) && type->category != 'C' && type != TYPE_RECORD &&
+           (type->oid < CATALOG_OBJECT_ID_END || type->labels != NULL);
+}
+
+static bool
+is_safe_function(const struct func *func)
+{
+    return func->origin == NULL &&
+           (func->volatility == VOLATILITY_IMMUTABLE || (func->flags & FUNC_ANY_THREAD) != 0);
+}
+
+static bool
+is_safe_call(const struct px *px)
+{
+    const struct func *func = px->kind == EXPR_CAST ? px->cast.func : px->func;
+    if (px->kind != EXPR_CAST && func == NULL) {
+        return true;
+    }
+    bool is_safe = px->user_function == NULL && px->domain == NULL && is_safe_type(px->type) &&
+                   (func == NULL || is_safe_function(func));
+    for (unsigned i = 0; is_safe && i < px->arg_count; i++) {
+        is_safe = is_safe_type(px->args[i]->type);
+    }
+    /* Reading the text of a domain or an enum checks it against the catalog. */
+    const bool reads_text = px->kind == EXPR_CAST && px->cast.method == CAST_TEXT;
+    return is_safe && (!reads_text || px->type->oid < CATALOG_OBJECT_ID_END);
+}
+
+static bool is_safe_scalar(const struct px *px);
+
+static bool
+are_safe(struct px *const *list, unsigned count)
+{
+    bool all = true;
+    for (unsigned i = 0; all && i < count; i++) {
+        all = is_safe_scalar(list[i]);
+    }
+    return all;
+}
+
+static bool
+sets_are_safe(const struct param_set *sets, unsigned count)
+{
+    bool all = true;
+    for (unsigned i = 0; all && i < count; i++) {
+        all = is_safe_scalar(sets[i].px);
+    }
+    return all;
+}
+
+/* A clone never runs an uncorrelated sub-query, but borrows the answer. NULL is safe. */
+static bool
+is_safe_scalar(const struct px *px)
+{
+    if (px == NULL) {
+        return true;
+    }
+    const struct subplan *subplan = px->subplan;
+    return thread_check_stack(NULL) == STATUS_OK && !px->is_volatile && is_safe_call(px) &&
+           are_safe(px->args, px->arg_count) &&
+           (subplan == NULL || subplan->is_constant ||
+            (sets_are_safe(subplan->sets, subplan->set_count) && is_safe_plan(subplan->root)));
+}
+
+static bool
+is_safe_scan(const struct plan_node *plan)
+{
+    const struct table_def *table = plan->scan.table;
+    const struct index_bounds *bounds =
+        plan->kind == PLAN_INDEX_SCAN ? plan->scan.bounds : NULL;
+    bool is_safe = table->id.v >= CATALOG_OBJECT_ID_END && !object_is_temporary(table->id) &&
+                   table->as_of == NULL;
+    for (unsigned i = 0; is_safe && i < plan->column_count; i++) {
+        is_safe = plan->scan.columns[i].column_no != COLUMN_NO_TUPLE; /* of a row to change */
+    }
+    return is_safe && (bounds == NULL || (are_safe(bounds->equal, bounds->equal_count) &&
+                                          are_safe(bounds->low.values, bounds->low.count) &&
+                                          are_safe(bounds->high.values, bounds->high.count)));
+}
+
+static bool
+is_safe_join(const struct plan_node *plan)
+{
+    return !plan->join.is_paced && !plan_node_merges(plan) && is_safe_scalar(plan->join.on) &&
+           sets_are_safe(plan->join.sets, plan->join.set_count) &&
+           are_safe(plan->join.left_keys, plan->join.key_count) &&
+           are_safe(plan->join.right_keys, plan->join.key_count);
+}
+
+bool
+pipeline__may_aggregate(const struct plan_node *aggregate)
+{
+    bool may = aggregate->aggregate.set_count == 0 &&
+               are_safe(aggregate->aggregate.groups, aggregate->aggregate.group_count);
+    for (unsigned i = 0; may && i < aggregate->aggregate.aggregate_count; i++) {
+        const struct plan_aggregate *one = &aggregate->aggregate.aggregates[i];
+        may = one->aggregate != NULL && one->aggregate->combine != NULL && !one->distinct &&
+              one->order_count == 0 && are_safe(one->args, one->arg_count) &&
+              is_safe_scalar(one->filter);
+    }
+    return may;
+}
+
+static bool
+is_safe_sort(const struct plan_node *plan)
+{
+    bool all = true;
+    for (unsigned i = 0; all && i < plan->sort.key_count; i++) {
+        all = is_safe_scalar(plan->sort.keys[i].px);
+    }
+    return all;
+}
+
+/* Without its inputs. */
+static bool
+is_safe_operator(const struct plan_node *plan)
+{
+    if (!is_safe_scalar(plan->filter)) {
+        return false;
+    }
+    switch (plan->kind) {
+    case PLAN_RESULT:
+    case PLAN_FILTER:
+    case PLAN_DISTINCT:
+        return true;
+    case PLAN_SEQ_SCAN:
+    case PLAN_INDEX_SCAN:
+        return is_safe_scan(plan);
+    case PLAN_PROJECT:
+        return are_safe(plan->project.targets, plan->column_count);
+    case PLAN_NEST_LOOP:
+    case PLAN_HASH_JOIN:
+        return is_safe_join(plan);
+    case PLAN_AGGREGATE:
+        return pipeline__may_aggregate(plan);
+    case PLAN_SORT:
+        return is_safe_sort(plan);
+    case PLAN_LIMIT:
+        return is_safe_scalar(plan->limit.limit) && is_safe_scalar(plan->limit.offset);
+    default:
+        return false;
+    }
+}
+
+/* A plan that a clone runs whole, for each of its rows. NULL is safe. */
+static bool
+is_safe_plan(const struct plan_node *plan)
+{
+    return plan == NULL || (thread_check_stack(NULL) == STATUS_OK && is_safe_operator(plan) &&
+                            is_safe_plan(plan->left) && is_safe_plan(plan->right));
+}
+
+bool
+pipeline__keeps_right(const struct plan_node *join)
+{
+    return join->kind == PLAN_HASH_JOIN || !join->join.depends;
+}
+
+/* Does it turn each batch of its left side into rows, whatever has come before? */
+static bool
+streams(const struct plan_node *plan)
+{
+    switch (plan->kind) {
+    case PLAN_PROJECT:
+        return true;
+    case PLAN_FILTER:
+        return plan->filter != NULL && !plan->filters_once;
+    case PLAN_NEST_LOOP:
+    case PLAN_HASH_JOIN:
+        return plan->join.kind != JOIN_FULL;
+    default:
+        return false;
+    }
+}
+
+bool
+pipeline__is_worth_sharing(const struct execution *ex, const struct plan_node *top)
+{
+    const struct parallel_limits *limits = ex->cx->parallel;
+    const struct plan_node *scan = top;
+    while (streams(scan)) {
+        scan = scan->left;
+    }
+    bool is = scan->kind == PLAN_SEQ_SCAN && limits != NULL &&
+              (scan->cost >= SCAN_COST_MIN || limits->is_forced);
+    for (const struct plan_node *plan = top; is && plan != NULL; plan = plan->left) {
+        is = is_safe_operator(plan) &&
+             (plan->right == NULL || pipeline__keeps_right(plan) || is_safe_plan(plan->right));
+    }
+    return is;
+}

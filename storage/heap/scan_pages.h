@@ -1,0 +1,22 @@
+/* scan_pages.h: several scans that divide the pages of one table among them.
+ *
+ * Promises: scans of the same snapshot whose ranges cover the pages once return each row once.
+ *           No row moves to another page while the first of them is open.
+ * Thread:   each scan belongs to one thread at a time.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "storage/heap/table.h"
+
+struct page_range {
+    uint32_t first, end;
+};
+
+/* The pages that the scan has not begun to read. */
+struct page_range table_scan_pages_left(const struct table_scan *scan);
+size_t table_scan_page_bytes(const struct table_scan *scan);
+/* After the rows of the page in hand, the scan reads these pages and ends. */
+void table_scan_set_pages(struct table_scan *scan, struct page_range pages);
+/* A scan of the same rows for `reader` (storage/txn/reader.h), without any pages so far. The
+ * statistics count its rows, but no further scan. */
+struct table_scan *table_scan_open_beside(const struct table_scan *scan, struct txn *reader);
