@@ -165,6 +165,8 @@ equal "what a plain role reads" "work_mem 42501" "$(export PGUSER=plain
     echo "$(sql "$P" "SELECT name FROM rustydb_role_setting") $(sqlstate_of "$P" "TABLE rustydb_node_setting")")"
 must "$P" "CREATE OR REPLACE VIEW whole AS SELECT count(w) FROM w; ALTER TABLE w DROP a"
 wait_for 60 sql "$P" "INSERT INTO t VALUES ('a'); INSERT INTO parts VALUES ('a')" 2>/dev/null
+said=$(must "$P" "CREATE VIEW newer AS TABLE elder; CREATE TABLE younger () INHERITS (elder)" 2>&1)
+[[ $said == *'WARNING:  view "only_elder" will read the children'* && $said != *'"newer"'* ]] || fail "ONLY in a view of 0.6.0: $said"
 must "$P" "RESTORE SNAPSHOT early" 2>/dev/null
 equal "keys after the restore of a snapshot that lacks their table" "16 77|1" "$(own_keys)"
 must "$P" "CREATE DATABASE shop"
@@ -174,8 +176,6 @@ for name in postgres shop; do
 done
 equal "a large object from before" old "$(must "$P" "SELECT encode(lo_get(4710), 'escape')")"
 equal "a view of 0.6.0 keeps its type" oid "$(must "$P" "SELECT DISTINCT pg_typeof(datfrozenxid) FROM frozen")"
-said=$(must "$P" "CREATE VIEW newer AS TABLE elder; CREATE TABLE younger () INHERITS (elder)" 2>&1)
-[[ $said == *'WARNING:  view "only_elder" will read the children'* && $said != *'"newer"'* ]] || fail "ONLY in a view of 0.6.0: $said"
 equal "the age after finalize" 0 "$(must "$P" "SELECT max(age(datfrozenxid)) FROM pg_database")"
 equal "keys that differ in COLLATE, as 0.6.0 accepts them" 2 \
     "$(must "$P" "SELECT DISTINCT ON (a COLLATE \"C\") b FROM (VALUES ('x', 1), ('x', 2)) v (a, b) ORDER BY a, b DESC")"
