@@ -203,6 +203,16 @@ core_pool_task_is_idle(struct core_pool *pool, const struct core_task *task)
     return is_idle;
 }
 
+static void
+await_task(struct core_pool *pool, const struct core_task *task)
+{
+    mutex_lock(&pool->mu);
+    while (task->state != CORE_TASK_IDLE) {
+        cond_wait(&pool->ended, &pool->mu);
+    }
+    mutex_unlock(&pool->mu);
+}
+
 void
 core_pool_join(struct core_pool *pool, struct core_task *task)
 {
@@ -211,8 +221,62 @@ core_pool_join(struct core_pool *pool, struct core_task *task)
         list_remove(&task->link);
         make_idle(pool, task);
     }
-    while (task->state != CORE_TASK_IDLE) {
-        cond_wait(&pool->ended, &pool->mu);
-    }
     mutex_unlock(&pool->mu);
+    await_task(pool, task);
+}
+
+/* ---- steps ---- */
+
+struct stepping {
+    struct core_pool *pool;
+    const struct core_steps *steps;
+    _Atomic(size_t) next;
+};
+
+static bool
+take_step(struct stepping *stepping)
+{
+    const size_t no = atomic_fetch_add(&stepping->next, 1);
+    if (no < stepping->steps->count) {
+        stepping->steps->run(stepping->steps->arg, no);
+    }
+    return no < stepping->steps->count;
+}
+
+static void
+take_steps(void *arg)
+{
+    struct stepping *stepping = arg;
+    while (take_step(stepping) &&
+           (stepping->steps->is_forced || !core_pool_is_crowded(stepping->pool))) {
+    }
+}
+
+void
+core_pool_run_steps(struct core_pool *pool, const struct core_steps *steps)
+{
+    struct stepping stepping = {.pool = pool, .steps = steps};
+    const size_t useful =
+        steps->is_forced || steps->count == 0 ? steps->count : steps->count - 1;
+    const size_t wanted =
+        pool == NULL ? 0 : MIN(MIN(useful, steps->worker_count), pool->thread_capacity);
+    struct core_task *tasks = calloc(wanted + 1, sizeof(*tasks));
+    ASSERT(tasks != NULL);
+    size_t started = 0;
+    for (; started < wanted; started++) {
+        tasks[started] = (struct core_task){
+            .run = take_steps, .arg = &stepping, .is_forced = steps->is_forced};
+        if (!core_pool_start(pool, &tasks[started])) {
+            break;
+        }
+    }
+    if (steps->is_forced && started > 0) {
+        await_task(pool, &tasks[0]);
+    }
+    while (take_step(&stepping)) {
+    }
+    for (size_t i = 0; i < started; i++) {
+        core_pool_join(pool, &tasks[i]);
+    }
+    free(tasks);
 }

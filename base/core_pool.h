@@ -1,11 +1,11 @@
-/* core_pool.h: threads that lend idle processor cores to a long statement.
+/* core_pool.h: threads that lend idle processor cores to a long statement, or to apply.
  *
  * Promises: a task starts only while the machine has fewer runnable threads than cores, and the
  *           pool never runs more tasks than the process has cores beyond the first. A task asks
  *           core_pool_is_crowded() between short steps and returns if so. It runs with the
  *           memory account and the crash context of the thread that has started it.
- * Owns:     the threads, which start on demand. A node has one pool, which the waiters of its
- *           sessions point to.
+ * Owns:     the threads, which start on demand. A node has one pool, which its store and
+ *           the waiters of its sessions point to.
  * Thread:   any. One thread at a time starts and joins a given task.
  * See:      docs/adr/0109-parallel-scans.md
  * SPDX-License-Identifier: Apache-2.0 */
@@ -40,3 +40,15 @@ MUST_CHECK bool core_pool_start(struct core_pool *pool, struct core_task *task);
 bool core_pool_task_is_idle(struct core_pool *pool, const struct core_task *task);
 /* Makes the task idle: waits for its end if it runs, and drops it if no thread has taken it. */
 void core_pool_join(struct core_pool *pool, struct core_task *task);
+
+/* Work that consists of steps which may run at the same time. */
+struct core_steps {
+    void (*run)(void *arg, size_t no);
+    void *arg;
+    size_t count;
+    unsigned worker_count; /* at most */
+    bool is_forced;        /* the workers start in any case, and the caller only waits */
+};
+/* Runs each step once, the lower ones first, on this thread and on idle cores. `pool` may be
+ * NULL. */
+void core_pool_run_steps(struct core_pool *pool, const struct core_steps *steps);

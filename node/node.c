@@ -5,6 +5,7 @@
  * Down: the same backwards, with a checkpoint before the store closes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/node.h"
+#include "base/core_pool.h"
 #include "base/errors.h"
 #include "base/net.h"
 #include "base/release.h"
@@ -48,6 +49,7 @@
 #include "storage/buffer/pages_work.h"
 #include "storage/page/pages_versions.h"
 #include "storage/page/root_format.h"
+#include "storage/store_workers.h"
 
 #include <errno.h>
 #include <stdatomic.h>
@@ -247,6 +249,8 @@ open_store(struct node *node, struct diag *diag)
         repair_give_up(node->integrity, diag);
     }
     TRY(status);
+    store_set_apply_workers(node->services->store, node->services->core_pool,
+                            (unsigned)node->services->settings.storage_apply_workers);
     if (store_applied_commit_time_us(node->services->store) != 0) { /* else the log will tell */
         TRY(release_check_cluster(pages_versions(store_pages(node->services->store)).cluster,
                                   diag));
@@ -461,6 +465,7 @@ node_init(struct node *node, const struct node_world *world)
     services->is_simulated = world != NULL;
     services->env = world != NULL ? *world->env : env_of_machine();
     services->env.log = &services->log;
+    services->core_pool = services->is_simulated ? NULL : core_pool_new();
     services->started_ns = clock_monotonic_ns(services->env.clock);
     services->started_us = clock_wall_us(services->env.clock);
     arena_init(&services->arena);
@@ -554,6 +559,7 @@ node_free(struct node *node)
         cluster_close(services->cluster);
     }
     node__delete_modules(node);
+    core_pool_delete(services->core_pool);
     audit_close(services->audit);
     cipher_delete(services->env.cipher);
     link_locks_release(&node->link_locks);

@@ -50,7 +50,8 @@ void store_close(struct store *store);
 MUST_CHECK enum status store_apply(struct store *store, uint64_t index, uint64_t term,
                                    struct slice bytes, struct diag *diag);
 /* Before these entries are applied, in this order: asks the disk for pages that the first of
- * them will need. Returns how many entries that covered, at least one. Changes nothing. */
+ * them will need. Returns how many entries that covered, at least one. It may also apply
+ * their rows, which stay invisible until each entry has its turn. */
 unsigned store_prefetch(struct store *store, const struct slice *entries, unsigned count);
 uint64_t store_applied_index(struct store *store);
 uint64_t store_visible_csn(struct store *store); /* a snapshot taken now would have it */

@@ -3,7 +3,7 @@
  * An entry is applied in two halves. First the work that may need pages: effects of
  * transactions that this node did not run itself, under one fresh apply xid for the entry (its
  * records see each other and become visible together); of large ones most was applied when
- * their parts came (store_early.c). Readers see none of it. Then one step inside the gate moves
+ * their parts came (store_early.c), and of a backlog all (store_ahead.c). Readers see none of it. Then one step inside the gate moves
  * everything at once: xids to their CSN, hashes, row counts, gtid table, pending parts,
  * sequence marks, applied index. After that the visible CSN is published, then locks go, then
  * the sessions hear of it.
@@ -32,6 +32,7 @@ store__apply_init(struct store *store)
     store->apply = calloc(1, sizeof(*store->apply));
     ASSERT(store->apply != NULL);
     store->apply->into = &store->apply->entry;
+    store->apply->spread = spread_new();
 }
 
 void
@@ -42,6 +43,10 @@ store__apply_deinit(struct store *store)
         foreign_free(&a->early[i].foreign); /* in progress: undone at the next start */
     }
     free(a->early);
+    for (unsigned i = 0; i < AHEAD_ENTRIES_MAX; i++) {
+        foreign_free(&a->ahead[i].foreign);
+    }
+    spread_delete(a->spread);
     foreign_free(&a->entry);
     buf_deinit(&a->old);
     buf_deinit(&a->part);
@@ -102,7 +107,7 @@ prepare_txns(struct store *store, struct slice payload, struct diag *diag)
             GROW(a->mine, a->mine_count, a->mine_capacity);
             a->mine[a->mine_count++] = txn;
             store__take_messages(a, txn_changes(txn).messages);
-        } else {
+        } else if (!a->was_ahead) {
             TRY(store__apply_record(store, &record, diag));
         }
     }
@@ -164,7 +169,7 @@ reset(struct apply_scratch *a)
     a->commit_time_us = 0;
     a->cluster_version = 0;
     a->sequence_marks = slice_make(NULL, 0);
-    a->has_part = a->drops_part = a->new_term = false;
+    a->has_part = a->drops_part = a->new_term = a->was_ahead = false;
     ASSERT(a->entry.ddl.count == 0);
     a->into = &a->entry;
 }
@@ -393,6 +398,7 @@ store_apply(struct store *store, uint64_t index, uint64_t term, struct slice byt
     }
     reset(a);
     a->new_term = term > store->applied_term;
+    ahead_take(store, bytes);
     if (a->new_term) {
         abort_older_terms(store, term);
         early_drop_older_terms(store, term);

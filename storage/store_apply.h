@@ -5,10 +5,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "storage/heap/table_apply.h"
 #include "storage/store_shared.h"
 #include "storage/txn/commit.h"
 
 #include <stdlib.h>
+
+#define ROOM_PATIENCE_NS ((int64_t)10 * 1000 * 1000 * 1000) /* for one record or part */
+#define AHEAD_ENTRIES_MAX 128U
 
 /* What transactions of other nodes did, repeated here under one local xid. */
 struct foreign {
@@ -29,7 +33,19 @@ struct early {
     bool commits;       /* in the entry in hand */
 };
 
+/* An agreed entry whose rows were applied before its turn. */
+struct ahead {
+    const uint8_t *bytes; /* where the entry lies: only compared */
+    struct foreign foreign;
+};
+
+struct spread;
+
 struct apply_scratch {
+    struct spread *spread;
+    struct ahead ahead[AHEAD_ENTRIES_MAX];
+    unsigned ahead_next, ahead_count;
+    bool was_ahead;       /* the entry in hand */
     struct foreign entry; /* transactions that the entry in hand brings whole */
     struct foreign *into; /* whose effects are being applied: entry, or one of early */
     struct early *early;
@@ -79,7 +95,57 @@ store__take_messages(struct apply_scratch *a, struct slice messages)
     }
 }
 
+/* ---- store_rows.c ---- */
+struct row_work {
+    struct applier applier;
+    struct buf *old;     /* scratch */
+    int64_t patience_ns; /* see store_pause_for_room() */
+};
+/* An effect on rows or pieces. delta_out->body is NULL if nothing has changed. Any thread. */
+MUST_CHECK enum status store__apply_to_rows(struct row_work *work, const struct effect *effect,
+                                            struct txn_delta *delta_out, struct diag *diag);
+
+/* ---- store_spread.c ---- */
+struct spread *spread_new(void);
+void spread_delete(struct spread *spread);
+/* Begins an empty list of effects. False: so many bytes of them are better applied by one
+ * thread. */
+bool spread_begin(struct store *store, size_t bytes);
+/* False, with nothing added: the effect must be applied alone, after those before it. The xids
+ * of `into` must not fall from call to call. */
+bool spread_add(struct store *store, struct foreign *into, const struct effect *effect);
+/* Takes out the effects of `into`, which are the last ones. */
+void spread_withdraw(struct store *store, const struct foreign *into);
+size_t spread_row_count(const struct store *store);
+/* Applies the effects, and empties the list. After a failure the xids must be undone. */
+MUST_CHECK enum status spread_run(struct store *store, struct diag *diag);
+
+/* ---- store_ahead.c ---- */
+/* Adds the effects of the first entries to a new list. Returns how many entries these are; 0:
+ * the next one is better applied alone. */
+unsigned ahead_collect(struct store *store, const struct slice *entries, unsigned count);
+/* Applies that list. After a failure nothing is ahead, and apply meets it again by itself. */
+void ahead_run(struct store *store);
+/* If this entry is the next that is ahead, its work becomes that of the entry in hand.
+ * Otherwise all that is ahead is undone. */
+void ahead_take(struct store *store, struct slice bytes);
+void ahead_undo(struct store *store);
+
 /* ---- store_effects.c ---- */
+struct effect_cursor {
+    struct reader in;
+    bool skips;
+    uint32_t writer;
+};
+/* The next effect that changes something and is of no savepoint in a->rolled_back.
+ * STATUS_NOT_FOUND at the end. */
+MUST_CHECK enum status store__next_effect(const struct store *store,
+                                          struct effect_cursor *cursor,
+                                          struct effect *effect_out, struct diag *diag);
+/* Fills a->rolled_back from the list of a record. */
+MUST_CHECK enum status store__note_rolled_back(struct apply_scratch *a, struct slice numbers,
+                                               struct diag *diag);
+void foreign_add_delta(struct foreign *to, const struct txn_delta *delta);
 /* Repeats what a transaction of another node did, all of it that was not applied early. */
 MUST_CHECK enum status store__apply_record(struct store *store, const struct txn_record *record,
                                            struct diag *diag);

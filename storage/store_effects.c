@@ -3,7 +3,6 @@
  * is kept aside until they commit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "base/fault.h"
 #include "storage/heap/discard.h"
 #include "storage/snapshot/snapshots.h"
 #include "storage/store_apply.h"
@@ -13,28 +12,28 @@
 
 #include <inttypes.h>
 
-#define ROOM_PATIENCE_NS ((int64_t)10 * 1000 * 1000 * 1000) /* for one record or part */
-
 struct ddl_list *
 store__apply_ddl(struct store *store)
 {
     return &store->apply->into->ddl;
 }
 
-static void
-add_delta(struct foreign *to, struct body *body, struct hash128 hash, int64_t rows)
+void
+foreign_add_delta(struct foreign *to, const struct txn_delta *delta)
 {
-    body_add_pending(body, rows);
+    if (delta->body == NULL) {
+        return;
+    }
+    body_add_pending(delta->body, delta->rows);
     for (size_t i = to->delta_count; i-- > 0;) {
-        if (to->deltas[i].body == body) {
-            to->deltas[i].hash = hash128_add(to->deltas[i].hash, hash);
-            to->deltas[i].rows += rows;
+        if (to->deltas[i].body == delta->body) {
+            to->deltas[i].hash = hash128_add(to->deltas[i].hash, delta->hash);
+            to->deltas[i].rows += delta->rows;
             return;
         }
     }
     GROW(to->deltas, to->delta_count, to->delta_capacity);
-    to->deltas[to->delta_count++] =
-        (struct txn_delta){.body = body, .hash = hash, .rows = rows};
+    to->deltas[to->delta_count++] = *delta;
 }
 
 static enum status
@@ -53,84 +52,25 @@ diverged(enum status status, const struct effect *effect, struct diag *diag)
 }
 
 static enum status
-apply_row(struct store *store, const struct effect *effect, struct diag *diag)
+apply_to_rows(struct store *store, const struct effect *effect, int64_t *patience_ns_io,
+              struct diag *diag)
 {
     struct apply_scratch *a = store->apply;
-    if (store->env->faults != NULL &&
-        fault_fires(store->env->faults, FAULT_CANARY_APPLY_SKIPS)) {
-        return STATUS_OK;
-    }
     const struct table_view *view = objects_table_apply(store, a->into->xid, effect->object);
     if (view == NULL || view->table->kind != OBJECT_TABLE) {
         return diverged(STATUS_NOT_FOUND, effect, diag);
     }
-    struct body *body = view->table->body;
-    const struct table_definition *definition = view->table->table_def;
-    TRY(diverged(table_apply_row(store, a->into->xid, effect, &a->old, diag), effect, diag));
-    struct hash128 change = {0};
-    if (effect->kind != EFFECT_DELETE) {
-        change = row_hash(definition, effect->object, effect->row, effect->bytes);
-    }
-    struct slice old = buf_slice(&a->old);
-    if (old.size > 0) { /* no tuple is empty */
-        change =
-            hash128_subtract(change, row_hash(definition, effect->object, effect->row, old));
-    }
-    if (body->is_catalog && effect->kind != EFFECT_DELETE) {
-        store__note_catalog_row(store, view->table, effect->bytes, old);
-    }
-    int64_t rows = (effect->kind != EFFECT_DELETE) - (old.size > 0);
-    add_delta(a->into, body, change, rows);
-    return STATUS_OK;
-}
-
-static enum status
-apply_rows(struct store *store, const struct effect *effect, struct diag *diag)
-{
-    struct apply_scratch *a = store->apply;
-    struct hash128 change = {0};
-    TRY(table_apply_rows(store, a->into->xid, effect, &change, diag));
-    struct body *body = objects_table_apply(store, a->into->xid, effect->object)->table->body;
-    add_delta(a->into, body, change, (int64_t)effect->number);
-    return STATUS_OK;
-}
-
-static enum status
-apply_piece(struct store *store, const struct effect *effect, struct diag *diag)
-{
-    struct apply_scratch *a = store->apply;
-    struct effect insert = *effect;
-    insert.kind = EFFECT_INSERT;
-    TRY(table_apply_piece(store, a->into->xid, &insert, &a->old, diag));
-    const struct table_view *view = objects_table_apply(store, a->into->xid, effect->object);
-    struct body *pieces = body_pieces(view->table->body);
-    add_delta(a->into, pieces, piece_hash(effect->object, effect->row, effect->bytes), 1);
-    return STATUS_OK;
-}
-
-/* A long value that no row refers to any more. */
-static enum status
-apply_pieces_end(struct store *store, const struct effect *effect, int64_t *patience_ns_io,
-                 struct diag *diag)
-{
-    struct apply_scratch *a = store->apply;
-    struct hash128 gone = {0};
-    int64_t count = 0;
-    for (uint64_t i = 0; i < effect->number; i++) {
-        struct effect end = {
-            .kind = EFFECT_DELETE, .object = effect->object, .row = {effect->row.v + i}};
-        store_pause_for_room(store, patience_ns_io);
-        TRY(table_apply_piece(store, a->into->xid, &end, &a->old, diag));
-        if (a->old.size > 0) { /* else a table under repair lacks the piece */
-            gone = hash128_add(gone, piece_hash(end.object, end.row, buf_slice(&a->old)));
-            count++;
-        }
-    }
-    const struct table_view *view = objects_table_apply(store, a->into->xid, effect->object);
-    if (effect->number > 0) {
-        add_delta(a->into, body_pieces(view->table->body),
-                  hash128_subtract((struct hash128){0}, gone), -count);
-    }
+    struct row_work work = {.applier = {.store = store,
+                                        .xid = a->into->xid,
+                                        .first_xid = a->into->xid,
+                                        .view = view,
+                                        .is_in_log_order = true},
+                            .old = &a->old,
+                            .patience_ns = *patience_ns_io};
+    struct txn_delta delta;
+    TRY(diverged(store__apply_to_rows(&work, effect, &delta, diag), effect, diag));
+    *patience_ns_io = work.patience_ns;
+    foreign_add_delta(a->into, &delta);
     return STATUS_OK;
 }
 
@@ -146,7 +86,7 @@ apply_discard(struct store *store, const struct effect *effect, struct diag *dia
     }
     struct heap heap = heap_of(store, view->table);
     TRY(discard_apply(&heap, a->into->xid, effect, &change, diag));
-    add_delta(a->into, heap.body, change, 0);
+    foreign_add_delta(a->into, &(struct txn_delta){.body = heap.body, .hash = change});
     return STATUS_OK;
 }
 
@@ -194,13 +134,10 @@ apply_effect(struct store *store, const struct effect *effect, int64_t *patience
     case EFFECT_INSERT:
     case EFFECT_UPDATE:
     case EFFECT_DELETE:
-        return apply_row(store, effect, diag);
     case EFFECT_INSERT_ROWS:
-        return apply_rows(store, effect, diag);
     case EFFECT_PIECE:
-        return apply_piece(store, effect, diag);
     case EFFECT_PIECES_END:
-        return apply_pieces_end(store, effect, patience_ns_io, diag);
+        return apply_to_rows(store, effect, patience_ns_io, diag);
     case EFFECT_DISCARD:
         return apply_discard(store, effect, diag);
     case EFFECT_BUILD_INDEX:
@@ -244,28 +181,41 @@ is_rolled_back(const struct apply_scratch *a, uint64_t number)
 }
 
 enum status
+store__next_effect(const struct store *store, struct effect_cursor *cursor,
+                   struct effect *effect_out, struct diag *diag)
+{
+    for (;;) {
+        TRY(effect_decode(&cursor->in, effect_out, diag));
+        if (effect_out->kind == EFFECT_SAVEPOINT) {
+            cursor->skips = is_rolled_back(store->apply, effect_out->number);
+        } else if (effect_out->kind == EFFECT_WRITER) {
+            cursor->writer = (uint32_t)effect_out->number;
+        } else if (!cursor->skips && effect_out->kind != EFFECT_ROLLBACK) {
+            effect_out->writer = cursor->writer;
+            return STATUS_OK;
+        }
+    }
+}
+
+enum status
 store__apply_effects(struct store *store, struct slice effects, struct diag *diag)
 {
-    struct reader in = reader_make(effects);
-    bool skip = false;
-    uint32_t writer = 0;
+    struct effect_cursor cursor = {.in = reader_make(effects)};
     int64_t patience_ns = ROOM_PATIENCE_NS;
+    const bool spreads = spread_begin(store, effects.size);
     for (;;) {
         struct effect effect;
-        enum status status = effect_decode(&in, &effect, diag);
+        enum status status = store__next_effect(store, &cursor, &effect, diag);
+        if (status == STATUS_OK && spreads && spread_add(store, store->apply->into, &effect)) {
+            continue;
+        }
+        TRY(status == STATUS_NOT_FOUND ? STATUS_OK : status);
+        TRY(spreads ? spread_run(store, diag) : STATUS_OK);
         if (status == STATUS_NOT_FOUND) {
             return STATUS_OK;
         }
-        TRY(status);
-        if (effect.kind == EFFECT_SAVEPOINT) {
-            skip = is_rolled_back(store->apply, effect.number);
-        } else if (effect.kind == EFFECT_WRITER) {
-            writer = (uint32_t)effect.number;
-        } else if (!skip) {
-            effect.writer = writer;
-            store_pause_for_room(store, &patience_ns);
-            TRY(apply_effect(store, &effect, &patience_ns, diag));
-        }
+        store_pause_for_room(store, &patience_ns);
+        TRY(apply_effect(store, &effect, &patience_ns, diag));
     }
 }
 
@@ -305,8 +255,8 @@ broken_list(struct diag *diag)
                      "transaction record with a broken list");
 }
 
-static enum status
-note_rolled_back(struct apply_scratch *a, struct slice numbers, struct diag *diag)
+enum status
+store__note_rolled_back(struct apply_scratch *a, struct slice numbers, struct diag *diag)
 {
     struct reader in = reader_make(numbers);
     a->rolled_back_count = 0;
@@ -344,7 +294,7 @@ store__apply_record(struct store *store, const struct txn_record *record, struct
 {
     struct apply_scratch *a = store->apply;
     struct early *early = early_find(store, record->gtid);
-    TRY(note_rolled_back(a, record->rolled_back, diag));
+    TRY(store__note_rolled_back(a, record->rolled_back, diag));
     if (early != NULL && a->rolled_back_count > 0 && a->rolled_back[0] <= early->savepoint) {
         early_drop(store, record->gtid);
         early = NULL;

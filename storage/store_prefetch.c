@@ -1,6 +1,6 @@
 /* store_prefetch.c: asks the disk for the pages that the next entries will need.
  *
- * Apply is one thread, and the primary wrote with many. If apply waited for one page at a time
+ * Apply has few threads, and the primary wrote with many. If apply waited for one page at a time
  * it would fall behind as soon as the data is not in memory. So it decodes the effects of the
  * next entries and takes all of them through each step of table_prefetch() in turn: the reads
  * of one step are under way together. Nothing is changed, and an entry that cannot be decoded
@@ -79,18 +79,9 @@ add_entry(struct window *window, struct slice bytes)
     }
 }
 
-unsigned
-store_prefetch(struct store *store, const struct slice *entries, unsigned count)
+static unsigned
+prefetch_window(struct store *store, const struct slice *entries, unsigned count)
 {
-    if (store_is_under_repair(store)) {
-        return count; /* the repair thread replaces the tables meanwhile */
-    }
-    struct apply_scratch *a = store->apply;
-    uint64_t reads = pages_counts_of_thread().reads;
-    if (reads == a->reads_at_prefetch) {
-        return 1; /* the pool has had every page since the last call */
-    }
-    a->reads_at_prefetch = reads;
     struct window window = {.layout_known = true};
     unsigned covered = 0;
     while (covered < count && window.row_count < WINDOW_ROWS) {
@@ -103,4 +94,25 @@ store_prefetch(struct store *store, const struct slice *entries, unsigned count)
     }
     free(window.rows);
     return covered;
+}
+
+unsigned
+store_prefetch(struct store *store, const struct slice *entries, unsigned count)
+{
+    if (store_is_under_repair(store)) {
+        return count; /* the repair thread replaces the tables meanwhile */
+    }
+    struct apply_scratch *a = store->apply;
+    const uint64_t reads = pages_counts_of_thread().reads;
+    const bool misses_pages = reads != a->reads_at_prefetch;
+    a->reads_at_prefetch = reads;
+    const unsigned ahead = ahead_collect(store, entries, count);
+    if (ahead == 0) {
+        return misses_pages ? prefetch_window(store, entries, count) : 1;
+    }
+    for (unsigned covered = 0; misses_pages && covered < ahead;) {
+        covered += prefetch_window(store, entries + covered, ahead - covered);
+    }
+    ahead_run(store);
+    return ahead;
 }

@@ -593,7 +593,7 @@ client_new(struct frontend *frontend, struct stream *stream)
     client->waiter.breathe = client_breathe;
     client->waiter.owner = client;
     client->waiter.side_calls = frontend->side_calls;
-    client->waiter.core_pool = frontend->core_pool;
+    client->waiter.core_pool = frontend->services->core_pool;
     client_sink_init(client);
     loop_call_init(&client->start_call, client_start, client);
     loop_call_init(&client->finished_call, client_finished, client);

@@ -1,6 +1,5 @@
 /* frontend.c: the limits of the SQL port, and what other modules ask of it. See frontend.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/core_pool.h"
 #include "base/hash.h"
 #include "base/process.h"
 #include "base/side_call.h"
@@ -75,7 +74,6 @@ frontend_open(struct frontend *frontend)
     struct services *services = frontend->services;
     open_client_memory(frontend);
     frontend->side_calls = services->is_simulated ? NULL : side_calls_new();
-    frontend->core_pool = services->is_simulated ? NULL : core_pool_new();
     open_clients(frontend);
     handover_inherit(frontend);
     uint64_t now_us = (uint64_t)clock_wall_us(services->env.clock);
@@ -95,7 +93,6 @@ frontend_stop(struct frontend *frontend)
 {
     lanes_stop(frontend);
     side_calls_delete(frontend->side_calls);
-    core_pool_delete(frontend->core_pool);
 }
 
 void

@@ -28,7 +28,6 @@ struct frontend {
     unsigned sessions_max;    /* of clients and routers together */
     struct memory_budget client_memory; /* of all clients together */
     struct side_calls *side_calls;      /* NULL in a simulation */
-    struct core_pool *core_pool;        /* NULL in a simulation */
     struct lane *lanes;
     unsigned lane_count, next_lane;
     struct drivers drivers;

@@ -35,8 +35,9 @@ struct services {
     struct cluster_identity identity;
     struct slice secret; /* of the cluster; may be empty */
     bool is_simulated;
-    int64_t started_ns; /* monotonic */
-    int64_t started_us; /* wall clock */
+    struct core_pool *core_pool; /* NULL in a simulation */
+    int64_t started_ns;          /* monotonic */
+    int64_t started_us;          /* wall clock */
 
     struct store *store;
     struct cluster *cluster;

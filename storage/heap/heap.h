@@ -30,6 +30,7 @@ struct heap {
     struct free_space *free_space; /* free_space.h */
     struct page_watch *watch;
     const struct table_definition *definition;
+    bool is_in_log_order; /* new versions follow those of apply, whichever thread places them */
 };
 struct heap heap_of(struct store *store, struct generation *table);
 /* Of the table, or of its long values: the rest stays. */

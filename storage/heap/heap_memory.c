@@ -19,7 +19,7 @@ struct table_memory {
     struct {
         _Atomic(uint32_t) page; /* PAGE_NO_NONE: none */
         char own_line[60];
-    } targets[TARGETS];
+    } targets[TARGETS + 1]; /* by thread; the last one is for heap.is_in_log_order */
     _Atomic(bool) looked, vacuuming, fill_wanted;
     _Atomic(uint32_t) scans; /* that are open, and the bit MOVING */
     struct free_space free_space;
@@ -36,7 +36,7 @@ table_memory_new(void)
     key_claims_init(&memory->claims);
     page_watch_init(&memory->watch);
     free_space_init(&memory->free_space);
-    for (unsigned i = 0; i < TARGETS; i++) {
+    for (unsigned i = 0; i <= TARGETS; i++) {
         atomic_init(&memory->targets[i].page, PAGE_NO_NONE);
     }
     return memory;
@@ -89,6 +89,13 @@ btree_of(struct store *store, const struct generation *index)
                           .last_leaf = &index->body->last_leaf};
 }
 
+static _Atomic(uint32_t) *
+target_of(const struct heap *heap)
+{
+    return &heap->memory->targets[heap->is_in_log_order ? TARGETS : thread_number() % TARGETS]
+                .page;
+}
+
 /* Nobody has noted how full the last page is: at first, also after a restart, it is tried. */
 struct page_no
 heap_memory_target(const struct heap *heap)
@@ -98,15 +105,13 @@ heap_memory_target(const struct heap *heap)
         !atomic_exchange(&memory->looked, true)) {
         return (struct page_no){space_page_count(heap->pages, heap->space) - 1};
     }
-    return (struct page_no){atomic_load_explicit(
-        &memory->targets[thread_number() % TARGETS].page, memory_order_relaxed)};
+    return (struct page_no){atomic_load_explicit(target_of(heap), memory_order_relaxed)};
 }
 
 void
-heap_memory_set_target(struct table_memory *memory, struct page_no no)
+heap_memory_set_target(const struct heap *heap, struct page_no no)
 {
-    atomic_store_explicit(&memory->targets[thread_number() % TARGETS].page, no.v,
-                          memory_order_relaxed);
+    atomic_store_explicit(target_of(heap), no.v, memory_order_relaxed);
 }
 
 struct key_claims *

@@ -394,12 +394,11 @@ insert_later(struct entries *entries, struct diag *diag)
 }
 
 enum status
-new_rows_insert(struct new_rows *rows, struct diag *diag)
+new_rows_add_entries(struct new_rows *rows, struct diag *diag)
 {
     struct entries entries = {.rows = rows,
                               .batch = {.first = rows->first, .count = rows->count}};
-    rows->failed = 0;
-    enum status status = place_rows(rows, diag);
+    enum status status = STATUS_OK;
     key_batch_begin(heap_memory_claims(rows->heap), &entries.batch);
     for (unsigned i = 0; status == STATUS_OK && i < rows->view->index_count; i++) {
         entries.index = i;
@@ -413,4 +412,12 @@ new_rows_insert(struct new_rows *rows, struct diag *diag)
     key_list_deinit(&entries.keys);
     free(entries.later);
     return status;
+}
+
+enum status
+new_rows_insert(struct new_rows *rows, struct diag *diag)
+{
+    rows->failed = 0;
+    TRY(place_rows(rows, diag));
+    return new_rows_add_entries(rows, diag);
 }

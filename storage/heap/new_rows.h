@@ -25,3 +25,5 @@ struct new_rows {
     unsigned failed;              /* out: the row that an error is about */
 };
 MUST_CHECK enum status new_rows_insert(struct new_rows *rows, struct diag *diag);
+/* Only the entries, of rows that were inserted through a view without these indexes. */
+MUST_CHECK enum status new_rows_add_entries(struct new_rows *rows, struct diag *diag);

@@ -151,7 +151,7 @@ add_to_new_page(const struct heap *heap, struct warm *warm, const struct version
 {
     TRY(warm_append(warm, heap->pages, heap->space, &at_out->page, target, diag));
     at_out->line = (uint16_t)heap_page_add(page_data(*target), heap->page_size, version);
-    heap_memory_set_target(heap->memory, at_out->page);
+    heap_memory_set_target(heap, at_out->page);
     page_unlatch(*target);
     page_watch_note(heap->watch, at_out->page);
     return STATUS_OK;
@@ -191,7 +191,7 @@ place_version(const struct heap *heap, struct warm *warm, const struct version *
         if (no.v == PAGE_NO_NONE) {
             status = add_to_new_page(heap, warm, version, target, at_out, diag);
         } else {
-            heap_memory_set_target(heap->memory, no);
+            heap_memory_set_target(heap, no);
             status = warm_pin(warm, heap->pages, heap->space, no, target, diag);
         }
         if (status != STATUS_OK) {

@@ -21,6 +21,7 @@
 
 struct applying {
     struct store *store;
+    struct xid first_xid;
     const struct effect *effect;
     const struct table_view *view;
     struct heap heap;
@@ -40,6 +41,12 @@ divergence(const struct applying *a, struct diag *diag, const char *what)
                      (unsigned long long)a->effect->row.v, a->effect->object.v);
 }
 
+static bool
+is_of_apply(const struct applying *a, struct xid xid, uint64_t writer)
+{
+    return writer >= a->first_xid.v && writer <= xid.v;
+}
+
 /* Is the version at hand the row as the log knows it, alive? */
 static enum status
 check_old(struct applying *a, struct xid xid, bool *alive_out, struct diag *diag)
@@ -47,14 +54,14 @@ check_old(struct applying *a, struct xid xid, bool *alive_out, struct diag *diag
     const struct version *old = &a->walk.version;
     struct csn csn;
     *alive_out = true;
-    if ((old->flags & VERSION_XMIN_IS_CSN) == 0 && old->xmin != xid.v &&
+    if ((old->flags & VERSION_XMIN_IS_CSN) == 0 && !is_of_apply(a, xid, old->xmin) &&
         xid_state(a->store, (struct xid){old->xmin}, &csn) == XID_RUNNING) {
         return divergence(a, diag, "a transaction that the log does not know is in progress");
     }
     if (old->xmax == 0) {
         return STATUS_OK;
     }
-    if ((old->flags & VERSION_XMAX_IS_CSN) != 0 || old->xmax == xid.v) {
+    if ((old->flags & VERSION_XMAX_IS_CSN) != 0 || is_of_apply(a, xid, old->xmax)) {
         *alive_out = false;
         return STATUS_OK;
     }
@@ -230,44 +237,62 @@ apply_row(struct applying *a, struct xid xid, struct buf *old_out, struct diag *
     return insert_entries(a, keys_changed, diag);
 }
 
-enum status
-table_apply_row(struct store *store, struct xid xid, const struct effect *effect,
-                struct buf *old_out, struct diag *diag)
+struct heap
+applier_heap(const struct applier *applier)
+{
+    struct heap heap = heap_of(applier->store, applier->view->table);
+    heap.is_in_log_order = applier->is_in_log_order;
+    return heap;
+}
+
+static enum status
+apply_to(const struct applier *applier, struct applying *a, struct buf *old_out,
+         struct diag *diag)
 {
     buf_clear(old_out);
-    struct applying a = {.store = store, .effect = effect};
-    a.view = objects_table_apply(store, xid, effect->object);
-    if (a.view == NULL) {
-        return divergence(&a, diag, "the table is missing");
-    }
-    a.heap = heap_of(store, a.view->table);
-    enum status status = apply_row(&a, xid, old_out, diag);
-    walk_end(&a.walk);
-    page_unpin(a.map_page);
-    page_unpin(a.target);
-    warm_release(&a.warm);
+    a->store = applier->store;
+    a->first_xid = applier->first_xid;
+    enum status status = apply_row(a, applier->xid, old_out, diag);
+    walk_end(&a->walk);
+    page_unpin(a->map_page);
+    page_unpin(a->target);
+    warm_release(&a->warm);
     return status;
 }
 
 enum status
-table_apply_piece(struct store *store, struct xid xid, const struct effect *effect,
+table_apply_row(const struct applier *applier, const struct effect *effect, struct buf *old_out,
+                struct diag *diag)
+{
+    struct applying a = {
+        .effect = effect, .view = applier->view, .heap = applier_heap(applier)};
+    return apply_to(applier, &a, old_out, diag);
+}
+
+enum status
+table_apply_piece(const struct applier *applier, const struct effect *effect,
                   struct buf *old_out, struct diag *diag)
 {
-    buf_clear(old_out);
-    struct applying a = {.store = store, .effect = effect};
-    const struct table_view *view = objects_table_apply(store, xid, effect->object);
-    if (view == NULL) {
-        return divergence(&a, diag, "the table is missing");
-    }
-    struct table_view no_indexes = {.table = view->table};
-    struct heap table = heap_of(store, view->table);
-    a.view = &no_indexes;
-    (void)body_make_pieces(store, table.body);
+    const struct table_view no_indexes = {.table = applier->view->table};
+    const struct heap table = applier_heap(applier);
+    struct applying a = {.effect = effect, .view = &no_indexes};
+    (void)body_make_pieces(applier->store, table.body);
     (void)heap_of_pieces(&table, &a.heap);
-    enum status status = apply_row(&a, xid, old_out, diag);
-    walk_end(&a.walk);
-    page_unpin(a.map_page);
-    page_unpin(a.target);
+    return apply_to(applier, &a, old_out, diag);
+}
+
+enum status
+table_apply_entries(const struct applier *applier, const struct effect *effect,
+                    struct diag *diag)
+{
+    if (effect->kind == EFFECT_INSERT_ROWS) {
+        return table_apply__entries_of_rows(applier, effect, diag);
+    }
+    struct applying a = {.store = applier->store,
+                         .effect = effect,
+                         .view = applier->view,
+                         .heap = applier_heap(applier)};
+    enum status status = insert_entries(&a, UINT64_MAX, diag);
     warm_release(&a.warm);
     return status;
 }

@@ -8,8 +8,8 @@
  *           gives the same rows.
  * Does not: move xids, CSNs, hashes or marks: the caller does (rule 6). Only the row id mark
  *           is raised here, before an insert.
- * Thread:   apply only. Not inside the gate: it enters and leaves by itself, as often as it
- *           needs pages.
+ * Thread:   apply, or its workers, each with rows of its own. Not inside the gate: it enters
+ *           and leaves by itself, as often as it needs pages.
  * Fails:    STATUS_CORRUPT for divergence (a missing target of UPDATE or DELETE, a live target
  * of INSERT, an unknown table); STATUS_IO, STATUS_LIMIT 53100 from the pages.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -18,22 +18,42 @@
 #include "proto/entry.h"
 #include "storage/heap/table.h"
 
+/* Who applies effects, and to which table. */
+struct applier {
+    struct store *store;
+    struct xid xid;
+    /* The xids from this one up to `xid` count as committed: they are of earlier entries that
+     * were applied ahead together with this one. */
+    struct xid first_xid;
+    const struct table_view *view; /* only the indexes in it get entries */
+    bool is_in_log_order;          /* see struct heap */
+};
+struct heap applier_heap(const struct applier *applier);
+
 /* EFFECT_INSERT, UPDATE or DELETE of a row. `old_out` (not NULL) is cleared, then holds the
  * tuple superseded as this node stored it: subtract its hash. It stays empty for INSERT and for
  * a row that a table under repair lacks: an UPDATE then inserts, a DELETE does nothing. The
  * caller knows `xid` is its own; versions of it count as live. */
-MUST_CHECK enum status table_apply_row(struct store *store, struct xid xid,
+MUST_CHECK enum status table_apply_row(const struct applier *applier,
                                        const struct effect *effect, struct buf *old_out,
                                        struct diag *diag);
 
 /* EFFECT_INSERT_ROWS. `hash_out`: the sum of the rows' hashes. */
-MUST_CHECK enum status table_apply_rows(struct store *store, struct xid xid,
+MUST_CHECK enum status table_apply_rows(const struct applier *applier,
                                         const struct effect *effect, struct hash128 *hash_out,
                                         struct diag *diag);
 
+/* The index entries of an EFFECT_INSERT or EFFECT_INSERT_ROWS whose rows are in place. */
+MUST_CHECK enum status table_apply_entries(const struct applier *applier,
+                                           const struct effect *effect, struct diag *diag);
+
+MUST_CHECK enum status table_apply__entries_of_rows(const struct applier *applier,
+                                                    const struct effect *effect,
+                                                    struct diag *diag);
+
 /* As table_apply_row() for a piece of a long value, as if it were a row: EFFECT_INSERT or
  * DELETE. */
-MUST_CHECK enum status table_apply_piece(struct store *store, struct xid xid,
+MUST_CHECK enum status table_apply_piece(const struct applier *applier,
                                          const struct effect *effect, struct buf *old_out,
                                          struct diag *diag);
 

@@ -12,11 +12,9 @@
 #include <stdlib.h>
 
 struct applied_rows {
-    struct store *store;
-    struct xid xid;
+    const struct applier *applier;
     const struct effect *effect;
     struct heap heap;
-    const struct table_view *view;
     struct slice *tuples;
 };
 
@@ -48,16 +46,21 @@ are_unknown(const struct applied_rows *a, bool *unknown_out, struct diag *diag)
 }
 
 static enum status
-apply_together(const struct applied_rows *a, unsigned from, unsigned count, struct diag *diag)
+apply_together(const struct applied_rows *a,
+               enum status (*step)(struct new_rows *rows, struct diag *diag), struct diag *diag)
 {
-    struct new_rows rows = {.heap = &a->heap,
-                            .view = a->view,
-                            .xid = a->xid,
-                            .writer = a->effect->writer,
-                            .first = {a->effect->row.v + from},
-                            .tuples = a->tuples + from,
-                            .count = count};
-    return new_rows_insert(&rows, diag);
+    unsigned count = (unsigned)a->effect->number; /* an entry has fewer bytes than that */
+    for (unsigned from = 0; from < count; from += TABLE_ROWS_MAX) {
+        struct new_rows rows = {.heap = &a->heap,
+                                .view = a->applier->view,
+                                .xid = a->applier->xid,
+                                .writer = a->effect->writer,
+                                .first = {a->effect->row.v + from},
+                                .tuples = a->tuples + from,
+                                .count = MIN(count - from, TABLE_ROWS_MAX)};
+        TRY(step(&rows, diag));
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -71,7 +74,7 @@ apply_one_by_one(const struct applied_rows *a, struct diag *diag)
                                 .writer = a->effect->writer,
                                 .row = {a->effect->row.v + i},
                                 .bytes = a->tuples[i]};
-        status = table_apply_row(a->store, a->xid, &effect, &old, diag);
+        status = table_apply_row(a->applier, &effect, &old, diag);
     }
     buf_deinit(&old);
     return status;
@@ -86,30 +89,42 @@ apply(struct applied_rows *a, struct hash128 *hash_out, struct diag *diag)
     if (!unknown) {
         return apply_one_by_one(a, diag);
     }
-    unsigned count = (unsigned)a->effect->number; /* an entry has fewer bytes than that */
-    body_raise_row_mark(a->heap.body, (struct row_id){a->effect->row.v + count - 1});
-    for (unsigned from = 0; from < count; from += TABLE_ROWS_MAX) {
-        TRY(apply_together(a, from, MIN(count - from, TABLE_ROWS_MAX), diag));
-    }
-    return STATUS_OK;
+    body_raise_row_mark(a->heap.body,
+                        (struct row_id){a->effect->row.v + a->effect->number - 1});
+    return apply_together(a, new_rows_insert, diag);
+}
+
+static struct applied_rows
+begin(const struct applier *applier, const struct effect *effect)
+{
+    struct applied_rows a = {
+        .applier = applier, .effect = effect, .heap = applier_heap(applier)};
+    a.tuples = malloc((size_t)effect->number * sizeof(a.tuples[0]));
+    ASSERT(a.tuples != NULL);
+    return a;
 }
 
 enum status
-table_apply_rows(struct store *store, struct xid xid, const struct effect *effect,
+table_apply_rows(const struct applier *applier, const struct effect *effect,
                  struct hash128 *hash_out, struct diag *diag)
 {
-    struct applied_rows a = {.store = store, .xid = xid, .effect = effect};
+    struct applied_rows a = begin(applier, effect);
     *hash_out = (struct hash128){0};
-    a.view = objects_table_apply(store, xid, effect->object);
-    if (a.view == NULL || a.view->table->kind != OBJECT_TABLE) {
-        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                         "this node differs from the log: table %u is missing",
-                         effect->object.v);
-    }
-    a.heap = heap_of(store, a.view->table);
-    a.tuples = malloc((size_t)effect->number * sizeof(a.tuples[0]));
-    ASSERT(a.tuples != NULL);
     enum status status = apply(&a, hash_out, diag);
+    free(a.tuples);
+    return status;
+}
+
+enum status
+table_apply__entries_of_rows(const struct applier *applier, const struct effect *effect,
+                             struct diag *diag)
+{
+    struct applied_rows a = begin(applier, effect);
+    struct reader in = reader_make(effect->bytes);
+    for (uint64_t i = 0; i < effect->number; i++) {
+        a.tuples[i] = read_bytes(&in);
+    }
+    enum status status = apply_together(&a, new_rows_add_entries, diag);
     free(a.tuples);
     return status;
 }

@@ -192,6 +192,7 @@ start_machines(struct simulation *simulation)
         if (simulation->options.has_administrator) {
             administrator_prepare(simulation, member);
         }
+        member->faults.chance[FAULT_APPLY_SPREADS] = 0.5;
         member->faults.chance[FAULT_INDEX_LEFT] = 0.5;
         member->faults.chance[FAULT_LOG_LONG] = 0.5;
         member->faults.chance[FAULT_LOG_SEGMENT_ENDS] = 0.03;
