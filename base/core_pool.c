@@ -233,12 +233,18 @@ struct stepping {
     _Atomic(size_t) next;
 };
 
+struct step_task {
+    struct core_task task;
+    struct stepping *stepping;
+    unsigned thread_no;
+};
+
 static bool
-take_step(struct stepping *stepping)
+take_step(struct stepping *stepping, unsigned thread_no)
 {
     const size_t no = atomic_fetch_add(&stepping->next, 1);
     if (no < stepping->steps->count) {
-        stepping->steps->run(stepping->steps->arg, no);
+        stepping->steps->run(stepping->steps->arg, no, thread_no);
     }
     return no < stepping->steps->count;
 }
@@ -246,8 +252,9 @@ take_step(struct stepping *stepping)
 static void
 take_steps(void *arg)
 {
-    struct stepping *stepping = arg;
-    while (take_step(stepping) &&
+    const struct step_task *own = arg;
+    struct stepping *stepping = own->stepping;
+    while (take_step(stepping, own->thread_no) &&
            (stepping->steps->is_forced || !core_pool_is_crowded(stepping->pool))) {
     }
 }
@@ -260,23 +267,26 @@ core_pool_run_steps(struct core_pool *pool, const struct core_steps *steps)
         steps->is_forced || steps->count == 0 ? steps->count : steps->count - 1;
     const size_t wanted =
         pool == NULL ? 0 : MIN(MIN(useful, steps->worker_count), pool->thread_capacity);
-    struct core_task *tasks = calloc(wanted + 1, sizeof(*tasks));
+    struct step_task *tasks = calloc(wanted + 1, sizeof(*tasks));
     ASSERT(tasks != NULL);
-    size_t started = 0;
+    unsigned started = 0;
     for (; started < wanted; started++) {
-        tasks[started] = (struct core_task){
-            .run = take_steps, .arg = &stepping, .is_forced = steps->is_forced};
-        if (!core_pool_start(pool, &tasks[started])) {
+        struct step_task *own = &tasks[started];
+        *own = (struct step_task){
+            .task = {.run = take_steps, .arg = own, .is_forced = steps->is_forced},
+            .stepping = &stepping,
+            .thread_no = started + 1};
+        if (!core_pool_start(pool, &own->task)) {
             break;
         }
     }
     if (steps->is_forced && started > 0) {
-        await_task(pool, &tasks[0]);
+        await_task(pool, &tasks[0].task);
     }
-    while (take_step(&stepping)) {
+    while (take_step(&stepping, 0)) {
     }
-    for (size_t i = 0; i < started; i++) {
-        core_pool_join(pool, &tasks[i]);
+    for (unsigned i = 0; i < started; i++) {
+        core_pool_join(pool, &tasks[i].task);
     }
     free(tasks);
 }

@@ -43,7 +43,9 @@ void core_pool_join(struct core_pool *pool, struct core_task *task);
 
 /* Work that consists of steps which may run at the same time. */
 struct core_steps {
-    void (*run)(void *arg, size_t no);
+    /* Steps with one `thread_no` never overlap. It is 0 for the caller, and at most
+     * `worker_count`. */
+    void (*run)(void *arg, size_t no, unsigned thread_no);
     void *arg;
     size_t count;
     unsigned worker_count; /* at most */

@@ -249,8 +249,8 @@ open_store(struct node *node, struct diag *diag)
         repair_give_up(node->integrity, diag);
     }
     TRY(status);
-    store_set_apply_workers(node->services->store, node->services->core_pool,
-                            (unsigned)node->services->settings.storage_apply_workers);
+    store_set_workers(node->services->store, node->services->core_pool,
+                      (unsigned)node->services->settings.storage_apply_workers);
     if (store_applied_commit_time_us(node->services->store) != 0) { /* else the log will tell */
         TRY(release_check_cluster(pages_versions(store_pages(node->services->store)).cluster,
                                   diag));

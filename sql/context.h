@@ -64,6 +64,7 @@ struct disabled_methods {
 /* The settings of parallel scans (sql/exec/gather.h). */
 struct parallel_limits {
     unsigned worker_count; /* for one scan, beside the session's own thread */
+    unsigned build_count;  /* the same for the build of an index */
     uint64_t table_bytes;  /* a smaller table is scanned by one thread */
     bool is_forced;        /* workers start although no core is idle */
 };

@@ -3,10 +3,10 @@
  * An entry is applied in two halves. First the work that may need pages: effects of
  * transactions that this node did not run itself, under one fresh apply xid for the entry (its
  * records see each other and become visible together); of large ones most was applied when
- * their parts came (store_early.c), and of a backlog all (store_ahead.c). Readers see none of it. Then one step inside the gate moves
- * everything at once: xids to their CSN, hashes, row counts, gtid table, pending parts,
- * sequence marks, applied index. After that the visible CSN is published, then locks go, then
- * the sessions hear of it.
+ * their parts came (store_early.c), and of a backlog all (store_ahead.c). Readers see none of
+ * it. Then one step inside the gate moves everything at once: xids to their CSN, hashes, row
+ * counts, gtid table, pending parts, sequence marks, applied index. After that the visible CSN
+ * is published, then locks go, then the sessions hear of it.
  *
  * A failure in the first half aborts the apply xid: the entry may be applied again as if never
  * tried (a full disk), or the store is damaged (divergence).

@@ -1,10 +1,10 @@
 /* store_prefetch.c: asks the disk for the pages that the next entries will need.
  *
- * Apply has few threads, and the primary wrote with many. If apply waited for one page at a time
+ * Apply has few threads, and the primary wrote with many. If it waited for one page at a time
  * it would fall behind as soon as the data is not in memory. So it decodes the effects of the
  * next entries and takes all of them through each step of table_prefetch() in turn: the reads
- * of one step are under way together. Nothing is changed, and an entry that cannot be decoded
- * is left to apply, which reports it.
+ * of one step are under way together. An entry that cannot be decoded is left to apply, which
+ * reports it. Then the rows of a backlog are applied ahead (store_ahead.c).
  * See: docs/adr/0063-apply-prefetches.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/store_apply.h"

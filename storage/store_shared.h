@@ -90,6 +90,7 @@ struct store {
     _Atomic(uint64_t) index_changes; /* rises when an index may or must not be read any more */
     uint32_t index_pages_at_once;    /* of tables whose indexes apply fills itself */
     struct temp_files temp_files;    /* also where index builds sort */
+    struct core_pool *core_pool;     /* NULL: none; see store_workers.h */
     size_t sort_bytes;               /* in memory before that; 0: as much as is usual */
 
     store_propose_fn propose;

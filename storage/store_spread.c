@@ -49,7 +49,6 @@ struct entry_step {
 
 struct spread {
     struct store *store;
-    struct core_pool *pool;
     unsigned forced_count;
     struct job *jobs;
     size_t job_count, job_capacity, row_count;
@@ -93,9 +92,9 @@ spread_delete(struct spread *spread)
 }
 
 void
-store_set_apply_workers(struct store *store, struct core_pool *pool, unsigned count)
+store_set_workers(struct store *store, struct core_pool *pool, unsigned count)
 {
-    store->apply->spread->pool = pool;
+    store->core_pool = pool;
     store->apply->spread->forced_count = count;
 }
 
@@ -107,8 +106,8 @@ spread_begin(struct store *store, size_t bytes)
     spread->store = store;
     return !store_is_under_repair(store) &&
            (fault_fires(store->env->faults, FAULT_APPLY_SPREADS) ||
-            (bytes >= SPREAD_BYTES_MIN && spread->pool != NULL &&
-             (spread->forced_count > 0 || core_pool_has_idle_core(spread->pool))));
+            (bytes >= SPREAD_BYTES_MIN && store->core_pool != NULL &&
+             (spread->forced_count > 0 || core_pool_has_idle_core(store->core_pool))));
 }
 
 /* ---- collecting ---- */
@@ -278,8 +277,9 @@ end_step(struct spread *spread, enum status status, const struct diag *diag, uin
 }
 
 static void
-run_queue(void *arg, size_t queue_no)
+run_queue(void *arg, size_t queue_no, unsigned thread_no)
 {
+    UNUSED(thread_no);
     struct spread *spread = arg;
     const struct queue *queue = spread->queues[queue_no];
     const uint64_t reads = pages_counts_of_thread().reads;
@@ -303,8 +303,9 @@ run_queue(void *arg, size_t queue_no)
 }
 
 static void
-run_entries(void *arg, size_t step_no)
+run_entries(void *arg, size_t step_no, unsigned thread_no)
 {
+    UNUSED(thread_no);
     struct spread *spread = arg;
     const struct entry_step *step = &spread->steps[step_no];
     const struct table_view *all = &spread->tables[spread->jobs[step->first].table_no].view;
@@ -325,11 +326,11 @@ run_entries(void *arg, size_t step_no)
 }
 
 static void
-run_pass(struct spread *spread, void (*run)(void *arg, size_t no), size_t count)
+run_pass(struct spread *spread, void (*run)(void *, size_t, unsigned), size_t count)
 {
     const bool is_forced = spread->forced_count > 0;
     core_pool_run_steps(
-        spread->pool,
+        spread->store->core_pool,
         &(struct core_steps){.run = run,
                              .arg = spread,
                              .count = count,

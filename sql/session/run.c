@@ -20,6 +20,7 @@
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_text.h"
+#include "storage/store_workers.h"
 
 #include <stdio.h>
 
@@ -636,6 +637,9 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     TRY(crash_scope_admit(session, &result->diag));
     TRY(txn_check(session->transaction.txn, &result->diag));
     session__pass_lock_timeout(session);
+    const struct parallel_limits *limits = &session->settings.parallel;
+    txn_set_build_workers(session->transaction.txn,
+                          (struct build_workers){limits->build_count, limits->is_forced});
     if (session->read_gate == READ_GATE_REFUSED) {
         return diag_fail(&result->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                          "this node is not the primary any more");

@@ -267,6 +267,9 @@ note_parallel_limits(struct settings *settings)
         .worker_count =
             (unsigned)MIN(number_of(settings, SETTING_MAX_PARALLEL_WORKERS_PER_GATHER),
                           number_of(settings, SETTING_MAX_PARALLEL_WORKERS)),
+        .build_count =
+            (unsigned)MIN(number_of(settings, SETTING_MAX_PARALLEL_MAINTENANCE_WORKERS),
+                          number_of(settings, SETTING_MAX_PARALLEL_WORKERS)),
         .table_bytes = (uint64_t)number_of(settings, SETTING_MIN_PARALLEL_TABLE_SCAN_SIZE)
                        << 13,
         .is_forced = is_forced,

@@ -110,6 +110,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->own_csn = txn->keep_from = 0;
     buf_clear(&txn->left_tables);
     txn->lock_timeout_ns = 0;
+    txn->build_workers = (struct build_workers){0};
     txn->command = txn->last_command = txn->snapshot.command = 1;
     txn->depth = 0;
     txn->levels[0] = (struct txn_level){0};
@@ -263,6 +264,18 @@ void
 txn_set_lock_timeout(struct txn *txn, int64_t timeout_ns)
 {
     txn->lock_timeout_ns = timeout_ns;
+}
+
+void
+txn_set_build_workers(struct txn *txn, struct build_workers workers)
+{
+    txn->build_workers = workers;
+}
+
+struct build_workers
+txn_build_workers(const struct txn *txn)
+{
+    return txn->build_workers;
 }
 
 int64_t

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/memory.h"
+#include "storage/store_workers.h"
 #include "storage/txn/objects/directory.h"
 #include "storage/txn/snapshot.h"
 
@@ -87,6 +88,7 @@ struct txn {
     bool may_use_reserve;  /* txn_grant_reserve() */
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;
+    struct build_workers build_workers;
     struct usage *usage;      /* txn_options' */
     struct snapshot snapshot; /* what it looks through now */
     struct memory_claim made; /* for the generations that it made */

@@ -40,7 +40,7 @@ locally() { PGOPTIONS="-c rustydb.read_consistency=local" sql "$there" "$1"; }
 caught_up() { [ "$(locally "SELECT count(*) FROM line")" = "$1" ]; }
 
 cluster local pause "$replica"
-bench load -M prepared -c 4 -t 600 -f "$WORK/transfer.sql" -p "$primary"
+bench load -c 4 -t 600 -f "$WORK/transfer.sql" -p "$primary"
 must "$primary" "CREATE INDEX ON line (n)"
 for ((n = 1; n <= 300; n++)); do echo "INSERT INTO line VALUES ($n, repeat('x', 300));"; done | psql -Xq -p "$primary"
 must "$primary" "BEGIN; UPDATE account SET id = id; SAVEPOINT s; INSERT INTO line SELECT g, repeat('y', 100) FROM generate_series(301, 30000) g; COMMIT"

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # parallel_scans_test.sh: with parallel workers a query gives the rows and errors that one thread gives, in the same order.
+# So does the build of an index.
 source "$(dirname "$0")/lib.sh"
 up 1
-alone="SET max_parallel_workers_per_gather = 0"
+alone="SET max_parallel_workers = 0"
 shared="SET max_parallel_workers_per_gather = 3; SET force_parallel_mode = on; SET min_parallel_table_scan_size = '128kB'"
 
 must "$P" "
@@ -77,6 +78,12 @@ same "SELECT count(*) FROM big WHERE odd(id)"
 same "SELECT setseed(0.5); SELECT count(*) FROM big WHERE random() < 0.5"
 same "SELECT count(*) FROM big WHERE (1255 + k)::regclass::text LIKE 'pg%' AND current_user = 'postgres'"
 equal "workers for a small table" "" "$(answers "$shared" "EXPLAIN ANALYZE SELECT count(*) FROM small" | sed -n '/Workers/p')"
+
+# Workers build the same indexes, and report the first row that fails.
+same "BEGIN; CREATE INDEX ON big (k, s); CREATE UNIQUE INDEX ON big (md5(long), id); CREATE INDEX ON big USING gin ((ARRAY[k, id % 7]));
+      SET enable_seqscan = off; SELECT k, s FROM big WHERE k > 490 ORDER BY k, s; SELECT id FROM big WHERE md5(long) > '' ORDER BY 1;
+      SELECT count(*), sum(id) FROM big WHERE ARRAY[k, id % 7] @> ARRAY[5]; ROLLBACK"
+same "CREATE UNIQUE INDEX ON big (k); CREATE INDEX ON big ((CASE WHEN id > 9000 THEN s::int END))"
 
 # A timeout ends the workers, too, and the session goes on.
 slow="SELECT count(*) FROM big a WHERE CASE WHEN id > 5000 THEN (SELECT count(*) FROM big b WHERE b.s < a.s) > 0 END"

@@ -1,5 +1,9 @@
 /* index_build.c: scan, sort, build bottom up. Keys that the memory does not hold are sorted in
  * a file (key_sorter.h).
+ *
+ * With idle cores, each thread scans some pages into a sorter of its own, and the tree grows
+ * from the merged sorters. After a failure one thread begins anew, so the error is that of the
+ * first row which has one.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/index/index_build.h"
 #include "base/env.h"
@@ -7,8 +11,8 @@
 #include "base/log.h"
 #include "base/progress.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_merge.h"
 #include "storage/btree/key_pieces.h"
-#include "storage/btree/key_sorter.h"
 #include "storage/btree/terms.h"
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/long_value.h"
@@ -16,6 +20,7 @@
 #include "storage/heap/walk.h"
 #include "storage/store_room.h"
 #include "storage/store_shared.h"
+#include "storage/store_workers.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -23,6 +28,9 @@
 
 #define SORT_BYTES_MAX ((size_t)96 << 20)
 #define MERGE_BATCH 1024U /* entries, between two looks at who waits */
+#define STEP_PAGES 64U
+#define ROUND_STEPS 32U /* between two looks for idle cores, and at who waits */
+#define FILL_WORKERS 2U /* of a build without a transaction */
 
 struct building {
     const struct index_build *build;
@@ -34,6 +42,8 @@ struct building {
     bool misses_rows;       /* that the builder's snapshot sees */
     struct page_no page;    /* in hand */
     uint64_t added, merged; /* entries that went to the sorter, and from there to the tree */
+    struct key_merge merge; /* of the finished sorters: this one's, and those of its workers */
+    size_t longest_key;     /* in them */
     struct waiter *watched; /* takes the reports of progress; may be NULL */
 };
 
@@ -151,11 +161,26 @@ index_build_duplicate(const struct index_build *build, struct row_id row, struct
                      build->index->id.v);
 }
 
+/* `from` is `in` itself or one of its workers, and its sorter is finished. */
 static enum status
-each_entry(struct building *in, index_entry_fn each, void *arg, struct diag *diag)
+take_keys(struct building *in, struct building *from, struct diag *diag)
+{
+    in->longest_key = MAX(in->longest_key, from->keys.longest_key);
+    in->added += from == in ? 0 : from->added;
+    return key_merge_add(&in->merge, &from->keys, diag);
+}
+
+static enum status
+sort_keys(struct building *in, struct diag *diag)
 {
     progress_begin(in->watched, PHASE_LOADING, in->added);
     TRY(key_sorter_finish(&in->keys, diag));
+    return take_keys(in, in, diag);
+}
+
+static enum status
+each_entry(struct building *in, index_entry_fn each, void *arg, struct diag *diag)
+{
     for (;; in->merged++) {
         struct btree_entry entry;
         bool has_null;
@@ -165,7 +190,7 @@ each_entry(struct building *in, index_entry_fn each, void *arg, struct diag *dia
             /* The empty indexes of a TRUNCATE are built on a full disk, too. */
             TRY(in->merged > 0 ? keep_room(in->build, diag) : STATUS_OK);
         }
-        enum status status = key_sorter_next(&in->keys, &entry, &has_null, diag);
+        enum status status = key_merge_next(&in->merge, &entry, &has_null, diag);
         if (status == STATUS_NOT_FOUND) {
             return STATUS_OK;
         }
@@ -208,7 +233,7 @@ build_up(struct building *in, struct diag *diag)
 {
     const struct index_definition *definition = in->build->index->index_def;
     struct growing up = {.build = in->build,
-                         .tree = btree_build_new(&in->tree, in->keys.longest_key),
+                         .tree = btree_build_new(&in->tree, in->longest_key),
                          .is_unique = in->build->txn != NULL &&
                                       (definition->unique || definition->deferrable)};
     enum status status = each_entry(in, grow, &up, diag);
@@ -304,17 +329,23 @@ add_page(struct building *in, struct page *page, struct diag *diag)
 }
 
 static enum status
-scan_page(struct building *in, struct page_no no, struct diag *diag)
+read_page(struct building *in, struct page_no no, struct diag *diag)
 {
     const struct heap *heap = in->build->heap;
     struct page *page = NULL;
-    TRY(check_wanted(in->build, diag));
     TRY(page_pin(heap->pages, heap->space, no, PIN_SCAN, &page, diag));
     in->page = no;
     enum status status = add_page(in, page, diag);
     page_unpin(page);
     TRY(status);
     return key_sorter_make_room(&in->keys, diag);
+}
+
+static enum status
+scan_page(struct building *in, struct page_no no, struct diag *diag)
+{
+    TRY(check_wanted(in->build, diag));
+    return read_page(in, no, diag);
 }
 
 static enum status
@@ -350,14 +381,15 @@ index_settle(struct store *store, struct generation *index, enum status status,
 }
 
 static void
-building_init(struct building *in, const struct index_build *build)
+building_init(struct building *in, const struct index_build *build, unsigned thread_count)
 {
     struct store *store = build->heap->store;
     *in = (struct building){.build = build, .tree = btree_of(store, build->index)};
     in->rows = malloc(heap_page_rows_max(build->heap->page_size) * sizeof(in->rows[0]));
     ASSERT(in->rows != NULL);
     key_sorter_init(&in->keys, &store->temp_files,
-                    store->sort_bytes == 0 ? SORT_BYTES_MAX : store->sort_bytes);
+                    (store->sort_bytes == 0 ? SORT_BYTES_MAX : store->sort_bytes) /
+                        thread_count);
 }
 
 static void
@@ -369,15 +401,143 @@ building_deinit(struct building *in)
     free(in->rows);
 }
 
+/* ---- on several threads ---- */
+
+struct team {
+    struct building *parts; /* by thread */
+    struct core_steps steps;
+    uint32_t first_page, page_count; /* of the round, and of the table */
+    _Atomic(bool) has_failed;
+};
+
+/* A build that gives way to other work keeps to its own thread, and so does a small one. */
+static struct build_workers
+workers_of(const struct index_build *build)
+{
+    struct core_pool *pool = build->heap->store->core_pool;
+    const struct waiter *waiter = waiter_of(build);
+    struct build_workers workers = build->txn != NULL
+                                       ? txn_build_workers(build->txn)
+                                       : (struct build_workers){FILL_WORKERS, false};
+    const bool is_paced =
+        waiter != NULL && waiter->progress != NULL && waiter->progress->yield != NULL;
+    const bool pays =
+        pool != NULL && build->takes == NULL &&
+        (workers.is_forced || (!is_paced &&
+                               space_page_count(build->heap->pages, build->heap->space) >=
+                                   STEP_PAGES * ROUND_STEPS &&
+                               core_pool_has_idle_core(pool)));
+    workers.count = pays ? MIN(workers.count, KEY_MERGE_MAX - 1) : 0;
+    return workers;
+}
+
+static void
+read_step(void *arg, size_t step_no, unsigned thread_no)
+{
+    struct team *team = arg;
+    const uint64_t first = team->first_page + step_no * STEP_PAGES;
+    struct diag ignored;
+    diag_clear(&ignored);
+    for (uint64_t no = first; no < MIN(first + STEP_PAGES, team->page_count); no++) {
+        if (team->has_failed ||
+            read_page(&team->parts[thread_no], (struct page_no){(uint32_t)no}, &ignored) !=
+                STATUS_OK) {
+            team->has_failed = true;
+            return;
+        }
+    }
+}
+
+static void
+sort_step(void *arg, size_t step_no, unsigned thread_no)
+{
+    UNUSED(thread_no);
+    struct team *team = arg;
+    struct diag ignored;
+    diag_clear(&ignored);
+    if (key_sorter_finish(&team->parts[step_no].keys, &ignored) != STATUS_OK) {
+        team->has_failed = true;
+    }
+}
+
+static enum status
+read_together(struct team *team, struct diag *diag)
+{
+    const struct index_build *build = team->parts[0].build;
+    progress_begin(waiter_of(build), PHASE_READING, team->page_count);
+    team->steps.run = read_step;
+    while (team->first_page < team->page_count && !team->has_failed) {
+        const uint32_t pages =
+            MIN(team->page_count - team->first_page, STEP_PAGES * ROUND_STEPS);
+        TRY(check_wanted(build, diag));
+        team->steps.count = (pages - 1) / STEP_PAGES + 1;
+        core_pool_run_steps(build->heap->store->core_pool, &team->steps);
+        team->first_page += pages;
+        progress_reach(waiter_of(build), team->first_page);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+make_tree_together(struct team *team, struct diag *diag)
+{
+    struct building *in = &team->parts[0];
+    team->steps.run = sort_step;
+    team->steps.count = team->steps.worker_count + 1;
+    core_pool_run_steps(in->build->heap->store->core_pool, &team->steps);
+    for (size_t i = 0; !team->has_failed && i < team->steps.count; i++) {
+        TRY(take_keys(in, &team->parts[i], diag));
+    }
+    in->watched = waiter_of(in->build);
+    progress_begin(in->watched, PHASE_LOADING, in->added);
+    return team->has_failed ? STATUS_OK : make_tree(in, diag);
+}
+
+/* *is_done_out false: a step has failed, and the tree is as it was. */
+static enum status
+build_together(const struct index_build *build, struct build_workers workers, bool *is_done_out,
+               struct diag *diag)
+{
+    struct team team = {
+        .parts = calloc(workers.count + 1, sizeof(*team.parts)),
+        .steps = {.arg = &team, .worker_count = workers.count, .is_forced = workers.is_forced},
+        .page_count = space_page_count(build->heap->pages, build->heap->space)};
+    ASSERT(team.parts != NULL);
+    for (unsigned i = 0; i <= workers.count; i++) {
+        building_init(&team.parts[i], build, workers.count + 1);
+    }
+    heap_memory_begin_scan(build->heap->memory);
+    enum status status = read_together(&team, diag);
+    heap_memory_end_scan(build->heap->memory);
+    if (status == STATUS_OK && !team.has_failed) {
+        status = make_tree_together(&team, diag);
+    }
+    for (unsigned i = 0; i <= workers.count; i++) {
+        building_deinit(&team.parts[i]);
+    }
+    free(team.parts);
+    *is_done_out = !team.has_failed;
+    return status;
+}
+
 enum status
 index_build_run(const struct index_build *build, struct diag *diag)
 {
+    const struct build_workers workers = workers_of(build);
+    bool is_done = false;
+    TRY(workers.count > 0 ? build_together(build, workers, &is_done, diag) : STATUS_OK);
+    if (is_done) {
+        return STATUS_OK;
+    }
     struct building in;
-    building_init(&in, build);
+    building_init(&in, build, 1);
     in.watched = waiter_of(build);
     heap_memory_begin_scan(build->heap->memory);
     enum status status = scan_table(&in, diag);
     heap_memory_end_scan(build->heap->memory);
+    if (status == STATUS_OK) {
+        status = sort_keys(&in, diag);
+    }
     if (status == STATUS_OK) {
         status = make_tree(&in, diag);
     }
@@ -391,9 +551,12 @@ index_build_visit(const struct index_build *build, struct slice pages, index_ent
 {
     struct building in;
     enum status status = STATUS_OK;
-    building_init(&in, build);
+    building_init(&in, build, 1);
     for (size_t at = 0; at < pages.size && status == STATUS_OK; at += sizeof(struct page_no)) {
         status = scan_page(&in, *(const struct page_no *)(pages.data + at), diag);
+    }
+    if (status == STATUS_OK) {
+        status = sort_keys(&in, diag);
     }
     if (status == STATUS_OK) {
         status = each_entry(&in, each, arg, diag);
