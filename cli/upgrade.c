@@ -29,11 +29,12 @@
     "coalesce(replication_lag_seconds OPERATOR(pg_catalog.<) 3, false) AND "                   \
     "last_heartbeat >= now() - $3::float8 * interval '1 s') "                                  \
     "FROM (" NODES ") n WHERE node_name = coalesce($1::text, node_name)"
-/* For whom a node waits, or NULL. */
+/* For whom a node waits, or NULL. Only work that has lasted $1 seconds counts. */
 #define WAITS                                                                                  \
     "SELECT count(*) || CASE count(*) WHEN 1 THEN ' session' ELSE ' sessions' END || "         \
     "'; pid ' || (array_agg(pid ORDER BY seconds DESC))[1] || ' has been at work for ' || "    \
-    "max(seconds) || ' s' FROM v$upgrade_waits WHERE pid <> pg_backend_pid()"
+    "max(seconds) || ' s' FROM v$upgrade_waits WHERE pid <> pg_backend_pid() "                 \
+    "AND seconds >= $1::int8"
 /* Was the cluster version raised after the last change of a node's version? Such a change has
  * no `pause_ms`, unlike the first start of a node. */
 #define LAST_VERSION_EVENT                                                                     \
@@ -119,18 +120,32 @@ drain_left_s(const struct rollout *rollout)
 }
 
 static bool
-ask_for_waits(PGconn *connection, char waits_out[ANSWER_BYTES])
+ask_for_waits(PGconn *connection, double least_s, char waits_out[ANSWER_BYTES])
 {
-    return ask(connection, WAITS, NULL, 0,
+    char seconds[32];
+    snprintf(seconds, sizeof(seconds), "%lld", (long long)least_s);
+    return ask(connection, WAITS, (const char *[]){seconds}, 1,
                clock_monotonic_ns(clock_system()) + SETTLE_S * NS_PER_S, waits_out);
+}
+
+/* No session pauses before the switchover, so statements that overlap would use up the drain
+ * timeout, which the restart needs too. Work must therefore be ever older to count. What was
+ * under way at the start always does. */
+static double
+least_age_s(const struct rollout *rollout)
+{
+    double waited_s = rollout->drain_s - drain_left_s(rollout);
+    return waited_s * waited_s / rollout->drain_s;
 }
 
 /* Until the node has no long work, or the drain timeout is over. */
 static void
-await_long_work(struct rollout *rollout, PGconn *connection, const char *name)
+await_long_work(struct rollout *rollout, PGconn *connection, const char *name, bool is_primary)
 {
     char waits[ANSWER_BYTES];
-    while (drain_left_s(rollout) > 0 && ask_for_waits(connection, waits) && waits[0] != '\0') {
+    while (drain_left_s(rollout) > 0 &&
+           ask_for_waits(connection, is_primary ? least_age_s(rollout) : 0, waits) &&
+           waits[0] != '\0') {
         int64_t now_ns = clock_monotonic_ns(clock_system());
         if (now_ns >= rollout->progress_ns) {
             fprintf(stderr, "waiting up to %.0f s on %s for %s\n", drain_left_s(rollout), name,
@@ -214,7 +229,7 @@ hand_over_if_primary(struct rollout *rollout, PGconn *connection, const char *na
                          : NULL;
     int status = nodes == NULL ? EXIT_FAILED : EXIT_DONE;
     if (to != NULL && !rollout->dry_run) {
-        await_long_work(rollout, connection, name);
+        await_long_work(rollout, connection, name, true);
     }
     if (to != NULL) {
         status = members_call(&rollout->verb, "switchover",
@@ -246,7 +261,7 @@ static bool
 wait_until_back(struct rollout *rollout, PGconn *connection, const char *name)
 {
     while (rollout->drains && drain_left_s(rollout) > 0 && runs_former(rollout, connection)) {
-        await_long_work(rollout, connection, name);
+        await_long_work(rollout, connection, name, false);
         usleep(POLL_US);
     }
     if (!wait_until_serving(connection, name, rollout->version, rollout->timeout_s)) {
@@ -284,7 +299,7 @@ replace_binary(struct rollout *rollout, const char *name)
     /* The node that was restarted last may serve before this one has heard from it again. If
      * that takes longer, the node's own checks say what is wrong. */
     (void)wait_until_serving(there, NULL, NULL, rollout->dry_run ? 0 : SETTLE_S);
-    rollout->drains = ask_for_waits(there, (char[ANSWER_BYTES]){0});
+    rollout->drains = ask_for_waits(there, 0, (char[ANSWER_BYTES]){0});
     rollout->progress_ns = clock_monotonic_ns(clock_system());
     rollout->drain_end_ns = rollout->progress_ns + (int64_t)(rollout->drain_s * 1e9);
     int status = hand_over_if_primary(rollout, there, name);

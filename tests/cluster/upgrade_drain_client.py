@@ -2,6 +2,7 @@
 
 waits       their long work at each node ends only after the tool has said that it waits for it
 interrupts  the tool does not wait
+overlaps    the primary always has a long statement, and the drain timeout does not run out
 stops       a node that waits gets SIGTERM
 """
 import re
@@ -106,6 +107,20 @@ def waits():
     admin.expect("SELECT count(*) FROM log", "3 SELECT 1 I")
 
 
+def overlaps():
+    sessions = [Session(primary()) for _ in range(4)]
+    tool = change_version("--drain-timeout", "100")
+    reports = []
+    for session in sessions:
+        reports.append(ThreadPoolExecutor().submit(report_until_end, session, tool))
+        time.sleep(0.5)
+    for line in tool.stderr:
+        assert not re.match(r"waiting up to 1?\d s", line), line
+    assert tool.wait() == 0
+    for report in reports:
+        report.result()
+
+
 def first_run_sleeps(admin, name):
     admin.expect(f"CREATE SEQUENCE {name}", "CREATE SEQUENCE I")
     return f"INSERT INTO once SELECT '{name}' FROM pg_sleep(CASE nextval('{name}') WHEN 1 THEN 600 ELSE 0 END)"
@@ -164,4 +179,4 @@ def stops():
     assert tool.wait() == 1
 
 
-{"waits": waits, "interrupts": interrupts, "stops": stops}[CASE]()
+{"waits": waits, "overlaps": overlaps, "interrupts": interrupts, "stops": stops}[CASE]()
