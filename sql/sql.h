@@ -148,6 +148,8 @@ struct sql_session_options {
     const char *const *stored_names;
     /* A replica first tries to catch up, so that the login takes the newest stored settings. */
     bool catches_up;
+    /* It stands in for a session that has begun, so LOGIN and CONNECT are not asked again. */
+    bool is_admitted;
 };
 /* 28000 for an unknown user, 3D000 for an unknown database. */
 MUST_CHECK enum status sql_session_open(struct sql_engine *engine,

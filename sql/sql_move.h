@@ -85,6 +85,12 @@ void sql_append_role_ids(const struct sql_session *session, char text_io[SQL_ROL
  * setting has given. False: there is none. */
 bool sql_describe_startup_role(const struct sql_session *session, struct buf *record);
 
+/* ---- rights that are checked once, by a node that has seen every REVOKE ---- */
+bool sql_is_login_confirmed(const struct sql_session *session);
+void sql_confirm_login(struct sql_session *session); /* a primary has accepted it */
+void
+sql_confirm_roles(struct sql_session *session); /* a primary has those that are in effect */
+
 /* ---- settings that only a superuser may change ---- */
 bool sql_is_superuser_setting(const char *name);
 /* On the primary: fills an empty buffer with the committed values. False: they were told. */

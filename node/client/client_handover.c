@@ -159,6 +159,7 @@ reopen_session(struct client *client, struct slice settings, struct diag *diag)
     TRY(clients_admit(&client->frontend->clients, client, &admission, diag));
     struct sql_session_options options = client_session_options(client);
     options.stored_names = (const char *const[]){NULL};
+    options.is_admitted = true;
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
     return sql_adopt_settings(client->session, settings, diag);
 }

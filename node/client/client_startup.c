@@ -26,6 +26,7 @@ struct startup {
     const char *peer;   /* with pid: the client's "host:port" */
     const char *tls;    /* with router_id: of the client there; NULL: the router did not tell */
     bool repeats;       /* with router_id: see client->router_repeats */
+    bool is_admitted;   /* with router_id: sql_is_login_confirmed() there */
     unsigned option_count;
     struct {
         const char *name, *value;
@@ -94,6 +95,7 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
             startup->tls = value;
         } else if (strcmp(name, ROUTER_REPEATS_OPTION) == 0) {
             startup->repeats = true;
+            startup->is_admitted = strcmp(value, ROUTER_ADMITTED) == 0;
         } else if (strcmp(name, "replication") == 0) {
             startup->replication = value;
         } else if (!is_protocol_option(name)) {
@@ -367,6 +369,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
         names[i] = startup->options[i].name;
     }
     options.stored_names = startup->router_id != 0 ? names : NULL;
+    options.is_admitted = startup->router_id != 0 && startup->is_admitted;
     options.catches_up = startup->router_id == 0 && !asks_for_stale_reads(startup);
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
     client->shown_pid = (uint32_t)options.session_no;

@@ -493,7 +493,7 @@ send_startup(struct relay *relay)
              client->role_id, client->pid, client->peer);
     wire_cstring(&packet, id);
     wire_cstring(&packet, ROUTER_REPEATS_OPTION); /* an older node ignores names with _pq_. */
-    wire_cstring(&packet, "on");
+    wire_cstring(&packet, sql_is_login_confirmed(client->session) ? ROUTER_ADMITTED : "on");
     wire_cstring(&packet, ROUTER_TLS_OPTION);
     wire_cstring(&packet, client->tls);
     sql_each_startup_setting(client->session, startup_setting,
@@ -653,7 +653,11 @@ tell_roles(struct relay *relay, struct diag *diag)
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied to set the session's role on the primary");
     }
-    return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
+    if (relay->own_error[0] != '\0') {
+        return STATUS_IO;
+    }
+    sql_confirm_roles(relay->client->session);
+    return STATUS_OK;
 }
 
 /* Takes `record`. 42501: the primary refuses what that sets. */
@@ -794,6 +798,7 @@ try_link(struct relay *relay, struct diag *diag)
     TRY(connect_to(relay, &primary->member, diag));
     TRY(skip_to_ready(relay, diag));
     TRY(tell_startup_role(relay, diag));
+    sql_confirm_login(relay->client->session);
     return prime(relay, diag);
 }
 

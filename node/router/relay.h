@@ -25,6 +25,7 @@
  * own. A router of 0.6.0 passes on those of its client. */
 #define ROUTER_OPTION "rustydb.relay"
 #define ROUTER_REPEATS_OPTION "_pq_.rustydb.repeats"
+#define ROUTER_ADMITTED "admitted" /* as its value: sql_is_login_confirmed() */
 #define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
 bool relay_is_option(const char *name);
 

@@ -405,6 +405,8 @@ relay__adopt_roles(struct relay *relay)
         (!relay__run_quietly(relay->client, relay->roles) ||
          strcmp(roles_here(relay, roles), relay->roles) != 0)) {
         relay->keeps = relay->lacks_role = true;
+    } else {
+        sql_confirm_roles(relay->client->session);
     }
 }
 

@@ -91,7 +91,7 @@ sql_login_check(struct sql_engine *engine, struct waiter *waiter, const char *ro
     struct role found;
     TRY(lookup_begin(&lookup, engine, waiter, diag));
     lookup.cx.database = database;
-    return lookup_end(&lookup, catalog_check_login(&lookup.cx, role, database, &found));
+    return lookup_end(&lookup, catalog_check_login(&lookup.cx, role, database, false, &found));
 }
 
 static enum status

@@ -5,7 +5,8 @@
  *        SET CONSTRAINTS its constraint (4 bytes) and whether that is deferred (1 byte)
  *   'V'  enum value_flag (1 byte), name and value, each with a zero byte, and the id of the
  *        role that the value names, or 0 (4 bytes)
- *   'O'  the role that the login has set: its name with a zero byte, and its id (4 bytes)
+ *   'O'  the role that the login has set: its name with a zero byte, its id (4 bytes), and
+ *        whether the login is confirmed (1 byte)
  *   'G'  see superuser_settings.c
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/portal.h"
@@ -28,7 +29,12 @@ enum mode_flag {
     MODE_IS_BLOCK = 32
 };
 
-enum value_flag { VALUE_IS_LOCAL = 1, VALUE_IS_DEFAULT = 2, VALUE_IS_CONFIGURED = 4 };
+enum value_flag {
+    VALUE_IS_LOCAL = 1,
+    VALUE_IS_DEFAULT = 2,
+    VALUE_IS_CONFIGURED = 4,
+    VALUE_IS_CONFIRMED = 8
+};
 
 bool
 sql_may_change_node(const struct sql_session *session)
@@ -72,13 +78,13 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
 }
 
 static void
-write_change(const struct sql_session *session, struct setting_change change,
+write_change(const struct sql_session *session, struct setting_change change, bool is_confirmed,
              struct buf *record)
 {
     const char *value = change.value != NULL ? change.value : "";
     buf_u8(record, 'V');
     buf_u8(record,
-           (change.is_local ? VALUE_IS_LOCAL : 0) |
+           (change.is_local ? VALUE_IS_LOCAL : 0) | (is_confirmed ? VALUE_IS_CONFIRMED : 0) |
                (change.value == NULL ? VALUE_IS_DEFAULT : 0) |
                (session__is_configured(session, change.name) ? VALUE_IS_CONFIGURED : 0));
     buf_append(record, change.name, strlen(change.name) + 1);
@@ -90,7 +96,7 @@ void
 sql_take_setting_change(struct sql_session *session, struct buf *record)
 {
     struct settings *settings = &session->settings;
-    write_change(session, settings_newest_change(settings), record);
+    write_change(session, settings_newest_change(settings), false, record);
     settings_rollback(settings, settings_mark(settings) - 1);
 }
 
@@ -98,8 +104,29 @@ void
 sql_describe_roles(const struct sql_session *session, struct buf *first, struct buf *second)
 {
     const struct settings *settings = &session->settings;
-    write_change(session, settings_as_change(settings, SETTING_SESSION_AUTHORIZATION), first);
-    write_change(session, settings_as_change(settings, SETTING_ROLE), second);
+    const bool is_confirmed = !session->is_role_unconfirmed && settings_mark(settings) == 0;
+    write_change(session, settings_as_change(settings, SETTING_SESSION_AUTHORIZATION),
+                 is_confirmed, first);
+    write_change(session, settings_as_change(settings, SETTING_ROLE), is_confirmed, second);
+}
+
+bool
+sql_is_login_confirmed(const struct sql_session *session)
+{
+    return !session->is_login_unconfirmed;
+}
+
+void
+sql_confirm_login(struct sql_session *session)
+{
+    session->is_login_unconfirmed = false;
+}
+
+/* The rollback of an open transaction would bring other roles back. */
+void
+sql_confirm_roles(struct sql_session *session)
+{
+    session->is_role_unconfirmed &= settings_mark(&session->settings) != 0;
 }
 
 void
@@ -118,6 +145,7 @@ sql_describe_startup_role(const struct sql_session *session, struct buf *record)
         buf_u8(record, 'O');
         buf_append(record, role.name, strlen(role.name) + 1);
         buf_be32(record, role.id);
+        buf_u8(record, sql_is_login_confirmed(session));
     }
     return role.id != 0;
 }
@@ -130,6 +158,8 @@ sql_describe_settings(const struct sql_session *session, struct buf *out)
     buf_bytes(out, buf_slice(&state->there));
     buf_u8(out, state->is_shared);
     buf_u8(out, state->is_unconfirmed);
+    buf_u8(out, session->is_login_unconfirmed);
+    buf_u8(out, session->is_role_unconfirmed);
 }
 
 enum status
@@ -140,6 +170,8 @@ sql_adopt_settings(struct sql_session *session, struct slice description, struct
     sql_hear_superuser_settings(session, read_bytes(&in));
     session->superuser_settings.is_shared = read_u8(&in) != 0;
     session->superuser_settings.is_unconfirmed = read_u8(&in) != 0;
+    session->is_login_unconfirmed = read_u8(&in) != 0;
+    session->is_role_unconfirmed = read_u8(&in) != 0;
     return STATUS_OK;
 }
 
@@ -201,22 +233,23 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
  * been dropped is taken on all the same, as a session keeps a role that is dropped under it. It
  * has only the rights of PUBLIC. */
 static enum status
-assume_role(struct sql_context *cx, struct setting_change change, enum setting_scope scope)
+assume_role(struct sql_context *cx, struct setting_change change, enum setting_scope scope,
+            bool is_confirmed)
 {
     struct role role;
     TRY(catalog_role_by_id(cx, change.role_id, &role));
-    if (role.id != 0) {
+    if (role.id != 0 && !is_confirmed) {
         return session__set(cx, change.name, role.name, scope);
     }
-    role = (struct role){.id = change.role_id, .name = change.value};
+    role = role.id != 0 ? role : (struct role){.id = change.role_id, .name = change.value};
     return settings_set_role(&cx->session->settings, settings_role_id(change.name), &role,
                              scope, cx->diag);
 }
 
-/* The right to set a value is checked again, because a replica may not have seen a REVOKE. A
- * return to the default needs no right: it may come from RESET ALL. */
+/* The right to set a value is checked again unless it is confirmed, because a replica may not
+ * have seen a REVOKE. A return to the default needs no right: it may come from RESET ALL. */
 static enum status
-make_change(struct sql_session *session, struct setting_change change)
+make_change(struct sql_session *session, struct setting_change change, bool is_confirmed)
 {
     struct sql_context *cx = &session->cx;
     bool is_first = false, is_role = settings_role_id(change.name) != SETTING_COUNT;
@@ -228,7 +261,7 @@ make_change(struct sql_session *session, struct setting_change change)
                                              : STATUS_OK);
     enum setting_scope scope = change.is_local ? SCOPE_LOCAL : SCOPE_SESSION;
     TRY(is_role && change.value != NULL && change.role_id != 0
-            ? assume_role(cx, change, scope)
+            ? assume_role(cx, change, scope, is_confirmed)
             : session__set(cx, change.name, change.value, scope));
     session_end_lookup(session, is_first);
     return STATUS_OK;
@@ -246,9 +279,11 @@ apply_value(struct sql_session *session, struct reader *record, struct diag *dia
     if (session->transaction.block == BLOCK_NONE) {
         TRY(session__begin(session, BLOCK_IMPLICIT, diag));
     }
-    TRY(make_change(
-        session, (struct setting_change){name, (flags & VALUE_IS_DEFAULT) != 0 ? NULL : value,
-                                         role_id, (flags & VALUE_IS_LOCAL) != 0}));
+    TRY(make_change(session,
+                    (struct setting_change){name,
+                                            (flags & VALUE_IS_DEFAULT) != 0 ? NULL : value,
+                                            role_id, (flags & VALUE_IS_LOCAL) != 0},
+                    (flags & VALUE_IS_CONFIRMED) != 0));
     if ((flags & VALUE_IS_CONFIGURED) != 0) {
         session__note_configured(session, name);
     }
@@ -262,12 +297,13 @@ apply_startup_role(struct sql_session *session, struct reader *record, struct di
     struct setting_change change = {.name = "role", .value = read_cstring(record)};
     bool is_first = false;
     change.role_id = read_be32(record);
+    const bool is_confirmed = read_u8(record) != 0;
     if (!reader_done(record) || session->transaction.block != BLOCK_NONE) {
         return refuse_record(diag);
     }
     TRY(session__begin(session, BLOCK_IMPLICIT, diag));
     TRY(session_begin_lookup(session, &is_first));
-    TRY(assume_role(&session->cx, change, SCOPE_STARTUP));
+    TRY(assume_role(&session->cx, change, SCOPE_STARTUP, is_confirmed));
     session_end_lookup(session, is_first);
     return STATUS_OK;
 }

@@ -76,6 +76,7 @@ set_role(struct sql_context *cx, enum setting_id id, const char *name, enum sett
     }
     if (name != NULL && (id != SETTING_ROLE || strcmp(name, role.name) != 0)) {
         TRY(find_assumed(cx, id, name, &role));
+        cx->session->is_role_unconfirmed |= scope == SCOPE_SESSION && session__in_recovery(cx);
     }
     return settings_set_role(&cx->session->settings, id, name == NULL ? NULL : &role, scope,
                              cx->diag);
@@ -148,8 +149,8 @@ session__set(struct sql_context *cx, const char *name, const char *value,
         if (!may) {
             return refuse_setting(cx, name);
         }
-        cx->session->superuser_settings.is_unconfirmed |=
-            scope != SCOPE_LOCAL && cx->acting.role == 0 && session__in_recovery(cx);
+        TRY(scope != SCOPE_LOCAL && session__in_recovery(cx) ? superuser_settings_note_set(cx)
+                                                             : STATUS_OK);
     }
     /* Code that the server runs as a table's owner must not prepare a trap, such as a
      * search_path, for the session. */

@@ -61,7 +61,7 @@ catch_up_for_login(struct sql_session *session)
     struct sql_context *cx = &session->cx;
     if (session__in_recovery(cx) && cx->host->catch_up != NULL &&
         cx->host->catch_up(cx->host_arg, session->waiter)) {
-        session->superuser_settings.is_unconfirmed = false;
+        session->is_login_unconfirmed = false;
     }
 }
 
@@ -125,14 +125,15 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
 {
     struct role role;
     const bool is_postgres = strcmp(session->database, DATABASE_POSTGRES_NAME) == 0;
-    session->superuser_settings.is_unconfirmed = session__in_recovery(&session->cx);
+    session->is_login_unconfirmed = session__in_recovery(&session->cx);
     if (is_postgres && options->catches_up) {
         catch_up_for_login(session);
     }
     TRY(is_postgres ? enter_postgres(session, diag) : enter_database(session, diag));
     TRY(session->is_of_node
             ? check_node_login(session, &role)
-            : catalog_check_login(&session->cx, session->user, session->database, &role));
+            : catalog_check_login(&session->cx, session->user, session->database,
+                                  options->is_admitted, &role));
     mutex_lock(&session->engine->sessions_mu);
     session->login_role = role.id;
     mutex_unlock(&session->engine->sessions_mu);

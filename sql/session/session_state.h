@@ -214,6 +214,10 @@ struct sql_session {
     bool has_caught_up; /* or has tried to, before its first read on a replica */
     bool met_primary;   /* a primary has served it: session__read_level() */
 
+    /* Only a replica, which may not have seen a REVOKE, has checked the right: */
+    bool is_login_unconfirmed; /* to log in, and to the role that the login has set */
+    bool is_role_unconfirmed;  /* to a later SET ROLE or SET SESSION AUTHORIZATION */
+
     uint64_t maintenance_seen; /* catalog CSN of settings.in_maintenance; 0: not read */
 
     struct session_transaction transaction;

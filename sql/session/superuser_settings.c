@@ -7,6 +7,7 @@
  *   record   'G', a byte that is 1 if only a replica has checked the right, and the values
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/superuser_settings.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
@@ -156,8 +157,48 @@ void
 superuser_settings_end_login(struct sql_session *session)
 {
     struct buf values = BUF_EMPTY;
-    session->superuser_settings.is_unconfirmed &= differs(session, &values);
+    session->superuser_settings.is_unconfirmed =
+        session->is_login_unconfirmed && differs(session, &values);
     buf_deinit(&values);
+}
+
+static enum status
+check_definer(struct sql_context *cx)
+{
+    bool may = false;
+    for (struct routine_call *call = cx->session->routines.call; call != NULL;
+         call = call->outer) {
+        const struct routine *routine = call->routine;
+        struct sql_context caller = *cx;
+        caller.acting.role = routine->allowed_role;
+        TRY(routine->allowed_role == 0
+                ? STATUS_OK
+                : access_require(&caller, ACL_FUNCTION, routine->function->func.oid,
+                                 RIGHT_EXECUTE));
+    }
+    TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may));
+    return may ? STATUS_OK
+               : access_deny(cx,
+                             "permission denied: the routine's owner is no superuser any more");
+}
+
+/* The primary could not tell which routine has lent the right. So this node catches up, and
+ * checks the calls again. */
+enum status
+superuser_settings_note_set(struct sql_context *cx)
+{
+    struct sql_session *session = cx->session;
+    if (cx->acting.role == 0 || cx->host->catch_up == NULL ||
+        !cx->host->catch_up(cx->host_arg, session->waiter)) {
+        session->superuser_settings.is_unconfirmed = true;
+        return STATUS_OK;
+    }
+    struct sql_context newest = *cx;
+    newest.catalog =
+        catalogs_ahead(session->engine->catalogs, NULL, txn_newest_snapshot(cx->txn).csn);
+    const enum status status = check_definer(&newest);
+    catalog_unref(newest.catalog);
+    return status;
 }
 
 static enum status

@@ -134,7 +134,8 @@ def outdated_logins():
     for session in all_ann:
         session.expect("SET ROLE chief; SET temp_file_limit = '9MB'; SET ROLE staff", "SET SET SET I")
     assert "ERROR" not in admin.query("ALTER ROLE staff RENAME TO crew; CREATE ROLE staff SUPERUSER ROLE ann; "
-                                      "ALTER ROLE ann RESET ALL; ALTER ROLE ann SET role = chief"), admin.error
+                                      "ALTER ROLE ann RESET ALL; ALTER ROLE ann SET role = chief; "
+                                      "ALTER ROLE ann NOLOGIN"), admin.error
     return all_ann
 
 

@@ -84,9 +84,39 @@ for port in $(all_ports); do
     equal "a setting outlasts its role and a switchover, seen through $port" "replica replica replica" "$(play "$port" -U ann -c "$mute" -c "$mode_there" \
         -c "\\! psql -Xq -p $port -c 'REVOKE chief FROM ann'; $BIN/rusty-db-cluster switchover --dir $DIR >/dev/null" -c "$mode_here" -c "$mode_there")"
 done
-
 for port in $(all_ports); do
-    [ "$(play "$port" -c "SELECT pg_is_in_recovery()")" = f ] || replica=$port
+    must "$port" "CREATE ROLE first$port; CREATE ROLE second$port; CREATE USER guest$port IN ROLE first$port, second$port"
+    equal "a session outlasts its rights to log in and to its roles, seen through $port" "second$port second$port second$port first$port" \
+        "$(PGOPTIONS=--role=first$port play "$port" -U "guest$port" -c "SET ROLE second$port" -c "$there" \
+            -c "\\! PGOPTIONS= psql -Xq -p $port -c 'ALTER ROLE guest$port NOLOGIN; REVOKE first$port, second$port FROM guest$port'" \
+            -c "SET work_mem = 999" -c "$there" -c "\\! PGOPTIONS= $BIN/rusty-db-cluster switchover --dir $DIR >/dev/null" \
+            -c "$there" -c "RESET ROLE" -c "$there")"
 done
-equal "a role that was revoked meanwhile" "ERROR: 42501 ann" "$(play "$replica" -U ann -d postgres -c "SET ROLE crew" \
-    -c "\\! psql -Xq -p $replica -c 'REVOKE crew FROM ann'" -c "$there" -c "RESET ROLE" -c "$there")"
+
+for name in $(node_names); do
+    [ "$name" = "$(primary_name)" ] || lagging=$name
+done
+replica=$(port_of "$lagging")
+primary=$(port_of "$(primary_name)")
+lock_out="\\! PGOPTIONS= psql -Xq -p $replica -c 'ALTER ROLE bob NOLOGIN'"
+equal "a login that has caught up" bob "$(play "$replica" -U bob -c "$lock_out" -c "$there")"
+must "$replica" "ALTER ROLE bob LOGIN"
+equal "a login that has not" "ERROR: 28000" "$(PGOPTIONS="-c rustydb.read_consistency=local" play "$replica" -U bob -c "$lock_out" -c "$there")"
+must "$replica" "ALTER ROLE bob LOGIN; CREATE TABLE go (); CREATE FUNCTION mute_late() RETURNS void SECURITY DEFINER LANGUAGE plpgsql
+    AS 'BEGIN WHILE NOT EXISTS (TABLE go) LOOP PERFORM pg_sleep(0.05); END LOOP; SET session_replication_role = replica; END'"
+mute_here=(-c "BEGIN READ ONLY" -c "SELECT mute()" -c COMMIT)
+equal "a definer's setting on a replica that is fresh" replica "$(play "$replica" -U bob "${mute_here[@]}" -c "$mode_there")"
+play "$replica" -U bob -c "BEGIN READ ONLY" -c "SELECT mute_late()" >"$WORK/late" &
+wait_for 30 sessions_are "$replica" 1 "query = 'SELECT mute_late()' AND wait_event = 'PgSleep'"
+must "$primary" "REVOKE ALL ON FUNCTION mute_late FROM PUBLIC; INSERT INTO go DEFAULT VALUES"
+wait $!
+equal "a definer's setting after a REVOKE that arrives late" "ERROR: 42501" "$(cat "$WORK/late")"
+expect_one_hash # the apply thread is idle, and holds no lock
+hang_thread "$lagging" apply futex,restart_syscall
+wait_for 30 test -s "$HUNG"
+must "$primary" "REVOKE ALL ON FUNCTION mute FROM PUBLIC"
+equal "and after one that does not arrive" "replica ERROR: 42501" \
+    "$(PGOPTIONS="-c rustydb.read_consistency=local" play "$replica" -U bob "${mute_here[@]}" -c "$mode_here" -c "$mode_there")"
+let_go
+equal "a role that was revoked meanwhile" "ERROR: 42501 ERROR: 42501 ann" "$(play "$replica" -U ann -d postgres -c "SET ROLE crew" \
+    -c "\\! psql -Xq -p $replica -c 'REVOKE crew FROM ann'" -c "$there" -c "$there" -c "RESET ROLE" -c "$there")"

@@ -101,11 +101,11 @@ check_connect(struct sql_context *cx, uint32_t role, const struct database *data
 
 enum status
 catalog_check_login(struct sql_context *cx, const char *name, const char *database,
-                    struct role *role_out)
+                    bool is_admitted, struct role *role_out)
 {
     struct role role;
     TRY(catalog_role_by_name(cx, name, &role));
-    if (!role.flags[ROLE_LOGIN]) {
+    if (role.id == 0 || !(role.flags[ROLE_LOGIN] || is_admitted)) {
         diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                   role.id == 0 ? "role \"%s\" does not exist"
                                : "role \"%s\" is not permitted to log in",
@@ -120,6 +120,9 @@ catalog_check_login(struct sql_context *cx, const char *name, const char *databa
     if (access.id == 0 || (cx->database_id != DATABASE_ALL && access.id != cx->database_id)) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_CATALOG_NAME,
                          "database \"%s\" does not exist", database);
+    }
+    if (is_admitted) {
+        return STATUS_OK;
     }
     if (!access.allows_connections) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
