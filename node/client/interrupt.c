@@ -74,6 +74,19 @@ replace(struct buf *out, size_t at, struct slice by)
 }
 
 static void
+write_error(struct buf *out)
+{
+    struct diag diag = {0};
+    UNUSED(diag_fail(&diag, STATUS_CANCELLED, SQLSTATE_QUERY_CANCELED,
+                     "canceling statement because the node restarts for an upgrade"));
+    diag_hint(&diag, "The connection stays. `rusty-db-cluster upgrade --drain-timeout` sets "
+                     "how long a node waits for statements.");
+    wire_report(out, 'E', "ERROR", &diag);
+}
+
+/* An error that answers no message of the client waits for the next one. libpq would take it
+ * for a notice, and the ReadyForQuery behind the client's Sync for a commit. */
+static void
 explain_error(struct client *client, size_t at, bool syncs)
 {
     struct buf *out = &client->out;
@@ -83,13 +96,12 @@ explain_error(struct client *client, size_t at, bool syncs)
         !(syncs && strcmp(code, SQLSTATE_INVALID_CURSOR_NAME) == 0)) {
         return;
     }
-    struct diag diag = {0};
     struct buf error = BUF_EMPTY;
-    UNUSED(diag_fail(&diag, STATUS_CANCELLED, SQLSTATE_QUERY_CANCELED,
-                     "canceling statement because the node restarts for an upgrade"));
-    diag_hint(&diag, "Run it again on this connection. `rusty-db-cluster upgrade "
-                     "--drain-timeout` sets how long a node waits for statements.");
-    wire_report(&error, 'E', "ERROR", &diag);
+    if (syncs && !client->was_interrupted) {
+        client->owes_error = true;
+    } else {
+        write_error(&error);
+    }
     replace(out, at, buf_slice(&error));
     buf_deinit(&error);
     client->was_interrupted = true;
@@ -113,4 +125,11 @@ interrupt_explain(struct client *client)
         client->skips_to_sync = true;
         atomic_store(&client->interruption, INTERRUPTION_NONE);
     }
+}
+
+void
+interrupt_pay_error(struct client *client)
+{
+    write_error(&client->out);
+    client->owes_error = client->holds_answers = false;
 }

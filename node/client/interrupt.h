@@ -24,3 +24,5 @@ void interrupt_unit(struct client *client);
 bool interrupt_completes_unit(struct client *client);
 /* After a step: the error of a cancel names its reason. */
 void interrupt_explain(struct client *client);
+/* The next message of a client that `owes_error` has come. */
+void interrupt_pay_error(struct client *client);

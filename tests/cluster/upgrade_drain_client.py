@@ -6,6 +6,7 @@ overlaps    the primary always has a long statement, and the drain timeout does 
 stops       a node that waits gets SIGTERM
 """
 import re
+import socket
 import subprocess
 import sys
 import time
@@ -148,6 +149,8 @@ def unrepeatable(node):
             (Session(node).expect("|P COPY once FROM STDIN|R|S", "copy"), "|d lost|c|S", "ERROR 57014 I"),
             (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_{node}')|R|H"), "|R|S",
              "INSERT 0 1 ERROR 57014 I"),
+            (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_at_sync_{node}')|R|H"), "|S",
+             "INSERT 0 1 ERROR 57014 I"),
             (Session(node).begin("|P VALUES (1), (2)|R 1|H"), "|E|S", "1 ERROR 57014 I")]
 
 
@@ -155,18 +158,24 @@ def interrupts():
     admin = Session(primary(), "CREATE TABLE once (name text PRIMARY KEY)")
     again = [case for node in PORTS for case in repeatable(admin, node)]
     lost = [case for node in PORTS for case in unrepeatable(node)]
-    for session, *_ in again + lost:
+    flushed = [Session(node).begin("|P SELECT pg_sleep(600)|R|H") for node in PORTS]
+    for session in [case[0] for case in again + lost] + flushed:
         wait_for(session.node, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {session.pid}", "1")
     tool = change_version("--drain-timeout", "0")
     assert tool.wait() == 0, tool.stderr.read()
     for session, wanted in again:
         session.gets(wanted).expect("COMMIT", "COMMIT I")
+    for session in flushed:
+        assert b"57014" in session.socket.recv(9999, socket.MSG_PEEK)
+        session.begin("|S").gets("ERROR 57014 I")
     for session, rest, wanted in lost:
+        if session.sent.endswith("|H"):  # libpq takes an error that answers no message for a notice
+            assert b"57014" not in session.socket.recv(9999, socket.MSG_PEEK), session.sent
         (session.begin(rest) if rest else session).gets(wanted)
         session.expect("SELECT pg_backend_pid()", f"{session.pid} SELECT 1 I")
     admin.expect("SELECT count(*) || '/' || count(*) FILTER (WHERE name ~ 'lost') FROM once", "15/0 SELECT 1 I")
     for node in PORTS:
-        wait_for(node, "SELECT cost ~ '^connections kept: 1[2-9]; .* 4 ran again, 7 cancelled$' FROM v$cluster_history "
+        wait_for(node, "SELECT cost ~ '^connections kept: 1[2-9]; .* 4 ran again, 9 cancelled$' FROM v$cluster_history "
                        f"WHERE kind = 'version' AND node_name = '{node}' ORDER BY event_time DESC LIMIT 1", "t")
 
 
