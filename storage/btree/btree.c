@@ -1,5 +1,5 @@
 /* btree.c: finding and inserting entries. Latches: a writer holds at most the leaf it
- * checks and one page further right; readers hold one page at a time. Parents are latched after
+ * checks and pages further right; readers hold one page at a time. Parents are latched after
  * their children were let go.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/btree.h"
@@ -134,7 +134,8 @@ struct insertion {
     unsigned level;
     const struct btree_hooks *hooks;
     struct warm *warm;
-    bool split; /* what the last step left for the parent */
+    struct btree_place near; /* of a checked item, at or left of its leaf; no page: unknown */
+    bool split;              /* what the last step left for the parent */
     struct btree_item separator;
     struct buf separator_key;
 };
@@ -251,6 +252,7 @@ check_unique(struct insertion *in, struct page *first, struct diag *diag)
     struct btree_entry own = in->item.entry, from = {.key = own.key};
     struct page *page = first;
     enum status status = STATUS_OK;
+    bool has_asked = false;
     page_ref(page);
     for (unsigned slot = btree_page_lower_bound(page_data(page), from);; slot++) {
         const uint8_t *data = page_data(page);
@@ -260,6 +262,7 @@ check_unique(struct insertion *in, struct page *first, struct diag *diag)
                 break;
             }
             status = check_rows(in, &item, diag);
+            has_asked = true;
             if (status != STATUS_OK) {
                 break;
             }
@@ -272,6 +275,10 @@ check_unique(struct insertion *in, struct page *first, struct diag *diag)
         struct page *right = NULL;
         status = warm_pin(in->warm, in->tree->pages, in->tree->space,
                           btree_page_right(data).page, &right, diag);
+        if (status == STATUS_AGAIN && has_asked && in->hooks->lacks_leaf != NULL) {
+            status = in->hooks->lacks_leaf(in->hooks->arg);
+            break;
+        }
         if (status != STATUS_OK) {
             break;
         }
@@ -284,12 +291,49 @@ check_unique(struct insertion *in, struct page *first, struct diag *diag)
     return status;
 }
 
+/* Latches `near` if it lies right of `first`, which ends before the item. It could lie on the
+ * left, so its latch is not waited for. */
+static bool
+try_near(const struct insertion *in, struct page *first)
+{
+    struct btree_entry high;
+    if (in->near.page == NULL || in->near.page == first ||
+        !ends_before(page_data(first), in->item.entry, false) ||
+        !btree_page_high(page_data(first), &high) || !page_try_latch_exclusive(in->near.page)) {
+        return false;
+    }
+    const uint8_t *data = page_data(in->near.page);
+    const bool is_right = btree_page_use(data) == in->near.use && btree_page_level(data) == 0 &&
+                          !ends_before(data, high, false);
+    if (!is_right) {
+        page_unlatch(in->near.page);
+    }
+    return is_right;
+}
+
+/* `first` stays latched. The leaves between it and `near` need not be in memory. */
+static enum status
+put_from(struct insertion *in, struct page *first, struct diag *diag)
+{
+    struct page *from = try_near(in, first) ? in->near.page : first, *page = NULL;
+    enum status status =
+        btree__move_right(in->tree, from, in->item.entry, false, in->warm, &page, diag);
+    if (status == STATUS_OK) {
+        status = put_on_page(in, page, diag);
+        btree__let_go(page, from);
+    }
+    if (from != first) {
+        page_unlatch(from);
+    }
+    return status;
+}
+
 /* One try inside the gate; `place` is at or left of the page that covers the item. */
 static enum status
 insert_step(struct insertion *in, const struct btree_place *place, struct diag *diag)
 {
     struct page *start = place->page;
-    struct page *first = NULL, *page = NULL;
+    struct page *first = NULL;
     bool unique = in->level == 0 && in->hooks->check != NULL;
     struct btree_entry from = in->item.entry;
     if (unique) {
@@ -311,12 +355,10 @@ insert_step(struct insertion *in, const struct btree_place *place, struct diag *
         status = check_unique(in, first, diag);
     }
     if (status == STATUS_OK) {
-        status =
-            btree__move_right(in->tree, first, in->item.entry, false, in->warm, &page, diag);
+        status = put_from(in, first, diag);
     }
-    if (status == STATUS_OK) {
-        status = put_on_page(in, page, diag);
-        btree__let_go(page, first);
+    if (status == STATUS_OK && unique && in->hooks->passed != NULL) {
+        in->hooks->passed(in->hooks->arg, in->item.entry);
     }
     page_unlatch(first);
     page_unpin(first);
@@ -426,12 +468,17 @@ insert_at_level(struct insertion *in, struct diag *diag)
 {
     for (;;) {
         enum status status = insert_once(in, diag);
+        if (in->near.page != NULL) {
+            page_unpin(in->near.page);
+            in->near.page = NULL;
+        }
         if (in->split || status != STATUS_AGAIN) {
             return status;
         }
         TRY(warm_fetch(in->warm, in->tree->pages, diag));
         if (in->hooks->check != NULL) { /* one key's entries may fill many leaves */
             TRY(waiter_progress(in->tree->page_size, diag));
+            TRY(btree__descend(in->tree, in->item.entry, 0, false, &in->near, diag));
         }
     }
 }

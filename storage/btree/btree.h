@@ -65,6 +65,11 @@ struct btree_hooks {
      * in the way. Any other status ends the insertion with it, except STATUS_AGAIN with
      * something noted in warm, which is fetched before the insertion starts over. */
     enum status (*check)(void *arg, struct row_id other, struct diag *diag);
+    /* The check has asked about an entry, and the key's next leaf is not in memory. STATUS_OK:
+     * the other entries are not in the way. Other statuses as above; NULL: STATUS_AGAIN. */
+    enum status (*lacks_leaf)(void *arg);
+    /* The checked entry is there, and no other check of its key has run since. May be NULL. */
+    void (*passed)(void *arg, struct btree_entry entry);
 };
 
 /* Outside the gate. An entry that is there already stays (after the check). */

@@ -156,6 +156,24 @@ key_watch_end(struct key_claims *claims, struct key_watch *watch)
 }
 
 void
+key_watches_outdate(struct key_claims *claims, struct slice key)
+{
+    /* The entry is on its leaf by now, where a watch that begins later finds it. */
+    if (atomic_load(&claims->watch_count) == 0) {
+        return;
+    }
+    mutex_lock(&claims->mu);
+    LIST_EACH(it, &claims->watches)
+    {
+        struct key_watch *watch = LIST_ITEM(it, struct key_watch, link);
+        if (slice_equal(watch->key, key)) {
+            atomic_store(&watch->is_outdated, true);
+        }
+    }
+    mutex_unlock(&claims->mu);
+}
+
+void
 key_watches_tell(struct key_claims *claims, struct btree_entry entry)
 {
     /* This is a write, so that a watch that begins after it sees the linked version. */

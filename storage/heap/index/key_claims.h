@@ -11,6 +11,10 @@
  * the row out of the watch, and only then latches the leaf. So for a row that is still in the
  * watch under that latch, any such update is checked later and meets the watcher's entry.
  *
+ * A watch also spares the check under the latch all entries but the key's first, if it has read
+ * them all and no other check of the key has passed since it began to. Only an insert that
+ * finds no entry of the key does not tell the watches, and its entry is then the only one.
+ *
  * Borrows:  batches and watches, from their begin to their end.
  * Thread:   any, also inside the gate and under latches.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -46,11 +50,14 @@ struct key_watch {
     struct slice key;
     struct row_id *rows; /* sorted */
     size_t count, capacity;
+    _Atomic(bool) is_outdated; /* a check of the key has passed; the watcher resets it */
 };
 void key_watch_begin(struct key_claims *claims, struct key_watch *watch, struct slice key);
 void key_watch_set(struct key_claims *claims, struct key_watch *watch, struct row_id row,
                    bool member);
 bool key_watch_has(struct key_claims *claims, const struct key_watch *watch, struct row_id row);
 void key_watch_end(struct key_claims *claims, struct key_watch *watch);
+/* Under the latch of the key's first leaf: a check of the key has passed. */
+void key_watches_outdate(struct key_claims *claims, struct slice key);
 /* An update has linked a version with this key. */
 void key_watches_tell(struct key_claims *claims, struct btree_entry entry);

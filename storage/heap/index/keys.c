@@ -279,6 +279,25 @@ check_other(void *arg, struct row_id other, struct diag *diag)
     return status == STATUS_AGAIN && ++check->misses > WARM_PAGES_MAX ? MUST_WAIT : status;
 }
 
+/* The same holds for the key's leaves. A watch has read them all. */
+static enum status
+lacks_leaf(void *arg)
+{
+    struct unique_check *check = arg;
+    if (check->watch != NULL && !atomic_load(&check->watch->is_outdated)) {
+        return STATUS_OK;
+    }
+    check->wait_for.v = 0;
+    return ++check->misses > WARM_PAGES_MAX ? MUST_WAIT : STATUS_AGAIN;
+}
+
+static void
+tell_passed(void *arg, struct btree_entry entry)
+{
+    const struct unique_check *check = arg;
+    key_watches_outdate(heap_memory_claims(check->writer->heap), entry.key);
+}
+
 static enum status
 check_other_outside(struct unique_check *check, struct row_id other, struct diag *diag)
 {
@@ -392,6 +411,7 @@ insert_entry(struct unique_check *check, const struct btree *tree,
             check->watch = &watch;
             key_watch_begin(claims, &watch, check->piece);
         }
+        atomic_store(&watch.is_outdated, false);
         status = check_outside(check, tree, diag);
     }
     if (check->watch != NULL) {
@@ -486,6 +506,8 @@ key_insert(const struct key_writer *writer, struct generation *index, struct dia
     if (writer->txn != NULL) {
         hooks.admit = admit;
         hooks.check = definition->unique && form == KEY_WHOLE ? check_other : NULL;
+        hooks.lacks_leaf = lacks_leaf;
+        hooks.passed = tell_passed;
     }
     if (status == STATUS_OK && form != KEY_ABSENT) {
         status = insert_pieces(&check, &tree, &hooks, diag);
