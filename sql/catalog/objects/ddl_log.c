@@ -2,6 +2,7 @@
 #include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/drop_order.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/change.h"
@@ -146,6 +147,8 @@ add_parts(struct ddl_log *log, uint32_t table_id, const struct value *v)
         }
     } else if (table_id == PG_CLASS_OID && v[COL_PG_CLASS_RELKIND].b == RELATION_TOAST) {
         add_part(log, v[COL_PG_CLASS_OID].u32, 0);
+    } else if (table_id == PG_CLASS_OID && v[COL_PG_CLASS_RELTOASTRELID].u32 != 0) {
+        add_part(log, v[COL_PG_CLASS_RELTOASTRELID].u32, v[COL_PG_CLASS_OID].u32);
     }
 }
 
@@ -266,7 +269,11 @@ add_removed_row(struct sql_context *cx, struct object_address at, const struct v
     } else if (at.class_id == CLASS_TYPE) {
         array.id = v[COL_RUSTYDB_TYPE_TYPARRAY].u32;
     }
-    return array.id == 0 ? STATUS_OK : add_removed(cx, array, column, true);
+    if (array.id == 0) {
+        return STATUS_OK;
+    }
+    add_part(cx->ddl_log, array.id, at.id);
+    return add_removed(cx, array, column, true);
 }
 
 static void
@@ -330,24 +337,6 @@ sort_ids(struct buf *ids)
     if (ids->size > 0) {
         qsort(ids->data, ids->size / sizeof(uint32_t), sizeof(uint32_t), catalog__compare_ids);
     }
-}
-
-static int
-compare_objects(const void *left, const void *right)
-{
-    const struct event_object *a = left, *b = right;
-    const uint32_t keys[][2] = {
-        {!a->is_original, !b->is_original},
-        {a->address.id & ~ROW_ARRAY_OID_BIT, b->address.id & ~ROW_ARRAY_OID_BIT},
-        {a->address.id, b->address.id},
-        {b->address.class_id, a->address.class_id},
-        {(uint32_t)a->address.column, (uint32_t)b->address.column}};
-    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-        if (keys[i][0] != keys[i][1]) {
-            return keys[i][0] < keys[i][1] ? -1 : 1;
-        }
-    }
-    return 0;
 }
 
 /* A row that is written anew, and an object that is made again under its name, are not dropped:
@@ -462,6 +451,22 @@ mark_origins(struct ddl_log *log, struct event_objects objects)
     buf_deinit(&types);
 }
 
+static enum status
+put_in_order(struct sql_context *cx, struct ddl_log *log, struct event_objects objects)
+{
+    const struct object_part *parts = (const void *)log->parts.data;
+    const struct object_need *needs = (const void *)log->needs.data;
+    const size_t part_count = log->parts.size / sizeof(*parts),
+                 count = part_count + log->needs.size / sizeof(*needs);
+    struct drop_link *links = arena_array(&log->arena, struct drop_link, count + 1);
+    for (size_t i = 0; i < count; i++) {
+        links[i] = i < part_count ? (struct drop_link){parts[i].id, parts[i].whole, true}
+                                  : (struct drop_link){needs[i - part_count].id,
+                                                       needs[i - part_count].needed, false};
+    }
+    return drop_order_sort(objects, links, count, &log->arena, cx->diag);
+}
+
 enum status
 ddl_log_dropped(struct sql_context *cx, struct ddl_log *log, struct event_objects *out)
 {
@@ -476,9 +481,9 @@ ddl_log_dropped(struct sql_context *cx, struct ddl_log *log, struct event_object
         }
     }
     buf_deinit(&survivors);
-    if (out->count > 0) {
+    if (status == STATUS_OK && out->count > 0) {
         mark_origins(log, *out);
-        qsort(all, out->count, sizeof(*all), compare_objects);
+        status = put_in_order(cx, log, *out);
     }
     return status;
 }

@@ -45,7 +45,6 @@ void ddl_log_named(const struct sql_context *cx, uint32_t id);
 /* Returns the value before. */
 bool ddl_log_set_cascading(const struct sql_context *cx, bool is_cascading);
 
-/* The objects that are gone after the command: those that it names, then the others by age.
- * They lie in the log. */
+/* The objects that are gone after the command, in PostgreSQL's order. They lie in the log. */
 MUST_CHECK enum status ddl_log_dropped(struct sql_context *cx, struct ddl_log *log,
                                        struct event_objects *out);
