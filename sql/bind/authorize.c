@@ -255,7 +255,9 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
                                "relation \"%s\" was concurrently replaced", range->table->name);
     }
     if (range->table == NULL || range->table->as_of != NULL || /* checked at its look-up */
-        range->table->is_transition ||
+        range->table->is_transition || /* REFRESH compares the old rows of its view: */
+        (range->table->kind == RELATION_MATERIALIZED &&
+         range->table->id.v == a->cx->refilled.v) ||
         (role_of(a, query) == BOOTSTRAP_ROLE && query->view == NULL)) {
         return STATUS_OK;
     }

@@ -752,7 +752,8 @@ bind_item(struct binder *b, struct scope *scope, const struct ast_from *ast, str
             bind__explain_later_with(b, scope, &ast->table);
             return status;
         }
-        TRY(relation_is_user_view(table) || table->system_query != NULL
+        TRY(relation_is_user_view(table) || table->system_query != NULL ||
+                    ast->table.is_refreshed
                 ? bind_from_view(b, scope, &ast->table, table, &range_no)
                 : bind__table_range(b, scope->query, &ast->table, table, &range_no));
         schema = ast->alias == NULL ? table->schema_name : NULL;

@@ -487,7 +487,8 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     TRY(list_insert_columns(b, ast, query));
     const struct changed_view *view = query->view;
     TRY(bind__split_insert(b, ast, query));
-    if (ast->table.is_refreshed && query->table->kind == RELATION_MATERIALIZED) {
+    if (ast->table.is_refreshed && query->table->kind == RELATION_MATERIALIZED &&
+        ast->columns.count == 0) { /* a list of columns comes with a source of its own */
         TRY(bind__view(b, &scope, query->table, &query->source));
     } else if (ast->source == NULL) {
         query->insert_column_count = 0;

@@ -1,11 +1,12 @@
 /* refresh.c: REFRESH MATERIALIZED VIEW: the old rows go, and an INSERT of the view's query
- * makes the new ones. CONCURRENTLY deletes the rows instead of truncating the table, so that
- * readers go on meanwhile.
+ * makes the new ones. CONCURRENTLY deletes and inserts only the rows that differ, in one
+ * statement, so that readers go on meanwhile.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/stamp.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/parse/parse.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/run.h"
@@ -38,6 +39,103 @@ check_concurrently(struct sql_context *cx, const struct ast_refresh *ast,
     return STATUS_INVALID;
 }
 
+/* Returns "c0, c1 ..". The view's own names might meet those of the statement. */
+static const char *
+numbered_columns(struct arena *arena, const struct table_def *view)
+{
+    struct buf text = BUF_EMPTY;
+    for (unsigned i = 0; i < view->column_count; i++) {
+        buf_printf(&text, "%sc%u", i == 0 ? "" : ", ", i);
+    }
+    const char *list = arena_strndup(arena, text.data, text.size);
+    buf_deinit(&text);
+    return list;
+}
+
+static void
+append_own_columns(const struct table_def *view, struct buf *text)
+{
+    for (unsigned i = 0; i < view->column_count; i++) {
+        buf_append_text(text, i == 0 ? "" : ", ");
+        catalog_quote_identifier(view->columns[i].name, text);
+    }
+}
+
+/* As in PostgreSQL, a row is written anew if it has a NULL in a unique key. */
+static void
+append_null_tests(const struct table_def *view, struct buf *text)
+{
+    for (unsigned i = 0; i < view->index_count; i++) {
+        const struct index_def *index = &view->indexes[i];
+        for (unsigned k = 0;
+             index->storage.unique && index_is_plain(index) && k < index->storage.column_count;
+             k++) {
+            buf_printf(text, " OR c%u IS NULL", index_source(&index->storage, k));
+        }
+    }
+}
+
+/* A row stays if it is there once on each side. The count makes the DELETE end before the first
+ * row is inserted. Each "v" is a placeholder for the view. */
+static const char *
+difference_text(struct arena *arena, const struct table_def *view)
+{
+    const char *columns = numbered_columns(arena, view);
+    struct buf text = BUF_EMPTY;
+    buf_printf(
+        &text,
+        "WITH sides AS MATERIALIZED (SELECT *, true AS is_new FROM v AS v (%s)"
+        " UNION ALL SELECT *, false FROM v),"
+        " differing AS MATERIALIZED (SELECT * FROM (SELECT *,"
+        " pg_catalog.count(*) FILTER (WHERE is_new) OVER same AS news,"
+        " pg_catalog.count(*) FILTER (WHERE NOT is_new) OVER same AS olds"
+        " FROM (SELECT *, pg_catalog.rustydb_row_image(ROW(%s)) AS image FROM sides) AS s"
+        " WINDOW same AS (PARTITION BY image)) AS s"
+        " WHERE news OPERATOR(pg_catalog.<>) 1 OR olds OPERATOR(pg_catalog.<>) 1",
+        columns, columns);
+    append_null_tests(view, &text);
+    buf_append_text(&text, "), gone AS (DELETE FROM v WHERE pg_catalog.rustydb_row_image(ROW(");
+    append_own_columns(view, &text);
+    buf_append_text(&text, ")) OPERATOR(pg_catalog.=) ANY"
+                           " (SELECT image FROM differing WHERE NOT is_new) RETURNING 1)"
+                           " INSERT INTO v (");
+    append_own_columns(view, &text);
+    buf_printf(&text,
+               ") SELECT %s FROM differing WHERE is_new AND"
+               " (SELECT pg_catalog.count(*) FROM gone) OPERATOR(pg_catalog.>=) 0",
+               columns);
+    const char *whole = arena_strndup(arena, text.data, text.size);
+    buf_deinit(&text);
+    return whole;
+}
+
+static void
+name_view(struct ast_relation *relation, const struct table_def *view, bool is_refreshed)
+{
+    relation->schema = view->schema_name;
+    relation->name = view->name;
+    relation->is_refreshed = is_refreshed;
+}
+
+static enum status
+write_difference(struct sql_session *session, struct run *run, const struct table_def *view)
+{
+    struct sql_context *cx = session_context(session);
+    struct parsed_script script;
+    uint64_t count;
+    TRY(parse_script(difference_text(cx->arena, view), cx->arena, &script, cx->diag));
+    struct ast_insert *insert = &script.statements[0]->insert;
+    const struct ast_select *sides = insert->with.items[0].query;
+    name_view(&sides->left->from.items[0]->table, view, true);
+    name_view(&sides->right->from.items[0]->table, view, false);
+    name_view(&insert->with.items[2].statement->delete_from.table, view, true);
+    name_view(&insert->table, view, true);
+    const enum status status =
+        nested__run_tree(session, run->prepared, script.statements[0], NULL, &count);
+    cx->diag->position = 0; /* it is in no text of the client's */
+    return status;
+}
+
 enum status
 statement_refresh(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result)
@@ -65,10 +163,7 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     const struct ast_relation name = {
         .schema = view->schema_name, .name = view->name, .is_refreshed = true};
     if (ast->concurrently) {
-        const struct ast_statement empty = {.kind = AST_DELETE, .delete_from.table = name};
         TRY(check_concurrently(cx, ast, view));
-        const struct nested_statement of_owner = {.acting.role = view->owner};
-        TRY(nested__run_tree(session, run->prepared, &empty, &of_owner, &count));
     } else {
         TRY(catalog_truncate(cx, view->id));
         if (view->is_unpopulated != ast->without_data) { /* else ANALYZE could conflict */
@@ -83,8 +178,9 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     cx->acting.role = view->owner;
     keys->is_restricted = true;
     cx->acting.is_definer = false;
-    enum status status = ast->without_data
-                             ? STATUS_OK
+    enum status status = ast->without_data ? STATUS_OK
+                         : ast->concurrently
+                             ? write_difference(session, run, view)
                              : nested__run_tree(session, run->prepared, &fill, NULL, &count);
     cx->refilled.v = 0;
     cx->acting = before;

@@ -89,6 +89,7 @@ struct extension_function {
 struct extension_setting {
     const char *extension, *name, *value; /* the default */
     double min, max;
+    const char *about;
 };
 
 struct extension {

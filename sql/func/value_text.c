@@ -5,6 +5,7 @@
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/func_session.h"
 #include "sql/func/proc_name.h"
 #include "sql/types/array.h"
 #include "sql/types/identifier.h"
@@ -280,6 +281,20 @@ read_field(void *arg, const struct styled_text *field, struct arena *arena, stru
     return value_read(arg, &source, arena, out, diag);
 }
 
+/* Stored texts are read without a style, and were noted when they were written. */
+static void
+note_empty_query(struct sql_context *cx, const struct value_source *source, struct arena *arena)
+{
+    if (cx != NULL && cx->style != NULL && cx->session_hooks != NULL &&
+        cx->session_hooks->notice != NULL &&
+        type_without_domain(source->type) == TYPE_TSQUERY &&
+        number_text_trim(source->text).size == 0) {
+        cx->session_hooks->notice(
+            cx, arena_printf(arena, "text-search query doesn't contain lexemes: \"%.*s\"",
+                             (int)source->text.size, (const char *)source->text.data));
+    }
+}
+
 enum status
 value_read(struct sql_context *cx, const struct value_source *source, struct arena *arena,
            struct value *value_out, struct diag *diag)
@@ -314,6 +329,7 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
             style.now_us = cx->txn_start_us;
         }
         const struct styled_text styled = {type, source->typmod, name, &style};
+        note_empty_query(cx, source, arena);
         return value_from_styled_text(&styled, arena, value_out, diag);
     }
     const struct func_catalog_hooks *hooks = hooks_of(cx);

@@ -169,9 +169,12 @@ pl__run_raise(struct pl_frame *f, const struct pl_statement *s)
     struct sql_session *session = f->call->session;
     routine__add_context(diag, "PL/pgSQL function %s line %d at RAISE", f->program->signature,
                          s->line);
+    session_log_notice(session, raise->severity, diag);
     session_send_notice(session, session_sink(session), raise->severity, diag);
     diag_clear(diag);
-    return STATUS_OK;
+    const enum status status = session_check_notices(session, diag);
+    f->has_context = status != STATUS_OK; /* PostgreSQL names no place for this */
+    return status;
 }
 
 enum status

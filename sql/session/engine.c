@@ -20,6 +20,7 @@
 #include "sql/session/prepared_view.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/settings/extension_list.h"
 #include "sql/types/identifier.h"
 #include "sql/types/zone.h"
 
@@ -36,7 +37,7 @@ settings_rows(struct sql_context *cx, struct view_rows *rows)
     bool reads_all;
     TRY(session__reads_all_settings(cx, &reads_all));
     settings_view(session__current_settings(cx->session), reads_all, rows);
-    return STATUS_OK;
+    return settings_view_of_extensions(cx, session__current_settings(cx->session), rows);
 }
 
 enum status

@@ -1,7 +1,12 @@
 /* notice.c: see notice.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/notice.h"
+#include "base/env.h"
+#include "base/log.h"
 #include "base/long_texts.h"
+#include "base/unicode.h"
 #include "sql/session/session.h"
+#include "sql/session/session_state.h"
+#include "sql/types/utf8.h"
 
 #include <stdarg.h>
 #include <string.h>
@@ -20,13 +25,73 @@ rank_of(const char *level)
     return rank;
 }
 
+/* Keeps the first character of the text that the client's encoding lacks. */
+static void
+find_unsent(const struct encoding_map *map, const char *text, struct unsent_notice *unsent)
+{
+    struct buf converted = BUF_EMPTY;
+    struct diag ignored = {0};
+    for (struct slice rest = slice_from_text(text); rest.size > 0 && unsent->size == 0;) {
+        const struct slice one = slice_make(rest.data, MIN(utf8_size(rest.data[0]), rest.size));
+        buf_clear(&converted);
+        if (one.size > 1 && utf8_valid_prefix(one) == one.size &&
+            encoding_from_utf8(map, one, &converted, &ignored) != STATUS_OK) {
+            memcpy(unsent->character, one.data, one.size);
+            unsent->size = (uint8_t)one.size;
+        }
+        rest = slice_make(rest.data + one.size, rest.size - one.size);
+    }
+    buf_deinit(&converted);
+}
+
+static bool
+can_send(struct sql_session *session, const struct diag *diag)
+{
+    const struct encoding_map *map = sql_client_map(session);
+    if (map == NULL || session->unsent == NULL) {
+        return true;
+    }
+    const struct diag_texts texts = diag_texts(diag);
+    find_unsent(map, texts.message, session->unsent);
+    find_unsent(map, texts.detail, session->unsent);
+    find_unsent(map, texts.hint, session->unsent);
+    return session->unsent->size == 0;
+}
+
+enum status
+session_check_notices(struct sql_session *session, struct diag *diag)
+{
+    struct unsent_notice *unsent = session->unsent;
+    if (LIKELY(unsent == NULL || unsent->size == 0)) {
+        return STATUS_OK;
+    }
+    const struct slice character = slice_make(unsent->character, unsent->size);
+    unsent->size = 0;
+    return encoding_fail_untranslatable(
+        "UTF8", character, settings_get(&session->settings, "client_encoding"), diag);
+}
+
+void
+session_log_notice(struct sql_session *session, const char *severity, const struct diag *diag)
+{
+    const bool is_warning = strcmp(severity, "WARNING") == 0;
+    if (is_warning || strcmp(severity, "LOG") == 0) {
+        const struct diag_texts texts = diag_texts(diag);
+        log_write(session->engine->options.env->log, is_warning ? LOG_WARNING : LOG_INFO, "sql",
+                  "raised by %s in %s: %s%s%s%s%s", session->user, session->database,
+                  texts.message, *texts.detail != '\0' ? "; detail: " : "", texts.detail,
+                  *texts.hint != '\0' ? "; hint: " : "", texts.hint);
+    }
+}
+
 void
 session_send_notice(struct sql_session *session, struct sql_sink *sink, const char *severity,
                     const struct diag *diag)
 {
     const char *least = settings_get(session_settings(session), "client_min_messages");
     if (sink != NULL && sink->notice != NULL &&
-        (rank_of(severity) >= rank_of(least) || strcmp(severity, "INFO") == 0)) {
+        (rank_of(severity) >= rank_of(least) || strcmp(severity, "INFO") == 0) &&
+        can_send(session, diag)) {
         sink->notice(sink, severity, diag);
     }
 }

@@ -1,7 +1,8 @@
 /* notice.h: messages to the client that are not errors.
  *
  * Promises: a notice is sent only if client_min_messages allows its severity. INFO is always
- *           sent. With a NULL sink the notice is dropped.
+ *           sent. With a NULL sink the notice is dropped. One that the client's encoding
+ *           cannot hold is not sent, and fails its statement (session_check_notices()).
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -11,6 +12,11 @@
 struct notice {
     const char *severity, *sqlstate;
     const char *detail; /* NULL: none */
+};
+
+/* The character for which a notice of the running statement was not sent. */
+struct unsent_notice {
+    uint8_t character[4], size; /* 0: there is none */
 };
 
 /* Returns the sink of the running statement, borrowed until that statement ends; or NULL. */
@@ -24,3 +30,8 @@ void session_notice_detail(struct sql_session *session, struct sql_sink *sink,
 /* Sends a complete message. The severity may also be DEBUG, LOG or INFO. */
 void session_send_notice(struct sql_session *session, struct sql_sink *sink,
                          const char *severity, const struct diag *diag);
+/* Fails with 22P05, once, if a notice was not sent. */
+MUST_CHECK enum status session_check_notices(struct sql_session *session, struct diag *diag);
+/* Writes a LOG or a WARNING to the node's log. */
+void session_log_notice(struct sql_session *session, const char *severity,
+                        const struct diag *diag);

@@ -14,6 +14,7 @@
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/crash_scope.h"
+#include "sql/session/notice.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -430,6 +431,16 @@ look_at_keys(struct sql_session *session, struct run *run, struct sql_result *re
     return status;
 }
 
+/* With the first rows, the client's sink reports a name that its encoding cannot hold. */
+static enum status
+check_names(struct sql_session *session, struct run *run, struct sql_sink *sink)
+{
+    static const struct batch no_rows = {0};
+    return sql_client_map(session) == NULL || sink != session->sink
+               ? STATUS_OK
+               : run_sink_status(&run->cx, sink->rows(sink, &no_rows, run->cx.diag));
+}
+
 static enum status
 pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sql_sink *sink,
      struct sql_result *result)
@@ -446,6 +457,7 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             if (has_result && !run->sent_columns) {
                 run->sent_columns = true;
                 sink->columns(sink, run->unit->columns, run->unit->column_count);
+                TRY(run->batch == NULL ? check_names(session, run, sink) : STATUS_OK);
             }
             if (run->batch == NULL) {
                 result->state = SQL_DONE;
@@ -754,6 +766,18 @@ run_first_definition(struct sql_session *session, struct run *run, struct sql_si
     return status;
 }
 
+static enum status
+run_other(struct sql_session *session, struct run *run, bool is_first, struct sql_sink *sink,
+          struct sql_result *result)
+{
+    if (!session->transaction.old_catalogs.keep) {
+        catalog_release_previous(session->cx.catalog);
+    }
+    return is_first && session->transaction.repeatable_read && only_defines(run->compiled->ast)
+               ? run_first_definition(session, run, sink, result)
+               : run__utility(session, run, sink, result);
+}
+
 static void
 step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sql_sink *sink,
      struct sql_result *result)
@@ -775,16 +799,12 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             session__run_transaction(session, &ast->transaction, sink, result);
             return; /* it fails by itself */
         }
-        if (statement_is_query(ast)) {
-            status = run_query(session, run, row_limit, sink, result);
-        } else {
-            if (!session->transaction.old_catalogs.keep) {
-                catalog_release_previous(session->cx.catalog);
-            }
-            status = is_first && session->transaction.repeatable_read && only_defines(ast)
-                         ? run_first_definition(session, run, sink, result)
-                         : run__utility(session, run, sink, result);
-        }
+        struct unsent_notice unsent = {0}, *outer = session->unsent;
+        session->unsent = commits_itself ? NULL : &unsent;
+        status = statement_is_query(ast) ? run_query(session, run, row_limit, sink, result)
+                                         : run_other(session, run, is_first, sink, result);
+        status = status == STATUS_OK ? session_check_notices(session, &result->diag) : status;
+        session->unsent = outer;
         if (!commits_itself && !resumes) {
             status = session__confirm_snapshot(session, ast, status, &result->diag);
         }

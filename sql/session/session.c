@@ -16,6 +16,7 @@
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/monitored.h"
+#include "sql/session/notice.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
@@ -812,10 +813,18 @@ hook_end(struct sql_context *cx, bool is_server)
     return end->host[0] == '\0' ? NULL : end;
 }
 
+static void
+tell_client(struct sql_context *cx, const char *message)
+{
+    session_notice(cx->session, session_sink(cx->session), "NOTICE", SQLSTATE_SUCCESS, "%s",
+                   message);
+}
+
 const struct func_session_hooks *
 session__hooks(void)
 {
     static const struct func_session_hooks hooks = {
+        .notice = tell_client,
         .note_shown_id = session__note_shown_id,
         .note_unrepeatable = trace_unrepeatable,
         .note_chance = trace_chance,

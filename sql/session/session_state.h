@@ -244,6 +244,7 @@ struct sql_session {
     struct advisory_owner advisory;
     struct session_notify notify;
     struct sql_sink *sink; /* of the statement that runs, for warnings of functions; or NULL */
+    struct unsent_notice *unsent; /* of that statement; NULL: it cannot fail for a notice */
     struct foreign_keys foreign_keys;
     struct access_cache access_cache;
     struct session_accounts accounts;

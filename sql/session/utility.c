@@ -17,6 +17,7 @@
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
+#include "sql/settings/extension_list.h"
 #include "sql/settings/options.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"
@@ -242,11 +243,16 @@ statement_show(struct sql_session *session, struct run *run, struct sql_sink *si
         TRY(session__reads_all_settings(&session->cx, &reads_all));
     }
     TRY(session__read_setting(&session->cx, show->name, &value));
-    session_end_lookup(session, is_first);
     if (is_all) {
         static const char *const names[] = {"name", "setting", "description"};
+        const struct settings *settings = session__current_settings(session);
         text_rows__init(&rows, sink, &session->cx, names, 3);
-        return settings_each(session__current_settings(session), reads_all, show_one, &rows);
+        TRY(settings_each(settings, reads_all, show_one, &rows));
+        TRY(settings_each_of_extensions(&session->cx, settings, show_one, &rows));
+    }
+    session_end_lookup(session, is_first);
+    if (is_all) {
+        return STATUS_OK;
     }
     if (value == NULL) {
         return postgres_refuse_setting(show->name, session->cx.diag);

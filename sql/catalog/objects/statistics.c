@@ -8,12 +8,17 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
+#include "sql/func/system/label_numbers.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 
 #define PLACES 5U
 enum { KIND_COMMON = 1, KIND_BOUNDS = 2, KIND_CORRELATION = 3 };
+/* Texts with labels go out of date. The last places, which have no kind, hold them with
+ * numbers, behind a NULL by which pg_stats knows that form. */
+#define COMMON_NUMBERED COL_PG_STATISTIC_STAVALUES4
+#define BOUNDS_NUMBERED COL_PG_STATISTIC_STAVALUES5
 
 /* ---- writing ---- */
 static struct value
@@ -22,7 +27,6 @@ texts_of(struct sql_context *cx, const struct type *type, const struct value *va
 {
     struct array_builder builder;
     struct buf text = BUF_EMPTY;
-    /* pg_stats shows these texts. No index has an aclitem, so no plan needs to read it back. */
     const bool is_acl = type_named(type_without_domain(type)) == TYPE_ACLITEM;
     array_begin(&builder, TYPE_TEXT);
     for (unsigned i = 0; i < count; i++) {
@@ -32,6 +36,27 @@ texts_of(struct sql_context *cx, const struct type *type, const struct value *va
         } else {
             value_to_text(type, &values[i], &text);
         }
+        array_add(&builder, &(struct value){.bytes = buf_slice(&text)});
+    }
+    buf_deinit(&text);
+    return (struct value){.bytes = array_finish(&builder, cx->arena)};
+}
+
+static struct value
+numbered_texts_of(struct sql_context *cx, const struct type *type, const struct value *values,
+                  unsigned count)
+{
+    if (count == 0 || !type_shows_labels(type)) {
+        return (struct value){.is_null = true};
+    }
+    const struct type *numbered = type_with_numbers(type, cx->arena);
+    struct array_builder builder;
+    struct buf text = BUF_EMPTY;
+    array_begin(&builder, TYPE_TEXT);
+    array_add(&builder, &(struct value){.is_null = true});
+    for (unsigned i = 0; i < count; i++) {
+        buf_clear(&text);
+        value_to_text(numbered, &values[i], &text);
         array_add(&builder, &(struct value){.bytes = buf_slice(&text)});
     }
     buf_deinit(&text);
@@ -118,15 +143,21 @@ catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
         set_place(v, place, KIND_CORRELATION, "<", type);
         v[COL_PG_STATISTIC_STANUMBERS1 + place] = numbers_of(cx, &correlation, 1);
     }
+    v[COMMON_NUMBERED] = numbered_texts_of(cx, type, stats->common, stats->common_count);
+    v[BOUNDS_NUMBERED] = numbered_texts_of(cx, type, stats->bounds, stats->bound_count);
     return catalog__insert(cx, PG_STATISTIC_OID, row.values);
 }
 
 /* ---- reading ---- */
 /* Values that cannot be read any more are left out: an enum may have lost a label. */
 static unsigned
-read_values(const struct type *type, const struct value *texts, struct arena *arena,
-            const struct value **values_out)
+read_values(const struct type *type, const struct value *texts, const struct value *numbered,
+            struct arena *arena, const struct value **values_out)
 {
+    if (!numbered->is_null) {
+        type = type_with_numbers(type, arena);
+        texts = numbered;
+    }
     struct array array = array_open(TYPE_TEXT_ARRAY, texts->bytes);
     struct value *values = arena_array(arena, struct value, MAX(array.count, 1U));
     struct value text;
@@ -134,6 +165,9 @@ read_values(const struct type *type, const struct value *texts, struct arena *ar
     unsigned count = 0;
     diag_clear(&ignored);
     while (array_next(&array, &text)) {
+        if (text.is_null) {
+            continue;
+        }
         if (value_from_text(type, -1, arena_copy(arena, text.bytes), arena, &values[count],
                             &ignored) != STATUS_OK) {
             return 0;
@@ -170,14 +204,16 @@ read_row(const struct type *type, const struct value *v, struct arena *arena,
         const struct value *values = &v[COL_PG_STATISTIC_STAVALUES1 + i];
         switch (v[COL_PG_STATISTIC_STAKIND1 + i].i16) {
         case KIND_COMMON:
-            stats->common_count = read_values(type, values, arena, &stats->common);
+            stats->common_count =
+                read_values(type, values, &v[COMMON_NUMBERED], arena, &stats->common);
             if (read_numbers(&v[COL_PG_STATISTIC_STANUMBERS1 + i], arena,
                              &stats->common_shares) != stats->common_count) {
                 stats->common_count = 0;
             }
             break;
         case KIND_BOUNDS:
-            stats->bound_count = read_values(type, values, arena, &stats->bounds);
+            stats->bound_count =
+                read_values(type, values, &v[BOUNDS_NUMBERED], arena, &stats->bounds);
             break;
         case KIND_CORRELATION:
             stats->has_correlation =

@@ -19,6 +19,7 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/base_type.h"
+#include "storage/page/pages_versions.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -565,17 +566,38 @@ value_between(const struct label_rows *rows, unsigned place, int64_t *value_out)
     return above - below > 1;
 }
 
+/* Where PostgreSQL sorts a new label. Returns false if that is no number of its own. */
+static bool
+order_at(const struct label_rows *rows, unsigned place, float *order_out)
+{
+    if (rows->count == 0 || place == 0 || place == rows->count) {
+        *order_out = rows->count == 0 ? 1
+                     : place == 0     ? rows->items[0].order - 1
+                                      : rows->items[place - 1].order + 1;
+        return true;
+    }
+    const float below = rows->items[place - 1].order, above = rows->items[place].order;
+    *order_out = (below + above) / 2;
+    return below < *order_out && *order_out < above;
+}
+
 static enum status
-list_values(struct sql_context *cx, uint32_t type, struct label_rows *rows)
+renumber(struct sql_context *cx, uint32_t type, struct label_rows *rows)
 {
     const struct value key = value_oid(type);
-    TRY(catalog_require_release(cx, LISTED_VALUES_SINCE, "a further enum label at this place"));
     TRY(catalog__delete_where(cx, ENUM_TYPE_INDEX, &key, 1));
     txn_next_command(cx->txn);
     for (unsigned i = 0; i < rows->count; i++) {
         rows->items[i].order = (float)(i + 1);
         TRY(insert_label(cx, type, &rows->items[i]));
     }
+    return STATUS_OK;
+}
+
+static enum status
+list_values(struct sql_context *cx, uint32_t type, const struct label_rows *rows)
+{
+    const struct value key = value_oid(type);
     struct buf text = BUF_EMPTY;
     for (unsigned i = 0; i < rows->count; i++) {
         buf_printf(&text, "%c%" PRId64, i == 0 ? '{' : ',', rows->items[i].label.value);
@@ -608,11 +630,21 @@ catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned
         value = rows.is_listed ? value : value_of_order(order_of_value(value));
     }
     TRY(new_label(cx, label, value, &added));
+    place = MIN(place, rows.count);
+    if (pages_versions(store_pages(cx->store)).cluster < LISTED_VALUES_SINCE) {
+        TRY(value_of_order(added.order) == value
+                ? STATUS_OK
+                : catalog_require_release(cx, LISTED_VALUES_SINCE,
+                                          "a further enum label at this place"));
+    } else if (!order_at(&rows, place, &added.order)) {
+        TRY(renumber(cx, type->oid, &rows));
+        rows.is_listed = true;
+        (void)order_at(&rows, place, &added.order);
+    }
+    TRY(insert_label(cx, type->oid, &added));
     if (!rows.is_listed && value_of_order(added.order) == value) {
-        TRY(insert_label(cx, type->oid, &added));
         return catalog__finish_change(cx);
     }
-    place = MIN(place, rows.count);
     memmove(rows.items + place + 1, rows.items + place, (rows.count - place) * sizeof(added));
     rows.items[place] = added;
     rows.count++;

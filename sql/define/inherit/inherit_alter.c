@@ -361,6 +361,46 @@ check_retypable(struct sql_context *cx, const struct partition_tree *tree,
     return STATUS_OK;
 }
 
+/* The number of the first command that changes the type of a column that the CHECK reads. */
+static unsigned
+first_retyping(const struct table_def *table, const struct constraint_def *check,
+               const struct ast_alter_table *statement)
+{
+    for (unsigned i = 0; i < statement->command_count; i++) {
+        const struct ast_alter_command *command = &statement->commands[i];
+        for (unsigned k = 0; command->kind == AST_ALTER_COLUMN_TYPE && k < check->column_count;
+             k++) {
+            if (check->columns[k] == ddl_column_no(table, command->name) + 1) {
+                return i;
+            }
+        }
+    }
+    return statement->command_count;
+}
+
+/* PostgreSQL makes the CHECKs anew, so a child merges those of its further parents, and then
+ * its own. */
+static void
+tell_of_merges(struct sql_session *session, const struct table_def *child,
+               const struct ast_alter_table *statement, bool of_own)
+{
+    for (unsigned no = 0; no < statement->command_count; no++) {
+        for (unsigned k = 0; k < child->constraint_count; k++) {
+            const struct constraint_def *check = &child->constraints[k];
+            if (!inherit__passes_down(check) || check->origin.parent_count == 0 ||
+                first_retyping(child, check, statement) != no) {
+                continue;
+            }
+            for (int n = of_own ? check->origin.is_local : check->origin.parent_count - 1;
+                 n > 0; n--) {
+                session_notice(session, session_sink(session), "NOTICE", SQLSTATE_SUCCESS,
+                               "merging constraint \"%s\" with inherited definition",
+                               check->name);
+            }
+        }
+    }
+}
+
 enum status
 inherit__alter_types(struct sql_session *session, struct object_id id,
                      const struct ast_alter_table *statement, struct sql_sink *sink)
@@ -373,6 +413,11 @@ inherit__alter_types(struct sql_session *session, struct object_id id,
             TRY(catalog_table_by_id(cx, id, &table));
             TRY(catalog_inheritance_tree(cx, table, &tree));
             TRY(check_retypable(cx, &tree, &statement->commands[i], statement->table.only));
+        }
+    }
+    for (unsigned pass = 0; pass < 2; pass++) {
+        for (unsigned i = 1; i < tree.count; i++) {
+            tell_of_merges(session, tree.tables[i], statement, pass == 1);
         }
     }
     TRY(ddl__alter_types(session, id, statement, sink));

@@ -15,9 +15,11 @@
 
 enum measure { WHOLE, WORD, STRICT_WORD };
 static const struct extension_setting thresholds[] = {
-    [WHOLE] = {"pg_trgm", THRESHOLD, "0.3", 0, 1},
-    [WORD] = {"pg_trgm", "pg_trgm.word_similarity_threshold", "0.6", 0, 1},
-    [STRICT_WORD] = {"pg_trgm", "pg_trgm.strict_word_similarity_threshold", "0.5", 0, 1},
+    [WHOLE] = {"pg_trgm", THRESHOLD, "0.3", 0, 1, "The similarity from which % is true."},
+    [WORD] = {"pg_trgm", "pg_trgm.word_similarity_threshold", "0.6", 0, 1,
+              "The word similarity from which <% is true."},
+    [STRICT_WORD] = {"pg_trgm", "pg_trgm.strict_word_similarity_threshold", "0.5", 0, 1,
+                     "The strict word similarity from which <<% is true."},
 };
 
 static enum status

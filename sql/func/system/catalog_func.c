@@ -5,6 +5,7 @@
 #include "sql/func/descriptions.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/implement.h"
+#include "sql/func/system/label_numbers.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "sql/types/name_list.h"
@@ -57,14 +58,16 @@ DEFINE_ROWS(format_type, 2)
 
 /* A text that is no value any more, such as a label that was renamed, stays as it is. */
 static enum status
-show_stored_text(struct func_call *call, const struct type *type, struct value *text_io)
+show_stored_text(struct func_call *call, const struct type *type, const struct type *read_as,
+                 struct value *text_io)
 {
     struct value value;
     struct diag ignored;
     struct buf shown = BUF_EMPTY;
     diag_clear(&ignored);
-    if (text_io->is_null || value_from_text(type, -1, arena_copy(call->arena, text_io->bytes),
-                                            call->arena, &value, &ignored) != STATUS_OK) {
+    if (text_io->is_null ||
+        value_from_text(read_as, -1, arena_copy(call->arena, text_io->bytes), call->arena,
+                        &value, &ignored) != STATUS_OK) {
         return STATUS_OK;
     }
     const enum status status = value_show(call->cx, type, &value, &shown);
@@ -72,8 +75,8 @@ show_stored_text(struct func_call *call, const struct type *type, struct value *
     return status;
 }
 
-/* For pg_stats. ANALYZE stores texts that no setting changes, and of names only those in an
- * aclitem. */
+/* For pg_stats. ANALYZE stores texts that no setting changes. Behind a NULL, they have numbers
+ * in place of labels and roles (sql/catalog/objects/statistics.c). */
 DEFINE_ROWS(show_statistics, 2)
 {
     const struct type *type = type_by_oid(v[1].u32);
@@ -82,16 +85,20 @@ DEFINE_ROWS(show_statistics, 2)
     }
     const struct type *named = type == NULL ? NULL : type_named(type_without_domain(type));
     out->bytes = v[0].bytes;
-    if (named == NULL || named == TYPE_ACLITEM || named->category == 'P' ||
+    struct array stored = array_open(TYPE_TEXT_ARRAY, v[0].bytes), rest = stored;
+    struct value first;
+    const bool is_numbered = array_next(&rest, &first) && first.is_null;
+    if (named == NULL || (named == TYPE_ACLITEM && !is_numbered) || named->category == 'P' ||
         named == TYPE_UNKNOWN) {
         return STATUS_OK;
     }
-    struct array stored = array_open(TYPE_TEXT_ARRAY, v[0].bytes);
+    const struct type *read_as = is_numbered ? type_with_numbers(type, call->arena) : type;
+    stored = is_numbered ? rest : stored;
     struct array_builder shown;
     enum status status = STATUS_OK;
     array_begin(&shown, TYPE_TEXT);
     for (struct value text; status == STATUS_OK && array_next(&stored, &text);) {
-        status = show_stored_text(call, type, &text);
+        status = show_stored_text(call, type, read_as, &text);
         array_add(&shown, &text);
     }
     out->bytes = array_finish(&shown, call->arena);

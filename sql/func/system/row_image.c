@@ -1,0 +1,34 @@
+/* row_image.c: a row as the bytes that a table keeps of its fields.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/implement.h"
+#include "sql/types/record.h"
+
+static struct slice
+image_of(const struct type *type, const struct value *value, uint8_t *scratch)
+{
+    struct column_value column;
+    value_to_column(type, value, scratch, &column);
+    return column.bytes;
+}
+
+/* For REFRESH .. CONCURRENTLY: two rows of one form are the same if these bytes are. */
+DEFINE_ROWS_OF(row_image, 1)
+{
+    struct record record = record_open(types[0], v[0].bytes);
+    struct buf all = BUF_EMPTY;
+    for (struct record_field field; record_next(&record, &field);) {
+        uint8_t scratch[16];
+        if (field.type->column_kind == 0 || field.type->category == 'P') {
+            buf_deinit(&all);
+            return func__unsupported(call, "the image of a value that no table can hold");
+        }
+        const struct slice image = field.value.is_null
+                                       ? (struct slice){0}
+                                       : image_of(field.type, &field.value, scratch);
+        buf_u32(&all, field.value.is_null ? UINT32_MAX : (uint32_t)image.size);
+        buf_append(&all, image.data, image.size);
+    }
+    out->bytes = arena_copy(call->arena, buf_slice(&all));
+    buf_deinit(&all);
+    return func__row_done(call, out->bytes.size);
+}

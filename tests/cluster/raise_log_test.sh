@@ -1,0 +1,9 @@
+#!/usr/bin/env bash
+# raise_log_test.sh: RAISE LOG and RAISE WARNING reach the node's log, whatever the client wants to hear.
+source "$(dirname "$0")/lib.sh"
+up 1
+must "$P" "SET client_min_messages = error; DO \$\$BEGIN
+    RAISE DEBUG 'quiet'; RAISE NOTICE 'quiet'; RAISE INFO 'quiet';
+    RAISE LOG 'step %', 1 USING DETAIL = 'of 2'; RAISE WARNING E'two\\nlines' USING HINT = 'look'; END\$\$" 2>/dev/null
+equal "the log" $'INFO n1 sql: raised by postgres in postgres: step 1; detail: of 2\nWARNING n1 sql: raised by postgres in postgres: two lines; hint: look' \
+    "$(grep -o '[A-Z]* n1 sql: raised.*' "$DIR/n1/logs/rustydb.log")"
