@@ -8,9 +8,8 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/plan/rewrite.h"
 
-#include <limits.h>
-
 #define ROWS_UNKNOWN 1000.0
+#define KEY_COST 2.0       /* of a row that is made from its key, in the place of FETCH_COST */
 #define RANGE_OF_ROW 0.005 /* between two bounds that the outer row of a loop gives */
 #define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
 
@@ -259,12 +258,16 @@ bounded_path(const struct scan_request *request, const struct index_keys *keys, 
                      !path.has_null && !path.skips;
     path.single = is_unique && path.list_no < 0;
     path.rows = MAX(is_unique ? MIN(path.rows, path.look_ups) : path.rows, 1);
-    path.cost = path.single ? 0.5 : LOOK_UP_COST + path.rows * FETCH_COST;
+    const bool is_covered = index_only__covers(request, keys);
+    const double fetch = is_covered ? KEY_COST : FETCH_COST;
+    path.cost = path.single ? 0.5 : LOOK_UP_COST + path.rows * fetch;
     if (request->outer_mask != 0) { /* against a hash join, which touches each row twice */
-        path.cost = LOOP_LOOK_UP_COST * path.look_ups + path.rows * FETCH_COST;
+        path.cost = LOOP_LOOK_UP_COST * path.look_ups + path.rows * fetch;
     }
-    path.cost += (path.rows - 1) *
-                 plan__scatter_cost(request->table, request->table_rows, &keys->columns[0]);
+    if (!is_covered) {
+        path.cost += (path.rows - 1) *
+                     plan__scatter_cost(request->table, request->table_rows, &keys->columns[0]);
+    }
     path.cost += skipped * (path.look_ups + 1) * LOOP_LOOK_UP_COST;
     path.ordered = serves_order(request, &path);
     return path;
@@ -848,15 +851,6 @@ plan__look_up(struct planner *pl, const struct rel *right, const struct conjunct
 }
 
 /* ---- a scan in ORDER BY's order ---- */
-
-unsigned
-plan__order_range(const struct planner *pl)
-{
-    const struct query *query = pl->query;
-    const struct expr *first = query->targets[query->sort_keys[0].target_no].expr;
-    return first->kind == EXPR_COLUMN && first->column.level == 0 ? first->column.range_no
-                                                                  : UINT_MAX;
-}
 
 enum status
 plan__scan_in_order(struct planner *pl, const struct rel *part, struct rel *rel_out)

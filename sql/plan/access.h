@@ -18,6 +18,7 @@ struct scan_request {
     unsigned count;
     uint64_t outer_mask;
     double table_rows;
+    bool gives_ids; /* of rows, in the place of the columns that the query reads */
 };
 
 /* ---- access.c ---- */
@@ -72,6 +73,10 @@ struct key_side {
 bool key_match__side(const struct scan_request *request, const struct expr *expr,
                      const struct index_keys *keys, unsigned first, char side,
                      struct key_side *out);
+
+/* ---- index_only.c ---- */
+/* Do the keys of the index have all that the query reads of the table? */
+bool index_only__covers(const struct scan_request *request, const struct index_keys *keys);
 
 /* ---- index_union.c ---- */
 struct union_estimate {

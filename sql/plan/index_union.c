@@ -30,8 +30,72 @@ take_arm(struct arm *arm, const struct scan_request *request, const struct expr 
         }
     }
     arm->request = *request;
+    arm->request.gives_ids = true;
     arm->request.conjuncts = arm->conds.list;
     arm->request.count = arm->conds.count;
+}
+
+/* Conditions with an index each, one of which is true wherever the OR is. */
+struct searches {
+    unsigned count, capacity;
+    const struct expr **list;
+    bool is_exact; /* the reverse holds, too */
+    double rows, cost;
+};
+
+static void
+add_search(struct arena *arena, struct searches *found, const struct expr *terms)
+{
+    if (found->count == found->capacity) {
+        found->capacity = MAX(2 * found->capacity, 4U);
+        const struct expr **grown = arena_array(arena, const struct expr *, found->capacity);
+        for (unsigned i = 0; i < found->count; i++) {
+            grown[i] = found->list[i];
+        }
+        found->list = grown;
+    }
+    found->list[found->count++] = terms;
+}
+
+static bool find_searches(const struct scan_request *request, const struct expr *either,
+                          struct searches *found);
+
+/* An arm without an index may have a term that is an OR again. Its rows are among those. */
+static bool
+find_inner_searches(const struct scan_request *request, const struct conjuncts *terms,
+                    unsigned count, struct searches *found)
+{
+    const struct searches before = *found;
+    for (unsigned i = 0; i < count; i++) {
+        if (terms->list[i].expr->kind == EXPR_OR &&
+            find_searches(request, terms->list[i].expr, found)) {
+            found->is_exact = false;
+            return true;
+        }
+        *found = before;
+    }
+    return false;
+}
+
+static bool
+find_searches(const struct scan_request *request, const struct expr *either,
+              struct searches *found)
+{
+    struct planner *pl = request->pl;
+    const struct expr *arms = expr__flatten(pl->cx->arena, either, EXPR_OR);
+    struct arm arm = {0};
+    for (unsigned i = 0; i < arms->arg_count; i++) {
+        double rows, cost;
+        take_arm(&arm, request, arms->args[i]);
+        if (access__estimate_search(&arm.request, &rows, &cost)) {
+            add_search(pl->cx->arena, found, arms->args[i]);
+            found->rows += rows;
+            found->cost += cost;
+        } else if (!find_inner_searches(request, &arm.conds, arm.term_count, found)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 bool
@@ -45,22 +109,14 @@ index_union__estimate(const struct scan_request *request, const struct conjunct 
         expr__is_volatile(either->expr)) {
         return false;
     }
-    const struct expr *arms = expr__flatten(request->pl->cx->arena, either->expr, EXPR_OR);
-    if (request->pl->plan->node_count + arms->arg_count > PLAN_NODES_MAX / 2) {
+    struct searches found = {0};
+    if (!find_searches(request, either->expr, &found) ||
+        request->pl->plan->node_count + found.count > PLAN_NODES_MAX / 2) {
         return false;
     }
-    struct arm arm = {0};
-    *out = (struct union_estimate){.filter_cost = arms->arg_count * ARM_COST};
-    for (unsigned i = 0; i < arms->arg_count; i++) {
-        double rows, cost;
-        take_arm(&arm, request, arms->args[i]);
-        if (!access__estimate_search(&arm.request, &rows, &cost)) {
-            return false;
-        }
-        out->rows += rows;
-        out->cost += cost;
-    }
-    out->rows = MIN(out->rows, request->table_rows);
+    *out = (struct union_estimate){.rows = MIN(found.rows, request->table_rows),
+                                   .cost = found.cost,
+                                   .filter_cost = found.count * ARM_COST};
     out->cost += out->rows * FETCH_COST;
     return true;
 }
@@ -81,16 +137,18 @@ index_union__plan(const struct scan_request *request, const struct conjunct *eit
 {
     struct planner *pl = request->pl;
     struct arena *arena = pl->cx->arena;
-    const struct expr *arms = expr__flatten(arena, either->expr, EXPR_OR);
+    struct searches found = {.is_exact = true};
+    const bool has_searches = find_searches(request, either->expr, &found);
+    ASSERT(has_searches);
     struct plan_node *ids = rel->node->left = plan__node(pl, PLAN_ID_UNION);
     struct plan_append *members = ids->scan.append = arena_new(arena, struct plan_append);
     struct arm arm = {0};
-    members->scans = arena_array(arena, struct plan_node *, arms->arg_count);
+    members->scans = arena_array(arena, struct plan_node *, found.count);
     ids->rows = rel->node->rows;
     give_ids_only(pl, ids);
-    *is_exact_out = true;
-    for (unsigned i = 0; i < arms->arg_count; i++) {
-        take_arm(&arm, request, arms->args[i]);
+    *is_exact_out = found.is_exact;
+    for (unsigned i = 0; i < found.count; i++) {
+        take_arm(&arm, request, found.list[i]);
         bool *taken = arena_array(arena, bool, arm.conds.count);
         struct rel scan = {.loop = rel->loop}; /* all scans share the parameters of a loop */
         TRY(access__search(&arm.request, taken, &scan));

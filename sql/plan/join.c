@@ -555,66 +555,6 @@ plan_part(struct planner *pl, const struct parts *parts, unsigned no, struct con
     return STATUS_OK;
 }
 
-/* A column of the part that all rows of the result have equal to the first key of ORDER BY. */
-static struct expr *
-stand_in_for_key(const struct planner *pl, const struct conjuncts *conds,
-                 const struct rel *part)
-{
-    const struct expr *key = pl->query->targets[pl->query->sort_keys[0].target_no].expr;
-    for (unsigned i = 0; pl->may_segment && i < conds->count; i++) {
-        struct expr *column =
-            conds->list[i].inside == 0 ? plan__equated_column(conds->list[i].expr, key) : NULL;
-        if (column != NULL && (expr__mask(column) & part->mask) != 0) {
-            return column;
-        }
-    }
-    return NULL;
-}
-
-/* Another way to have the rows of a part: in ORDER BY's order, by an index. */
-static enum status
-order_part(struct planner *pl, const struct rel *part, struct rel *rel_out)
-{
-    if (part->test != NULL || part->option != NULL ||
-        (!part->is_leaf && part->source == NULL)) {
-        return STATUS_OK;
-    }
-    TRY(part->is_leaf ? plan__scan_in_order(pl, part, rel_out)
-                      : loop_part__in_order(pl, part, rel_out));
-    if (rel_out->ordered > 0) { /* its cost may be that of its first rows only */
-        rel_out->node->cost = MAX(rel_out->node->cost, part->node->cost + 1);
-    }
-    return STATUS_OK;
-}
-
-/* A column that equals the key serves only if the key itself cannot, for it may begin with many
- * values that the key does not have. */
-static enum status
-order_parts(struct planner *pl, struct join_search *search)
-{
-    const unsigned range_no = plan__order_range(pl);
-    search->ordered = arena_array(pl->cx->arena, struct rel, search->count);
-    for (unsigned i = 0; range_no < RANGES_MAX && i < search->count; i++) {
-        if ((search->parts[i].mask >> range_no & 1) != 0) {
-            TRY(order_part(pl, &search->parts[i], &search->ordered[i]));
-            if (search->ordered[i].ordered > 0) {
-                return STATUS_OK;
-            }
-        }
-    }
-    for (unsigned i = 0; range_no < RANGES_MAX && i < search->count; i++) {
-        struct expr *stand_in = stand_in_for_key(pl, search->conds, &search->parts[i]);
-        if (stand_in != NULL) {
-            const struct planner before = *pl;
-            plan__want_order_of(pl, stand_in, pl->query->sort_keys[0].descending);
-            const enum status status = order_part(pl, &search->parts[i], &search->ordered[i]);
-            plan__want_order_as(pl, &before);
-            TRY(status);
-        }
-    }
-    return STATUS_OK;
-}
-
 static enum status
 join_parts(struct planner *pl, const struct rel *parts, unsigned count,
            const struct conjuncts *conds, struct rel *rel_out)
@@ -623,7 +563,7 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
     const struct path *path;
     search.between = arena_array(pl->cx->arena, struct conjunct, MAX(conds->count, 1U));
     if (pl->wants_order != ORDER_ANY) {
-        TRY(order_parts(pl, &search));
+        TRY(ordered_part__find(&search));
     }
     TRY(path__search(&search, &path));
     TRY(make_path(pl, path, conds, rel_out));

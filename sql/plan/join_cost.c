@@ -9,7 +9,6 @@
 #define PAIR_COST 0.1
 #define HALF_FITS 0.5
 #define SHARE_LEAST 0.001 /* of the rows of a semi or anti join: all of this is a guess */
-#define SORT_COST 2.0
 
 struct path
 path__of_rel(const struct rel *rel)
@@ -287,13 +286,31 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
 }
 
 double
+path__rows(const struct join_sides *sides)
+{
+    return sides->right->test != NULL ? test_rows(sides) : join_rows(sides);
+}
+
+double
 path__price(const struct planner *pl, const struct path *path)
+{
+    return path__price_in(pl, path, path->rows);
+}
+
+double
+path__price_in(const struct planner *pl, const struct path *path, double result_rows)
 {
     bool sorts = pl->wants_order != ORDER_ANY && !plan__is_final_order(pl, path->ordered);
     double whole = path->cost + (sorts ? path->rows * SORT_COST : 0);
     if (sorts && path->ordered == 0) {
         return whole;
     }
-    return path->start +
-           (whole - path->start) * plan__share_read(pl, path->rows, path->ordered);
+    const struct path *first = path;
+    while (first->left != NULL) {
+        first = first->left;
+    }
+    /* A sort waits at least for all that the joins make of one row of the first part. */
+    const double share = MAX(plan__share_read(pl, result_rows, path->ordered),
+                             sorts ? 1 / MAX(first->rows, 1) : 0);
+    return path->start + MAX(whole - path->start, 0) * share;
 }

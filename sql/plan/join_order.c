@@ -6,7 +6,8 @@
  * before others.
  *
  * A set keeps two paths: the cheapest for all rows, and the one with the lowest price in the
- * end, which may be dearer but come in ORDER BY's order, or give its first rows early.
+ * end, which may be dearer but come in ORDER BY's order, or give its first rows early. Below a
+ * LIMIT it also keeps the best one in that order, which may only pay by the later joins.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
 
@@ -15,6 +16,7 @@
 struct best {
     bool found;
     struct path whole, priced;
+    struct path ordered; /* its field `ordered` is 0 if there is none */
 };
 
 /* Of conditions that make columns of one set equal the first is enough: on each side they are
@@ -55,14 +57,26 @@ path__sides(struct planner *pl, const struct conjuncts *conds, const struct path
     return sides;
 }
 
+/* The share of a path that a LIMIT reads depends on the rows that all joins make of it. */
+static double
+price(const struct join_search *search, const struct path *path)
+{
+    return path__price_in(search->pl, path,
+                          search->result_rows > 0 ? search->result_rows : path->rows);
+}
+
 static void
-keep_better(const struct planner *pl, const struct path *path, struct best *best)
+keep_better(const struct join_search *search, const struct path *path, struct best *best)
 {
     if (!best->found || path->cost < best->whole.cost) {
         best->whole = *path;
     }
-    if (!best->found || path__price(pl, path) < path__price(pl, &best->priced)) {
+    if (!best->found || price(search, path) < price(search, &best->priced)) {
         best->priced = *path;
+    }
+    if (search->result_rows > 0 && path->ordered > 0 &&
+        (best->ordered.ordered == 0 || price(search, path) < price(search, &best->ordered))) {
+        best->ordered = *path;
     }
     best->found = true;
 }
@@ -128,6 +142,17 @@ next_parts(const struct join_search *search, uint64_t joined)
     return (linked != 0 ? linked : others) | optional;
 }
 
+/* What the conditions keep that path__sides() has left to a filter. */
+static double
+share_later(const struct join_search *search, unsigned count)
+{
+    double share = 1;
+    for (unsigned i = 0; i < count; i++) {
+        share *= plan__selectivity(search->pl, search->between[i].expr);
+    }
+    return share;
+}
+
 static void
 join_part(const struct join_search *search, const struct path *left, unsigned part,
           struct best *best)
@@ -137,13 +162,10 @@ join_part(const struct join_search *search, const struct path *left, unsigned pa
     const struct join_sides sides = path__sides(
         search->pl, search->conds, left, &search->parts[part], search->between, &later_count);
     unsigned count = path__join(&sides, ways);
-    double share = 1;
-    for (unsigned i = 0; i < later_count; i++) {
-        share *= plan__selectivity(search->pl, search->between[i].expr);
-    }
+    const double share = share_later(search, later_count);
     for (unsigned i = 0; i < count; i++) {
         ways[i].rows = MAX(ways[i].rows * share, 1);
-        keep_better(search->pl, &ways[i], best);
+        keep_better(search, &ways[i], best);
     }
 }
 
@@ -152,8 +174,12 @@ extend(const struct join_search *search, const struct best *from, unsigned part,
        struct best *best)
 {
     join_part(search, &from->whole, part, best);
-    if (from->priced.ordered != from->whole.ordered || from->priced.start < from->whole.start) {
+    if (from->priced.ordered != from->whole.ordered ||
+        from->priced.start != from->whole.start || from->priced.cost != from->whole.cost) {
         join_part(search, &from->priced, part, best);
+    }
+    if (from->ordered.ordered > 0 && from->priced.ordered == 0) {
+        join_part(search, &from->ordered, part, best);
     }
 }
 
@@ -161,11 +187,38 @@ static void
 begin(const struct join_search *search, unsigned part, struct best *best)
 {
     struct path path = path__of_rel(first_form(search, part));
-    keep_better(search->pl, &path, best);
-    if (search->ordered != NULL && search->ordered[part].ordered > 0) {
-        path = path__of_rel(&search->ordered[part]);
-        keep_better(search->pl, &path, best);
+    keep_better(search, &path, best);
+    for (unsigned i = 0; search->ordered != NULL && i < ORDERED_WAYS; i++) {
+        if (search->ordered[part].ways[i].ordered > 0) {
+            keep_better(search, &search->ordered[part].ways[i], best);
+        }
     }
+}
+
+/* By joining the parts in the first order that is allowed. 0: there is none. */
+static double
+count_result(const struct join_search *search)
+{
+    struct path path = {0};
+    for (unsigned i = 0; path.mask == 0 && i < search->count; i++) {
+        if (search->parts[i].test == NULL && first_form(search, i) != NULL) {
+            path = path__of_rel(&search->parts[i]);
+        }
+    }
+    for (unsigned n = 1; n < search->count; n++) {
+        const uint64_t next = path.mask != 0 ? next_parts(search, path.mask) : 0;
+        if (next == 0) {
+            return 0;
+        }
+        const struct rel *part = &search->parts[__builtin_ctzll(next)];
+        unsigned later_count;
+        const struct join_sides sides =
+            path__sides(search->pl, search->conds, &path, part, search->between, &later_count);
+        path.rows = MAX(path__rows(&sides) * share_later(search, later_count), 1);
+        path.mask |= part->mask;
+        path.hidden |= part->test != NULL ? part->mask : 0;
+    }
+    return path.rows;
 }
 
 /* Sets of parts are numbers: a larger set has a larger number than its subsets. */
@@ -221,8 +274,9 @@ search_greedily(const struct join_search *search)
 }
 
 enum status
-path__search(const struct join_search *search, const struct path **path_out)
+path__search(struct join_search *search, const struct path **path_out)
 {
+    search->result_rows = search->pl->rows_wanted != 0 ? count_result(search) : 0;
     *path_out = search->count <= PARTS_SEARCHED ? search_all(search) : search_greedily(search);
     return *path_out != NULL
                ? STATUS_OK

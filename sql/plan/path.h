@@ -10,6 +10,8 @@
 
 #include "sql/plan/planner.h"
 
+#define SORT_COST 2.0 /* of a row, in rows of a sequential scan */
+
 enum join_method {
     JOIN_BY_HASH,         /* the right side is kept in memory */
     JOIN_BY_HASH_OF_LEFT, /* inner joins only: the left side is */
@@ -49,6 +51,9 @@ unsigned path__join(const struct join_sides *sides, struct path ways_out[JOIN_WA
 /* What the query pays in the end: with the sort that is still to do, and only for the rows that
  * LIMIT lets it read. */
 double path__price(const struct planner *pl, const struct path *path);
+/* The same for the first joins of a FROM that gives `result_rows` in the end. */
+double path__price_in(const struct planner *pl, const struct path *path, double result_rows);
+double path__rows(const struct join_sides *sides);
 /* Is it an "=" between the two sets of ranges that a hash join can use? *flipped_out: its first
  * argument is of `right`. */
 bool path__is_hash_key(uint64_t left, uint64_t right, const struct expr *expr,
@@ -77,20 +82,28 @@ struct merge_way merge_join__plan(struct planner *pl, const struct path *path,
 
 /* ---- join_order.c ---- */
 #define PARTS_SEARCHED 10U /* in all orders */
+enum { ORDERED_BY_INDEX, ORDERED_BY_SORT, ORDERED_WAYS };
+struct ordered_ways {
+    struct path ways[ORDERED_WAYS];
+};
 struct join_search {
     struct planner *pl;
     unsigned count;
     const struct rel *parts;
-    /* By part: another way to have its rows, in ORDER BY's order, unless `ordered` is 0. */
-    struct rel *ordered;
+    /* By part: other ways to have its rows, in ORDER BY's order, unless `ordered` is 0. */
+    struct ordered_ways *ordered;
     const struct conjuncts *conds;
     struct conjunct *between; /* room for all of them */
+    double result_rows;       /* of all parts, if a LIMIT asks; path__search() finds it out */
 };
 /* Fails where LATERAL references go round in a circle. */
-MUST_CHECK enum status path__search(const struct join_search *search,
-                                    const struct path **path_out);
+MUST_CHECK enum status path__search(struct join_search *search, const struct path **path_out);
 /* The join of a path and a part. `room` holds all of `conds`. The conditions that an outer join
  * leaves to a filter above it are the first *later_count_out there. */
 struct join_sides path__sides(struct planner *pl, const struct conjuncts *conds,
                               const struct path *left, const struct rel *right,
                               struct conjunct *room, unsigned *later_count_out);
+
+/* ---- ordered_part.c ---- */
+/* Fills in search->ordered. */
+MUST_CHECK enum status ordered_part__find(struct join_search *search);

@@ -355,6 +355,10 @@ double plan__share_after(struct planner *pl, const struct expr *before,
                          const struct expr *expr);
 /* The same for two bounds on opposite sides of one key. */
 double plan__share_between(struct planner *pl, const struct expr *a, const struct expr *b);
+/* The part of the rows that come, in the order of `column`, before the first one that `other`
+ * may equal. Both are columns of the query. */
+double plan__share_before(const struct planner *pl, const struct expr *column,
+                          const struct expr *other, const struct sort_key *order);
 /* How many values an IN list or the array of an ANY has; a guess for an unknown array. */
 double plan__list_length(const struct expr *expr);
 /* What a row that an index finds costs more because it is not on the page of the row before. */
@@ -394,8 +398,6 @@ MUST_CHECK enum status plan__look_up(struct planner *pl, const struct rel *right
                                      const struct conjunct *conds, unsigned count,
                                      uint64_t outer_mask, bool **taken_out,
                                      struct rel *rel_out);
-/* The range that ORDER BY begins with; UINT_MAX: none. */
-unsigned plan__order_range(const struct planner *pl);
 /* The rows of a leaf by an index that serves ORDER BY; rel_out->ordered: is there one? */
 MUST_CHECK enum status plan__scan_in_order(struct planner *pl, const struct rel *part,
                                            struct rel *rel_out);

@@ -148,6 +148,32 @@ constant_of(const struct planner *pl, const struct type *type, const struct expr
     return true;
 }
 
+/* The argument of a function that keeps most values apart, such as lower(mail); else NULL. */
+static const struct expr *
+normalized_text(const struct expr *expr)
+{
+    static const char *const names[] = {"lower", "upper", "btrim", "ltrim", "rtrim", "md5"};
+    const bool is_call =
+        expr->kind == EXPR_FUNC && expr->arg_count == 1 && expr->op.user_call == NULL;
+    for (size_t i = 0; is_call && i < ARRAY_SIZE(names); i++) {
+        if (strcmp(expr->op.func->name, names[i]) == 0 && type_is_text(expr->args[0]->type)) {
+            const struct expr *inner = normalized_text(expr->args[0]);
+            return inner != NULL ? inner : expr->args[0];
+        }
+    }
+    return NULL;
+}
+
+/* Of one value that is not known. */
+static double
+usual_share(const struct planner *pl, const struct expr *column)
+{
+    const struct column_stats *stats = plan__column_stats(pl, column);
+    const double distinct = plan__distinct_values(pl, column);
+    return stats == NULL || distinct == 0 ? EQUAL_SELECTIVITY
+                                          : clamp((1 - stats->null_share) / distinct);
+}
+
 static double
 equal_share(const struct planner *pl, const struct expr *column, const struct expr *value)
 {
@@ -155,11 +181,12 @@ equal_share(const struct planner *pl, const struct expr *column, const struct ex
     double distinct = plan__distinct_values(pl, column), common = 0;
     struct value constant;
     if (stats == NULL || distinct == 0) {
-        return EQUAL_SELECTIVITY;
+        const struct expr *text = normalized_text(column);
+        return text != NULL ? usual_share(pl, text) : EQUAL_SELECTIVITY;
     }
     const struct type *type = column_type(pl, column);
     if (!constant_of(pl, type, value, &constant)) {
-        return clamp((1 - stats->null_share) / distinct);
+        return usual_share(pl, column);
     }
     for (unsigned i = 0; i < stats->common_count; i++) {
         if (value_compare(type, &stats->common[i], &constant) == 0) {
@@ -208,6 +235,24 @@ part_below(const struct column_stats *stats, const struct type *type, const stru
 }
 
 static double
+share_beside(const struct column_stats *stats, const struct type *type,
+             const struct value *value, bool is_below, bool inclusive)
+{
+    double common = 0, fits = 0;
+    for (unsigned i = 0; i < stats->common_count; i++) {
+        int order = value_compare(type, &stats->common[i], value);
+        bool fit = order == 0 ? inclusive : (order < 0) == is_below;
+        common += (double)stats->common_shares[i];
+        fits += fit ? (double)stats->common_shares[i] : 0;
+    }
+    if (stats->bound_count > 1) {
+        double below = part_below(stats, type, value);
+        fits += (1 - stats->null_share - common) * (is_below ? below : 1 - below);
+    }
+    return fits;
+}
+
+static double
 range_share(const struct planner *pl, const struct expr *column, const struct expr *value,
             bool is_below, bool inclusive)
 {
@@ -217,20 +262,74 @@ range_share(const struct planner *pl, const struct expr *column, const struct ex
         !constant_of(pl, column_type(pl, column), value, &constant)) {
         return RANGE_SELECTIVITY;
     }
-    const struct type *type = column_type(pl, column);
-    double common = 0, fits = 0;
-    for (unsigned i = 0; i < stats->common_count; i++) {
-        int order = value_compare(type, &stats->common[i], &constant);
-        bool fit = order == 0 ? inclusive : (order < 0) == is_below;
-        common += (double)stats->common_shares[i];
-        fits += fit ? (double)stats->common_shares[i] : 0;
-    }
-    if (stats->bound_count > 1) {
-        double below = part_below(stats, type, &constant);
-        fits += (1 - stats->null_share - common) * (is_below ? below : 1 - below);
-    }
+    const double fits =
+        share_beside(stats, column_type(pl, column), &constant, is_below, inclusive);
     /* The statistics do not know the rows that came after ANALYZE, which now() asks for. */
-    return clamp(value->kind == EXPR_FUNC ? MAX(fits, EQUAL_SELECTIVITY) : fits);
+    const bool is_time = value->kind == EXPR_FUNC && !type_is_integer(value->type);
+    return clamp(is_time ? MAX(fits, EQUAL_SELECTIVITY) : fits);
+}
+
+/* The statistics of the table's column from which a column of the query has its values. */
+static const struct column_stats *
+stats_of_origin(const struct query *query, const struct expr *expr)
+{
+    for (unsigned depth = 0;
+         depth < QUERY_DEPTH_MAX && expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
+         expr->column.column_no < COLUMN_NO_ROW_ID;
+         depth++) {
+        const struct range *range = &query->ranges[expr->column.range_no];
+        if (range->kind == RANGE_TABLE) {
+            const struct column_def *column = &range->table->columns[expr->column.column_no];
+            return column->type == expr->type ? column->stats : NULL;
+        }
+        query = range->kind == RANGE_SUBQUERY ? range->subquery : NULL;
+        if (query == NULL || query->kind != QUERY_SELECT || query->set_operation != SET_NONE) {
+            return NULL;
+        }
+        const struct expr *target =
+            query->targets[query__target_of_column(query, expr->column.column_no)].expr;
+        if (target->type != expr->type) {
+            return NULL;
+        }
+        expr = target;
+    }
+    return NULL;
+}
+
+/* The least or greatest value that ANALYZE has seen; NULL: there is none. */
+static const struct value *
+first_value(const struct column_stats *stats, const struct type *type, bool descends)
+{
+    const struct value *first =
+        stats->bound_count > 0 ? &stats->bounds[descends ? stats->bound_count - 1 : 0] : NULL;
+    for (unsigned i = 0; i < stats->common_count; i++) {
+        if (first == NULL || (value_compare(type, &stats->common[i], first) > 0) == descends) {
+            first = &stats->common[i];
+        }
+    }
+    return first;
+}
+
+double
+plan__share_before(const struct planner *pl, const struct expr *column,
+                   const struct expr *other, const struct sort_key *order)
+{
+    const struct column_stats *own = stats_of_origin(pl->query, column);
+    const struct column_stats *others = stats_of_origin(pl->query, other);
+    if (own == NULL) {
+        return 0;
+    }
+    const struct value *first =
+        others != NULL ? first_value(others, other->type, order->descending) : NULL;
+    double share = order->nulls_first ? own->null_share : 0;
+    if (first != NULL) {
+        const struct value value =
+            column->type == other->type
+                ? *first
+                : cross_type_place(other->type, first, column->type, plan_zone(pl->cx)).low;
+        share += share_beside(own, column->type, &value, !order->descending, false);
+    }
+    return share;
 }
 
 /* "column sign value", whichever way round it was written. */
@@ -282,6 +381,22 @@ is_known_bound(const struct planner *pl, const struct comparison *bound)
            constant_of(pl, column_type(pl, bound->column), bound->value, &constant);
 }
 
+/* ANALYZE has seen no row between two known bounds: its sample missed them, or they are newer.
+ * Between two integers there is only room for so many values. */
+static double
+unseen_share(const struct planner *pl, const struct comparison *a, const struct comparison *b)
+{
+    const struct type *type = column_type(pl, a->column);
+    struct value of_a, of_b;
+    if (!type_is_integer(type) || !constant_of(pl, type, a->value, &of_a) ||
+        !constant_of(pl, type, b->value, &of_b)) {
+        return EQUAL_SELECTIVITY;
+    }
+    const double width =
+        (double)value_integer(type, &of_a) - (double)value_integer(type, &of_b);
+    return MIN((MAX(width, -width) + 1) * usual_share(pl, a->column), EQUAL_SELECTIVITY);
+}
+
 /* What is above one bound and below the other is in both: the rest is counted once. */
 double
 plan__share_between(struct planner *pl, const struct expr *a, const struct expr *b)
@@ -292,7 +407,7 @@ plan__share_between(struct planner *pl, const struct expr *a, const struct expr 
         return share > 0 ? share : BETWEEN_SELECTIVITY;
     }
     share += plan__column_stats(pl, of_a.column)->null_share;
-    return share > SMALLEST ? clamp(share) : EQUAL_SELECTIVITY;
+    return share > SMALLEST ? clamp(share) : unseen_share(pl, &of_a, &of_b);
 }
 
 double

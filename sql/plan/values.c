@@ -5,7 +5,9 @@
  *   WHERE guest = 77
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/implied.h"
+#include "sql/plan/access.h"
 #include "sql/plan/path.h"
+#include "sql/plan/prune.h"
 #include "sql/plan/rewrite.h"
 
 /* Of planning a statement and each of its operators, in rows of a sequential scan. */
@@ -235,7 +237,48 @@ finds_equal_keys(const struct planner *pl, const struct plan_node *node)
            pl->query->range_count == 1;
 }
 
-/* An optional filter may keep any share of the rows, so a LIMIT may not end the work early. */
+static bool
+reads_client_param(const struct px *px)
+{
+    bool reads = px->kind == EXPR_PARAM && !px->of_executor;
+    for (unsigned i = 0; !reads && i < px->arg_count; i++) {
+        reads = px->args[i] != NULL && reads_client_param(px->args[i]);
+    }
+    return reads;
+}
+
+static bool
+filters_by_param(const struct plan_node *node)
+{
+    bool does = node->filter != NULL && reads_client_param(node->filter);
+    for (unsigned i = 0; !does && node->kind == PLAN_APPEND && i < node->scan.append->count;
+         i++) {
+        does = filters_by_param(node->scan.append->scans[i]);
+    }
+    return does || (node->left != NULL && filters_by_param(node->left)) ||
+           (node->right != NULL && filters_by_param(node->right));
+}
+
+/* The rows that the first scan has, if it uses an index only for its order. */
+static double
+unbounded_rows(struct planner *pl, const struct plan_node *node)
+{
+    double rows = 0;
+    for (unsigned i = 0; node->kind == PLAN_APPEND && i < node->scan.append->count; i++) {
+        rows += unbounded_rows(pl, node->scan.append->scans[i]);
+    }
+    if (node->kind == PLAN_INDEX_SCAN) {
+        const struct index_bounds *bounds = node->scan.bounds;
+        return bounds->equal_count + bounds->low.count + bounds->high.count == 0
+                   ? access__table_rows(pl, node->scan.table)
+                   : 0;
+    }
+    return rows + (node->left != NULL ? unbounded_rows(pl, node->left) : 0) +
+           (node->kind == PLAN_MERGE_APPEND ? unbounded_rows(pl, node->right) : 0);
+}
+
+/* An optional filter may keep any share of the rows, and another parameter far fewer than
+ * usual. So a LIMIT may not end the work early. */
 void
 plan__note_blind_cost(struct planner *pl, const struct rel *rel)
 {
@@ -244,6 +287,9 @@ plan__note_blind_cost(struct planner *pl, const struct rel *rel)
         const struct path path = path__of_rel(rel);
         usual.rows_wanted = pl->rows_wanted < 0 ? USUAL_LIMIT : pl->rows_wanted;
         pl->plan->blind_cost += path__price(&usual, &path);
+        if (rel->ordered > 0 && filters_by_param(rel->node)) {
+            pl->plan->blind_cost += unbounded_rows(pl, rel->node);
+        }
         for (unsigned i = 0; pl->has_switch && i < pl->query->range_count; i++) {
             pl->plan->blind_cost += pl->total_rows[i];
         }

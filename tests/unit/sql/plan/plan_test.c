@@ -143,6 +143,8 @@ static const struct {
     {"select * from u left join t on t.id = u.id order by u.id limit 5",
      "Limit; Nested Loop Left Join; Index Scan using u_pkey on u; Index Scan using t_pkey on "
      "t"},
+    {"select * from t join u on u.t_id = t.id where h < 3 order by t.name limit 5",
+     "Limit; Nested Loop; Sort; Seq Scan on t; Index Scan using u_t on u"},
     {"select * from t where id = 5 or id = 7", "Index Scan using t_pkey on t"},
     {"select max(id) from t", "Result"},
     /* what equals a known value is known */
