@@ -1,12 +1,14 @@
-"""Puts the statements of cliff_statements.py to RustyDB and PostgreSQL, at two sizes of the tables.
+"""Puts the statements of cliff_statements.py to RustyDB and PostgreSQL, at three sizes of the tables.
 
 It compares their answers, the pages that they touch and the processor time of the servers, and lists the worst
-statements. A ratio is PostgreSQL's time divided by RustyDB's. The exit status is 1 if an answer differs.
+statements. A ratio is PostgreSQL's time divided by RustyDB's, at the middle size. The exit status is 1 if an answer
+differs. The largest size only shows which work grows: below it, many tables are smaller than a statement's LIMIT.
 SPDX-License-Identifier: Apache-2.0
 """
 import argparse
 import glob
 import json
+import math
 import os
 import random
 import statistics
@@ -16,14 +18,38 @@ from typing import NamedTuple
 import cliff_statements
 import wire
 
-GROWTH = 10  # of the large tables
+GROWTH = 10  # from one size of the tables to the next
+FEW_PAGES = 50  # up to GROWTH / 2 times as many are no cliff
+FEW_ROWS = 1000  # the same for rows
+LOOK_UP_PAGES = 10  # what a few look-ups may touch at any size
+SIZES = ("small", "large", "huge")
 ROUNDS = 3
 LISTED = 12
 
 
-class Cost(NamedTuple):
-    microseconds: float
-    pages: int
+class Work(NamedTuple):
+    pages: float
+    rows: float  # that scans have read
+
+
+ENDLESS = Work(math.inf, math.inf)
+
+
+def rows_read(plan):
+    own = plan["Actual Rows"] + plan.get("Rows Removed by Filter", 0)
+    below = sum(map(rows_read, plan.get("Plans", [])))
+    return below + (max(own, 1) * plan["Actual Loops"] if "Relation Name" in plan else 0)
+
+
+def has_grown(before, after, least):
+    return after == math.inf or after > max(before, least) * GROWTH / 2
+
+
+def grows(works):
+    """Pages also rise once where look-ups replace the scan of a small table, but then fewer rows are read."""
+    small, large, huge = works
+    return has_grown(large.pages, huge.pages, FEW_PAGES) and (
+        huge.rows > large.rows * 2 or has_grown(small.pages, large.pages, FEW_PAGES))
 
 
 def pid_at(port):
@@ -65,60 +91,79 @@ class Server:
         errors = [each.fields()["C"] for each in messages if each.kind == "E"]
         return errors[0] if errors else [each.row() for each in messages if each.kind == "D"]
 
-    def cost(self, text, values):
+    def microseconds(self, text, values):
         times = []
         for _ in range(ROUNDS):
             before = self.nanoseconds()
             self.ask(text, values)
             times.append(max(self.nanoseconds() - before, 1) / 1000)
-        shown = self.ask(f"EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) {text}", values)
+        return statistics.median(times)
+
+    def work(self, schema, text, values):
+        self.connection.run(f"SET search_path = {schema}")
+        shown = self.ask(f"EXPLAIN (ANALYZE, TIMING OFF, BUFFERS, FORMAT JSON) {text}", values)
+        if shown == "57014":
+            return ENDLESS
         assert isinstance(shown, list), f"EXPLAIN fails with {shown} at port {self.connection.port}: {text} {values}"
         plan = json.loads(shown[0][0])[0]["Plan"]
-        return Cost(statistics.median(times), plan["Shared Hit Blocks"] + plan["Shared Read Blocks"])
+        return Work(plan["Shared Hit Blocks"] + plan["Shared Read Blocks"], rows_read(plan))
 
 
 class Result(NamedTuple):
     seed: int
     statement: cliff_statements.Statement
-    ours: list  # a Cost for each size
-    theirs: list
-
-    def ratio(self):
-        return self.theirs[-1].microseconds / self.ours[-1].microseconds
+    microseconds: float
+    ratio: float
+    ours: list  # a Work for each size
+    theirs: list  # without the largest one, unless ours grow
 
     def grows_only_here(self):
-        def grows(costs):
-            return costs[-1].pages > max(costs[0].pages, 50) * GROWTH / 2
-        return grows(self.ours) and not grows(self.theirs)
+        """PostgreSQL counts a page once for a run of its rows, so its growth may show in the rows first."""
+        if not grows(self.ours):
+            return False
+        _, large, huge = self.theirs
+        return not has_grown(large.pages, huge.pages, LOOK_UP_PAGES) and not has_grown(large.rows, huge.rows, FEW_ROWS)
 
     def __str__(self):
-        return (f"seed {self.seed}: {self.ratio():.2f}, {self.ours[-1].microseconds:.0f} us, pages "
-                f"{[cost.pages for cost in self.ours]} against {[cost.pages for cost in self.theirs]}\n"
+        return (f"seed {self.seed}: {self.ratio:.2f}, {self.microseconds:.0f} us, pages "
+                f"{[work.pages for work in self.ours]} against {[work.pages for work in self.theirs]}\n"
                 f"    {self.statement.text}  {self.statement.values or ''}")
 
 
-def compare(seed, ours, theirs, schemas, measures):
-    """None if an answer differs."""
-    result = Result(seed, cliff_statements.generate(random.Random(seed)), [], [])
-    for schema in schemas:
-        answers = []
-        for server, costs in ((ours, result.ours), (theirs, result.theirs)):
-            server.connection.run(f"SET search_path = {schema}")
-            answers.append(server.ask(*result.statement))
-            if measures and isinstance(answers[-1], list):
-                costs.append(server.cost(*result.statement))
-        if answers[0] != answers[1] or not isinstance(answers[0], list):
-            print(f"seed {seed} differs in {schema}: {result.statement}\n"
-                  f"  RustyDB:    {answers[0][:8]}\n  PostgreSQL: {answers[1][:8]}", flush=True)
-            return None
-    return result
+def is_alike(seed, statement, ours, theirs, schema):
+    answers = []
+    for server in (ours, theirs):
+        server.connection.run(f"SET search_path = {schema}")
+        answers.append(server.ask(*statement))
+    if answers[0] != answers[1] or not isinstance(answers[0], list):
+        print(f"seed {seed} differs in {schema}: {statement}\n"
+              f"  RustyDB:    {answers[0][:8]}\n  PostgreSQL: {answers[1][:8]}", flush=True)
+        return False
+    return True
+
+
+def measure(seed, statement, ours, theirs):
+    """The statement has run at the first two sizes."""
+    works, times = [], []
+    for server in (ours, theirs):
+        works.append([server.work(schema, *statement) for schema in SIZES[:2]])
+        times.append(server.microseconds(*statement))
+    works[0].append(ours.work(SIZES[2], *statement))
+    if grows(works[0]):  # an index-only scan reads the heap in its first run
+        works[0][2] = ours.work(SIZES[2], *statement)
+    if grows(works[0]):
+        works[1].append(theirs.work(SIZES[2], *statement))
+    return Result(seed, statement, times[0], times[1] / times[0], *works)
 
 
 def report(results):
-    ratios = [each.ratio() for each in results]
+    ratios = [each.ratio for each in results]
     growing = [each for each in results if each.grows_only_here()]
     for title, listed in (("The slowest", results), ("Pages grow with the tables only in RustyDB", growing)):
-        print(f"{title}:", *sorted(listed, key=Result.ratio)[:LISTED], sep="\n")
+        print(f"{title}:", *sorted(listed, key=lambda each: each.ratio)[:LISTED], sep="\n")
+    early_count = sum(has_grown(each.ours[0].pages, each.ours[1].pages, FEW_PAGES) and
+                      not has_grown(each.theirs[0].pages, each.theirs[1].pages, FEW_PAGES) for each in results)
+    print(f"{early_count} touch many more pages at the middle size than at the small one, only here")
     print(f"geometric mean {statistics.geometric_mean(ratios):.2f}; {sum(ratio < 0.8 for ratio in ratios)} below 0.8, "
           f"{sum(ratio < 0.33 for ratio in ratios)} below 0.33; {len(growing)} grow only here")
 
@@ -129,21 +174,25 @@ def main():
     parser.add_argument("--theirs", type=int, required=True)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=500)
-    parser.add_argument("--rows", type=int, default=6000, help="of the largest table, at the small size")
+    parser.add_argument("--rows", type=int, default=3000, help="of the largest table, at the small size")
     parser.add_argument("--answers-only", action="store_true", help="at the small size")
     options = parser.parse_args()
     ours, theirs = Server(options.ours, True), Server(options.theirs, False)
-    sizes = {"small": options.rows} | ({} if options.answers_only else {"large": options.rows * GROWTH})
-    for schema, rows in sizes.items():
-        ours.load(schema, rows)
-        theirs.load(schema, rows)
-    results = [compare(seed, ours, theirs, sizes, not options.answers_only)
-               for seed in range(options.seed, options.seed + options.count)]
-    alike = [each for each in results if each is not None]
-    if alike and not options.answers_only:
-        report(alike)
-    print(f"{len(results)} statements, {len(results) - len(alike)} differ")
-    sys.exit(len(alike) < len(results))
+    sizes = SIZES[:1] if options.answers_only else SIZES
+    for step, schema in enumerate(sizes):
+        ours.load(schema, options.rows * GROWTH ** step)
+        theirs.load(schema, options.rows * GROWTH ** step)
+    results, differ_count = [], 0
+    for seed in range(options.seed, options.seed + options.count):
+        statement = cliff_statements.generate(random.Random(seed))
+        if not all(is_alike(seed, statement, ours, theirs, schema) for schema in sizes[:2]):
+            differ_count += 1
+        elif not options.answers_only:
+            results.append(measure(seed, statement, ours, theirs))
+    if results:
+        report(results)
+    print(f"{options.count} statements, {differ_count} differ")
+    sys.exit(differ_count > 0)
 
 
 if __name__ == "__main__":
