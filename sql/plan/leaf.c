@@ -2,6 +2,7 @@
  * the scan of a table.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
+#include "sql/plan/lateral_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -70,22 +71,6 @@ joins_as_ranges(const struct planner *pl, const struct range *range, const struc
     return joins;
 }
 
-/* expr_visit_fn */
-static void
-note_outer_column(void *found, struct expr *expr, unsigned depth)
-{
-    *(bool *)found |= expr->kind == EXPR_COLUMN && expr->column.level > depth;
-}
-
-/* Columns that nobody reads count, too. */
-static bool
-names_outer_row(const struct query *query)
-{
-    bool found = false;
-    query_walk(query, 0, note_outer_column, &found);
-    return found;
-}
-
 /* Conditions that can be asked inside are taken out of `conjuncts`. */
 static enum status
 subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
@@ -96,7 +81,7 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     const struct query *query =
         query__drop_targets(pl->cx->arena, range->subquery, pl->used[range_no]);
     const bool runs_apart =
-        pl->is_joined && query__is_volatile(query) && !names_outer_row(range->subquery);
+        pl->is_joined && query__is_volatile(query) && !query__names_outer_row(range->subquery);
     struct conjuncts outside = {0};
     for (unsigned i = 0; i < conjuncts->count; i++) {
         const struct expr *expr = conjuncts->list[i].expr;
@@ -112,7 +97,11 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     *conjuncts = outside;
     TRY(plan__ordered_subquery(pl, query, &child, rel));
     if (rel->ordered == 0) {
-        pl->joined_child = joins_as_ranges(pl, range, query) ? query : NULL;
+        const bool joins = joins_as_ranges(pl, range, query);
+        query = joins ? query__join_apart(pl->cx->arena, query,
+                                          query_may_lack_range(pl->query, range_no))
+                      : query;
+        pl->joined_child = joins ? query : NULL;
         TRY(plan__child(pl, query, plan__starts_once(pl), &child, &rel->node));
     }
     /* x > ANY (query) is asked for each row, but the query's effects happen once. */

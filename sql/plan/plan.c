@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/plan/lateral_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -770,6 +771,7 @@ with_old_row(struct arena *arena, const struct query *query)
 static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
+    pl->query = query__heed_unused_with(pl->cx->arena, pl->query);
     pl->query = plan__inline_functions(pl, pl->query);
     TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));

@@ -34,6 +34,16 @@ SELECT both_joins($$(SELECT n FROM (SELECT n, t.a FROM (SELECT nextval('s') n) x
 \echo the left side gives a constant
 SELECT both_joins('one(c.a)', '(SELECT 1 a) c CROSS JOIN t'), both_joins($$(SELECT nextval('s') + c.a)$$, '(VALUES (1)) c (a) CROSS JOIN t');
 SELECT both_joins($$(SELECT nextval('s') + c.a + t.a)$$, '(SELECT 1 a) c CROSS JOIN t');
+\echo only an unused WITH query reads the outer row
+SELECT both_joins($$(WITH w AS (SELECT t.a) SELECT nextval('s'))$$), both_joins($$(WITH w AS (SELECT t.a) SELECT n FROM (SELECT nextval('s') n) x)$$);
+SELECT both_joins($$(WITH w AS (SELECT t.a) SELECT nextval('s') FROM u)$$), both_joins($$(WITH w AS (SELECT 1) SELECT nextval('s'))$$);
+SELECT count(DISTINCT (WITH w AS (SELECT t.a) SELECT nextval('s'))) FROM t;
+\echo a lateral join below that reads no outer row
+SELECT both_joins($$(SELECT n FROM u, LATERAL (SELECT nextval('s') + u.a n) x WHERE t.a > 0)$$), both_joins($$(SELECT n FROM u, LATERAL one(u.a) n WHERE t.a > 1 AND u.a = 2)$$);
+SELECT both_joins($$(SELECT n + t.a FROM u, LATERAL (SELECT nextval('s') + u.a n) x)$$), both_joins($$(SELECT n FROM u, LATERAL (SELECT nextval('s') + u.a n) x WHERE n > -t.a)$$);
+SELECT both_joins($$(SELECT n FROM u, LATERAL one(u.a + t.a) n)$$), both_joins($$(SELECT t.a FROM u LEFT JOIN LATERAL many(u.a) n ON n < 0)$$);
+SELECT t.a, l.* FROM t, LATERAL (SELECT u, u.tableoid::regclass, u.ctid IS NULL, (SELECT u.a + t.a), n * 0 FROM u, LATERAL one(u.a) n
+                                 WHERE t.a > 1 AND EXISTS (SELECT FROM u v WHERE v.a = u.a)) l ORDER BY 1, 2;
 DROP FUNCTION both_joins, calls, one, many, ignores;
 DROP TABLE t, u;
 DROP SEQUENCE s;
