@@ -89,6 +89,13 @@ order_bpchar(const struct slice *a, const struct slice *b)
     return waiter_pass(a->size + b->size) ? 0 : slice_compare(unpadded(*a), unpadded(*b));
 }
 
+/* 0 when equal. The first bytes tell most texts apart, without a look at their padding. */
+static inline int
+differ_bpchar(const struct slice *a, const struct slice *b)
+{
+    return (a->size > 0 && b->size > 0 && a->data[0] != b->data[0]) || order_bpchar(a, b) != 0;
+}
+
 static inline int
 order_numeric(const struct slice *a, const struct slice *b)
 {
@@ -106,8 +113,8 @@ COMPARE_ORDERED(bytes, struct slice, order_bytes)
 COMPARE_ROWS(compare_eq_bytes, struct slice, differ_bytes, == 0)
 COMPARE_ROWS(compare_ne_bytes, struct slice, differ_bytes, != 0)
 COMPARE_ORDERED(bpchar, struct slice, order_bpchar)
-COMPARE_ROWS(compare_eq_bpchar, struct slice, order_bpchar, == 0)
-COMPARE_ROWS(compare_ne_bpchar, struct slice, order_bpchar, != 0)
+COMPARE_ROWS(compare_eq_bpchar, struct slice, differ_bpchar, == 0)
+COMPARE_ROWS(compare_ne_bpchar, struct slice, differ_bpchar, != 0)
 COMPARE_ORDERED(numeric, struct slice, order_numeric)
 COMPARE_ROWS(compare_eq_numeric, struct slice, order_numeric, == 0)
 COMPARE_ROWS(compare_ne_numeric, struct slice, order_numeric, != 0)

@@ -14,10 +14,11 @@
 static inline int64_t
 moment_of_date(int32_t date)
 {
-    return date == DATE_INFINITY            ? TIMESTAMP_INFINITY
-           : date == DATE_MINUS_INFINITY    ? TIMESTAMP_MINUS_INFINITY
-           : date >= TIMESTAMP_END / DAY_US ? TIMESTAMP_END
-                                            : date * DAY_US;
+    return date == DATE_INFINITY         ? TIMESTAMP_INFINITY
+           : date == DATE_MINUS_INFINITY ? TIMESTAMP_MINUS_INFINITY
+           : date >= TIMESTAMP_END / DAY_US
+               ? TIMESTAMP_END
+               : (int64_t)((uint64_t)date * DAY_US); /* also of a NULL */
 }
 
 static inline int64_t

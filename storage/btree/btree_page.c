@@ -15,6 +15,8 @@ enum {
     AT_FREE_LIST = 56, /* of the root */
     AT_FREED = 60,     /* of the root: how many pages of the tree were freed so far */
 };
+#define CACHE_LINE_BYTES 64U
+#define SEARCH_PARTS 8U
 #define SLOT_BYTES 4
 #define LEAF_ITEM_BYTES 8   /* row, then the key */
 #define INNER_ITEM_BYTES 16 /* row, child, its use, then the key */
@@ -167,16 +169,39 @@ btree_page_mark(const uint8_t *page, unsigned slot, unsigned index)
     return get_u16(slot_at(page, slot)) / 8U + index / 8;
 }
 
+/* Each step of a binary search would wait for memory. So the slots are fetched at once, and
+ * with them the items of the first three steps. */
+static inline void
+prefetch_search(const uint8_t *page, unsigned count)
+{
+    for (unsigned slot = 0; slot < count; slot += CACHE_LINE_BYTES / SLOT_BYTES) {
+        __builtin_prefetch(slot_at(page, slot));
+    }
+    for (unsigned part = 1; count > SEARCH_PARTS && part < SEARCH_PARTS; part++) {
+        __builtin_prefetch(page + get_u16(slot_at(page, count * part / SEARCH_PARTS)));
+    }
+}
+
+/* The items at which the search may go on after `middle`. */
+static inline void
+prefetch_next_step(const uint8_t *page, unsigned low, unsigned middle, unsigned high)
+{
+    __builtin_prefetch(page + get_u16(slot_at(page, (low + middle) / 2)));
+    __builtin_prefetch(page + get_u16(slot_at(page, (middle + high) / 2)));
+}
+
 unsigned
 btree_page_lower_bound(const uint8_t *page, struct btree_entry entry)
 {
     size_t header = item_header(page);
     unsigned low = 0, high = btree_page_count(page);
+    prefetch_search(page, high);
     if (high > 0 && btree_compare(slot_entry(page, header, high - 1), entry) < 0) {
         return high; /* rising keys */
     }
     while (low < high) {
         unsigned middle = (low + high) / 2;
+        prefetch_next_step(page, low, middle, high);
         if (btree_compare(slot_entry(page, header, middle), entry) < 0) {
             low = middle + 1;
         } else {

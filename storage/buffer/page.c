@@ -322,6 +322,20 @@ pin_slowly(struct pages *pages, uint64_t key, unsigned flags, struct page **page
     }
 }
 
+struct page *
+page_pin_resident(struct pages *pages, struct space_id space, struct page_no no)
+{
+    const uint64_t key = pool_key(space.v, no.v);
+    struct page *page = pool_find(&pages->pool, key);
+    if (page != NULL &&
+        ((atomic_load_explicit(&page->state, memory_order_acquire) & FRAME_LOADING) != 0 ||
+         atomic_load_explicit(&page->key, memory_order_relaxed) != key)) {
+        pool_unpin(page);
+        return NULL;
+    }
+    return page;
+}
+
 const uint8_t *
 page_address_hint(struct pages *pages, struct space_id space, struct page_no no)
 {

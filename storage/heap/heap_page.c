@@ -388,3 +388,23 @@ heap_page_check(const uint8_t *page, uint32_t page_size, const char **why_out)
     }
     return *why_out == NULL;
 }
+
+void
+heap_page_prefetch_line(const uint8_t *page, unsigned line)
+{
+    __builtin_prefetch(page + AT_LINE_COUNT);
+    __builtin_prefetch(line_at(page, line));
+}
+
+void
+heap_page_prefetch_version(const uint8_t *page, unsigned line)
+{
+    if (line < heap_page_line_count(page)) {
+        const uint8_t *at = page + get_u16(line_at(page, line));
+        const unsigned size = MIN(get_u16(line_at(page, line) + 2), 4U * CACHE_LINE_BYTES);
+        for (unsigned done = 0; done < size; done += CACHE_LINE_BYTES) {
+            __builtin_prefetch(at + done);
+        }
+        __builtin_prefetch(at + size);
+    }
+}

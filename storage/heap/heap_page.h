@@ -58,6 +58,9 @@ struct version_test {
     bool (*passes)(void *arg, const struct version *version);
     void *arg;
 };
+/* For the processor's cache. The first one reads nothing, so it needs no pin. */
+void heap_page_prefetch_line(const uint8_t *page, unsigned line);
+void heap_page_prefetch_version(const uint8_t *page, unsigned line);
 /* The rows of all versions that pass, in the order of the lines of their newest versions on the
  * page; gives their number, at most heap_page_rows_max(). Neighbours that one statement wrote
  * are tested once. `next` (may be NULL) is the page that the caller reads next; it is

@@ -19,12 +19,16 @@ page_of(const struct heap *heap, struct row_id row)
     return (struct page_no){no < PAGE_NO_NONE ? (uint32_t)no : PAGE_NO_NONE};
 }
 
+static size_t
+offset_of(const struct heap *heap, struct row_id row)
+{
+    return PAGE_HEADER_BYTES + (row.v - 1) % row_map_rows_per_page(heap) * ENTRY_BYTES;
+}
+
 static _Atomic(uint64_t) *
 entry_of(const struct heap *heap, struct page *page, struct row_id row)
 {
-    uint64_t slot = (row.v - 1) % row_map_rows_per_page(heap);
-    return (_Atomic(uint64_t) *)(void *)(page_data(page) + PAGE_HEADER_BYTES +
-                                         slot * ENTRY_BYTES);
+    return (_Atomic(uint64_t) *)(void *)(page_data(page) + offset_of(heap, row));
 }
 
 struct version_at
@@ -96,4 +100,25 @@ row_map_pin(const struct heap *heap, struct row_id row, struct warm *warm,
     }
     TRY(warm_reach(warm, heap->pages, heap->row_map, no, diag));
     return page_pin(heap->pages, heap->row_map, no, 0, page_out, diag);
+}
+
+void
+row_map_prefetch(const struct heap *heap, struct row_id row)
+{
+    const uint8_t *data = page_address_hint(heap->pages, heap->row_map, page_of(heap, row));
+    if (data != NULL) {
+        __builtin_prefetch(data + offset_of(heap, row));
+    }
+}
+
+struct version_at
+row_map_read_resident(const struct heap *heap, struct row_id row)
+{
+    const struct page_no no = page_of(heap, row);
+    struct page *page = no.v < space_page_count(heap->pages, heap->row_map)
+                            ? page_pin_resident(heap->pages, heap->row_map, no)
+                            : NULL;
+    const struct version_at at = page != NULL ? row_map_get(heap, page, row) : VERSION_AT_NONE;
+    page_unpin(page);
+    return at;
 }

@@ -54,7 +54,10 @@ read_at(struct walk *walk, struct version_at at, bool *good_out, struct diag *di
         walk->page = NULL;
         return status;
     }
+    heap_page_prefetch_line(page_data(walk->page), at.line);
     page_latch_shared(walk->page);
+    heap_page_prefetch_version(page_data(walk->page), at.line);
+    heap_page_prefetch_version(page_data(walk->page), at.line + 1U); /* often the next row */
     *good_out =
         heap_page_read(page_data(walk->page), walk->heap->page_size, at.line, &walk->version) &&
         walk->version.row.v == walk->row.v;

@@ -94,6 +94,8 @@ void page_read_ahead(struct pages *pages, struct space_id space, struct page_no 
 /* Where the page probably lies in memory; NULL if it does not. The address is good for
  * __builtin_prefetch() only: nothing is pinned, so nothing may be read there. */
 const uint8_t *page_address_hint(struct pages *pages, struct space_id space, struct page_no no);
+/* Pins a page that the pool has, and counts no use of it. NULL: it would have to be read. */
+struct page *page_pin_resident(struct pages *pages, struct space_id space, struct page_no no);
 /* Appends a zeroed page; pinned, latched exclusive and dirty. Inside the gate. STATUS_AGAIN
  * when no frame can be had without waiting: leave, call pages_make_room(), enter, try again. */
 MUST_CHECK enum status page_append(struct pages *pages, struct space_id space,

@@ -275,17 +275,19 @@ fixed_of(struct slice bytes, __int128 *out)
     if (weight > FIXED_WEIGHT_MAX || digits - 1 - weight > FIXED_DIGITS) {
         return false;
     }
-    int total = weight + 1 + FIXED_DIGITS; /* digits down to the last of the fixed point */
-    uint64_t high = 0, low = 0;            /* four base-10000 digits each, at most */
-    int split = MAX(total - 4, 0);
+    static const uint64_t powers[] = {1, 10000, 100000000, 1000000000000, 10000000000000000};
     const uint8_t *at = bytes.data + 7;
-    for (int i = 0; i < split; i++) {
-        high = high * NUMERIC_BASE + (i < digits ? get_u16(at + 2 * i) : 0U);
+    const int whole = MAX(MIN(weight + 1, digits), 0);
+    uint64_t high = 0, low = 0; /* before and after the point: four base-10000 digits at most */
+    for (int i = 0; i < whole; i++) {
+        high = high * NUMERIC_BASE + get_u16(at + 2 * i);
     }
-    for (int i = split; i < total; i++) {
-        low = low * NUMERIC_BASE + (i < digits ? get_u16(at + 2 * i) : 0U);
+    for (int i = whole; i < digits; i++) {
+        low = low * NUMERIC_BASE + get_u16(at + 2 * i);
     }
-    __int128 magnitude = (__int128)high * 10000000000000000 + low;
+    high *= powers[MAX(weight + 1 - whole, 0)];
+    low *= powers[FIXED_DIGITS - MAX(digits - 1 - weight, 0)];
+    __int128 magnitude = (__int128)high * powers[FIXED_DIGITS] + low;
     *out = bytes.data[0] == NUMERIC_MINUS ? -magnitude : magnitude;
     return true;
 }

@@ -30,12 +30,21 @@ in_zone(const struct func_call *call, int64_t local)
     COMPARE_MOMENT(pair##_gt, LEFT, RIGHT, >)                                                  \
     COMPARE_MOMENT(pair##_ge, LEFT, RIGHT, >=)                                                 \
     COMPARE_MOMENT(pair##_ne, LEFT, RIGHT, !=)
-COMPARE_MOMENTS(date_timestamp, moment_of_date(v[0].i32), v[1].i64)
-COMPARE_MOMENTS(timestamp_date, v[0].i64, moment_of_date(v[1].i32))
 COMPARE_MOMENTS(date_timestamptz, in_zone(call, moment_of_date(v[0].i32)), v[1].i64)
 COMPARE_MOMENTS(timestamptz_date, v[0].i64, in_zone(call, moment_of_date(v[1].i32)))
 COMPARE_MOMENTS(timestamp_timestamptz, in_zone(call, v[0].i64), v[1].i64)
 COMPARE_MOMENTS(timestamptz_timestamp, v[0].i64, in_zone(call, v[1].i64))
+
+/* Without a time zone they are cheap enough to be computed for whole vectors. */
+#define COMPARE_LOCAL(name, TEST)                                                              \
+    DEFINE_BINARY(date_timestamp_##name, int32_t, int64_t, uint8_t, moment_of_date(x) TEST y)  \
+    DEFINE_BINARY(timestamp_date_##name, int64_t, int32_t, uint8_t, x TEST moment_of_date(y))
+COMPARE_LOCAL(lt, <)
+COMPARE_LOCAL(le, <=)
+COMPARE_LOCAL(eq, ==)
+COMPARE_LOCAL(gt, >)
+COMPARE_LOCAL(ge, >=)
+COMPARE_LOCAL(ne, !=)
 
 /* ---- finite ---- */
 

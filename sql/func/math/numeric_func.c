@@ -4,18 +4,26 @@
 #include "sql/func/implement.h"
 #include "sql/func/math/power.h"
 #include "sql/types/numeric_log.h"
+#include "sql/types/numeric_short.h"
 
 #include <math.h>
 
 typedef void (*numeric_operation)(const struct numeric *a, const struct numeric *b,
                                   struct arena *arena, struct numeric *out);
 
-static enum status
-run_operation(FUNC_PARAMETERS, numeric_operation operation)
+static inline enum status
+run_operation(FUNC_PARAMETERS, numeric_short_fn *shortly, numeric_operation operation)
 {
     struct slice *r = result->data;
+    uint8_t *bytes = arena_alloc(call->arena, (size_t)count * NUMERIC_SHORT_BYTES_MAX);
     EACH_ROW(i)
     {
+        r[i] = slice_make(bytes, shortly(VECTOR_AT(&args[0], struct slice, i),
+                                         VECTOR_AT(&args[1], struct slice, i), bytes));
+        bytes += r[i].size;
+        if (LIKELY(r[i].size > 0)) {
+            continue;
+        }
         struct numeric a, b, out;
         numeric_decode(VECTOR_AT(&args[0], struct slice, i), call->arena, &a);
         numeric_decode(VECTOR_AT(&args[1], struct slice, i), call->arena, &b);
@@ -29,17 +37,17 @@ run_operation(FUNC_PARAMETERS, numeric_operation operation)
 enum status
 add_numeric(FUNC_PARAMETERS)
 {
-    return run_operation(call, args, count, result, numeric_add);
+    return run_operation(call, args, count, result, numeric_short_add, numeric_add);
 }
 enum status
 subtract_numeric(FUNC_PARAMETERS)
 {
-    return run_operation(call, args, count, result, numeric_subtract);
+    return run_operation(call, args, count, result, numeric_short_subtract, numeric_subtract);
 }
 enum status
 multiply_numeric(FUNC_PARAMETERS)
 {
-    return run_operation(call, args, count, result, numeric_multiply);
+    return run_operation(call, args, count, result, numeric_short_multiply, numeric_multiply);
 }
 
 DEFINE_ROWS(divide_numeric, 2)

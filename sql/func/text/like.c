@@ -45,6 +45,18 @@ bad_escape(struct func_call *call)
                      "LIKE pattern must not end with escape character");
 }
 
+/* The first place from `from` on where the pattern behind a % may match, by its first byte.
+ * In UTF-8 the first byte of a character is found only where a character begins. */
+static size_t
+next_start(struct slice text, size_t from, uint8_t first)
+{
+    if (first == '_' || first == '%' || first == '\\' || from >= text.size) {
+        return from;
+    }
+    const uint8_t *found = memchr(text.data + from, first, text.size - from);
+    return found != NULL ? (size_t)(found - text.data) : text.size;
+}
+
 /* One step of the pattern against one of the text: bytes compare alone, _ takes a character. */
 static enum status
 match_general(struct func_call *call, struct slice text, struct slice pattern, bool *out)
@@ -83,7 +95,7 @@ match_general(struct func_call *call, struct slice text, struct slice pattern, b
         if (back_p == SIZE_MAX || back_t >= text.size || waiter_work(t - back_t + 1)) {
             return STATUS_OK;
         }
-        back_t += utf8_size(text.data[back_t]);
+        back_t = next_start(text, back_t + utf8_size(text.data[back_t]), pattern.data[back_p]);
         t = back_t;
         p = back_p;
     }

@@ -11,6 +11,7 @@
 #include "storage/heap/index/dead_entries.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/row_cache.h"
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
@@ -33,6 +34,12 @@ struct remembered {
 /* Dead entries of one leaf are removed together. Fewer than the minimum cost less to pass. */
 #define DEAD_MIN 8U
 #define DEAD_MAX 64U
+
+/* Fewer scattered rows, or those of a table that the processor's cache holds, gain nothing from
+ * being fetched together. */
+#define TOGETHER_ROWS_MIN 3U
+#define TOGETHER_BYTES_MIN ((uint64_t)4 << 20)
+#define NEIGHBOUR_IDS 16U
 
 #define KEPT_BYTES_MAX 4096U /* of a stopped scan's buffers: enough for a look-up by key */
 
@@ -422,11 +429,34 @@ note_progress(struct index_scan *scan, struct diag *diag)
     return serial_read_range(scan->txn, scan->table->id, scan->layout, &range, diag);
 }
 
+/* Prepares for up to `wanted` next entries of the leaf. Returns the entry behind them. */
+static unsigned
+fetch_together(struct index_scan *scan, unsigned wanted)
+{
+    const unsigned first = scan->next_entry;
+    const unsigned end = MIN(scan->cursor.count, first + MIN(wanted, ROW_CACHE_MAX));
+    if (end - first < TOGETHER_ROWS_MIN || scan->cursor.depth != 0 || scan->spares_heap ||
+        (uint64_t)space_page_count(scan->heap.pages, scan->heap.space) * scan->heap.page_size <
+            TOGETHER_BYTES_MIN) {
+        return end;
+    }
+    struct row_id rows[ROW_CACHE_MAX];
+    unsigned count = 0;
+    for (unsigned i = first; i < end; i++) {
+        rows[count] = key_cursor_entry(&scan->cursor, i).row;
+        count += count == 0 || rows[count].v - rows[count - 1].v > NEIGHBOUR_IDS;
+    }
+    if (count >= TOGETHER_ROWS_MIN) {
+        row_cache_fetch(&scan->heap, rows, count);
+    }
+    return end;
+}
+
 enum status
 index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacity,
                 unsigned *count_out, struct diag *diag)
 {
-    unsigned count = 0;
+    unsigned count = 0, prepared_end = 0;
     *count_out = 0;
     buf_clear(&scan->tuples);
     struct snapshot snapshot = txn_snapshot(scan->txn);
@@ -448,6 +478,10 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
             if (scan->cursor.count == 0) {
                 break;
             }
+            prepared_end = 0;
+        }
+        if (scan->next_entry >= prepared_end) {
+            prepared_end = fetch_together(scan, capacity - count);
         }
         struct btree_entry entry = key_cursor_entry(&scan->cursor, scan->next_entry++);
         size_t before = scan->tuples.size;
