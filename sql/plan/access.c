@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/access.h"
 #include "sql/bind/barrier.h"
+#include "sql/bind/implied.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/plan/rewrite.h"
 
@@ -589,6 +590,14 @@ scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
     }
 }
 
+/* Is the condition true of all rows of the path's partial index? */
+static bool
+holds_in_index(const struct scan_path *path, const struct expr *condition)
+{
+    return is_partial(path) && !index_is_inverted(&path->index->storage) &&
+           expr_is_implied(condition, &path->keys->condition, 1);
+}
+
 /* Conditions on this range alone that no bound takes. The range of `path` is counted in
  * *rows already. */
 static enum status
@@ -603,7 +612,8 @@ scan_filter(const struct scan_request *request, const struct scan_path *path, co
         if (!taken[i] && (request->conjuncts[i].mask & ~own) == 0) {
             exprs[count++] = request->conjuncts[i].expr;
             bool is_counted = (int)i == path->low || (int)i == path->high ||
-                              &request->conjuncts[i] == path->either;
+                              &request->conjuncts[i] == path->either ||
+                              holds_in_index(path, request->conjuncts[i].expr);
             *rows = is_counted ? *rows : MAX(*rows * share_in_turn(request, i), 1);
         }
     }

@@ -7,6 +7,9 @@
 #include "sql/plan/path.h"
 #include "sql/plan/rewrite.h"
 
+#define CHEAP_SIDE_COST 100.0 /* in rows of a sequential scan */
+#define DEAR_SIDE_FACTOR 10.0
+
 static void
 join_layouts(struct planner *pl, const struct rel *left, const struct rel *right,
              struct rel *rel_out)
@@ -185,6 +188,16 @@ make_filter(const struct join_request *request, struct rel *rel_out)
     return plan__filter(request->pl, &cond, 1, rel_out);
 }
 
+/* If the kept side of a loop turns out empty, a left side that costs far more need not run. */
+static bool
+asks_right_first(const struct planner *pl, const struct plan_node *join)
+{
+    return join->kind == PLAN_NEST_LOOP && join->join.kind == JOIN_INNER &&
+           !join->join.depends &&
+           join->left->cost > MAX(join->right->cost, CHEAP_SIDE_COST) * DEAR_SIDE_FACTOR &&
+           !query_has_effects(pl->query);
+}
+
 static enum status
 make_join(const struct join_request *request, const struct path *path, struct rel *rel_out)
 {
@@ -218,7 +231,9 @@ make_join(const struct join_request *request, const struct path *path, struct re
     }
     TRY(status);
     if (path->method != JOIN_BY_ASKING) {
-        rel_out->node->join.waiting = plan__waiting_side(rel_out->node);
+        rel_out->node->join.waiting = asks_right_first(request->pl, rel_out->node)
+                                          ? JOIN_SIDE_LEFT
+                                          : plan__waiting_side(rel_out->node);
     }
     rel_out->node->rows = path->rows;
     rel_out->node->cost = path->cost;

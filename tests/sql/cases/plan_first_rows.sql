@@ -12,6 +12,7 @@ INSERT INTO box SELECT n, n % 8000, n * 7 % 1000, CASE WHEN n IN (7, 8) THEN 'op
     FROM generate_series(1, 24000) n;
 CREATE INDEX ON box (shelf);
 CREATE INDEX ON box (id) WHERE state = 'open';
+CREATE INDEX ON box (shelf) WHERE weight >= 900;
 CREATE TABLE aisle (id int PRIMARY KEY, width int);
 INSERT INTO aisle SELECT n, nullif(n * 37 % 401, 5) FROM generate_series(1, 400) n;
 VACUUM ANALYZE shelf, box, aisle;
@@ -50,6 +51,13 @@ SELECT aisle.id, box.id FROM aisle JOIN box ON box.id = aisle.id OR (shelf = ais
 SELECT guess('SELECT * FROM shelf WHERE lower(label) = ''l77''') < 10;
 SELECT guess('SELECT * FROM box WHERE id BETWEEN 12 AND 12 + 3') < 10;
 SELECT guess('SELECT * FROM box WHERE id BETWEEN 30000 AND 30003') < 10;
+SELECT guess('SELECT * FROM box WHERE weight >= 900') > 1000;
+
+\echo an empty side spares the other one
+\set query 'SELECT box.id FROM box JOIN shelf ON shelf.id = weight + 1 OR above = weight WHERE lower(label) = ''none'''
+:query;
+SELECT is_short(:'query');
+SELECT id, (SELECT count(*) FROM box JOIN shelf ON shelf.id = weight + 1 OR above = weight WHERE shelf.id = a.id % 2) FROM aisle a WHERE id < 5 ORDER BY 1;
 
 \echo keys cost less than rows
 SELECT plan_of('SELECT shelf FROM box WHERE shelf < 3200') ->> 'Node Type';
