@@ -826,11 +826,7 @@ step_input(struct client *client)
         client_fail(client, "FATAL", &diag);
         return false;
     }
-    if (UNLIKELY(client->skips_to_sync) && client->owes_error) {
-        interrupt_pay_error(client);
-    }
-    if (UNLIKELY(client->skips_to_sync) && message.type != 'S' && message.type != 'X') {
-        client->in_used += size;
+    if (UNLIKELY(client->skips_to_sync) && interrupt_skips(client, message.type, size)) {
         return true;
     }
     if (message.type != 'X' && !hold_admits(client)) {

@@ -103,6 +103,7 @@ static void
 note_unit_end(struct client *client)
 {
     int64_t since_ns = atomic_load(&client->work_since_ns);
+    client->restart_took_block = client->restart_took_block && !client_is_at_rest(client);
     if (since_ns != 0 && !would_lose_block(client)) {
         if (atomic_load(&client->frontend->hold.stage) != HANDOVER_NONE &&
             now_ns(client) - since_ns >= LONG_WORK_NS) {

@@ -21,6 +21,23 @@ interrupt_unit(struct client *client)
     }
 }
 
+static void
+write_text(struct buf *out, char type, const char *text)
+{
+    size_t start = wire_begin(out, type);
+    wire_cstring(out, text);
+    wire_end(out, start);
+}
+
+/* Takes `messages`. They are recorded like the client's own. */
+static void
+put_into_input(struct client *client, struct buf *messages)
+{
+    client_put_back(client, buf_slice(messages));
+    client->in_decoded -= messages->size;
+    buf_deinit(messages);
+}
+
 bool
 interrupt_completes_unit(struct client *client)
 {
@@ -30,17 +47,17 @@ interrupt_completes_unit(struct client *client)
     }
     struct buf messages = BUF_EMPTY;
     bool copies = client_is(client, CLIENT_COPYING) || relay_copies_in(client);
-    size_t start = wire_begin(&messages, copies ? 'f' : 'D');
-    wire_cstring(&messages, copies ? "" : "P" NO_PORTAL);
-    wire_end(&messages, start);
-    if (!copies) {
+    if (copies) {
+        write_text(&messages, 'f', "");
+    } else if (relay_has_batch(client)) {
+        wire_empty(&messages, 'H'); /* so no later error answers a message of the client */
+    } else {
+        write_text(&messages, 'D', "P" NO_PORTAL);
         wire_empty(&messages, 'S');
         atomic_store(&client->interruption, INTERRUPTION_SYNCS);
     }
     waiter_reset_cancel(&client->waiter);
-    client_put_back(client, buf_slice(&messages));
-    client->in_decoded -= messages.size; /* they are recorded like the client's own */
-    buf_deinit(&messages);
+    put_into_input(client, &messages);
     return true;
 }
 
@@ -84,7 +101,7 @@ write_error(struct buf *out)
     wire_report(out, 'E', "ERROR", &diag);
 }
 
-/* An error that answers no message of the client waits for the next one. libpq would take it
+/* An error that answers no message of the client waits for one. libpq would take it
  * for a notice, and the ReadyForQuery behind the client's Sync for a commit. */
 static void
 explain_error(struct client *client, size_t at, bool syncs)
@@ -127,9 +144,24 @@ interrupt_explain(struct client *client)
     }
 }
 
-void
-interrupt_pay_error(struct client *client)
+/* A Flush has no answer, so the error waits on. A Query or a FunctionCall that gets the error
+ * ends the unit, and its client sends no Sync. */
+bool
+interrupt_skips(struct client *client, char type, size_t size)
 {
-    write_error(&client->out);
-    client->owes_error = client->holds_answers = false;
+    const bool pays = client->owes_error && memchr("Hdcf", type, 4) == NULL;
+    if (pays) {
+        write_error(&client->out);
+        client->owes_error = client->holds_answers = false;
+    }
+    if (type == 'S' || type == 'X') {
+        return false;
+    }
+    client->in_used += size;
+    if (pays && (type == 'Q' || type == 'F')) {
+        struct buf sync = BUF_EMPTY;
+        wire_empty(&sync, 'S');
+        put_into_input(client, &sync);
+    }
+    return true;
 }

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
 struct client;
 
@@ -24,5 +25,5 @@ void interrupt_unit(struct client *client);
 bool interrupt_completes_unit(struct client *client);
 /* After a step: the error of a cancel names its reason. */
 void interrupt_explain(struct client *client);
-/* The next message of a client that `owes_error` has come. */
-void interrupt_pay_error(struct client *client);
+/* The next message of a client that `skips_to_sync` has come. True: it has left the input. */
+bool interrupt_skips(struct client *client, char type, size_t size);

@@ -26,6 +26,7 @@
 #define ROUTER_OPTION "rustydb.relay"
 #define ROUTER_REPEATS_OPTION "_pq_.rustydb.repeats"
 #define ROUTER_ADMITTED "admitted" /* as its value: sql_is_login_confirmed() */
+#define ROUTER_DATABASE_OPTION "_pq_.rustydb.database" /* sql_database_id() */
 #define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
 bool relay_is_option(const char *name);
 
@@ -121,6 +122,8 @@ void relay_delete(struct relay *relay); /* takes relay; NULL is fine */
 /* ---- relay_handover.c, for node/client/handover.h ---- */
 /* Runner, between two messages: no unit is under way, here or on the primary. */
 bool relay_is_between_units(const struct client *client);
+/* Runner: messages of the client wait for a Flush or a Sync before they run. */
+bool relay_has_batch(const struct client *client);
 /* Lane or runner: a block of the session here becomes one whose link is lost. It then moves, is
  * replayed or fails, as after a change of the primary. */
 void relay_give_up_block(struct client *client);

@@ -198,10 +198,12 @@ relay__answer_commit(struct client *client, struct slice unit, unsigned said)
 /* ---- what the client is told ---- */
 
 void
-relay__describe_change(struct diag *diag)
+relay__describe_change(const struct client *client, struct diag *diag)
 {
     UNUSED(diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
-                     "could not finish the transaction: the primary has changed"));
+                     "could not finish the transaction: %s",
+                     client->restart_took_block ? "the node has restarted for an upgrade"
+                                                : "the primary has changed"));
     diag_hint(diag, "Retry the transaction.");
 }
 
@@ -219,7 +221,7 @@ relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone, struc
         return;
     }
     if (!in_doubt) {
-        relay__describe_change(diag);
+        relay__describe_change(relay->client, diag);
         return;
     }
     UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,

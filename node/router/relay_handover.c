@@ -18,6 +18,12 @@ relay_is_between_units(const struct client *client)
                                   : client->at_unit_end;
 }
 
+bool
+relay_has_batch(const struct client *client)
+{
+    return client->relay != NULL && client->relay->batch.size > 0;
+}
+
 void
 relay_give_up_block(struct client *client)
 {
@@ -200,6 +206,7 @@ relay_resume(struct client *client, struct slice description)
     relay__resume_statements(relay, &in);
     struct slice early_begin = read_bytes(&in);
     buf_append(&relay->early_begin, early_begin.data, early_begin.size);
+    client->restart_took_block = relay_is_down(relay) && relay->txn_status != SQL_TXN_IDLE;
     if (relay_is_down(relay) && relay->txn_status == SQL_TXN_IDLE && !relay->keeps) {
         relay_hang_up(relay); /* else the next unit finds the link lost */
     }

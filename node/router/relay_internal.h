@@ -331,7 +331,7 @@ enum txn_outcome relay__outcome(struct relay *relay, enum sql_txn_status block);
  * told it; 08006 of what stood alone and changed nothing. */
 void relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone,
                           struct diag *diag);
-void relay__describe_change(struct diag *diag);      /* that 40001 */
+void relay__describe_change(const struct client *client, struct diag *diag); /* that 40001 */
 void relay__describe_lost_answer(struct diag *diag); /* 08007 of what was committed */
 /* The commit went through: answers as the primary would have. False: the unit was not a COMMIT
  * alone, and its answer is lost. */

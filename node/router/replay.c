@@ -667,7 +667,7 @@ report_failure(struct client *client)
     if (replay->was_block_failed) {
         sql_enter_failed_block(client->session);
     }
-    relay__describe_change(&diag);
+    relay__describe_change(client, &diag);
     diag_detail(&diag, "Its statements could not be run again with the same results.");
     client_fail(client, "ERROR", &diag);
     if (replay->was_unit_over) {

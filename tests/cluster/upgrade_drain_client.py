@@ -151,6 +151,8 @@ def unrepeatable(node):
              "INSERT 0 1 ERROR 57014 I"),
             (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_at_sync_{node}')|R|H"), "|S",
              "INSERT 0 1 ERROR 57014 I"),
+            (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_at_query_{node}')|R|H"), "SELECT 1",
+             "INSERT 0 1 ERROR 57014 I"),
             (Session(node).begin("|P VALUES (1), (2)|R 1|H"), "|E|S", "1 ERROR 57014 I")]
 
 
@@ -159,7 +161,9 @@ def interrupts():
     again = [case for node in PORTS for case in repeatable(admin, node)]
     lost = [case for node in PORTS for case in unrepeatable(node)]
     flushed = [Session(node).begin("|P SELECT pg_sleep(600)|R|H") for node in PORTS]
-    for session in [case[0] for case in again + lost] + flushed:
+    unflushed = [Session(node).begin(f"|P INSERT INTO once VALUES ('lost_at_flush_{node}')|R") for node in PORTS]
+    readers = [Session(node, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT version()") for node in PORTS]
+    for session in [case[0] for case in again + lost] + flushed + unflushed + readers:
         wait_for(session.node, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {session.pid}", "1")
     tool = change_version("--drain-timeout", "0")
     assert tool.wait() == 0, tool.stderr.read()
@@ -168,6 +172,14 @@ def interrupts():
     for session in flushed:
         assert b"57014" in session.socket.recv(9999, socket.MSG_PEEK)
         session.begin("|S").gets("ERROR 57014 I")
+    for session in unflushed:
+        assert [session.message()[0] for _ in range(3)] == ["1", "2", "C"]
+        session.begin("|H")
+        while session.speaks(0.3):
+            assert (answer := session.message())[0] == "S", f"{session.node}: {answer} answers a Flush"
+        session.begin("|S").gets("ERROR 57014 I")
+    for session in readers:
+        assert "restarted" in session.expect("SELECT 1", "ERROR 40001 E").error, session.error
     for session, rest, wanted in lost:
         if session.sent.endswith("|H"):  # libpq takes an error that answers no message for a notice
             assert b"57014" not in session.socket.recv(9999, socket.MSG_PEEK), session.sent
@@ -175,8 +187,9 @@ def interrupts():
         session.expect("SELECT pg_backend_pid()", f"{session.pid} SELECT 1 I")
     admin.expect("SELECT count(*) || '/' || count(*) FILTER (WHERE name ~ 'lost') FROM once", "15/0 SELECT 1 I")
     for node in PORTS:
-        wait_for(node, "SELECT cost ~ '^connections kept: 1[2-9]; .* 4 ran again, 9 cancelled$' FROM v$cluster_history "
-                       f"WHERE kind = 'version' AND node_name = '{node}' ORDER BY event_time DESC LIMIT 1", "t")
+        wait_for(node, "SELECT cost ~ '^connections kept: (1[5-9]|2.); .* 4 ran again, 11 cancelled$' "
+                       f"FROM v$cluster_history WHERE kind = 'version' AND node_name = '{node}' "
+                       "ORDER BY event_time DESC LIMIT 1", "t")
 
 
 def stops():
