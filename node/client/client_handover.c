@@ -78,6 +78,7 @@ client_describe(struct client *client, struct buf *out)
     buf_bytes(out, buf_slice(&client->flushing));
 
     buf_u8(out, client->state == CLIENT_IDLE); /* else it has missed notifications */
+    buf_u32(out, sql_database_id(client->session));
     sql_describe_settings(client->session, &section);
     buf_bytes(out, buf_slice(&section));
     parameters_write(&client->told, out);
@@ -145,7 +146,7 @@ client_adopt(struct frontend *frontend, struct slice description)
 
 /* Limits of connections that were lowered since the login do not apply. */
 static enum status
-reopen_session(struct client *client, struct slice settings, struct diag *diag)
+reopen_session(struct client *client, struct reader *in, struct diag *diag)
 {
     struct login login = {.logins = client->frontend->logins,
                           .waiter = &client->waiter,
@@ -162,13 +163,14 @@ reopen_session(struct client *client, struct slice settings, struct diag *diag)
     options.stored_names = (const char *const[]){NULL};
     options.is_admitted = true;
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
-    return sql_adopt_settings(client->session, settings, diag);
+    TRY(sql_require_database(client->session, read_u32(in), diag));
+    return sql_adopt_settings(client->session, read_bytes(in), diag);
 }
 
 static enum status
 resume(struct client *client, struct reader *in, struct diag *diag)
 {
-    TRY(reopen_session(client, read_bytes(in), diag));
+    TRY(reopen_session(client, in, diag));
     struct parameters told = {0};
     size_t out_size = client->out.size;
     parameters_read(&told, in);

@@ -22,11 +22,13 @@ struct startup {
     const char *user, *database, *replication;
     uint64_t router_id; /* of the node whose router this is; 0: a client of ours */
     uint32_t role_id;   /* with router_id: as which the client logged in there */
-    uint32_t pid;       /* with router_id: of the client there; 0: the router did not tell */
-    const char *peer;   /* with pid: the client's "host:port" */
-    const char *tls;    /* with router_id: of the client there; NULL: the router did not tell */
-    bool repeats;       /* with router_id: see client->router_repeats */
-    bool is_admitted;   /* with router_id: sql_is_login_confirmed() there */
+    uint32_t
+        database_id;  /* with router_id: to which it logged in; 0: the router did not tell */
+    uint32_t pid;     /* with router_id: of the client there; 0: the router did not tell */
+    const char *peer; /* with pid: the client's "host:port" */
+    const char *tls;  /* with router_id: of the client there; NULL: the router did not tell */
+    bool repeats;     /* with router_id: see client->router_repeats */
+    bool is_admitted; /* with router_id: sql_is_login_confirmed() there */
     unsigned option_count;
     struct {
         const char *name, *value;
@@ -91,6 +93,8 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
             startup->role_id = (uint32_t)strtoul(end, &end, 10);
             startup->pid = (uint32_t)strtoul(end, &end, 10) & INT32_MAX;
             startup->peer = end + strspn(end, " ");
+        } else if (strcmp(name, ROUTER_DATABASE_OPTION) == 0) {
+            startup->database_id = (uint32_t)strtoul(value, NULL, 10);
         } else if (strcmp(name, ROUTER_TLS_OPTION) == 0) {
             startup->tls = value;
         } else if (strcmp(name, ROUTER_REPEATS_OPTION) == 0) {
@@ -372,6 +376,9 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     options.is_admitted = startup->router_id != 0 && startup->is_admitted;
     options.catches_up = startup->router_id == 0 && !asks_for_stale_reads(startup);
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
+    if (startup->router_id != 0 && startup->database_id != 0) {
+        TRY(sql_require_database(client->session, startup->database_id, diag));
+    }
     client->shown_pid = (uint32_t)options.session_no;
     client->is_relayed = startup->router_id != 0;
     client->router_repeats = client->is_relayed && startup->repeats;

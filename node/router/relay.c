@@ -494,6 +494,9 @@ send_startup(struct relay *relay)
     wire_cstring(&packet, id);
     wire_cstring(&packet, ROUTER_REPEATS_OPTION); /* an older node ignores names with _pq_. */
     wire_cstring(&packet, sql_is_login_confirmed(client->session) ? ROUTER_ADMITTED : "on");
+    wire_cstring(&packet, ROUTER_DATABASE_OPTION);
+    snprintf(id, sizeof(id), "%u", sql_database_id(client->session));
+    wire_cstring(&packet, id);
     wire_cstring(&packet, ROUTER_TLS_OPTION);
     wire_cstring(&packet, client->tls);
     sql_each_startup_setting(client->session, startup_setting,
@@ -547,6 +550,7 @@ note_login_message(struct relay *relay, const struct buf *message, struct diag *
         if (strcmp(sqlstate, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION) == 0 ||
             strcmp(sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0 ||
             strcmp(sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0 ||
+            strcmp(sqlstate, SQLSTATE_DATABASE_DROPPED) == 0 ||
             strcmp(sqlstate, SQLSTATE_INVALID_PARAMETER_VALUE) == 0) {
             return diag_fail(diag, STATUS_INVALID, sqlstate, "%s",
                              wire_report_field(body, 'M'));

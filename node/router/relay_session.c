@@ -295,7 +295,7 @@ bool
 relay_is_option(const char *name)
 {
     return strcmp(name, ROUTER_OPTION) == 0 || strcmp(name, ROUTER_REPEATS_OPTION) == 0 ||
-           strcmp(name, ROUTER_TLS_OPTION) == 0;
+           strcmp(name, ROUTER_DATABASE_OPTION) == 0 || strcmp(name, ROUTER_TLS_OPTION) == 0;
 }
 
 /* A primary of 0.6.0 refuses the client encoding SQL_ASCII. Its session stays in UTF8, which

@@ -4,6 +4,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 
 #define PATIENCE_NS INT64_C(5000000000) /* as PostgreSQL's */
 #define FIRST_POLL_NS INT64_C(1000000)
@@ -134,6 +135,25 @@ database_end_sessions(struct sql_session *session, uint32_t database)
     return status;
 }
 
+static enum status
+report_gone(const struct sql_session *session, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATABASE_DROPPED,
+                     "database \"%s\" has been dropped or renamed", session->database);
+}
+
+uint32_t
+sql_database_id(const struct sql_session *session)
+{
+    return session->cx.database_id;
+}
+
+enum status
+sql_require_database(const struct sql_session *session, uint32_t id, struct diag *diag)
+{
+    return session->cx.database_id == id ? STATUS_OK : report_gone(session, diag);
+}
+
 enum status
 database_check_own(struct sql_session *session, struct diag *diag)
 {
@@ -156,6 +176,5 @@ database_check_own(struct sql_session *session, struct diag *diag)
     if (session->terminate != NULL) {
         session->terminate(session->node_arg);
     }
-    return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATABASE_DROPPED,
-                     "database \"%s\" has been dropped or renamed", session->database);
+    return report_gone(session, diag);
 }

@@ -76,7 +76,8 @@ set_role(struct sql_context *cx, enum setting_id id, const char *name, enum sett
     }
     if (name != NULL && (id != SETTING_ROLE || strcmp(name, role.name) != 0)) {
         TRY(find_assumed(cx, id, name, &role));
-        cx->session->is_role_unconfirmed |= scope == SCOPE_SESSION && session__in_recovery(cx);
+        cx->session->is_role_unconfirmed |=
+            scope == SCOPE_SESSION && sql_may_miss_revokes(cx->session);
     }
     return settings_set_role(&cx->session->settings, id, name == NULL ? NULL : &role, scope,
                              cx->diag);
@@ -149,8 +150,10 @@ session__set(struct sql_context *cx, const char *name, const char *value,
         if (!may) {
             return refuse_setting(cx, name);
         }
-        TRY(scope != SCOPE_LOCAL && session__in_recovery(cx) ? superuser_settings_note_set(cx)
-                                                             : STATUS_OK);
+        const bool is_in_doubt = scope == SCOPE_STARTUP ? cx->session->is_login_unconfirmed
+                                                        : scope == SCOPE_SESSION &&
+                                                              sql_may_miss_revokes(cx->session);
+        TRY(is_in_doubt ? superuser_settings_note_set(cx) : STATUS_OK);
     }
     /* Code that the server runs as a table's owner must not prepare a trap, such as a
      * search_path, for the session. */

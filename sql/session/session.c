@@ -60,7 +60,7 @@ static void
 catch_up_for_login(struct sql_session *session)
 {
     struct sql_context *cx = &session->cx;
-    if (session__in_recovery(cx) && cx->host->catch_up != NULL &&
+    if (session->is_login_unconfirmed && cx->host->catch_up != NULL &&
         cx->host->catch_up(cx->host_arg, session->waiter)) {
         session->is_login_unconfirmed = false;
     }
@@ -73,8 +73,8 @@ enter_database(struct sql_session *session, struct diag *diag)
 {
     struct sql_context *cx = &session->cx;
     struct database database;
-    const bool is_replica = session__in_recovery(cx);
     catch_up_for_login(session);
+    const bool is_replica = session__in_recovery(cx);
     TRY(begin_startup(session, diag));
     TRY(catalog_database_by_name(cx, session->database, &database));
     if (database.id == 0) {
@@ -126,7 +126,7 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
 {
     struct role role;
     const bool is_postgres = strcmp(session->database, DATABASE_POSTGRES_NAME) == 0;
-    session->is_login_unconfirmed = session__in_recovery(&session->cx);
+    session->is_login_unconfirmed = sql_may_miss_revokes(session);
     if (is_postgres && options->catches_up) {
         catch_up_for_login(session);
     }

@@ -101,6 +101,9 @@ primary=$(port_of "$(primary_name)")
 lock_out="\\! PGOPTIONS= psql -Xq -p $replica -c 'ALTER ROLE bob NOLOGIN'"
 equal "a login that has caught up" bob "$(play "$replica" -U bob -c "$lock_out" -c "$there")"
 must "$replica" "ALTER ROLE bob LOGIN"
+must "$replica" "CREATE USER boss SUPERUSER"
+equal "its superuser option" replica "$(PGOPTIONS="-c session_replication_role=replica" play "$replica" -U boss \
+    -c "\\! PGOPTIONS= psql -Xq -p $replica -c 'ALTER ROLE boss NOSUPERUSER'" -c "$mode_there")"
 equal "a login that has not" "ERROR: 28000" "$(PGOPTIONS="-c rustydb.read_consistency=local" play "$replica" -U bob -c "$lock_out" -c "$there")"
 must "$replica" "ALTER ROLE bob LOGIN; CREATE TABLE go (); CREATE FUNCTION mute_late() RETURNS void SECURITY DEFINER LANGUAGE plpgsql
     AS 'BEGIN WHILE NOT EXISTS (TABLE go) LOOP PERFORM pg_sleep(0.05); END LOOP; SET session_replication_role = replica; END'"
