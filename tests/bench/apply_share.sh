@@ -10,8 +10,10 @@ runs=3
 thread_ns() {
     grep -lxE "$2" "/proc/$(node_pid "$1")"/task/*/comm | sed 's/comm$/schedstat/' | xargs -r cat | awk '{ ns += $1 } END { printf "%.0f\n", ns }'
 }
-caught_up() { [ "$(sql "$port" "SELECT max(applied_position) - min(applied_position) FROM v_cluster_nodes")" = 0 ]; }
+# A strong read at the replica waits until it has applied all that is committed.
+caught_up() { PGOPTIONS="-c rustydb.read_consistency=strong" sql "$(port_of "$replica")" "SELECT 1 FROM t LIMIT 1"; }
 
+export RUSTYDB_SERVER_BUSY_POLL_US=0
 up 3
 replica=$(node_names | grep -vx "$(primary_name)" | head -n 1)
 restart_with "$replica" storage "apply_workers = 2"
