@@ -45,6 +45,8 @@ struct frontend {
 
 /* descriptors.c: the most connections that leave enough open files for the node itself. */
 unsigned descriptors_for_clients(const struct settings *settings);
+/* `[server] lanes`, or one for each usable processor. */
+unsigned lanes_wanted(const struct settings *settings);
 /* The watch task: frees the locks that are reserved for clients which have left, or whose nodes
  * are `gone`. */
 void lock_moves_watch(struct frontend *frontend, const struct cluster_state *state,

@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#define LANES_MAX 16
 #define SHUT_POLL_US 1000
 #define HANDSHAKE_US 100000 /* a round trip between sites */
 #define WATCH_US 20000      /* a client that runs longer goes on alone */
@@ -349,13 +348,18 @@ lane_open(struct frontend *frontend, unsigned number, struct diag *diag)
     return STATUS_OK;
 }
 
+unsigned
+lanes_wanted(const struct settings *settings)
+{
+    return settings->server_lanes != 0 ? (unsigned)settings->server_lanes
+                                       : MAX(process_cpu_count(), 1U);
+}
+
 enum status
 lanes_start(struct frontend *frontend, unsigned lane_count, struct diag *diag)
 {
-    long set = frontend->services->settings.server_lanes;
-    long cores = set != 0 ? set : (long)process_cpu_count();
-    long wanted = lane_count != 0 ? (long)lane_count : cores;
-    frontend->lane_count = (unsigned)MIN(MAX(wanted, 1), LANES_MAX);
+    frontend->lane_count =
+        lane_count != 0 ? lane_count : lanes_wanted(&frontend->services->settings);
     frontend->lanes = calloc(frontend->lane_count, sizeof(*frontend->lanes));
     ASSERT(frontend->lanes != NULL);
     struct drivers *drivers = &frontend->drivers;

@@ -34,8 +34,8 @@ refused 'HINT: .*add-node' --join=n1:7432
 refused 'HINT: --home must name' --home "$WORK/nowhere"
 refused 'level must be "info"' --log-level loud --validate
 RUSTYDB_LOGGING_MODE=syslog refused 'mode must be "file" or "both"' --validate
-printf '\n[server]\nlanes = 99\n' >"$OVERRIDES/40-wrong.toml"
-refused '40-wrong.toml, line 3: .*outside 0 .. 16' --check-config
+printf '\n[server]\nlanes = 9999\n' >"$OVERRIDES/40-wrong.toml"
+refused '40-wrong.toml, line 3: .*outside 0 .. 4096' --check-config
 rm "$OVERRIDES/40-wrong.toml"
 
 # A running server has these values. ALTER SYSTEM refuses a key that it could not change.

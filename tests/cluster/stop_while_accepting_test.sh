@@ -7,7 +7,7 @@ source "$(dirname "$0")/lib.sh"
 rounds=${1:-8}
 up 1
 node=$(node_names)
-restart_with "$node" server "lanes = 16"
+restart_with "$node" server "lanes = 40"
 log=$DIR/$node/logs/rustydb.log
 
 # Logs in until the port is closed, with a second host that nobody serves; says when it is under way.
