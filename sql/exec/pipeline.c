@@ -6,7 +6,8 @@
 
 static bool is_safe_plan(const struct plan_node *plan);
 
-/* Texts of object names need the catalog, and so do rows, whose fields may be anything. */
+/* Texts of object names and of privileges need the catalog, and so do rows, whose fields may be
+ * anything. */
 static bool
 is_safe_type(const struct type *type)
 {
@@ -14,8 +15,16 @@ is_safe_type(const struct type *type)
     if (type->element_type != NULL) {
         return is_safe_type(type->element_type);
     }
-    return !type_is_named(type) && type->category != 'C' && type != TYPE_RECORD &&
-           (type->oid < CATALOG_OBJECT_ID_END || type->labels != NULL);
+    return !type_is_named(type) && type != TYPE_ACLITEM && type->category != 'C' &&
+           type != TYPE_RECORD && (type->oid < CATALOG_OBJECT_ID_END || type->labels != NULL);
+}
+
+/* The text of a domain or an enum is checked against the catalog, and that of an empty tsquery
+ * sends a notice. */
+static bool
+is_read_without_session(const struct type *type)
+{
+    return type->oid < CATALOG_OBJECT_ID_END && type_named(type) != TYPE_TSQUERY;
 }
 
 static bool
@@ -37,9 +46,8 @@ is_safe_call(const struct px *px)
     for (unsigned i = 0; is_safe && i < px->arg_count; i++) {
         is_safe = is_safe_type(px->args[i]->type);
     }
-    /* Reading the text of a domain or an enum checks it against the catalog. */
     const bool reads_text = px->kind == EXPR_CAST && px->cast.method == CAST_TEXT;
-    return is_safe && (!reads_text || px->type->oid < CATALOG_OBJECT_ID_END);
+    return is_safe && (!reads_text || is_read_without_session(px->type));
 }
 
 static bool is_safe_scalar(const struct px *px);

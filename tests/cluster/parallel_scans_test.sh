@@ -77,6 +77,9 @@ equal "rows that EXPLAIN counts" 1 \
 same "SELECT count(*) FROM big WHERE odd(id)"
 same "SELECT setseed(0.5); SELECT count(*) FROM big WHERE random() < 0.5"
 same "SELECT count(*) FROM big WHERE (1255 + k)::regclass::text LIKE 'pg%' AND current_user = 'postgres'"
+same "BEGIN; CREATE TABLE granted AS SELECT 'postgres=r/postgres'::aclitem AS item, s FROM big;
+      SELECT item::text, to_json(ARRAY[item])::text, count(*) FROM granted GROUP BY 1, 2; ROLLBACK"
+same "SELECT count((CASE WHEN id % 2000 = 0 THEN '' ELSE 'cat' END)::tsquery) FROM big"
 equal "workers for a small table" "" "$(answers "$shared" "EXPLAIN ANALYZE SELECT count(*) FROM small" | sed -n '/Workers/p')"
 
 # Workers build the same indexes, and report the first row that fails.
