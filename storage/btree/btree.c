@@ -476,7 +476,9 @@ insert_at_level(struct insertion *in, struct diag *diag)
             return status;
         }
         TRY(warm_fetch(in->warm, in->tree->pages, diag));
-        if (in->hooks->check != NULL) { /* one key's entries may fill many leaves */
+        /* One key's entries may fill many leaves. A new tree may still lack its root. */
+        if (in->hooks->check != NULL &&
+            space_page_count(in->tree->pages, in->tree->space) > 0) {
             TRY(waiter_progress(in->tree->page_size, diag));
             TRY(btree__descend(in->tree, in->item.entry, 0, false, &in->near, diag));
         }

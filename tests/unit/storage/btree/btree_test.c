@@ -335,6 +335,37 @@ btree_check__key_changed_in_place__finds_it(void **state)
     assert_string_equal(diag.sqlstate, "XX002");
 }
 
+static enum status
+allow_other(void *arg, struct row_id other, struct diag *diag)
+{
+    UNUSED(arg);
+    UNUSED(other);
+    UNUSED(diag);
+    return STATUS_OK;
+}
+
+static void
+btree_insert__first_checked_entry_and_no_clean_frame__makes_the_root(void **state)
+{
+    struct fixture *f = *state;
+    struct diag diag = {0};
+    struct page *page = NULL;
+    struct page_no no;
+    gate_enter(f->pages);
+    const struct space_id filler = space_create(f->pages);
+    while (page_append(f->pages, filler, &no, &page, &diag) == STATUS_OK) {
+        page_unlatch(page);
+        page_unpin(page);
+    }
+    gate_leave(f->pages);
+    const struct btree_entry entry = {.key = slice_from_text("key"), .row = {1}};
+    const struct btree_hooks hooks = {.warm = &f->warm, .check = allow_other};
+    bool found = false;
+    assert_int_equal(btree_insert(&f->tree, entry, &hooks, &diag), STATUS_OK);
+    assert_int_equal(btree_contains(&f->tree, entry, &found, &diag), STATUS_OK);
+    assert_true(found);
+}
+
 int
 main(void)
 {
@@ -343,6 +374,7 @@ main(void)
         T(btree__random_changes__equals_the_array),
         T(btree_remove__many_times_all_entries__pages_are_used_again),
         T(btree_insert__sorted_loads__equals_the_array),
+        T(btree_insert__first_checked_entry_and_no_clean_frame__makes_the_root),
         T(btree_build__sorted_entries__is_a_tree),
         T(btree_check__key_changed_in_place__finds_it),
     };
