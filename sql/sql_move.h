@@ -86,8 +86,6 @@ void sql_append_role_ids(const struct sql_session *session, char text_io[SQL_ROL
 bool sql_describe_startup_role(const struct sql_session *session, struct buf *record);
 
 /* ---- rights that are checked once, by a node that has seen every REVOKE ---- */
-/* This node is a replica, or a primary that may have been deposed without knowing it. */
-bool sql_may_miss_revokes(struct sql_session *session);
 uint32_t sql_database_id(const struct sql_session *session);
 /* 57P04: another database has got the name of the one to which the client logged in. */
 MUST_CHECK enum status sql_require_database(const struct sql_session *session, uint32_t id,

@@ -111,15 +111,6 @@ sql_describe_roles(const struct sql_session *session, struct buf *first, struct 
 }
 
 bool
-sql_may_miss_revokes(struct sql_session *session)
-{
-    struct sql_context *cx = &session->cx;
-    return session__in_recovery(cx) ||
-           (!session->is_of_node && cx->host->is_lately_confirmed != NULL &&
-            !cx->host->is_lately_confirmed(cx->host_arg));
-}
-
-bool
 sql_is_login_confirmed(const struct sql_session *session)
 {
     return !session->is_login_unconfirmed;

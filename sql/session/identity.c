@@ -1,6 +1,7 @@
 /* identity.c: SET ROLE, SET SESSION AUTHORIZATION, and settings that need privileges.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/notice.h"
+#include "sql/session/rights.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -41,14 +42,29 @@ session__guards_setting(const char *name)
     return settings_role_id(name) != SETTING_COUNT || sql_is_superuser_setting(name);
 }
 
+enum status
+session__require_assumable(struct sql_context *cx, enum setting_id id, uint32_t user,
+                           const struct role *role)
+{
+    bool may;
+    if (id == SETTING_ROLE) {
+        TRY(access_is_member(cx, user, MEMBERSHIP_ANY, role->id, &may));
+        return may ? STATUS_OK
+                   : access_deny(cx, "permission denied to set role \"%s\"", role->name);
+    }
+    TRY(access_has_attribute(cx, user, ROLE_SUPERUSER, &may));
+    return may || role->id == user
+               ? STATUS_OK
+               : access_deny(cx, "permission denied to set session authorization \"%s\"",
+                             role->name);
+}
+
 static enum status
 find_assumed(struct sql_context *cx, enum setting_id id, const char *name,
              struct role *role_out)
 {
-    uint32_t login = cx->session->login_role;
-    bool may;
     struct sql_context entitled = *cx;
-    entitled.acting.role = id == SETTING_ROLE ? sql_session_role(cx) : login;
+    entitled.acting.role = id == SETTING_ROLE ? sql_session_role(cx) : cx->session->login_role;
     TRY(cx->session->transaction.repeatable_read ? session__check_role_stands(&entitled)
                                                  : STATUS_OK);
     TRY(catalog_role_by_name(cx, name, role_out));
@@ -56,14 +72,7 @@ find_assumed(struct sql_context *cx, enum setting_id id, const char *name,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "role \"%s\" does not exist", name);
     }
-    if (id == SETTING_ROLE) {
-        TRY(access_is_member(cx, sql_session_role(cx), MEMBERSHIP_ANY, role_out->id, &may));
-        return may ? STATUS_OK : access_deny(cx, "permission denied to set role \"%s\"", name);
-    }
-    TRY(access_has_attribute(cx, login, ROLE_SUPERUSER, &may));
-    return may || role_out->id == login
-               ? STATUS_OK
-               : access_deny(cx, "permission denied to set session authorization \"%s\"", name);
+    return session__require_assumable(cx, id, entitled.acting.role, role_out);
 }
 
 static enum status
@@ -76,8 +85,9 @@ set_role(struct sql_context *cx, enum setting_id id, const char *name, enum sett
     }
     if (name != NULL && (id != SETTING_ROLE || strcmp(name, role.name) != 0)) {
         TRY(find_assumed(cx, id, name, &role));
+        TRY(scope == SCOPE_LOCAL ? STATUS_OK : rights_vouch(cx));
         cx->session->is_role_unconfirmed |=
-            scope == SCOPE_SESSION && sql_may_miss_revokes(cx->session);
+            scope == SCOPE_SESSION && rights_are_in_doubt(cx->session);
     }
     return settings_set_role(&cx->session->settings, id, name == NULL ? NULL : &role, scope,
                              cx->diag);
@@ -150,9 +160,10 @@ session__set(struct sql_context *cx, const char *name, const char *value,
         if (!may) {
             return refuse_setting(cx, name);
         }
-        const bool is_in_doubt = scope == SCOPE_STARTUP ? cx->session->is_login_unconfirmed
-                                                        : scope == SCOPE_SESSION &&
-                                                              sql_may_miss_revokes(cx->session);
+        TRY(scope == SCOPE_SESSION ? rights_vouch(cx) : STATUS_OK);
+        const bool is_in_doubt =
+            scope == SCOPE_STARTUP ? cx->session->is_login_unconfirmed
+                                   : scope == SCOPE_SESSION && rights_are_in_doubt(cx->session);
         TRY(is_in_doubt ? superuser_settings_note_set(cx) : STATUS_OK);
     }
     /* Code that the server runs as a table's owner must not prepare a trap, such as a
@@ -200,17 +211,26 @@ is_among(const char *const *names, const char *name)
 }
 
 enum status
+session__stored_settings(struct sql_session *session,
+                         struct role_setting *lists_out[STORED_LISTS])
+{
+    const uint32_t role = session->login_role, database = session->cx.database_id;
+    const uint32_t keys[STORED_LISTS][2] = {{0, 0}, {0, database}, {role, 0}, {role, database}};
+    for (unsigned i = 0; i < STORED_LISTS; i++) {
+        TRY(catalog_role_settings(&session->cx, keys[i][0], keys[i][1], &lists_out[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
 session__apply_role_settings(struct sql_session *session, const char *const *names)
 {
-    struct sql_context *cx = &session->cx;
-    uint32_t role = session->login_role, database = cx->database_id;
-    const uint32_t keys[][2] = {{0, 0}, {0, database}, {role, 0}, {role, database}};
-    for (unsigned i = 0; i < ARRAY_SIZE(keys); i++) { /* a later one wins */
-        struct role_setting *one;
-        TRY(catalog_role_settings(cx, keys[i][0], keys[i][1], &one));
-        for (; one != NULL; one = one->next) {
+    struct role_setting *lists[STORED_LISTS];
+    TRY(session__stored_settings(session, lists));
+    for (unsigned i = 0; i < STORED_LISTS; i++) {
+        for (const struct role_setting *one = lists[i]; one != NULL; one = one->next) {
             if (names == NULL || is_among(names, one->name)) {
-                apply_stored(cx, one);
+                apply_stored(&session->cx, one);
             }
         }
     }

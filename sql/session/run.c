@@ -15,6 +15,7 @@
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/notice.h"
+#include "sql/session/rights.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -655,6 +656,9 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     if (session->read_gate == READ_GATE_REFUSED) {
         return diag_fail(&result->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                          "this node is not the primary any more");
+    }
+    if ((statement_kind(ast->kind)->flags & (STATEMENT_SNAPSHOT | STATEMENT_PRIMARY)) != 0) {
+        TRY(rights_check_unconfirmed(session, &result->diag));
     }
     if ((statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0) {
         TRY(session__await_read(session, ast, &result->diag));

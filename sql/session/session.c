@@ -17,6 +17,7 @@
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/monitored.h"
 #include "sql/session/notice.h"
+#include "sql/session/rights.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
@@ -126,7 +127,7 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
 {
     struct role role;
     const bool is_postgres = strcmp(session->database, DATABASE_POSTGRES_NAME) == 0;
-    session->is_login_unconfirmed = sql_may_miss_revokes(session);
+    session->is_login_unconfirmed = rights_are_in_doubt(session);
     if (is_postgres && options->catches_up) {
         catch_up_for_login(session);
     }
@@ -135,6 +136,7 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
             ? check_node_login(session, &role)
             : catalog_check_login(&session->cx, session->user, session->database,
                                   options->is_admitted, &role));
+    TRY(options->is_admitted ? STATUS_OK : rights_vouch(&session->cx));
     mutex_lock(&session->engine->sessions_mu);
     session->login_role = role.id;
     mutex_unlock(&session->engine->sessions_mu);

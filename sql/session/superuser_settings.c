@@ -7,6 +7,7 @@
  *   record   'G', a byte that is 1 if only a replica has checked the right, and the values
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/superuser_settings.h"
+#include "sql/session/rights.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -216,6 +217,16 @@ may_become_superuser(struct sql_session *session, bool *may_out)
     return STATUS_OK;
 }
 
+static enum status
+require_superuser_for(struct sql_session *session, enum setting_id id)
+{
+    bool may = false;
+    TRY(may_become_superuser(session, &may));
+    return may ? rights_vouch(&session->cx)
+               : access_deny(&session->cx, "permission denied to set parameter \"%s\"",
+                             setting_table[id].name);
+}
+
 static bool
 is_gained(const char *wanted, const char *present)
 {
@@ -231,11 +242,42 @@ confirm(struct sql_session *session, struct slice values)
                                  present = committed(&session->settings, ids[i]);
         if (is_gained(wanted.startup, present.startup) ||
             is_gained(wanted.value, present.value)) {
-            bool may = false;
-            TRY(may_become_superuser(session, &may));
-            return may ? STATUS_OK
-                       : access_deny(&session->cx, "permission denied to set parameter \"%s\"",
-                                     setting_table[ids[i]].name);
+            return require_superuser_for(session, ids[i]);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* The stored text is set for a moment, because a slot has its value in one spelling. */
+static bool
+is_startup_stored(struct settings *settings, enum setting_id id,
+                  struct role_setting *const lists[STORED_LISTS])
+{
+    const char *name = setting_table[id].name;
+    const size_t mark = settings_mark(settings);
+    struct diag ignored = {0};
+    for (unsigned i = 0; i < STORED_LISTS; i++) {
+        for (const struct role_setting *one = lists[i]; one != NULL; one = one->next) {
+            if (strcasecmp(one->name, name) == 0) {
+                STATUS_IGNORED(settings_set(settings, name, one->value, true, true, &ignored));
+            }
+        }
+    }
+    const bool is_stored = !is_gained(settings->slots[id].startup, settings->slots[id].value);
+    settings_rollback(settings, mark);
+    return is_stored;
+}
+
+enum status
+superuser_settings_check_own(struct sql_session *session)
+{
+    struct settings *settings = &session->settings;
+    struct role_setting *lists[STORED_LISTS];
+    TRY(session__stored_settings(session, lists));
+    for (unsigned i = 0; i < ARRAY_SIZE(ids); i++) {
+        if (settings->slots[ids[i]].value != NULL ||
+            !is_startup_stored(settings, ids[i], lists)) {
+            return require_superuser_for(session, ids[i]);
         }
     }
     return STATUS_OK;

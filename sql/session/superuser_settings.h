@@ -16,6 +16,9 @@ void superuser_settings_end_login(struct sql_session *session);
 /* One of them is about to be set on a replica. 42501: the routine that does so needs a right
  * that has been revoked. */
 MUST_CHECK enum status superuser_settings_note_set(struct sql_context *cx);
+/* 42501: a value in effect is not stored for the login, whose user cannot become a
+ * superuser. */
+MUST_CHECK enum status superuser_settings_check_own(struct sql_session *session);
 /* Takes a record of sql_share_superuser_settings(), behind its first byte. */
 MUST_CHECK enum status superuser_settings_apply(struct sql_session *session,
                                                 struct reader *record, struct diag *diag);

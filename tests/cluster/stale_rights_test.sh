@@ -1,22 +1,26 @@
 #!/usr/bin/env bash
 # stale_rights_test.sh: a node that has hung passes on no right that was taken away meanwhile.
 source "$(dirname "$0")/lib.sh"
-up 3
-primary=$(primary_name)
-replica=$(node_names | grep -vx "$primary" | head -n 1)
-python3 -B - "$ROOT/tests/cluster" "$(port_of "$primary")" "$(node_pid "$primary")" "$(port_of "$replica")" "$(node_pid "$replica")" <<'PY' || fail "see above"
+up 5
+mapfile -t nodes < <(for name in $(node_names); do echo "$name $(port_of "$name") $(node_pid "$name")"; done)
+python3 -B - "$ROOT/tests/cluster" "$BIN/rusty-db-cluster" "$DIR" "${nodes[@]}" <<'PY' || fail "see above"
+import collections
 import contextlib
 import os
 import pathlib
 import signal
 import struct
+import subprocess
 import sys
 import time
 
 sys.path.insert(0, sys.argv[1])
 from protocol_client import PROTOCOL, Client
 
-PRIMARY, PRIMARY_PID, REPLICA, REPLICA_PID = map(int, sys.argv[2:])
+TOOL, DIR = sys.argv[2:4]
+Node = collections.namedtuple("Node", "name port pid")
+NODES = [Node(name, int(port), int(pid)) for name, port, pid in map(str.split, sys.argv[4:])]
+STALE = {"rustydb.read_consistency": "local"}
 
 
 def must(client, *texts):
@@ -25,14 +29,18 @@ def must(client, *texts):
 
 
 @contextlib.contextmanager
-def hanging(pid):
-    os.kill(pid, signal.SIGSTOP)
+def hanging(*nodes):
     try:
-        while any("State:\tT" not in task.read_text() for task in pathlib.Path(f"/proc/{pid}/task").glob("*/status")):
-            time.sleep(0.01)
+        for node in nodes:
+            os.kill(node.pid, signal.SIGSTOP)
+        for node in nodes:
+            tasks = pathlib.Path(f"/proc/{node.pid}/task")
+            while any("State:\tT" not in task.read_text() for task in tasks.glob("*/status")):
+                time.sleep(0.01)
         yield
     finally:
-        os.kill(pid, signal.SIGCONT)
+        for node in nodes:
+            os.kill(node.pid, signal.SIGCONT)
 
 
 def await_answer(client, text, wanted):
@@ -43,31 +51,92 @@ def await_answer(client, text, wanted):
     raise AssertionError(f"{text} is not {wanted}")
 
 
-admin = Client(PRIMARY)
+def primary_first():
+    """All nodes, once they agree on the primary."""
+    for _ in range(600):
+        said = {Client(node.port).query("SELECT node_name FROM v$cluster_nodes WHERE role = 'primary'") for node in NODES}
+        for primary in NODES:
+            if said == {f"{primary.name} SELECT 1 I"}:
+                return sorted(NODES, key=lambda node: node != primary)
+        time.sleep(0.1)
+    raise AssertionError(said)
+
+
+primary, replica, *_ = primary_first()
+admin = Client(primary.port)
 must(admin, "CREATE ROLE crew; CREATE USER ann IN ROLE crew; CREATE USER bob", "CREATE DATABASE shop",
      "CREATE TABLE visits (who name); GRANT ALL ON visits TO PUBLIC")
-await_answer(Client(REPLICA), "SELECT count(*) FROM visits", "0")
+await_answer(Client(replica.port), "SELECT count(*) FROM visits", "0")
 
 # Another database gets the name of the session's.
-guest = Client(REPLICA, user="ann", database="shop")
-with hanging(REPLICA_PID):
+guest = Client(replica.port, user="ann", database="shop")
+with hanging(replica):
     must(admin, "DROP DATABASE shop", "CREATE DATABASE shop", "REVOKE CONNECT ON DATABASE shop FROM PUBLIC")
-    owner = Client(PRIMARY, database="shop")
+    owner = Client(primary.port, database="shop")
     must(owner, "CREATE TABLE orders (); GRANT ALL ON orders TO PUBLIC")
     guest.send("Q", b"INSERT INTO orders DEFAULT VALUES\0")
 assert "57P0" in (said := guest.until_ready()), said
 assert owner.query("SELECT count(*) FROM orders") == "0 SELECT 1 I"
 
 # A primary that was deposed without knowing it takes a login and a SET ROLE.
-ann, watcher = Client(PRIMARY, user="ann"), Client(REPLICA)
+ann, watcher = Client(primary.port, user="ann"), Client(replica.port)
 await_answer(watcher, "SELECT count(*) FROM pg_database WHERE datname = 'shop' AND datacl IS NOT NULL", "1")
-with hanging(PRIMARY_PID):
+with hanging(primary):
     await_answer(watcher, "ALTER ROLE bob NOLOGIN; REVOKE crew FROM ann", "ALTER ROLE REVOKE ROLE I")
-    bob = Client(PRIMARY, start=False)
+    bob = Client(primary.port, start=False)
     bob.packet(struct.pack("!i", PROTOCOL) + b"user\0bob\0database\0postgres\0\0")
     ann.send("Q", b"SET ROLE crew\0")
 for client in (ann, bob):
     if "FATAL" not in client.until_ready():
         client.query("INSERT INTO visits VALUES (current_user)")
 assert watcher.query("DELETE FROM visits WHERE who <> 'ann'") == "DELETE 0 I"
+
+# A replica with rights that no primary has checked becomes the primary.
+VISIT = "INSERT INTO visits VALUES (current_user)"
+primary, replica, *_ = primary_first()
+admin = Client(primary.port)
+GRANT = "ALTER ROLE bob LOGIN; GRANT crew, chief TO ann; ALTER ROLE cat SET session_replication_role = 'Replica'"
+REVOKE = "ALTER ROLE bob NOLOGIN; REVOKE crew, chief FROM ann; ALTER ROLE cat SET session_replication_role = origin"
+must(admin, "CREATE ROLE chief SUPERUSER; CREATE USER cat; CREATE USER dan IN ROLE crew", GRANT,
+     "ALTER ROLE dan SET session_replication_role = 'Replica'; CREATE TABLE granted ()")
+await_answer(Client(replica.port), "SELECT count(*) FROM granted", "0")
+bob, cat, dan = (Client(replica.port, user=name, **STALE) for name in ("bob", "cat", "dan"))
+ann, muted, late = (Client(replica.port, user="ann") for _ in range(3))
+born = Client(replica.port, user="ann", role="crew", **STALE)
+for client in (ann, dan):
+    must(client, "SET ROLE crew")
+must(muted, "SET ROLE chief", "SET session_replication_role = replica", "RESET ROLE")
+must(late, "SET ROLE chief")
+must(admin, REVOKE)
+subprocess.run([TOOL, "switchover", "--to", replica.name, "--dir", DIR], check=True, stdout=subprocess.DEVNULL)
+late.query("SET session_replication_role = replica; RESET ROLE")
+must(ann, "BEGIN", "RESET ROLE", VISIT, "ROLLBACK")
+said = [client.query(VISIT) for client in (bob, cat, ann, muted, late, born, dan)]
+assert said == ["ERROR 28000 I"] + 5 * ["ERROR 42501 I"] + ["INSERT 0 1 I"], said
+must(ann, "RESET ROLE", VISIT)
+must(muted, "RESET ALL", VISIT)
+must(admin, "ALTER ROLE dan NOLOGIN; ALTER ROLE dan RESET ALL; REVOKE crew FROM dan")
+must(dan, VISIT)
+
+# A deposed primary accepts them from a router that has hung, too.
+primary, replica, *others = primary_first()
+must(Client(primary.port), GRANT, "TRUNCATE visits; CREATE TABLE granted_again ()")
+await_answer(Client(replica.port), "SELECT count(*) FROM granted_again", "0")
+logins = [Client(replica.port, user="bob", **STALE) for _ in range(8)]
+roles = [Client(replica.port, user="ann") for _ in range(8)]
+for client in roles:
+    must(client, "DELETE FROM visits", "SET ROLE crew")
+watcher = Client(others[0].port)
+with contextlib.ExitStack() as later:
+    with hanging(primary, replica):
+        await_answer(watcher, REVOKE, "ALTER ROLE REVOKE ROLE ALTER ROLE I")
+        later.enter_context(hanging(*others))
+        for client in logins + roles:
+            client.send("Q", VISIT.encode() + b"\0")
+    time.sleep(0.5)
+for client in logins + roles:
+    client.until_ready()
+    client.query(VISIT)
+await_answer(watcher, "DELETE FROM visits WHERE false", "DELETE 0 I")
+assert (said := watcher.query("DELETE FROM visits RETURNING who")) == "DELETE 0 I", said
 PY
