@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
@@ -393,12 +394,12 @@ index_traits(struct sql_context *cx, uint32_t oid, int column, struct index_trai
     const struct table_def *table;
     const struct index_def *index;
     TRY(catalog_index_by_id(cx, oid, &table, &index));
-    *out = (struct index_traits){.is_index = index != NULL};
+    *out = (struct index_traits){0};
     if (index == NULL) {
         return STATUS_OK;
     }
     unsigned no = (unsigned)column - 1, key_count = index->storage.column_count;
-    out->is_ordered = !index_is_inverted(&index->storage);
+    out->method = index_method_of(index);
     out->has_column = no < key_count + index->include_count;
     out->is_key = no < key_count;
     out->descending = out->is_key && index->storage.columns[no].descending;
@@ -774,6 +775,7 @@ catalog_func_hooks(void)
         .schemas_of_path = schemas_of_path,
         .index_definition = index_definition,
         .index_traits = index_traits,
+        .index_method = index_method_by_oid,
         .is_system_relation = is_system_relation,
         .constraint_definition = constraint_definition,
         .expression_text = expression_text,

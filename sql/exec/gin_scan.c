@@ -1,5 +1,5 @@
-/* gin_scan.c: rows by a GIN index. The search gives ids of candidates; the fetch above it reads
- * their visible versions and rechecks the conditions.
+/* gin_scan.c: rows by an index of terms. The search gives ids of candidates; the fetch above it
+ * reads their visible versions and rechecks the conditions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
@@ -33,6 +33,45 @@ search_restart(struct node *node)
     ((struct search_node *)node)->ended = false;
 }
 
+static void
+make_query(struct sql_context *cx, const struct gin_condition *condition,
+           const struct type *type, struct value value, struct term_query *query)
+{
+    struct term_condition terms = condition->terms;
+    terms.context = cx;
+    uint8_t fixed[16];
+    struct column_value operand = {.is_null = value.is_null, .bytes = value.bytes};
+    if (terms.kind == TERMS_VALUE && !value.is_null) {
+        const struct type *key = condition->key_type;
+        value = cross_type_place(type_without_domain(type), &value, key, NULL).low;
+        value_to_column(key, &value, fixed, &operand);
+    }
+    term_query_make(query, &terms, &operand);
+}
+
+/* A row needs the term of one value. A list with too many of them admits all rows. */
+static enum status
+make_list_query(struct node *node, const struct gin_condition *condition,
+                struct term_query *query)
+{
+    const struct type *type;
+    struct value *values = NULL;
+    unsigned count;
+    struct term_query one = {0};
+    TRY(scan__list_values(node, condition->operand, &type, &values, &count));
+    query->terms.count = 0;
+    query->needs_all = count > TERMS_MAX;
+    for (unsigned i = 0; i < count && !query->needs_all; i++) {
+        make_query(node->ex->cx, condition, type, values[i], &one);
+        if (one.terms.count > 0) {
+            term_set_add(&query->terms, term_set_at(&one.terms, 0));
+        }
+    }
+    term_set_sort(&query->terms);
+    term_set_deinit(&one.terms);
+    return STATUS_OK;
+}
+
 static enum status
 search_start(struct search_node *search)
 {
@@ -40,20 +79,14 @@ search_start(struct search_node *search)
     struct sql_context *cx = node->ex->cx;
     const struct gin_search *plan = node->plan->scan.search;
     for (unsigned i = 0; i < plan->count; i++) {
+        const struct gin_condition *condition = &plan->conditions[i];
         struct value value;
-        TRY(px__value(node->ex, plan->conditions[i].operand, &node->scratch.arena, &value));
-        struct term_condition terms = plan->conditions[i].terms;
-        terms.context = cx;
-        uint8_t fixed[16];
-        struct column_value operand = {.is_null = value.is_null, .bytes = value.bytes};
-        if (terms.kind == TERMS_VALUE && !value.is_null) {
-            const struct type *key = plan->conditions[i].key_type;
-            value = cross_type_place(type_without_domain(plan->conditions[i].operand->type),
-                                     &value, key, NULL)
-                        .low;
-            value_to_column(key, &value, fixed, &operand);
+        if (condition->is_list) {
+            TRY(make_list_query(node, condition, &search->queries[i]));
+            continue;
         }
-        term_query_make(&search->queries[i], &terms, &operand);
+        TRY(px__value(node->ex, condition->operand, &node->scratch.arena, &value));
+        make_query(cx, condition, condition->operand->type, value, &search->queries[i]);
     }
     return term_scan_open(cx->txn, node->plan->scan.index->id, search->queries, plan->count,
                           &search->scan, cx->diag);

@@ -219,13 +219,11 @@ compare_keys(const void *a, const void *b)
 }
 
 enum status
-scan__list_values(struct node *node, const struct type **type_out, struct value **values_out,
-                  unsigned *count_out)
+scan__list_values(struct node *node, const struct px *any, const struct type **type_out,
+                  struct value **values_out, unsigned *count_out)
 {
     struct execution *ex = node->ex;
     struct arena *arena = &node->scratch.arena;
-    const struct index_bounds *bounds = node->plan->scan.bounds;
-    const struct px *any = bounds->equal[bounds->list_no];
     *type_out = any->args[1]->type;
     *count_out = 0;
     if (any->kind == EXPR_IN_LIST) {
@@ -250,7 +248,8 @@ make_keys(struct index_scan_node *scan)
     struct value *values = NULL;
     unsigned count, column_no = (unsigned)scan->node.plan->scan.bounds->list_no;
     const struct type *type;
-    TRY(scan__list_values(&scan->node, &type, &values, &count));
+    TRY(scan__list_values(&scan->node, scan->node.plan->scan.bounds->equal[column_no], &type,
+                          &values, &count));
     scratch__reset(&scan->key_room);
     struct arena *arena = &scan->key_room.arena;
     scan->keys = arena_array(arena, struct slice, MAX(count, 1U));

@@ -60,8 +60,9 @@ void decoder__note_long(struct decoder *decoder, const struct long_cell *cell,
 MUST_CHECK enum status decoder__filter_long(struct decoder *decoder, struct node *node,
                                             bool *any_out);
 
-/* The values of the list in the bounds of the node's scan, in the node's scratch. */
-MUST_CHECK enum status scan__list_values(struct node *node, const struct type **type_out,
+/* The values of `any`, which is an IN or = ANY, in the node's scratch. */
+MUST_CHECK enum status scan__list_values(struct node *node, const struct px *any,
+                                         const struct type **type_out,
                                          struct value **values_out, unsigned *count_out);
 
 /* ---- a sequential scan at the bottom of a pipeline (gather.h) ---- */

@@ -52,7 +52,7 @@ list_rows(struct tid_scan_node *scan)
     unsigned count = 1;
     scratch__reset(&node->scratch);
     TRY(bounds->list_no < 0 ? px__value(node->ex, bounds->equal[0], &node->scratch.arena, &one)
-                            : scan__list_values(node, &type, &tids, &count));
+                            : scan__list_values(node, bounds->equal[0], &type, &tids, &count));
     scratch__reset(&scan->room);
     scan->rows = arena_array(&scan->room.arena, uint64_t, MAX(count, 1U));
     scan->row_count = count;

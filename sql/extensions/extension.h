@@ -106,6 +106,7 @@ struct extension {
      * model has only a name and fields. */
     const struct type *types;
     unsigned type_count;
+    const struct index_method *method; /* NULL: it brings none */
     const struct operator_class *classes;
     unsigned class_count;
     const struct extension_setting *settings;

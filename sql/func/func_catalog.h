@@ -45,7 +45,7 @@ struct partition_member {
 
 /* What pg_index_column_has_property() asks about an index and one of its columns. */
 struct index_traits {
-    bool is_index, is_ordered; /* is_ordered: a B-tree */
+    const struct index_method *method; /* NULL: it is no index */
     bool has_column, is_key, descending, nulls_first;
 };
 
@@ -121,6 +121,9 @@ struct func_catalog_hooks {
     /* `column` counts from 1; 0: none is asked about. */
     enum status (*index_traits)(struct sql_context *cx, uint32_t oid, int column,
                                 struct index_traits *out);
+    /* NULL: the database has none with that oid. */
+    enum status (*index_method)(struct sql_context *cx, uint32_t oid,
+                                const struct index_method **method_out);
     /* pg_get_constraintdef(): "PRIMARY KEY (id)". */
     enum status (*constraint_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                          struct buf *out, bool *found_out);

@@ -4,15 +4,14 @@
 #pragma once
 
 #include "sql/func/func.h"
+#include "sql/func/index_method.h"
 #include "storage/btree/terms.h"
 
-enum index_method { METHOD_BTREE, METHOD_GIN, METHOD_COUNT };
-
-/* A condition that the GIN class of an extension serves. */
+/* A condition that a class serves by its own `split`, or that it only lists in pg_amop. */
 struct class_operator {
     const char *sign, *commuted; /* with the key on the left; on the right, or "" */
     const struct type *operand;  /* a model; text stands for all texts but char(n) */
-    term_search_fn *search;      /* its context is the statement's struct sql_context */
+    term_search_fn *search;      /* its context is the statement's sql_context; NULL: listed */
     int16_t strategy;            /* for pg_amop */
 };
 
@@ -21,11 +20,11 @@ struct operator_class {
     uint32_t oid, family;
     const char *name, *family_name;
     const struct type *input, *key_type; /* key_type NULL: the column's */
-    enum index_method method;
-    enum term_kind terms;
+    const struct index_method *method;
+    enum term_kind terms; /* TERMS_NONE: the keys are the values, in their order */
     bool is_default;
     const char *extension; /* NULL: it is built in */
-    /* Of GIN, with `terms` from TERMS_SPLIT_FIRST on. That number is stored, and so are the
+    /* With `terms` from TERMS_SPLIT_FIRST on. That number is stored, and so are the
      * parts that `split` gives. */
     term_split_fn *split;
     const struct class_operator *operators;

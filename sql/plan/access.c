@@ -6,6 +6,7 @@
 #include "sql/plan/access.h"
 #include "sql/bind/barrier.h"
 #include "sql/bind/implied.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/plan/rewrite.h"
 
@@ -53,7 +54,7 @@ struct scan_path {
     unsigned ordered; /* as of a rel */
     bool single, backward;
     const struct conjunct *either; /* an OR whose arms have an index each; it has none itself */
-    bool is_gin;                   /* it searches a GIN index, and has no bounds */
+    bool is_gin;                   /* it searches for terms, and has no bounds */
     bool is_tid;                   /* it has no index, and `keys` has ctid as the only column */
     bool is_of_view;               /* it has no index, and equal[0] names the keys of a view */
     bool has_null;                 /* a condition in `equal` is IS NULL */
@@ -322,8 +323,11 @@ is_disabled(const struct planner *pl, const struct scan_path *path)
     return path->is_tid           ? false
            : path->either != NULL ? disabled.bitmap_scan
            : path->index == NULL  ? disabled.seq_scan
-           : path->is_gin         ? disabled.bitmap_scan
-                                  : disabled.index_scan;
+           : path->is_gin
+               ? disabled.bitmap_scan &&
+                     (disabled.index_scan ||
+                      !index_method_has(index_method_of(path->index), METHOD_INDEX_SCAN))
+               : disabled.index_scan;
 }
 
 static bool
@@ -517,9 +521,9 @@ make_side(const struct scan_request *request, const struct scan_path *path, char
     return STATUS_OK;
 }
 
-static enum status
-any_scalar(const struct scan_request *request, int condition, const struct index_key *key,
-           struct px **px_out)
+enum status
+access__list_scalar(const struct scan_request *request, int condition,
+                    const struct index_key *key, struct px **px_out)
 {
     /* the key itself is not looked at: give it a slot that nobody reads */
     const struct expr *expr = request->conjuncts[condition].expr;
@@ -544,7 +548,7 @@ make_bounds(const struct scan_request *request, const struct scan_path *path, bo
     for (unsigned i = path->skips ? 1 : 0; i < path->equal_count; i++) {
         const struct expr *expr = request->conjuncts[path->equal[i]].expr, *value;
         if ((int)i == path->list_no) {
-            TRY(any_scalar(request, path->equal[i], &keys[i], &bounds->equal[i]));
+            TRY(access__list_scalar(request, path->equal[i], &keys[i], &bounds->equal[i]));
         } else if (key_match__equal(request, expr, &keys[i], &value) && value != NULL) {
             TRY(plan__scalar(request->pl, value, &no_columns, &bounds->equal[i]));
         }

@@ -37,6 +37,9 @@ bool access__estimate_search(const struct scan_request *request, double *rows_ou
                              double *cost_out);
 MUST_CHECK enum status access__search(const struct scan_request *request, bool *taken,
                                       struct rel *rel_io);
+/* Compiles the condition "key IN (..)" or "key = ANY (..)" for the sake of its list. */
+MUST_CHECK enum status access__list_scalar(const struct scan_request *request, int condition,
+                                           const struct index_key *key, struct px **px_out);
 /* As plan__look_up_cost(). */
 bool access__look_up_cost(const struct scan_request *request, double *cost_out);
 

@@ -133,8 +133,13 @@ write_gin_search(struct explainer *e, const struct plan_node *node)
     struct text_list list = {0};
     for (unsigned i = 0; i < node->scan.search->count; i++) {
         const struct gin_condition *condition = &node->scan.search->conditions[i];
-        add_comparison(e, &list, index_key(e, node, condition->terms.column), condition->sign,
-                       explain__scalar(e, condition->operand, &none));
+        const struct explain_row row = {.rest = index_key(e, node, condition->terms.column)};
+        if (condition->is_list) {
+            add_text(e, &list, explain__scalar(e, condition->operand, &row));
+        } else {
+            add_comparison(e, &list, row.rest, condition->sign,
+                           explain__scalar(e, condition->operand, &none));
+        }
     }
     write_conditions(e, "Index Cond", &list);
 }

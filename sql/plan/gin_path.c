@@ -1,9 +1,10 @@
-/* gin_path.c: which conditions a GIN index answers, what that costs, and its operators.
+/* gin_path.c: which conditions an index of terms answers, what that costs, and its operators.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/implied.h"
 #include "sql/catalog/objects/statistics.h"
 #include "sql/func/operator_class.h"
 #include "sql/plan/access.h"
+#include "sql/types/cross_type.h"
 
 #define TERM_SELECTIVITY 0.005      /* of one term, where nothing is known */
 #define GUESSED_SELECTIVITY_MAX 0.2 /* of any of many terms */
@@ -36,8 +37,10 @@ match_class_operator(const struct operator_class *class, const char *sign,
     bool is_text = type_is_text(operand) && operand != TYPE_BPCHAR;
     for (unsigned i = 0; i < class->operator_count; i++) {
         const struct class_operator *op = &class->operators[i];
-        if (strcmp(sign, match->operand_side == 1 ? op->sign : op->commuted) == 0 &&
-            op->operand == (is_text ? TYPE_TEXT : type_model(operand))) {
+        if (op->search != NULL &&
+            strcmp(sign, match->operand_side == 1 ? op->sign : op->commuted) == 0 &&
+            (op->operand == (is_text ? TYPE_TEXT : type_model(operand)) ||
+             op->operand == operand->acts_as)) {
             match->condition.terms.test = TERM_SEARCHED;
             match->condition.terms.split = class->split;
             match->condition.terms.search = op->search;
@@ -61,8 +64,11 @@ is_key(const struct expr *expr, unsigned range_no, const struct index_key *key)
 static bool
 fits_key(const struct type *key, const struct type *operand)
 {
-    return key == operand || (type_is_integer(key) && type_is_integer(operand)) ||
-           (type_is_text(key) && key != TYPE_BPCHAR && operand == TYPE_TEXT);
+    const struct type *common = cross_type_common(key, operand);
+    return key == operand || common == TYPE_INT8 || common == TYPE_FLOAT8 ||
+           (type_is_text(key) && key != TYPE_BPCHAR && operand == TYPE_TEXT) ||
+           (type_compares_bytes(key) && type_compares_bytes(operand) &&
+            key->acts_as == operand->acts_as);
 }
 
 /* Fills in the operator for the conjunct, side and column that `match` names, if there is
@@ -101,13 +107,39 @@ match_operator(const struct scan_request *request, const struct index_keys *keys
     return false;
 }
 
+/* Is it "key IN (..)" or "key = ANY (..)" for a column whose term is its whole value? */
+static bool
+match_list(const struct scan_request *request, const struct index_keys *keys, unsigned no,
+           struct match *match_out)
+{
+    const struct expr *expr = request->conjuncts[no].expr;
+    for (unsigned column = 0; column < keys->index->storage.column_count; column++) {
+        const struct index_key *key = &keys->columns[column];
+        if (keys->index->storage.columns[column].terms != TERMS_VALUE ||
+            !key_match__list(request, expr, key)) {
+            continue;
+        }
+        const struct type *type = type_without_domain(expr->args[1]->type);
+        *match_out =
+            (struct match){.conjunct = no,
+                           .condition = {.terms = {column, TERMS_VALUE, TERM_EQUALS,
+                                                   .value_kind = key->type->column_kind},
+                                         .key_type = type_without_domain(key->type),
+                                         .is_list = true}};
+        return fits_key(match_out->condition.key_type,
+                        expr->kind == EXPR_ANY_ARRAY ? type_without_domain(type->element_type)
+                                                     : type);
+    }
+    return false;
+}
+
 static bool
 match_conjunct(const struct scan_request *request, const struct index_keys *keys, unsigned no,
                struct match *match_out)
 {
     const struct expr *expr = request->conjuncts[no].expr;
     if (expr->kind != EXPR_FUNC || expr->arg_count != 2) {
-        return false;
+        return match_list(request, keys, no, match_out);
     }
     for (unsigned column = 0; column < keys->index->storage.column_count; column++) {
         for (unsigned side = 0; side < 2; side++) {
@@ -190,7 +222,8 @@ estimate_match(const struct scan_request *request, const struct match *match, do
     struct column_value operand;
     struct term_query query = {0};
     if (match->condition.terms.kind == TERMS_VALUE) {
-        *cost += LOOK_UP_COST;
+        *cost +=
+            LOOK_UP_COST * (match->condition.is_list ? MAX(plan__list_length(expr), 1) : 1);
         return plan__selectivity(request->pl, expr);
     }
     if (!fold_operand(request->pl, expr->args[match->operand_side], &operand)) {
@@ -273,7 +306,12 @@ gin_path__plan(const struct scan_request *request, const struct index_keys *keys
                          &condition.recheck));
         fetch->filter = plan__and(pl, fetch->filter, condition.recheck);
         taken[matches[i].conjunct] = true;
-        if (condition.recheck->kind == EXPR_FUNC) { /* else it was folded */
+        if (condition.is_list) {
+            TRY(access__list_scalar(request, (int)matches[i].conjunct,
+                                    &keys->columns[condition.terms.column],
+                                    &condition.operand));
+            search->conditions[search->count++] = condition;
+        } else if (condition.recheck->kind == EXPR_FUNC) { /* else it was folded */
             condition.operand = condition.recheck->args[matches[i].operand_side];
             search->conditions[search->count++] = condition;
         }

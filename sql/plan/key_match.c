@@ -27,6 +27,21 @@ is_key(const struct scan_request *request, const struct expr *expr, const struct
     return plan__find_key(expr, request->range_no, key) != NULL;
 }
 
+/* As func_operator_name(). The built-in ~<~ and its kin order texts as "<" does. */
+static const char *
+comparison_of(const struct func *func)
+{
+    static const char *const of_patterns[][2] = {
+        {"~<~", "<"}, {"~<=~", "<="}, {"~>=~", ">="}, {"~>~", ">"}};
+    const char *sign = func_operator_sign(func);
+    for (size_t i = 0; sign != NULL && sign[0] == '~' && i < ARRAY_SIZE(of_patterns); i++) {
+        if (func->origin == NULL && strcmp(sign, of_patterns[i][0]) == 0) {
+            return of_patterns[i][1];
+        }
+    }
+    return func_operator_name(func);
+}
+
 /* "key sign value" */
 struct key_comparison {
     char sign; /* '=', '<' or '>'; 0: the condition is none */
@@ -39,7 +54,7 @@ read_comparison(const struct scan_request *request, const struct expr *expr,
                 const struct index_key *key)
 {
     bool is_binary = expr->kind == EXPR_FUNC && expr->arg_count == 2;
-    const char *name = is_binary ? func_operator_name(expr->op.func) : NULL;
+    const char *name = is_binary ? comparison_of(expr->op.func) : NULL;
     for (unsigned i = 0; name != NULL && i < 2; i++) {
         const struct expr *value = expr->args[1 - i];
         if (is_key(request, expr->args[i], key) && types_fit(key->type, value->type) &&

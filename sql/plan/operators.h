@@ -138,6 +138,7 @@ struct gin_search {
         const struct type *key_type;  /* without domains */
         const char *sign;             /* of the operator, with the key on its left */
         struct px *recheck, *operand; /* the whole condition; its side that is not the key */
+        bool is_list;                 /* `operand` is the whole of an IN or = ANY */
     } conditions[GIN_CONDITIONS_MAX];
     struct px *predicate; /* conditions that the WHERE of a partial index repeats; or NULL */
 };

@@ -45,43 +45,41 @@ option_unsupported(struct sql_context *cx, const struct ast_option *option,
 }
 
 /* ---- storage parameters ---- */
-enum parameter_type { PARAMETER_BOOL, PARAMETER_INT, PARAMETER_REAL };
 
 /* They only help PostgreSQL to lay out and vacuum a table, and change no answer: they are
  * checked, kept and shown. Only n_distinct has an effect: ANALYZE takes it. */
-static const struct parameter {
-    const char *name;
-    enum options_owner owner;
-    enum parameter_type type;
-    double min, max;
-} parameters[] = {
-    {"fillfactor", OPTIONS_OF_BTREE, PARAMETER_INT, 10, 100},
-    {"fillfactor", OPTIONS_OF_TABLE, PARAMETER_INT, 10, 100},
-    {"deduplicate_items", OPTIONS_OF_BTREE, PARAMETER_BOOL, 0, 0},
-    {"fastupdate", OPTIONS_OF_GIN, PARAMETER_BOOL, 0, 0},
-    {"gin_pending_list_limit", OPTIONS_OF_GIN, PARAMETER_INT, 64, INT32_MAX},
-    {"n_distinct", OPTIONS_OF_COLUMN, PARAMETER_REAL, -1, DBL_MAX},
-    {"n_distinct_inherited", OPTIONS_OF_COLUMN, PARAMETER_REAL, -1, DBL_MAX},
-    {"autovacuum_enabled", OPTIONS_OF_TABLE, PARAMETER_BOOL, 0, 0},
-    {"vacuum_truncate", OPTIONS_OF_TABLE, PARAMETER_BOOL, 0, 0},
-    {"autovacuum_analyze_scale_factor", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
-    {"autovacuum_analyze_threshold", OPTIONS_OF_TABLE, PARAMETER_INT, 0, INT32_MAX},
-    {"autovacuum_freeze_max_age", OPTIONS_OF_TABLE, PARAMETER_INT, 100000, 2000000000},
-    {"autovacuum_freeze_min_age", OPTIONS_OF_TABLE, PARAMETER_INT, 0, 1000000000},
-    {"autovacuum_freeze_table_age", OPTIONS_OF_TABLE, PARAMETER_INT, 0, 2000000000},
-    {"autovacuum_vacuum_cost_delay", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
-    {"autovacuum_vacuum_cost_limit", OPTIONS_OF_TABLE, PARAMETER_INT, 1, 10000},
-    {"autovacuum_vacuum_insert_scale_factor", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
-    {"autovacuum_vacuum_insert_threshold", OPTIONS_OF_TABLE, PARAMETER_INT, -1, INT32_MAX},
-    {"autovacuum_vacuum_scale_factor", OPTIONS_OF_TABLE, PARAMETER_REAL, 0, 100},
-    {"autovacuum_vacuum_threshold", OPTIONS_OF_TABLE, PARAMETER_INT, 0, INT32_MAX},
-    {"log_autovacuum_min_duration", OPTIONS_OF_TABLE, PARAMETER_INT, -1, INT32_MAX},
-    {"parallel_workers", OPTIONS_OF_TABLE, PARAMETER_INT, 0, 1024},
-    {"toast_tuple_target", OPTIONS_OF_TABLE, PARAMETER_INT, 128, 8160},
+static const struct storage_parameter of_columns[] = {
+    {"n_distinct", PARAMETER_REAL, -1, DBL_MAX, 0},
+    {"n_distinct_inherited", PARAMETER_REAL, -1, DBL_MAX, 0},
+};
+static const struct storage_parameter of_tables[] = {
+    {"fillfactor", PARAMETER_INT, 10, 100, 0},
+    {"autovacuum_enabled", PARAMETER_BOOL, 0, 0, 0},
+    {"vacuum_truncate", PARAMETER_BOOL, 0, 0, 0},
+    {"autovacuum_analyze_scale_factor", PARAMETER_REAL, 0, 100, 0},
+    {"autovacuum_analyze_threshold", PARAMETER_INT, 0, INT32_MAX, 0},
+    {"autovacuum_freeze_max_age", PARAMETER_INT, 100000, 2000000000, 0},
+    {"autovacuum_freeze_min_age", PARAMETER_INT, 0, 1000000000, 0},
+    {"autovacuum_freeze_table_age", PARAMETER_INT, 0, 2000000000, 0},
+    {"autovacuum_vacuum_cost_delay", PARAMETER_REAL, 0, 100, 0},
+    {"autovacuum_vacuum_cost_limit", PARAMETER_INT, 1, 10000, 0},
+    {"autovacuum_vacuum_insert_scale_factor", PARAMETER_REAL, 0, 100, 0},
+    {"autovacuum_vacuum_insert_threshold", PARAMETER_INT, -1, INT32_MAX, 0},
+    {"autovacuum_vacuum_scale_factor", PARAMETER_REAL, 0, 100, 0},
+    {"autovacuum_vacuum_threshold", PARAMETER_INT, 0, INT32_MAX, 0},
+    {"log_autovacuum_min_duration", PARAMETER_INT, -1, INT32_MAX, 0},
+    {"parallel_workers", PARAMETER_INT, 0, 1024, 0},
+    {"toast_tuple_target", PARAMETER_INT, 128, 8160, 0},
+};
+
+struct parameter_list {
+    const struct storage_parameter *items;
+    unsigned count;
 };
 
 static enum status
-check_parameter(struct sql_context *cx, const struct parameter *parameter, const char *text)
+check_parameter(struct sql_context *cx, const struct storage_parameter *parameter,
+                const char *text)
 {
     static const char *const types[] = {"boolean", "integer", "floating point"};
     char *end;
@@ -125,6 +123,25 @@ refuse_parameter(struct sql_context *cx, const struct ast_option *option, bool i
                                 "unrecognized parameter \"%s\"", option->name);
 }
 
+/* `name` is that of the option, without a prefix. */
+static enum status
+check_among(struct sql_context *cx, const struct ast_option *option, const char *name,
+            struct parameter_list list)
+{
+    for (unsigned i = 0; i < list.count; i++) {
+        struct storage_parameter one = list.items[i];
+        for (unsigned no = MIN(one.numbered, 1U); no <= one.numbered; no++) {
+            one.name =
+                no == 0 ? one.name : arena_printf(cx->arena, "%s%u", list.items[i].name, no);
+            if (strcmp(one.name, name) == 0) {
+                return check_parameter(cx, &one,
+                                       option->value == NULL ? "true" : option->value);
+            }
+        }
+    }
+    return refuse_parameter(cx, option, list.items != of_tables);
+}
+
 /* What follows "toast."; NULL: the option is the table's own. */
 static const char *
 toast_name(const struct ast_option *option)
@@ -135,11 +152,10 @@ toast_name(const struct ast_option *option)
 
 /* *kept_out false: OIDS = false, which says what is so. */
 static enum status
-check_option(struct sql_context *cx, const struct ast_option *option, enum options_owner owner,
-             bool *kept_out)
+check_option(struct sql_context *cx, const struct ast_option *option,
+             struct parameter_list list, bool *kept_out)
 {
-    const char *text = option->value == NULL ? "true" : option->value;
-    bool is_index = owner != OPTIONS_OF_TABLE;
+    bool is_index = list.items != of_tables;
     if (!is_index && strcmp(option->name, "oids") == 0) {
         bool has_oids = true;
         *kept_out = false;
@@ -150,13 +166,7 @@ check_option(struct sql_context *cx, const struct ast_option *option, enum optio
                                "tables declared WITH OIDS are not supported");
     }
     *kept_out = is_index || toast_name(option) == NULL; /* see toast_options() */
-    const char *name = *kept_out ? option->name : toast_name(option);
-    for (unsigned i = 0; i < ARRAY_SIZE(parameters); i++) {
-        if (parameters[i].owner == owner && strcmp(parameters[i].name, name) == 0) {
-            return check_parameter(cx, &parameters[i], text);
-        }
-    }
-    return refuse_parameter(cx, option, is_index);
+    return check_among(cx, option, *kept_out ? option->name : toast_name(option), list);
 }
 
 /* Appends to "{a=1,b=2}", or to NULL. */
@@ -184,19 +194,36 @@ keep_option(struct sql_context *cx, const struct ast_option_list *options, unsig
     return STATUS_OK;
 }
 
-enum status
-storage_options(struct sql_context *cx, const struct ast_option_list *options,
-                enum options_owner owner, const char **text_out)
+static enum status
+read_options(struct sql_context *cx, const struct ast_option_list *options,
+             struct parameter_list list, const char **text_out)
 {
     *text_out = NULL;
     for (unsigned i = 0; i < options->count; i++) {
         bool is_kept = true;
-        TRY(check_option(cx, &options->items[i], owner, &is_kept));
+        TRY(check_option(cx, &options->items[i], list, &is_kept));
         if (is_kept) {
             TRY(keep_option(cx, options, i, text_out));
         }
     }
     return STATUS_OK;
+}
+
+enum status
+storage_options(struct sql_context *cx, const struct ast_option_list *options,
+                enum options_owner owner, const char **text_out)
+{
+    const struct parameter_list table = {of_tables, ARRAY_SIZE(of_tables)},
+                                column = {of_columns, ARRAY_SIZE(of_columns)};
+    return read_options(cx, options, owner == OPTIONS_OF_TABLE ? table : column, text_out);
+}
+
+enum status
+index_options(struct sql_context *cx, const struct ast_option_list *options,
+              const struct index_method *method, const char **text_out)
+{
+    const struct parameter_list list = {method->parameters, method->parameter_count};
+    return read_options(cx, options, list, text_out);
 }
 
 /* A TOAST table has only the parameters of vacuum. PostgreSQL refuses the others, and one that
@@ -225,7 +252,8 @@ check_view_option(struct sql_context *cx, const struct ast_option *option)
     if (strcmp(option->name, "security_barrier") == 0 ||
         strcmp(option->name, "security_invoker") == 0) {
         return check_parameter(
-            cx, &(struct parameter){.name = option->name, .type = PARAMETER_BOOL}, text);
+            cx, &(struct storage_parameter){.name = option->name, .type = PARAMETER_BOOL},
+            text);
     }
     if (strcmp(option->name, "check_option") != 0) {
         return refuse_parameter(cx, option, true);

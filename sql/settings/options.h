@@ -21,17 +21,16 @@ MUST_CHECK enum status option_unsupported(struct sql_context *cx,
                                           const struct ast_option *option,
                                           const char *statement);
 
-enum options_owner { OPTIONS_OF_TABLE, OPTIONS_OF_BTREE, OPTIONS_OF_GIN, OPTIONS_OF_COLUMN };
-static inline enum options_owner
-options_of_index(enum index_method method)
-{
-    return method == METHOD_GIN ? OPTIONS_OF_GIN : OPTIONS_OF_BTREE;
-}
-/* Storage parameters of a table or index, as text for pg_class.reloptions: "{fillfactor=70}";
+enum options_owner { OPTIONS_OF_TABLE, OPTIONS_OF_COLUMN };
+/* Storage parameters of a table or column, as text for pg_class.reloptions: "{fillfactor=70}";
  * NULL: none. */
 MUST_CHECK enum status storage_options(struct sql_context *cx,
                                        const struct ast_option_list *options,
                                        enum options_owner owner, const char **text_out);
+/* The same of an index. */
+MUST_CHECK enum status index_options(struct sql_context *cx,
+                                     const struct ast_option_list *options,
+                                     const struct index_method *method, const char **text_out);
 #define TOAST_PREFIX "toast."
 /* Those of a table that begin with TOAST_PREFIX, without it, as the same kind of text.
  * storage_options() has checked them, and leaves them out of its own text. */

@@ -11,6 +11,8 @@ WAITING=(
         n, CASE WHEN n % 4 IN (3, 0) THEN 'BEFORE' ELSE 'AFTER' END, n - 1); END LOOP; END \$\$"
     "GRANT MAINTAIN ON t TO PUBLIC"
     "CREATE TYPE shell"
+    "CREATE TABLE hashed (a text); CREATE INDEX ON hashed USING hash (a)"
+    "CREATE TABLE tried (a text); CREATE INDEX ON tried USING spgist (a)"
     "CREATE DOMAIN bytewise AS text COLLATE \"C\""
     "CREATE VIEW v2 AS SELECT (r).f1 FROM (SELECT (SELECT ROW(1, 2)) AS r) x"
     "CREATE VIEW v7 AS WITH unused AS (SELECT timeofday()) SELECT 1"

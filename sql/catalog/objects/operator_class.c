@@ -5,12 +5,8 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/func.h"
+#include "sql/func/spgist_classes.h"
 #include "sql/types/collation.h"
-
-const struct access_method index_methods[METHOD_COUNT] = {
-    [METHOD_BTREE] = {403, "btree", 330},
-    [METHOD_GIN] = {2742, "gin", 333},
-};
 
 static const struct operator_class classes[] = {
 #define CLASS(oid, method, name, family, family_name, input, is_default, key, terms)           \
@@ -18,26 +14,86 @@ static const struct operator_class classes[] = {
      TYPE_##key, METHOD_##method, TERMS_##terms, is_default,  .extension = NULL},
 #include "sql/catalog/objects/operator_classes.def"
 #undef CLASS
+    {10018, 3794, "inet_ops", "network_ops", TYPE_INET, NULL, METHOD_SPGIST, TERMS_NETWORKS,
+     true, .split = spgist_split_inet, .operators = spgist_inet_operators,
+     .operator_count = ARRAY_SIZE(spgist_inet_operators)},
+    {10086, 4017, "text_ops", "text_ops", TYPE_TEXT, NULL, METHOD_SPGIST, TERMS_NONE, true,
+     .operators = spgist_text_operators, .operator_count = ARRAY_SIZE(spgist_text_operators)},
 };
 
+enum {
+#define CLASS(oid, ...) CLASS_##oid,
+#include "sql/catalog/objects/operator_classes.def"
+#undef CLASS
+    FIRST_WITH_CODE
+};
+
+/* PostgreSQL's other classes of these methods. */
+static const struct missing_class {
+    const struct index_method *method;
+    const char *name;
+    const struct type *default_for;
+} missing_classes[] = {
+    {METHOD_BTREE, "record_image_ops", NULL}, {METHOD_SPGIST, "box_ops", TYPE_BOX},
+    {METHOD_SPGIST, "kd_point_ops", NULL},    {METHOD_SPGIST, "quad_point_ops", TYPE_POINT},
+    {METHOD_SPGIST, "poly_ops", NULL},        {METHOD_SPGIST, "range_ops", TYPE_ANYRANGE}};
+
 enum status
-index_method_find(const char *name, enum index_method *method_out, struct diag *diag)
+index_method_list(struct sql_context *cx, const struct index_method ***list_out)
 {
-    static const char *const not_built[] = {"hash", "gist", "spgist", "brin"};
-    for (unsigned i = 0; i < METHOD_COUNT; i++) {
-        if (strcmp(name, index_methods[i].name) == 0) {
-            *method_out = (enum index_method)i;
-            return STATUS_OK;
+    unsigned count = 0, most = METHOD_COUNT;
+    while (extension_at(most - METHOD_COUNT) != NULL) {
+        most++;
+    }
+    const struct index_method **list = *list_out =
+        arena_array(cx->arena, const struct index_method *, most + 1);
+    for (; count < METHOD_COUNT; count++) {
+        list[count] = &index_methods[count];
+    }
+    const struct extension *code;
+    for (unsigned no = 0; (code = extension_at(no)) != NULL; no++) {
+        struct installed_extension *installed = NULL;
+        TRY(code->method == NULL ? STATUS_OK
+                                 : catalog_extension_by_name(cx, code->name, &installed));
+        if (installed != NULL) {
+            list[count++] = code->method;
         }
     }
-    for (unsigned i = 0; i < ARRAY_SIZE(not_built); i++) {
-        if (strcmp(name, not_built[i]) == 0) {
-            return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "access method \"%s\" is not supported", name);
-        }
+    list[count] = NULL;
+    return STATUS_OK;
+}
+
+enum status
+index_method_by_oid(struct sql_context *cx, uint32_t oid,
+                    const struct index_method **method_out)
+{
+    const struct index_method **one;
+    TRY(index_method_list(cx, &one));
+    while (*one != NULL && (*one)->oid != oid) {
+        one++;
     }
-    return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                     "access method \"%s\" does not exist", name);
+    *method_out = *one;
+    return STATUS_OK;
+}
+
+enum status
+index_method_find(struct sql_context *cx, const char *name,
+                  const struct index_method **method_out)
+{
+    const struct index_method **one;
+    TRY(index_method_list(cx, &one));
+    while (*one != NULL && strcmp((*one)->name, name) != 0) {
+        one++;
+    }
+    *method_out = *one;
+    if (*one != NULL) {
+        return STATUS_OK;
+    }
+    return strcmp(name, "gist") == 0 || strcmp(name, "brin") == 0
+               ? diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "access method \"%s\" is not supported", name)
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                           "access method \"%s\" does not exist", name);
 }
 
 const struct operator_class *
@@ -100,8 +156,8 @@ operator_class_by_oid(uint32_t oid)
 term_split_fn *
 operator_class_splitter(unsigned kind)
 {
-    const struct operator_class *class = class_at(ARRAY_SIZE(classes));
-    for (unsigned no = ARRAY_SIZE(classes) + 1; class != NULL && class->terms != kind; no++) {
+    const struct operator_class *class = class_at(FIRST_WITH_CODE);
+    for (unsigned no = FIRST_WITH_CODE + 1; class != NULL && class->terms != kind; no++) {
         class = class_at(no);
     }
     return class == NULL ? NULL : class->split;
@@ -144,30 +200,38 @@ input_for(const struct type *type)
     return own == NULL ? NULL : own->input;
 }
 
-/* A type may have a GIN class without having a B-tree class. */
-static bool
-accepts(const struct operator_class *class, const struct type *type)
+/* 0: the class does not accept the type. A type may have a class with terms without having a
+ * B-tree class, and the terms of text serve an extension's text, too. */
+static unsigned
+fitness(const struct operator_class *class, const struct type *type)
 {
-    return class->input == input_for(type) ||
-           (class->method == METHOD_GIN && class->input == type_without_domain(type)) ||
-           (class->method == METHOD_GIN && class->input == TYPE_TEXT && type_is_text(type) &&
-            type->extras != NULL);
+    const bool has_terms = class->terms != TERMS_NONE;
+    if (has_terms && class->input == type_without_domain(type)) {
+        return 3;
+    }
+    if (class->input == input_for(type)) {
+        return 2;
+    }
+    return has_terms && class->input == TYPE_TEXT && type_is_text(type) && type->extras != NULL;
 }
 
 const struct operator_class *
-operator_class_default(enum index_method method, const struct type *type)
+operator_class_default(const struct index_method *method, const struct type *type)
 {
-    const struct operator_class *class;
+    const struct operator_class *class, *best = NULL;
+    unsigned best_fitness = 0;
     for (unsigned no = 0; (class = class_at(no)) != NULL; no++) {
-        if (class->method == method && class->is_default && accepts(class, type)) {
-            return class;
+        if (class->method == method && class->is_default &&
+            fitness(class, type) > best_fitness) {
+            best = class;
+            best_fitness = fitness(class, type);
         }
     }
-    return NULL;
+    return best;
 }
 
 static const struct operator_class *
-class_named(enum index_method method, const char *name)
+class_named(const struct index_method *method, const char *name)
 {
     const struct operator_class *class;
     for (unsigned no = 0; (class = class_at(no)) != NULL; no++) {
@@ -179,24 +243,30 @@ class_named(enum index_method method, const char *name)
 }
 
 static enum status
-report_missing(enum index_method method, const char *name, const struct type *type,
+report_missing(const struct index_method *method, const char *name, const struct type *type,
                struct diag *diag)
 {
+    for (size_t i = 0; i < ARRAY_SIZE(missing_classes); i++) {
+        const struct missing_class *one = &missing_classes[i];
+        const struct type *input = input_for(type) != NULL ? input_for(type) : type->acts_as;
+        if (one->method == method &&
+            (name != NULL ? strcmp(name, one->name) == 0 : one->default_for == input)) {
+            return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "operator class \"%s\" of access method \"%s\" is not supported",
+                             one->name, method->name);
+        }
+    }
     if (name == NULL) {
         (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
                         "data type %s has no default operator class for access method \"%s\"",
-                        type->sql_name, index_methods[method].name);
+                        type->sql_name, method->name);
         diag_hint(diag, "You must specify an operator class for the index or define a "
                         "default operator class for the data type.");
         return STATUS_INVALID;
     }
-    if (method == METHOD_BTREE && strcmp(name, "record_image_ops") == 0) {
-        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "operator class \"%s\" is not supported", name);
-    }
     return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                      "operator class \"%s\" does not exist for access method \"%s\"", name,
-                     index_methods[method].name);
+                     method->name);
 }
 
 /* PostgreSQL also takes the class of another type with the same bytes, which has another
@@ -223,8 +293,9 @@ type_sorts_as_key(const struct type *type)
 }
 
 enum status
-operator_class_resolve(struct sql_context *cx, enum index_method method, const char *name,
-                       const struct type *type, const struct operator_class **class_out)
+operator_class_resolve(struct sql_context *cx, const struct index_method *method,
+                       const char *name, const struct type *type,
+                       const struct operator_class **class_out)
 {
     struct diag *diag = cx->diag;
     uint32_t schema = 0;
@@ -240,10 +311,10 @@ operator_class_resolve(struct sql_context *cx, enum index_method method, const c
     if (class == NULL || schema == 0) {
         return report_missing(method, name, type, diag);
     }
-    if (!accepts(class, type)) {
+    if (fitness(class, type) == 0) {
         return report_mismatch(class, type, diag);
     }
-    const struct type *key = operator_class_key_type(class, type);
+    const struct type *key = operator_class_key_type(class, type, false);
     return input_for(key) != NULL
                ? STATUS_OK
                : diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
@@ -280,8 +351,12 @@ index_collation_name(const struct table_def *table, const struct index_def *inde
 }
 
 const struct type *
-operator_class_key_type(const struct operator_class *class, const struct type *type)
+operator_class_key_type(const struct operator_class *class, const struct type *type,
+                        bool is_computed)
 {
+    if (class->method->key_type != NULL && (!is_computed || type == class->input)) {
+        return class->method->key_type;
+    }
     if (class->key_type == NULL) {
         return type;
     }
@@ -292,6 +367,9 @@ operator_class_key_type(const struct operator_class *class, const struct type *t
 const struct type *
 operator_class_value_type(const struct operator_class *class, const struct type *key_type)
 {
+    if (key_type == class->method->key_type) {
+        return class->input;
+    }
     if (class->key_type == NULL) {
         return key_type;
     }

@@ -8,20 +8,20 @@
 #include "sql/catalog/catalog.h"
 #include "sql/func/operator_class.h"
 
-struct access_method {
-    uint32_t oid;
-    const char *name;
-    uint32_t handler; /* a function of pg_proc */
-};
-extern const struct access_method index_methods[METHOD_COUNT];
+/* One that is built in, or of an extension that the database has. 42704, 0A000. */
+MUST_CHECK enum status index_method_find(struct sql_context *cx, const char *name,
+                                         const struct index_method **method_out);
+/* The same by its oid; NULL: there is none. */
+MUST_CHECK enum status index_method_by_oid(struct sql_context *cx, uint32_t oid,
+                                           const struct index_method **method_out);
+/* All of them, in cx->arena; the list ends with NULL. */
+MUST_CHECK enum status index_method_list(struct sql_context *cx,
+                                         const struct index_method ***list_out);
 
-MUST_CHECK enum status index_method_find(const char *name, enum index_method *method_out,
-                                         struct diag *diag);
-
-static inline enum index_method
+static inline const struct index_method *
 index_method_of(const struct index_def *index)
 {
-    return index_is_inverted(&index->storage) ? METHOD_GIN : METHOD_BTREE;
+    return index->classes[0] == NULL ? METHOD_BTREE : index->classes[0]->method;
 }
 
 /* The built-in ones. */
@@ -34,11 +34,12 @@ MUST_CHECK enum status operator_classes_of(struct sql_context *cx,
                                            unsigned *count_out);
 /* Both give NULL if there is none. */
 const struct operator_class *operator_class_by_oid(uint32_t oid);
-const struct operator_class *operator_class_default(enum index_method method,
+const struct operator_class *operator_class_default(const struct index_method *method,
                                                     const struct type *type);
 /* The class for an index column of `type`; `name` NULL: the default one. 42704, 42804,
  * 42883. */
-MUST_CHECK enum status operator_class_resolve(struct sql_context *cx, enum index_method method,
+MUST_CHECK enum status operator_class_resolve(struct sql_context *cx,
+                                              const struct index_method *method,
                                               const char *name, const struct type *type,
                                               const struct operator_class **class_out);
 /* For key_program_ops. */
@@ -61,9 +62,10 @@ uint32_t index_usual_collation(const struct table_def *table, uint16_t column_no
 const char *index_collation_name(const struct table_def *table, const struct index_def *index,
                                  unsigned no);
 
-/* The type that pg_attribute has for an index column over values of `type`, and the reverse. */
+/* The type that pg_attribute has for an index column over values of `type`, and the reverse.
+ * If the key `is_computed`, the catalog has no other record of the type of its values. */
 const struct type *operator_class_key_type(const struct operator_class *class,
-                                           const struct type *type);
+                                           const struct type *type, bool is_computed);
 const struct type *operator_class_value_type(const struct operator_class *class,
                                              const struct type *key_type);
 /* False if B-tree keys of the type would have another order than its values. */

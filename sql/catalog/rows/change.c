@@ -65,10 +65,9 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
         TRY(catalog__new_acl(cx, c->kind == RELATION_SEQUENCE ? ACL_SEQUENCE : ACL_RELATION,
                              c->schema, &v[COL_PG_CLASS_RELACL]));
     }
-    v[COL_PG_CLASS_RELAM] =
-        value_oid(c->kind == RELATION_TABLE   ? 2u
-                  : c->kind == RELATION_INDEX ? index_methods[METHOD_BTREE].oid
-                                              : 0u);
+    v[COL_PG_CLASS_RELAM] = value_oid(c->kind == RELATION_TABLE   ? 2u
+                                      : c->kind == RELATION_INDEX ? METHOD_BTREE->oid
+                                                                  : 0u);
     v[COL_PG_CLASS_RELFILENODE] = value_oid(c->kind == RELATION_VIEW ? 0 : c->id);
     v[COL_PG_CLASS_RELTUPLES].f32 = c->kind == RELATION_INDEX ? 0 : -1;
     v[COL_PG_CLASS_RELPAGES] = value_i32(c->kind == RELATION_INDEX);
@@ -368,8 +367,8 @@ resolve_classes(struct sql_context *cx, const struct table_def *table,
 {
     for (unsigned i = 0; i < definition->column_count; i++) {
         const struct type *type = new_key_type(table, index, &definition->columns[i], i);
-        TRY(operator_class_resolve(cx, index->method, index->class_names[i], type,
-                                   &classes_out[i]));
+        TRY(operator_class_resolve(cx, index->method != NULL ? index->method : METHOD_BTREE,
+                                   index->class_names[i], type, &classes_out[i]));
     }
     return STATUS_OK;
 }
@@ -579,8 +578,11 @@ add_index_attributes(struct sql_context *cx, const struct table_def *table, uint
             copy = (struct new_column){
                 .name = column->name, .type = column->type, .typmod = column->typmod};
         }
-        if (i < count && classes[i]->key_type != NULL) {
-            copy.type = operator_class_key_type(classes[i], copy.type);
+        const struct type *key =
+            i < count ? operator_class_key_type(classes[i], copy.type, no == COLUMN_COMPUTED)
+                      : copy.type;
+        if (key != copy.type || (i < count && classes[i]->key_type != NULL)) {
+            copy.type = key;
             copy.typmod = -1;
         }
         TRY(catalog__add_attribute_row(cx, id, i + 1, &copy));
@@ -634,10 +636,10 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
     struct value key = value_oid(table->id.v);
     bool has_index = true;
     TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_has_index, &has_index));
-    if (index->method != METHOD_BTREE) {
+    if (index->method != NULL && index->method != METHOD_BTREE) {
         key = value_oid(id);
         TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELAM,
-                               value_oid(index_methods[index->method].oid)));
+                               value_oid(index->method->oid)));
     }
     TRY(catalog__note_tablespace(cx, definition.index, index->tablespace));
     *id_out = definition.index;

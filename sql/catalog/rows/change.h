@@ -340,10 +340,10 @@ struct new_index {
     enum constraint_kind constraint; /* PRIMARY, UNIQUE: a pg_constraint row of the same name */
     unsigned column_count;
     struct index_column columns[INDEX_COLUMNS_MAX]; /* kinds are filled in */
-    enum index_method method;
-    const char *class_names[INDEX_COLUMNS_MAX]; /* NULL: the default operator class */
-    uint32_t collations[INDEX_COLUMNS_MAX];     /* 0: that of the column */
-    const struct index_program *program;        /* what it computes; NULL: nothing */
+    const struct index_method *method;              /* NULL: METHOD_BTREE */
+    const char *class_names[INDEX_COLUMNS_MAX];     /* NULL: the default operator class */
+    uint32_t collations[INDEX_COLUMNS_MAX];         /* 0: that of the column */
+    const struct index_program *program;            /* what it computes; NULL: nothing */
     unsigned include_count;
     uint16_t includes[INDEX_COLUMNS_MAX];
 };

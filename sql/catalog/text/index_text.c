@@ -95,7 +95,7 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
     catalog_quote_identifier(table->schema_name, out);
     buf_append_text(out, ".");
     catalog_quote_identifier(table->name, out);
-    buf_printf(out, " USING %s (", index_methods[index_method_of(index)].name);
+    buf_printf(out, " USING %s (", index_method_of(index)->name);
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
         TRY(catalog_index_column(cx, table, index, i, pretty, out));

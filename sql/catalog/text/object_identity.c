@@ -458,7 +458,7 @@ identify_operator_class(struct sql_context *cx, struct object_address at,
         return STATUS_OK;
     }
     const char *name = at.class_id == CLASS_OPERATOR_FAMILY ? class->family_name : class->name;
-    const char *method = index_methods[class->method].name;
+    const char *method = class->method->name;
     TRY(operator_class_schema(cx, class, &schema));
     TRY(operator_class_is_visible(cx, class, &is_visible));
     TRY(set_schema(cx, schema, out));
@@ -472,6 +472,20 @@ identify_operator_class(struct sql_context *cx, struct object_address at,
 }
 
 /* ---- objects outside schemas ---- */
+
+static enum status
+identify_method(struct sql_context *cx, struct object_address at, struct object_identity *out)
+{
+    const struct index_method *method;
+    TRY(index_method_by_oid(cx, at.id, &method));
+    if (method != NULL) {
+        out->name = method->name;
+        add_name(cx, &out->names, method->name);
+        out->identity = quoted(cx, method->name);
+        out->description = arena_printf(cx->arena, "%s %s", out->type, method->name);
+    }
+    return STATUS_OK;
+}
 
 static enum status
 role_name(struct sql_context *cx, uint32_t id, const char **name_out)
@@ -563,6 +577,7 @@ static const struct object_class_entry {
     {CLASS_CAST, 0, "cast", identify_cast},
     {CLASS_OPERATOR_CLASS, 0, "operator class", identify_operator_class},
     {CLASS_OPERATOR_FAMILY, 0, "operator family", identify_operator_class},
+    {CLASS_ACCESS_METHOD, 0, "access method", identify_method},
     {CLASS_CONSTRAINT, 0, "constraint", identify_constraint},
     {CLASS_DEFAULT, 0, "default value", identify_default},
     {CLASS_RULE, 0, "rule", identify_rule},

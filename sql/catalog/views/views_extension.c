@@ -10,6 +10,7 @@
 #include "sql/catalog/views/views.h"
 #include "sql/extensions/extension.h"
 
+#define PG_AM_OID 2601U
 #define PG_LANGUAGE_OID 2612U
 #define PG_OPCLASS_OID 2616U
 #define PG_OPFAMILY_OID 2753U
@@ -111,6 +112,9 @@ add_members(struct sql_context *cx, struct view_rows *rows,
                             : one->kind == ROUTINE_OPERATOR ? COMMENT_ON_OPERATOR
                                                             : COMMENT_ON_FUNCTION;
         add_dependency(rows, (struct address){class_id, of->members[i]}, 'e', self);
+    }
+    if (code != NULL && code->method != NULL) {
+        add_dependency(rows, (struct address){PG_AM_OID, code->method->oid}, 'e', self);
     }
     for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
         const struct operator_class *class = &code->classes[i];

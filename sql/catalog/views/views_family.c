@@ -1,7 +1,8 @@
 /* views_family.c: the rows of pg_amop and pg_amproc.
  *
- * A B-tree family has the comparisons that exist between the input types of its classes. The
- * operators of a GIN class follow from its kind of terms, or are listed by its extension.
+ * A B-tree family has the comparisons that exist between the input types of its classes, and a
+ * family for equality has those "=". The operators of another class follow from its kind of
+ * terms, or are listed by it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/extension.h"
@@ -62,7 +63,7 @@ add_operator(struct family_rows *out, const struct operator_class *class, int st
     v[COL_PG_AMOP_AMOPSTRATEGY] = value_i16(strategy);
     v[COL_PG_AMOP_AMOPPURPOSE] = value_char('s');
     v[COL_PG_AMOP_AMOPOPR] = value_oid(oid);
-    v[COL_PG_AMOP_AMOPMETHOD] = value_oid(index_methods[class->method].oid);
+    v[COL_PG_AMOP_AMOPMETHOD] = value_oid(class->method->oid);
     v[COL_PG_AMOP_AMOPSORTFAMILY] = value_oid(0);
 }
 
@@ -72,6 +73,10 @@ add_comparisons(struct family_rows *out, const struct operator_class *class,
 {
     static const char *const signs[][5] = {{"<", "<=", "=", ">=", ">"},
                                            {"~<~", "~<=~", "=", "~>=~", "~>~"}};
+    if (class->method->has_only_equality) {
+        add_operator(out, class, 1, "=", right);
+        return;
+    }
     const bool is_of_patterns = strstr(class->family_name, "_pattern_ops") != NULL;
     const char *const *own =
         class->comparisons != NULL ? class->comparisons : signs[is_of_patterns];
@@ -81,7 +86,7 @@ add_comparisons(struct family_rows *out, const struct operator_class *class,
 }
 
 static void
-add_gin_operators(struct family_rows *out, const struct operator_class *class)
+add_own_operators(struct family_rows *out, const struct operator_class *class)
 {
     static const struct gin_strategy {
         enum term_kind kind;
@@ -124,8 +129,9 @@ static void
 add_classes(struct family_rows *out, const struct operator_class *classes, unsigned count)
 {
     for (unsigned i = 0; i < count; i++) {
-        if (classes[i].method == METHOD_GIN) {
-            add_gin_operators(out, &classes[i]);
+        if (!index_method_has(classes[i].method, METHOD_CAN_ORDER) &&
+            !classes[i].method->has_only_equality) {
+            add_own_operators(out, &classes[i]);
             continue;
         }
         for (unsigned k = 0; k < count && !repeats_input(classes, i); k++) {

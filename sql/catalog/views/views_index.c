@@ -6,7 +6,7 @@
 #include "sql/catalog/views/views.h"
 
 static void
-add_method(struct view_rows *rows, const struct access_method *method, char type)
+add_method(struct view_rows *rows, const struct index_method *method, char type)
 {
     struct value *v = view_rows_add(rows);
     v[COL_PG_AM_OID] = value_oid(method->oid);
@@ -21,20 +21,23 @@ view_access_methods(const struct table_def *table, struct sql_context *cx,
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    add_method(&rows, &(struct access_method){2, "heap", 3}, 't');
-    for (unsigned i = 0; i < METHOD_COUNT; i++) {
-        add_method(&rows, &index_methods[i], 'i');
+    add_method(&rows, &(struct index_method){.oid = 2, .name = "heap", .handler = 3}, 't');
+    const struct index_method **one;
+    TRY(index_method_list(cx, &one));
+    for (; *one != NULL; one++) {
+        add_method(&rows, *one, 'i');
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
 /* Classes and families begin with the same columns. */
 static struct value *
-add_named(struct view_rows *rows, uint32_t oid, const char *name, enum index_method method)
+add_named(struct view_rows *rows, uint32_t oid, const char *name,
+          const struct index_method *method)
 {
     struct value *v = view_rows_add(rows);
     v[COL_PG_OPCLASS_OID] = value_oid(oid);
-    v[COL_PG_OPCLASS_OPCMETHOD] = value_oid(index_methods[method].oid);
+    v[COL_PG_OPCLASS_OPCMETHOD] = value_oid(method->oid);
     v[COL_PG_OPCLASS_OPCNAME] = value_text(name);
     v[COL_PG_OPCLASS_OPCNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
     v[COL_PG_OPCLASS_OPCOWNER] = value_oid(OWNER_OID);

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/operator_class.h"
+#include "sql/catalog/text/object_identity.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/func/value_text.h"
 #include "sql/session/session.h"
@@ -35,12 +36,13 @@ add_class_users(void *arg, struct sql_context *cx, const struct table_def *table
                 strcmp(class->extension, of->extension) != 0) {
                 continue;
             }
-            const struct dependent one = {
-                .text = dependents__index_name(cx, table, index),
-                .needs = arena_printf(cx->arena, "operator class %s for access method %s",
-                                      class->name, index_methods[class->method].name),
-                .table = table->id,
-                .index = index->id};
+            struct object_identity needed;
+            TRY(catalog_identify(
+                cx, (struct object_address){CLASS_OPERATOR_CLASS, class->oid, 0}, &needed));
+            const struct dependent one = {.text = dependents__index_name(cx, table, index),
+                                          .needs = needed.description,
+                                          .table = table->id,
+                                          .index = index->id};
             dependents__add(of->d, &one);
             break;
         }

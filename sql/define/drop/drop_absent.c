@@ -40,14 +40,15 @@ securable_exists(struct sql_context *cx, enum acl_kind kind, const char *name, b
     return STATUS_OK;
 }
 
-static bool
-is_access_method(const char *name)
+static enum status
+method_exists(struct sql_context *cx, const char *name, bool *exists_out)
 {
-    bool found = strcmp(name, "heap") == 0;
-    for (unsigned i = 0; i < METHOD_COUNT; i++) {
-        found |= strcmp(index_methods[i].name, name) == 0;
+    const struct index_method **one;
+    TRY(index_method_list(cx, &one));
+    for (*exists_out = strcmp(name, "heap") == 0; *one != NULL; one++) {
+        *exists_out |= strcmp((*one)->name, name) == 0;
     }
-    return found;
+    return STATUS_OK;
 }
 
 /* *exists_out: there is one, which came with the cluster and cannot be dropped. */
@@ -66,8 +67,7 @@ other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
     case AST_DROP_LANGUAGE:
         return securable_exists(cx, ACL_LANGUAGE, name->name, exists_out);
     case AST_DROP_METHOD:
-        *exists_out = is_access_method(name->name);
-        return STATUS_OK;
+        return method_exists(cx, name->name, exists_out);
     case AST_DROP_RELATION:
         TRY(catalog_find_table(cx, name->schema, name->name, &table));
         *exists_out = table != NULL;
@@ -194,9 +194,9 @@ find_of_method(struct sql_context *cx, const struct ast_drop_kind *kind,
                const struct ast_relation *name, const char *method_name,
                const char **notice_out)
 {
-    enum index_method method = METHOD_COUNT;
-    enum status status = index_method_find(method_name, &method, cx->diag);
-    if (status == STATUS_NOT_FOUND) {
+    const struct index_method *method = NULL;
+    enum status status = index_method_find(cx, method_name, &method);
+    if (status != STATUS_OK && status != STATUS_UNSUPPORTED) {
         return status;
     }
     diag_clear(cx->diag);
@@ -222,7 +222,7 @@ find_object(struct sql_context *cx, const struct ast_drop *statement, unsigned n
     const struct ast_drop_kind *kind = statement->other;
     const struct ast_relation *name = &statement->names.items[no];
     const char *detail = statement->details[no], *what;
-    bool exists;
+    bool exists = false;
     TRY(find_schema(cx, name->schema, notice_out));
     if (*notice_out != NULL) {
         return STATUS_OK;

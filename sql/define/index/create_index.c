@@ -30,25 +30,47 @@ struct index_maker {
     unsigned name_count;
 };
 
-/* Only B-trees have an order, unique keys and included columns. */
-static enum status
-check_method(struct sql_context *cx, const struct ast_create_index *statement,
-             enum index_method method)
+/* What the statement asks for and the method cannot do; NULL: nothing. */
+static const char *
+lacking_ability(const struct ast_create_index *statement, const struct index_method *method)
 {
-    const char *what = statement->unique              ? "unique indexes"
-                       : statement->include.count > 0 ? "included columns"
-                                                      : NULL;
-    for (unsigned i = 0; what == NULL && i < statement->column_count; i++) {
-        what = statement->columns[i].order_given   ? "ASC/DESC options"
-               : statement->columns[i].nulls_given ? "NULLS FIRST/LAST options"
-                                                   : NULL;
+    if (statement->unique && !index_method_has(method, METHOD_CAN_UNIQUE)) {
+        return "unique indexes";
     }
-    if (method == METHOD_BTREE || what == NULL) {
-        return STATUS_OK;
+    if (statement->include.count > 0 && !index_method_has(method, METHOD_CAN_INCLUDE)) {
+        return "included columns";
     }
-    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "access method \"%s\" does not support %s", index_methods[method].name,
-                     what);
+    if (statement->column_count > 1 && !index_method_has(method, METHOD_CAN_MULTI_COLUMN)) {
+        return "multicolumn indexes";
+    }
+    for (unsigned i = 0; i < statement->column_count; i++) {
+        const struct ast_index_column *column = &statement->columns[i];
+        if ((column->order_given || column->nulls_given) &&
+            !index_method_has(method, METHOD_CAN_ORDER)) {
+            return column->order_given ? "ASC/DESC options" : "NULLS FIRST/LAST options";
+        }
+    }
+    return NULL;
+}
+
+static enum status
+choose_method(struct sql_context *cx, const struct ast_create_index *statement,
+              const struct index_method **method_out)
+{
+    *method_out = METHOD_BTREE;
+    TRY(statement->method == NULL ? STATUS_OK
+                                  : index_method_find(cx, statement->method, method_out));
+    const struct index_method *method = *method_out;
+    const char *what = lacking_ability(statement, method);
+    if (what != NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "access method \"%s\" does not support %s", method->name, what);
+    }
+    return method->since == 0
+               ? STATUS_OK
+               : catalog_require_release(
+                     cx, method->since,
+                     arena_printf(cx->arena, "access method \"%s\"", method->name));
 }
 
 /* A column's second time counts: "a_a1". */
@@ -159,7 +181,7 @@ use_member_class(struct index_maker *m, const struct ast_index_column *ast,
                          "operator class \"%s%s%s\" does not exist for access method \"%s\"",
                          ast->class_schema != NULL ? ast->class_schema : "",
                          ast->class_schema != NULL ? "." : "", class->name,
-                         index_methods[class->method].name);
+                         class->method->name);
     }
     return ddl_lock_object(m->session, installed->id, TABLE_LOCK_ACCESS_SHARE);
 }
@@ -334,12 +356,8 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
                                   .nulls_not_distinct =
                                       statement->unique && statement->nulls_not_distinct,
                                   .column_count = statement->column_count};
-    if (statement->method != NULL) {
-        TRY(index_method_find(statement->method, &m->index.method, cx->diag));
-    }
-    TRY(check_method(cx, statement, m->index.method));
-    TRY(storage_options(cx, &statement->options, options_of_index(m->index.method),
-                        &m->index.options));
+    TRY(choose_method(cx, statement, &m->index.method));
+    TRY(index_options(cx, &statement->options, m->index.method, &m->index.options));
     TRY(ddl__check_key_size(cx, statement->column_count + statement->include.count));
     TRY(lock_table(session, statement, job != NULL, &m->table));
     TRY(ddl__choose_tablespace(session, statement->tablespace, m->table->schema,

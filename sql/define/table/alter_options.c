@@ -115,10 +115,8 @@ ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relat
         const struct table_def *table;
         const struct index_def *index;
         TRY(catalog_index_by_id(cx, relation.v, &table, &index));
-        TRY(storage_options(cx, &all,
-                            index == NULL ? OPTIONS_OF_TABLE
-                                          : options_of_index(index_method_of(index)),
-                            &text));
+        TRY(index == NULL ? storage_options(cx, &all, OPTIONS_OF_TABLE, &text)
+                          : index_options(cx, &all, index_method_of(index), &text));
     }
     TRY(catalog_set_options(cx, relation, text));
     return kind == RELATION_TABLE || kind == RELATION_MATERIALIZED

@@ -112,7 +112,7 @@ ddl__find_cluster_index(struct sql_context *cx, const struct table_def *table, c
 {
     TRY(find_index(cx, table, name, index_out));
     const struct index_def *index = *index_out;
-    if (index_method_of(index) != METHOD_BTREE) {
+    if (!index_method_has(index_method_of(index), METHOD_CAN_ORDER)) {
         return diag_fail(
             cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
             "cannot cluster on index \"%s\" because access method does not support clustering",

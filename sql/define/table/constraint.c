@@ -345,7 +345,7 @@ add_key(struct sql_session *session, struct object_id table_id,
     TRY(catalog_table_by_id(cx, table_id, &table));
     bool primary = constraint->kind == AST_CONSTRAINT_PRIMARY;
     const char *options;
-    TRY(storage_options(cx, &constraint->options, OPTIONS_OF_BTREE, &options));
+    TRY(index_options(cx, &constraint->options, METHOD_BTREE, &options));
     for (unsigned i = 0; primary && i < table->index_count; i++) {
         if (table->indexes[i].constraint == CONSTRAINT_PRIMARY) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,

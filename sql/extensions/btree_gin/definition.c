@@ -8,7 +8,6 @@
         .input = TYPE_##type, .method = METHOD_GIN, .terms = TERMS_VALUE, .is_default = true,  \
         .extension = "btree_gin"                                                               \
     }
-/* The first that accepts a type is its default, so varchar and cidr precede text and inet. */
 static const struct operator_class classes[] = {
     CLASS(15030, "varchar_ops", VARCHAR),
     CLASS(15031, "cidr_ops", CIDR),

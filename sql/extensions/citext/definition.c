@@ -8,6 +8,7 @@
 
 #define DEFAULT_CLASS 15000U
 #define PATTERN_CLASS 15001U
+#define HASH_CLASS 15002U
 
 /* ---- the type ---- */
 
@@ -240,14 +241,14 @@ static const struct extension_function functions[] = {
                    TYPE_TEXT, CITEXT, CITEXT, TYPE_TEXT)},
 };
 
-#define CLASS(oid, name, is_default)                                                           \
+#define CLASS(oid, name, method, terms, is_default)                                            \
     {                                                                                          \
-        oid, oid, name, name, CITEXT, NULL, METHOD_BTREE, TERMS_NONE, is_default,              \
-            .extension = "citext"                                                              \
+        oid, oid, name, name, CITEXT, NULL, method, terms, is_default, .extension = "citext"   \
     }
 static const struct operator_class classes[] = {
-    CLASS(DEFAULT_CLASS, "citext_ops", true),
-    CLASS(PATTERN_CLASS, "citext_pattern_ops", false)};
+    CLASS(DEFAULT_CLASS, "citext_ops", METHOD_BTREE, TERMS_NONE, true),
+    CLASS(PATTERN_CLASS, "citext_pattern_ops", METHOD_BTREE, TERMS_NONE, false),
+    CLASS(HASH_CLASS, "citext_ops", METHOD_HASH, TERMS_VALUE, true)};
 
 const struct extension extension_citext = {
     .name = "citext",

@@ -10,6 +10,7 @@
 
 #define BTREE_CLASS 15020U
 #define GIN_CLASS 15021U
+#define HASH_CLASS 15022U
 #define TERMS_PAIRS (TERMS_SPLIT_FIRST + 1)
 
 static const struct type_extras extras;
@@ -505,6 +506,7 @@ static const char *const comparisons[] = {"#<#", "#<=#", "=", "#>=#", "#>#"};
     .method = (kind), .is_default = true, .extension = "hstore"
 static const struct operator_class classes[] = {
     {CLASS(BTREE_CLASS, "btree_hstore_ops", METHOD_BTREE), .comparisons = comparisons},
+    {CLASS(HASH_CLASS, "hash_hstore_ops", METHOD_HASH), .terms = TERMS_VALUE},
     {CLASS(GIN_CLASS, "gin_hstore_ops", METHOD_GIN), .terms = TERMS_PAIRS, .split = split,
      .operators = operators, .operator_count = ARRAY_SIZE(operators)},
 };

@@ -4,6 +4,7 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
+#include "sql/func/index_method.h"
 #include "sql/func/set_func.h"
 #include "sql/types/identifier.h"
 
@@ -88,20 +89,27 @@ find_traits(struct func_call *call, uint32_t oid, int column, struct index_trait
                : hooks->index_traits(call->cx, oid, column, out);
 }
 
+static bool
+has(const struct index_method *method, enum method_property property)
+{
+    return method != NULL && index_method_has(method, property);
+}
+
 DEFINE_ROWS(index_column_has_property, 3)
 {
     struct index_traits is;
     TRY(find_traits(call, v[0].u32, v[1].i32, &is));
+    const bool is_ordered = has(is.method, METHOD_CAN_ORDER);
     const struct property list[] = {
-        {"asc", is.is_ordered && !is.descending, !is.is_key},
-        {"desc", is.is_ordered && is.descending, !is.is_key},
-        {"nulls_first", is.is_ordered && is.nulls_first, !is.is_key},
-        {"nulls_last", is.is_ordered && !is.nulls_first, !is.is_key},
-        {"orderable", is.is_ordered && is.is_key, false},
+        {"asc", is_ordered && !is.descending, !is.is_key},
+        {"desc", is_ordered && is.descending, !is.is_key},
+        {"nulls_first", is_ordered && is.nulls_first, !is.is_key},
+        {"nulls_last", is_ordered && !is.nulls_first, !is.is_key},
+        {"orderable", is_ordered && is.is_key, false},
         {"distance_orderable", false, false},
-        {"returnable", is.is_ordered, false},
-        {"search_array", is.is_ordered, !is.is_key},
-        {"search_nulls", is.is_ordered, !is.is_key}};
+        {"returnable", has(is.method, METHOD_RETURNS_KEYS), false},
+        {"search_array", has(is.method, METHOD_SEARCHES_ARRAYS), !is.is_key},
+        {"search_nulls", has(is.method, METHOD_SEARCHES_NULLS), !is.is_key}};
     answer(v[2].bytes, list, is.has_column ? ARRAY_SIZE(list) : 0, out);
     return STATUS_OK;
 }
@@ -110,25 +118,29 @@ DEFINE_ROWS(index_has_property, 2)
 {
     struct index_traits is;
     TRY(find_traits(call, v[0].u32, 0, &is));
-    const struct property list[] = {{"clusterable", is.is_ordered, false},
-                                    {"index_scan", is.is_ordered, false},
-                                    {"bitmap_scan", true, false},
-                                    {"backward_scan", is.is_ordered, false}};
-    answer(v[1].bytes, list, is.is_index ? ARRAY_SIZE(list) : 0, out);
+    const struct property list[] = {
+        {"clusterable", has(is.method, METHOD_CAN_ORDER), false},
+        {"index_scan", has(is.method, METHOD_INDEX_SCAN), false},
+        {"bitmap_scan", true, false},
+        {"backward_scan", has(is.method, METHOD_BACKWARD_SCAN), false}};
+    answer(v[1].bytes, list, is.method != NULL ? ARRAY_SIZE(list) : 0, out);
     return STATUS_OK;
 }
 
 DEFINE_ROWS(index_method_has_property, 2)
 {
-    enum { BTREE_OID = 403, GIN_OID = 2742 };
-    UNUSED(call);
-    bool is_btree = v[0].u32 == BTREE_OID;
-    const struct property list[] = {{"can_order", is_btree, false},
-                                    {"can_unique", is_btree, false},
-                                    {"can_multi_col", true, false},
-                                    {"can_exclude", is_btree, false},
-                                    {"can_include", is_btree, false}};
-    answer(v[1].bytes, list, is_btree || v[0].u32 == GIN_OID ? ARRAY_SIZE(list) : 0, out);
+    const struct func_catalog_hooks *hooks = call->cx->catalog_hooks;
+    const struct index_method *method = NULL;
+    TRY(hooks == NULL || hooks->index_method == NULL
+            ? func__unsupported(call, "a property of an index method")
+            : hooks->index_method(call->cx, v[0].u32, &method));
+    const struct property list[] = {
+        {"can_order", has(method, METHOD_CAN_ORDER), false},
+        {"can_unique", has(method, METHOD_CAN_UNIQUE), false},
+        {"can_multi_col", has(method, METHOD_CAN_MULTI_COLUMN), false},
+        {"can_exclude", has(method, METHOD_CAN_EXCLUDE), false},
+        {"can_include", has(method, METHOD_CAN_INCLUDE), false}};
+    answer(v[1].bytes, list, method != NULL ? ARRAY_SIZE(list) : 0, out);
     return STATUS_OK;
 }
 
