@@ -228,20 +228,42 @@ write_header(uint8_t *at, const struct version *version)
 }
 
 /* A line nobody uses: a freed one, or one more. */
+/* The rows that one transaction inserts stay in their order, also if vacuum frees an earlier
+ * line meanwhile: applications and their tests rely on it. That may take a new line. */
 static unsigned
-take_line(uint8_t *page)
+first_line_for(const uint8_t *page, uint32_t page_size, const struct version *version)
+{
+    const unsigned count = heap_page_line_count(page);
+    const uint32_t last = data_begin(page, page_size);
+    const size_t need = VERSION_HEADER_BYTES + version->tuple.size;
+    if (get_u16(page + AT_FREE_LINES) == 0 || last == page_size ||
+        !version_at_none(version->prev) || get_u32(page + last + V_PREV_PAGE) != PAGE_NO_NONE ||
+        (get_u64(page + last + V_XMIN) & XID_MASK) != version->xmin ||
+        count >= heap_page_rows_max(page_size) ||
+        last < HEAP_LINES_AT + (size_t)(count + 1) * LINE_BYTES + need) {
+        return 0;
+    }
+    for (unsigned line = 0; line < count; line++) {
+        if (get_u16(line_at(page, line)) == last) {
+            return line + 1;
+        }
+    }
+    return 0;
+}
+
+/* The first free line from `first` on, or a new one. */
+static unsigned
+take_line(uint8_t *page, unsigned first)
 {
     unsigned count = heap_page_line_count(page);
     unsigned free_count = get_u16(page + AT_FREE_LINES);
-    if (free_count > 0) {
-        for (unsigned line = 0; line < count; line++) {
-            if (get_u16(line_at(page, line)) == 0) {
-                put_u16(page + AT_FREE_LINES, (uint16_t)(free_count - 1));
-                return line;
-            }
+    for (unsigned line = first; free_count > 0 && line < count; line++) {
+        if (get_u16(line_at(page, line)) == 0) {
+            put_u16(page + AT_FREE_LINES, (uint16_t)(free_count - 1));
+            return line;
         }
-        ASSERT(false);
     }
+    ASSERT(free_count == 0 || first > 0);
     put_u16(page + AT_LINE_COUNT, (uint16_t)(count + 1));
     return count;
 }
@@ -264,7 +286,7 @@ unsigned
 heap_page_add(uint8_t *page, uint32_t page_size, const struct version *version)
 {
     ASSERT(heap_page_room(page, page_size) >= version->tuple.size);
-    unsigned line = take_line(page);
+    unsigned line = take_line(page, first_line_for(page, page_size, version));
     place(page, page_size, line, version);
     return line;
 }
@@ -274,7 +296,7 @@ heap_page_swing(uint8_t *page, uint32_t page_size, unsigned line, const struct v
                 bool link)
 {
     ASSERT(heap_page_room(page, page_size) >= version->tuple.size);
-    unsigned moved = take_line(page);
+    unsigned moved = take_line(page, 0);
     memcpy(line_at_mutable(page, moved), line_at(page, line), LINE_BYTES);
     struct version linked = *version;
     if (link) {
