@@ -15,6 +15,7 @@
 #define LOOK_UP_COST 1.3
 #define KEEP_COST 1.5
 #define HASHED_ASKS_MIN 20.0
+#define SORTED_ROWS_MAX 2.0
 
 static enum status
 price_asking(struct planner *pl, struct part_test *test)
@@ -83,6 +84,30 @@ columns_of(struct planner *pl, const struct rel *part, const struct layout *colu
     return node;
 }
 
+/* PostgreSQL makes values distinct by a sort where it expects too few for a hash table, and
+ * applications rely on the order that the join then has. An estimate of one row is too often
+ * far too low for that. */
+static struct plan_node *
+sorted_if_few(struct planner *pl, struct plan_node *distinct)
+{
+    bool is_sorted = distinct->left->rows > 1 && distinct->left->rows <= SORTED_ROWS_MAX;
+    for (unsigned i = 0; i < distinct->column_count; i++) {
+        is_sorted &= distinct->types[i]->acts_as->operator_class != 0;
+    }
+    if (!is_sorted) {
+        return distinct;
+    }
+    struct plan_node *node = plan__filter_above(pl, distinct, NULL);
+    node->kind = PLAN_SORT;
+    node->sort.key_count = node->column_count;
+    node->sort.keys = arena_array(pl->cx->arena, struct plan_sort_key, node->column_count);
+    for (unsigned i = 0; i < node->column_count; i++) {
+        node->sort.keys[i] =
+            (struct plan_sort_key){.px = plan__slot(pl, i, node->types[i], -1)};
+    }
+    return node;
+}
+
 static void
 make_distinct(struct planner *pl, const struct rel *part, const struct conjuncts *conds,
               struct part_test *test)
@@ -106,6 +131,7 @@ make_distinct(struct planner *pl, const struct rel *part, const struct conjuncts
         double values = plan__distinct_values(pl, &column);
         node->rows = values > 0 ? MIN(node->rows, values) : node->rows;
     }
+    distinct->node = sorted_if_few(pl, node);
     test->distinct = distinct;
 }
 
