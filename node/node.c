@@ -59,7 +59,6 @@
 
 #define STOP_PATIENCE_NS ((int64_t)10 * 1000 * 1000 * 1000)
 #define LEAVE_PATIENCE_NS ((int64_t)200 * 1000 * 1000)
-#define LOGIN_PATIENCE_NS ((int64_t)1000 * 1000 * 1000)
 #define RESTART_NOTICE_US 500000 /* for the caller's answer, the members and load balancers */
 #define DRAIN_SECONDS 5
 #define LOCK_PATIENCE_MS 3000
@@ -639,9 +638,11 @@ node_stop(struct node *node)
 {
     log_info(&node->services->log, "node", "stopping");
     cluster_note_trouble(node->services->cluster, TROUBLE_STOPPING, true);
+    const int64_t drain_ns = (int64_t)DRAIN_SECONDS * 1000 * 1000 * 1000;
+    const int64_t end_ns = clock_monotonic_ns(node->services->env.clock) + drain_ns;
     drain_clients(node);
     bool is_quiet = end_work(node);
-    lanes_close_port(node->frontend, LOGIN_PATIENCE_NS);
+    lanes_close_port(node->frontend, drain_ns, end_ns);
     if (!is_quiet) {
         log_warning(&node->services->log, "node", "stopped, though a statement has not ended");
         return false;

@@ -18,6 +18,9 @@
  * or the end of the term. It does nothing if this node does not lead `term`. */
 void sql_locks_freeze(struct sql_engine *engine, uint64_t term, struct buf *locks_out);
 void sql_locks_thaw(struct sql_engine *engine);
+/* The same for a primary that is about to restart, and offers the locks to its next process.
+ * This engine never grants one again. */
+void sql_locks_freeze_for_good(struct sql_engine *engine, uint64_t term, struct buf *locks_out);
 
 /* A piece of what sql_locks_freeze() has written. */
 struct lock_offer {
@@ -57,6 +60,8 @@ MUST_CHECK enum status sql_claim_locks(struct sql_session *session, uint64_t sta
 
 /* ---- temporary objects and held cursors ---- */
 #define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)
+/* This primary is about to restart: for sql_must_pack() its term is over. */
+void sql_engine_leave_term(struct sql_engine *engine);
 /* The session has some from a term that has ended. */
 bool sql_must_pack(struct sql_session *session);
 /* Takes them out of the session, and appends them to `image`. An open transaction fails. After
@@ -79,6 +84,18 @@ void sql_adopt_sequences(struct sql_session *session, const char *text);
 void sql_untell_sequences(struct sql_session *session); /* the other session is gone */
 
 /* ---- roles, whose names may have gone to others ---- */
+/* A login that has taken place on another node or in a former process. */
+struct earlier_login {
+    uint32_t role_id;                    /* 0: it is not known, and the name counts */
+    bool tells_superuser, was_superuser; /* only for the setting is_superuser */
+};
+/* As sql_session_open(), for a session that stands in for that login. Its role may have been
+ * renamed since, and also dropped if the login `is_admitted`. */
+MUST_CHECK enum status sql_session_reopen(struct sql_engine *engine,
+                                          const struct sql_session_options *options,
+                                          const struct earlier_login *earlier,
+                                          struct sql_session **session_out, struct diag *diag);
+bool sql_logged_in_as_superuser(const struct sql_session *session);
 /* Appends their ids as a comment to the text of sql_role_statements(). */
 void sql_append_role_ids(const struct sql_session *session, char text_io[SQL_ROLE_TEXT_MAX]);
 /* Appends a record for sql_apply_record() with the role that a start-up option or a stored

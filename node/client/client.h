@@ -48,10 +48,10 @@ struct client {
     bool shut_down;          /* 57P01 is due before it goes */
     bool reads_late;         /* its messages wait until it has read answers */
     int64_t deadline_ns;     /* client_limits.c looks then; 0: none */
-    int64_t accepted_ns;
-    int64_t carried_since_ns; /* by tls_carrier.h; 0: it is not. Fixed */
-    struct address machine;   /* of the other end; fixed */
-    enum client_place place;  /* guarded by the mutex of struct clients */
+    _Atomic(int64_t) accepted_ns; /* 0 until its lane has it; a stop reads it */
+    int64_t carried_since_ns;     /* by tls_carrier.h; 0: it is not. Fixed */
+    struct address machine;       /* of the other end; fixed */
+    enum client_place place;      /* guarded by the mutex of struct clients */
     struct loop_call start_call, finished_call, answered_call, flush_call, terminate_call,
         notified_call, free_call;
 
@@ -137,10 +137,10 @@ struct client {
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;
-    size_t customs_told;             /* how many of the custom settings the router knows */
-    _Atomic(bool) keeps_told;        /* to it: sql_session_keeps(); a drain reads it */
-    bool has_sent_image;             /* to it: relay_image.c */
-    uint64_t lock_stamp_told;        /* to it: sql_lock_stamp() */
+    size_t customs_told;               /* how many of the custom settings the router knows */
+    _Atomic(bool) keeps_told;          /* to it: sql_session_keeps(); a drain reads it */
+    bool has_sent_image;               /* to it: relay_image.c */
+    _Atomic(uint64_t) lock_stamp_told; /* to it: sql_lock_stamp(); any thread reads */
     struct buf block_told;           /* to it: the record of sql_describe_block(), or nothing */
     struct sql_series series_there;  /* what the other session of this client has */
     uint64_t channels_there;         /* the sql_channels_version() that it agrees with */

@@ -3,7 +3,7 @@
  * The description has the connection, the login and the router's section (relay_handover.c).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/client/client_login.h"
+#include "node/client/client.h"
 #include "node/client/frontend_internal.h"
 #include "node/router/relay.h"
 #include "node/router/replay.h"
@@ -148,11 +148,6 @@ client_adopt(struct frontend *frontend, struct slice description)
 static enum status
 reopen_session(struct client *client, struct reader *in, struct diag *diag)
 {
-    struct login login = {.logins = client->frontend->logins,
-                          .waiter = &client->waiter,
-                          .user = client->user,
-                          .database = client->database};
-    TRY(client_login_find_again(&login, client->role_id, diag));
     const struct admission admission = {.place = PLACE_PROGRAM,
                                         .count_max = UINT_MAX,
                                         .sessions_max = UINT_MAX,
@@ -162,7 +157,9 @@ reopen_session(struct client *client, struct reader *in, struct diag *diag)
     struct sql_session_options options = client_session_options(client);
     options.stored_names = (const char *const[]){NULL};
     options.is_admitted = true;
-    TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
+    TRY(sql_session_reopen(client->services->engine, &options,
+                           &(struct earlier_login){.role_id = client->role_id},
+                           &client->session, diag));
     TRY(sql_require_database(client->session, read_u32(in), diag));
     return sql_adopt_settings(client->session, read_bytes(in), diag);
 }

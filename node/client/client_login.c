@@ -54,21 +54,15 @@ client_login_describe(struct client *client, bool is_router)
                        .has_certificate = tls_peer_is_user(client->stream, client->user)};
 }
 
-enum status
-client_login_find_again(struct login *login, uint32_t role_id, struct diag *diag)
-{
-    TRY(login_find_role(login, diag));
-    if (role_id != 0 && role_id != login->role.role_id) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-                         "role \"%s\" was dropped or renamed after the login", login->user);
-    }
-    return STATUS_OK;
-}
-
 static enum status
-trust_earlier_login(struct client_login *login, uint32_t role_id, struct diag *diag)
+trust_rest_login(struct client_login *login, uint32_t role_id, struct diag *diag)
 {
-    TRY(client_login_find_again(&login->attempt, role_id, diag));
+    TRY(login_find_role(&login->attempt, diag));
+    if (role_id != login->attempt.role.role_id) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "role \"%s\" was dropped or renamed after the login",
+                         login->attempt.user);
+    }
     login->phase = LOGIN_PROVEN;
     return STATUS_OK;
 }
@@ -81,7 +75,7 @@ client_login_begin(struct client *client, struct diag *diag)
     static const char plain[] = SCRAM_NAME "\0", both[] = SCRAM_PLUS_NAME "\0" SCRAM_NAME "\0";
     struct client_login *login = client->login;
     if (client->rest_role_id != 0) {
-        return trust_earlier_login(login, client->rest_role_id, diag);
+        return trust_rest_login(login, client->rest_role_id, diag);
     }
     TRY(login_begin(&login->attempt, diag));
     if (login->attempt.method == AUTH_TRUST) {
@@ -167,7 +161,10 @@ judge_router(struct client_login *login, bool is_member, struct diag *diag)
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                          "only a member of the cluster may relay a session");
     }
-    return trust_earlier_login(login, login->relayed_role_id, diag);
+    login->attempt.role.role_id = login->relayed_role_id; /* its name may be another's by now */
+    TRY(login->relayed_role_id == 0 ? login_find_role(&login->attempt, diag) : STATUS_OK);
+    login->phase = LOGIN_PROVEN;
+    return STATUS_OK;
 }
 
 enum status

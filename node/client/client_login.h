@@ -49,7 +49,3 @@ MUST_CHECK enum status client_login_begin_relayed(struct client *client, uint32_
                                                   struct diag *diag);
 /* Takes the next message if it is whole and not delayed. */
 MUST_CHECK enum status client_login_step(struct client *client, struct diag *diag);
-/* The client has logged in elsewhere, as the role `role_id`; 0: the id is not known. Fails with
- * 28000 if its name stands for another role by now. */
-MUST_CHECK enum status client_login_find_again(struct login *login, uint32_t role_id,
-                                               struct diag *diag);

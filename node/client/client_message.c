@@ -782,7 +782,6 @@ take_message(struct client *client, struct wire_message *message, size_t size)
     client->in_used += size;
     client->in_decoded -= decoded_size;
     client->in_rewound -= rewound_size;
-    client->skips_to_sync = false;
     client->holds_answers = memchr("PBDEC", message->type, 5) != NULL &&
                             (client->holds_answers || client->out.size == 0);
     bool comes_again = false;

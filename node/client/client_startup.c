@@ -20,8 +20,8 @@
 
 struct startup {
     const char *user, *database, *replication;
-    uint64_t router_id; /* of the node whose router this is; 0: a client of ours */
-    uint32_t role_id;   /* with router_id: as which the client logged in there */
+    uint64_t router_id;           /* of the node whose router this is; 0: a client of ours */
+    struct earlier_login earlier; /* with router_id: of the client there */
     uint32_t
         database_id;  /* with router_id: to which it logged in; 0: the router did not tell */
     uint32_t pid;     /* with router_id: of the client there; 0: the router did not tell */
@@ -90,11 +90,14 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
         } else if (strcmp(name, ROUTER_OPTION) == 0) {
             char *end = NULL;
             startup->router_id = strtoull(value, &end, 10);
-            startup->role_id = (uint32_t)strtoul(end, &end, 10);
+            startup->earlier.role_id = (uint32_t)strtoul(end, &end, 10);
             startup->pid = (uint32_t)strtoul(end, &end, 10) & INT32_MAX;
             startup->peer = end + strspn(end, " ");
         } else if (strcmp(name, ROUTER_DATABASE_OPTION) == 0) {
             startup->database_id = (uint32_t)strtoul(value, NULL, 10);
+        } else if (strcmp(name, ROUTER_SUPERUSER_OPTION) == 0) {
+            startup->earlier.tells_superuser = true;
+            startup->earlier.was_superuser = strcmp(value, "on") == 0;
         } else if (strcmp(name, ROUTER_TLS_OPTION) == 0) {
             startup->tls = value;
         } else if (strcmp(name, ROUTER_REPEATS_OPTION) == 0) {
@@ -375,7 +378,10 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     options.stored_names = startup->router_id != 0 ? names : NULL;
     options.is_admitted = startup->router_id != 0 && startup->is_admitted;
     options.catches_up = startup->router_id == 0 && !asks_for_stale_reads(startup);
-    TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
+    const struct earlier_login earlier =
+        startup->router_id != 0 ? startup->earlier : (struct earlier_login){0};
+    TRY(sql_session_reopen(client->services->engine, &options, &earlier, &client->session,
+                           diag));
     if (startup->router_id != 0 && startup->database_id != 0) {
         TRY(sql_require_database(client->session, startup->database_id, diag));
     }
@@ -443,8 +449,9 @@ begin_login(struct client *client, uint32_t code, struct slice body, struct diag
     snprintf(client->database, sizeof(client->database), "%s", startup->database);
     client_login_describe(client, startup->router_id != 0);
     TRY(check_serving(client, diag));
-    return startup->router_id != 0 ? client_login_begin_relayed(client, startup->role_id, diag)
-                                   : client_login_begin(client, diag);
+    return startup->router_id != 0
+               ? client_login_begin_relayed(client, startup->earlier.role_id, diag)
+               : client_login_begin(client, diag);
 }
 
 void

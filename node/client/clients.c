@@ -267,13 +267,14 @@ clients_end(struct clients *clients, uint32_t pid)
 }
 
 unsigned
-clients_end_of(struct clients *clients, uint64_t router_id)
+clients_end_of(struct clients *clients, uint64_t router_id, bool spares_keepers)
 {
     unsigned count = 0;
     mutex_lock(&clients->mu);
     for (unsigned i = 0; i < clients->slot_count; i++) {
         struct client *client = clients->slots[i];
-        if (client != NULL && atomic_load(&client->router_id) == router_id) {
+        if (client != NULL && atomic_load(&client->router_id) == router_id &&
+            !(spares_keepers && hold_keeps_for_router(client))) {
             client_terminate(client); /* it is in its slot until its lane deletes it */
             count++;
         }

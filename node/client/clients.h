@@ -51,8 +51,9 @@ void clients_each(struct clients *clients, void (*each)(void *, const struct cli
                   void *arg);
 /* Ends the client with this pid; nothing if there is none. */
 void clients_end(struct clients *clients, uint32_t pid);
-/* Ends the sessions that serve clients of that node; how many they are. */
-unsigned clients_end_of(struct clients *clients, uint64_t router_id);
+/* Ends the sessions that serve clients of that node; how many they are. `spares_keepers`:
+ * but not those that hold_keeps_for_router(). */
+unsigned clients_end_of(struct clients *clients, uint64_t router_id, bool spares_keepers);
 struct admission {
     enum client_place place;
     unsigned count_max, reserved_count; /* of such places; the client must leave the latter */

@@ -31,8 +31,9 @@ MUST_CHECK enum status lanes_start(struct frontend *frontend, unsigned lane_coun
 /* Tells all clients 57P01 and returns when none is in work; who still comes is told 57P03.
  * False: a statement has not ended for so long. */
 MUST_CHECK bool lanes_shut_clients(struct frontend *frontend, int64_t timeout_ns);
-/* Closes the port, and gives those who are logging in that long to get their 57P03. */
-void lanes_close_port(struct frontend *frontend, int64_t timeout_ns);
+/* Closes the port, and waits for those who are logging in to get their 57P03. Each has
+ * `patience_ns` from its connection on, but not beyond `end_ns`; and a second in any case. */
+void lanes_close_port(struct frontend *frontend, int64_t patience_ns, int64_t end_ns);
 
 /* The node's place among the members, which makes its pids differ from theirs. */
 void frontend_set_rank(struct frontend *frontend, unsigned rank);

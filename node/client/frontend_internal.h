@@ -35,10 +35,13 @@ struct frontend {
     struct handover handover;
     struct receipts receipts;
     _Atomic(uint64_t) replay_counts[REPLAY_FATES];
+    /* The members that have announced a restart which keeps their clients; 0: a free place. */
+    _Atomic(uint64_t) restarting_ids[CLUSTER_MEMBERS_MAX];
     uint64_t lock_offer_count; /* of the one switchover that may run */
 
     /* the watch task's */
     struct silent_members silent;
+    int64_t listens_since_ns;     /* its first round; no silence is older */
     uint64_t kept_resident_bytes; /* after the last trim, less what clients have freed since */
     uint64_t seen_client_bytes;   /* that clients held in the last round */
 };
@@ -47,6 +50,9 @@ struct frontend {
 unsigned descriptors_for_clients(const struct settings *settings);
 /* `[server] lanes`, or one for each usable processor. */
 unsigned lanes_wanted(const struct settings *settings);
+/* Asks the other members to keep the locks and temporary tables of this node's clients while it
+ * restarts. */
+void relayed_announce_restart(struct frontend *frontend);
 /* The watch task: frees the locks that are reserved for clients which have left, or whose nodes
  * are `gone`. */
 void lock_moves_watch(struct frontend *frontend, const struct cluster_state *state,

@@ -1,7 +1,9 @@
 /* handover.c: see handover.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/handover.h"
+#include "base/hash.h"
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
+#include "sql/sql_move.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -38,6 +40,15 @@ handover_add_stream(struct handover *handover, struct stream *stream, struct buf
 }
 
 void
+handover_add_locks(struct frontend *frontend)
+{
+    struct handover *handover = &frontend->handover;
+    handover->locks_term = role_term(frontend->services->role);
+    sql_locks_freeze_for_good(frontend->services->engine, handover->locks_term,
+                              &handover->locks);
+}
+
+void
 handover_add(struct client *client)
 {
     struct frontend *frontend = client->frontend;
@@ -45,9 +56,9 @@ handover_add(struct client *client)
     struct buf section = BUF_EMPTY;
     if (handover->described.connections++ == 0) {
         tls_carrier_init(&handover->carrier);
-        buf_u32(&handover->head, clients_newest_number(&frontend->clients));
-        buf_u64(&handover->head, MAX(log_waits_seen_index(frontend->services->log_waits),
-                                     store_applied_index(frontend->services->store)));
+        handover->newest_number = clients_newest_number(&frontend->clients);
+        handover->seen_index = MAX(log_waits_seen_index(frontend->services->log_waits),
+                                   store_applied_index(frontend->services->store));
     }
     handover->described.rerun += client->in_rewound > 0;
     handover->described.cancelled += client->was_interrupted && client->in_rewound == 0;
@@ -57,31 +68,38 @@ handover_add(struct client *client)
 }
 
 static bool
-write_file(struct slice bytes)
+write_at(int fd, struct slice bytes, size_t offset)
 {
-    int fd = memfd_create(FILE_NAME, 0);
-    for (size_t at = 0; fd >= 0 && at < bytes.size;) {
-        ssize_t wrote = pwrite(fd, bytes.data + at, bytes.size - at, (off_t)at);
+    for (size_t at = 0; at < bytes.size;) {
+        ssize_t wrote = pwrite(fd, bytes.data + at, bytes.size - at, (off_t)(offset + at));
         if (wrote < 0) {
-            close(fd);
             return false;
         }
         at += (size_t)wrote;
     }
-    return fd >= 0;
+    return true;
 }
 
 static bool
 write_all(struct handover *handover)
 {
-    struct buf file = BUF_EMPTY;
-    buf_u32(&handover->head, handover->described.connections);
-    buf_u32(&handover->head, handover->described.rerun);
-    buf_u32(&handover->head, handover->described.cancelled);
-    buf_bytes(&file, buf_slice(&handover->head));
-    buf_append(&file, handover->bytes.data, handover->bytes.size);
-    bool is_written = write_file(buf_slice(&file));
-    buf_deinit(&file);
+    struct buf head = BUF_EMPTY, start = BUF_EMPTY;
+    buf_u32(&head, handover->newest_number);
+    buf_u64(&head, handover->seen_index);
+    buf_u32(&head, handover->described.connections);
+    buf_u32(&head, handover->described.rerun);
+    buf_u32(&head, handover->described.cancelled);
+    buf_u64(&head, handover->locks_term);
+    buf_bytes(&head, buf_slice(&handover->locks));
+    buf_bytes(&start, buf_slice(&head));
+    int fd = memfd_create(FILE_NAME, 0);
+    bool is_written = fd >= 0 && write_at(fd, buf_slice(&start), 0) &&
+                      write_at(fd, buf_slice(&handover->bytes), start.size);
+    if (!is_written && fd >= 0) {
+        close(fd);
+    }
+    buf_deinit(&start);
+    buf_deinit(&head);
     return is_written;
 }
 
@@ -95,14 +113,15 @@ handover_bequeath(struct frontend *frontend)
                            buf_slice(&handover->fds))) {
         error = errno; /* the others go on */
     }
-    if (handover->described.connections > 0 && !write_all(handover)) {
+    if ((handover->described.connections > 0 || handover->locks.size > 0) &&
+        !write_all(handover)) {
         error = errno;
         buf_clear(&handover->fds);
     }
     for (size_t at = 0; at < handover->fds.size; at += sizeof(int)) {
         (void)fcntl((int)get_u32(handover->fds.data + at), F_SETFD, 0);
     }
-    buf_deinit(&handover->head);
+    buf_deinit(&handover->locks);
     buf_deinit(&handover->bytes);
     buf_deinit(&handover->fds);
     errno = error;
@@ -150,6 +169,9 @@ handover_inherit(struct frontend *frontend)
     handover->inherited.connections = read_u32(&head);
     handover->inherited.rerun = read_u32(&head);
     handover->inherited.cancelled = read_u32(&head);
+    handover->locks_term = read_u64(&head);
+    const struct slice locks = read_bytes(&head);
+    buf_append(&handover->locks, locks.data, locks.size);
     buf_consume(bytes, bytes->size - reader_left(&all));
 }
 
@@ -159,10 +181,25 @@ handover_inherited(const struct frontend *frontend)
     return frontend->handover.inherited;
 }
 
+/* The former binary has granted nothing since it wrote them, which confirms the offer. */
+static void
+adopt_locks(struct handover *handover, struct sql_engine *engine)
+{
+    const struct lock_offer offer = {.number = hash_word(handover->locks_term) | 1,
+                                     .term = handover->locks_term,
+                                     .size = handover->locks.size,
+                                     .bytes = buf_slice(&handover->locks)};
+    if (offer.size > 0 && sql_locks_take_offer(engine, &offer)) {
+        sql_locks_confirm(engine, offer.number);
+    }
+    buf_deinit(&handover->locks);
+}
+
 void
 handover_adopt(struct frontend *frontend)
 {
     struct handover *handover = &frontend->handover;
+    adopt_locks(handover, frontend->services->engine);
     if (handover->bytes.size == 0) {
         return;
     }

@@ -23,15 +23,20 @@ struct handover {
     struct buf bytes; /* a section for each client, in the file behind the head */
     struct buf fds;   /* of int: what the next binary is to inherit */
     struct tls_carrier carrier;
-    struct buf head;
+    struct buf locks; /* advisory locks that this primary offers to the next binary */
+    uint64_t locks_term;
+    uint32_t newest_number; /* clients_newest_number() */
     struct handover_counts described, inherited;
-    uint64_t seen_index; /* of the log, by the clients that it has inherited */
+    uint64_t seen_index; /* of the log, by the clients that are handed over */
 };
 
 /* Takes what the former binary has left, if anything. Before the SQL port is opened. */
 void handover_inherit(struct frontend *frontend);
 /* Gives those connections to the lanes, which nobody drives yet. */
 void handover_adopt(struct frontend *frontend);
+/* On a primary: the next binary gets the advisory locks of all sessions, if it leads the next
+ * term. None is granted from now on. */
+void handover_add_locks(struct frontend *frontend);
 /* Describes a client that client_is_handed_over(), and takes its streams. The lanes have
  * ended. */
 void handover_add(struct client *client);

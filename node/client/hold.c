@@ -54,6 +54,22 @@ begins_unit(struct client *client)
 }
 
 bool
+hold_keeps_for_router(const struct client *client)
+{
+    return client->keeps_told || client->lock_stamp_told != 0;
+}
+
+/* Other sessions of routers end in place of their next transaction. This one would lose what it
+ * has before the restart has saved that. */
+static bool
+waits_for_router_handover(const struct client *client)
+{
+    struct hold *hold = &client->frontend->hold;
+    return atomic_load(&hold->stage) != HANDOVER_NONE && hold_keeps_for_router(client) &&
+           role_is_primary(client->services->role);
+}
+
+bool
 hold_admits(struct client *client)
 {
     struct hold *hold = &client->frontend->hold;
@@ -78,7 +94,7 @@ hold_admits(struct client *client)
         return true;
     }
     atomic_store(&client->hold_state, before);
-    if (ends) {
+    if (ends && !waits_for_router_handover(client)) {
         struct diag diag = {0};
         waiter_cancel_for(&client->waiter, CANCEL_SHUTDOWN);
         STATUS_IGNORED(waiter_report_cancel(&client->waiter, &diag));
@@ -190,7 +206,9 @@ bool
 hold_owes_image(const struct client *client)
 {
     return (client->keeps_told || client->keeps_here) &&
-           !role_is_primary(client->services->role) && sessions_may_move(client->services);
+           (!role_is_primary(client->services->role) ||
+            atomic_load(&client->frontend->hold.packs)) &&
+           sessions_may_move(client->services);
 }
 
 bool

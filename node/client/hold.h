@@ -37,6 +37,7 @@ struct hold {
     _Atomic(bool) held;
     _Atomic(bool) stops;      /* unset only when a restart goes back to waiting */
     _Atomic(bool) interrupts; /* a restart waits no longer */
+    _Atomic(bool) packs;      /* and this primary has no successor, so its sessions pack */
 };
 
 enum hold_state {
@@ -49,8 +50,10 @@ enum hold_state {
 bool hold_admits(struct client *client);
 /* Runner, after each step: the session may have come to rest, or to a pause. */
 void hold_note_step(struct client *client);
-/* Any thread: its temporary tables or held cursors have yet to leave this former primary. */
+/* Any thread: its temporary tables or held cursors have yet to become an image. */
 bool hold_owes_image(const struct client *client);
+/* Any thread: it serves a router, and has temporary tables, held cursors or advisory locks. */
+bool hold_keeps_for_router(const struct client *client);
 /* A restart is about to hand this client over, so a block of its session here ends anyway. */
 bool hold_ends_block(const struct client *client);
 void hold_lane_init(struct lane *lane);

@@ -137,11 +137,24 @@ interrupt_explain(struct client *client)
     if (syncs && client->state == CLIENT_IDLE && relay_is_between_units(client)) {
         at = find_answer(&client->out, from, 'Z');
         if (at != SIZE_MAX) {
+            replay_digest_answers(client); /* a replay will answer that Sync, too */
             replace(&client->out, at, slice_make("", 0));
+            replay_pass_answers(client);
         }
         client->skips_to_sync = true;
         atomic_store(&client->interruption, INTERRUPTION_NONE);
     }
+}
+
+/* The node's own Sync has ended the unit, so the client's goes to no session. There it might
+ * find the failed block lost with the restart, and get a second error. */
+static void
+say_ready(struct client *client)
+{
+    wire_ready(&client->out, relay_client_txn_status(client));
+    replay_pass_answers(client);
+    client_notify_before_ready(client);
+    client->skips_to_sync = client->holds_answers = false;
 }
 
 /* A Flush has no answer, so the error waits on. A Query or a FunctionCall that gets the error
@@ -154,14 +167,12 @@ interrupt_skips(struct client *client, char type, size_t size)
         write_error(&client->out);
         client->owes_error = client->holds_answers = false;
     }
-    if (type == 'S' || type == 'X') {
+    if (type == 'X') {
         return false;
     }
     client->in_used += size;
-    if (pays && (type == 'Q' || type == 'F')) {
-        struct buf sync = BUF_EMPTY;
-        wire_empty(&sync, 'S');
-        put_into_input(client, &sync);
+    if (type == 'S' || (pays && (type == 'Q' || type == 'F'))) {
+        say_ready(client);
     }
     return true;
 }

@@ -11,8 +11,7 @@
 #include <unistd.h>
 
 #define SHUT_POLL_US 1000
-#define HANDSHAKE_US 100000 /* a round trip between sites */
-#define WATCH_US 20000      /* a client that runs longer goes on alone */
+#define WATCH_US 20000 /* a client that runs longer goes on alone */
 
 /* A thread that drives a lane, or waits to. */
 struct driver {
@@ -433,23 +432,6 @@ lanes_shut_clients(struct frontend *frontend, int64_t timeout_ns)
         }
     }
     return true;
-}
-
-void
-lanes_close_port(struct frontend *frontend, int64_t timeout_ns)
-{
-    struct lane *first = &frontend->lanes[0];
-    if (first->listener != NULL && net_system_refuse_new(first->listener)) {
-        thread_sleep_us(HANDSHAKE_US);
-    }
-    int64_t end_ns = clock_monotonic_ns(frontend->services->env.clock) + timeout_ns;
-    atomic_store(&first->closes_port, true);
-    loop_post(first->loop, &first->wake_call);
-    while ((atomic_load(&first->closes_port) ||
-            clients_count_in(&frontend->clients, PLACE_UNNAMED) > 0) &&
-           clock_monotonic_ns(frontend->services->env.clock) < end_ns) {
-        thread_sleep_us(SHUT_POLL_US);
-    }
 }
 
 void

@@ -3,12 +3,16 @@
  * The router of a node that hangs, or has lost its power, does not close its connections: what
  * its clients had locked here would stay locked. A silence counts when it is seen twice, a turn
  * apart: this node may have hung itself, and not have read what the others said.
+ *
+ * A node that restarts for an upgrade is silent, too, but its clients come back. What they
+ * could not get again is kept for longer.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
 #include "node/rpc/peer_calls.h"
 
 #define SILENCE_NS ((int64_t)4 * 1000 * 1000 * 1000)
+#define RESTART_SILENCE_NS ((int64_t)300 * 1000 * 1000 * 1000)
 
 bool
 silent_members_have(const struct silent_members *members, uint64_t id)
@@ -22,6 +26,58 @@ silent_members_have(const struct silent_members *members, uint64_t id)
 }
 
 void
+relayed_announce_restart(struct frontend *frontend)
+{
+    struct cluster_state state;
+    struct waiter waiter;
+    struct peer_replies replies;
+    struct diag ignored = {0};
+    cluster_state(frontend->services->cluster, &state);
+    waiter_init(&waiter);
+    const struct peer_call call = {
+        .kind = PEER_CALL_RESTARTS, .body = slice_make("", 0), .waiter = &waiter};
+    if (peer_call_all(frontend->services, &state, &call, &replies, &ignored) == STATUS_OK) {
+        peer_replies_deinit(&replies);
+    }
+    waiter_deinit(&waiter);
+}
+
+void
+relayed_hear_restart(struct frontend *frontend, struct peer_caller caller, struct slice body)
+{
+    UNUSED(body);
+    for (unsigned i = 0; i < CLUSTER_MEMBERS_MAX; i++) {
+        uint64_t none = 0;
+        if (atomic_compare_exchange_strong(&frontend->restarting_ids[i], &none, caller.id)) {
+            break;
+        }
+    }
+    peer_reply(frontend->services, caller, slice_make("", 0));
+}
+
+/* A node says that it stops well before it announces its restart, and not any more after it. */
+static struct silent_members
+restarting_members(struct frontend *frontend, const struct cluster_state *state, int64_t now_ns)
+{
+    struct silent_members restarting = {0};
+    for (unsigned i = 0; i < CLUSTER_MEMBERS_MAX; i++) {
+        uint64_t id = atomic_load(&frontend->restarting_ids[i]);
+        bool restarts = false;
+        for (unsigned k = 0; id != 0 && k < state->member_count; k++) {
+            const struct member_state *member = &state->members[k];
+            restarts |= member->member.id == id && (member->trouble & TROUBLE_STOPPING) != 0 &&
+                        now_ns - member->heard_ns < RESTART_SILENCE_NS;
+        }
+        if (restarts) {
+            restarting.ids[restarting.count++] = id;
+        } else if (id != 0) {
+            atomic_store(&frontend->restarting_ids[i], 0);
+        }
+    }
+    return restarting;
+}
+
+void
 relayed_watch(struct frontend *frontend)
 {
     struct silent_members *last = &frontend->silent;
@@ -29,17 +85,25 @@ relayed_watch(struct frontend *frontend)
     struct cluster_state state;
     cluster_state(frontend->services->cluster, &state);
     int64_t now_ns = clock_monotonic_ns(frontend->services->env.clock);
+    if (frontend->listens_since_ns == 0) {
+        frontend->listens_since_ns = now_ns;
+    }
+    const struct silent_members restarting = restarting_members(frontend, &state, now_ns);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
-        if (member->self || member->member.id == 0 || now_ns - member->heard_ns < SILENCE_NS) {
+        if (member->self || member->member.id == 0 ||
+            now_ns - MAX(member->heard_ns, frontend->listens_since_ns) < SILENCE_NS) {
             continue;
         }
         now.ids[now.count++] = member->member.id;
         if (!silent_members_have(last, member->member.id)) {
             continue;
         }
-        gone.ids[gone.count++] = member->member.id;
-        unsigned ended = clients_end_of(&frontend->clients, member->member.id);
+        const bool comes_back = silent_members_have(&restarting, member->member.id);
+        if (!comes_back) {
+            gone.ids[gone.count++] = member->member.id;
+        }
+        unsigned ended = clients_end_of(&frontend->clients, member->member.id, comes_back);
         if (ended > 0) {
             log_warning(&frontend->services->log, "node",
                         "ended %u sessions of node=%s, which is silent", ended,

@@ -11,6 +11,7 @@
 #include "node/client/frontend_internal.h"
 #include "node/router/relay.h"
 #include "node/views/views.h"
+#include "sql/sql_move.h"
 
 #define SECOND_NS INT64_C(1000000000)
 #define DRAIN_POLL_US 1000
@@ -137,14 +138,10 @@ restart_lane_init(struct lane *lane)
     loop_call_init(&lane->interrupt_call, interrupt_clients, lane);
 }
 
-bool
-restart_interrupt(struct frontend *frontend)
+static bool
+make_ready(struct frontend *frontend)
 {
-    if (atomic_load(&frontend->hold.stage) != HANDOVER_FROZEN) {
-        UNUSED(restart_freeze(frontend));
-    }
     int64_t end_ns = now_ns(frontend->services) + INTERRUPT_PATIENCE_NS;
-    atomic_store(&frontend->hold.interrupts, true);
     while (clients_count_if(&frontend->clients, is_unready) > 0) {
         if (now_ns(frontend->services) >= end_ns) {
             return false;
@@ -156,6 +153,30 @@ restart_interrupt(struct frontend *frontend)
         thread_sleep_us(INTERRUPT_POLL_US);
     }
     return true;
+}
+
+/* A primary saves the locks when its clients can change them no more, and before a session that
+ * sends its image lets go of them. */
+bool
+restart_interrupt(struct frontend *frontend)
+{
+    struct services *services = frontend->services;
+    if (atomic_load(&frontend->hold.stage) != HANDOVER_FROZEN) {
+        UNUSED(restart_freeze(frontend));
+    }
+    atomic_store(&frontend->hold.interrupts, true);
+    bool is_ready = make_ready(frontend);
+    if (!sessions_may_move(services)) {
+        return is_ready;
+    }
+    relayed_announce_restart(frontend);
+    if (role_is_primary(services->role)) {
+        handover_add_locks(frontend);
+        sql_engine_leave_term(services->engine);
+        atomic_store(&frontend->hold.packs, true);
+        is_ready = make_ready(frontend);
+    }
+    return is_ready;
 }
 
 /* ---- v$upgrade_waits ---- */

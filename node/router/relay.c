@@ -497,6 +497,8 @@ send_startup(struct relay *relay)
     wire_cstring(&packet, ROUTER_DATABASE_OPTION);
     snprintf(id, sizeof(id), "%u", sql_database_id(client->session));
     wire_cstring(&packet, id);
+    wire_cstring(&packet, ROUTER_SUPERUSER_OPTION);
+    wire_cstring(&packet, sql_logged_in_as_superuser(client->session) ? "on" : "off");
     wire_cstring(&packet, ROUTER_TLS_OPTION);
     wire_cstring(&packet, client->tls);
     sql_each_startup_setting(client->session, startup_setting,

@@ -26,7 +26,8 @@
 #define ROUTER_OPTION "rustydb.relay"
 #define ROUTER_REPEATS_OPTION "_pq_.rustydb.repeats"
 #define ROUTER_ADMITTED "admitted" /* as its value: sql_is_login_confirmed() */
-#define ROUTER_DATABASE_OPTION "_pq_.rustydb.database" /* sql_database_id() */
+#define ROUTER_DATABASE_OPTION "_pq_.rustydb.database"   /* sql_database_id() */
+#define ROUTER_SUPERUSER_OPTION "_pq_.rustydb.superuser" /* sql_logged_in_as_superuser() */
 #define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
 bool relay_is_option(const char *name);
 
@@ -71,6 +72,8 @@ bool relay_cuts_query(struct client *client);
 bool relay_step(struct client *client, const struct wire_message *message);
 /* Runner: the session has a block on the primary, or a COPY or half a unit under way. */
 bool relay_in_block(const struct client *client);
+/* Runner: that of the block there, or else of the session here. */
+enum sql_txn_status relay_client_txn_status(const struct client *client);
 /* Runner, after each step: ends the session's activity if the primary has answered it. */
 void relay_note_activity(struct client *client);
 /* Lane, client not busy: how long the session may be idle in its block, by the setting on the

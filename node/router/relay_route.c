@@ -194,15 +194,21 @@ relay_in_block(const struct client *client)
                              relay->there != THERE_NOTHING || relay->here != HERE_NOTHING);
 }
 
+enum sql_txn_status
+relay_client_txn_status(const struct client *client)
+{
+    return client->relay != NULL && client->relay->txn_status != SQL_TXN_IDLE
+               ? (enum sql_txn_status)client->relay->txn_status
+               : sql_txn_status(client->session);
+}
+
 void
 relay_note_activity(struct client *client)
 {
     struct relay *relay = client->relay;
     if (relay->shows_activity && relay->there == THERE_NOTHING) {
         relay->shows_activity = false;
-        sql_activity_end(client->session, relay->txn_status != SQL_TXN_IDLE
-                                              ? (enum sql_txn_status)relay->txn_status
-                                              : sql_txn_status(client->session));
+        sql_activity_end(client->session, relay_client_txn_status(client));
     }
 }
 

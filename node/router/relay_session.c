@@ -295,7 +295,8 @@ bool
 relay_is_option(const char *name)
 {
     return strcmp(name, ROUTER_OPTION) == 0 || strcmp(name, ROUTER_REPEATS_OPTION) == 0 ||
-           strcmp(name, ROUTER_DATABASE_OPTION) == 0 || strcmp(name, ROUTER_TLS_OPTION) == 0;
+           strcmp(name, ROUTER_DATABASE_OPTION) == 0 || strcmp(name, ROUTER_TLS_OPTION) == 0 ||
+           strcmp(name, ROUTER_SUPERUSER_OPTION) == 0;
 }
 
 /* A primary of 0.6.0 refuses the client encoding SQL_ASCII. Its session stays in UTF8, which
@@ -393,17 +394,36 @@ relay__untold_roles(struct relay *relay)
                : memcpy(relay->roles, roles, sizeof(roles));
 }
 
+/* The second of the two statements of sql_role_statements(). */
+static const char *
+set_role_in(const char *text)
+{
+    for (bool is_quoted = false; *text != '\0' && (is_quoted || *text != ';'); text++) {
+        is_quoted ^= *text == '"';
+    }
+    return text + (*text == ';');
+}
+
+/* True: the session here has the roles of the session there, after `text` at the latest. */
+static bool
+gets_roles_by(struct relay *relay, const char *text)
+{
+    char roles[SQL_ROLE_TEXT_MAX];
+    return strcmp(roles_here(relay, roles), relay->roles) == 0 ||
+           (relay__run_quietly(relay->client, text) &&
+            strcmp(roles_here(relay, roles), relay->roles) == 0);
+}
+
+/* SET ROLE is tried alone first, because the session's user may have been renamed. */
 void
 relay__adopt_roles(struct relay *relay)
 {
-    char roles[SQL_ROLE_TEXT_MAX];
     if (relay->roles[0] == '\0' || relay->lacks_role) {
         return;
     }
     /* This node may not know the role yet. Nothing must run here under the former one. */
-    if (strcmp(roles_here(relay, roles), relay->roles) != 0 &&
-        (!relay__run_quietly(relay->client, relay->roles) ||
-         strcmp(roles_here(relay, roles), relay->roles) != 0)) {
+    if (!gets_roles_by(relay, set_role_in(relay->roles)) &&
+        !gets_roles_by(relay, relay->roles)) {
         relay->keeps = relay->lacks_role = true;
     } else {
         sql_confirm_roles(relay->client->session);

@@ -357,6 +357,22 @@ replay_answers_at(const struct client *client)
 }
 
 void
+replay_digest_answers(struct client *client)
+{
+    if (replay_is_recording(client)) {
+        digest_answers(client, false);
+    }
+}
+
+void
+replay_pass_answers(struct client *client)
+{
+    if (replay_is_recording(client)) {
+        client->replay->out_at = client->out.size;
+    }
+}
+
+void
 replay_describe(const struct client *client, struct buf *out)
 {
     const struct replay *replay = client->replay;

@@ -54,6 +54,8 @@ bool replay_may_save(const struct client *client);
 void replay_note_cancel(struct client *client);
 /* The answers in `out` from here on are not digested yet, and may be changed. */
 size_t replay_answers_at(const struct client *client);
+void replay_digest_answers(struct client *client); /* those, before one is withheld */
+void replay_pass_answers(struct client *client);   /* they are no part of a recorded unit */
 void replay_describe(const struct client *client, struct buf *out);
 void replay_resume(struct client *client, struct slice description);
 

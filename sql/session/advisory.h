@@ -1,8 +1,8 @@
 /* advisory.h: advisory locks: keys that applications lock, for a transaction or a session.
  *
  * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary
- *           gives locks. Those of sessions follow a switchover (sql/sql_move.h); otherwise
- *           sessions that hold some end when it steps down.
+ *           gives locks. Those of sessions follow a switchover or an upgrade (sql/sql_move.h);
+ *           otherwise sessions that hold some end when it steps down.
  *           A deadlock that also has waits for rows or tables is found within a second.
  * Thread:   the session's.
  * Fails:    40P01, 55P03 (lock_timeout), 57014, 53200 (too many), 25006 (on a replica).
@@ -33,6 +33,7 @@ struct advisory_locks {
     /* advisory_move.c */
     uint64_t term;  /* that this node leads; 0: none */
     bool is_frozen; /* nothing is granted */
+    bool stays_frozen;
     struct advisory_offer offer;
     struct list reserved; /* for sessions that have yet to claim their locks */
     struct names reserved_by_stamp;

@@ -136,10 +136,19 @@ sql_locks_freeze(struct sql_engine *engine, uint64_t term, struct buf *locks_out
     mutex_unlock(&locks->mu);
 }
 
+void
+sql_locks_freeze_for_good(struct sql_engine *engine, uint64_t term, struct buf *locks_out)
+{
+    mutex_lock(&engine->advisory.mu);
+    engine->advisory.stays_frozen = true;
+    mutex_unlock(&engine->advisory.mu);
+    sql_locks_freeze(engine, term, locks_out);
+}
+
 static void
 thaw(struct advisory_locks *locks)
 {
-    locks->is_frozen = false;
+    locks->is_frozen = locks->is_frozen && locks->stays_frozen;
     LIST_EACH(it, &locks->waiting)
     {
         waiter_wake(LIST_ITEM(it, struct advisory_owner, waiting_link)->waiter);

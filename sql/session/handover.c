@@ -6,7 +6,7 @@
  *   'V'  enum value_flag (1 byte), name and value, each with a zero byte, and the id of the
  *        role that the value names, or 0 (4 bytes)
  *   'O'  the role that the login has set: its name with a zero byte, its id (4 bytes), and
- *        whether the login is confirmed (1 byte)
+ *        VALUE_IS_CONFIRMED of the login with VALUE_IS_SUPERUSER (1 byte)
  *   'G'  see superuser_settings.c
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/portal.h"
@@ -33,7 +33,8 @@ enum value_flag {
     VALUE_IS_LOCAL = 1,
     VALUE_IS_DEFAULT = 2,
     VALUE_IS_CONFIGURED = 4,
-    VALUE_IS_CONFIRMED = 8
+    VALUE_IS_CONFIRMED = 8,
+    VALUE_IS_SUPERUSER = 16
 };
 
 bool
@@ -86,6 +87,7 @@ write_change(const struct sql_session *session, struct setting_change change, bo
     buf_u8(record,
            (change.is_local ? VALUE_IS_LOCAL : 0) | (is_confirmed ? VALUE_IS_CONFIRMED : 0) |
                (change.value == NULL ? VALUE_IS_DEFAULT : 0) |
+               (change.is_superuser ? VALUE_IS_SUPERUSER : 0) |
                (session__is_configured(session, change.name) ? VALUE_IS_CONFIGURED : 0));
     buf_append(record, change.name, strlen(change.name) + 1);
     buf_append(record, value, strlen(value) + 1);
@@ -138,14 +140,22 @@ sql_append_role_ids(const struct sql_session *session, char text_io[SQL_ROLE_TEX
 }
 
 bool
+sql_logged_in_as_superuser(const struct sql_session *session)
+{
+    return settings_startup_role(&session->settings, SETTING_SESSION_AUTHORIZATION)
+        .flags[ROLE_SUPERUSER];
+}
+
+bool
 sql_describe_startup_role(const struct sql_session *session, struct buf *record)
 {
-    const struct role role = settings_startup_role(&session->settings);
+    const struct role role = settings_startup_role(&session->settings, SETTING_ROLE);
     if (role.id != 0) {
         buf_u8(record, 'O');
         buf_append(record, role.name, strlen(role.name) + 1);
         buf_be32(record, role.id);
-        buf_u8(record, sql_is_login_confirmed(session));
+        buf_u8(record, (sql_is_login_confirmed(session) ? VALUE_IS_CONFIRMED : 0) |
+                           (role.flags[ROLE_SUPERUSER] ? VALUE_IS_SUPERUSER : 0));
     }
     return role.id != 0;
 }
@@ -231,7 +241,7 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
 
 /* The role may have been renamed, and another one may have its former name. A role that has
  * been dropped is taken on all the same, as a session keeps a role that is dropped under it. It
- * has only the rights of PUBLIC. */
+ * has only the rights of PUBLIC. The settings show the role as it was when it was set. */
 static enum status
 assume_role(struct sql_context *cx, struct setting_change change, enum setting_scope scope,
             bool is_confirmed)
@@ -239,9 +249,10 @@ assume_role(struct sql_context *cx, struct setting_change change, enum setting_s
     struct role role;
     TRY(catalog_role_by_id(cx, change.role_id, &role));
     if (role.id != 0 && !is_confirmed) {
-        return session__set(cx, change.name, role.name, scope);
+        TRY(session__set(cx, change.name, role.name, scope));
     }
-    role = role.id != 0 ? role : (struct role){.id = change.role_id, .name = change.value};
+    role = (struct role){.id = change.role_id, .name = change.value};
+    role.flags[ROLE_SUPERUSER] = change.is_superuser;
     return settings_set_role(&cx->session->settings, settings_role_id(change.name), &role,
                              scope, cx->diag);
 }
@@ -280,9 +291,9 @@ apply_value(struct sql_session *session, struct reader *record, struct diag *dia
         TRY(session__begin(session, BLOCK_IMPLICIT, diag));
     }
     TRY(make_change(session,
-                    (struct setting_change){name,
-                                            (flags & VALUE_IS_DEFAULT) != 0 ? NULL : value,
-                                            role_id, (flags & VALUE_IS_LOCAL) != 0},
+                    (struct setting_change){
+                        name, (flags & VALUE_IS_DEFAULT) != 0 ? NULL : value, role_id,
+                        (flags & VALUE_IS_LOCAL) != 0, (flags & VALUE_IS_SUPERUSER) != 0},
                     (flags & VALUE_IS_CONFIRMED) != 0));
     if ((flags & VALUE_IS_CONFIGURED) != 0) {
         session__note_configured(session, name);
@@ -297,13 +308,14 @@ apply_startup_role(struct sql_session *session, struct reader *record, struct di
     struct setting_change change = {.name = "role", .value = read_cstring(record)};
     bool is_first = false;
     change.role_id = read_be32(record);
-    const bool is_confirmed = read_u8(record) != 0;
+    const unsigned flags = read_u8(record);
+    change.is_superuser = (flags & VALUE_IS_SUPERUSER) != 0;
     if (!reader_done(record) || session->transaction.block != BLOCK_NONE) {
         return refuse_record(diag);
     }
     TRY(session__begin(session, BLOCK_IMPLICIT, diag));
     TRY(session_begin_lookup(session, &is_first));
-    TRY(assume_role(&session->cx, change, SCOPE_STARTUP, is_confirmed));
+    TRY(assume_role(&session->cx, change, SCOPE_STARTUP, (flags & VALUE_IS_CONFIRMED) != 0));
     session_end_lookup(session, is_first);
     return STATUS_OK;
 }

@@ -86,8 +86,9 @@ set_role(struct sql_context *cx, enum setting_id id, const char *name, enum sett
     if (name != NULL && (id != SETTING_ROLE || strcmp(name, role.name) != 0)) {
         TRY(find_assumed(cx, id, name, &role));
         TRY(scope == SCOPE_LOCAL ? STATUS_OK : rights_vouch(cx));
-        cx->session->is_role_unconfirmed |=
-            scope == SCOPE_SESSION && rights_are_in_doubt(cx->session);
+        const bool is_in_doubt = rights_are_in_doubt(cx->session);
+        cx->session->is_role_unconfirmed |= scope == SCOPE_SESSION && is_in_doubt;
+        cx->session->transaction.has_unconfirmed_role |= scope == SCOPE_LOCAL && is_in_doubt;
     }
     return settings_set_role(&cx->session->settings, id, name == NULL ? NULL : &role, scope,
                              cx->diag);
@@ -165,6 +166,8 @@ session__set(struct sql_context *cx, const char *name, const char *value,
             scope == SCOPE_STARTUP ? cx->session->is_login_unconfirmed
                                    : scope == SCOPE_SESSION && rights_are_in_doubt(cx->session);
         TRY(is_in_doubt ? superuser_settings_note_set(cx) : STATUS_OK);
+        cx->session->transaction.has_unconfirmed_setting |=
+            scope == SCOPE_LOCAL && cx->acting.role == 0 && rights_are_in_doubt(cx->session);
     }
     /* Code that the server runs as a table's owner must not prepare a trap, such as a
      * search_path, for the session. */

@@ -15,6 +15,12 @@
 
 #define IMAGE_VERSION 1
 
+void
+sql_engine_leave_term(struct sql_engine *engine)
+{
+    atomic_fetch_add(&engine->ended_terms, 1);
+}
+
 bool
 sql_must_pack(struct sql_session *session)
 {

@@ -1,5 +1,6 @@
 /* rights.c: see rights.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/rights.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -35,7 +36,7 @@ rights_are_in_doubt(struct sql_session *session)
 {
     return session->activity.router_id == 0 &&
            (session->is_login_unconfirmed || session->is_role_unconfirmed ||
-            rights_may_miss_revokes(session));
+            session->transaction.has_unconfirmed_role || rights_may_miss_revokes(session));
 }
 
 /* A role that has been dropped stays, with the rights of PUBLIC. */
@@ -47,18 +48,33 @@ check_role(struct sql_context *cx, enum setting_id id, uint32_t member, uint32_t
     return role.id == 0 ? STATUS_OK : session__require_assumable(cx, id, member, &role);
 }
 
+enum status
+rights_check_login_again(struct sql_session *session, uint32_t role_id, bool is_admitted,
+                         struct role *role_out)
+{
+    struct sql_context *cx = &session->cx;
+    struct database database;
+    TRY(catalog_role_by_id(cx, role_id, role_out));
+    if (role_out->id != 0) {
+        return catalog_check_login(cx, role_out->name, session->database, is_admitted,
+                                   role_out);
+    }
+    if (!is_admitted) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "role \"%s\" does not exist", session->user);
+    }
+    *role_out = (struct role){.id = role_id};
+    return catalog_require_database(cx, session->database, &database);
+}
+
 static enum status
 check_login(struct sql_session *session)
 {
     struct sql_context *cx = &session->cx;
     struct role role;
-    TRY(catalog_role_by_id(cx, session->login_role, &role));
-    if (role.id == 0) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-                         "role \"%s\" does not exist", session->user);
-    }
-    TRY(catalog_check_login(cx, role.name, session->database, false, &role));
-    return check_role(cx, SETTING_ROLE, role.id, settings_startup_role(&session->settings).id);
+    TRY(rights_check_login_again(session, session->login_role, false, &role));
+    return check_role(cx, SETTING_ROLE, role.id,
+                      settings_startup_role(&session->settings, SETTING_ROLE).id);
 }
 
 static enum status
@@ -75,9 +91,12 @@ enum status
 rights_check_unconfirmed(struct sql_session *session, struct diag *diag)
 {
     struct superuser_settings *values = &session->superuser_settings;
-    const bool has_roles = session->is_login_unconfirmed || session->is_role_unconfirmed;
-    if (!(has_roles || values->is_unconfirmed) || session->is_of_node ||
-        session->routines.call != NULL || session__in_recovery(&session->cx)) {
+    const bool has_roles = session->is_login_unconfirmed || session->is_role_unconfirmed ||
+                           session->transaction.has_unconfirmed_role;
+    const bool has_values =
+        values->is_unconfirmed || session->transaction.has_unconfirmed_setting;
+    if (!(has_roles || has_values) || session->is_of_node || session->routines.call != NULL ||
+        session__in_recovery(&session->cx)) {
         return STATUS_OK;
     }
     const bool is_sure = !rights_may_miss_revokes(session);
@@ -87,7 +106,7 @@ rights_check_unconfirmed(struct sql_session *session, struct diag *diag)
     TRY(session_begin_lookup(session, &is_first));
     TRY(session->is_login_unconfirmed ? check_login(session) : STATUS_OK);
     TRY(has_roles ? check_roles(session) : STATUS_OK);
-    TRY(values->is_unconfirmed ? superuser_settings_check_own(session) : STATUS_OK);
+    TRY(has_values ? superuser_settings_check_own(session) : STATUS_OK);
     session_end_lookup(session, is_first);
     if (is_sure && (is_first || !session->transaction.repeatable_read)) {
         sql_confirm_login(session);

@@ -22,6 +22,10 @@ bool rights_may_miss_revokes(struct sql_session *session);
 MUST_CHECK enum status rights_vouch(struct sql_context *cx);
 /* Is a right that this node allows now unconfirmed? Never in a router's session. */
 bool rights_are_in_doubt(struct sql_session *session);
+/* As catalog_check_login(), for an earlier login as that role, whatever its name is by now. A
+ * dropped one will do if the login `is_admitted`: it has only the rights of PUBLIC. */
+MUST_CHECK enum status rights_check_login_again(struct sql_session *session, uint32_t role_id,
+                                                bool is_admitted, struct role *role_out);
 /* Before a statement. On a primary, 28000 or 42501: an unconfirmed right has been revoked. */
 MUST_CHECK enum status rights_check_unconfirmed(struct sql_session *session, struct diag *diag);
 

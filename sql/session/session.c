@@ -121,9 +121,26 @@ check_node_login(struct sql_session *session, struct role *role_out)
     return catalog_role_by_id(&session->cx, BOOTSTRAP_ROLE, role_out);
 }
 
+/* The settings session_authorization and is_superuser show the role as it was at the login. */
+static enum status
+check_client_login(struct sql_session *session, const struct earlier_login *earlier,
+                   bool is_admitted, struct role *role_out)
+{
+    if (earlier->role_id == 0) {
+        return catalog_check_login(&session->cx, session->user, session->database, is_admitted,
+                                   role_out);
+    }
+    TRY(rights_check_login_again(session, earlier->role_id, is_admitted, role_out));
+    role_out->name = session->user;
+    if (earlier->tells_superuser) {
+        role_out->flags[ROLE_SUPERUSER] = earlier->was_superuser;
+    }
+    return STATUS_OK;
+}
+
 static enum status
 log_in(struct sql_session *session, const struct sql_session_options *options,
-       struct diag *diag)
+       const struct earlier_login *earlier, struct diag *diag)
 {
     struct role role;
     const bool is_postgres = strcmp(session->database, DATABASE_POSTGRES_NAME) == 0;
@@ -134,8 +151,7 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
     TRY(is_postgres ? enter_postgres(session, diag) : enter_database(session, diag));
     TRY(session->is_of_node
             ? check_node_login(session, &role)
-            : catalog_check_login(&session->cx, session->user, session->database,
-                                  options->is_admitted, &role));
+            : check_client_login(session, earlier, options->is_admitted, &role));
     TRY(options->is_admitted ? STATUS_OK : rights_vouch(&session->cx));
     mutex_lock(&session->engine->sessions_mu);
     session->login_role = role.id;
@@ -207,6 +223,14 @@ enum status
 sql_session_open(struct sql_engine *engine, const struct sql_session_options *options,
                  struct sql_session **session_out, struct diag *diag)
 {
+    return sql_session_reopen(engine, options, &(struct earlier_login){0}, session_out, diag);
+}
+
+enum status
+sql_session_reopen(struct sql_engine *engine, const struct sql_session_options *options,
+                   const struct earlier_login *earlier, struct sql_session **session_out,
+                   struct diag *diag)
+{
     *session_out = NULL;
     if (!sql_engine_ready(engine)) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
@@ -256,7 +280,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     mutex_lock(&engine->sessions_mu);
     list_push_back(&engine->sessions, &session->link);
     mutex_unlock(&engine->sessions_mu);
-    enum status status = end_startup(session, log_in(session, options, diag));
+    enum status status = end_startup(session, log_in(session, options, earlier, diag));
     if (status != STATUS_OK) {
         sql_session_close(session);
         return status;
@@ -774,7 +798,7 @@ session__interrupt(struct sql_context *cx, uint64_t session_no, bool terminates,
 void
 sql_engine_end_term(struct sql_engine *engine, bool may_move)
 {
-    atomic_fetch_add(&engine->ended_terms, 1);
+    sql_engine_leave_term(engine);
     mutex_lock(&engine->sessions_mu);
     LIST_EACH(it, &engine->sessions)
     {

@@ -124,6 +124,8 @@ struct session_transaction {
     bool is_audited;        /* the audit log waits for the end of this transaction */
     uint64_t audited_count; /* statements that succeeded, less those that an exception undid */
     struct executed_control executed;
+    /* A node that may not have seen a REVOKE has allowed SET LOCAL of: */
+    bool has_unconfirmed_role, has_unconfirmed_setting;
 
     /* snapshot and catalog */
     bool snapshot_taken;

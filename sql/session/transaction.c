@@ -58,6 +58,8 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
     ASSERT(session->transaction.txn == NULL);
     ASSERT(session->transaction.block == BLOCK_NONE);
     session->has_used_held = false;
+    session->transaction.has_unconfirmed_role = false;
+    session->transaction.has_unconfirmed_setting = false;
     session->transaction.repeatable_read = session->settings.repeatable_read;
     session->transaction.says_uncommitted = session->settings.says_uncommitted;
     session->transaction.deferrable = AST_CHOICE_DEFAULT;

@@ -741,15 +741,17 @@ struct setting_change
 settings_as_change(const struct settings *settings, size_t slot)
 {
     const char *value = settings->slots[slot].value;
+    const struct role role = role_in(holds_role(slot) ? value : NULL);
     return (struct setting_change){.name = name_of(settings, slot),
                                    .value = value == NULL ? NULL : value_of(settings, slot),
-                                   .role_id = holds_role(slot) ? role_in(value).id : 0};
+                                   .role_id = role.id,
+                                   .is_superuser = role.flags[ROLE_SUPERUSER]};
 }
 
 struct role
-settings_startup_role(const struct settings *settings)
+settings_startup_role(const struct settings *settings, enum setting_id id)
 {
-    return role_in(settings->slots[SETTING_ROLE].startup);
+    return role_in(settings->slots[id].startup);
 }
 
 struct setting_change

@@ -151,9 +151,11 @@ struct setting_change {
     const char *name, *value; /* `value` NULL: the default */
     uint32_t role_id;         /* of the role that `value` names; else 0 */
     bool is_local;
+    bool is_superuser; /* that role was one when it was set */
 };
 struct setting_change settings_as_change(const struct settings *settings, size_t slot);
-struct role settings_startup_role(const struct settings *settings); /* id 0: none */
+/* What the login has given SETTING_ROLE or SETTING_SESSION_AUTHORIZATION; id 0: none. */
+struct role settings_startup_role(const struct settings *settings, enum setting_id id);
 /* Of the transaction, which must have made one. */
 struct setting_change settings_newest_change(const struct settings *settings);
 /* Only members of pg_read_all_settings may see its value. */

@@ -2,6 +2,8 @@
 
 rolling   sessions of every kind at each port, half of them over TLS, while CLUSTER upgrades and rolls back ROUNDS times
 alone     the same for the only node of a cluster, whose TLS sessions end after its tls_handover_timeout_s
+voter     sessions with locks, temporary tables and cursors at the only voter and at a learner
+slow      the same at three voters, each of which is away for longer than a silent node is waited for
 """
 import os
 import shutil
@@ -11,7 +13,7 @@ import subprocess
 import sys
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 
 from conversations_client import encode
 from protocol_client import SSL, Client
@@ -145,6 +147,34 @@ def keeps_its_login(session):
     session.expect("RESET ROLE; SELECT current_user", "RESET ann SELECT 1 I")
 
 
+def changed_users():
+    """Sessions of users who are renamed or dropped, and whose names go to superusers."""
+    admin = Session(PORTS[0], False)
+    assert "ERROR" not in admin.query("CREATE USER bob; CREATE USER cat SUPERUSER; CREATE USER dan SUPERUSER; "
+                                      "CREATE ROLE head SUPERUSER ROLE bob; CREATE TABLE visits (n int); "
+                                      "GRANT INSERT ON visits TO PUBLIC"), admin.error
+    users = {name: [Session(port, False, user=name) for port in PORTS] for name in ("bob", "cat", "dan")}
+    for session in users["bob"]:
+        session.expect("SET ROLE head; DELETE FROM visits WHERE false", "SET DELETE 0 I")
+    assert "ERROR" not in admin.query("ALTER ROLE bob RENAME TO rob; ALTER ROLE rob SUPERUSER; DROP ROLE cat; "
+                                      "ALTER ROLE dan NOSUPERUSER; ALTER ROLE head NOSUPERUSER; "
+                                      "CREATE USER bob SUPERUSER; CREATE USER cat SUPERUSER"), admin.error
+    return users
+
+
+def keep_their_users(users):
+    write = "INSERT INTO visits VALUES (1); SHOW is_superuser; SHOW session_authorization"
+    for session in users["bob"]:
+        session.expect(write + "; SELECT session_user", "INSERT 0 1 on SHOW bob SHOW rob SELECT 1 I")
+        session.expect("DO $$BEGIN PERFORM set_config('role', 'none', false); END$$", "DO I")
+        session.expect(write + "; SELECT current_user", "INSERT 0 1 off SHOW bob SHOW rob SELECT 1 I")
+    for name in ("cat", "dan"):
+        for session in users[name]:
+            session.expect(write, f"INSERT 0 1 on SHOW {name} SHOW I")
+            session.expect("DELETE FROM visits", "ERROR 42501 I")
+            assert session.parameters["is_superuser"] == "on", session.name
+
+
 def rolling():
     quiet, holders, blocks, stop = sessions(TimeZone="Asia/Tokyo"), sessions(), sessions(), threading.Event()
     for number, (session, holder) in enumerate(zip(quiet, holders)):
@@ -153,7 +183,7 @@ def rolling():
         session.expect("CREATE TEMP TABLE mine AS SELECT 7", "SELECT 1 I")
         holder.expect("DECLARE held CURSOR WITH HOLD FOR SELECT 8", "DECLARE CURSOR I")
     open_blocks(blocks)
-    begun, outdated = sessions(), outdated_logins()
+    begun, outdated, users = sessions(), outdated_logins(), changed_users()
     for session in begun:
         session.expect("BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN T")
     with ThreadPoolExecutor(len(quiet)) as pool:
@@ -174,6 +204,7 @@ def rolling():
         counts = [writer.result() for writer in writers]
     for session in outdated:
         keeps_its_login(session)
+    keep_their_users(users)
     for number, (session, holder) in enumerate(zip(quiet, holders)):
         holder.expect("FETCH held", "8 FETCH 1 I")
         cancels(session, "SELECT pg_sleep(50)", "I")
@@ -209,8 +240,8 @@ def alone():
     unread.expect("UPDATE account SET n = 1 WHERE k = 0", "UPDATE 1 I")
     reader.expect("SELECT n FROM account WHERE k = 0", "ERROR 40001 E")
     reader.expect("ROLLBACK", "ROLLBACK I")
-    for lost in (holder, temporary):
-        assert lost.query("SELECT 'went on'").endswith("FATAL 57P01 end")
+    holder.expect("SELECT pg_advisory_unlock(1)", "t SELECT 1 I")
+    temporary.expect("SELECT count(*) FROM account", "0 SELECT 1 I")
     assert secure.until_ready() == "FATAL 57P01 end" and "before an upgrade" in secure.error
     commit_blocks(blocks[:1])
     blocks[1].expect("COMMIT", "COMMIT I")  # it was not ended in its block
@@ -222,6 +253,53 @@ def alone():
     while revoked.query("SELECT 1") != "end":
         time.sleep(0.1)
     is_as_before(plain)
+
+
+def contend(session, keys, stop):
+    while not stop.wait(0.01):
+        said = session.query(f"SELECT bool_or(pg_try_advisory_lock(k)) FROM generate_series(0, {keys - 1}) k")
+        assert said in ("f SELECT 1 I", "ERROR 57P03 I"), f"{session.name}: {said}; {session.error}"
+
+
+def use_all(session, key, stop):
+    while not stop.wait(0.02):
+        session.expect("UPDATE mine SET n = n + 1", "UPDATE 1 I")
+        session.count += 1
+    session.expect(f"SELECT pg_advisory_unlock({key}) AND n = {session.count} FROM mine", "t SELECT 1 I")
+
+
+def keepers(rounds, rows):
+    """Idle holders, busy ones, and some in a block. Nobody else gets their locks meanwhile."""
+    idle, busy, blocks = ([Session(port, False) for port in PORTS] for _ in range(3))
+    for key, session in enumerate(idle + busy + blocks):
+        session.count = 0
+        session.expect(f"SELECT pg_advisory_lock({key}); CREATE TEMP TABLE mine AS SELECT 0 AS n",
+                       " SELECT 1 SELECT 1 I")
+    for session in idle:
+        session.expect(f"CREATE TEMP TABLE big AS SELECT n, repeat('x', 1000) FROM generate_series(1, {rows}) n; "
+                       "DECLARE held CURSOR WITH HOLD FOR VALUES (1), (2); FETCH held",
+                       f"SELECT {rows} DECLARE CURSOR 1 FETCH 1 I")
+    for session in blocks:
+        session.expect("BEGIN; UPDATE mine SET n = 7", "BEGIN UPDATE 1 T")
+    stop, stop_contending = threading.Event(), threading.Event()
+    with ThreadPoolExecutor(2 * len(PORTS)) as pool:
+        others = [pool.submit(contend, Session(port, False), 3 * len(PORTS), stop_contending) for port in PORTS]
+        users = [pool.submit(use_all, session, len(PORTS) + i, stop) for i, session in enumerate(busy)]
+        try:
+            for number in range(rounds):
+                change_version(number, "--accept-downtime")
+                Session(PORTS[0], False).expect("CREATE TEMP TABLE mine ()", "CREATE TABLE I")
+                for session in blocks if number == 0 else []:
+                    session.expect("COMMIT; TABLE mine", "COMMIT 7 SELECT 1 I")
+        finally:
+            stop_contending.set()
+            wait(others)
+            stop.set()
+        for task in others + users:
+            task.result()
+    for key, session in enumerate(idle):
+        session.expect(f"SELECT count(*) FROM big; FETCH held; SELECT pg_advisory_unlock({key})",
+                       f"{rows} SELECT 1 2 FETCH 1 t SELECT 1 I")
 
 
 def stopped():
@@ -238,5 +316,9 @@ set_up()
 if CASE == "rolling":
     rolling()
     stopped()
-else:
+elif CASE == "alone":
     alone()
+elif CASE == "voter":
+    keepers(ROUNDS, 20000)
+else:
+    keepers(1, 10)

@@ -44,3 +44,23 @@ rm -r "$DIR"
 RUSTYDB_SERVER_TLS_HANDOVER_TIMEOUT_S=0 up_with_tls 1
 clients alone
 wait_for 30 no_carrier_is_left
+
+say "one voter and a learner"
+cluster local down >/dev/null || fail "local down"
+rm -r "$DIR"
+up_with_tls 2
+cluster demote "$(node_names | grep -vx "$(primary_name)")" >/dev/null || fail "demote"
+clients voter
+
+say "nodes that are slow to come back"
+cluster local down >/dev/null || fail "local down"
+rm -r "$DIR" "$OPT/0.6.2"
+mkdir -p "$OPT/0.6.2/bin"
+cat >"$OPT/0.6.2/bin/rusty-db-server" <<SCRIPT
+#!/bin/bash
+if ls -l /proc/\$\$/fd | grep -q rustydb-handover; then sleep 7; fi
+exec "$(realpath "$BUILD/releases/0.6.2")/bin/rusty-db-server" "\$@"
+SCRIPT
+chmod 755 "$OPT/0.6.2/bin/rusty-db-server"
+up_with_tls 3
+clients slow

@@ -92,7 +92,7 @@ say "a session does not become the role that takes its name"
 PGUSER=ann open_session 1 "$replica"
 expect 1 "RESET ALL" "RESET"
 must "$P" "ALTER ROLE ann RENAME TO anna; CREATE ROLE ann LOGIN SUPERUSER"
-expect 1 "DELETE FROM t" "ERROR:  28000"
+expect 1 "BEGIN READ WRITE; SELECT current_user; COMMIT" "BEGIN; current_user; anna;"
 close_session 1
 
 say "the audit log"

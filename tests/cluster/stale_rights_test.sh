@@ -107,12 +107,19 @@ for client in (ann, dan):
     must(client, "SET ROLE crew")
 must(muted, "SET ROLE chief", "SET session_replication_role = replica", "RESET ROLE")
 must(late, "SET ROLE chief")
+local_role, local_value = (Client(replica.port, user="ann") for _ in range(2))
+must(local_role, "BEGIN READ ONLY", "SET LOCAL ROLE crew")
+must(local_value, "SET ROLE chief", "BEGIN READ ONLY", "SET LOCAL session_replication_role = replica", "RESET ROLE")
 must(admin, REVOKE)
 subprocess.run([TOOL, "switchover", "--to", replica.name, "--dir", DIR], check=True, stdout=subprocess.DEVNULL)
 late.query("SET session_replication_role = replica; RESET ROLE")
 must(ann, "BEGIN", "RESET ROLE", VISIT, "ROLLBACK")
 said = [client.query(VISIT) for client in (bob, cat, ann, muted, late, born, dan)]
 assert said == ["ERROR 28000 I"] + 5 * ["ERROR 42501 I"] + ["INSERT 0 1 I"], said
+for client in (local_role, local_value):
+    assert (said := client.query("SET TRANSACTION READ WRITE; " + VISIT)) == "SET ERROR 42501 E", said
+must(local_role, "ROLLBACK", VISIT)
+must(local_value, "ROLLBACK")
 must(ann, "RESET ROLE", VISIT)
 must(muted, "RESET ALL", VISIT)
 must(admin, "ALTER ROLE dan NOLOGIN; ALTER ROLE dan RESET ALL; REVOKE crew FROM dan")

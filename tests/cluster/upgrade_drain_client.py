@@ -153,6 +153,7 @@ def unrepeatable(node):
              "INSERT 0 1 ERROR 57014 I"),
             (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_at_query_{node}')|R|H"), "SELECT 1",
              "INSERT 0 1 ERROR 57014 I"),
+            (Session(node, "BEGIN", "SAVEPOINT s").begin("|P SELECT 1|R|H"), "|S", "1 SELECT 1 ERROR 57014 E"),
             (Session(node).begin("|P VALUES (1), (2)|R 1|H"), "|E|S", "1 ERROR 57014 I")]
 
 
@@ -184,10 +185,12 @@ def interrupts():
         if session.sent.endswith("|H"):  # libpq takes an error that answers no message for a notice
             assert b"57014" not in session.socket.recv(9999, socket.MSG_PEEK), session.sent
         (session.begin(rest) if rest else session).gets(wanted)
+        if wanted.endswith("E"):
+            session.expect("ROLLBACK", "ROLLBACK I")
         session.expect("SELECT pg_backend_pid()", f"{session.pid} SELECT 1 I")
     admin.expect("SELECT count(*) || '/' || count(*) FILTER (WHERE name ~ 'lost') FROM once", "15/0 SELECT 1 I")
     for node in PORTS:
-        wait_for(node, "SELECT cost ~ '^connections kept: (1[5-9]|2.); .* 4 ran again, 11 cancelled$' "
+        wait_for(node, "SELECT cost ~ '^connections kept: (1[5-9]|2.); .* 4 ran again, 12 cancelled$' "
                        f"FROM v$cluster_history WHERE kind = 'version' AND node_name = '{node}' "
                        "ORDER BY event_time DESC LIMIT 1", "t")
 
