@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # index_methods_test.sh: every node keeps hash, SP-GiST and bloom indexes by itself, also across a kill of the
-# primary. A dump makes them again.
+# primary. A dump makes them again, and the classes that are not built are refused.
 source "$(dirname "$0")/lib.sh"
 
 conditions=("h IN ('5', '77')" "s ^@ 's12'" "ip << '10.0.9.0/24'" "a = 3 AND b = 'b4'")
@@ -46,3 +46,8 @@ expect_one_hash
 must "$P" "CREATE DATABASE copy"
 pg_dump -p "$P" -s | psql -Xq -v ON_ERROR_STOP=1 -p "$P" -d copy >/dev/null || fail "dump and restore"
 equal "definitions after a dump" "$(definitions)" "$(PGDATABASE=copy definitions)"
+
+must "$P" "CREATE EXTENSION citext; CREATE TABLE other (r int4range, p point, c citext)"
+for key in r p c "p kd_point_ops"; do
+    equal "SP-GiST over $key" 0A000 "$(sqlstate_of "$P" "CREATE INDEX ON other USING spgist ($key)")"
+done

@@ -301,6 +301,10 @@ operator_class_resolve(struct sql_context *cx, const struct index_method *method
     uint32_t schema = 0;
     const struct operator_class *class =
         name == NULL ? operator_class_default(method, type) : class_named(method, name);
+    if (class == NULL && name == NULL && type_is_text(type) && type->extras != NULL) {
+        class =
+            operator_class_default(method, TYPE_TEXT); /* PostgreSQL's choice, refused below */
+    }
     *class_out = class;
     if (method == METHOD_BTREE && !type_sorts_as_key(type)) {
         TRY(waiter_report_work(diag)); /* type_contains() says yes when it has to give up */
