@@ -75,8 +75,21 @@ append_null_tests(const struct table_def *view, struct buf *text)
     }
 }
 
-/* A row stays if it is there once on each side. The count makes the DELETE end before the first
- * row is inserted. Each "v" is a placeholder for the view. */
+/* A term that fails if the query gives a row without a NULL twice. */
+static void
+append_duplicate_test(const struct table_def *view, const char *columns, struct buf *text)
+{
+    buf_append_text(text, "(SELECT pg_catalog.count(pg_catalog.rustydb_refuse_duplicate(");
+    func_quote_literal(slice_from_text(view->name), text);
+    buf_printf(text,
+               ", ROW(%s)::pg_catalog.text)) FROM differing"
+               " WHERE news OPERATOR(pg_catalog.>) 1 AND ROW(%s) IS NOT NULL)",
+               columns, columns);
+}
+
+/* A row stays if the view has it once and the query gives it. As in PostgreSQL, the query may
+ * repeat such a row if it has a NULL. The counts make the duplicate test and the DELETE end
+ * before the first row is inserted. Each "v" is a placeholder for the view. */
 static const char *
 difference_text(struct arena *arena, const struct table_def *view)
 {
@@ -91,8 +104,9 @@ difference_text(struct arena *arena, const struct table_def *view)
         " pg_catalog.count(*) FILTER (WHERE NOT is_new) OVER same AS olds"
         " FROM (SELECT *, pg_catalog.rustydb_row_image(ROW(%s)) AS image FROM sides) AS s"
         " WINDOW same AS (PARTITION BY image)) AS s"
-        " WHERE news OPERATOR(pg_catalog.<>) 1 OR olds OPERATOR(pg_catalog.<>) 1",
-        columns, columns);
+        " WHERE news OPERATOR(pg_catalog.=) 0 OR olds OPERATOR(pg_catalog.<>) 1"
+        " OR news OPERATOR(pg_catalog.>) 1 AND ROW(%s) IS NOT NULL",
+        columns, columns, columns);
     append_null_tests(view, &text);
     buf_append_text(&text, "), gone AS (DELETE FROM v WHERE pg_catalog.rustydb_row_image(ROW(");
     append_own_columns(view, &text);
@@ -100,10 +114,10 @@ difference_text(struct arena *arena, const struct table_def *view)
                            " (SELECT image FROM differing WHERE NOT is_new) RETURNING 1)"
                            " INSERT INTO v (");
     append_own_columns(view, &text);
-    buf_printf(&text,
-               ") SELECT %s FROM differing WHERE is_new AND"
-               " (SELECT pg_catalog.count(*) FROM gone) OPERATOR(pg_catalog.>=) 0",
-               columns);
+    buf_printf(&text, ") SELECT %s FROM differing WHERE is_new AND (", columns);
+    append_duplicate_test(view, columns, &text);
+    buf_append_text(&text, " OPERATOR(pg_catalog.+) (SELECT pg_catalog.count(*) FROM gone))"
+                           " OPERATOR(pg_catalog.>=) 0");
     const char *whole = arena_strndup(arena, text.data, text.size);
     buf_deinit(&text);
     return whole;

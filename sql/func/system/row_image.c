@@ -1,5 +1,6 @@
-/* row_image.c: a row as the bytes that a table keeps of its fields.
+/* row_image.c: what REFRESH .. CONCURRENTLY calls to compare rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "sql/func/implement.h"
 #include "sql/types/record.h"
 
@@ -11,7 +12,7 @@ image_of(const struct type *type, const struct value *value, uint8_t *scratch)
     return column.bytes;
 }
 
-/* For REFRESH .. CONCURRENTLY: two rows of one form are the same if these bytes are. */
+/* The bytes that a table keeps of the fields. They tell rows of one form apart. */
 DEFINE_ROWS_OF(row_image, 1)
 {
     struct record record = record_open(types[0], v[0].bytes);
@@ -31,4 +32,16 @@ DEFINE_ROWS_OF(row_image, 1)
     out->bytes = arena_copy(call->arena, buf_slice(&all));
     buf_deinit(&all);
     return func__row_done(call, out->bytes.size);
+}
+
+/* Of the name of the view, and the text of the row. */
+DEFINE_ROWS(refuse_duplicate, 2)
+{
+    UNUSED(out);
+    diag_fail(call->diag, STATUS_INVALID, SQLSTATE_CARDINALITY_VIOLATION,
+              "new data for materialized view \"%.*s\" contains duplicate rows without any "
+              "null columns",
+              (int)v[0].bytes.size, (const char *)v[0].bytes.data);
+    diag_detail(call->diag, "Row: %.*s", (int)v[1].bytes.size, (const char *)v[1].bytes.data);
+    return STATUS_INVALID;
 }
