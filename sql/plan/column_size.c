@@ -52,19 +52,27 @@ can_read(const struct planner *owner, const struct layout *layout, const struct 
             layout__find(layout, range_no, column->column.column_no) < 0);
 }
 
-/* Follows a column that sub-queries pass on unchanged. Returns its table, and changes *no_io to
- * its number there. NULL: it is computed. */
+static const struct expr *
+target_of(const struct query *query, unsigned no)
+{
+    return query->targets[query__target_of_column(query, no)].expr;
+}
+
+/* Follows a column that sub-queries pass on unchanged, and the first arm of a set operation.
+ * Returns its table, and changes *no_io to its number there. NULL: it is computed. */
 static const struct table_def *
 table_behind(const struct range *range, unsigned *no_io)
 {
     while (range->kind == RANGE_SUBQUERY || range->kind == RANGE_WITH) {
         const struct query *inner =
             range->kind == RANGE_WITH ? range->with->query : range->subquery;
-        if (inner->kind != QUERY_SELECT || inner->set_operation != SET_NONE) {
+        while (inner->set_operation != SET_NONE) {
+            inner = inner->left;
+        }
+        if (inner->kind != QUERY_SELECT) {
             return NULL;
         }
-        const struct expr *target =
-            as_column(inner->targets[query__target_of_column(inner, *no_io)].expr);
+        const struct expr *target = as_column(target_of(inner, *no_io));
         if (target == NULL || target->column.level > 0) {
             return NULL;
         }
@@ -132,4 +140,122 @@ plan__measure_in_row(struct planner *pl, const struct expr *call, const struct l
         }
     }
     return call_with_row(arena, call, table->columns, row, table->column_count, no);
+}
+
+/* ---- columns of sub-queries ---- */
+
+/* Can the query give the size of its column `no` as a further column, with the same rows? */
+static bool
+can_measure(const struct query *query, unsigned no)
+{
+    for (; query->set_operation == SET_UNION_ALL && query->recursion == NULL;
+         query = query->left) {
+        if (!can_measure(query->right, no)) {
+            return false;
+        }
+    }
+    return query->kind == QUERY_SELECT && query->set_operation == SET_NONE &&
+           !query->has_aggregates && query->group_count == 0 &&
+           (!query->distinct || query->distinct_on_count > 0) &&
+           (as_column(target_of(query, no)) != NULL ||
+            target_of(query, no)->kind == EXPR_CONST);
+}
+
+/* Gives the query, which is a copy, a column with `call` of its column `no`. */
+static void
+add_measure(struct arena *arena, struct query *query, const struct expr *call, unsigned no)
+{
+    for (; query != NULL; query = query->set_operation == SET_NONE ? NULL : query->left) {
+        struct expr *size = constant(arena, TYPE_INT4, (struct value){.is_null = true});
+        if (query->set_operation == SET_NONE) {
+            *size = *call;
+            size->args = arena_new(arena, struct expr *);
+            size->args[0] = expr__duplicate(arena, target_of(query, no));
+        } else {
+            add_measure(arena, query->right, call, no);
+        }
+        struct target *targets = arena_array(arena, struct target, query->target_count + 1);
+        memcpy(targets, query->targets, query->target_count * sizeof(*targets));
+        targets[query->target_count++] = (struct target){.expr = size, .name = "size"};
+        query->targets = targets;
+    }
+}
+
+struct measuring {
+    struct arena *arena;
+    const struct query *query;
+    const struct expr *call; /* the one that moves next; NULL: none */
+    unsigned range_no, column_no;
+};
+
+static bool
+is_measured(const struct measuring *m, const struct expr *column, unsigned depth)
+{
+    return column != NULL && column->column.level == depth &&
+           column->column.range_no == m->range_no && column->column.column_no == m->column_no;
+}
+
+/* expr_visit_fn. The size of a column that the query groups by would not be grouped. */
+static void
+find_call(void *arg, struct expr *expr, unsigned depth)
+{
+    struct measuring *m = arg;
+    const struct query *query = m->query;
+    const struct expr *column = expr__measured_column(expr);
+    if (m->call != NULL || column == NULL || column->column.level != depth) {
+        return;
+    }
+    m->range_no = column->column.range_no;
+    m->column_no = column->column.column_no;
+    for (unsigned i = 0; i < query->group_count; i++) {
+        if (is_measured(m, as_column(query->targets[query->group_targets[i]].expr), 0)) {
+            return;
+        }
+    }
+    const struct range *range = &query->ranges[m->range_no];
+    if (range->kind == RANGE_SUBQUERY && can_measure(range->subquery, m->column_no)) {
+        m->call = expr;
+    }
+}
+
+/* expr_replace_fn */
+static struct expr *
+read_measure(void *arg, const struct expr *expr, unsigned depth)
+{
+    const struct measuring *m = arg;
+    const struct expr *column = expr__measured_column(expr);
+    if (!is_measured(m, column, depth)) {
+        return NULL;
+    }
+    struct expr *size = expr__duplicate(m->arena, column);
+    size->type = TYPE_INT4;
+    size->typmod = -1;
+    size->column.column_no = m->query->ranges[m->range_no].column_count;
+    return size;
+}
+
+const struct query *
+query__measure_below(struct arena *arena, const struct query *query)
+{
+    bool has_subquery = false;
+    for (unsigned i = 0; i < query->range_count; i++) {
+        has_subquery |= query->ranges[i].kind == RANGE_SUBQUERY;
+    }
+    while (has_subquery && query->kind == QUERY_SELECT && query->lock.mode == 0) {
+        struct measuring m = {.arena = arena, .query = query};
+        query_walk(query, 0, find_call, &m);
+        if (m.call == NULL) {
+            break;
+        }
+        struct query *copy = query_copy(&(struct tree_copy){arena, read_measure, &m}, query, 0);
+        struct range *range = &copy->ranges[m.range_no];
+        struct range_column *columns =
+            arena_array(arena, struct range_column, range->column_count + 1);
+        memcpy(columns, range->columns, range->column_count * sizeof(*columns));
+        columns[range->column_count++] = (struct range_column){"size", TYPE_INT4, -1};
+        range->columns = columns;
+        add_measure(arena, range->subquery, m.call, m.column_no);
+        query = copy;
+    }
+    return query;
 }

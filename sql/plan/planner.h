@@ -167,6 +167,8 @@ uint64_t conjunct__mask(const struct expr *expr, uint64_t inside);
 /* ---- column_size.c ---- */
 /* The column of varying size that a call of pg_column_size() takes as it is; else NULL. */
 const struct expr *expr__measured_column(const struct expr *expr);
+/* Makes sub-queries of FROM measure the columns that they pass on, where the row is at hand. */
+const struct query *query__measure_below(struct arena *arena, const struct query *query);
 /* What computes such a call for the column of a table. Others are returned as they are. */
 const struct expr *plan__measure_in_row(struct planner *pl, const struct expr *call,
                                         const struct layout *layout);

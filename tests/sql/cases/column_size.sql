@@ -49,6 +49,15 @@ SELECT sum(pg_column_size(b)), max((SELECT pg_column_size(w.m))) FROM wide w JOI
 SELECT pg_column_size(a) FROM wide WHERE id = 2100 GROUP BY a;
 SELECT n FROM wide, abs(pg_column_size(b)) n WHERE id = -1000;
 WITH w AS MATERIALIZED (SELECT b, a FROM wide WHERE id IN (1400, 2100, 70000) ORDER BY id LIMIT 5) SELECT pg_column_size(a), pg_column_size(b) FROM w;
+SELECT id, pg_column_size(b), pg_column_size(m), length(a) FROM (SELECT id, a, b, m FROM wide ORDER BY -id LIMIT 12 OFFSET 5) s ORDER BY id;
+SELECT id > 0, sum(pg_column_size(b)) FROM (SELECT * FROM (SELECT id, b FROM wide LIMIT 50) s LIMIT 40) s GROUP BY 1 ORDER BY 1;
+SELECT pg_column_size(b) FROM (SELECT b FROM wide WHERE id < 0 UNION ALL SELECT 'ab' UNION ALL (SELECT a FROM wide ORDER BY id LIMIT 4)) s ORDER BY 1;
+SELECT pg_column_size(a) FROM (SELECT a FROM wide WHERE id = 1400 UNION SELECT a FROM wide WHERE id = 70000) s ORDER BY 1;
+SELECT pg_column_size(a), count(*) FROM (SELECT a FROM wide WHERE id = 2100 LIMIT 1) s GROUP BY a;
+CREATE VIEW firsts AS SELECT DISTINCT ON (id / 1000) id, b, row_number() OVER (ORDER BY id) AS n FROM wide ORDER BY id / 1000, id;
+SELECT i, n, (SELECT pg_column_size(b)) FROM unnest('{-1500,5}'::int[]) i LEFT JOIN firsts ON id = i ORDER BY i;
+WITH w AS (SELECT id, b FROM wide LIMIT 50) SELECT id FROM w WHERE pg_column_size(b) BETWEEN 5 AND 100 ORDER BY id;
+DROP VIEW firsts;
 CREATE TABLE nested (id int, j jsonb, n numeric[], t text[], i int8[], h hstore, v tsvector);
 INSERT INTO nested SELECT n, jsonb_object_agg('key' || i, jsonb_build_array(i / -7.0, i % 2 = 0, NULL, words(i % 9))), array_agg(i % 5 * 1.5), array_agg(nullif(words(i % 7), '')),
   array_agg(i), hstore(array_agg('k' || i), array_agg(words(i % 9))), string_agg('word' || i || ':' || i, ' ')::tsvector
