@@ -6,13 +6,6 @@
 #include "sql/func/aggregate/aggregate_states.h"
 #include "sql/func/implement.h"
 
-static bool
-is_finite(const struct regression_state *s)
-{
-    return isfinite(s->x) && isfinite(s->y) && isfinite(s->xx) && isfinite(s->yy) &&
-           isfinite(s->xy);
-}
-
 enum status
 regression_update(UPDATE_PARAMETERS)
 {
@@ -23,7 +16,9 @@ regression_update(UPDATE_PARAMETERS)
         }
         struct regression_state *s = states[i];
         double y = VECTOR_AT(&args[0], double, i), x = VECTOR_AT(&args[1], double, i);
-        bool was_finite = is_finite(s) && isfinite(x) && isfinite(y);
+        /* An infinite value of one variable does not hide an overflow of the other. */
+        const bool x_is_finite = isfinite(s->x) && isfinite(x),
+                   y_is_finite = isfinite(s->y) && isfinite(y);
         s->count++;
         s->x += x;
         s->y += y;
@@ -33,7 +28,8 @@ regression_update(UPDATE_PARAMETERS)
         s->xx += dx * dx * scale;
         s->yy += dy * dy * scale;
         s->xy += dx * dy * scale;
-        if (was_finite && !is_finite(s)) {
+        if ((x_is_finite && isinf(s->x)) || (y_is_finite && isinf(s->y)) || isinf(s->xx) ||
+            isinf(s->yy) || isinf(s->xy)) {
             return func__report_float(call, false);
         }
     }

@@ -10,3 +10,7 @@ SELECT n, regr_count(y, x), regr_slope(y, x), regr_intercept(y, x), regr_r2(y, x
 SELECT a + 300, 1 + a, a - 7, a - '10.0.1.0'::inet, ~a, a & '255.0.0.4', a | '0.0.1.0/8' FROM (VALUES ('10.0.0.6/24'::inet)) v (a);
 SELECT '::1'::inet - 2;
 SELECT '::1'::inet & '1.1.1.1';
+-- An infinite value of one variable does not hide an overflow of the other.
+SELECT corr(y, x) FROM (VALUES ('inf'::float8, 1e308::float8), (1, 1e308)) v (y, x);
+SELECT covar_samp(y, x) FROM (VALUES (1e300::float8, 'nan'::float8), (-1e300, 1)) v (y, x);
+SELECT corr(y, x), regr_sxx(y, x), regr_avgy(y, x) FROM (VALUES ('inf'::float8, 1::float8), (1e308, 2), (1e308, 3)) v (y, x);
