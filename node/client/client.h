@@ -109,8 +109,9 @@ struct client {
     uint64_t told_version;    /* sql_settings_version() that `told` agrees with; 0: none */
     const struct encoding_map *told_map; /* of the client_encoding in `told` */
     bool told_escapes;                   /* standard_conforming_strings is off in `told` */
-    bool comes_again; /* the message at hand was read before, and had to wait */
-    bool lacks_name;  /* `diag` says which column of the running statement cannot be named */
+    char unsent_reason[160]; /* why a notification could not be converted; "": none */
+    bool comes_again;        /* the message at hand was read before, and had to wait */
+    bool lacks_name; /* `diag` says which column of the running statement cannot be named */
     struct sql_sink sink;
     struct diag diag;
     struct sql_result result;
@@ -271,6 +272,10 @@ MUST_CHECK enum status client_check_text(struct client *client, const char *text
  * on. A character that the encoding lacks becomes "?". `map` may be NULL. */
 void client_encode_message(struct client *client, const struct encoding_map *map, size_t start,
                            size_t offset);
+/* The same, but a character that the encoding lacks is 22P05, and nothing is converted. */
+MUST_CHECK enum status client_encode_exactly(struct client *client,
+                                             const struct encoding_map *map, size_t start,
+                                             size_t offset, struct diag *diag);
 void client_say_notice(struct client *client, const char *severity, const struct diag *diag);
 /* As in PostgreSQL, an error that cannot be converted is replaced by 22P05. */
 void client_say_error(struct client *client, const char *severity, const struct diag *diag);
@@ -284,6 +289,7 @@ MUST_CHECK enum status client_encode_columns(struct client *client,
 void client_notify_before_ready(struct client *client);
 /* Lane, client not busy: is it at rest, and has notifications to come? */
 bool client_awaits_notifications(const struct client *client);
+bool client_has_notifications(const struct client *client); /* whether at rest or not */
 /* Lane, if so: adds some of them to `out`, or a FATAL error if it has missed one. */
 void client_pass_notifications(struct client *client);
 /* sql_session_options.notified, which posts client_heed_notifications() to the lane. */

@@ -157,15 +157,22 @@ client_check_text(struct client *client, const char *text, struct diag *diag)
     return status; /* if it is fine now, the parser refuses the mark */
 }
 
+enum status
+client_encode_exactly(struct client *client, const struct encoding_map *map, size_t start,
+                      size_t offset, struct diag *diag)
+{
+    if (map != NULL) {
+        TRY(encoding_encode_tail(map, &client->out, start + HEADER_BYTES + offset, diag));
+        wire_end(&client->out, start + 1);
+    }
+    return STATUS_OK;
+}
+
 void
 client_encode_message(struct client *client, const struct encoding_map *map, size_t start,
                       size_t offset)
 {
-    if (map != NULL) {
-        STATUS_IGNORED(
-            encoding_encode_tail(map, &client->out, start + HEADER_BYTES + offset, NULL));
-        wire_end(&client->out, start + 1);
-    }
+    STATUS_IGNORED(client_encode_exactly(client, map, start, offset, NULL));
 }
 
 void

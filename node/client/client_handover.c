@@ -31,7 +31,7 @@ static void
 take_unsent(struct client *client)
 {
     do {
-        if (sql_has_notifications(client->session)) {
+        if (client_has_notifications(client)) {
             client_pass_notifications(client);
         }
         buf_append(&client->flushing, client->out.data, client->out.size);

@@ -23,7 +23,14 @@ report(struct client *client, const char *name, const char *value)
     }
     const size_t start = client->out.size;
     wire_parameter(&client->out, name, value);
-    client_encode_message(client, client->is_relayed ? NULL : client->told_map, start, 0);
+    const struct encoding_map *map = client->is_relayed ? NULL : client->told_map;
+    struct diag diag;
+    diag_clear(&diag);
+    if (client_encode_exactly(client, map, start, 0, &diag) != STATUS_OK) {
+        /* The setting has changed anyway. PostgreSQL repeats this error without end. */
+        client_encode_message(client, map, start, 0);
+        wire_report(&client->out, 'N', "WARNING", &diag);
+    }
     return true;
 }
 

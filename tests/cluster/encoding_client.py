@@ -143,6 +143,28 @@ def check_changes():
     gives(query(client, b"DELETE FROM t WHERE a = '\xe4' RETURNING a"), b"\xe4")
 
 
+def check_unsendable():
+    client = Client(PORT, client_encoding="LATIN1")
+    query(client, b'CREATE ROLE U&"\\20ac"')
+    said = query(client, b'SET SESSION AUTHORIZATION U&"\\20ac"')
+    assert b"session_authorization\0?\0" in said["S"] and b"C22P05\0" in said["N"][0], said
+    query(client, b'RESET SESSION AUTHORIZATION; DROP ROLE U&"\\20ac"')
+    # A listener gets what precedes a notification that it cannot read, and is ended.
+    text = b"SELECT pg_notify('c', p) FROM unnest(ARRAY['first', chr(8364), 'last']) p"
+    for is_own in (False, True):
+        client = Client(PORT, client_encoding="LATIN1")
+        query(client, b"LISTEN c")
+        if is_own:
+            client.send("Q", text + b"\0")
+        else:
+            query(owner, text)
+        heard = []
+        while (message := client.message())[0] != "E":
+            heard += [message[1][4:]] if message[0] == "A" else []
+        equal(heard, [b"c\0first\0"])
+        assert b"SFATAL\0" in message[1] and b"C22P05\0" in message[1], message
+
+
 owner = Client(PORT)
 owner.query("CREATE TABLE t (a text); CREATE TYPE pair AS (n int, a text); CREATE TYPE words AS RANGE (subtype = text)")
 # The second bytes of some of these characters are backslashes.
@@ -153,4 +175,5 @@ for case in (("LATIN1", "latin1", "äß"), ("WIN1252", "cp1252", "€ä"), ("KOI
     check_encoding(*case)
 check_errors()
 check_changes()
+check_unsendable()
 owner.query("DROP TABLE t; DROP TYPE pair, words")
