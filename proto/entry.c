@@ -112,6 +112,12 @@ entry_decode(struct slice bytes, struct entry_view *view_out, struct diag *diag)
 
 /* ---- effects ---- */
 
+/* First bytes that are no kinds of their own. */
+enum {
+    MARK_REVISED = 16,         /* an EFFECT_UPDATE, behind its revision */
+    MARK_SAVEPOINT_RANKS = 17, /* before the effects of a record */
+};
+
 static bool
 is_only_a_number(enum effect_kind kind)
 {
@@ -121,7 +127,13 @@ is_only_a_number(enum effect_kind kind)
 void
 effect_encode(struct buf *out, const struct effect *effect)
 {
-    buf_u8(out, (uint8_t)effect->kind);
+    if (effect->revision != 0) {
+        ASSERT(effect->kind == EFFECT_UPDATE);
+        buf_u8(out, MARK_REVISED);
+        buf_u8(out, effect->revision);
+    } else {
+        buf_u8(out, (uint8_t)effect->kind);
+    }
     if (is_only_a_number(effect->kind)) {
         buf_varint(out, effect->number);
         return;
@@ -281,6 +293,11 @@ effect_decode(struct reader *reader, struct effect *effect_out, struct diag *dia
         return STATUS_NOT_FOUND;
     }
     uint8_t kind = read_u8(reader);
+    if (kind == MARK_REVISED) {
+        kind = EFFECT_UPDATE;
+        effect_out->revision = read_u8(reader);
+        reader->failed |= effect_out->revision == 0 || effect_out->revision > ROW_REVISION_MAX;
+    }
     if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_ROLLBACK) {
         return corrupt(diag, "unknown effect");
     }
@@ -325,6 +342,10 @@ txn_record_encode(struct buf *out, const struct txn_record *record)
     buf_varint(out, record->commit_time_us);
     buf_bytes(out, record->rolled_back);
     buf_bytes(out, record->parts);
+    if (record->savepoint_ranks.size > 0) {
+        buf_u8(out, MARK_SAVEPOINT_RANKS);
+        buf_bytes(out, record->savepoint_ranks);
+    }
     buf_append(out, record->effects.data, record->effects.size);
     size_t size = out->size - start - 4;
     ASSERT(size <= ENTRY_BYTES_MAX);
@@ -348,6 +369,10 @@ txn_record_decode(struct reader *reader, struct txn_record *record_out, struct d
     record_out->commit_time_us = read_varint(&in);
     record_out->rolled_back = read_bytes(&in);
     record_out->parts = read_bytes(&in);
+    if (!in.failed && reader_left(&in) > 0 && *in.next == MARK_SAVEPOINT_RANKS) {
+        (void)read_u8(&in);
+        record_out->savepoint_ranks = read_bytes(&in);
+    }
     if (in.failed) {
         return corrupt(diag, "transaction record with a broken head");
     }

@@ -42,9 +42,12 @@ MUST_CHECK enum status entry_decode(struct slice bytes, struct entry_view *view_
                                     struct diag *diag);
 
 /* ---- effects: the body of a transaction record and of a part ---- */
+/* A new row has the revision 0. Each update gives it the next one, and 1 after this. */
+#define ROW_REVISION_MAX 126U
+
 enum effect_kind {
     EFFECT_INSERT = 1,         /* object, row, tuple */
-    EFFECT_UPDATE = 2,         /* object, row, tuple */
+    EFFECT_UPDATE = 2,         /* object, row, revision, tuple */
     EFFECT_DELETE = 3,         /* object, row */
     EFFECT_NEW_GENERATION = 4, /* object, reason, definition: create, truncate or rewrite */
     EFFECT_DROP = 5,           /* object */
@@ -59,6 +62,7 @@ enum effect_kind {
     EFFECT_MESSAGE = 13,  /* object 0, bytes: for the sessions of all nodes; no state changes */
     EFFECT_WRITER = 14,   /* number: the `writer` of the rows that follow */
     EFFECT_ROLLBACK = 15, /* number: a savepoint with effects in earlier parts is undone */
+    /* entry.c uses the numbers 16 and 17. */
 };
 
 enum generation_reason {
@@ -75,6 +79,7 @@ struct effect {
     struct row_id row;
     enum generation_reason reason;
     uint64_t number;    /* savepoint number, sequence value, count of pieces or of rows */
+    uint8_t revision;   /* UPDATE: of the new version; 0 before cluster version 0.6.1 */
     uint32_t writer;    /* not encoded: apply sets it from the last EFFECT_WRITER */
     struct slice bytes; /* tuple, piece or definition; INSERT_ROWS: `number` times bytes, which
                            read_bytes() takes one by one. Borrowed */
@@ -91,10 +96,12 @@ MUST_CHECK enum status effect_decode(struct reader *reader, struct effect *effec
 /* ---- a committed transaction: one record of an ENTRY_TXNS payload ---- */
 struct txn_record {
     struct gtid gtid;
-    uint64_t commit_time_us;  /* of the origin's clock: for lag, never for order */
-    struct slice rolled_back; /* varints: savepoint numbers whose effects do not count */
-    struct slice parts;       /* varints: log indexes of its ENTRY_TXN_PART entries */
-    struct slice effects;     /* what did not fit the parts; may be all */
+    uint64_t commit_time_us;      /* of the origin's clock: for lag, never for order */
+    struct slice rolled_back;     /* varints: savepoint numbers whose effects do not count */
+    struct slice parts;           /* varints: log indexes of its ENTRY_TXN_PART entries */
+    struct slice savepoint_ranks; /* varints: the steps from gtid.number to the rank of each
+                                     savepoint that commits with it */
+    struct slice effects;         /* what did not fit the parts; may be all */
 };
 
 /* u32 size, then the record. */

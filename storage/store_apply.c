@@ -52,7 +52,7 @@ store__apply_deinit(struct store *store)
     buf_deinit(&a->part);
     buf_deinit(&a->messages);
     free(a->mine);
-    free(a->gtids);
+    free(a->records);
     free(a->rolled_back);
     free(a);
 }
@@ -99,8 +99,8 @@ prepare_txns(struct store *store, struct slice payload, struct diag *diag)
             return STATUS_OK;
         }
         TRY(status);
-        GROW(a->gtids, a->gtid_count, a->gtid_capacity);
-        a->gtids[a->gtid_count++] = record.gtid;
+        GROW(a->records, a->record_count, a->record_capacity);
+        a->records[a->record_count++] = record;
         a->commit_time_us = (int64_t)record.commit_time_us;
         struct txn *txn = find_mine(store, record.gtid);
         if (txn != NULL) {
@@ -164,7 +164,7 @@ static void
 reset(struct apply_scratch *a)
 {
     a->entry.xid.v = 0;
-    a->entry.delta_count = a->mine_count = a->gtid_count = 0;
+    a->entry.delta_count = a->mine_count = a->record_count = 0;
     buf_clear(&a->messages);
     a->commit_time_us = 0;
     a->cluster_version = 0;
@@ -223,10 +223,10 @@ move_tables(struct store *store, uint64_t index, uint64_t term)
     if (a->new_term) {
         parts_drop_older_terms(&store->parts, term);
     }
-    for (size_t i = 0; i < a->gtid_count; i++) {
-        outcomes_note_commit(store, a->gtids[i], (struct csn){index});
+    for (size_t i = 0; i < a->record_count; i++) {
+        outcomes_note_commit(store, &a->records[i], (struct csn){index});
         if (store->parts.count > 0) {
-            parts_drop(&store->parts, a->gtids[i]);
+            parts_drop(&store->parts, a->records[i].gtid);
         }
     }
     if (a->has_part && a->part_of.term >= term) {

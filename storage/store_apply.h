@@ -55,8 +55,8 @@ struct apply_scratch {
     /* of the entry in hand */
     struct txn **mine; /* transactions of this node that the entry commits */
     size_t mine_count, mine_capacity;
-    struct gtid *gtids; /* of all its records */
-    size_t gtid_count, gtid_capacity;
+    struct txn_record *records; /* all; they borrow from the entry */
+    size_t record_count, record_capacity;
     uint64_t *rolled_back; /* sorted; of the record in hand */
     size_t rolled_back_count, rolled_back_capacity;
     struct buf messages; /* of all its records */

@@ -113,7 +113,7 @@ insert_row(struct row_writer *writer, struct sql_context *cx)
     TRY(row_writer__encode(writer, cx, &tuple));
     writer = writer->target;
     enum status status = table_insert(cx->txn, writer->table->id, tuple, &result, cx->diag);
-    writer->row = result.row;
+    writer->ctid = ctid_of_result(&result);
     return status == STATUS_OK ? key_events__inserted(cx, writer->table, result.row, tuple)
                                : row_writer__refused(writer, cx, &result, status);
 }
@@ -155,9 +155,13 @@ add_system_columns(struct node *node, const struct row_writer *writer, struct ba
     struct vector *column = &row->columns[row->column_count];
     vector_set_constant(column++, TYPE_OID, &(struct value){.u32 = writer->target->table->id.v},
                         arena);
-    vector__set_ctid(column++, tid_of_row(writer->target->row.v), arena);
+    vector__set_ctid(column++, writer->target->ctid, arena);
     vector__set_xid(column++, xmin_of_writer(txn_writer(txn)), arena);
-    vector__set_xid(column, writer->updates ? (uint32_t)txn_id(txn) : 0, arena);
+    vector__set_xid(column,
+                    !writer->updates       ? 0
+                    : txn_writer(txn) != 0 ? txn_writer(txn)
+                                           : (uint32_t)txn_id(txn),
+                    arena);
     row->column_count += SYSTEM_COLUMN_COUNT;
 }
 

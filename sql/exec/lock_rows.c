@@ -68,7 +68,7 @@ lock_row(struct lock_rows_node *lock, const struct batch *in, unsigned row, bool
                            &lock->newest, &result, cx->diag));
         if (result.outcome == ROW_CHANGED) {
             has_changed = true;
-            TRY(recheck__put_version(&recheck, slots, buf_slice(&lock->newest), result.writer));
+            TRY(recheck__put_version(&recheck, slots, buf_slice(&lock->newest), &result));
         } else if (result.outcome != ROW_DONE) {
             return result.outcome == ROW_BUSY ? is_busy(lock, slots, request.wait) : STATUS_OK;
         }

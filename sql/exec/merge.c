@@ -96,7 +96,7 @@ merge_matched(struct merge_node *merge, const struct batch *row, bool *matched)
     if (result.outcome == ROW_CHANGED) {
         struct recheck recheck;
         recheck__begin(&recheck, &merge->node, row, 0);
-        TRY(recheck__put_version(&recheck, &plan->modify.slots, newest, result.writer));
+        TRY(recheck__put_version(&recheck, &plan->modify.slots, newest, &result));
         TRY(recheck__judge(&recheck, &plan->modify.recheck, matched));
         read.csn = result.csn;
         TRY(*matched ? try_action(merge, &recheck.row, read, &result, &newest) : STATUS_OK);

@@ -24,7 +24,7 @@ recheck__begin(struct recheck *recheck, struct node *node, const struct batch *i
 
 enum status
 recheck__put_version(struct recheck *recheck, const struct row_slots *slots,
-                     struct slice newest, uint32_t writer)
+                     struct slice newest, const struct change_result *met)
 {
     struct sql_context *cx = recheck->node->ex->cx;
     struct arena *arena = &recheck->node->scratch.arena;
@@ -53,10 +53,14 @@ recheck__put_version(struct recheck *recheck, const struct row_slots *slots,
     vector_set_constant(&columns[slots->tuple_slot], TYPE_BYTEA, &(struct value){.bytes = copy},
                         arena);
     if (slots->xmin_slot >= 0) {
-        vector__set_xid(&columns[slots->xmin_slot], xmin_of_writer(writer), arena);
+        vector__set_xid(&columns[slots->xmin_slot], xmin_of_writer(met->writer), arena);
     }
     if (slots->ctid_slot >= 0) {
-        recheck->ctid_slots[recheck->ctid_count++] = (unsigned)slots->ctid_slot;
+        struct vector *ctid = &columns[slots->ctid_slot];
+        if (VECTOR_AT(ctid, int64_t, 0) == ctid_of_result(met)) {
+            recheck->ctid_slots[recheck->ctid_count++] = (unsigned)slots->ctid_slot;
+        }
+        vector__set_ctid(ctid, ctid_of_result(met), arena);
     }
     return STATUS_OK;
 }
@@ -96,9 +100,9 @@ judge(struct recheck *recheck, const struct plan_recheck *plan, bool *fits_out)
     return px__holds(node->ex, plan->condition, &both, &node->scratch.arena, fits_out);
 }
 
-/* In PostgreSQL a new version has a new ctid, so a statement that has chosen a row by its ctid
- * skips it once another transaction has changed it. While the row is judged, its ctid therefore
- * has an offset that no row has. */
+/* A statement that has chosen a row by its ctid skips it once another transaction has changed
+ * it. The ctid may have stayed, before finalize or after a round of revisions. While such a
+ * row is judged, its ctid therefore has an offset that no row has. */
 enum status
 recheck__judge(struct recheck *recheck, const struct plan_recheck *plan, bool *fits_out)
 {
@@ -106,8 +110,7 @@ recheck__judge(struct recheck *recheck, const struct plan_recheck *plan, bool *f
     const struct vector *as_read = columns + recheck->row.column_count;
     for (unsigned i = 0; i < recheck->ctid_count; i++) {
         const unsigned slot = recheck->ctid_slots[i];
-        vector__set_ctid(&columns[slot],
-                         VECTOR_AT(&as_read[slot], int64_t, 0) + TID_ROWS_PER_BLOCK,
+        vector__set_ctid(&columns[slot], VECTOR_AT(&as_read[slot], int64_t, 0) | TID_UNUSED_BIT,
                          &recheck->node->scratch.arena);
     }
     enum status status = judge(recheck, plan, fits_out);

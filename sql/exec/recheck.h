@@ -13,7 +13,7 @@
 struct recheck {
     struct node *node;
     struct batch row;     /* one row, with the newest versions */
-    unsigned *ctid_slots; /* of the ranges that have a newer version */
+    unsigned *ctid_slots; /* of the ranges whose newer version has the same ctid */
     unsigned ctid_count;
 };
 
@@ -23,7 +23,7 @@ void recheck__begin(struct recheck *recheck, struct node *node, const struct bat
 /* Puts in the newest version of one range. The tuple is copied. */
 MUST_CHECK enum status recheck__put_version(struct recheck *recheck,
                                             const struct row_slots *slots, struct slice newest,
-                                            uint32_t writer);
+                                            const struct change_result *met);
 /* Computes what depends on the new versions. *fits_out false: the statement skips the row. */
 MUST_CHECK enum status recheck__judge(struct recheck *recheck, const struct plan_recheck *plan,
                                       bool *fits_out);

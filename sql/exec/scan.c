@@ -180,7 +180,7 @@ decoder__add(struct decoder *decoder, const struct row_view *views, unsigned cou
     if (decoder->ctid_slot >= 0) {
         int64_t *tids = columns[decoder->ctid_slot].data;
         for (unsigned i = 0; i < count; i++) {
-            tids[first + i] = tid_of_row(views[i].row.v);
+            tids[first + i] = tid_of_row(views[i].row.v, views[i].revision);
         }
     }
     if (decoder->xmin_slot >= 0) {

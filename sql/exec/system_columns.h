@@ -5,6 +5,10 @@
 #include "sql/exec/exec_internal.h"
 #include "sql/types/tid.h"
 
+#include <assert.h>
+
+static_assert((ROW_REVISION_MAX + 1) * TID_ROWS_PER_BLOCK < TID_UNUSED_BIT, "revisions fit");
+
 /* PostgreSQL's number for a frozen row, which is older than all transactions. */
 #define XMIN_UNKNOWN 2U
 
@@ -12,6 +16,13 @@ static inline uint32_t
 xmin_of_writer(uint32_t writer)
 {
     return writer != 0 ? writer : XMIN_UNKNOWN;
+}
+
+/* Of the version that a change has made or met. */
+static inline int64_t
+ctid_of_result(const struct change_result *result)
+{
+    return tid_of_row(result->row.v, result->revision);
 }
 
 static inline void

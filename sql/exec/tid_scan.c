@@ -8,8 +8,8 @@
 struct tid_scan_node {
     struct node node;
     struct decoder decoder;
-    struct scratch room; /* of `rows` */
-    uint64_t *rows;      /* sorted; NULL: not computed yet */
+    struct scratch room; /* of `tids` */
+    int64_t *tids;       /* sorted; NULL: not computed yet */
     unsigned row_count, next_row;
     struct buf tuple; /* the row lent lies in it */
 };
@@ -24,7 +24,7 @@ tid_scan_open(struct node *node)
 static void
 tid_scan_restart(struct node *node)
 {
-    ((struct tid_scan_node *)node)->rows = NULL;
+    ((struct tid_scan_node *)node)->tids = NULL;
 }
 
 static void
@@ -36,9 +36,9 @@ tid_scan_close(struct node *node)
 }
 
 static int
-compare_rows(const void *a, const void *b)
+compare_tids(const void *a, const void *b)
 {
-    uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
+    int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
     return x < y ? -1 : x > y;
 }
 
@@ -54,13 +54,13 @@ list_rows(struct tid_scan_node *scan)
     TRY(bounds->list_no < 0 ? px__value(node->ex, bounds->equal[0], &node->scratch.arena, &one)
                             : scan__list_values(node, bounds->equal[0], &type, &tids, &count));
     scratch__reset(&scan->room);
-    scan->rows = arena_array(&scan->room.arena, uint64_t, MAX(count, 1U));
+    scan->tids = arena_array(&scan->room.arena, int64_t, MAX(count, 1U));
     scan->row_count = count;
     scan->next_row = 0;
     for (unsigned i = 0; i < count; i++) {
-        scan->rows[i] = tids[i].is_null ? 0 : tid_row(tids[i].i64);
+        scan->tids[i] = tids[i].is_null ? 0 : tids[i].i64;
     }
-    qsort(scan->rows, count, sizeof(*scan->rows), compare_rows);
+    qsort(scan->tids, count, sizeof(*scan->tids), compare_tids);
     return table_note_read(node->ex->cx->txn, node->plan->scan.table->id, node->ex->cx->diag);
 }
 
@@ -71,17 +71,18 @@ tid_scan_next(struct node *node, struct batch **batch_out)
     struct sql_context *cx = node->ex->cx;
     struct arena *arena = &node->scratch.arena;
     bool any = false;
-    TRY(scan->rows == NULL ? list_rows(scan) : STATUS_OK);
+    TRY(scan->tids == NULL ? list_rows(scan) : STATUS_OK);
     while (!any && scan->next_row < scan->row_count) {
         const unsigned no = scan->next_row++;
-        struct row_view view = {.row = {scan->rows[no]}};
+        const int64_t tid = scan->tids[no];
+        struct row_view view = {.row = {tid_row(tid)}};
         bool found = false;
         TRY(txn_check(cx->txn, cx->diag));
-        if (view.row.v != (no == 0 ? 0 : scan->rows[no - 1])) { /* the zeros come first */
+        if (view.row.v != 0 && (no == 0 || tid != scan->tids[no - 1])) {
             TRY(table_fetch_view(cx->txn, node->plan->scan.table->id, &view, &scan->tuple,
                                  &found, cx->diag));
         }
-        if (found) {
+        if (found && tid_of_row(view.row.v, view.revision) == tid) {
             scratch__reset(&node->scratch);
             decoder__begin(&scan->decoder, node->plan, 1, node->out.columns, arena);
             node->out.row_count =

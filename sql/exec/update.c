@@ -260,8 +260,8 @@ renew_system_columns(struct change_node *change, const struct change_result *res
         vector_set_constant(&columns[slots->partition_slot], TYPE_OID,
                             &(struct value){.u32 = target->id.v}, arena);
     }
-    if (slots->ctid_slot >= 0 && target != change->writer.source) {
-        vector__set_ctid(&columns[slots->ctid_slot], tid_of_row(result->row.v), arena);
+    if (slots->ctid_slot >= 0) {
+        vector__set_ctid(&columns[slots->ctid_slot], ctid_of_result(result), arena);
     }
     if (slots->xmin_slot >= 0) {
         vector__set_xid(&columns[slots->xmin_slot],
@@ -322,7 +322,7 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
     if (result.outcome == ROW_CHANGED) {
         bool fits;
         recheck__begin(&recheck, node, in, row);
-        TRY(recheck__put_version(&recheck, slots, buf_slice(&change->newest), result.writer));
+        TRY(recheck__put_version(&recheck, slots, buf_slice(&change->newest), &result));
         TRY(recheck__judge(&recheck, &node->plan->modify.recheck, &fits));
         if (!fits) {
             return STATUS_OK;

@@ -23,6 +23,7 @@
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/partition_route.h"
+#include "sql/exec/system_columns.h"
 #include "sql/exec/triggers.h"
 #include "storage/txn/snapshot.h"
 
@@ -182,7 +183,7 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     }
     look_at(cx->txn, own);
     *changed_out = result.outcome == ROW_DONE;
-    upsert->writer.target->row = read.row;
+    upsert->writer.target->ctid = ctid_of_result(&result);
     return status == STATUS_OK
                ? STATUS_OK
                : row_writer__refused(upsert->writer.target, cx, &result, status);
@@ -259,7 +260,7 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
         }
         if (result.outcome == ROW_DONE) {
             *row_out = writer;
-            target->row = result.row;
+            target->ctid = ctid_of_result(&result);
             return key_events__inserted(cx, target->table, result.row, tuple);
         }
         if (!plan->updates) {

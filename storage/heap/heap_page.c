@@ -88,7 +88,8 @@ heap_page_read(const uint8_t *page, uint32_t page_size, unsigned line,
         .xmin = get_u64(at + V_XMIN) & XID_MASK,
         .xmax = get_u64(at + V_XMAX) & XID_MASK,
         .writer = writer_at(at),
-        .row = {get_u64(at + V_ROW)},
+        .row = row_of_word(get_u64(at + V_ROW)),
+        .revision = revision_of_word(get_u64(at + V_ROW)),
         .cmin = get_u32(at + V_CMIN),
         .cmax = get_u32(at + V_CMAX),
         .prev = {.page = {get_u32(at + V_PREV_PAGE)}, .line = get_u16(at + V_PREV_LINE)},
@@ -180,7 +181,8 @@ heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test t
         }
         if (passes) {
             rows_out[count++] = (struct row_view){
-                .row = {get_u64(at + V_ROW)},
+                .row = row_of_word(get_u64(at + V_ROW)),
+                .revision = revision_of_word(get_u64(at + V_ROW)),
                 .writer = writer_at(at),
                 .tuple = slice_make(at + VERSION_HEADER_BYTES, size - VERSION_HEADER_BYTES)};
         }
@@ -218,7 +220,7 @@ write_header(uint8_t *at, const struct version *version)
 {
     put_u64(at + V_XMIN, version->xmin | (uint64_t)(version->writer & 0xffff) << XID_BITS);
     put_u64(at + V_XMAX, version->xmax | (uint64_t)(version->writer >> 16) << XID_BITS);
-    put_u64(at + V_ROW, version->row.v);
+    put_u64(at + V_ROW, row_word(version->row, version->revision));
     put_u32(at + V_CMIN, version->cmin);
     put_u32(at + V_CMAX, version->cmax);
     put_u32(at + V_PREV_PAGE, version->prev.page.v);
@@ -311,7 +313,7 @@ heap_page_write_header(uint8_t *page, unsigned line, const struct version *versi
 {
     ASSERT(line < heap_page_line_count(page));
     uint32_t offset = get_u16(line_at(page, line));
-    ASSERT(offset != 0 && get_u64(page + offset + V_ROW) == version->row.v);
+    ASSERT(offset != 0 && row_of_word(get_u64(page + offset + V_ROW)).v == version->row.v);
     write_header(page + offset, version);
 }
 

@@ -29,11 +29,30 @@ struct version {
     struct row_id row;
     uint32_t cmin, cmax;
     uint32_t writer;        /* txn_writer() of the transaction that made it; 0: not known */
+    uint8_t revision;       /* see ROW_REVISION_MAX */
     struct version_at prev; /* the version superseded; page PAGE_NO_NONE: none */
     uint8_t flags;
     uint8_t lock_mode; /* row lock that xmax stands for */
     struct slice tuple;
 };
+
+/* A stored row id has the version's revision in its highest byte. */
+#define REVISION_SHIFT 56
+static inline uint64_t
+row_word(struct row_id row, uint8_t revision)
+{
+    return row.v | (uint64_t)revision << REVISION_SHIFT;
+}
+static inline struct row_id
+row_of_word(uint64_t word)
+{
+    return (struct row_id){word & ((UINT64_C(1) << REVISION_SHIFT) - 1)};
+}
+static inline uint8_t
+revision_of_word(uint64_t word)
+{
+    return (uint8_t)(word >> REVISION_SHIFT);
+}
 
 static inline bool
 version_at_none(struct version_at at)

@@ -190,6 +190,7 @@ judge_versions(struct row_access *access, const struct version *newest)
     if (state == XID_COMMITTED) {
         access->lock.newest = csn;
         access->newest_writer = newest->writer;
+        access->newest_revision = newest->revision;
     }
     if (passes_updates(access)) {
         access->lock.has_writer = state == XID_RUNNING;
@@ -362,6 +363,7 @@ row_access_conclude(struct row_access *access, struct change_result *result, boo
         result->outcome = ROW_CHANGED;
         result->csn = access->lock.newest;
         result->writer = access->newest_writer;
+        result->revision = access->newest_revision;
         return is_read_committed(access) ? STATUS_OK : row_access_conflict(diag, "update");
     }
     row_lock_undo(&access->lock); /* a lock on trial */

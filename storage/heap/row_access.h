@@ -49,6 +49,7 @@ struct row_access {
     const struct heap *heap;
     struct row_request lock;
     uint32_t newest_writer; /* of the version that lock.newest names */
+    uint8_t newest_revision;
     enum verdict verdict;
     struct xid writer;     /* a running transaction whose change conflicts with `mode`; or 0 */
     uint64_t awaited_rank; /* of the last `writer` that was waited for; or 0 */

@@ -130,6 +130,7 @@ struct row_view {
     struct row_id row;
     struct slice tuple; /* borrowed until the scan moves on or closes */
     uint32_t writer;    /* txn_writer() of the transaction that made this version */
+    uint8_t revision;   /* see ROW_REVISION_MAX */
 };
 
 struct table_scan;
@@ -246,6 +247,7 @@ struct change_result {
     struct row_id row;            /* insert: the new row */
     struct csn csn;               /* ROW_CHANGED, ROW_EXISTS: names the version that was met */
     uint32_t writer;              /* ROW_CHANGED: of that version */
+    uint8_t revision;             /* the same, or of the version that an update has made */
     struct object_id conflicting; /* 23505: the unique index, and the row in its way; 54000: the
                                      index whose key is too long */
     struct row_id conflicting_row;

@@ -221,6 +221,7 @@ apply_row(struct applying *a, struct xid xid, struct buf *old_out, struct diag *
     a->version = (struct version){
         .xmin = xid.v,
         .writer = a->effect->writer,
+        .revision = a->effect->revision,
         .row = a->effect->row,
         .prev = a->has_old ? a->walk.at : VERSION_AT_NONE,
         .flags = a->has_old && keys_changed == 0 ? VERSION_KEYS_SAME : 0,

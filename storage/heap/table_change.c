@@ -60,6 +60,15 @@ mark_old(struct change *change, uint8_t *data, struct version *old)
     atomic_fetch_add_explicit(&change->heap.body->dead_rows, 1, memory_order_relaxed);
 }
 
+/* Release 0.6.0 would take a revision for a part of the row id. */
+static uint8_t
+new_revision(const struct change *change)
+{
+    return txn_writer(change->txn) == 0
+               ? 0
+               : (uint8_t)(change->walk.version.revision % ROW_REVISION_MAX + 1);
+}
+
 static struct version
 new_version(const struct change *change)
 {
@@ -67,6 +76,7 @@ new_version(const struct change *change)
         .xmin = change->xid.v,
         .writer = txn_writer(change->txn),
         .row = change->walk.row,
+        .revision = new_revision(change),
         .cmin = txn_command_id(change->txn),
         .prev = change->old_at,
         .flags = change->keys_changed == 0 ? VERSION_KEYS_SAME : 0,
@@ -128,7 +138,8 @@ log_change(struct change *change)
     if (change->kind == ACCESS_DELETE) {
         txn_log_delete(change->txn, change->heap.table, change->walk.row, old);
     } else {
-        txn_log_update(change->txn, change->heap.table, change->walk.row, old, change->tuple);
+        txn_log_update(change->txn, change->heap.table, change->walk.row, new_revision(change),
+                       old, change->tuple);
     }
 }
 
@@ -426,6 +437,7 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
     gate_leave(change->heap.pages);
     if (change->claimed) {
         *done_out = true;
+        result->revision = new_revision(change);
         return complete(change, status, result, diag);
     }
     return status == STATUS_OK ? answer(change, newest_out, result, done_out, diag) : status;

@@ -232,6 +232,7 @@ table_fetch_view(struct txn *txn, struct object_id table, struct row_view *view_
         status = row_append_whole(&heap, txn, walk.version.tuple, copy_out, diag);
         view_io->tuple = buf_slice(copy_out);
         view_io->writer = walk.version.writer;
+        view_io->revision = walk.version.revision;
     }
     walk_end(&walk);
     return status;

@@ -80,9 +80,11 @@ take_answer(struct fetching *f, const struct heap *heap, uint64_t *from_io, uint
     uint64_t next = read_u64(&in), least = *from_io;
     bool good = !in.failed && next > *from_io && next <= end;
     while (good && reader_left(&in) > 0) {
-        struct row_view row = {.row = {read_varint(&in)}};
+        const uint64_t word = read_varint(&in);
+        struct row_view row = {.row = row_of_word(word), .revision = revision_of_word(word)};
         row.tuple = read_bytes(&in);
         good = !in.failed && row.row.v >= least && row.row.v < next &&
+               row.revision <= ROW_REVISION_MAX &&
                row.tuple.size <= heap_tuple_max(heap->page_size);
         TRY(good ? repair__add_row(heap, row, diag) : STATUS_OK);
         f->repair->rows_fetched += good;

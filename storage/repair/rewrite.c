@@ -93,6 +93,7 @@ repair__add_row(const struct heap *heap, struct row_view row, struct diag *diag)
     struct version version = {.xmin = store_applied_index(heap->store),
                               .flags = VERSION_XMIN_IS_CSN,
                               .writer = row.writer,
+                              .revision = row.revision,
                               .row = row.row,
                               .prev = VERSION_AT_NONE,
                               .tuple = row.tuple};

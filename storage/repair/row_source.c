@@ -38,7 +38,7 @@ append_row(const struct heap *heap, const struct txn *txn, struct row_id row, st
     walk_init(&walk, heap, row, NULL);
     enum status status = walk_visible(&walk, txn, &there, diag);
     if (status == STATUS_OK && there) {
-        buf_varint(out, row.v);
+        buf_varint(out, row_word(row, walk.version.revision));
         buf_bytes(out, walk.version.tuple);
     }
     walk_end(&walk);

@@ -17,10 +17,11 @@
 
 #define RECENT_MAX ((uint64_t)1 << 18)
 #define RECENT_BYTES (RECENT_MAX * sizeof(struct recent_commit))
-#define LAST_SPECIAL_ID 2U /* 1 and 2 count as committed in PostgreSQL */
+#define LAST_SPECIAL_ID 2U               /* 1 and 2 count as committed in PostgreSQL */
+#define OF_SAVEPOINT (UINT64_C(1) << 63) /* marks a rank that no snapshot lists */
 
 struct recent_commit {
-    uint64_t rank, csn;
+    uint64_t rank, csn; /* the rank may have OF_SAVEPOINT */
 };
 
 /* Guarded by store.state_mu. */
@@ -48,14 +49,26 @@ outcomes_delete(struct outcomes *outcomes)
     free(outcomes);
 }
 
-void
-outcomes_note_commit(struct store *store, struct gtid gtid, struct csn csn)
+static void
+note_rank(struct store *store, struct gtid gtid, uint64_t mark, struct csn csn)
 {
     struct outcomes *outcomes = store->txns.outcomes;
-    ASSERT(mutex_held(&store->state_mu));
     gtids_add(&store->gtids, gtid);
     outcomes->recent[outcomes->recent_count++ % RECENT_MAX] =
-        (struct recent_commit){gtid.number, csn.v};
+        (struct recent_commit){gtid.number | mark, csn.v};
+}
+
+void
+outcomes_note_commit(struct store *store, const struct txn_record *record, struct csn csn)
+{
+    struct gtid gtid = record->gtid;
+    ASSERT(mutex_held(&store->state_mu));
+    note_rank(store, gtid, 0, csn);
+    for (struct reader in = reader_make(record->savepoint_ranks);
+         !in.failed && reader_left(&in) > 0;) {
+        gtid.number += read_varint(&in);
+        note_rank(store, gtid, OF_SAVEPOINT, csn);
+    }
 }
 
 void
@@ -63,8 +76,14 @@ txn_note_unlogged_commit(struct txn *txn)
 {
     const uint64_t rank = atomic_load_explicit(&txn->rank, memory_order_relaxed);
     if (rank != 0 && txn__alive(txn)) {
+        struct gtids *unlogged = &txn->store->txns.outcomes->unlogged;
+        size_t count;
+        const uint64_t *of_savepoints = txn_savepoint_ranks(txn, &count);
         mutex_lock(&txn->store->state_mu);
-        gtids_add(&txn->store->txns.outcomes->unlogged, (struct gtid){.number = rank});
+        gtids_add(unlogged, (struct gtid){.number = rank});
+        for (size_t i = 0; i < count; i++) {
+            gtids_add(unlogged, (struct gtid){.number = of_savepoints[i]});
+        }
         mutex_unlock(&txn->store->state_mu);
     }
 }
@@ -89,7 +108,31 @@ running_rank(const struct txn *txn)
     return txn__alive(txn) ? rank : 0;
 }
 
+static int
+compare_ranks(const void *a, const void *b)
+{
+    const uint64_t x = *(const uint64_t *)a & ~OF_SAVEPOINT,
+                   y = *(const uint64_t *)b & ~OF_SAVEPOINT;
+    return (x > y) - (x < y);
+}
+
 /* ---- one transaction ---- */
+
+static bool
+is_of_running_savepoint(struct store *store, uint64_t rank)
+{
+    bool found = false;
+    mutex_lock(&store->txns.mu);
+    for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL && !found;
+         txn = txn->all_next) {
+        size_t count;
+        const uint64_t *ranks = txn_savepoint_ranks(txn, &count);
+        found = count > 0 && txn__alive(txn) &&
+                bsearch(&rank, ranks, count, sizeof(rank), compare_ranks) != NULL;
+    }
+    mutex_unlock(&store->txns.mu);
+    return found;
+}
 
 static enum txn_outcome
 outcome_of_rank(struct store *store, uint64_t rank)
@@ -98,6 +141,9 @@ outcome_of_rank(struct store *store, uint64_t rank)
         if (running_rank(txn) == rank) {
             return OUTCOME_IN_PROGRESS;
         }
+    }
+    if (is_of_running_savepoint(store, rank)) {
+        return OUTCOME_IN_PROGRESS;
     }
     if (rank < RANKS_PER_ENTRY) { /* no term begins so low, but gtids of 0.6.0 do */
         return OUTCOME_UNKNOWN;
@@ -157,11 +203,18 @@ find_later_commits(struct store *store, struct csn csn, struct buf *ranks)
     return at > oldest || oldest == 0;
 }
 
-static int
-compare_ranks(const void *a, const void *b)
+static void
+find_running_savepoints(struct store *store, struct buf *found)
 {
-    const uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-    return (x > y) - (x < y);
+    mutex_lock(&store->txns.mu);
+    for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
+        size_t count;
+        const uint64_t *ranks = txn_savepoint_ranks(txn, &count);
+        for (size_t i = 0; i < count && txn__alive(txn); i++) {
+            buf_append(found, &(uint64_t){ranks[i] | OF_SAVEPOINT}, sizeof(uint64_t));
+        }
+    }
+    mutex_unlock(&store->txns.mu);
 }
 
 /* `ranks` are those that the snapshot does not see, perhaps twice. As in PostgreSQL, it ends
@@ -172,16 +225,17 @@ make_snapshot(const struct txn *txn, uint64_t *ranks, size_t count)
     const uint64_t own = atomic_load(&txn->rank);
     uint64_t end = MAX(txn->snapshot_rank, atomic_load(&txn->store->txns.term_rank)) + 1;
     qsort(ranks, count, sizeof(*ranks), compare_ranks);
-    for (; count > 0 && ranks[count - 1] >= end - 1; count--) {
-        end = MIN(end, ranks[count - 1]);
+    for (; count > 0 && (ranks[count - 1] & ~OF_SAVEPOINT) >= end - 1; count--) {
+        end = MIN(end, ranks[count - 1] & ~OF_SAVEPOINT);
     }
-    struct id_snapshot snapshot = {.first = txn_id_of_rank(count > 0 ? ranks[0] : end),
-                                   .end = txn_id_of_rank(end),
-                                   .running = ranks};
+    struct id_snapshot snapshot = {
+        .first = txn_id_of_rank(count > 0 ? ranks[0] & ~OF_SAVEPOINT : end),
+        .end = txn_id_of_rank(end),
+        .running = ranks};
     uint64_t previous = 0;
     for (size_t i = 0; i < count; i++) {
         const uint64_t rank = ranks[i];
-        if (rank != own && rank != previous) {
+        if (rank != own && rank != previous && (rank & OF_SAVEPOINT) == 0) {
             ranks[snapshot.running_count++] = txn_id_of_rank(rank);
         }
         previous = rank;
@@ -202,6 +256,7 @@ txn_id_snapshot(struct txn *txn, struct arena *arena, struct id_snapshot *snapsh
             buf_append(&found, &rank, sizeof(rank));
         }
     }
+    find_running_savepoints(store, &found);
     const bool is_whole = find_later_commits(store, txn->snapshot.csn, &found);
     const size_t count = is_whole ? found.size / sizeof(uint64_t) : 0;
     uint64_t *ranks = arena_array(arena, uint64_t, count + 1);

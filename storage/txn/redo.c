@@ -8,6 +8,7 @@
 #include "base/errors.h"
 #include "storage/store_shared.h"
 #include "storage/txn/commit.h"
+#include "storage/txn/txn_id.h"
 #include "storage/txn/txn_internal.h"
 #include "storage/txn/txn_state.h"
 
@@ -67,7 +68,7 @@ close_chunk(struct txn *txn)
     txn->closed_count++;
     txn->redo = BUF_EMPTY;
     txn->redo_number = 0;
-    txn->redo_has_writer = false;
+    txn->redo_writer = 0;
 }
 
 /* Makes room for an effect of `size` bytes and says whose it is. */
@@ -83,10 +84,10 @@ redo_for(struct txn *txn, size_t size)
         effect_encode(&txn->redo, &(struct effect){.kind = EFFECT_SAVEPOINT, .number = number});
         txn->redo_number = number;
     }
-    if (txn->writer != 0 && !txn->redo_has_writer) {
-        effect_encode(&txn->redo,
-                      &(struct effect){.kind = EFFECT_WRITER, .number = txn->writer});
-        txn->redo_has_writer = true;
+    const uint32_t writer = txn_writer(txn);
+    if (writer != txn->redo_writer) {
+        effect_encode(&txn->redo, &(struct effect){.kind = EFFECT_WRITER, .number = writer});
+        txn->redo_writer = writer;
     }
     return &txn->redo;
 }
@@ -95,7 +96,7 @@ struct redo_mark
 redo_mark(const struct txn *txn)
 {
     return (struct redo_mark){txn->closed_count, txn->redo.size, txn->redo_number,
-                              txn->redo_has_writer};
+                              txn->redo_writer};
 }
 
 bool
@@ -103,7 +104,7 @@ redo_take_back(struct txn *txn, const struct txn_level *level)
 {
     const struct redo_mark start = level->start;
     if (start.closed_count != txn->closed_count) {
-        if (txn->writer != 0) { /* else a follower may be of release 0.6.0 */
+        if (txn_writer(txn) != 0) { /* else a follower may be of release 0.6.0 */
             effect_encode(redo_for(txn, EFFECT_HEAD_MAX),
                           &(struct effect){.kind = EFFECT_ROLLBACK, .number = level->number});
         }
@@ -112,7 +113,7 @@ redo_take_back(struct txn *txn, const struct txn_level *level)
     const bool had_effects = txn->redo.size > 0;
     txn->redo.size = start.size;
     txn->redo_number = start.number;
-    txn->redo_has_writer = start.has_writer;
+    txn->redo_writer = start.writer;
     if (had_effects && txn->redo.size == 0) { /* its commit is logged, as others have met it */
         effect_encode(&txn->redo, &(struct effect){.kind = EFFECT_SAVEPOINT});
     }
@@ -174,15 +175,20 @@ txn_log_insert_rows(struct txn *txn, struct object_id table, struct row_id first
 }
 
 void
-txn_log_update(struct txn *txn, struct object_id table, struct row_id row, struct slice old,
-               struct slice tuple)
+txn_log_update(struct txn *txn, struct object_id table, struct row_id row, uint8_t revision,
+               struct slice old, struct slice tuple)
 {
     const struct generation *g = written(txn, table);
     if (object_is_temporary(table)) {
         count_rows(txn, g->body, 0); /* for committed_xid_end */
         return;
     }
-    log_row(txn, EFFECT_UPDATE, table, row, tuple);
+    const struct effect effect = {.kind = EFFECT_UPDATE,
+                                  .object = table,
+                                  .row = row,
+                                  .revision = revision,
+                                  .bytes = tuple};
+    effect_encode(redo_for(txn, tuple.size + EFFECT_HEAD_MAX), &effect);
     struct hash128 change = hash128_subtract(row_hash(g->table_def, table, row, tuple),
                                              row_hash(g->table_def, table, row, old));
     txn_add_delta(txn, g->body, change, 0);
@@ -318,7 +324,8 @@ txn_ship_if_large(struct txn *txn, struct diag *diag)
 enum status
 txn__ship_all_but_tail(struct txn *txn, struct diag *diag)
 {
-    size_t head = txn->rolled_back.size + (txn->part_count + txn->chunk_count) * 10 + 128;
+    size_t head = txn->rolled_back.size + txn->savepoint_ranks.size +
+                  (txn->part_count + txn->chunk_count) * 10 + 128;
     if (txn->redo.size + head > ENTRY_BYTES_MAX) {
         close_chunk(txn);
     }
@@ -341,7 +348,7 @@ redo_reset(struct txn *txn)
     buf_clear(&txn->rolled_back);
     buf_deinit(&txn->messages);
     txn->redo_number = 0;
-    txn->redo_has_writer = false;
+    txn->redo_writer = 0;
     txn->shipped = txn->ship_failed = false;
 }
 

@@ -49,6 +49,7 @@ txns_deinit(struct store *store)
         view_cache_free(&txn->views);
         free(txn->levels);
         free(txn->xids);
+        buf_deinit(&txn->savepoint_ranks);
         free(txn->deltas);
         free(txn->ddl.items);
         free(txn->part_indexes);
@@ -134,8 +135,9 @@ recycle(struct txn *txn)
     atomic_store_explicit(&txn->announced, 0, memory_order_release);
     atomic_store(&txn->term, 0);
     atomic_store_explicit(&txn->rank, 0, memory_order_relaxed);
-    txn->writer = 0;
+    txn->savepoint_id_count = 0;
     mutex_lock(&store->txns.mu);
+    buf_deinit(&txn->savepoint_ranks);
     ASSERT(!txn->in_running && txn->gtid.number == 0);
     txn->xid_count = 0;
     txn->in_use = false;
@@ -409,6 +411,7 @@ add_xid(struct txn *txn, struct txn_level *level, struct diag *diag)
         txn_choose_writer(txn);
         list_push_back(&txns->writers, &txn->running_link);
     }
+    txn_number_savepoints(txn);
     if (txn->gtid.number == 0) {
         assign_gtid(txn);
     }
@@ -515,6 +518,7 @@ undo_xids(struct txn *txn, unsigned depth)
         xids_set(&store->xids, last->xid, XID_VALUE_ABORTED);
         buf_varint(&txn->rolled_back, last->number);
     }
+    txn_drop_savepoint_ids(txn, depth);
     mutex_unlock(&store->txns.mu);
 }
 
@@ -720,15 +724,19 @@ encode_record(struct txn *txn, struct buf *record_out)
     for (size_t i = 0; i < txn->part_count; i++) {
         buf_varint(&parts, txn->part_indexes[i]);
     }
+    struct buf ranks = BUF_EMPTY;
+    txn_encode_savepoint_ranks(txn, &ranks);
     struct txn_record record = {
         .gtid = txn->gtid,
         .commit_time_us = (uint64_t)clock_wall_us(txn->store->env->clock),
         .rolled_back = buf_slice(&txn->rolled_back),
         .parts = buf_slice(&parts),
+        .savepoint_ranks = buf_slice(&ranks),
         .effects = buf_slice(&txn->redo),
     };
     txn_record_encode(record_out, &record);
     buf_deinit(&parts);
+    buf_deinit(&ranks);
 }
 
 enum status

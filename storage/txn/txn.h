@@ -158,7 +158,7 @@ void txn_log_insert(struct txn *txn, struct object_id table, struct row_id row,
 void txn_log_insert_rows(struct txn *txn, struct object_id table, struct row_id first,
                          const struct slice *tuples, unsigned count);
 void txn_log_update(struct txn *txn, struct object_id table, struct row_id row,
-                    struct slice old, struct slice tuple);
+                    uint8_t revision, struct slice old, struct slice tuple);
 void txn_log_delete(struct txn *txn, struct object_id table, struct row_id row,
                     struct slice old);
 void txn_log_effect(struct txn *txn, const struct effect *effect);

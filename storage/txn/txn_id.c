@@ -69,7 +69,8 @@ txn_hide_id(struct txn *txn)
 uint32_t
 txn_writer(const struct txn *txn)
 {
-    return txn->writer;
+    const uint32_t innermost = txn->levels[txn->depth].writer;
+    return LIKELY(innermost != 0) ? innermost : txn->levels[0].writer;
 }
 
 void
@@ -97,6 +98,56 @@ void
 txn_choose_writer(struct txn *txn)
 {
     if (pages_versions(txn->store->pages).cluster >= WRITERS_SINCE) {
-        txn->writer = (uint32_t)txn_id(txn);
+        txn->levels[0].writer = (uint32_t)txn_id(txn);
+    }
+}
+
+void
+txn_number_savepoints(struct txn *txn)
+{
+    if (txn->levels[0].writer == 0) {
+        return;
+    }
+    unsigned depth = txn->depth;
+    while (txn->levels[depth].writer == 0) {
+        depth--;
+    }
+    while (++depth <= txn->depth) {
+        struct txn_level *level = &txn->levels[depth];
+        level->outer_rank_count = txn->savepoint_ranks.size / sizeof(uint64_t);
+        level->writer = txn->levels[depth - 1].writer;
+        if (txn->savepoint_id_count < SAVEPOINT_IDS_MAX) {
+            const uint64_t rank = atomic_fetch_add(&txn->store->txns.last_rank, 1) + 1;
+            buf_append(&txn->savepoint_ranks, &rank, sizeof(rank));
+            txn->savepoint_id_count++;
+            level->writer = (uint32_t)txn_id_of_rank(rank);
+        }
+    }
+}
+
+void
+txn_drop_savepoint_ids(struct txn *txn, unsigned depth)
+{
+    struct txn_level *level = &txn->levels[depth];
+    if (level->writer != 0) {
+        txn->savepoint_ranks.size = level->outer_rank_count * sizeof(uint64_t);
+        level->writer = 0;
+    }
+}
+
+const uint64_t *
+txn_savepoint_ranks(const struct txn *txn, size_t *count_out)
+{
+    *count_out = txn->savepoint_ranks.size / sizeof(uint64_t);
+    return (const void *)txn->savepoint_ranks.data;
+}
+
+void
+txn_encode_savepoint_ranks(const struct txn *txn, struct buf *out)
+{
+    size_t count;
+    const uint64_t *ranks = txn_savepoint_ranks(txn, &count);
+    for (size_t i = 0; i < count; i++) {
+        buf_varint(out, ranks[i] - (i == 0 ? txn->gtid.number : ranks[i - 1]));
     }
 }

@@ -32,14 +32,16 @@ struct redo_mark {
     uint64_t closed_count; /* the fields of the transaction at that time */
     size_t size;
     uint64_t number;
-    bool has_writer;
+    uint32_t writer;
 };
 
 /* A savepoint that is on the stack. levels[0] is the transaction itself. */
 struct txn_level {
-    uint64_t name;   /* what txn_savepoint() returned */
-    uint64_t number; /* in the redo; a fresh one after each ROLLBACK TO */
-    struct xid xid;  /* 0: wrote nothing yet */
+    uint64_t name;           /* what txn_savepoint() returned */
+    uint64_t number;         /* in the redo; a fresh one after each ROLLBACK TO */
+    struct xid xid;          /* 0: wrote nothing yet */
+    uint32_t writer;         /* see txn_writer(); 0: neither it nor one within it wrote yet */
+    size_t outer_rank_count; /* of the savepoint ranks before its own; only with `writer` */
     struct redo_mark start;
 };
 
@@ -89,22 +91,22 @@ struct txn {
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;
     struct build_workers build_workers;
-    struct usage *usage;      /* txn_options' */
-    struct snapshot snapshot; /* what it looks through now */
-    struct memory_claim made; /* for the generations that it made */
-    uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */
-    uint64_t snapshot_rank;   /* last_rank just after its newest snapshot */
-    uint64_t first_csn;       /* of its first snapshot; only with has_snapshot */
-    uint64_t first_term;      /* store_writer_term() at that moment */
-    bool is_imported;         /* that snapshot is another transaction's */
-    uint64_t keep_from;       /* oldest CSN that it will look through again; 0: none */
-    uint64_t exported_from;   /* oldest CSN of `exports`; 0: none */
-    uint32_t command;         /* what it writes carries it */
-    uint32_t last_command;    /* the newest; see txn_resume_command() */
-    uint32_t locking_command; /* that took the newest of `row_locks` */
-    uint32_t writer;          /* see txn_writer() */
-    uint64_t write_count;     /* see txn_write_count() */
-    uint64_t strong_ended;    /* the store's, before the snapshot was taken */
+    struct usage *usage;         /* txn_options' */
+    struct snapshot snapshot;    /* what it looks through now */
+    struct memory_claim made;    /* for the generations that it made */
+    uint64_t own_csn;            /* while it looks at the newest (snapshot.h); else 0 */
+    uint64_t snapshot_rank;      /* last_rank just after its newest snapshot */
+    uint64_t first_csn;          /* of its first snapshot; only with has_snapshot */
+    uint64_t first_term;         /* store_writer_term() at that moment */
+    bool is_imported;            /* that snapshot is another transaction's */
+    uint64_t keep_from;          /* oldest CSN that it will look through again; 0: none */
+    uint64_t exported_from;      /* oldest CSN of `exports`; 0: none */
+    uint32_t command;            /* what it writes carries it */
+    uint32_t last_command;       /* the newest; see txn_resume_command() */
+    uint32_t locking_command;    /* that took the newest of `row_locks` */
+    uint32_t savepoint_id_count; /* ever given in this life */
+    uint64_t write_count;        /* see txn_write_count() */
+    uint64_t strong_ended;       /* the store's, before the snapshot was taken */
     struct txn_level *levels;
     unsigned depth, level_capacity; /* levels[depth] is the innermost */
     uint64_t last_name, last_number;
@@ -122,7 +124,7 @@ struct txn {
     size_t chunk_count, chunk_capacity;
     uint64_t redo_number;   /* savepoint number last said in redo */
     uint64_t closed_count;  /* chunks that were set aside, ever */
-    bool redo_has_writer;   /* EFFECT_WRITER is in `redo` */
+    uint32_t redo_writer;   /* that EFFECT_WRITER last said in `redo`; 0: none */
     struct buf rolled_back; /* varints */
     struct buf left_tables; /* u32 ids: txn_leave_replaced_rows() */
     uint64_t *part_indexes; /* under txns.mu: apply adds */
@@ -136,9 +138,10 @@ struct txn {
     struct list running_link; /* txns.writers, from the first xid on */
     bool in_running;
     uint64_t owner;
-    uint64_t life_no;    /* tells the transactions apart that have used this struct */
-    bool is_only_writer; /* read without the mutex by whoever ends the transaction */
-    struct buf exports;  /* struct exported_snapshot */
+    uint64_t life_no;           /* tells the transactions apart that have used this struct */
+    bool is_only_writer;        /* read without the mutex by whoever ends the transaction */
+    struct buf exports;         /* struct exported_snapshot */
+    struct buf savepoint_ranks; /* uint64_t, rising; not those that were rolled back */
     struct list end_waiters;
     struct txn *free_next;
     txn_done_fn done;

@@ -14,6 +14,11 @@ must "$replica" "WITH u AS (UPDATE t SET v = v WHERE id % 100 = 0 RETURNING id, 
 must "$replica" "INSERT INTO t VALUES (0, 'one')"
 equal "transactions in xmin" 3 "$(must "$replica" "SELECT count(DISTINCT xmin::text) FROM t")"
 equal "rows with the returned xmin" 200 "$(must "$replica" "SELECT count(*) FROM t JOIN seen USING (id) WHERE t.xmin = version")"
+must "$replica" "BEGIN; UPDATE t SET v = v WHERE id < 9; SAVEPOINT s; UPDATE t SET v = v WHERE id < 6; RELEASE s;
+    UPDATE t SET v = v WHERE id < 3; SAVEPOINT s; UPDATE t SET v = v WHERE id < 8; ROLLBACK TO s; COMMIT"
+# It has more savepoints than ids for them.
+must "$replica" "CREATE TABLE many (n int); DO \$\$ BEGIN FOR n IN 1 .. 66000 LOOP
+    BEGIN INSERT INTO many VALUES (n); EXCEPTION WHEN others THEN RAISE; END; END LOOP; END \$\$"
 
 for condition in "ctid = '(1,1)'" "ctid IN (SELECT ctid FROM t ORDER BY id LIMIT 100)" \
     "ctid = ANY (ARRAY(SELECT ctid FROM t ORDER BY id LIMIT 100))"; do
@@ -55,6 +60,8 @@ check() {
             txid_status($undone), txid_snapshot_xmin(txid_current_snapshot()) > $undone")"
         equal "$1: commits without changes on port $port" 6 \
             "$(must "$port" "SELECT count(*) FROM unnest('{$unwritten}'::int8[]) id WHERE txid_status(id) = 'committed'")"
+        equal "$1: ids of savepoints on port $port" "65537|t" "$(must "$port" "SELECT count(DISTINCT xmin::text),
+            bool_and(txid_status($kept::int8 >> 32 << 32 | xmin::text::int8) = 'committed') FROM many")"
         id=$(must "$port" "SELECT txid_current()")
         [ "$id" -gt "$last_id" ] || fail "$1: the transaction id $id follows $last_id"
         last_id=$id

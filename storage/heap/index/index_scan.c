@@ -301,7 +301,7 @@ may_confirm(const struct index_scan *scan)
 
 /* Appends the row's tuple if the version seen has the entry's key. */
 static enum status
-fetch_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out,
+fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *view_out,
           bool *taken_out, struct diag *diag)
 {
     struct walk walk;
@@ -320,7 +320,8 @@ fetch_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_ou
         }
         if (form != KEY_ABSENT && slice_equal(buf_slice(&scan->key), entry.key)) {
             status = row_append_whole(&scan->heap, scan->txn, tuple, &scan->tuples, diag);
-            *writer_out = walk.version.writer;
+            view_out->writer = walk.version.writer;
+            view_out->revision = walk.version.revision;
             *taken_out = true;
             scan->usage.fetched++;
             if (may_confirm(scan)) {
@@ -340,20 +341,20 @@ fetch_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_ou
 }
 
 static enum status
-take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out,
+take_row(struct index_scan *scan, struct btree_entry entry, struct row_view *view_out,
          bool *taken_out, struct diag *diag)
 {
     if (may_confirm(scan) && confirmer_holds(&scan->confirmer, scan->next_entry - 1)) {
         key_decode(&scan->decoder, entry.key, &scan->tuples);
         scan->leaf_is_dead = false;
-        *writer_out = 0;
+        *view_out = (struct row_view){0};
         *taken_out = true;
         return STATUS_OK;
     }
     if (UNLIKELY(scan->fetch_count != NULL)) {
         ++*scan->fetch_count;
     }
-    return fetch_row(scan, entry, writer_out, taken_out, diag);
+    return fetch_row(scan, entry, view_out, taken_out, diag);
 }
 
 /* Sizes first, for the buffer moves as it grows; then the places. */
@@ -487,7 +488,7 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         size_t before = scan->tuples.size;
         bool taken = false;
         scan->usage.read++;
-        TRY(take_row(scan, entry, &rows[count].writer, &taken, diag));
+        TRY(take_row(scan, entry, &rows[count], &taken, diag));
         if (taken) {
             rows[count].row = entry.row;
             rows[count++].tuple.size = scan->tuples.size - before;

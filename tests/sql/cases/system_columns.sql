@@ -77,6 +77,56 @@ INSERT INTO doc SELECT generate_series(4, 9);
 SELECT count(*) FROM doc GROUP BY xmin::text ORDER BY 1;
 DELETE FROM doc WHERE id = 9 RETURNING xmin = (SELECT xmin FROM doc WHERE id = 8);
 
+-- An update gives a row another ctid, so a statement with the former one finds nothing.
+CREATE TABLE sheet (id int PRIMARY KEY, v int, tags int[] DEFAULT '{1}');
+CREATE INDEX ON sheet USING gin (tags);
+INSERT INTO sheet VALUES (1, 0) RETURNING ctid AS first \gset
+UPDATE sheet SET v = 1 WHERE ctid = :'first' RETURNING ctid AS second \gset
+UPDATE sheet SET v = 2 WHERE ctid = :'first';
+DELETE FROM sheet WHERE ctid::text = :'first';
+BEGIN;
+UPDATE sheet SET v = 3 WHERE ctid = :'second' RETURNING ctid AS undone \gset
+UPDATE sheet SET v = 4 WHERE ctid = :'undone' RETURNING ctid IN (:'first', :'second', :'undone');
+ROLLBACK;
+SELECT v FROM sheet WHERE ctid IN (:'first', :'second', :'undone');
+INSERT INTO sheet VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET v = 5 RETURNING ctid AS third \gset
+SET enable_seqscan = off;
+SELECT ctid = :'third', ctid = :'second' FROM sheet WHERE id = 1 UNION ALL SELECT ctid = :'third', ctid = :'second' FROM sheet WHERE tags @> '{1}';
+RESET enable_seqscan;
+DO $$
+DECLARE place tid := (SELECT ctid FROM sheet); former tid;
+BEGIN
+    FOR i IN 1 .. 300 LOOP
+        former := place;
+        UPDATE sheet SET v = v + 1 WHERE ctid = place RETURNING ctid INTO STRICT place;
+        ASSERT place <> former;
+    END LOOP;
+END $$;
+SELECT v FROM sheet;
+TRUNCATE sheet;
+
+-- A savepoint has an id of its own, which shares the fate of its rows.
+BEGIN;
+SAVEPOINT a;
+SAVEPOINT b;
+INSERT INTO sheet VALUES (1) RETURNING xmin AS released \gset
+RELEASE b;
+INSERT INTO sheet VALUES (2);
+SAVEPOINT c;
+INSERT INTO sheet VALUES (0) RETURNING xmin AS undone \gset
+ROLLBACK TO c;
+INSERT INTO sheet VALUES (2) ON CONFLICT (id) DO UPDATE SET id = 3 RETURNING xmax = xmin;
+RELEASE a;
+INSERT INTO sheet VALUES (4);
+DO $$ BEGIN INSERT INTO sheet VALUES (5); EXCEPTION WHEN unique_violation THEN NULL; END $$;
+SELECT id, xmin = pg_current_xact_id()::xid, rank() OVER (ORDER BY xmin::text::int8) FROM sheet ORDER BY id;
+SELECT txid_current() >> 32 << 32 AS epoch \gset
+SELECT txid_status(:epoch + :released), txid_status(:epoch + :undone);
+SELECT count(*) FROM txid_snapshot_xip(txid_current_snapshot()) id WHERE id = :epoch + :released;
+COMMIT;
+SELECT txid_status(:epoch + :released), txid_status(:epoch + :undone);
+DROP TABLE sheet;
+
 -- transaction ids
 BEGIN;
 SELECT txid_current_if_assigned(), pg_current_xact_id_if_assigned();

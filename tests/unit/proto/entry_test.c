@@ -94,6 +94,7 @@ entry_decode__from_the_future__says_what_is_needed(void **state)
 static const struct effect effects[] = {
     {.kind = EFFECT_INSERT, .object = {70000}, .row = {1ull << 40}, .bytes = {(void *)"tu", 2}},
     {.kind = EFFECT_UPDATE, .object = {1}, .row = {1}, .bytes = {(void *)"", 0}},
+    {.kind = EFFECT_UPDATE, .object = {1}, .row = {1}, .revision = ROW_REVISION_MAX},
     {.kind = EFFECT_DELETE, .object = {UINT32_MAX}, .row = {127}},
     {.kind = EFFECT_NEW_GENERATION,
      .object = {5},
@@ -156,6 +157,7 @@ effect_decode__encoded_effects__are_the_same(void **state)
         assert_int_equal(got.object.v, effects[i].object.v);
         assert_int_equal(got.table.v, effects[i].table.v);
         assert_int_equal(got.row.v, effects[i].row.v);
+        assert_int_equal(got.revision, effects[i].revision);
         assert_int_equal(got.reason, effects[i].reason);
         assert_int_equal(got.number, effects[i].number);
         assert_true(slice_equal(got.bytes, effects[i].bytes));
@@ -173,6 +175,7 @@ txn_record_decode__encoded_records__are_the_same(void **state)
                            .commit_time_us = 1ull << 50,
                            .rolled_back = text("rb"),
                            .parts = text("parts"),
+                           .savepoint_ranks = text("ranks"),
                            .effects = text("effects")};
     struct txn_record b = {.gtid = {UINT64_MAX, 0, 1, UINT64_MAX}}, got;
     struct buf bytes = BUF_EMPTY;
@@ -182,6 +185,7 @@ txn_record_decode__encoded_records__are_the_same(void **state)
     assert_int_equal(txn_record_decode(&in, &got, NULL), STATUS_OK);
     assert_true(gtid_equal(got.gtid, a.gtid));
     assert_int_equal(got.commit_time_us, a.commit_time_us);
+    assert_true(slice_equal(got.savepoint_ranks, a.savepoint_ranks));
     assert_true(slice_equal(got.rolled_back, a.rolled_back));
     assert_true(slice_equal(got.parts, a.parts));
     assert_true(slice_equal(got.effects, a.effects));
