@@ -7,6 +7,7 @@
 #include "node/client/frontend_internal.h"
 #include "node/integrity/integrity.h"
 #include "node/router/relay.h"
+#include "node/router/replay.h"
 #include "node/security/certificate.h"
 #include "node/services/held_files.h"
 #include "sql/sql_move.h"
@@ -44,6 +45,7 @@ client_fail(struct client *client, const char *severity, const struct diag *diag
         client_move(client, CLIENT_ON_FATAL);
     } else if (client->session != NULL) {
         sql_activity_error(client->session, diag);
+        replay_note_error(client, diag->sqlstate);
     }
 }
 

@@ -169,6 +169,7 @@ relay__take_carried(struct client *client, struct slice record)
         return reader_done(&reader);
     }
     if (kind == 'D') {
+        replay_note_second_primary(client);
         sql_trace_begin(client->session, sql_replay_limit_bytes(client->session),
                         read_slice(&reader, reader_left(&reader)));
         return true;

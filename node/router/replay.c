@@ -43,7 +43,8 @@ struct replay {
     struct sql_series series; /* at the block's start */
     bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
     bool has_failed;          /* a unit of it has, within a savepoint */
-    bool is_lost_to_router;   /* a unit of it has told its router that it is unrepeatable */
+    bool is_lost_to_router;   /* of a router's session: the router has no record of the block */
+    size_t router_bytes;      /* the size of that record, or a little more */
 
     /* the unit at hand */
     struct hash128 digest;
@@ -155,6 +156,7 @@ replay_note_message(struct client *client, const struct wire_message *message)
     }
     struct replay *replay = client->replay;
     if (replay->stage != STAGE_RECORDING) {
+        replay->router_bytes += message->body.size + 5;
         return;
     }
     bool follows_query = replay->has_query;
@@ -198,19 +200,22 @@ is_news(struct slice message)
 /* An error that follows from the statement and the data comes again. A statement that was
  * cancelled, or has met a timeout or a limit, might run without end. */
 static bool
-is_mishap(struct slice message)
+is_mishap_code(const char *code)
 {
     static const char *const classes[] = {"21", "22", "23", "42", "44", "P0"};
-    if (message.data[0] != 'E') {
-        return false;
-    }
-    const char *code = wire_report_field(slice_make(message.data + 5, message.size - 5), 'C');
     for (size_t i = 0; i < ARRAY_SIZE(classes); i++) {
         if (strncmp(code, classes[i], 2) == 0) {
             return false;
         }
     }
     return true;
+}
+
+static bool
+is_mishap(struct slice message)
+{
+    return message.data[0] == 'E' && is_mishap_code(wire_report_field(
+                                         slice_make(message.data + 5, message.size - 5), 'C'));
 }
 
 /* ParseComplete and CloseComplete are not digested, because a replay skips some of those. */
@@ -336,6 +341,20 @@ replay_may_save(const struct client *client)
 }
 
 void
+replay_note_error(struct client *client, const char *sqlstate)
+{
+    if (client->is_relayed && client->replay != NULL) {
+        client->replay->is_lost_to_router |= is_mishap_code(sqlstate);
+    }
+}
+
+void
+replay_note_second_primary(struct client *client)
+{
+    client->replay->is_lost_to_router = true;
+}
+
+void
 replay_note_cancel(struct client *client)
 {
     struct sql_session *session = client->session;
@@ -418,13 +437,16 @@ replay_resume(struct client *client, struct slice description)
 static void
 tell_trace(struct client *client)
 {
+    struct replay *replay = client->replay;
     struct slice trace;
-    if (!sql_trace_is_repeatable(client->session)) {
-        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
-    } else if (sql_trace_end(client->session, &trace)) {
+    const bool is_repeatable = sql_trace_is_repeatable(client->session);
+    if (is_repeatable && sql_trace_end(client->session, &trace)) {
         relay__tell_bytes(client, REPLAY_PARAMETER, trace);
+        replay->router_bytes += sizeof(struct unit_head) + trace.size;
     } else {
-        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_PARTIAL);
+        wire_parameter(&client->out, REPLAY_PARAMETER,
+                       is_repeatable ? TOLD_PARTIAL : TOLD_UNREPEATABLE);
+        replay->is_lost_to_router = true;
     }
 }
 
@@ -444,7 +466,9 @@ replay_note_ready(struct client *client, enum sql_txn_status txn_status)
     }
     replay->is_lost_to_router =
         txn_status != SQL_TXN_IDLE &&
-        (replay->is_lost_to_router || !sql_trace_is_repeatable(client->session));
+        (replay->is_lost_to_router || replay->router_bytes > replay->limit_bytes ||
+         sql_trace_is_second_run(client->session));
+    replay->router_bytes = txn_status == SQL_TXN_IDLE ? 0 : replay->router_bytes;
     sql_trace_set_second_run(client->session, false);
     replay->stage = STAGE_BETWEEN;
 }

@@ -48,6 +48,9 @@ bool replay_runs(const struct client *client);
 /* ---- in a handover, between two units; the router's turn comes first ---- */
 /* The open block of the session here is recorded, by this node or by its client's router. */
 bool replay_may_save(const struct client *client);
+/* On the primary, for a router's session: it is told this error; its block is being replayed. */
+void replay_note_error(struct client *client, const char *sqlstate);
+void replay_note_second_primary(struct client *client);
 /* Before the error of a cancel. If the unit has left nothing, it may run again after an
  * interruption (node/client/interrupt.h): replay_after_step() takes its answers back, and puts
  * its messages into the input again. Its block is then one whose primary is lost. */

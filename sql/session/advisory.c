@@ -404,6 +404,22 @@ advisory_release_session(struct sql_session *session)
     }
 }
 
+/* A wait that a change of the primary or a restart has ended leaves nothing, so its block may be
+ * replayed. No recorded unit has got a lock; one that a replay took might outlast its rollback. */
+static enum status
+acquire_traced(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
+{
+    const enum status status =
+        trace_follows(&cx->session->trace)
+            ? diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                        "could not finish the transaction: the primary has changed")
+            : acquire(cx, request, done_out);
+    if (status != STATUS_NOT_LEADER && status != STATUS_CANCELLED) {
+        trace_unrepeatable(cx);
+    }
+    return status;
+}
+
 enum status
 advisory_run(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
 {
@@ -426,7 +442,7 @@ advisory_run(struct sql_context *cx, const struct advisory_request *request, boo
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
                          "a session can hold at most %u advisory locks", HOLDS_MAX);
     }
-    return acquire(cx, request, done_out);
+    return acquire_traced(cx, request, done_out);
 }
 
 /* ---- for sql/monitor.h ---- */

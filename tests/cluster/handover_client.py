@@ -224,6 +224,10 @@ def alone():
     plain.expect("P SELECT 'unnamed'|S", "I")
     open_blocks(blocks)
     holder.expect("SELECT pg_advisory_lock(1)", " SELECT 1 I")
+    waiter = Session(PORTS[0], False)
+    waiter.send("Q", b"SELECT pg_advisory_lock(1)\0")
+    while temporary.query("SELECT count(*) FROM pg_locks WHERE NOT granted") != "1 SELECT 1 I":
+        time.sleep(0.05)
     temporary.expect("CREATE TEMP TABLE account (n int)", "CREATE TABLE I")
     reader.expect("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM account WHERE k = 0", "BEGIN 0 SELECT 1 T")
     revoked = Session(PORTS[0], True)
@@ -241,6 +245,7 @@ def alone():
     reader.expect("SELECT n FROM account WHERE k = 0", "ERROR 40001 E")
     reader.expect("ROLLBACK", "ROLLBACK I")
     holder.expect("SELECT pg_advisory_unlock(1)", "t SELECT 1 I")
+    assert waiter.until_ready() == " SELECT 1 I", waiter.error
     temporary.expect("SELECT count(*) FROM account", "0 SELECT 1 I")
     assert secure.until_ready() == "FATAL 57P01 end" and "before an upgrade" in secure.error
     commit_blocks(blocks[:1])

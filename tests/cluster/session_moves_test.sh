@@ -92,6 +92,22 @@ done
 answer 7
 [[ $GOT == got* ]] || fail "the waiter: $GOT"
 
+say "a block that has written goes on waiting for a lock"
+for n in 4 5 6; do
+    ask $((n - 3)) "SELECT pg_advisory_lock(10$n)"
+    expect $n "BEGIN; INSERT INTO t (n) VALUES (-1)" "BEGIN; INSERT 0 1"
+    send $n "SELECT pg_advisory_xact_lock(10$n) AS got"
+done
+wait_for 30 sessions_are "$(port_of "$primary")" 3 "state = 'active' AND query ~ '^SELECT pg_advisory_xact'"
+switch_to "${nodes[2]}"
+for n in 4 5 6; do
+    has $((n - 3)) "pg_advisory_unlock(10$n)" t
+    answer $n
+    [[ $GOT == got* ]] || fail "the block that waits at node $((n - 3)): $GOT"
+    expect $n "COMMIT" "COMMIT"
+done
+equal "their rows" 3 "$(must "$(port_of "$primary")" "SELECT count(*) FROM t WHERE n = -1")"
+
 say "a block that could not follow is waited for, and a holder ends if a failover comes before its claim"
 expect 4 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t" "BEGIN; count"
 said=$(cluster switchover --from "$primary" --to "${nodes[1]}" --drain-timeout 0 2>&1)

@@ -73,8 +73,21 @@ def report_until_end(session, tool):
         session.expect("SELECT 'slept' FROM pg_sleep(2)", "slept SELECT 1 I")
 
 
+def unrecorded(node):
+    """Idle blocks that their routers could not replay. `node` has led until now."""
+    add = "INSERT INTO log VALUES ('unrecorded')"
+    replayed = Session(node, "BEGIN", add)
+    subprocess.run([CLUSTER, "switchover", "--drain-timeout", "0"], check=True, capture_output=True)
+    replayed.expect(add, "INSERT 0 1 T")
+    large = Session(node, "SET rustydb.replay_limit = '8kB'", "BEGIN", f"{add} /* {'x' * 9000} */")
+    timed_out = Session(node, "BEGIN", add, "SAVEPOINT s", "SET statement_timeout = 300")
+    assert timed_out.query("SELECT pg_sleep(600)") == "ERROR 57014 E"
+    return [replayed, large, timed_out.expect("ROLLBACK TO s", "ROLLBACK T")]
+
+
 def waits():
-    admin, last = Session("n1", "CREATE TABLE counter AS SELECT 0 AS n; CREATE TABLE log (node text)"), primary()
+    admin = Session("n1", "CREATE TABLE counter AS SELECT 0 AS n; CREATE TABLE log (node text)")
+    blocks, last = unrecorded(primary()), primary()
     for node in PORTS:
         wait_for(node, "SELECT n FROM counter", "0")
     snapshots = {node: Session(node, SNAPSHOT) for node in PORTS}
@@ -86,7 +99,8 @@ def waits():
     reporters = [Session(node) for node in PORTS]
     sleepers = [Session(node).begin("SELECT 'slept' FROM pg_sleep(12)") for node in PORTS]
     admin.expect("UPDATE counter SET n = 1", "UPDATE 1 I")
-    wait_for(last, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {dumps[0].pid}", "1")
+    for session in dumps[:1] + blocks:
+        wait_for(last, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {session.pid}", "1")
     tool = change_version()
     reports = [ThreadPoolExecutor().submit(report_until_end, session, tool) for session in reporters]
     for line in tool.stderr:
@@ -96,6 +110,8 @@ def waits():
             node = found[1]
             Session(node).expect("UPDATE counter SET n = n + 1", "UPDATE 1 I")
             copies[node].gets("COPY 3000 I")
+            for block in blocks if node == last else []:
+                block.expect("COMMIT", "COMMIT I")
             for reader in [snapshots.pop(node)] + (dumps if node == last else []):
                 reader.expect("SELECT n FROM counter; COMMIT", "0 SELECT 1 COMMIT I")
     assert tool.wait() == 0 and not snapshots
@@ -105,7 +121,7 @@ def waits():
         session.gets("slept SELECT 1 I")
     for session in temporary:
         session.expect("UPDATE mine SET n = n + 1 RETURNING n", "3 UPDATE 1 T").expect("COMMIT", "COMMIT I")
-    admin.expect("SELECT count(*) FROM log", "3 SELECT 1 I")
+    admin.expect("SELECT count(*) FROM log", "7 SELECT 1 I")
 
 
 def overlaps():
