@@ -272,6 +272,7 @@ relay_close(struct relay *relay)
 {
     if (relay != NULL) {
         relay_close(relay->cancel_link);
+        relay__forget_name(relay);
         relay->closed = true;
         stream_close(relay->stream);
         relay->stream = NULL;
@@ -378,6 +379,7 @@ relay_hang_up(struct relay *relay)
     relay->keeps = relay->has_heard_image = relay->has_fetched = false;
     relay->idle_timeout_ns = 0;
     relay__move_there(relay, THERE_ON_HANG_UP);
+    relay__forget_name(relay);
     relay__untell(relay);
     relay__unsend_statements(relay);
     relay->copy_unchecked = false;

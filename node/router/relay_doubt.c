@@ -1,15 +1,15 @@
 /* relay_doubt.c: a commit was under way on a primary that is lost: what became of it?
  *
- * The primary tells the gtid of a block once that has written. A unit outside a block is named
- * here before it is sent (rule 15). This node applies the same log: there the commit comes, or
- * an entry of a newer term, after which it cannot come any more (rule 4). A replacement for a
- * primary that ended takes a fraction of a second.
+ * The primary tells the gtid of a block once that has written. Any other unit that may commit
+ * is named here before it is sent (rule 15). This node applies the same log: there the commit
+ * comes, or an entry of a newer term, after which it cannot come any more (rule 4). A
+ * replacement for a primary that ended takes a fraction of a second.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/router/relay_internal.h"
 #include "proto/ids.h"
 
-/* ---- a unit outside a block ---- */
+/* ---- a unit with a name ---- */
 
 void
 relay__name_unit(struct relay *relay)

@@ -222,6 +222,18 @@ struct part_expansion {
 /* sql_part_fn, with a struct part_expansion: `each` gets the part, then those it executes. */
 void relay__expand_part(void *arg, const struct sql_part *part);
 
+/* ---- relay_says.c ---- */
+unsigned relay__unit_says(struct client *client, struct slice unit); /* enum sql_says, of all */
+/* False also if a text is not known here. */
+bool relay__holds_for_all_texts(struct client *client, struct slice unit,
+                                bool (*holds)(struct sql_text *));
+/* Does it bind a CALL or DO? That may commit without a Sync, and the word of it may be lost. */
+bool relay__unit_binds_call(struct client *client, struct slice unit);
+/* False: it runs one statement at most. This parses nothing. */
+bool relay__may_have_several(struct slice unit);
+/* Its last Execute is a plain COMMIT, and no other one ends a block. */
+bool relay__ends_with_only_commit(struct client *client, struct slice unit);
+
 /* ---- relay_statements.c ---- */
 /* NULL: there is none, or `name` is NULL. */
 struct relay_statement *relay__find_statement(struct relay *relay, const char *name);

@@ -58,101 +58,7 @@ struct attempt {
     enum txn_outcome outcome; /* what the log has said then */
 };
 
-/* ---- what a unit says ---- */
-
-/* The text that a message runs: Query's own, Bind's `bound`; NULL: not known here, or none.
- * It is lent until the next call. */
-static struct sql_text *
-text_of(struct client *client, const struct wire_message *message, const char *bound)
-{
-    if (message->type == 'Q') {
-        return client->query.chars == NULL ? NULL : &client->query;
-    }
-    return message->type != 'B' || bound == NULL
-               ? NULL
-               : relay__set_text(client, &client->relay->bound, bound);
-}
-
-/* sql_part_fn */
-static void
-add_block_end(void *said, const struct sql_part *part)
-{
-    *(unsigned *)said |= part->says & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK);
-}
-
-/* Of all its statements: enum sql_says. A cancel must not interrupt the parser here, or a
- * COMMIT whose answer is lost would pass for a statement that commits nothing. */
-static unsigned
-unit_says(struct client *client, struct slice unit)
-{
-    struct unit_walk walk;
-    struct relay *relay = client->relay;
-    unsigned said = relay__executed_says(relay);
-    const char *bound_last = NULL; /* the portal of the unit's latest Bind */
-    waiter_set_current(NULL);
-    for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
-        char type = walk.message.type;
-        struct sql_text *text = text_of(client, &walk.message, walk.text);
-        const char *portal = relay__portal_named(&walk.message);
-        if (type == 'B' || type == 'Q') {
-            said |= text == NULL ? (unsigned)SQL_SAYS_OTHER : sql_text_says(text);
-            bound_last = portal;
-        } else if (type == 'E' && portal != NULL &&
-                   (bound_last == NULL || strcmp(portal, bound_last) != 0)) {
-            const char *bound = relay__bound_text(relay, portal); /* by an earlier unit */
-            said |= SQL_SAYS_OTHER;
-            text = bound == NULL ? NULL : relay__set_text(client, &relay->bound, bound);
-        }
-        struct part_expansion expansion = {relay, &walk, .each = add_block_end, .arg = &said};
-        if (text != NULL) {
-            sql_text_each_part(text, relay__expand_part, &expansion);
-        }
-    }
-    relay__walk_deinit(&walk);
-    waiter_set_current(&client->waiter);
-    return said;
-}
-
-/* False also if a text is not known here. */
-static bool
-holds_for_all_texts(struct client *client, struct slice unit, bool (*holds)(struct sql_text *))
-{
-    struct unit_walk walk;
-    bool all = true;
-    for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
-        if (walk.message.type == 'B' || walk.message.type == 'Q') {
-            struct sql_text *text = text_of(client, &walk.message, walk.text);
-            all = all && text != NULL && holds(text);
-        }
-    }
-    relay__walk_deinit(&walk);
-    return all;
-}
-
-/* sql_part_fn */
-static void
-find_call(void *found, const struct sql_part *part)
-{
-    *(bool *)found |= part->is_call;
-}
-
-/* Does it bind a CALL or DO? That may commit without a Sync, and the word of it may be lost. */
-static bool
-unit_binds_call(struct client *client, struct slice unit)
-{
-    struct unit_walk walk;
-    bool found = false;
-    waiter_set_current(NULL); /* as in unit_says() */
-    for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
-        const char *chars = walk.message.type == 'B' ? walk.text : NULL;
-        if (chars != NULL) {
-            sql_text_each_part(text_of(client, &walk.message, chars), find_call, &found);
-        }
-    }
-    relay__walk_deinit(&walk);
-    waiter_set_current(&client->waiter);
-    return found;
-}
+/* ---- what a unit may commit ---- */
 
 /* Sent outside a block it has changed nothing by itself. */
 static bool
@@ -189,10 +95,10 @@ may_have_committed(struct client *client, const struct attempt *attempt, unsigne
     bool is_outside = attempt->block == SQL_TXN_IDLE;
     if (!may_commit(attempt, said)) {
         return is_outside && attempt->is_part && (said & SQL_SAYS_BEGIN) == 0 &&
-               unit_binds_call(client, attempt->unit);
+               relay__unit_binds_call(client, attempt->unit);
     }
     return attempt->goes_on || !is_outside ||
-           !holds_for_all_texts(client, attempt->unit, sql_text_only_reads);
+           !relay__holds_for_all_texts(client, attempt->unit, sql_text_only_reads);
 }
 
 /* It only ends the block that the client is in. */
@@ -420,7 +326,7 @@ outwaits_stop(struct relay *relay, const struct attempt *attempt, int64_t *end_n
     if (*end_ns_io == 0) {
         bool commits = attempt->block == SQL_TXN_IDLE
                            ? relay->gtid[0] != '\0'
-                           : (unit_says(client, attempt->unit) & SQL_SAYS_COMMIT) != 0;
+                           : (relay__unit_says(client, attempt->unit) & SQL_SAYS_COMMIT) != 0;
         *end_ns_io = commits ? now_ns + COMMIT_AT_STOP_NS : now_ns;
     }
     struct diag ignored = {0};
@@ -468,15 +374,27 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
 
 /* ---- to and fro ---- */
 
+/* The gtid of a block tells only the outcome of a COMMIT that is a unit by itself. */
+static bool
+needs_name(struct relay *relay, const struct attempt *attempt)
+{
+    if (attempt->is_part || attempt->is_skipped || !list_empty(&relay->steps)) {
+        return false;
+    }
+    return attempt->block == SQL_TXN_IDLE ||
+           ((attempt->goes_on || relay__may_have_several(attempt->unit)) &&
+            may_commit(attempt, relay__unit_says(relay->client, attempt->unit)));
+}
+
 static enum status
 exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
     attempt->due = attempt->is_part ? relay__answers_due(attempt->unit) : 0;
     if (attempt->block == SQL_TXN_IDLE && !attempt->goes_on) {
         relay->gtid[0] = '\0';
-        if (!attempt->is_part && list_empty(&relay->steps)) {
-            relay__name_unit(relay);
-        }
+    }
+    if (needs_name(relay, attempt)) {
+        relay__name_unit(relay);
     }
     relay__send_unit(relay, attempt->unit);
     attempt->own = buf_slice(&relay->sent_own);
@@ -528,8 +446,8 @@ note_part_status(struct client *client, const struct attempt *attempt)
 {
     if (attempt->is_part && attempt->last_control != 0) {
         bool ends =
-            attempt->last_control != 'B' &&
-            (unit_says(client, attempt->unit) & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
+            attempt->last_control != 'B' && (relay__unit_says(client, attempt->unit) &
+                                             (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
         client->relay->part_status = ends ? SQL_TXN_IDLE : SQL_TXN_BLOCK;
     }
 }
@@ -731,29 +649,32 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
 }
 
 /* Asks the log about a named unit whose link is lost. True: it has committed, and the client
- * has its answers. */
+ * has its answers. These are rebuilt only for a whole unit outside a block. */
 static bool
-look_up(struct client *client, struct attempt *attempt)
+look_up(struct client *client, struct attempt *attempt, unsigned said)
 {
     struct relay *relay = client->relay;
     struct receipt receipt;
     if (relay->named_term == 0 || attempt->not_primary || relay->commits_part) {
         return false;
     }
-    unsigned said = unit_says(client, attempt->unit);
     bool opens_record = leaves_failed_block(attempt, said) && replay_is_recording(client);
     if (!(opens_record || may_have_committed(client, attempt, said)) ||
-        !holds_for_all_texts(client, attempt->unit, sql_text_leaves_receipts)) {
+        !relay__holds_for_all_texts(client, attempt->unit, sql_text_leaves_receipts)) {
         return false;
     }
     attempt->is_looked_up = true;
     attempt->outcome = relay__await_receipt(relay, &receipt);
+    if (receipt.commit_count == 1 && attempt->block == SQL_TXN_BLOCK &&
+        relay__ends_with_only_commit(client, attempt->unit)) {
+        attempt->outcome = OUTCOME_COMMITTED; /* only its Sync was left */
+    }
     if (attempt->outcome != OUTCOME_COMMITTED) {
         return false;
     }
     log_waits_note_seen(client->services->log_waits, receipt.index);
     struct buf answers = BUF_EMPTY, message = BUF_EMPTY;
-    if (relay->keeps ||
+    if (relay->keeps || attempt->goes_on || attempt->block != SQL_TXN_IDLE ||
         !relay__rebuild_answers(relay, &receipt, attempt->has_heard, &answers)) {
         return false;
     }
@@ -808,7 +729,7 @@ come_here(struct client *client, const struct attempt *attempt)
     } else if (relay__resume_here(client->relay, &diag) == STATUS_OK) {
         return UNIT_HERE;
     } else {
-        tell_loss(client, attempt, unit_says(client, attempt->unit), &diag);
+        tell_loss(client, attempt, relay__unit_says(client, attempt->unit), &diag);
     }
     return UNIT_TOLD;
 }
@@ -844,27 +765,30 @@ try_unit(struct client *client, struct slice unit)
     }
     if (status == STATUS_CONFLICT) {
         attempt.not_primary = true;
-        return judge(client, &attempt, unit_says(client, unit), status, &diag);
+        return judge(client, &attempt, relay__unit_says(client, unit), status, &diag);
     }
     if (status != STATUS_OK) {
-        tell_loss(client, &attempt, unit_says(client, unit), &diag);
+        tell_loss(client, &attempt, relay__unit_says(client, unit), &diag);
         return UNIT_TOLD;
     }
     if (relay__begins_early(client, unit)) {
         return UNIT_TOLD;
     }
     status = exchange(relay, &attempt, &diag);
-    bool is_answered = status == STATUS_IO && look_up(client, &attempt);
-    relay__forget_name(relay);
+    bool is_answered =
+        status == STATUS_IO && look_up(client, &attempt, relay__unit_says(client, unit));
+    if (relay->there != THERE_QUERY_COPY) { /* the Query commits behind its data */
+        relay__forget_name(relay);
+    }
     if (is_answered) {
         return UNIT_TOLD;
     }
     if (status != STATUS_OK || attempt.not_primary) {
-        return judge(client, &attempt, unit_says(client, unit), status, &diag);
+        return judge(client, &attempt, relay__unit_says(client, unit), status, &diag);
     }
     relay__resume_notes(relay, true);
     if (relay_copies_in(client)) {
-        relay->copy_says = unit_says(client, unit);
+        relay->copy_says = relay__unit_says(client, unit);
         relay->copy_done_count = attempt.completed;
         buf_clear(&relay->copy_query);
         if (client->query.chars != NULL && unit.data[0] == 'Q') {
@@ -909,7 +833,7 @@ relay__run_there(struct client *client, struct slice unit)
         if (relay_rest(client->relay, client->relay->patience_end_ns, &diag) != STATUS_OK) {
             struct attempt attempt = {.block = block_of_client(client->relay),
                                       .is_part = relay__is_part(unit)};
-            tell_loss(client, &attempt, unit_says(client, unit), &diag);
+            tell_loss(client, &attempt, relay__unit_says(client, unit), &diag);
             break;
         }
     }
@@ -973,6 +897,10 @@ await_copy(struct client *client, bool checks)
     }
     relay__move_there(relay, THERE_ON_COPY_END);
     enum status status = pass_answers(relay, &attempt, &diag);
+    UNUSED(status == STATUS_IO && look_up(client, &attempt, relay->copy_says));
+    if (!relay_copies_in(client)) {
+        relay__forget_name(relay);
+    }
     if (status != STATUS_OK || attempt.not_primary) {
         UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
     } else {

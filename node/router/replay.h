@@ -48,7 +48,7 @@ bool replay_runs(const struct client *client);
 /* ---- in a handover, between two units; the router's turn comes first ---- */
 /* The open block of the session here is recorded, by this node or by its client's router. */
 bool replay_may_save(const struct client *client);
-/* On the primary, for a router's session: it is told this error; its block is being replayed. */
+/* For a router's session on the primary: it gets this error; its block is being replayed. */
 void replay_note_error(struct client *client, const char *sqlstate);
 void replay_note_second_primary(struct client *client);
 /* Before the error of a cancel. If the unit has left nothing, it may run again after an

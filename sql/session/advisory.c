@@ -404,8 +404,9 @@ advisory_release_session(struct sql_session *session)
     }
 }
 
-/* A wait that a change of the primary or a restart has ended leaves nothing, so its block may be
- * replayed. No recorded unit has got a lock; one that a replay took might outlast its rollback. */
+/* A wait that a change of the primary or a restart has ended leaves nothing, so its block may
+ * be replayed. No recorded unit has got a lock, and one that a replay took might outlast its
+ * rollback. */
 static enum status
 acquire_traced(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
 {

@@ -96,6 +96,53 @@ grep -q '^E\[08007\]' "$WORK/part-call" || fail "the caller heard: $(cat "$WORK/
 has_rows 1 || fail "the procedure has run twice"
 restart_primary
 
+say "a COPY, a unit in parts and a COMMIT among other statements learn their outcome"
+must "$replica" "CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql AS
+    'BEGIN PERFORM pg_sleep(seconds) FROM pauses WHERE started = pg_postmaster_start_time(); RETURN NULL; END';
+    CREATE TABLE pauses (started timestamptz, seconds int);
+    CREATE CONSTRAINT TRIGGER pause AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pause()"
+for round in committed aborted; do
+    choose_nodes
+    [ $round = committed ] || must "$(port_of "$primary")" "INSERT INTO pauses VALUES (pg_postmaster_start_time(), 60)"
+    PYTHONPATH=$ROOT/tests/cluster python3 -B - "$round" "$replica" "$WORK" "$(node_pid "$primary")" "$(port_of "$primary")" <<'PY' || fail "see above"
+import os, pathlib, signal, sys, time
+from conversations_client import encode
+from protocol_client import Client
+ROUND, WORK, PORT, PID, PRIMARY = sys.argv[1], pathlib.Path(sys.argv[3]), *map(int, [sys.argv[2], *sys.argv[4:]])
+ADD, COPY = f"INSERT INTO t (note) VALUES ('{ROUND}')", "COPY t (note) FROM STDIN"
+CASES = [(f"Q {COPY}", "G", f"d {ROUND}|c", "ERROR 40001 I"),
+         (f"P {COPY}|R|S", "G", f"d {ROUND}|c|S", "COPY 1 ERROR 40001 I"),
+         (f"P {ADD}|R|H", "C", "S", "ERROR 40001 I"),
+         ("Q BEGIN; SELECT 1", "Z", f"Q {ADD}; COMMIT", "INSERT 0 1 COMMIT I"),
+         ("Q BEGIN; SELECT 1", "Z", f"P {ADD}|R|P COMMIT|R|S", "INSERT 0 1 COMMIT I")]
+clients, watcher = [Client(PORT) for _ in CASES], Client(PRIMARY)
+for client, (first, awaited, _, _) in zip(clients, CASES):
+    client.socket.sendall(b"".join(map(encode, first.split("|"))))
+    while client.message()[0] != awaited:
+        pass
+if ROUND == "committed":
+    (WORK / "rustydb.gtid").touch()
+    (WORK / "rustydb.position").touch()
+for client, case in zip(clients, CASES):
+    client.socket.sendall(b"".join(map(encode, case[2].split("|"))))
+COUNT = "t WHERE note = 'committed'" if ROUND == "committed" else "pg_stat_activity WHERE wait_event = 'PgSleep'"
+while watcher.query("SELECT count(*) FROM " + COUNT) != "5 SELECT 1 I":
+    time.sleep(0.05)
+os.kill(PID, signal.SIGKILL)
+for path in WORK.glob("rustydb.*"):
+    path.unlink()
+for client, (first, _, last, wanted) in zip(clients, CASES):
+    said = client.until_ready()
+    is_told = said.endswith("ERROR 08007 I") and "was committed" in client.error
+    assert is_told if ROUND == "committed" else said == wanted, f"{first}|{last}: {said}"
+said = clients[0].query(f"SELECT count(*) FROM t WHERE note = '{ROUND}'")
+assert said == f"{5 if ROUND == 'committed' else 2} SELECT 1 I", said
+PY
+    wait_for 30 stopped "$primary"
+    restart_primary
+done
+must "$replica" "DROP TRIGGER pause ON t"
+
 say "the primary is deposed while the statements wait for a lock"
 round=late
 choose_nodes

@@ -229,12 +229,17 @@ static bool
 commit(struct simulation *simulation, struct sim_client *client, uint64_t id)
 {
     simulation->transfers[id].state = TRANSFER_DOUBT;
-    enum sim_answer answer = run(simulation, client, "COMMIT");
+    const bool is_alone = id % 4 != 0; /* else a router learns the outcome from a receipt */
+    enum sim_answer answer = run(simulation, client, is_alone ? "COMMIT" : "SELECT 1; COMMIT");
     if (answer == SIM_DONE && strcmp(client->tag, "COMMIT") != 0) {
         violate(simulation, "COMMIT of transfer %llu was answered by %s",
                 (unsigned long long)id, client->tag);
     }
-    return learn(simulation, client, id, answer);
+    const bool is_done = learn(simulation, client, id, answer);
+    if (!is_alone && answer == SIM_ERROR && client->stream != NULL) {
+        UNUSED(run(simulation, client, "ROLLBACK"));
+    }
+    return is_done;
 }
 
 static bool
