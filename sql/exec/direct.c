@@ -56,37 +56,96 @@ plan_is_direct(const struct plan *plan)
     return is;
 }
 
-/* NULL: it must be computed. */
-static const struct value *
-known_value(const struct sql_context *cx, const struct px *px)
+static enum status compute(struct execution *ex, const struct px *px, struct value *value_out);
+
+/* A parameter or a constant is read where it lies, and all else is computed into `room`. */
+static inline enum status
+find_value(struct execution *ex, const struct px *px, struct value *room,
+           const struct value **value_out)
 {
+    const struct sql_context *cx = ex->cx;
     if (px->kind == EXPR_PARAM && !px->of_executor && px->no < cx->param_count) {
-        return &cx->params[px->no];
+        *value_out = &cx->params[px->no];
+        return STATUS_OK;
     }
-    return px->kind == EXPR_CONST ? &px->constant : NULL;
+    if (px->kind == EXPR_CONST) {
+        *value_out = &px->constant;
+        return STATUS_OK;
+    }
+    *value_out = room;
+    return compute(ex, px, room);
 }
 
-/* Calls read their parameters and constants where they lie. All else is a batch of one row. */
+/* The vectors of the call point into values, so it allocates nothing. */
 static enum status
-compute(struct execution *ex, const struct px *px, struct vector *out)
+compute_call(struct execution *ex, const struct px *px, const struct func *func,
+             struct value *value_out)
 {
     struct sql_context *cx = ex->cx;
-    if (px->kind != EXPR_FUNC || px->func->run == NULL || px->arg_count > DIRECT_ARGS_MAX) {
-        return px__eval(ex, px, &(const struct batch){.row_count = 1}, cx->arena, out);
-    }
     struct vector args[DIRECT_ARGS_MAX];
+    struct value few[DIRECT_ARGS_MAX];
+    struct value *rooms = px->type->physical == PHYSICAL_BYTES /* which may borrow from them */
+                              ? arena_alloc(cx->arena, sizeof(few))
+                              : few;
+    bool has_null = false;
     for (unsigned i = 0; i < px->arg_count; i++) {
         const struct px *arg = px->args[i];
-        const struct value *value = known_value(cx, arg);
-        if (value != NULL && !value->is_null) { /* a function does not change its arguments */
-            args[i] = (struct vector){
-                .type = arg->type, .is_constant = true, .data = (void *)&value->bytes};
-        } else {
-            TRY(thread_check_stack(cx->diag));
-            TRY(compute(ex, arg, &args[i]));
-        }
+        const struct value *value;
+        TRY(find_value(ex, arg, &rooms[i], &value));
+        has_null |= value->is_null;
+        /* A function does not change its arguments. */
+        args[i] = (struct vector){.type = arg->type,
+                                  .is_constant = true,
+                                  .nulls = value->is_null ? (bool *)&value->is_null : NULL,
+                                  .data = (void *)&value->bytes};
     }
-    return px__call(ex, px, px->func, px->type, args, px->arg_count, 1, cx->arena, out);
+    *value_out = (struct value){.is_null = has_null && func->strict};
+    if (value_out->is_null) {
+        return STATUS_OK;
+    }
+    struct vector result = {.type = px->type, .data = &value_out->bytes};
+    TRY(px__run(ex, px, func, args, px->arg_count, 1, cx->arena, &result));
+    if (result.nulls != NULL || result.data != &value_out->bytes) {
+        struct value value;
+        vector_get(&result, 0, &value);
+        *value_out = value;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+compute_and_or(struct execution *ex, const struct px *px, struct value *value_out)
+{
+    const bool deciding = px->kind == EXPR_OR;
+    *value_out = (struct value){.b = !deciding};
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        struct value room;
+        const struct value *value;
+        TRY(find_value(ex, px->args[i], &room, &value));
+        if (!value->is_null && (value->b != 0) == deciding) {
+            *value_out = (struct value){.b = deciding};
+            break;
+        }
+        value_out->is_null |= value->is_null;
+    }
+    return STATUS_OK;
+}
+
+/* What has no case here is a batch of one row. */
+static enum status
+compute(struct execution *ex, const struct px *px, struct value *value_out)
+{
+    TRY(thread_check_stack(ex->cx->diag));
+    if (px->kind == EXPR_FUNC && px->func->run != NULL && px->arg_count <= DIRECT_ARGS_MAX) {
+        return compute_call(ex, px, px->func, value_out);
+    }
+    if (px->kind == EXPR_CAST && px->cast.method == CAST_FUNC && px->typmod < 0 &&
+        px->arg_count == 1) {
+        return compute_call(ex, px, px->cast.func, value_out);
+    }
+    return px->kind == EXPR_AND || px->kind == EXPR_OR
+               ? compute_and_or(ex, px, value_out)
+               : px__value(ex, px, ex->cx->arena, value_out);
 }
 
 enum status
@@ -96,14 +155,11 @@ execution_compute_directly(struct execution *ex, struct sql_context *cx,
     const struct plan_node *root = ex->plan->root;
     execution__renew(ex, cx);
     for (unsigned i = 0; i < root->column_count; i++) {
-        const struct value *known = known_value(cx, root->project.targets[i]);
-        if (known != NULL) {
-            values_out[i] = *known;
-            continue;
+        const struct value *value;
+        TRY(find_value(ex, root->project.targets[i], &values_out[i], &value));
+        if (value != &values_out[i]) {
+            values_out[i] = *value;
         }
-        struct vector result;
-        TRY(compute(ex, root->project.targets[i], &result));
-        vector_get(&result, 0, &values_out[i]);
     }
     return STATUS_OK;
 }

@@ -66,17 +66,11 @@ note_unrepeatable(struct sql_context *cx)
 }
 
 enum status
-px__call(struct execution *ex, const struct px *px, const struct func *func,
-         const struct type *type, const struct vector *args, unsigned arg_count, unsigned count,
-         struct arena *arena, struct vector *out)
+px__run(struct execution *ex, const struct px *px, const struct func *func,
+        const struct vector *args, unsigned arg_count, unsigned rows, struct arena *arena,
+        struct vector *out)
 {
-    bool once = func->volatility != VOLATILITY_VOLATILE && all_constant(args, arg_count);
-    unsigned rows = once ? 1 : count;
-    vector_init(out, type, rows, arena);
-    if (func->strict && mark_strict_nulls(args, arg_count, rows, arena, out)) {
-        set_null_constant(out, type, arena);
-        return STATUS_OK;
-    }
+    const struct type *type = out->type;
     struct func_call call = {
         .cx = ex->cx,
         .arena = arena,
@@ -89,14 +83,29 @@ px__call(struct execution *ex, const struct px *px, const struct func *func,
         .state = ex->func_states[px->state_no],
         .state_arena = &ex->run_arena,
     };
-    if (func->volatility == VOLATILITY_VOLATILE && (func->flags & FUNC_REPEATS) == 0) {
-        note_unrepeatable(ex->cx);
-    }
     enum status status = func->run(&call, args, rows, out);
     ex->func_states[px->state_no] = call.state;
     TRY(check_row(ex, arena, 0)); /* whatever the function says: it may have given up */
-    TRY(status);
     out->type = type;
+    return status;
+}
+
+enum status
+px__call(struct execution *ex, const struct px *px, const struct func *func,
+         const struct type *type, const struct vector *args, unsigned arg_count, unsigned count,
+         struct arena *arena, struct vector *out)
+{
+    bool once = func->volatility != VOLATILITY_VOLATILE && all_constant(args, arg_count);
+    unsigned rows = once ? 1 : count;
+    vector_init(out, type, rows, arena);
+    if (func->strict && mark_strict_nulls(args, arg_count, rows, arena, out)) {
+        set_null_constant(out, type, arena);
+        return STATUS_OK;
+    }
+    if (func->volatility == VOLATILITY_VOLATILE && (func->flags & FUNC_REPEATS) == 0) {
+        note_unrepeatable(ex->cx);
+    }
+    TRY(px__run(ex, px, func, args, arg_count, rows, arena, out));
     out->is_constant = once;
     return STATUS_OK;
 }

@@ -222,6 +222,11 @@ MUST_CHECK enum status px__call(struct execution *ex, const struct px *px,
                                 const struct func *func, const struct type *type,
                                 const struct vector *args, unsigned arg_count, unsigned count,
                                 struct arena *arena, struct vector *out);
+/* The call itself. `out` has its type, room for `rows`, and the NULLs of a strict function. */
+MUST_CHECK enum status px__run(struct execution *ex, const struct px *px,
+                               const struct func *func, const struct vector *args,
+                               unsigned arg_count, unsigned rows, struct arena *arena,
+                               struct vector *out);
 MUST_CHECK enum status px__eval_logic(struct execution *ex, const struct px *px,
                                       const struct batch *in, struct arena *arena,
                                       struct vector *out);

@@ -52,6 +52,15 @@ struct pl_frame {
     diag_fail((frame)->cx->diag, STATUS_INVALID, pl__condition_code((condition), NULL),        \
               __VA_ARGS__)
 
+/* In a stretch, a call only computes direct expressions and assigns them. Nothing that a plan
+ * stands on changes meanwhile, so each plan is checked once. All else ends the stretch: a query,
+ * a cast, another type of a variable, and the check of a loop for a cancel. */
+static inline void
+pl__end_stretch(struct pl_frame *f)
+{
+    f->program->stretch_no++;
+}
+
 /* ---- variables.c ---- */
 void pl__open_variables(struct pl_frame *f);
 void pl__close_variables(struct pl_frame *f);

@@ -17,6 +17,8 @@ struct pl_sql {
     const char *noun;                /* "SQL statement", "SQL expression" .. */
     struct ast_expr *limit;          /* that INTO has added; NULL: none */
     struct bind_variables variables; /* the arrays are made when it first runs */
+    uint64_t direct_in;              /* the stretch in which its plan was last found direct */
+    bool gives_value;                /* if so: its row is no list of operands */
 };
 
 /* What the declaration of a bound cursor gives. */
@@ -173,6 +175,7 @@ struct pl_program {
     struct pl_statement *block;
     struct row_shape *shapes;    /* all that its records have had, each once */
     const struct type *row_type; /* of NEW and OLD, from the first call on */
+    uint64_t stretch_no;         /* see pl__end_stretch(); all its calls count it up */
     bool has_dynamic_sql;
     bool prints_strict_params;
     struct variable_field *fields; /* if so: those that it names, each once, in that order */

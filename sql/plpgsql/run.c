@@ -100,31 +100,41 @@ pl__call_stack(struct pl_frame *f, const char **text_out)
     return STATUS_OK;
 }
 
-static enum status
-run_statement(struct pl_frame *f, const struct pl_statement *s)
+/* Does the statement do nothing but evaluate, assign and run other statements? */
+static bool
+only_computes(const struct pl_statement *s)
 {
-    const struct pl_statement *outer = f->running;
-    struct arena_mark mark = arena_mark(&f->scratch);
-    enum status status = thread_check_stack(f->cx->diag);
-    if (status == STATUS_OK) {
-        const struct pl_asked asked = f->asked;
-        f->asked = (struct pl_asked){0};
-        f->running = s;
-        status = kinds[s->kind].run(f, s);
-        f->asked = asked;
-        f->running = outer;
-    }
-    arena_rewind(&f->scratch, mark);
-    return pl__locate(f, status, s->line, kinds[s->kind].where);
+    return s != NULL &&
+           (s->kind == PL_ASSIGN || s->kind == PL_IF || s->kind == PL_CASE ||
+            s->kind == PL_LOOP || s->kind == PL_WHILE || s->kind == PL_FOR_INTEGERS ||
+            s->kind == PL_EXIT || s->kind == PL_CONTINUE);
 }
 
 enum status
 pl__run_list(struct pl_frame *f, const struct pl_statement *list)
 {
-    for (const struct pl_statement *s = list; s != NULL && f->leaving == NULL; s = s->next) {
-        TRY(run_statement(f, s));
+    const struct pl_statement *outer = f->running;
+    const struct pl_asked asked = f->asked;
+    const struct arena_mark mark = arena_mark(&f->scratch);
+    enum status status = STATUS_OK;
+    if (!only_computes(outer)) {
+        pl__end_stretch(f);
     }
-    return STATUS_OK;
+    for (const struct pl_statement *s = list;
+         status == STATUS_OK && s != NULL && f->leaving == NULL; s = s->next) {
+        f->asked = (struct pl_asked){0};
+        f->running = s;
+        status = s == list ? thread_check_stack(f->cx->diag) : STATUS_OK;
+        status = status == STATUS_OK ? kinds[s->kind].run(f, s) : status;
+        if (!only_computes(s)) {
+            pl__end_stretch(f);
+        }
+        arena_rewind(&f->scratch, mark);
+        status = pl__locate(f, status, s->line, kinds[s->kind].where);
+    }
+    f->asked = asked;
+    f->running = outer;
+    return status;
 }
 
 static enum status

@@ -1,13 +1,14 @@
 /* run_loops.c: loops, EXIT and CONTINUE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plpgsql/frame.h"
 
-#define ROUNDS_UNCHECKED 16 /* a check reads the clock, which takes as long as a short round */
+#define ROUNDS_UNCHECKED 64 /* a check reads the clock, which takes longer than a short round */
 
 enum status
 pl__run_round(struct pl_frame *f, const struct pl_statement *loop, bool *is_over_out)
 {
     *is_over_out = true;
     if (f->round_count++ % ROUNDS_UNCHECKED == 0) { /* the body may run no query */
+        pl__end_stretch(f);
         TRY(txn_check(f->cx->txn, f->cx->diag));
     }
     TRY(pl__run_list(f, loop->body));

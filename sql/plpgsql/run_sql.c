@@ -223,20 +223,41 @@ evaluate_by_query(struct pl_frame *f, struct pl_sql *sql, struct typed_value *va
     TRY(pl__open_static(f, sql, false, &query));
     enum status status = read_result(f, sql, &query, value_out);
     routine_query__close(&query);
+    pl__end_stretch(f);
     return status;
 }
 
-static enum status
-evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
+static bool
+is_direct(struct pl_frame *f, struct pl_sql *sql)
 {
     const struct compiled *compiled = &sql->prepared->statements[0];
-    struct value row[PL_OPERANDS_MAX];
-    describe_variables(f, sql);
-    const struct plan_unit *unit = compiled->unit;
-    if (!routine_query__is_direct(f->call, compiled) ||
-        (unit->column_count != 1 && !gives_operands(sql, unit))) {
-        return evaluate_by_query(f, sql, value_out);
+    if (sql->direct_in == f->program->stretch_no) {
+        return true;
     }
+    describe_variables(f, sql);
+    if (!routine_query__is_direct(f->call, compiled)) {
+        return false;
+    }
+    sql->gives_value = !gives_operands(sql, compiled->unit);
+    if (sql->gives_value && compiled->unit->column_count != 1) {
+        return false;
+    }
+    sql->direct_in = f->program->stretch_no;
+    return true;
+}
+
+static enum status
+evaluate_directly(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
+{
+    const struct compiled *compiled = &sql->prepared->statements[0];
+    const struct plan_unit *unit = compiled->unit;
+    const struct type *type = unit->columns[0].type;
+    if (sql->gives_value && type->physical != PHYSICAL_BYTES) { /* it borrows nothing */
+        value_out->type = type;
+        return routine_query__compute(f->call, compiled, f->values, &f->documents, &f->scratch,
+                                      &value_out->value);
+    }
+    struct value row[PL_OPERANDS_MAX];
     TRY(routine_query__compute(f->call, compiled, f->values, &f->documents, &f->scratch, row));
     for (unsigned i = 0; i < unit->column_count; i++) {
         own_bytes(f, unit->columns[i].type, &row[i]);
@@ -256,9 +277,12 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
 {
     *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
     TRY(check_room(f, f->scratch.used_bytes));
+    if (is_direct(f, sql)) { /* it calls no routine, which could ask for the context */
+        return evaluate_directly(f, sql, value_out);
+    }
     bool reads_rows = has_from(sql);
     f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
-    enum status status = evaluate(f, sql, value_out);
+    enum status status = evaluate_by_query(f, sql, value_out);
     f->asked = (struct pl_asked){0};
     return reads_rows ? pl__name_statement(f, status, sql->noun, sql->text) : status;
 }

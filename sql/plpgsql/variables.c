@@ -17,6 +17,7 @@ void
 pl__open_variables(struct pl_frame *f)
 {
     unsigned count = f->program->variable_count;
+    pl__end_stretch(f);
     f->catalog_no = catalog_no(f);
     f->values = arena_array(&f->scratch, struct value, count);
     f->types = arena_array(&f->scratch, const struct type *, count);
@@ -145,6 +146,7 @@ pl__cast(struct pl_frame *f, struct typed_value *value_io, const struct type_fie
     struct sql_context cx = *f->cx;
     struct expr *cast;
     cx.arena = &f->scratch;
+    pl__end_stretch(f); /* the check of a domain may call any function */
     TRY(bind_variable_cast(&cx, value_io->type, &value_io->value, to, &cast));
     value_io->type = to->type;
     return expr_evaluate(&cx, cast, &value_io->value);
@@ -211,6 +213,15 @@ find_shape(struct pl_frame *f, const struct typed_value *record,
 
 /* ---- assignments ---- */
 
+static void
+set_type(struct pl_frame *f, unsigned no, const struct type *type)
+{
+    if (f->types[no] != type) {
+        f->types[no] = type;
+        pl__end_stretch(f);
+    }
+}
+
 /* `value` does not lie in the variable itself. */
 static enum status
 keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
@@ -231,7 +242,7 @@ keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
         buf_append(bytes, value.value.bytes.data, size);
         value.value.bytes = buf_slice(bytes);
     }
-    f->types[no] = value.type;
+    set_type(f, no, value.type);
     f->values[no] = value.value;
     return STATUS_OK;
 }
@@ -241,7 +252,7 @@ pl__convert_variable(struct pl_frame *f, unsigned no, const struct type *type)
 {
     struct typed_value value = {f->types[no], f->values[no], NULL};
     if (value.value.is_null) {
-        f->types[no] = type;
+        set_type(f, no, type);
         return STATUS_OK;
     }
     value.value.bytes = arena_copy(&f->scratch, value.value.bytes);
@@ -284,7 +295,10 @@ pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_val
         shape = NULL;
     }
     TRY(keep_value(f, variable->no, value));
-    f->shapes[variable->no] = shape;
+    if (f->shapes[variable->no] != shape) {
+        f->shapes[variable->no] = shape;
+        pl__end_stretch(f);
+    }
     return STATUS_OK;
 }
 

@@ -65,3 +65,16 @@ CALL counts();
 SELECT to_char(date '0045-03-07 BC', 'YYYY FMYYYY Y,YYY CC FMMM DDD'), to_char(interval '-3 years -5 hours -7 minutes', 'YYYY HH24 MI FMMI SS');
 DROP FUNCTION step, redefines, twice;
 DROP PROCEDURE counts;
+-- A loop that only computes still notices another type or other fields of a variable.
+DO $$
+DECLARE r record; shown text := ''; a int; b boolean;
+BEGIN
+    FOR i IN 1..9 LOOP
+        IF i % 3 = 0 THEN r := ROW('x'::text, i); ELSE r := ROW(i, i * 2); END IF;
+        shown := shown || r.f2 || ' ';
+        a := nullif(i % 3, 0);
+        b := (a > 1 OR i > 6) AND (i < 8 OR a = 2);
+        shown := shown || coalesce(b::text, 'null') || (a + 1::bigint IS NULL) || ';';
+    END LOOP;
+    RAISE NOTICE '%', shown;
+END $$;
