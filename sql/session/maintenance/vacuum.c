@@ -18,6 +18,8 @@
 #include <strings.h>
 
 #define RELPAGE_BYTES 8192U /* what PostgreSQL's tools take for a page, whatever ours are */
+#define BATCHED_TABLE_BYTES (256U << 10)
+#define BATCHED_TABLES_MAX 32U
 
 /* ---- tables ---- */
 /* A table to be looked at, and which of its columns. */
@@ -31,7 +33,10 @@ struct analyzing {
     struct sql_session *session;
     bool verbose, skips_locked;
     struct maintenance *maintenance;
-    bool commits; /* after each table, so that one at a time is locked */
+    bool commits; /* after each large table and each batch of small ones, to free their locks */
+    /* Set while the transaction has the locks of other tables. It must not wait then, which could
+     * close a cycle. In place of a wait, the work on the table ends and sets this to true. */
+    bool *must_wait_out;
 };
 
 static uint64_t
@@ -244,10 +249,14 @@ analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const
         warn_of_skip(a->session, "analyze", table->name);
         return STATUS_OK;
     }
+    bool is_set;
+    TRY(try_set_counts(a->session, &c, !a->skips_locked && a->must_wait_out == NULL, &is_set));
+    if (!is_set && a->must_wait_out != NULL) {
+        *a->must_wait_out = true;
+        return STATUS_OK;
+    }
     accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
                             a->session->is_of_node);
-    bool is_set;
-    TRY(try_set_counts(a->session, &c, !a->skips_locked, &is_set));
     TRY(set_index_counts(a->session, &c));
     if (!is_set) {
         warn_of_skip(a->session, "the row count", table->name);
@@ -473,9 +482,63 @@ drop_locked_tasks(struct sql_session *session, struct buf *tasks)
     return STATUS_OK;
 }
 
+/* A commit takes longer than the analysis of a small table, so such tables share one. */
+static bool
+may_share_commit(const struct analyzing *a, const struct task *task)
+{
+    return a->commits && !a->verbose && !a->skips_locked && !task->is_parent &&
+           table_size(a->session->cx.txn, task->table).heap_bytes <= BATCHED_TABLE_BYTES;
+}
+
+/* Analyzes the table in the open transaction, if nothing has to be waited for. */
+static enum status
+join_batch(const struct analyzing *a, const struct task *task, bool *has_joined_out)
+{
+    struct sql_context *cx = &a->session->cx;
+    const struct table_def *table = NULL;
+    *has_joined_out = false;
+    const enum status status = table_lock(
+        cx->txn, task->table, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, LOCK_NOWAIT, cx->diag);
+    if (status != STATUS_OK) {
+        return pass_over_lock(cx, status);
+    }
+    TRY(session_refresh_latest(a->session, cx->diag));
+    TRY(catalog_find_table_by_id(cx, task->table, &table));
+    if (table == NULL || table->child_count > 0) {
+        return STATUS_OK;
+    }
+    bool must_wait = false;
+    struct analyzing joining = *a;
+    joining.must_wait_out = &must_wait;
+    TRY(analyze_table(&joining, task));
+    *has_joined_out = !must_wait;
+    return STATUS_OK;
+}
+
+/* *batched_io counts the tables of users whose statistics are not committed yet. */
+static enum status
+analyze_next(const struct analyzing *a, const struct task *task, unsigned *batched_io)
+{
+    const bool is_small = may_share_commit(a, task);
+    bool has_joined = false;
+    TRY(*batched_io > 0 && is_small ? join_batch(a, task, &has_joined) : STATUS_OK);
+    if (*batched_io > 0 && !has_joined) {
+        TRY(maintenance_commit(a->maintenance));
+        *batched_io = 0;
+    }
+    TRY(has_joined ? STATUS_OK : analyze_table(a, task));
+    *batched_io += a->commits && task->table.v >= CATALOG_OBJECT_ID_END;
+    if (*batched_io >= (is_small ? BATCHED_TABLES_MAX : 1)) {
+        *batched_io = 0;
+        return maintenance_commit(a->maintenance);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 analyze_tables(const struct analyzing *a, const struct buf *tasks)
 {
+    unsigned batched = 0;
     maintenance_begin_stage(a->maintenance, task_count(tasks));
     for (unsigned i = 0; i < task_count(tasks); i++) {
         const struct task task = task_at(tasks, i);
@@ -485,13 +548,9 @@ analyze_tables(const struct analyzing *a, const struct buf *tasks)
          * them. */
         bool is_kept = task.table.v >= CATALOG_OBJECT_ID_END ||
                        a->maintenance->session->cx.database_id == DATABASE_POSTGRES_OID;
-        TRY(is_kept ? analyze_table(a, &task) : STATUS_OK);
-        bool is_last = i + 1 == task_count(tasks);
-        if (a->commits && (is_last || task.table.v >= CATALOG_OBJECT_ID_END)) {
-            TRY(maintenance_commit(a->maintenance));
-        }
+        TRY(is_kept ? analyze_next(a, &task, &batched) : STATUS_OK);
     }
-    return STATUS_OK;
+    return a->commits && task_count(tasks) > 0 ? maintenance_commit(a->maintenance) : STATUS_OK;
 }
 
 /* ---- options ---- */
@@ -695,7 +754,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     TRY(options.analyze || options.full ? STATUS_OK : count_tables(session, tasks));
     TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
-    const struct analyzing a = {session, options.verbose, options.skips_locked, m, true};
+    const struct analyzing a = {session, options.verbose, options.skips_locked, m, true, NULL};
     if (options.analyze) {
         return analyze_tables(&a, tasks);
     }
@@ -730,8 +789,8 @@ analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struc
     struct vacuum_options options;
     TRY(check_options(&session->cx, analyze, false, &options));
     TRY(collect_tables(session, analyze, "analyze", session->sink, tasks));
-    const struct analyzing a = {session, options.verbose, options.skips_locked, m,
-                                maintenance_is_alone(session)};
+    const struct analyzing a = {
+        session, options.verbose, options.skips_locked, m, maintenance_is_alone(session), NULL};
     const char *target = target_of(session->cx.arena, analyze);
     const struct work await = {.kind = WORK_AWAIT_STATISTICS};
     bool awaits = false;
