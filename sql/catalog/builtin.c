@@ -258,6 +258,21 @@ name_bucket(const struct catalogs *catalogs, const char *name)
     return (unsigned)hash64(slice_from_text(name), 0) & (catalogs->bucket_count - 1);
 }
 
+static unsigned
+id_bucket(const struct catalogs *catalogs, uint32_t id)
+{
+    return (id * 0x9e3779b1U >> 16) & (catalogs->bucket_count - 1);
+}
+
+static void
+add_to_buckets(const struct catalogs *catalogs, unsigned *buckets, unsigned at, unsigned no)
+{
+    while (buckets[at] != 0) {
+        at = (at + 1) & (catalogs->bucket_count - 1);
+    }
+    buckets[at] = no + 1;
+}
+
 static void
 index_names(struct catalogs *catalogs)
 {
@@ -266,12 +281,12 @@ index_names(struct catalogs *catalogs)
         catalogs->bucket_count *= 2;
     }
     catalogs->builtin_buckets = arena_array(&catalogs->arena, unsigned, catalogs->bucket_count);
+    catalogs->id_buckets = arena_array(&catalogs->arena, unsigned, catalogs->bucket_count);
     for (unsigned i = 0; i < catalogs->builtin_count; i++) {
-        unsigned at = name_bucket(catalogs, catalogs->builtins[i].name);
-        while (catalogs->builtin_buckets[at] != 0) {
-            at = (at + 1) & (catalogs->bucket_count - 1);
-        }
-        catalogs->builtin_buckets[at] = i + 1;
+        const struct table_def *table = &catalogs->builtins[i];
+        add_to_buckets(catalogs, catalogs->builtin_buckets, name_bucket(catalogs, table->name),
+                       i);
+        add_to_buckets(catalogs, catalogs->id_buckets, id_bucket(catalogs, table->id.v), i);
     }
 }
 
@@ -327,9 +342,11 @@ catalog__builtin_by_name(const struct catalogs *catalogs, uint32_t schema, const
 const struct table_def *
 catalog__builtin_by_id(const struct catalogs *catalogs, uint32_t id)
 {
-    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
-        if (catalogs->builtins[i].id.v == id) {
-            return &catalogs->builtins[i];
+    unsigned at = id_bucket(catalogs, id);
+    for (; catalogs->id_buckets[at] != 0; at = (at + 1) & (catalogs->bucket_count - 1)) {
+        const struct table_def *table = &catalogs->builtins[catalogs->id_buckets[at] - 1];
+        if (table->id.v == id) {
+            return table;
         }
     }
     return NULL;

@@ -24,6 +24,8 @@ struct cached_table {
 enum operator_use { OPERATORS_UNKNOWN, OPERATORS_NONE, OPERATORS_SOME };
 
 /* One generation of definitions. */
+#define CATALOG_FOUND_TABLES 31U
+
 struct catalog {
     struct catalogs *catalogs;
     _Atomic(unsigned) reference_count;
@@ -43,7 +45,8 @@ struct catalog {
         *behind; /* of one that is ahead: that of the snapshot; a reference, or NULL */
     _Atomic(bool) has_no_functions; /* false: it has some, or nobody has looked */
     _Atomic(enum operator_use) operator_use, cast_use;
-    _Atomic(uint32_t) public_schema;        /* its id; 0: not looked up yet, or dropped */
+    _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
+    _Atomic(uint32_t) found_tables[CATALOG_FOUND_TABLES]; /* of catalog__has_table(), by id */
     struct mutex mu;                        /* rank CATALOG; below it: the buckets */
     struct cached_table **by_name, **by_id; /* one allocation; it grows with table_count */
     size_t bucket_count, table_count;
@@ -55,6 +58,7 @@ struct catalogs {
     unsigned builtin_count;
     struct table_def *builtins; /* those of builtin.def, then the host's views */
     unsigned *builtin_buckets;  /* index + 1 by hash of the name; 0 empty; linear probing */
+    unsigned *id_buckets;       /* the same by the id */
     unsigned bucket_count;
     catalog_settings_fn settings;
     catalog_settings_fn cursors, prepared_statements;

@@ -86,38 +86,46 @@ foreign_trigger(struct arena *arena, const struct value *key, enum slot slot)
     return trigger;
 }
 
-/* See table_def.disabled_keys. */
+/* table_def.disabled_keys of the table that was read last. Triggers come table by table. */
+struct last_table {
+    uint32_t id, disabled_keys;
+};
+
 static enum status
-read_mode(struct sql_context *cx, struct trigger_def *trigger)
+read_mode(struct sql_context *cx, struct last_table *last, struct trigger_def *trigger)
 {
-    const struct value id = value_oid(trigger->table.v);
-    struct catalog_scan scan;
-    bool found;
-    TRY(catalog__scan(cx, CLASS_OID_INDEX, &id, 1, &scan));
-    const enum status status = catalog__scan_next(cx, &scan, &found);
-    const struct value *last = &scan.values[COL_PG_CLASS_RELDISABLEDKEYS];
-    if (found && !last->is_null && trigger->constraint.v <= last->u32) {
+    if (last->id != trigger->table.v) {
+        const struct value id = value_oid(trigger->table.v);
+        struct catalog_scan scan;
+        bool found;
+        TRY(catalog__scan(cx, CLASS_OID_INDEX, &id, 1, &scan));
+        const enum status status = catalog__scan_next(cx, &scan, &found);
+        const struct value *keys = &scan.values[COL_PG_CLASS_RELDISABLEDKEYS];
+        *last = (struct last_table){id.u32, found && !keys->is_null ? keys->u32 : 0};
+        catalog__scan_close(&scan);
+        TRY(status);
+    }
+    if (trigger->constraint.v <= last->disabled_keys) {
         trigger->mode = TRIGGER_DISABLED;
     }
-    catalog__scan_close(&scan);
-    return status;
+    return STATUS_OK;
 }
 
 /* A partition's copy of a key only checks, and a key that is derived for a partition of the
  * referenced table only acts. `parent` is the row of the key's parent, or NULL. */
 static enum status
-make_foreign(struct sql_context *cx, const struct value *key, const struct value *parent,
-             enum slot slot, struct trigger_def **trigger_out)
+make_foreign(struct sql_context *cx, struct last_table *last, const struct value *key,
+             const struct value *parent, enum slot slot, struct trigger_def **trigger_out)
 {
     if (parent != NULL && (slot < CHECKS_INSERT) != (parent[COL_PG_CONSTRAINT_CONRELID].u32 ==
                                                      key[COL_PG_CONSTRAINT_CONRELID].u32)) {
         return STATUS_OK;
     }
     *trigger_out = foreign_trigger(cx->arena, key, slot);
-    TRY(read_mode(cx, *trigger_out));
+    TRY(read_mode(cx, last, *trigger_out));
     if (parent != NULL) {
         struct trigger_def *above = foreign_trigger(cx->arena, parent, slot);
-        TRY(read_mode(cx, above));
+        TRY(read_mode(cx, last, above));
         /* pg_dump would switch a trigger that differs from its parent by a name that no other
          * database has. */
         (*trigger_out)->parent.v = above->mode == (*trigger_out)->mode ? above->id.v : 0;
@@ -127,8 +135,8 @@ make_foreign(struct sql_context *cx, const struct value *key, const struct value
 
 /* *trigger_out is NULL if the key has no trigger in that slot. */
 static enum status
-make_trigger(struct sql_context *cx, const struct value *key, enum slot slot,
-             struct trigger_def **trigger_out)
+make_trigger(struct sql_context *cx, struct last_table *last, const struct value *key,
+             enum slot slot, struct trigger_def **trigger_out)
 {
     const uint8_t kind = key[COL_PG_CONSTRAINT_CONTYPE].b;
     *trigger_out = NULL;
@@ -138,7 +146,7 @@ make_trigger(struct sql_context *cx, const struct value *key, enum slot slot,
         TRY(parent_id->u32 == 0
                 ? STATUS_OK
                 : catalog__read_row(cx, CONSTRAINT_ID_INDEX, parent_id, 1, &parent));
-        return make_foreign(cx, key, parent, slot, trigger_out);
+        return make_foreign(cx, last, key, parent, slot, trigger_out);
     }
     if ((kind == CONSTRAINT_PRIMARY || kind == CONSTRAINT_UNIQUE) && slot == CHECKS_INSERT &&
         key[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0) {
@@ -157,12 +165,13 @@ catalog__key_triggers(struct sql_context *cx, struct trigger_def **list_out)
     struct catalog_scan scan;
     bool found = true;
     enum status status = STATUS_OK;
+    struct last_table last = {0};
     *list_out = NULL;
     TRY(catalog__scan_all(cx, PG_CONSTRAINT_OID, &scan));
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         for (unsigned slot = 0; status == STATUS_OK && found && slot < SLOT_COUNT; slot++) {
-            status = make_trigger(cx, scan.values, slot, list_out);
+            status = make_trigger(cx, &last, scan.values, slot, list_out);
             list_out = *list_out != NULL ? &(*list_out)->next : list_out;
         }
     }
@@ -185,6 +194,7 @@ catalog__key_triggers_of(struct sql_context *cx, struct object_id table,
     if (count > 1) {
         qsort(ids.data, count, sizeof(table), catalog__compare_ids);
     }
+    struct last_table last = {0};
     *list_out = NULL;
     for (size_t i = 0; status == STATUS_OK && i < count; i++) {
         struct value id = value_oid(catalog__id_at(&ids, i).v), *key = NULL;
@@ -193,7 +203,7 @@ catalog__key_triggers_of(struct sql_context *cx, struct object_id table,
         }
         for (unsigned slot = 0; status == STATUS_OK && key != NULL && slot < SLOT_COUNT;
              slot++) {
-            status = make_trigger(cx, key, slot, list_out);
+            status = make_trigger(cx, &last, key, slot, list_out);
             list_out = *list_out != NULL ? &(*list_out)->next : list_out;
         }
     }
@@ -214,7 +224,9 @@ catalog__find_key_trigger(struct sql_context *cx, uint32_t oid,
          id += 1U << KEY_BITS) {
         struct value wanted = value_oid((uint32_t)id), *key;
         TRY(catalog__read_row(cx, CONSTRAINT_ID_INDEX, &wanted, 1, &key));
-        TRY(key == NULL ? STATUS_OK : make_trigger(cx, key, oid % SLOT_COUNT, trigger_out));
+        TRY(key == NULL ? STATUS_OK
+                        : make_trigger(cx, &(struct last_table){0}, key, oid % SLOT_COUNT,
+                                       trigger_out));
     }
     return STATUS_OK;
 }

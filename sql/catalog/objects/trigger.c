@@ -266,6 +266,11 @@ view_triggers(const struct table_def *table, struct sql_context *cx, struct valu
     struct trigger_def *internal;
     view_rows_init(&rows, table, cx);
     TRY(catalog__key_triggers(cx, &internal));
+    unsigned count = 0;
+    for (const struct trigger_def *one = internal; one != NULL; one = one->next) {
+        count++;
+    }
+    view_rows_reserve(&rows, count);
     for (; internal != NULL; internal = internal->next) {
         add_view_row(&rows, cx->arena, internal);
     }

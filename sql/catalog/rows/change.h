@@ -26,6 +26,7 @@ struct view_rows {
 };
 void view_rows_init(struct view_rows *rows, const struct table_def *table,
                     struct sql_context *cx);
+void view_rows_reserve(struct view_rows *rows, unsigned capacity); /* saves copies */
 /* The values of one more row, all NULL. */
 struct value *view_rows_add(struct view_rows *rows);
 

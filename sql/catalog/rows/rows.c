@@ -273,11 +273,19 @@ catalog__has_table(struct sql_context *cx, uint32_t table_id, bool *has_out)
 {
     struct value key = value_oid(table_id);
     struct catalog_scan scan;
+    _Atomic(uint32_t) *found = &cx->catalog->found_tables[table_id % CATALOG_FOUND_TABLES];
+    *has_out = atomic_load_explicit(found, memory_order_relaxed) == table_id;
+    if (*has_out) {
+        return STATUS_OK;
+    }
     struct sql_context unnoted = *cx;
     unnoted.reads = NULL; /* a new catalog table voids all plans */
     TRY(catalog__scan(&unnoted, CLASS_OID_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(&unnoted, &scan, has_out);
     catalog__scan_close(&scan);
+    if (*has_out && !txn_has_writes(cx->txn)) { /* it is committed, and is never dropped */
+        atomic_store_explicit(found, table_id, memory_order_relaxed);
+    }
     return status;
 }
 

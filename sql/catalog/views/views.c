@@ -26,11 +26,10 @@ view_rows_init(struct view_rows *rows, const struct table_def *table, struct sql
     *rows = (struct view_rows){.arena = cx->arena, .column_count = table->column_count};
 }
 
-struct value *
-view_rows_add(struct view_rows *rows)
+void
+view_rows_reserve(struct view_rows *rows, unsigned capacity)
 {
-    if (rows->count == rows->capacity) {
-        unsigned capacity = rows->capacity == 0 ? 4 : rows->capacity * 2;
+    if (capacity > rows->capacity) {
         struct value *more =
             arena_alloc(rows->arena, (size_t)capacity * rows->column_count * sizeof(*more));
         if (rows->count > 0) {
@@ -39,6 +38,14 @@ view_rows_add(struct view_rows *rows)
         }
         rows->values = more;
         rows->capacity = capacity;
+    }
+}
+
+struct value *
+view_rows_add(struct view_rows *rows)
+{
+    if (rows->count == rows->capacity) {
+        view_rows_reserve(rows, MAX(rows->capacity * 2, 4U));
     }
     struct value *row = &rows->values[(size_t)rows->count++ * rows->column_count];
     for (unsigned i = 0; i < rows->column_count; i++) {
@@ -247,6 +254,8 @@ view_types(const struct table_def *table, struct sql_context *cx, struct value *
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
     TRY(add_builtin_types(&rows, cx->catalog->catalogs, (struct wanted_type){0}));
+    /* Half of the relations are indexes and sequences, and each of the others has two types. */
+    view_rows_reserve(&rows, rows.count + (unsigned)view_keys_row_count(cx->store));
     TRY(catalog_each_type(cx, add_user_type, &(struct user_types){&rows, cx}));
     TRY(catalog__each_row_type(cx, 0, NULL, add_user_type, &(struct user_types){&rows, cx}));
     return view_rows_give(&rows, values_out, row_count_out);
