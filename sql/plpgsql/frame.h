@@ -53,8 +53,8 @@ struct pl_frame {
               __VA_ARGS__)
 
 /* In a stretch, a call only computes direct expressions and assigns them. Nothing that a plan
- * stands on changes meanwhile, so each plan is checked once. All else ends the stretch: a query,
- * a cast, another type of a variable, and the check of a loop for a cancel. */
+ * stands on changes meanwhile, so each plan is checked once. All else ends the stretch: a
+ * query, a cast, another type of a variable, and the check of a loop for a cancel. */
 static inline void
 pl__end_stretch(struct pl_frame *f)
 {

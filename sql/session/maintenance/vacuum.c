@@ -34,8 +34,8 @@ struct analyzing {
     bool verbose, skips_locked;
     struct maintenance *maintenance;
     bool commits; /* after each large table and each batch of small ones, to free their locks */
-    /* Set while the transaction has the locks of other tables. It must not wait then, which could
-     * close a cycle. In place of a wait, the work on the table ends and sets this to true. */
+    /* Set while the transaction has the locks of other tables. It must not wait then, which
+     * could close a cycle. In place of a wait, the work on the table ends and sets this. */
     bool *must_wait_out;
 };
 
