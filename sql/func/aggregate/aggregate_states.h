@@ -109,6 +109,7 @@ enum status corr_finish(FINISH_PARAMETERS);
 enum status regr_r2_finish(FINISH_PARAMETERS);
 enum status regr_slope_finish(FINISH_PARAMETERS);
 enum status regr_intercept_finish(FINISH_PARAMETERS);
+enum status regr_count_update(UPDATE_PARAMETERS);
 enum status regr_count_finish(FINISH_PARAMETERS);
 
 /* aggregate_bits.c */

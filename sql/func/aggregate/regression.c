@@ -36,6 +36,18 @@ regression_update(UPDATE_PARAMETERS)
     return STATUS_OK;
 }
 
+/* It keeps no sums, which might overflow. */
+enum status
+regr_count_update(UPDATE_PARAMETERS)
+{
+    UNUSED(call);
+    EACH_VALUE(i)
+    {
+        ((struct regression_state *)states[i])->count += !vector_is_null(&args[1], i);
+    }
+    return STATUS_OK;
+}
+
 enum status
 regr_count_finish(FINISH_PARAMETERS)
 {

@@ -14,3 +14,4 @@ SELECT '::1'::inet & '1.1.1.1';
 SELECT corr(y, x) FROM (VALUES ('inf'::float8, 1e308::float8), (1, 1e308)) v (y, x);
 SELECT covar_samp(y, x) FROM (VALUES (1e300::float8, 'nan'::float8), (-1e300, 1)) v (y, x);
 SELECT corr(y, x), regr_sxx(y, x), regr_avgy(y, x) FROM (VALUES ('inf'::float8, 1::float8), (1e308, 2), (1e308, 3)) v (y, x);
+SELECT regr_count(1e308, x) FROM unnest('{1e308,NULL,1e308}'::float8[]) x;
