@@ -7,7 +7,7 @@ import re
 CALLS = [
     (r' \*[<=>]+ |text"? @@ |"age"\(c_xid|"length"\(\S*bytea"?, ', "0A000", ".*", "not built"),
     (r'"(convert_from|convert_to|age|to_char|regexp_\w+)"\(', "0A000", ".*", "not built"),
-    (r'"(\w*cmp\w*|in_range|bt\w*equalimage|gin_\w+)"\(', "0A000", ".*", "not built"),
+    (r'"(\w*cmp\w*|\w*hash\w*|in_range|bt\w*equalimage|gin_\w+)"\(', "0A000", ".*", "not built"),
     (r'"make_interval"|"int[24]_sum"|money', "2200[38]", "", "an overflow that PostgreSQL misses"),
     (r'"overlay"|"regexp_|"date_part"\(\w+, c_date', "22...", "22...", "another of several errors"),
     (r'"to_char"', "", "22P02", "TH without a number"),
