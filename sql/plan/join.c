@@ -589,6 +589,43 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
     return STATUS_OK;
 }
 
+/* expr_visit_fn */
+static void
+note_counted_call(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_FUNC &&
+                      (expr->op.user_call != NULL || plan__uses_sequence(expr->op.func));
+}
+
+/* PostgreSQL tests a volatile term without columns among the terms of the last operator, not
+ * behind them. That matters if its calls leave traces. Those must not tell of hidden rows. */
+static void
+place_volatile_terms(const struct planner *pl, const struct parts *parts,
+                     struct conjuncts *conds)
+{
+    uint64_t all = 0;
+    for (unsigned i = 0; i < parts->count; i++) {
+        if (parts->tests[i] != NULL) {
+            return;
+        }
+        all |= from__mask(parts->items[i]);
+    }
+    for (unsigned i = 0; i < pl->query->range_count; i++) {
+        if (pl->query->ranges[i].policy != NULL) {
+            return;
+        }
+    }
+    for (unsigned i = 0; i < conds->count; i++) {
+        struct conjunct *cond = &conds->list[i];
+        bool is_counted = false;
+        if (cond->mask == 0 && expr__is_volatile(cond->expr)) {
+            expr_walk(cond->expr, 0, note_counted_call, &is_counted);
+            cond->mask = is_counted ? all : 0;
+        }
+    }
+}
+
 enum status
 plan__group(struct planner *pl, struct from_item *const *items, unsigned item_count,
             struct conjuncts *conds, struct rel *rel_out)
@@ -602,6 +639,7 @@ plan__group(struct planner *pl, struct from_item *const *items, unsigned item_co
     if (parts.count > 1) {
         plan__split_arms(pl, conds);
     }
+    place_volatile_terms(pl, &parts, conds);
     struct rel *rels = arena_array(pl->cx->arena, struct rel, parts.count);
     enum wanted_order order = pl->wants_order;
     pl->wants_order = parts.count > 1 ? ORDER_ANY : order;

@@ -2,7 +2,8 @@
  *
  * Terms that cannot fail come first, so the others see fewer rows. The others keep their
  * written order, unless one of them has effects. Then the order decides which rows are locked
- * or which calls are made, and it is PostgreSQL's: the cheapest term comes first.
+ * or which calls are made, and it is PostgreSQL's: the cheapest term comes first. Beside a
+ * volatile term without columns, that holds for those that cannot fail, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/func/user_function.h"
@@ -15,6 +16,7 @@
 /* In calls of a built-in function. A sub-query costs more than any usual function. */
 #define COST_OF_SUBQUERY 1e4
 #define COST_OF_ORDERED_SUBQUERY 1e8
+#define COST_OF_A_TIE 0.25
 #define BODIES_READ_MAX 32 /* for one term: functions may call themselves */
 
 struct term {
@@ -81,11 +83,24 @@ add_function(struct costing *costing, const struct user_function *function)
     }
 }
 
+/* Several constants become an array, of which half is searched. */
+static double
+cost_of_list(const struct px *list)
+{
+    unsigned constants = 0;
+    for (unsigned i = 1; i < list->arg_count; i++) {
+        constants += list->args[i]->kind == EXPR_CONST;
+    }
+    return list->arg_count - 1 - (constants > 1 ? constants / 2.0 : 0);
+}
+
 static void
 add_scalar(struct costing *costing, const struct px *px)
 {
     if (px->kind == EXPR_FUNC && px->user_function != NULL) {
         add_function(costing, px->user_function);
+    } else if (px->kind == EXPR_IN_LIST) {
+        costing->cost += cost_of_list(px);
     } else if (px->kind == EXPR_CAST) {
         costing->cost += px->cast.method != CAST_RELABEL;
     } else {
@@ -97,6 +112,14 @@ add_scalar(struct costing *costing, const struct px *px)
     for (unsigned i = 0; i < px->arg_count; i++) {
         add_scalar(costing, px->args[i]);
     }
+}
+
+/* PostgreSQL takes these out of the condition, and adds them at its end. */
+static bool
+is_equality(const struct px *px)
+{
+    const char *name = px->kind == EXPR_FUNC ? func_operator_name(px->func) : NULL;
+    return name != NULL && strcmp(name, "=") == 0 && !px->is_volatile;
 }
 
 static int
@@ -113,14 +136,17 @@ void
 plan__order_terms(struct planner *pl, struct px **terms, unsigned count)
 {
     struct term *sorted = arena_array(pl->cx->arena, struct term, count);
-    bool has_effects = false;
+    bool has_effects = false, has_bare_call = false;
     for (unsigned i = 0; i < count; i++) {
         has_effects |= terms[i]->is_volatile;
+        has_bare_call |= terms[i]->is_volatile && terms[i]->slot_count == 0;
     }
     for (unsigned i = 0; i < count; i++) {
-        struct costing costing = {.cx = pl->cx, .cost = terms[i]->is_safe ? -1 : 0};
-        if (has_effects && !terms[i]->is_safe) {
+        const bool goes_first = terms[i]->is_safe && !has_bare_call;
+        struct costing costing = {.cx = pl->cx, .cost = goes_first ? -1 : 0};
+        if (has_effects && !goes_first) {
             add_scalar(&costing, terms[i]);
+            costing.cost += has_bare_call && is_equality(terms[i]) ? COST_OF_A_TIE : 0;
         }
         sorted[i] = (struct term){terms[i], costing.cost, i};
     }

@@ -34,3 +34,22 @@ INSERT INTO invoices (later, code) VALUES (nextval('s'), nextval('s')) RETURNING
 INSERT INTO invoices (code) SELECT currval('invoices_id_seq') RETURNING id, code;
 DROP TABLE t, pairs, invoices;
 DROP SEQUENCE s;
+-- A volatile term without columns comes before the dearer terms that need all tables.
+CREATE TABLE ten AS SELECT generate_series(1, 10) AS n;
+CREATE SEQUENCE asked;
+SELECT count(*) FROM ten a WHERE n > (SELECT count(*) FROM ten b WHERE b.n > a.n) AND nextval('asked') % 2 = 0;
+SELECT currval('asked');
+SELECT count(*) FROM ten a JOIN ten b USING (n) WHERE (a.n = 1 OR EXISTS (SELECT FROM ten c WHERE c.n > a.n + b.n)) AND nextval('asked') > 0;
+SELECT currval('asked');
+SELECT count(*) FROM ten a LEFT JOIN ten b ON a.n = b.n + 5 WHERE (SELECT count(*) FROM ten c WHERE c.n < b.n) < 2 AND nextval('asked') > 0;
+SELECT currval('asked');
+SELECT count(*) FROM ten a JOIN ten b USING (n) WHERE (SELECT count(*) FROM ten c WHERE c.n < b.n) < 2 AND nextval('asked') > 0;
+SELECT currval('asked');
+SELECT count(*) FROM ten WHERE abs(n) = 3 AND n < 8 AND nextval('asked') > 0;
+SELECT currval('asked');
+SELECT count(*) FROM ten WHERE (n = 1 OR n > 8 OR n < 0) AND nextval('asked') > 0;
+SELECT currval('asked');
+SELECT count(*) FROM ten WHERE n IN (1, 2, 3, -n) AND nextval('asked') > 0;
+SELECT currval('asked');
+DROP TABLE ten;
+DROP SEQUENCE asked;
