@@ -47,7 +47,7 @@ const struct view_definition user_privileges_view = {
         "        CASE relkind WHEN 'S' THEN acldefault('s', relowner) "
         "        ELSE acldefault('r', relowner) END) AS acl, nspname "
         "    FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
-        "    WHERE relkind IN ('r', 'p', 'v', 'm', 'S') "
+        "    WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') "
         "    UNION ALL SELECT 'schema', quote_ident(nspname), "
         "        coalesce(nspacl, acldefault('n', nspowner)), nspname FROM pg_namespace "
         ") o, aclexplode(acl) WHERE nspname !~ '^(pg_|information_schema$)' "

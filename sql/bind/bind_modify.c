@@ -2,6 +2,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/system/acl.h"
 
@@ -25,6 +26,12 @@ bind__changed_table(struct binder *b, struct query *query, const struct ast_rela
     if (relation_is_user_view(table)) {
         TRY(bind__open_changed_view(b, query, table));
         table = query->view != NULL ? query->view->table : table;
+    }
+    if (table->kind == RELATION_FOREIGN) {
+        return catalog_refuse_foreign_change(b->cx, table,
+                                             query->kind == QUERY_INSERT   ? "insert into"
+                                             : query->kind == QUERY_UPDATE ? "update"
+                                                                           : "delete from");
     }
     if (table->schema == SCHEMA_PG_CATALOG || table->view_rows != NULL) {
         TRY(sql_role(b->cx) == BOOTSTRAP_ROLE

@@ -12,6 +12,8 @@ static const struct relation_words words[] = {
     [AST_OBJECT_MATERIALIZED] = {RELATION_MATERIALIZED, "materialized view",
                                  "a materialized view", "materialized views",
                                  "MATERIALIZED VIEW"},
+    [AST_OBJECT_FOREIGN_TABLE] = {RELATION_FOREIGN, "foreign table", "a foreign table",
+                                  "foreign tables", "FOREIGN TABLE"},
 };
 
 const struct relation_words *

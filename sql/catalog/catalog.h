@@ -25,6 +25,7 @@ enum relation_kind { /* pg_class.relkind */
                      RELATION_COMPOSITE =
                          'c', /* CREATE TYPE .. AS (..): columns, but no rows */
                      RELATION_MATERIALIZED = 'm', /* a view with stored rows */
+                     RELATION_FOREIGN = 'f',      /* has no storage: objects/foreign.h */
                      RELATION_TOAST = 't',        /* only a row of pg_class: toast.h */
                      RELATION_DOMAIN = 'd',       /* none of pg_class: catalog_domain() */
 };
@@ -219,6 +220,13 @@ static inline bool
 relation_stores_rows(const struct table_def *relation)
 {
     return relation->kind == RELATION_TABLE || relation->kind == RELATION_MATERIALIZED;
+}
+
+/* Can it have CHECKs, identity columns and sequences of its own? */
+static inline bool
+relation_has_constraints(const struct table_def *relation)
+{
+    return relation_stores_rows(relation) || relation->kind == RELATION_FOREIGN;
 }
 
 #define FIRST_SYSTEM_VIEW_ID 12000U

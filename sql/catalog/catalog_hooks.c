@@ -266,6 +266,19 @@ relation_is_visible(struct sql_context *cx, uint32_t oid, bool *visible_out, boo
 }
 
 static enum status
+class_is_visible(struct sql_context *cx, uint32_t oid, bool is_family,
+                 struct value *visible_out)
+{
+    const struct operator_class *class;
+    bool is_visible = false;
+    TRY(operator_class_find(cx, oid, is_family, &class));
+    TRY(class == NULL ? STATUS_OK : operator_class_is_visible(cx, class, &is_visible));
+    visible_out->is_null = class == NULL;
+    visible_out->b = is_visible;
+    return STATUS_OK;
+}
+
+static enum status
 creation_schema(struct sql_context *cx, struct buf *out, bool *found_out)
 {
     uint32_t schema;
@@ -771,6 +784,7 @@ catalog_func_hooks(void)
         .role_by_name = role_by_name,
         .database_name = database_name,
         .relation_is_visible = relation_is_visible,
+        .class_is_visible = class_is_visible,
         .creation_schema = creation_schema,
         .schemas_of_path = schemas_of_path,
         .index_definition = index_definition,

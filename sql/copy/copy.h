@@ -22,3 +22,9 @@ void copy_in_close(struct copy_in *copy); /* takes copy; NULL is fine */
 /* Adds the table and the number of the next line to the context of an error. */
 void copy_in_add_context(const struct copy_in *copy, struct diag *diag);
 uint64_t copy_in_row_count(const struct copy_in *copy);
+
+/* Fails as a COPY FROM with these options would. */
+struct ast_option_list;
+struct sql_context;
+MUST_CHECK enum status copy_check_options(struct sql_context *cx,
+                                          const struct ast_option_list *options);

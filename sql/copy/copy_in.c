@@ -4,6 +4,7 @@
  * `pending`. A newline after an odd number of backslashes belongs to the data.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/copy/copy_internal.h"
 #include "sql/define/locked_names.h"
@@ -50,6 +51,9 @@ static enum status
 check_after_response(struct sql_context *cx, const struct table_def *table, bool freeze)
 {
     TRY(relation_refuse_composite(table, cx->diag));
+    if (table->kind == RELATION_FOREIGN) {
+        return catalog_refuse_foreign_change(cx, table, "insert into");
+    }
     if (table->kind != RELATION_TABLE &&
         !table_has_trigger(table, TRIGGER_INSTEAD | TRIGGER_INSERT)) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,

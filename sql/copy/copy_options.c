@@ -1,5 +1,6 @@
 /* copy_options.c: options of COPY, checked in PostgreSQL's order.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/copy/copy.h"
 #include "sql/copy/copy_internal.h"
 #include "sql/settings/options.h"
 
@@ -295,4 +296,12 @@ copy__read_options(struct sql_context *cx, const struct ast_copy *statement,
     TRY(encoding_require_map(found.encoding, cx->diag));
     options->map = sql_encoding_map(cx->session, found.encoding);
     return STATUS_OK;
+}
+
+enum status
+copy_check_options(struct sql_context *cx, const struct ast_option_list *options)
+{
+    struct copy_options unused;
+    return copy__read_options(cx, &(struct ast_copy){.from = true, .options = *options},
+                              &unused);
 }

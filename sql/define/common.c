@@ -2,9 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/common.h"
 #include "base/thread.h"
+#include "sql/bind/relation_kinds.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/locked_names.h"
@@ -243,9 +245,18 @@ ddl_find_table(struct sql_session *session, const struct ast_relation *relation,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                          "permission denied: \"%s\" is a system catalog", (*table_out)->name);
     }
-    bool takes_materialized = strcmp(verb, "CREATE INDEX") == 0;
-    if (takes_materialized ? !relation_stores_rows(*table_out)
-                           : (*table_out)->kind != RELATION_TABLE) {
+    if ((*table_out)->kind == RELATION_FOREIGN && strcmp(verb, "TRUNCATE") == 0) {
+        return catalog_refuse_foreign_change(cx, *table_out, "truncate");
+    }
+    if (strcmp(verb, "CREATE INDEX") == 0) {
+        if (relation_stores_rows(*table_out)) {
+            return STATUS_OK;
+        }
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "cannot create index on relation \"%s\"", (*table_out)->name);
+        return relation_refuse_kind(cx, (*table_out)->kind);
+    }
+    if ((*table_out)->kind != RELATION_TABLE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a table", (*table_out)->name);
     }

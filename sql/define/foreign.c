@@ -1,6 +1,5 @@
 /* foreign.c: CREATE, ALTER and DROP of foreign-data wrappers, servers and user mappings. They
- * keep connection settings with owners and privileges. No wrapper has a handler, so there are
- * no foreign tables.
+ * keep connection settings with owners and privileges.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/foreign.h"
 #include "sql/define/drop/dependents.h"
@@ -8,7 +7,6 @@
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
-#include "sql/types/array.h"
 
 enum status
 foreign__lock(struct sql_session *session)
@@ -17,72 +15,11 @@ foreign__lock(struct sql_session *session)
     return ddl_require_newest_catalog(session);
 }
 
-/* ---- options ---- */
-
-/* The place of the option among items of the form "name=value"; `count`: it is not there. */
-static unsigned
-find_option(const struct slice *items, unsigned count, const char *name)
-{
-    size_t size = strlen(name);
-    unsigned no = 0;
-    while (no < count && (items[no].size <= size || items[no].data[size] != '=' ||
-                          memcmp(items[no].data, name, size) != 0)) {
-        no++;
-    }
-    return no;
-}
-
-/* `items` has room for one more. */
-static enum status
-apply_option(struct sql_context *cx, const struct ast_foreign_option *option,
-             struct slice *items, unsigned *count_io)
-{
-    if (strchr(option->name, '=') != NULL) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                         "invalid option name \"%s\": must not contain \"=\"", option->name);
-    }
-    unsigned no = find_option(items, *count_io, option->name);
-    if (option->action == AST_OPTION_ADD && no < *count_io) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
-                         "option \"%s\" provided more than once", option->name);
-    }
-    if (option->action != AST_OPTION_ADD && no == *count_io) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                         "option \"%s\" not found", option->name);
-    }
-    if (option->action == AST_OPTION_DROP) {
-        memmove(items + no, items + no + 1, (--*count_io - no) * sizeof(*items));
-    } else {
-        items[no] =
-            slice_from_text(arena_printf(cx->arena, "%s=%s", option->name, option->value));
-        *count_io += option->action == AST_OPTION_ADD;
-    }
-    return STATUS_OK;
-}
-
 /* Applies the statement's options to the object, and writes the object. */
 static enum status
 store(struct sql_context *cx, const struct ast_foreign *ast, struct foreign_object *object)
 {
-    struct array old = object->options.is_null
-                           ? (struct array){0}
-                           : array_open(TYPE_TEXT_ARRAY, object->options.bytes);
-    struct slice *items =
-        arena_array(cx->arena, struct slice, old.count + ast->option_count + 1);
-    unsigned count = 0;
-    for (struct value one; array_next(&old, &one);) {
-        items[count++] = one.bytes;
-    }
-    for (unsigned i = 0; i < ast->option_count; i++) {
-        TRY(apply_option(cx, &ast->options[i], items, &count));
-    }
-    struct array_builder options;
-    array_begin(&options, TYPE_TEXT);
-    for (unsigned i = 0; i < count; i++) {
-        array_add(&options, &(struct value){.bytes = items[i]});
-    }
-    object->options =
-        (struct value){.bytes = array_finish(&options, cx->arena), .is_null = count == 0};
+    TRY(foreign__apply_options(cx, object, &ast->options, NULL));
     return catalog_put_foreign(cx, object);
 }
 
@@ -264,6 +201,18 @@ create(struct sql_session *session, const struct ast_foreign *ast)
     return store(cx, ast, &object);
 }
 
+enum status
+foreign__add_member(struct sql_session *session, const char *name, uint32_t extension)
+{
+    const struct ast_foreign ast = {.kind = ACL_WRAPPER};
+    struct foreign_object *rival,
+        wrapper = {
+            .kind = ACL_WRAPPER, .name = name, .parent = extension, .options.is_null = true};
+    TRY(foreign__lock(session));
+    TRY(look_up(session, &ast, name, false, &rival));
+    return catalog_put_foreign(session_context(session), &wrapper);
+}
+
 static enum status
 alter(struct sql_session *session, const struct ast_foreign *ast)
 {
@@ -278,6 +227,11 @@ alter(struct sql_session *session, const struct ast_foreign *ast)
         return foreign__change_owner(cx, object->id, ast->role);
     }
     TRY(access_require(cx, object->kind, object->id, RIGHT_OWNER));
+    if (ast->clears_functions && object->parent != 0) {
+        return diag_fail(
+            cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "removing the handler or validator of an extension's wrapper is not supported");
+    }
     if (ast->new_name != NULL) {
         TRY(look_up(session, ast, ast->new_name, false, &rival));
         object->name = ast->new_name;

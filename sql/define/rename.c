@@ -202,7 +202,7 @@ statement_rename(struct sql_session *session, struct run *run, struct sql_sink *
     TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
     bool is_view = ast->kind == AST_RENAME_COLUMN && table != NULL && index == NULL &&
                    (table->view_query != NULL || table->kind == RELATION_COMPOSITE);
-    if (!is_view) {
+    if (!is_view && (table == NULL || table->kind != RELATION_FOREIGN)) {
         TRY(ddl_find_table(session, &ast->relation, "ALTER TABLE", &table));
     }
     return ast->kind == AST_RENAME_COLUMN ? rename_with_typed_tables(session, ast, table)

@@ -1,5 +1,6 @@
 /* set_schema.c: ALTER .. SET SCHEMA of tables, views and sequences.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/relation_kinds.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
@@ -73,6 +74,9 @@ statement_set_schema(struct sql_session *session, struct run *run, struct sql_si
         return statement_set_schema(session, run, sink, result);
     }
     TRY(ddl__get_owned(cx, name, &move.table));
+    if (ast->object == AST_OBJECT_FOREIGN_TABLE) {
+        TRY(relation_check_kind(cx, name->name, move.table->kind, ast->object));
+    }
     TRY(ddl__check_idle(session, move.table, "ALTER TABLE"));
     if (move.table->kind == RELATION_SEQUENCE) {
         TRY(check_not_owned(cx, move.table));

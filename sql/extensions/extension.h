@@ -92,6 +92,25 @@ struct extension_setting {
     const char *about;
 };
 
+/* All options that an object of a foreign-data wrapper is about to have. */
+struct wrapper_options {
+    struct sql_context *cx;
+    enum option_holder { OF_WRAPPER_OR_SERVER, OF_FOREIGN_TABLE, OF_FOREIGN_COLUMN } owner;
+    unsigned count;
+    const char **names, **values;
+    bool may_name_files; /* the role has the privileges of pg_read_server_files */
+    /* Fails as COPY FROM would with the options, of which `left_out` is not passed. */
+    enum status (*check_as_copy)(const struct wrapper_options *options, const char *left_out);
+    /* Fails unless option `no` has a Boolean value. */
+    enum status (*check_boolean)(const struct wrapper_options *options, unsigned no);
+};
+
+/* A foreign-data wrapper, which has the name of its extension. */
+struct extension_wrapper {
+    enum status (*validate)(const struct wrapper_options *options);
+    const char *scan_hint; /* a scan answers 0A000 with it */
+};
+
 struct extension {
     const char *name, *version, *comment;
     bool is_trusted; /* the privilege CREATE on the database is enough to create it */
@@ -106,7 +125,8 @@ struct extension {
      * model has only a name and fields. */
     const struct type *types;
     unsigned type_count;
-    const struct index_method *method; /* NULL: it brings none */
+    const struct index_method *method;       /* NULL: it brings none */
+    const struct extension_wrapper *wrapper; /* NULL: it brings none */
     const struct operator_class *classes;
     unsigned class_count;
     const struct extension_setting *settings;

@@ -109,6 +109,9 @@ struct func_catalog_hooks {
                                  bool *found_out);
     enum status (*relation_is_visible)(struct sql_context *cx, uint32_t oid, bool *visible_out,
                                        bool *found_out);
+    /* Of an operator class, or an operator family. */
+    enum status (*class_is_visible)(struct sql_context *cx, uint32_t oid, bool is_family,
+                                    struct value *visible_out);
     /* current_schema(): the schema that CREATE without one uses. */
     enum status (*creation_schema)(struct sql_context *cx, struct buf *out, bool *found_out);
     /* current_schemas(): as an array; pg_catalog is implicit when the search path does not name

@@ -416,6 +416,7 @@ struct ast_column_def {
     struct ast_expr *default_expr; /* NULL: none */
     struct ast_expr *generated;    /* GENERATED ALWAYS AS (..) STORED; NULL: it is not */
     const char *collation;         /* NULL: none given */
+    struct ast_foreign_options foreign_options;
     int position;
 };
 
@@ -481,6 +482,8 @@ struct ast_create_table {
     struct ast_partition *partition_of;     /* or NULL; then `columns` have no types */
     unsigned partition_count;               /* those that are listed behind PARTITION BY */
     struct ast_partition *partitions;
+    const char *server; /* of a foreign table; else NULL */
+    struct ast_foreign_options foreign_options;
 };
 
 struct ast_create_index {
@@ -505,6 +508,7 @@ enum ast_object_kind {
     AST_OBJECT_SEQUENCE,
     AST_OBJECT_VIEW,
     AST_OBJECT_MATERIALIZED,
+    AST_OBJECT_FOREIGN_TABLE,
     AST_OBJECT_SCHEMA,
     AST_OBJECT_OTHER, /* a type; or IF EXISTS of a kind that is not built */
 };
@@ -515,7 +519,6 @@ enum ast_drop_form {
     AST_DROP_METHOD,
     AST_DROP_IN_SCHEMA,
     AST_DROP_TYPE,
-    AST_DROP_RELATION, /* it shares its name space with tables */
     AST_DROP_FUNCTION, /* `details`: "(pg_catalog.int4)" */
     AST_DROP_OF_TABLE, /* of the relation named; `details`: the name of the rule */
     /* Those below are identified by more than a name. */
@@ -598,7 +601,8 @@ enum ast_alter_kind {
     AST_ALTER_NO_INHERIT,
     AST_ALTER_OF, /* the type is in `column` */
     AST_ALTER_NOT_OF,
-    AST_ALTER_ATTACH, /* `partition`, as of the next two */
+    AST_ALTER_FOREIGN_OPTIONS, /* they are in `column`; `name` NULL: of the table */
+    AST_ALTER_ATTACH,          /* `partition`, as of the next two */
     AST_ALTER_DETACH,
     AST_ALTER_ADD_PARTITION,
     AST_ALTER_DROP_PARTITION, /* `name` */

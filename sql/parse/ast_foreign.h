@@ -9,6 +9,11 @@ struct ast_foreign_option {
     const char *name, *value;
 };
 
+struct ast_foreign_options {
+    unsigned count;
+    struct ast_foreign_option *items;
+};
+
 struct ast_foreign {
     char kind;           /* of enum acl_kind */
     unsigned name_count; /* above 1 only in DROP */
@@ -17,7 +22,7 @@ struct ast_foreign {
     const char *wrapper, *type, *version; /* of a server; NULL: none */
     const char *new_name;                 /* RENAME TO */
     bool sets_owner, sets_version, cascade;
-    bool may_skip; /* IF EXISTS, IF NOT EXISTS */
-    unsigned option_count;
-    struct ast_foreign_option *options;
+    bool may_skip;         /* IF EXISTS, IF NOT EXISTS */
+    bool clears_functions; /* NO HANDLER, NO VALIDATOR */
+    struct ast_foreign_options options;
 };

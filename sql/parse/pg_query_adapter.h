@@ -133,6 +133,10 @@ MUST_CHECK enum status parse__foreign_statement(struct reader *reader,
                                                 const PgQuery__Node *node,
                                                 struct ast_statement *statement);
 
+MUST_CHECK enum status parse__foreign_options(struct reader *reader, size_t count,
+                                              PgQuery__Node **nodes,
+                                              struct ast_foreign_options *options_out);
+
 /* pg_query_database.c: pg_dump changes IS_TEMPLATE by an UPDATE of pg_database. Reads that as
  * ALTER DATABASE with `if_exists`; false: the statement is another one. */
 bool parse__template_update(struct reader *reader, const PgQuery__Node *node,

@@ -113,6 +113,8 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DropInherit, AST_ALTER_NO_INHERIT},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AddOf, AST_ALTER_OF},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DropOf, AST_ALTER_NOT_OF},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_GenericOptions, AST_ALTER_FOREIGN_OPTIONS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterColumnGenericOptions, AST_ALTER_FOREIGN_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition, AST_ALTER_ATTACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition, AST_ALTER_DETACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartitionFinalize, AST_ALTER_DETACH},
@@ -177,6 +179,9 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
     case AST_ALTER_RESET_OPTIONS:
         return parse__options(reader, node->def->list->n_items, node->def->list->items,
                               &command->options);
+    case AST_ALTER_FOREIGN_OPTIONS:
+        return parse__foreign_options(reader, node->def->list->n_items, node->def->list->items,
+                                      &command->column.foreign_options);
     case AST_ALTER_STATISTICS:
         command->number = node->def->integer->ival;
         return command->name != NULL
@@ -220,6 +225,8 @@ static const struct altered_kind {
     {PG_QUERY__OBJECT_TYPE__OBJECT_SEQUENCE, AST_OBJECT_SEQUENCE, "ALTER SEQUENCE"},
     {PG_QUERY__OBJECT_TYPE__OBJECT_VIEW, AST_OBJECT_VIEW, "ALTER VIEW"},
     {PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW, AST_OBJECT_MATERIALIZED, "ALTER MATERIALIZED VIEW"},
+    {PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_TABLE, AST_OBJECT_FOREIGN_TABLE,
+     "ALTER FOREIGN TABLE"},
     {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_OBJECT_SCHEMA, "ALTER SCHEMA"},
     {PG_QUERY__OBJECT_TYPE__OBJECT_TYPE, AST_OBJECT_TABLE, "ALTER TYPE"}, /* its attributes */
 };

@@ -310,6 +310,8 @@ parse__column_def(struct column_reader *cr, const PgQuery__ColumnDef *node)
         size_t count = node->coll_clause->n_collname;
         column->collation = parse__string(reader, node->coll_clause->collname[count - 1]);
     }
+    TRY(parse__foreign_options(reader, node->n_fdwoptions, node->fdwoptions,
+                               &column->foreign_options));
     for (size_t i = 0; i < node->n_constraints; i++) {
         TRY(read_column_constraint(cr, node->constraints[i]->constraint));
     }

@@ -207,6 +207,19 @@ read_create_table(struct reader *reader, const PgQuery__CreateStmt *node,
     return parse__options(reader, node->n_options, node->options, &create->options);
 }
 
+static enum status
+read_create_foreign(struct reader *reader, const PgQuery__CreateForeignTableStmt *node,
+                    struct ast_statement *statement)
+{
+    struct ast_create_table *create = &statement->create_table;
+    statement->kind = AST_CREATE_TABLE;
+    statement->tag = "CREATE FOREIGN TABLE";
+    create->server = parse__text(reader, node->servername);
+    TRY(read_create_table(reader, node->base_stmt, create));
+    return parse__foreign_options(reader, node->n_options, node->options,
+                                  &create->foreign_options);
+}
+
 /* ---- CREATE INDEX ---- */
 
 enum status
@@ -333,7 +346,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(CONVERSION, "conversion", IN_SCHEMA),
         KIND(LANGUAGE, "language", LANGUAGE),
         TAGGED(ACCESS_METHOD, "ACCESS METHOD", "access method", METHOD),
-        TAGGED(FOREIGN_TABLE, "FOREIGN TABLE", "foreign table", RELATION),
         TAGGED(STATISTIC_EXT, "STATISTICS", "statistics object", IN_SCHEMA),
         TAGGED(TSCONFIGURATION, "TEXT SEARCH CONFIGURATION", "text search configuration",
                IN_SCHEMA),
@@ -521,6 +533,10 @@ read_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_state
     case PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW:
         drop->object = AST_OBJECT_MATERIALIZED;
         statement->tag = "DROP MATERIALIZED VIEW";
+        break;
+    case PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_TABLE:
+        drop->object = AST_OBJECT_FOREIGN_TABLE;
+        statement->tag = "DROP FOREIGN TABLE";
         break;
     case PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA:
         drop->object = AST_OBJECT_SCHEMA;
@@ -744,6 +760,8 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
         {PG_QUERY__OBJECT_TYPE__OBJECT_SEQUENCE, AST_COMMENT_RELATION, AST_OBJECT_SEQUENCE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_VIEW, AST_COMMENT_RELATION, AST_OBJECT_VIEW},
         {PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW, AST_COMMENT_RELATION, AST_OBJECT_MATERIALIZED},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_TABLE, AST_COMMENT_RELATION,
+         AST_OBJECT_FOREIGN_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN, AST_COMMENT_COLUMN, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_TABCONSTRAINT, AST_COMMENT_CONSTRAINT, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_COMMENT_SCHEMA, AST_OBJECT_SCHEMA},
@@ -912,6 +930,8 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_CREATE_STMT:
         statement->kind = AST_CREATE_TABLE;
         return read_create_table(reader, node->create_stmt, &statement->create_table);
+    case PG_QUERY__NODE__NODE_CREATE_FOREIGN_TABLE_STMT:
+        return read_create_foreign(reader, node->create_foreign_table_stmt, statement);
     case PG_QUERY__NODE__NODE_INDEX_STMT:
         statement->kind = AST_CREATE_INDEX;
         return read_create_index(reader, node->index_stmt, &statement->create_index);

@@ -1,5 +1,5 @@
 /* pg_query_foreign.c: reads CREATE, ALTER and DROP of foreign-data wrappers, servers and user
- * mappings.
+ * mappings, and the options of foreign tables.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
@@ -22,15 +22,16 @@ begin(struct reader *reader, struct ast_statement *statement, enum ast_statement
     return ast;
 }
 
-static enum status
-read_options(struct reader *reader, size_t count, PgQuery__Node **nodes,
-             struct ast_foreign *ast)
+enum status
+parse__foreign_options(struct reader *reader, size_t count, PgQuery__Node **nodes,
+                       struct ast_foreign_options *options_out)
 {
-    ast->option_count = (unsigned)count;
-    ast->options = arena_array(reader->arena, struct ast_foreign_option, count + 1);
+    options_out->count = (unsigned)count;
+    options_out->items =
+        count == 0 ? NULL : arena_array(reader->arena, struct ast_foreign_option, count);
     for (size_t i = 0; i < count; i++) {
         const PgQuery__DefElem *one = nodes[i]->def_elem;
-        ast->options[i] = (struct ast_foreign_option){
+        options_out->items[i] = (struct ast_foreign_option){
             .action = one->defaction == PG_QUERY__DEF_ELEM_ACTION__DEFELEM_SET ? AST_OPTION_SET
                       : one->defaction == PG_QUERY__DEF_ELEM_ACTION__DEFELEM_DROP
                           ? AST_OPTION_DROP
@@ -65,7 +66,8 @@ read_create(struct reader *reader, const PgQuery__Node *node, struct ast_stateme
         const PgQuery__CreateFdwStmt *wrapper = node->create_fdw_stmt;
         TRY(refuse_functions(reader, wrapper->n_func_options, wrapper->func_options));
         ast = begin(reader, statement, AST_CREATE_FOREIGN, 'F', wrapper->fdwname);
-        return read_options(reader, wrapper->n_options, wrapper->options, ast);
+        return parse__foreign_options(reader, wrapper->n_options, wrapper->options,
+                                      &ast->options);
     }
     if (node->node_case == PG_QUERY__NODE__NODE_CREATE_FOREIGN_SERVER_STMT) {
         const PgQuery__CreateForeignServerStmt *server = node->create_foreign_server_stmt;
@@ -74,13 +76,14 @@ read_create(struct reader *reader, const PgQuery__Node *node, struct ast_stateme
         ast->type = parse__text(reader, server->servertype);
         ast->version = parse__text(reader, server->version);
         ast->may_skip = server->if_not_exists;
-        return read_options(reader, server->n_options, server->options, ast);
+        return parse__foreign_options(reader, server->n_options, server->options,
+                                      &ast->options);
     }
     const PgQuery__CreateUserMappingStmt *mapping = node->create_user_mapping_stmt;
     ast = begin(reader, statement, AST_CREATE_FOREIGN, 'U', mapping->servername);
     ast->role = parse__role_name(reader, mapping->user);
     ast->may_skip = mapping->if_not_exists;
-    return read_options(reader, mapping->n_options, mapping->options, ast);
+    return parse__foreign_options(reader, mapping->n_options, mapping->options, &ast->options);
 }
 
 static enum status
@@ -91,19 +94,22 @@ read_alter(struct reader *reader, const PgQuery__Node *node, struct ast_statemen
         const PgQuery__AlterFdwStmt *wrapper = node->alter_fdw_stmt;
         TRY(refuse_functions(reader, wrapper->n_func_options, wrapper->func_options));
         ast = begin(reader, statement, AST_ALTER_FOREIGN, 'F', wrapper->fdwname);
-        return read_options(reader, wrapper->n_options, wrapper->options, ast);
+        ast->clears_functions = wrapper->n_func_options > 0;
+        return parse__foreign_options(reader, wrapper->n_options, wrapper->options,
+                                      &ast->options);
     }
     if (node->node_case == PG_QUERY__NODE__NODE_ALTER_FOREIGN_SERVER_STMT) {
         const PgQuery__AlterForeignServerStmt *server = node->alter_foreign_server_stmt;
         ast = begin(reader, statement, AST_ALTER_FOREIGN, 'S', server->servername);
         ast->version = parse__text(reader, server->version);
         ast->sets_version = server->has_version;
-        return read_options(reader, server->n_options, server->options, ast);
+        return parse__foreign_options(reader, server->n_options, server->options,
+                                      &ast->options);
     }
     const PgQuery__AlterUserMappingStmt *mapping = node->alter_user_mapping_stmt;
     ast = begin(reader, statement, AST_ALTER_FOREIGN, 'U', mapping->servername);
     ast->role = parse__role_name(reader, mapping->user);
-    return read_options(reader, mapping->n_options, mapping->options, ast);
+    return parse__foreign_options(reader, mapping->n_options, mapping->options, &ast->options);
 }
 
 /* 0: the object is neither a wrapper nor a server. */

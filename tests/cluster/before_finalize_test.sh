@@ -61,6 +61,7 @@ WAITING=(
     "CREATE TRIGGER tg AFTER INSERT ON t EXECUTE FUNCTION tf()"
     "COMMENT ON DATABASE postgres IS 'first'"
     'CREATE EXTENSION "uuid-ossp"'
+    "CREATE FOREIGN DATA WRAPPER w; CREATE SERVER s FOREIGN DATA WRAPPER w; CREATE FOREIGN TABLE far () SERVER s"
 )
 # Release 0.6.0 accepts its longest key and its widest rows. It accepts these patterns in a definition, and fails when it runs them.
 ACCEPTED=(

@@ -45,6 +45,8 @@ securable_noun(const struct securable *object)
         return "view";
     case RELATION_MATERIALIZED:
         return "materialized view";
+    case RELATION_FOREIGN:
+        return "foreign table";
     case RELATION_INDEX:
         return "index";
     case RELATION_COMPOSITE:

@@ -5,6 +5,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/replaced_rows.h"
 #include "sql/catalog/conflicts/conflicts.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/partition/partition_rows.h"
@@ -348,13 +349,13 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
     if (status == STATUS_OK && table->def.kind != RELATION_SEQUENCE) {
         status = load_defaults(cx, table);
     }
-    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
+    if (status == STATUS_OK && relation_has_constraints(&table->def)) {
         status = load_identities(cx, table);
     }
     if (status == STATUS_OK && relation_stores_rows(&table->def)) {
         status = load_indexes(cx, table);
     }
-    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
+    if (status == STATUS_OK && relation_has_constraints(&table->def)) {
         status = catalog__load_constraints(cx, table);
     }
     if (status == STATUS_OK && relation_stores_rows(&table->def)) {
@@ -401,6 +402,7 @@ table_from_class_row(const struct value *values)
     def->row_security = values[COL_PG_CLASS_RELROWSECURITY].b != 0;
     def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
     def->kind = catalog__kind_of(values);
+    def->view_rows = def->kind == RELATION_FOREIGN ? catalog_scan_foreign_table : NULL;
     def->bound = keep_text(&arena, &values[COL_PG_CLASS_RELPARTBOUND]);
     if (values[COL_PG_CLASS_RELKIND].b == RELKIND_PARTITIONED_TABLE) {
         def->partitioning = arena_new(&arena, struct partitioning);

@@ -94,8 +94,10 @@ class_of_row(uint32_t table_id, const struct value *v)
         return CLASS_EVENT_TRIGGER;
     case DEFAULT_ACL_OID:
         return CLASS_DEFAULT_ACL;
-    case RUSTYDB_FOREIGN_OID:
-        return catalog_class_of(v[COL_RUSTYDB_FOREIGN_KIND].b);
+    case RUSTYDB_FOREIGN_OID: /* a foreign table is known by its row of pg_class */
+        return v[COL_RUSTYDB_FOREIGN_KIND].b == ACL_RELATION
+                   ? 0
+                   : catalog_class_of(v[COL_RUSTYDB_FOREIGN_KIND].b);
     case RUSTYDB_FUNCTION_OID:
         return v[COL_RUSTYDB_FUNCTION_PROKIND].is_null                 ? CLASS_ROUTINE
                : v[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_OPERATOR ? CLASS_OPERATOR
@@ -207,7 +209,8 @@ add_needs(struct ddl_log *log, uint32_t table_id, const struct value *v)
     }
     if (table_id == PG_CONSTRAINT_OID && v[COL_PG_CONSTRAINT_CONTYPE].b == 'c') {
         need.needed = v[COL_PG_CONSTRAINT_CONRELID].u32;
-    } else if (table_id == PG_CLASS_OID && strchr("rpvmS", v[COL_PG_CLASS_RELKIND].b) != NULL) {
+    } else if (table_id == PG_CLASS_OID &&
+               strchr("rpvmSf", v[COL_PG_CLASS_RELKIND].b) != NULL) {
         need.needed = v[COL_PG_CLASS_RELNAMESPACE].u32;
     } else if (table_id == PG_DEPEND_OID && v[COL_RUSTYDB_DEPEND_DEPTYPE].b == 'n') {
         need = (struct object_need){

@@ -3,6 +3,7 @@
 #include "base/release.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/change.h"
@@ -104,6 +105,11 @@ enum status
 catalog_extension_of_member(struct sql_context *cx, uint32_t member,
                             struct installed_extension **extension_out)
 {
+    struct foreign_object *wrapper;
+    TRY(catalog_foreign_by_id(cx, member, &wrapper));
+    if (wrapper != NULL && wrapper->kind == ACL_WRAPPER && wrapper->parent != 0) {
+        return catalog_extension_by_id(cx, wrapper->parent, extension_out);
+    }
     TRY(catalog_extensions(cx, extension_out));
     for (; *extension_out != NULL; *extension_out = (*extension_out)->next) {
         for (unsigned i = 0; i < (*extension_out)->member_count; i++) {
@@ -226,6 +232,9 @@ catalog_drop_extension(struct sql_context *cx, uint32_t id)
     for (unsigned i = 0; i < types.count; i++) {
         TRY(catalog_drop_type(cx, types.items[i]));
     }
+    struct foreign_object *wrapper;
+    TRY(catalog_foreign_children(cx, id, &wrapper));
+    TRY(wrapper == NULL ? STATUS_OK : catalog_drop_foreign(cx, wrapper->id));
     TRY(catalog__drop_securable(cx, id));
     TRY(catalog__drop_comments(cx, id));
     return delete_row(cx, id);

@@ -2,7 +2,9 @@
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/extensions/extension.h"
 
 static const char *
 keep_text(struct sql_context *cx, const struct value *value)
@@ -127,4 +129,91 @@ catalog_drop_foreign(struct sql_context *cx, uint32_t id)
 {
     TRY(catalog__drop_securable(cx, id));
     return delete_row(cx, id);
+}
+
+/* ---- foreign tables ---- */
+
+enum status
+catalog_foreign_column_options(struct sql_context *cx, struct object_id table,
+                               unsigned attribute_no, struct value *options_out)
+{
+    const struct value keys[] = {value_oid(table.v), value_i16((int)attribute_no)};
+    struct value *row;
+    TRY(catalog__read_row(cx, ATTRIBUTE_INDEX, keys, 2, &row));
+    *options_out =
+        row != NULL ? row[COL_PG_ATTRIBUTE_ATTFDWOPTIONS] : (struct value){.is_null = true};
+    return STATUS_OK;
+}
+
+enum status
+catalog_set_foreign_column_options(struct sql_context *cx, struct object_id table,
+                                   unsigned attribute_no, struct value options)
+{
+    const struct value keys[] = {value_oid(table.v), value_i16((int)attribute_no)};
+    return catalog__set_field(cx, ATTRIBUTE_INDEX, keys, 2, COL_PG_ATTRIBUTE_ATTFDWOPTIONS,
+                              options);
+}
+
+enum status
+catalog_wrapper_of(struct sql_context *cx, const struct foreign_object *object,
+                   const char **name_out, const struct extension_wrapper **code_out)
+{
+    struct installed_extension *installed = NULL;
+    while (object != NULL && object->kind != ACL_WRAPPER) {
+        struct foreign_object *parent;
+        TRY(catalog_foreign_by_id(cx, object->parent, &parent));
+        object = parent;
+    }
+    if (object == NULL) {
+        diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                  "foreign-data wrapper was concurrently dropped");
+        return STATUS_NOT_FOUND;
+    }
+    TRY(object->parent == 0 ? STATUS_OK
+                            : catalog_extension_by_id(cx, object->parent, &installed));
+    const struct extension *extension =
+        installed != NULL ? extension_by_name(installed->name) : NULL;
+    *name_out = object->name;
+    *code_out = extension != NULL ? extension->wrapper : NULL;
+    return STATUS_OK;
+}
+
+static enum status
+require_handler(struct sql_context *cx, const struct table_def *table,
+                const struct extension_wrapper **code_out)
+{
+    struct foreign_object *object;
+    const char *wrapper;
+    TRY(catalog_foreign_by_id(cx, table->id.v, &object));
+    TRY(catalog_wrapper_of(cx, object, &wrapper, code_out));
+    if (*code_out != NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "foreign-data wrapper \"%s\" has no handler", wrapper);
+    return STATUS_INVALID;
+}
+
+enum status
+catalog_refuse_foreign_change(struct sql_context *cx, const struct table_def *table,
+                              const char *action)
+{
+    const struct extension_wrapper *code;
+    TRY(require_handler(cx, table, &code));
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "cannot %s foreign table \"%s\"", action, table->name);
+}
+
+enum status
+catalog_scan_foreign_table(const struct table_def *table, struct sql_context *cx,
+                           struct value **values_out, unsigned *row_count_out)
+{
+    const struct extension_wrapper *code;
+    *values_out = NULL;
+    *row_count_out = 0;
+    TRY(require_handler(cx, table, &code));
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "reading foreign table \"%s\" is not supported", table->name);
+    diag_hint(cx->diag, "%s", code->scan_hint);
+    return STATUS_UNSUPPORTED;
 }

@@ -163,6 +163,33 @@ operator_class_splitter(unsigned kind)
     return class == NULL ? NULL : class->split;
 }
 
+static const struct operator_class *
+class_among(const struct operator_class *all, unsigned count, uint32_t oid, bool is_family)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if ((is_family ? all[i].family : all[i].oid) == oid) {
+            return &all[i];
+        }
+    }
+    return NULL;
+}
+
+enum status
+operator_class_find(struct sql_context *cx, uint32_t oid, bool is_family,
+                    const struct operator_class **class_out)
+{
+    struct installed_extension *extension;
+    unsigned count;
+    const struct operator_class *all = operator_class_table(&count);
+    *class_out = class_among(all, count, oid, is_family);
+    TRY(catalog_extensions(cx, &extension));
+    for (; *class_out == NULL && extension != NULL; extension = extension->next) {
+        TRY(operator_classes_of(cx, extension, &all, &count));
+        *class_out = class_among(all, count, oid, is_family);
+    }
+    return STATUS_OK;
+}
+
 enum status
 operator_class_schema(struct sql_context *cx, const struct operator_class *class,
                       uint32_t *schema_out)

@@ -32,6 +32,9 @@ MUST_CHECK enum status operator_classes_of(struct sql_context *cx,
                                            const struct installed_extension *extension,
                                            const struct operator_class **classes_out,
                                            unsigned *count_out);
+/* The class with this oid, or one of the family with it; NULL: the database has none. */
+MUST_CHECK enum status operator_class_find(struct sql_context *cx, uint32_t oid, bool is_family,
+                                           const struct operator_class **class_out);
 /* Both give NULL if there is none. */
 const struct operator_class *operator_class_by_oid(uint32_t oid);
 const struct operator_class *operator_class_default(const struct index_method *method,

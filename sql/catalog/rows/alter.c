@@ -115,7 +115,8 @@ catalog_set_storage(struct sql_context *cx, struct object_id table, unsigned att
     *definition = def->storage;
     definition->storage_flags[attribute_no - 1] =
         catalog__storage_flags(def->columns[attribute_no - 1].type, storage);
-    TRY(table_alter(cx->txn, table, definition, cx->diag));
+    TRY(relation_stores_rows(def) ? table_alter(cx->txn, table, definition, cx->diag)
+                                  : STATUS_OK);
     return set_attribute(cx, table, attribute_no, COL_PG_ATTRIBUTE_ATTSTORAGE,
                          value_char(storage));
 }
@@ -373,7 +374,7 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
     TRY(catalog__hold_column_type(cx, table->id.v, type));
     TRY(catalog_hold_domains(cx, type));
     if ((table->storage.kinds[no] != kind || table->storage.storage_flags[no] != 0) &&
-        table->kind != RELATION_COMPOSITE) {
+        relation_stores_rows(table)) {
         struct table_definition *definition = arena_new(cx->arena, struct table_definition);
         *definition = table->storage;
         definition->kinds[no] = kind;

@@ -90,7 +90,7 @@ catalog__add_predefined_roles(struct sql_context *cx, unsigned *changed_io)
         {ROLE_READ_ALL_STATS_OID, "pg_read_all_stats", ROLE_MONITOR_OID},
         {3377, "pg_stat_scan_tables", ROLE_MONITOR_OID},
         /* No statement reaches the server's files or programs, but dumps may name these. */
-        {4569, "pg_read_server_files", 0},
+        {ROLE_READ_SERVER_FILES_OID, "pg_read_server_files", 0},
         {4570, "pg_write_server_files", 0},
         {4571, "pg_execute_server_program", 0},
     };

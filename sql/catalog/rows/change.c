@@ -68,7 +68,8 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[COL_PG_CLASS_RELAM] = value_oid(c->kind == RELATION_TABLE   ? 2u
                                       : c->kind == RELATION_INDEX ? METHOD_BTREE->oid
                                                                   : 0u);
-    v[COL_PG_CLASS_RELFILENODE] = value_oid(c->kind == RELATION_VIEW ? 0 : c->id);
+    v[COL_PG_CLASS_RELFILENODE] =
+        value_oid(c->kind == RELATION_VIEW || c->kind == RELATION_FOREIGN ? 0 : c->id);
     v[COL_PG_CLASS_RELTUPLES].f32 = c->kind == RELATION_INDEX ? 0 : -1;
     v[COL_PG_CLASS_RELPAGES] = value_i32(c->kind == RELATION_INDEX);
     /* the catalogs have all theirs from the start; others get them one by one */
@@ -171,6 +172,20 @@ catalog_check_column_count(struct sql_context *cx, unsigned count)
                            "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
 }
 
+static enum status
+add_relation_rows(struct sql_context *cx, const struct class_row *row,
+                  const struct new_column *columns)
+{
+    TRY(catalog__add_class_row(cx, row));
+    for (unsigned i = 0; i < row->column_count; i++) {
+        TRY(catalog__add_attribute_row(cx, row->id, i + 1, &columns[i]));
+        if (columns[i].default_sql != NULL) {
+            TRY(add_default_row(cx, row->id, i + 1, &columns[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
                   const struct new_column *columns, unsigned column_count, const char *options,
@@ -188,14 +203,23 @@ catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
     TRY(table_create(cx->txn, *id_out, definition, cx->diag));
     struct class_row class_row = {id_out->v,      schema,       name,
                                   RELATION_TABLE, column_count, options};
-    TRY(catalog__add_class_row(cx, &class_row));
-    for (unsigned i = 0; i < column_count; i++) {
-        TRY(catalog__add_attribute_row(cx, id_out->v, i + 1, &columns[i]));
-        if (columns[i].default_sql != NULL) {
-            TRY(add_default_row(cx, id_out->v, i + 1, &columns[i]));
-        }
-    }
+    TRY(add_relation_rows(cx, &class_row, columns));
     TRY(catalog__note_tablespace(cx, *id_out, tablespace));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_add_foreign_table(struct sql_context *cx, uint32_t schema, const char *name,
+                          const struct new_column *columns, unsigned column_count,
+                          struct object_id *id_out)
+{
+    for (unsigned i = 0; i < column_count; i++) {
+        TRY(catalog_hold_domains(cx, columns[i].type));
+    }
+    TRY(catalog__type_id(cx, schema, name, id_out));
+    const struct class_row row = {id_out->v,        schema,       name,
+                                  RELATION_FOREIGN, column_count, NULL};
+    TRY(add_relation_rows(cx, &row, columns));
     return catalog__finish_change(cx);
 }
 
@@ -245,7 +269,7 @@ catalog_add_column(struct sql_context *cx, const struct table_def *table,
     *definition = table->storage;
     definition->kinds[definition->column_count++] = column->type->column_kind;
     catalog__encode_missing(cx->arena, table, table->column_count, column->missing, definition);
-    if (table->kind != RELATION_COMPOSITE) {
+    if (relation_stores_rows(table)) {
         TRY(table_alter(cx->txn, table->id, definition, cx->diag));
     }
     unsigned no = table->column_count + 1;
@@ -784,9 +808,13 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
     if (table->kind == RELATION_COMPOSITE) {
         return catalog_drop_type(cx, catalog_row_type(cx, table));
     }
-    ASSERT(relation_stores_rows(table));
-    TRY(catalog__drop_partitions(cx, table));
-    TRY(object_drop(cx->txn, table->id, cx->diag)); /* takes its indexes along */
+    if (table->kind == RELATION_FOREIGN) {
+        TRY(catalog__delete_where(cx, FOREIGN_OID_INDEX, &key, 1));
+    } else {
+        ASSERT(relation_stores_rows(table));
+        TRY(catalog__drop_partitions(cx, table));
+        TRY(object_drop(cx->txn, table->id, cx->diag)); /* takes its indexes along */
+    }
     for (unsigned i = 0; i < table->index_count; i++) {
         TRY(delete_index_rows(cx, table->indexes[i].id.v));
     }

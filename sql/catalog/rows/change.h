@@ -188,6 +188,12 @@ MUST_CHECK enum status catalog_add_table(struct sql_context *cx, uint32_t schema
                                          const char *name, const struct new_column *columns,
                                          unsigned column_count, const char *options,
                                          uint32_t tablespace, struct object_id *id_out);
+/* The caller gives it a server with catalog_put_foreign(). */
+MUST_CHECK enum status catalog_add_foreign_table(struct sql_context *cx, uint32_t schema,
+                                                 const char *name,
+                                                 const struct new_column *columns,
+                                                 unsigned column_count,
+                                                 struct object_id *id_out);
 /* `replaced` NULL: a new one. Else that view gets another query, and the columns beyond those
  * that it has. */
 struct new_view {

@@ -107,6 +107,7 @@ relation_noun(char kind)
                  {RELATION_TOAST, "toast table"},
                  {RELATION_VIEW, "view"},
                  {RELATION_MATERIALIZED, "materialized view"},
+                 {RELATION_FOREIGN, "foreign table"},
                  {RELATION_COMPOSITE, "composite type"}};
     for (size_t i = 0; i < ARRAY_SIZE(nouns); i++) {
         if (nouns[i].kind == kind) {
@@ -121,7 +122,7 @@ static const char *
 system_column_name(const struct value *class_row, int32_t number)
 {
     static const char *const names[] = {"ctid", "xmin", "cmin", "xmax", "cmax", "tableoid"};
-    const bool has_them = strchr("rpmSt", class_row[COL_PG_CLASS_RELKIND].b) != NULL;
+    const bool has_them = strchr("rpmStf", class_row[COL_PG_CLASS_RELKIND].b) != NULL;
     return has_them && number < 0 && number >= -(int32_t)ARRAY_SIZE(names) ? names[-number - 1]
                                                                            : NULL;
 }
@@ -428,32 +429,14 @@ identify_cast(struct sql_context *cx, struct object_address at, struct object_id
 
 /* ---- operator classes and families ---- */
 
-static const struct operator_class *
-class_among(const struct operator_class *all, unsigned count, struct object_address at)
-{
-    for (unsigned i = 0; i < count; i++) {
-        if ((at.class_id == CLASS_OPERATOR_FAMILY ? all[i].family : all[i].oid) == at.id) {
-            return &all[i];
-        }
-    }
-    return NULL;
-}
-
 static enum status
 identify_operator_class(struct sql_context *cx, struct object_address at,
                         struct object_identity *out)
 {
-    struct installed_extension *extension;
-    unsigned count;
+    const struct operator_class *class;
     uint32_t schema;
     bool is_visible;
-    const struct operator_class *all = operator_class_table(&count);
-    const struct operator_class *class = class_among(all, count, at);
-    TRY(catalog_extensions(cx, &extension));
-    for (; class == NULL && extension != NULL; extension = extension->next) {
-        TRY(operator_classes_of(cx, extension, &all, &count));
-        class = class_among(all, count, at);
-    }
+    TRY(operator_class_find(cx, at.id, at.class_id == CLASS_OPERATOR_FAMILY, &class));
     if (class == NULL) {
         return STATUS_OK;
     }

@@ -4,11 +4,13 @@
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/system/object_address.h"
 
 #define PG_AM_OID 2601U
 #define PG_LANGUAGE_OID 2612U
@@ -112,6 +114,11 @@ add_members(struct sql_context *cx, struct view_rows *rows,
                             : one->kind == ROUTINE_OPERATOR ? COMMENT_ON_OPERATOR
                                                             : COMMENT_ON_FUNCTION;
         add_dependency(rows, (struct address){class_id, of->members[i]}, 'e', self);
+    }
+    struct foreign_object *wrapper;
+    TRY(catalog_foreign_children(cx, of->id, &wrapper));
+    if (wrapper != NULL) {
+        add_dependency(rows, (struct address){CLASS_WRAPPER, wrapper->id}, 'e', self);
     }
     if (code != NULL && code->method != NULL) {
         add_dependency(rows, (struct address){PG_AM_OID, code->method->oid}, 'e', self);

@@ -99,6 +99,14 @@ is_needed_by_column(struct dependents *d, const struct table_def *table, unsigne
     return STATUS_OK;
 }
 
+/* "view v" */
+static const char *
+with_kind(struct sql_context *cx, const struct table_def *table)
+{
+    return arena_printf(cx->arena, "%s %s", relation_words_of(table->kind)->name,
+                        dependents__name(cx, table));
+}
+
 /* Defaults that need the table or a sequence of its; `column_no` ANY_COLUMN: of any column. */
 static enum status
 add_defaults(struct dependents *d, const struct table_def *table, unsigned column_no)
@@ -127,8 +135,8 @@ add_defaults(struct dependents *d, const struct table_def *table, unsigned colum
         }
         const char *column = owner->columns[user.attribute_no - 1].name;
         struct dependent one = {
-            .text = arena_printf(cx->arena, "default value for column %s of table %s", column,
-                                 dependents__name(cx, owner)),
+            .text = arena_printf(cx->arena, "default value for column %s of %s", column,
+                                 with_kind(cx, owner)),
             .needs = arena_printf(cx->arena, "%s %s",
                                   relation->kind == RELATION_SEQUENCE ? "sequence" : "table",
                                   dependents__name(cx, relation)),
@@ -166,14 +174,6 @@ add_reference(struct dependents *d, const struct constraint_def *key, const char
 
 static enum status add_row_users(struct dependents *d, const struct table_def *table,
                                  unsigned column_no, const char *needs);
-
-/* "view v" */
-static const char *
-with_kind(struct sql_context *cx, const struct table_def *table)
-{
-    return arena_printf(cx->arena, "%s %s", relation_words_of(table->kind)->name,
-                        dependents__name(cx, table));
-}
 
 const char *
 dependents__column_name(struct sql_context *cx, const struct table_def *table, unsigned no)
@@ -487,12 +487,11 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
             break;
         }
         const char *name = table->columns[reader].name;
-        dependents__add(
-            d, &(struct dependent){.text = arena_printf(cx->arena, "column %s of table %s",
-                                                        name, dependents__name(cx, table)),
-                                   .needs = needs,
-                                   .table = table->id,
-                                   .column = name});
+        dependents__add(d,
+                        &(struct dependent){.text = dependents__column_name(cx, table, reader),
+                                            .needs = needs,
+                                            .table = table->id,
+                                            .column = name});
     }
     unsigned first = d->count;
     TRY(walk_views(d, table->id, no + 1, needs));
@@ -579,8 +578,8 @@ add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (names_type(names, table->constraints[i].condition)) {
             one.constraint = table->constraints[i].name;
-            one.text = arena_printf(cx->arena, "constraint %s on table %s", one.constraint,
-                                    dependents__name(cx, table));
+            one.text = arena_printf(cx->arena, "constraint %s on %s", one.constraint,
+                                    with_kind(cx, table));
             dependents__add(names->d, &one);
         }
     }

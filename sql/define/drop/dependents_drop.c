@@ -243,29 +243,6 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     return drop_as_dependents(d);
 }
 
-/* The servers of a wrapper, or the user mappings of a server. */
-static enum status
-add_foreign_children(struct dependents *d, uint32_t parent, const char *needs)
-{
-    struct sql_context *cx = session_context(d->session);
-    struct foreign_object *child;
-    TRY(catalog_foreign_children(cx, parent, &child));
-    for (; child != NULL; child = child->next) {
-        const struct securable object = {.ref = {child->kind, child->id, 0}};
-        struct dependent one = {.needs = needs, .foreign = child->id};
-        bool is_listed = false;
-        for (unsigned i = 0; i < d->count; i++) {
-            is_listed |= d->items[i].foreign == child->id;
-        }
-        if (!is_listed) {
-            TRY(securable_describe(cx, &object, &one.text));
-            dependents__push(d, &one);
-            TRY(add_foreign_children(d, child->id, one.text));
-        }
-    }
-    return STATUS_OK;
-}
-
 static enum status
 add_dependents_of(struct dependents *d, struct dependent one)
 {
@@ -276,7 +253,8 @@ add_dependents_of(struct dependents *d, struct dependent one)
         return STATUS_OK;
     }
     if (one.foreign != 0) {
-        return add_foreign_children(d, one.foreign, one.text);
+        TRY(dependents__refuse_member(d, one.foreign, one.text));
+        return dependents__add_foreign_children(d, one.foreign, one.text);
     }
     if (one.extension != 0) {
         return dependents__add_member_users(d, one.extension);

@@ -5,6 +5,7 @@
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/text/object_identity.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/foreign.h"
 #include "sql/func/value_text.h"
 #include "sql/session/session.h"
 
@@ -50,6 +51,22 @@ add_class_users(void *arg, struct sql_context *cx, const struct table_def *table
     return STATUS_OK;
 }
 
+static enum status
+add_wrapper_users(struct dependents *d, uint32_t extension)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct foreign_object *wrapper;
+    const char *name;
+    TRY(catalog_foreign_children(cx, extension, &wrapper));
+    if (wrapper == NULL) {
+        return STATUS_OK;
+    }
+    TRY(foreign__lock(d->session));
+    TRY(securable_describe(cx, &(struct securable){.ref = {ACL_WRAPPER, wrapper->id, 0}},
+                           &name));
+    return dependents__add_foreign_children(d, wrapper->id, name);
+}
+
 enum status
 dependents__add_member_users(struct dependents *d, uint32_t extension)
 {
@@ -67,6 +84,7 @@ dependents__add_member_users(struct dependents *d, uint32_t extension)
         TRY(ddl_lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(dependents__add_type(d, type));
     }
+    TRY(add_wrapper_users(d, extension));
     TRY(catalog_each_table(cx, add_class_users, &(struct class_users){d, installed->name}));
     for (unsigned i = types.count; i < installed->member_count; i++) {
         struct user_function *function;

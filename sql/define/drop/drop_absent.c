@@ -56,7 +56,6 @@ static enum status
 other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
              const struct ast_relation *name, bool *exists_out)
 {
-    const struct table_def *table = NULL;
     switch (kind->form) {
     case AST_DROP_TYPE:
         *exists_out = type_by_name(name->name) != NULL;
@@ -68,12 +67,6 @@ other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
         return securable_exists(cx, ACL_LANGUAGE, name->name, exists_out);
     case AST_DROP_METHOD:
         return method_exists(cx, name->name, exists_out);
-    case AST_DROP_RELATION:
-        TRY(catalog_find_table(cx, name->schema, name->name, &table));
-        *exists_out = table != NULL;
-        return table == NULL ? STATUS_OK
-                             : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                                         "\"%s\" is not a %s", name->name, kind->what);
     default:
         *exists_out = false;
         return STATUS_OK;

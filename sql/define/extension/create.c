@@ -5,6 +5,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
+#include "sql/define/foreign.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
@@ -203,6 +204,9 @@ add_members(struct sql_session *session, const struct extension *extension, uint
     }
     for (unsigned i = 0; status == STATUS_OK && i < extension->function_count; i++) {
         status = add_function(&in, &extension->functions[i]);
+    }
+    if (status == STATUS_OK && extension->wrapper != NULL) {
+        status = foreign__add_member(session, installed->name, installed->id);
     }
     cx->acting = before;
     return status;

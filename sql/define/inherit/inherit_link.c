@@ -4,6 +4,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
+#include "sql/define/foreign.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
@@ -24,6 +25,7 @@ check_parent(struct sql_context *cx, const struct table_def *parent, uint32_t sc
                         : schema_is_temporary(schema) && !is_temporary
                             ? "a temporary table that inherits from a permanent one"
                             : NULL;
+    TRY(foreign__refuse(cx, parent, "inheritance"));
     if (parent->kind != RELATION_TABLE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "inherited relation \"%s\" is not a table or foreign table",

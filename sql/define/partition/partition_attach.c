@@ -8,6 +8,7 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/drop.h"
+#include "sql/define/foreign.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -350,6 +351,8 @@ partition__lock_named(struct sql_session *session, const struct ast_relation *na
     struct sql_context *cx = session_context(session);
     struct object_id id = {0};
     for (bool moved = true; moved;) {
+        TRY(catalog_find_table(cx, name->schema, name->name, table_out));
+        TRY(*table_out == NULL ? STATUS_OK : foreign__refuse(cx, *table_out, "partitioning"));
         TRY(must_own ? ddl_find_table(session, name, "ALTER TABLE", table_out)
                      : catalog_get_table(cx, name->schema, name->name, table_out));
         id = (*table_out)->id;

@@ -4,6 +4,7 @@
  * is made again, out of its own text: the same words may mean other functions then.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
+#include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/access/policy.h"
@@ -571,6 +572,10 @@ check_new_type(struct type_change *change, const struct ast_alter_command *comma
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
                          "cannot specify USING when altering type of generated column");
     }
+    if (change->old->kind == RELATION_FOREIGN) { /* it has no values to convert */
+        change->keeps_rows = change->keeps_values = true;
+        return STATUS_OK;
+    }
     TRY(bind_conversion(cx, command->expr, change->old, &change->column, &change->value));
     const struct column_def *old = &change->old->columns[change->no];
     change->keeps_rows = same_bytes_as_column(cx, change->value, change->no);
@@ -645,8 +650,9 @@ refuse_views(struct sql_context *cx, const struct table_def *table, unsigned no)
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "cannot alter type of a column used by a view or rule");
-    diag_detail(cx->diag, "rule _RETURN on view %s depends on column \"%s\"",
-                dependents__name(cx, view), table->columns[no].name);
+    diag_detail(cx->diag, "rule _RETURN on %s %s depends on column \"%s\"",
+                relation_words_of(view->kind)->name, dependents__name(cx, view),
+                table->columns[no].name);
     if (stored_view_could_spare(cx, view, table, no)) {
         diag_hint(cx->diag, "%s", finalize_hint);
     }

@@ -12,6 +12,7 @@
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/define/common.h"
+#include "sql/define/foreign.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/rename.h"
@@ -119,8 +120,9 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     bool is_long = false;
     bool is_filled = column->default_sql != NULL || column->type->base != NULL ||
                      column->identity != 0 || generated != NULL;
-    is_filled &= table->kind != RELATION_COMPOSITE;
-    TRY(rewrite_event_fire(session, table, false));
+    is_filled &= relation_stores_rows(table);
+    TRY(table->kind == RELATION_FOREIGN ? STATUS_OK
+                                        : rewrite_event_fire(session, table, false));
     if (is_filled) {
         TRY(ddl__has_rows(cx, table_id, &is_filled));
     }
@@ -160,7 +162,7 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     struct object_id table_id = table->id, sequence = {0};
     unsigned column_no = table->column_count;
     struct new_column column;
-    TRY(relation_stores_rows(table) ? ddl__check_column_name(cx, ast->name) : STATUS_OK);
+    TRY(relation_has_constraints(table) ? ddl__check_column_name(cx, ast->name) : STATUS_OK);
     TRY(ddl__bind_columns(session, ast, &column));
     TRY(type_sorts_as_key(column.type) ? STATUS_OK : ddl__check_field_unindexed(cx, table));
     struct ast_column_def one = *ast;
@@ -172,6 +174,7 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     column.not_null = false;
     TRY(catalog_table_by_id(cx, table_id, &table));
     TRY(add_new_column(session, table, &column, ast->generated, sequence));
+    TRY(foreign__alter_options(session, table_id, ast->name, &ast->foreign_options));
     if (not_null && column.missing.data != NULL) {
         return catalog_set_not_null(cx, table_id, column_no + 1, true);
     }
@@ -414,6 +417,14 @@ set_row_security(struct sql_session *session, struct object_id id,
                                         : kind == AST_ALTER_FORCE_POLICIES);
 }
 
+static enum status
+alter_foreign_options(struct sql_session *session, struct object_id id,
+                      const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    return foreign__alter_options(session, id, command->name, &command->column.foreign_options);
+}
+
 /* ---- all ---- */
 /* PostgreSQL's order of work within one statement. */
 enum pass {
@@ -434,50 +445,52 @@ static const struct {
     const char *kinds;     /* of the relations that take it: enum relation_kind */
     const char *action;
 } commands[] = {
-    [AST_ALTER_ADD_CONSTRAINT] = {PASS_CONSTRAINT, alter_add_constraint, "r", "ADD CONSTRAINT"},
-    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, ddl__add_column, "r", "ADD COLUMN"},
-    [AST_ALTER_DROP_CONSTRAINT] = {PASS_DROP, ddl__drop_constraint, "r", "DROP CONSTRAINT"},
-    [AST_ALTER_VALIDATE] = {PASS_PROPERTY, ddl__validate_constraint, "r",
+    [AST_ALTER_ADD_CONSTRAINT] = {PASS_CONSTRAINT, alter_add_constraint, "rf",
+                                  "ADD CONSTRAINT"},
+    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, ddl__add_column, "rf", "ADD COLUMN"},
+    [AST_ALTER_DROP_CONSTRAINT] = {PASS_DROP, ddl__drop_constraint, "rf", "DROP CONSTRAINT"},
+    [AST_ALTER_VALIDATE] = {PASS_PROPERTY, ddl__validate_constraint, "rf",
                             "VALIDATE CONSTRAINT"},
     [AST_ALTER_CONSTRAINT] = {PASS_PROPERTY, ddl__alter_constraint, "r", "ALTER CONSTRAINT"},
-    [AST_ALTER_COLUMN_DEFAULT] = {PASS_COLUMN, alter_default, "rv",
+    [AST_ALTER_COLUMN_DEFAULT] = {PASS_COLUMN, alter_default, "rvf",
                                   "ALTER COLUMN ... SET DEFAULT"},
-    [AST_ALTER_SET_NOT_NULL] = {PASS_NOT_NULL, set_not_null, "r",
+    [AST_ALTER_SET_NOT_NULL] = {PASS_NOT_NULL, set_not_null, "rf",
                                 "ALTER COLUMN ... SET NOT NULL"},
-    [AST_ALTER_DROP_NOT_NULL] = {PASS_DROP, drop_not_null, "r",
+    [AST_ALTER_DROP_NOT_NULL] = {PASS_DROP, drop_not_null, "rf",
                                  "ALTER COLUMN ... DROP NOT NULL"},
-    [AST_ALTER_DROP_EXPRESSION] = {PASS_DROP, drop_expression, "r",
+    [AST_ALTER_DROP_EXPRESSION] = {PASS_DROP, drop_expression, "rf",
                                    "ALTER COLUMN ... DROP EXPRESSION"},
-    [AST_ALTER_ADD_IDENTITY] = {PASS_COLUMN, ddl__add_identity, "r",
+    [AST_ALTER_ADD_IDENTITY] = {PASS_COLUMN, ddl__add_identity, "rf",
                                 "ALTER COLUMN ... ADD IDENTITY"},
-    [AST_ALTER_SET_IDENTITY] = {PASS_PROPERTY, ddl__set_identity, "r", "ALTER COLUMN ... SET"},
-    [AST_ALTER_DROP_IDENTITY] = {PASS_DROP, ddl__drop_identity, "r",
+    [AST_ALTER_SET_IDENTITY] = {PASS_PROPERTY, ddl__set_identity, "rf", "ALTER COLUMN ... SET"},
+    [AST_ALTER_DROP_IDENTITY] = {PASS_DROP, ddl__drop_identity, "rf",
                                  "ALTER COLUMN ... DROP IDENTITY"},
-    [AST_ALTER_DROP_COLUMN] = {PASS_DROP, ddl__drop_column, "r", "DROP COLUMN"},
-    [AST_ALTER_COLUMN_TYPE] = {PASS_TYPE, NULL, "r", "ALTER COLUMN ... SET DATA TYPE"},
-    [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rm",
+    [AST_ALTER_DROP_COLUMN] = {PASS_DROP, ddl__drop_column, "rf", "DROP COLUMN"},
+    [AST_ALTER_COLUMN_TYPE] = {PASS_TYPE, NULL, "rf", "ALTER COLUMN ... SET DATA TYPE"},
+    [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rmf",
                               "ALTER COLUMN ... SET STATISTICS"},
-    [AST_ALTER_STORAGE] = {PASS_COLUMN, ddl__set_storage, "rm", "ALTER COLUMN ... SET STORAGE"},
+    [AST_ALTER_STORAGE] = {PASS_COLUMN, ddl__set_storage, "rmf",
+                           "ALTER COLUMN ... SET STORAGE"},
     [AST_ALTER_COMPRESSION] = {PASS_COLUMN, ddl__set_compression, "rm",
                                "ALTER COLUMN ... SET COMPRESSION"},
-    [AST_ALTER_SET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rm",
+    [AST_ALTER_SET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rmf",
                                       "ALTER COLUMN ... SET"},
-    [AST_ALTER_RESET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rm",
+    [AST_ALTER_RESET_COLUMN_OPTIONS] = {PASS_PROPERTY, ddl__alter_column_options, "rmf",
                                         "ALTER COLUMN ... RESET"},
-    [AST_ALTER_ENABLE_TRIGGER] = {PASS_PROPERTY, ddl__switch_user_triggers, "r",
+    [AST_ALTER_ENABLE_TRIGGER] = {PASS_PROPERTY, ddl__switch_user_triggers, "rf",
                                   "ENABLE TRIGGER"},
-    [AST_ALTER_DISABLE_TRIGGER] = {PASS_PROPERTY, ddl__switch_user_triggers, "r",
+    [AST_ALTER_DISABLE_TRIGGER] = {PASS_PROPERTY, ddl__switch_user_triggers, "rf",
                                    "DISABLE TRIGGER"},
-    [AST_ALTER_ENABLE_ALL_TRIGGERS] = {PASS_PROPERTY, ddl__switch_all_triggers, "r",
+    [AST_ALTER_ENABLE_ALL_TRIGGERS] = {PASS_PROPERTY, ddl__switch_all_triggers, "rf",
                                        "ENABLE TRIGGER ALL"},
-    [AST_ALTER_DISABLE_ALL_TRIGGERS] = {PASS_PROPERTY, ddl__switch_all_triggers, "r",
+    [AST_ALTER_DISABLE_ALL_TRIGGERS] = {PASS_PROPERTY, ddl__switch_all_triggers, "rf",
                                         "DISABLE TRIGGER ALL"},
     [AST_ALTER_REPLICA_IDENTITY] = {PASS_PROPERTY, ddl__set_replica_identity, "rm",
                                     "REPLICA IDENTITY"},
     [AST_ALTER_CLUSTER_ON] = {PASS_PROPERTY, ddl__set_cluster, "rm", "CLUSTER ON"},
     [AST_ALTER_WITHOUT_CLUSTER] = {PASS_PROPERTY, ddl__set_cluster, "rm",
                                    "SET WITHOUT CLUSTER"},
-    [AST_ALTER_WITHOUT_OIDS] = {PASS_DROP, NULL, "r", "SET WITHOUT OIDS"},
+    [AST_ALTER_WITHOUT_OIDS] = {PASS_DROP, NULL, "rf", "SET WITHOUT OIDS"},
     [AST_ALTER_LOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET LOGGED"},
     [AST_ALTER_UNLOGGED] = {PASS_PROPERTY, ddl__set_logged, "rS", "SET UNLOGGED"},
     [AST_ALTER_ENABLE_POLICIES] = {PASS_COLUMN, set_row_security, "r", "ENABLE ROW SECURITY"},
@@ -488,11 +501,12 @@ static const struct {
     [AST_ALTER_SET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "SET"},
     [AST_ALTER_RESET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "RESET"},
     [AST_ALTER_SET_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},
-    [AST_ALTER_OWNER] = {PASS_COLUMN, change_owner, "rmviS", "OWNER TO"},
-    [AST_ALTER_INHERIT] = {PASS_PROPERTY, inherit__add_parent, "r", "INHERIT"},
-    [AST_ALTER_NO_INHERIT] = {PASS_PROPERTY, inherit__drop_parent, "r", "NO INHERIT"},
+    [AST_ALTER_OWNER] = {PASS_COLUMN, change_owner, "rmviSf", "OWNER TO"},
+    [AST_ALTER_INHERIT] = {PASS_PROPERTY, inherit__add_parent, "rf", "INHERIT"},
+    [AST_ALTER_NO_INHERIT] = {PASS_PROPERTY, inherit__drop_parent, "rf", "NO INHERIT"},
     [AST_ALTER_OF] = {PASS_PROPERTY, typed__alter, "r", "OF"},
     [AST_ALTER_NOT_OF] = {PASS_PROPERTY, typed__alter, "r", "NOT OF"},
+    [AST_ALTER_FOREIGN_OPTIONS] = {PASS_PROPERTY, alter_foreign_options, "rmvSf", "OPTIONS"},
     [AST_ALTER_ATTACH] = {PASS_PROPERTY, NULL, "ri", "ATTACH PARTITION"},
     [AST_ALTER_DETACH] = {PASS_PROPERTY, NULL, "r", "DETACH PARTITION"},
     [AST_ALTER_ADD_PARTITION] = {PASS_PROPERTY, NULL, "r", "ADD PARTITION"},
@@ -829,6 +843,7 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
         return STATUS_OK;
     }
     TRY(typed__check_alter(cx, relation.table, statement));
+    TRY(foreign__check_alter(cx, relation.table, statement));
     return alter_locked(session, &relation, statement, sink);
 }
 

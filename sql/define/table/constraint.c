@@ -120,7 +120,8 @@ ddl__set_not_null(struct sql_session *session, struct object_id table_id, unsign
         return STATUS_OK;
     }
     txn_look_at_newest(cx->txn); /* under REPEATABLE READ, too, all rows must comply */
-    enum status status = check_no_nulls(cx, table, column_no);
+    enum status status =
+        relation_stores_rows(table) ? check_no_nulls(cx, table, column_no) : STATUS_OK;
     txn_look_again(cx->txn);
     TRY(status);
     return catalog_set_not_null(cx, table_id, column_no + 1, true);
@@ -149,6 +150,9 @@ static enum status
 check_rows(struct sql_session *session, const struct table_def *table, const char *condition,
            const char *name)
 {
+    if (table->kind == RELATION_FOREIGN) {
+        return STATUS_OK; /* its constraints are only declared */
+    }
     struct sql_context *cx = session_context(session);
     struct sql_context exact = sql_context_of_reread_text(cx);
     struct buf text = BUF_EMPTY;
@@ -241,7 +245,7 @@ ddl__add_check(struct sql_session *session, struct object_id table_id,
     }
     TRY(check_name(session, table, constraint, &stored, &added.name));
     bool has_rows = false;
-    TRY(ddl__has_rows(cx, table_id, &has_rows));
+    TRY(relation_stores_rows(table) ? ddl__has_rows(cx, table_id, &has_rows) : STATUS_OK);
     TRY(catalog_add_constraint(cx, table, &added)); /* first: its functions may write rows */
     return added.validated && has_rows ? check_rows(session, table, added.condition, added.name)
                                        : STATUS_OK;

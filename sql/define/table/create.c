@@ -5,6 +5,7 @@
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/define/common.h"
+#include "sql/define/foreign.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
@@ -350,10 +351,16 @@ add_table(struct sql_session *session, const struct ast_create_table *statement,
         TRY(given == NULL ? STATUS_OK : ddl__store_default(cx, given, &columns[i]));
     }
     mark_primary_columns(statement, columns);
-    uint32_t tablespace;
-    TRY(ddl__choose_tablespace(session, statement->tablespace, schema, &tablespace));
-    TRY(catalog_add_table(cx, schema, statement->table.name, columns, statement->column_count,
-                          options, tablespace, table_out));
+    const char *name = statement->table.name;
+    if (statement->server != NULL) {
+        TRY(catalog_add_foreign_table(cx, schema, name, columns, statement->column_count,
+                                      table_out));
+    } else {
+        uint32_t tablespace;
+        TRY(ddl__choose_tablespace(session, statement->tablespace, schema, &tablespace));
+        TRY(catalog_add_table(cx, schema, name, columns, statement->column_count, options,
+                              tablespace, table_out));
+    }
     struct object_id table = *table_out;
     TRY(ddl__note_unlogged(cx, &statement->table, table));
     temporary__note(session, table, statement->on_commit);
@@ -390,6 +397,7 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     if (taken) {
         return STATUS_OK;
     }
+    TRY(foreign__begin_create(session, statement, schema));
     if (statement->like_count > 0) {
         TRY(ddl__add_likes(session, statement, &with_likes));
         statement = &with_likes;
@@ -414,6 +422,7 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     TRY(check_primary_keys(cx, statement));
     struct object_id table;
     TRY(add_table(session, statement, schema, &table));
+    TRY(foreign__finish_create(session, statement, table));
     TRY(statement->of_type == NULL ? STATUS_OK
                                    : typed__attach(session, table, statement->of_type));
     TRY(partition__create(session, statement, table));

@@ -132,7 +132,7 @@ find_source(struct sql_session *session, const struct ast_like *like,
         TRY(access_require(cx, is_type ? ACL_TYPE : ACL_RELATION, (*from_out)->id.v,
                            is_type ? RIGHT_USAGE : RIGHT_SELECT));
     }
-    if (status == STATUS_OK && !relation_stores_rows(*from_out) &&
+    if (status == STATUS_OK && !relation_has_constraints(*from_out) &&
         (*from_out)->kind != RELATION_VIEW && (*from_out)->kind != RELATION_COMPOSITE) {
         status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                            "relation \"%s\" is invalid in LIKE clause", (*from_out)->name);

@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/foreign.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
 #include "sql/define/table/trigger.h"
@@ -71,6 +72,7 @@ check_kind(struct sql_context *cx, const struct table_def *table, const struct a
     bool is_view = table->kind == RELATION_VIEW, for_rows = (ast->type & TRIGGER_ROW) != 0;
     bool is_instead = (ast->type & TRIGGER_INSTEAD) != 0;
     bool truncates = (ast->type & TRIGGER_TRUNCATE) != 0;
+    TRY(foreign__refuse(cx, table, "CREATE TRIGGER"));
     if (!is_view && table->kind != RELATION_TABLE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "relation \"%s\" cannot have triggers", table->name);

@@ -69,7 +69,10 @@ refuse(struct sql_context *cx, const struct table_def *relation, const char *use
 {
     bool is_type = relation->kind == RELATION_COMPOSITE;
     return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "cannot alter %s \"%s\" because %s uses %s", is_type ? "type" : "table",
+                     "cannot alter %s \"%s\" because %s uses %s",
+                     is_type                              ? "type"
+                     : relation->kind == RELATION_FOREIGN ? "foreign table"
+                                                          : "table",
                      relation->name, user, is_type ? "it" : "its row type");
 }
 

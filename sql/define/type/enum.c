@@ -1,6 +1,7 @@
 /* enum.c: CREATE TYPE .. AS ENUM, ALTER TYPE .. ADD and RENAME VALUE; DROP, RENAME and
  * SET SCHEMA of all types.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/relation_kinds.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
@@ -203,9 +204,7 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
     TRY(find_relation(cx, type, &relation));
     if (type_owner(type) != type ||
         (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
-        const char *kind = relation == NULL                  ? "type"
-                           : relation->kind == RELATION_VIEW ? "view"
-                                                             : "table",
+        const char *kind = relation == NULL ? "type" : relation_words_of(relation->kind)->name,
                    *owner = type_owner(type)->sql_name;
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                   "cannot drop type %s because %s %s requires it", type->sql_name, kind, owner);

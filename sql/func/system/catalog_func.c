@@ -132,6 +132,20 @@ DEFINE_ROWS(table_is_visible, 1)
     out->b = visible;
     return STATUS_OK;
 }
+DEFINE_ROWS(opclass_is_visible, 1)
+{
+    const struct func_catalog_hooks *hooks = hooks_of(call);
+    return hooks->class_is_visible == NULL
+               ? func__unsupported(call, "pg_opclass_is_visible()")
+               : hooks->class_is_visible(call->cx, v[0].u32, false, out);
+}
+DEFINE_ROWS(opfamily_is_visible, 1)
+{
+    const struct func_catalog_hooks *hooks = hooks_of(call);
+    return hooks->class_is_visible == NULL
+               ? func__unsupported(call, "pg_opfamily_is_visible()")
+               : hooks->class_is_visible(call->cx, v[0].u32, true, out);
+}
 /* Would its name alone find it? */
 DEFINE_ROWS(type_is_visible, 1)
 {

@@ -368,7 +368,7 @@ find_table(struct sql_session *session, const struct ast_relation *relation, con
         *table_out = NULL;
     } else if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE ||
                (*table_out)->kind == RELATION_COMPOSITE ||
-               (*table_out)->kind == RELATION_VIEW) {
+               (*table_out)->kind == RELATION_FOREIGN || (*table_out)->kind == RELATION_VIEW) {
         session_notice(session, sink, "WARNING", SQLSTATE_WARNING,
                        "skipping \"%s\" --- cannot %s non-tables or special system tables",
                        relation->name, verb);

@@ -2,6 +2,7 @@
 #include "tests/unit/sql/bind/fake_catalog.h"
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/change.h"
 
@@ -284,6 +285,14 @@ catalog_require_release(struct sql_context *cx, uint32_t release, const char *wh
     UNUSED(release);
     UNUSED(what);
     return STATUS_OK;
+}
+
+enum status
+catalog_refuse_foreign_change(struct sql_context *cx, const struct table_def *table,
+                              const char *action)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "cannot %s foreign table \"%s\"", action, table->name);
 }
 
 enum status

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# foreign_tables_test.sh: a foreign table outlives maintenance, a template, a dump and a restart, and no node reads its file.
+# What is not built is refused.
+source "$(dirname "$0")/lib.sh"
+dump_of() { pg_dump -p "$R" "$1" | grep -Ev '^.(un)?restrict'; }
+up 3
+wait_for 30 all_healthy
+R=$(all_ports | grep -vx "$(port_of "$(primary_name)")" | head -1)
+
+say "through a replica"
+echo 1 >"$WORK/rows"
+must "$R" "CREATE DATABASE shop"
+must "$R" "CREATE DATABASE restored"
+PGDATABASE=shop must "$R" "CREATE EXTENSION file_fdw; CREATE SERVER s FOREIGN DATA WRAPPER file_fdw;
+    CREATE FOREIGN TABLE f (a serial OPTIONS (force_null 'on') CHECK (a > 0)) SERVER s OPTIONS (filename '$WORK/rows');
+    CREATE VIEW v AS TABLE f; CREATE TABLE t (a int); CREATE TABLE p (a int NOT NULL) PARTITION BY LIST (a);
+    CREATE FUNCTION nothing() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'"
+dump_of shop >"$WORK/dump"
+for statement in VACUUM "VACUUM FULL" ANALYZE "ANALYZE f" CLUSTER "REINDEX DATABASE shop" "SELECT pg_database_size('shop')"; do
+    PGDATABASE=shop must "$R" "$statement" >/dev/null 2>&1
+done
+
+say "what is not built"
+for port in $(all_ports); do
+    for statement in "TABLE f" "TABLE v" "COPY (TABLE f) TO STDOUT" "INSERT INTO t TABLE f"; do
+        equal "$statement" 0A000 "$(PGDATABASE=shop sqlstate_of "$port" "$statement")"
+    done
+done
+for statement in "CREATE FOREIGN TABLE g () SERVER s OPTIONS (program 'true')" \
+    "ALTER FOREIGN TABLE f OPTIONS (DROP filename, program 'true')" "ALTER FOREIGN DATA WRAPPER file_fdw NO VALIDATOR" \
+    "CREATE FOREIGN TABLE g () INHERITS (t) SERVER s" "CREATE TABLE g () INHERITS (f)" "ALTER TABLE f INHERIT t" "ALTER TABLE t INHERIT f" \
+    "CREATE FOREIGN TABLE g PARTITION OF p DEFAULT SERVER s" "ALTER TABLE p ATTACH PARTITION f DEFAULT" \
+    "CREATE FOREIGN TABLE pg_temp.g () SERVER s" "CREATE TRIGGER g BEFORE INSERT ON f EXECUTE FUNCTION nothing()" \
+    "IMPORT FOREIGN SCHEMA a FROM SERVER s INTO public"; do
+    equal "$statement" 0A000 "$(PGDATABASE=shop sqlstate_of "$R" "$statement")"
+done
+
+say "a dump, a template and a restart"
+psql -Xq -v ON_ERROR_STOP=1 -p "$R" -f "$WORK/dump" restored >/dev/null || fail "restore"
+must "$R" "CREATE DATABASE copied TEMPLATE shop"
+expect_one_hash
+for name in $(node_names); do
+    kill_node "$name"
+done
+up_again
+wait_for 30 all_healthy
+for name in restored copied shop; do
+    equal "dump of $name" "$(cat "$WORK/dump")" "$(dump_of $name)"
+    equal "the validator of $name" HV00D "$(PGDATABASE=$name sqlstate_of "$R" "ALTER FOREIGN TABLE f OPTIONS (other '1')")"
+    PGDATABASE=$name must "$R" "DROP EXTENSION file_fdw CASCADE" 2>/dev/null
+    equal "relations of $name" "p t" "$(PGDATABASE=$name must "$R" "SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class
+        WHERE relnamespace = 'public'::regnamespace")"
+done
