@@ -17,6 +17,7 @@
 #include "sql/session/commit.h"
 #include "sql/session/maintenance/analyze_due.h"
 #include "sql/session/notify/commit_messages.h"
+#include "sql/session/plan_shelf.h"
 #include "sql/session/prepared_view.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -66,6 +67,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     catalogs_set_keys(engine->catalogs, index_key_text);
     catalogs_set_views(engine->catalogs, stored_show_view, bind_view_is_updatable);
     engine->accounting = accounting_new(options->env->clock, options->origin);
+    engine->plan_shelf = plan_shelf_new();
     engine->zones = zones_open(vfs_system(), ZONE_DIRECTORY);
     mutex_init(&engine->sessions_mu, LOCK_RANK_SESSIONS);
     list_init(&engine->sessions);
@@ -89,6 +91,7 @@ sql_engine_close(struct sql_engine *engine)
     {
         commit_delete(LIST_ITEM(it, struct pending_commit, link));
     }
+    plan_shelf_delete(engine->plan_shelf);
     catalogs_close(engine->catalogs);
     zones_close(engine->zones);
     accounting_delete(engine->accounting);

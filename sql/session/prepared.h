@@ -5,7 +5,7 @@
  * Promises: parsed texts and plans are reference counted, so a run keeps its plan even if the
  *           statement is planned again meanwhile.
  * Owns:     a parsed text owns its trees, and a reference to the plan of each statement.
- * Thread:   the session's. Sessions share neither texts nor plans.
+ * Thread:   the session's. Sessions share no texts or plans, but pass them on (plan_shelf.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

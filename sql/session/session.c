@@ -308,7 +308,7 @@ sql_session_close(struct sql_session *session)
     portal__free_spare(session);
     prepared__close_all(session);
     sql_prepared_close(session, "");
-    prepared__drop_texts(session);
+    prepared__shelve_texts(session);
     routine__forget_all(session);
     foreign_keys_deinit(&session->foreign_keys);
     names_deinit(&session->cache.names);

@@ -151,6 +151,7 @@ void prepared__forget_text(struct sql_session *session, struct sql_prepared *pre
 const struct type *prepared__type_of(struct sql_session *session, uint32_t oid);
 size_t prepared__bytes(const struct sql_prepared *prepared); /* of its tree and plans */
 void prepared__drop_texts(struct sql_session *session);
+void prepared__shelve_texts(struct sql_session *session); /* for other sessions: plan_shelf.h */
 void prepared__discard_plans(struct sql_session *session);
 /* At Bind: plans the statement again if definitions have changed, and takes the snapshot of a
  * REPEATABLE READ transaction. */

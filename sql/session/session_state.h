@@ -33,6 +33,7 @@ struct saved_context;
 struct sql_engine {
     struct sql_options options;
     struct catalogs *catalogs;
+    struct plan_shelf *plan_shelf;
     struct zones *zones;
     struct accounting *accounting;
     struct advisory_locks advisory;

@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "sql/session/lifted.h"
+#include "sql/session/plan_shelf.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 
@@ -62,6 +63,22 @@ shapes_drop(struct sql_session *session)
     shape_deinit(&shapes->last);
     memory_free(shapes);
     session->cache.shapes = NULL;
+}
+
+void
+shapes_shelve(struct sql_session *session)
+{
+    struct shapes *shapes = session->cache.shapes;
+    while (shapes != NULL && shapes->count > 0) {
+        const struct model *model = &shapes->models[--shapes->count];
+        const struct plan_unit *unit = model->prepared->statements[0].unit;
+        if (unit != NULL && unit->lifted != NULL) {
+            plan_shelf_put(session, (struct shelved){model->hash, model->key, model->prepared});
+        } else {
+            prepared_unref(model->prepared);
+        }
+    }
+    shapes_drop(session);
 }
 
 static void
@@ -175,12 +192,13 @@ is_recent(struct shapes *shapes, struct slice text)
 
 /* Returns whether a model is due. Making one may cost a second plan. */
 static bool
-note_seen(struct shapes *shapes, uint64_t hash)
+note_seen(struct sql_session *session, uint64_t hash)
 {
+    struct shapes *shapes = session->cache.shapes;
     struct seen *seen = shapes->last_seen = &shapes->seen[hash % SEEN_COUNT];
     if (seen->hash != (uint32_t)(hash >> 32)) {
         *seen = (struct seen){.hash = (uint32_t)(hash >> 32)};
-        return false;
+        return plan_shelf_note_shape(session, hash);
     }
     seen->pause -= seen->pause > 0;
     return seen->pause == 0;
@@ -221,6 +239,33 @@ find_model(struct sql_session *session, const char *text, uint64_t hash, uint64_
     return NULL;
 }
 
+/* shelved_fits_fn */
+static bool
+has_last_shape(struct sql_session *session, const struct shelved *model, const void *text)
+{
+    const struct shape *last = &session->cache.shapes->last;
+    return model->prepared->is_model && slice_equal(model->key, buf_slice(&last->key)) &&
+           lifted_fits(model->prepared->statements[0].unit->lifted, text, last);
+}
+
+static struct model *
+take_from_shelf(struct sql_session *session, const char *text, uint64_t hash)
+{
+    struct shapes *shapes = session->cache.shapes;
+    const struct shelved found = plan_shelf_take(session, hash, has_last_shape, text);
+    if (found.prepared == NULL || !is_usable(session, found.prepared)) {
+        prepared_unref(found.prepared);
+        return NULL;
+    }
+    while (shapes->count == MODELS_MAX ||
+           bytes_of_models(shapes) + prepared__bytes(found.prepared) > MODELS_BYTES_MAX) {
+        forget_oldest(shapes);
+    }
+    shapes->models[shapes->count] =
+        (struct model){.hash = hash, .key = found.key, .prepared = found.prepared};
+    return &shapes->models[shapes->count++];
+}
+
 struct sql_prepared *
 shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
             bool *wants_model_out)
@@ -238,8 +283,9 @@ shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
     }
     uint64_t hash = hash64(buf_slice(&shapes->last.key), 0), fixed = 0;
     struct model *model = find_model(session, (const char *)text.data, hash, &fixed);
+    model = model != NULL ? model : take_from_shelf(session, (const char *)text.data, hash);
     if (model == NULL) {
-        *wants_model_out = note_seen(shapes, hash ^ fixed);
+        *wants_model_out = note_seen(session, hash ^ fixed);
         return NULL;
     }
     model->used_at = ++shapes->clock;

@@ -27,3 +27,4 @@ MUST_CHECK enum status shapes_plan_model(struct sql_context *cx, struct sql_prep
 MUST_CHECK enum status shapes_detach(struct sql_session *session, struct sql_prepared *prepared,
                                      struct diag *diag);
 void shapes_drop(struct sql_session *session);
+void shapes_shelve(struct sql_session *session); /* drops them too, but see plan_shelf.h */

@@ -4,28 +4,32 @@
  * simple queries like BEGIN profit alike.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
+#include "sql/session/plan_shelf.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/session/shapes.h"
 #include "sql/sql_text.h"
 
+static bool
+is_wanted(struct sql_session *session, const struct sql_prepared *prepared,
+          const struct wanted_text *wanted)
+{
+    bool same = prepared->given_count == wanted->param_count &&
+                strcmp(prepared->text, wanted->text) == 0;
+    for (unsigned i = 0; same && i < wanted->param_count; i++) {
+        same = prepared->given[i] == prepared__type_of(session, wanted->param_types[i]);
+    }
+    return same;
+}
+
 static struct sql_prepared *
-find_text(struct sql_session *session, const char *text, uint64_t hash,
-          const uint32_t *param_types, unsigned param_count)
+find_text(struct sql_session *session, const struct wanted_text *wanted, uint64_t hash)
 {
     LIST_EACH(it, &session->cache.texts)
     {
         struct sql_prepared *prepared = LIST_ITEM(it, struct sql_prepared, link);
-        if (prepared->text_hash != hash || prepared->given_count != param_count ||
-            strcmp(prepared->text, text) != 0) {
-            continue;
-        }
-        bool same = true;
-        for (unsigned i = 0; i < param_count; i++) {
-            same &= prepared->given[i] == prepared__type_of(session, param_types[i]);
-        }
-        if (same) {
+        if (prepared->text_hash == hash && is_wanted(session, prepared, wanted)) {
             list_remove(it);
             list_push_front(&session->cache.texts, it);
             return prepared;
@@ -57,11 +61,26 @@ prepared__forget_text(struct sql_session *session, struct sql_prepared *prepared
 }
 
 static void
+shelve_text(struct sql_session *session, struct sql_prepared *prepared)
+{
+    const struct shelved text = {.hash = prepared->text_hash,
+                                 .prepared = prepared_ref(prepared)};
+    prepared__forget_text(session, prepared);
+    plan_shelf_put(session, text);
+}
+
+/* A text with parameters will come again. One without has mostly had literals for one use. */
+static void
 keep_text(struct sql_session *session, struct sql_prepared *prepared)
 {
     if (session->cache.text_count == TEXT_CACHE_MAX) {
-        prepared__forget_text(session,
-                              LIST_ITEM(session->cache.texts.prev, struct sql_prepared, link));
+        struct sql_prepared *oldest =
+            LIST_ITEM(session->cache.texts.prev, struct sql_prepared, link);
+        if (oldest->count == 1 && oldest->statements[0].params.count > 0) {
+            shelve_text(session, oldest);
+        } else {
+            prepared__forget_text(session, oldest);
+        }
     }
     list_push_front(&session->cache.texts, &prepared->link);
     prepared_ref(prepared)->is_cached = true;
@@ -78,6 +97,39 @@ prepared__drop_texts(struct sql_session *session)
     }
 }
 
+void
+prepared__shelve_texts(struct sql_session *session)
+{
+    shapes_shelve(session);
+    LIST_EACH(it, &session->cache.texts)
+    {
+        shelve_text(session, LIST_ITEM(it, struct sql_prepared, link));
+    }
+}
+
+/* shelved_fits_fn. The types of parameters are compared later, which needs the catalog. */
+static bool
+has_text(struct sql_session *session, const struct shelved *text, const void *arg)
+{
+    const struct wanted_text *wanted = arg;
+    UNUSED(session);
+    return !text->prepared->is_model && strcmp(text->prepared->text, wanted->text) == 0;
+}
+
+/* Returns a reference, or NULL. */
+static struct sql_prepared *
+take_from_shelf(struct sql_session *session, const struct wanted_text *wanted, uint64_t hash)
+{
+    struct sql_prepared *prepared = plan_shelf_take(session, hash, has_text, wanted).prepared;
+    if (prepared == NULL || !is_wanted(session, prepared, wanted) ||
+        !prepared__is_current(session, prepared)) {
+        prepared_unref(prepared);
+        return NULL;
+    }
+    keep_text(session, prepared);
+    return prepared;
+}
+
 enum status
 prepared__find_or_parse(struct sql_session *session, const struct wanted_text *wanted,
                         struct sql_prepared **prepared_out, struct diag *diag)
@@ -85,9 +137,7 @@ prepared__find_or_parse(struct sql_session *session, const struct wanted_text *w
     const struct slice text = slice_from_text(wanted->text);
     const uint64_t hash = hash64(text, wanted->param_count);
     const bool keep = text.size <= TEXT_CACHE_BYTES_MAX;
-    struct sql_prepared *prepared =
-        keep ? find_text(session, wanted->text, hash, wanted->param_types, wanted->param_count)
-             : NULL;
+    struct sql_prepared *prepared = keep ? find_text(session, wanted, hash) : NULL;
     if (prepared != NULL && prepared__is_current(session, prepared)) {
         *prepared_out = prepared_ref(prepared);
         return STATUS_OK;
@@ -99,6 +149,9 @@ prepared__find_or_parse(struct sql_session *session, const struct wanted_text *w
     *prepared_out = wanted->is_passing && wanted->param_count == 0
                         ? shapes_find(session, text, keep, &wants_model)
                         : NULL;
+    if (*prepared_out == NULL && keep && !wants_model) {
+        *prepared_out = take_from_shelf(session, wanted, hash);
+    }
     if (*prepared_out != NULL) {
         return STATUS_OK;
     }

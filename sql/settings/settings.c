@@ -2,6 +2,7 @@
 #include "sql/settings/settings.h"
 #include "base/codec.h"
 #include "base/errors.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/release.h"
 #include "sql/catalog/columns.h"
@@ -346,12 +347,34 @@ holds_style(size_t slot)
            slot == SETTING_INTERVALSTYLE;
 }
 
-/* Does a change of this setting give texts another meaning? */
+/* A change of these settings gives texts another meaning. */
+static const size_t meaning_slots[] = {SETTING_TIMEZONE,
+                                       SETTING_DATESTYLE,
+                                       SETTING_INTERVALSTYLE,
+                                       SETTING_SEARCH_PATH,
+                                       SETTING_BYTEA_OUTPUT,
+                                       SETTING_ROW_SECURITY,
+                                       SETTING_STANDARD_CONFORMING_STRINGS};
+
 static bool
 gives_meaning(size_t slot)
 {
-    return holds_style(slot) || slot == SETTING_SEARCH_PATH || slot == SETTING_BYTEA_OUTPUT ||
-           slot == SETTING_ROW_SECURITY || slot == SETTING_STANDARD_CONFORMING_STRINGS;
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_SIZE(meaning_slots); i++) {
+        found |= meaning_slots[i] == slot;
+    }
+    return found;
+}
+
+uint64_t
+settings_hash_meaning(const struct settings *settings)
+{
+    uint64_t hash = hash64(slice_make(&settings->disabled, sizeof(settings->disabled)),
+                           settings->parallel.is_forced);
+    for (size_t i = 0; i < ARRAY_SIZE(meaning_slots); i++) {
+        hash = hash64(slice_from_text(value_of(settings, meaning_slots[i])), hash);
+    }
+    return hash;
 }
 
 /* Takes `value`. note_change() has to follow. */

@@ -191,3 +191,6 @@ MUST_CHECK enum status settings_check_of_extension(struct sql_context *cx, const
 /* Gives such a setting its default, if it has no value. */
 MUST_CHECK enum status settings_default_of_extension(struct sql_context *cx, const char *name,
                                                      const char **value_io);
+
+/* Of the values whose changes `meaning_changes` counts. It is comparable between sessions. */
+uint64_t settings_hash_meaning(const struct settings *settings);
