@@ -95,13 +95,48 @@ share_of_pairs(const struct join_sides *sides, const struct expr *condition)
     return values >= 1 ? 1 / values : plan__selectivity(sides->pl, condition);
 }
 
+/* The two tables whose columns a key compares; 0 for any other condition. */
+static uint64_t
+tables_of_key(const struct join_sides *sides, const struct conjunct *cond)
+{
+    bool flipped;
+    const uint64_t mask = sides->count > 1 ? expr__mask(cond->expr) : 0;
+    return __builtin_popcountll(mask) == 2 &&
+                   path__is_hash_key(sides->left->mask, sides->right->mask, cond->expr,
+                                     &flipped)
+               ? mask
+               : 0;
+}
+
+/* The columns of a composite key are not independent: together they have no more values than
+ * the larger table has rows. */
+static double
+share_of_all_pairs(const struct join_sides *sides)
+{
+    uint64_t tables = 0;
+    double share = 1, share_of_key = 1;
+    unsigned key_count = 0;
+    for (unsigned i = 0; i < sides->count; i++) {
+        const uint64_t own = tables_of_key(sides, &sides->conds[i]);
+        tables = tables == 0 ? own : tables;
+        const bool is_of_key = own != 0 && own == tables;
+        *(is_of_key ? &share_of_key : &share) *= share_of_pairs(sides, sides->conds[i].expr);
+        key_count += is_of_key;
+    }
+    if (key_count > 1) {
+        const double *rows = sides->pl->total_rows;
+        const double most =
+            MAX(rows[__builtin_ctzll(tables)], rows[63 - __builtin_clzll(tables)]);
+        share_of_key = most >= 1 ? MAX(share_of_key, 1 / most) : share_of_key;
+    }
+    return share * share_of_key;
+}
+
 static double
 join_rows(const struct join_sides *sides)
 {
-    double left = sides->left->rows, right = sides->right->node->rows, rows = left * right;
-    for (unsigned i = 0; i < sides->count; i++) {
-        rows *= share_of_pairs(sides, sides->conds[i].expr);
-    }
+    double left = sides->left->rows, right = sides->right->node->rows;
+    double rows = left * right * share_of_all_pairs(sides);
     rows = sides->kind == JOIN_INNER ? rows : MAX(rows, left);
     return MAX(sides->kind == JOIN_FULL ? MAX(rows, right) : rows, 1);
 }
@@ -132,6 +167,20 @@ test_rows(const struct join_sides *sides)
 {
     double share = share_that_fits(sides);
     return MAX(sides->left->rows * (sides->kind == JOIN_SEMI ? share : 1 - share), 1);
+}
+
+/* IS NULL also keeps the left rows without a partner, of which statistics know nothing. */
+double
+path__share_after_outer(const struct join_sides *sides, const struct expr *condition)
+{
+    const double share = plan__selectivity(sides->pl, condition);
+    if (condition->kind != EXPR_IS_NULL || condition->args[0]->kind != EXPR_COLUMN ||
+        (expr__mask(condition) & ~sides->right->mask) != 0) {
+        return share;
+    }
+    const double fits =
+        MIN(share_that_fits(sides), sides->right->node->rows * share_of_all_pairs(sides));
+    return MAX(share, MAX(1 - fits, 0) * sides->left->rows / join_rows(sides));
 }
 
 bool

@@ -112,43 +112,51 @@ first_form(const struct join_search *search, unsigned part)
     return rel->option == NULL && may_follow(search, 0, part) ? rel : NULL;
 }
 
-static bool
-is_linked(const struct join_search *search, uint64_t joined, unsigned part)
+enum link { LINK_NONE, LINK_LATER, LINK_NOW, LINK_COUNT };
+
+/* LINK_LATER: the conditions that they share need a third part, so their join is a product. */
+static enum link
+link_of(const struct join_search *search, uint64_t joined, unsigned part)
 {
     const struct rel *rel = &search->parts[part];
-    for (unsigned i = 0; i < search->conds->count; i++) {
+    const uint64_t absent = mask_of_all(search) & ~(joined | rel->mask);
+    enum link link = (rel->depends & joined) != 0 ? LINK_NOW : LINK_NONE;
+    for (unsigned i = 0; link != LINK_NOW && i < search->conds->count; i++) {
         uint64_t mask = search->conds->list[i].mask;
         if ((mask & joined) != 0 && (mask & rel->mask) != 0) {
-            return true;
+            link = (mask & absent) == 0 ? LINK_NOW : LINK_LATER;
         }
     }
-    return (rel->depends & joined) != 0;
+    return link;
 }
 
-/* Which parts may be joined next: those that are linked, or all if none is. Among many parts
+/* Which parts may be joined next: those with the closest link that any has. Among many parts
  * only the first side of an outer join is tried: it drops no rows, so its place is minor. */
 static uint64_t
 next_parts(const struct join_search *search, uint64_t joined)
 {
-    uint64_t linked = 0, others = 0, optional = 0;
+    uint64_t by_link[LINK_COUNT] = {0}, optional = 0;
     for (unsigned i = 0; i < search->count; i++) {
         if ((search->parts[i].mask & joined) == 0 && may_follow(search, joined, i)) {
             *(search->parts[i].option != NULL ? &optional
-              : is_linked(search, joined, i)  ? &linked
-                                              : &others) |= UINT64_C(1) << i;
+                                              : &by_link[link_of(search, joined, i)]) |=
+                UINT64_C(1) << i;
         }
     }
     optional &= search->count > PARTS_FEW ? -optional : optional;
-    return (linked != 0 ? linked : others) | optional;
+    const enum link closest = by_link[LINK_NOW] != 0     ? LINK_NOW
+                              : by_link[LINK_LATER] != 0 ? LINK_LATER
+                                                         : LINK_NONE;
+    return by_link[closest] | optional;
 }
 
 /* What the conditions keep that path__sides() has left to a filter. */
 static double
-share_later(const struct join_search *search, unsigned count)
+share_later(const struct join_search *search, const struct join_sides *sides, unsigned count)
 {
     double share = 1;
     for (unsigned i = 0; i < count; i++) {
-        share *= plan__selectivity(search->pl, search->between[i].expr);
+        share *= path__share_after_outer(sides, search->between[i].expr);
     }
     return share;
 }
@@ -162,7 +170,7 @@ join_part(const struct join_search *search, const struct path *left, unsigned pa
     const struct join_sides sides = path__sides(
         search->pl, search->conds, left, &search->parts[part], search->between, &later_count);
     unsigned count = path__join(&sides, ways);
-    const double share = share_later(search, later_count);
+    const double share = share_later(search, &sides, later_count);
     for (unsigned i = 0; i < count; i++) {
         ways[i].rows = MAX(ways[i].rows * share, 1);
         keep_better(search, &ways[i], best);
@@ -214,7 +222,7 @@ count_result(const struct join_search *search)
         unsigned later_count;
         const struct join_sides sides =
             path__sides(search->pl, search->conds, &path, part, search->between, &later_count);
-        path.rows = MAX(path__rows(&sides) * share_later(search, later_count), 1);
+        path.rows = MAX(path__rows(&sides) * share_later(search, &sides, later_count), 1);
         path.mask |= part->mask;
         path.hidden |= part->test != NULL ? part->mask : 0;
     }

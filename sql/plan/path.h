@@ -54,6 +54,8 @@ double path__price(const struct planner *pl, const struct path *path);
 /* The same for the first joins of a FROM that gives `result_rows` in the end. */
 double path__price_in(const struct planner *pl, const struct path *path, double result_rows);
 double path__rows(const struct join_sides *sides);
+/* The share of the rows of a LEFT JOIN that a condition above it keeps. */
+double path__share_after_outer(const struct join_sides *sides, const struct expr *condition);
 /* Is it an "=" between the two sets of ranges that a hash join can use? *flipped_out: its first
  * argument is of `right`. */
 bool path__is_hash_key(uint64_t left, uint64_t right, const struct expr *expr,
