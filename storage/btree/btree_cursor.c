@@ -158,10 +158,10 @@ copy_forward(struct btree_cursor *cursor, struct page *leaf, unsigned slot, uint
     struct slice to = buf_slice(&cursor->to);
     struct btree_entry high;
     const bool is_last =
-        !btree_page_high(data, &high) || (to.size > 0 && slice_compare(high.key, to) >= 0);
+        !btree_page_high(data, &high) || (to.size > 0 && btree_compare_keys(high.key, to) >= 0);
     for (; slot < count; slot++, least = 0) {
         const struct btree_item item = btree_page_item(data, slot);
-        if (is_last && to.size > 0 && slice_compare(item.entry.key, to) >= 0) {
+        if (is_last && to.size > 0 && btree_compare_keys(item.entry.key, to) >= 0) {
             cursor->done = true;
             return;
         }
@@ -303,7 +303,7 @@ copy_backward(struct btree_cursor *cursor, struct page *leaf, struct fence *fenc
     }
     while (slot-- > 0) {
         const struct btree_item item = btree_page_item(data, slot);
-        if (slice_compare(item.entry.key, from) < 0) {
+        if (btree_compare_keys(item.entry.key, from) < 0) {
             cursor->done = true;
             return;
         }

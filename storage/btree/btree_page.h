@@ -10,6 +10,8 @@
 #include "storage/btree/row_list.h"
 #include "storage/page/pages.h"
 
+#include <endian.h>
+
 #define BTREE_SLOTS_AT 64
 #define BTREE_LEVELS_MAX 32
 #define BTREE_LEVEL_FREE 255 /* the page lists free pages */
@@ -48,10 +50,39 @@ btree_link_equal(struct btree_link a, struct btree_link b)
     return a.page.v == b.page.v && a.use == b.use;
 }
 
+static inline uint64_t
+btree__big_endian(const uint8_t *at, size_t size)
+{
+    uint64_t word = 0;
+    memcpy(&word, at, size);
+    return be64toh(word);
+}
+
+/* As slice_compare(). Most keys are a few integers, for which a call of memcmp() costs more than
+ * the comparison. The second word ends with the common bytes, and may overlap the first. */
+static inline int
+btree_compare_keys(struct slice a, struct slice b)
+{
+    const size_t common = MIN(a.size, b.size);
+    uint64_t x, y;
+    if (common < 4 || common > 16) {
+        return slice_compare(a, b);
+    }
+    if (common < 8) {
+        x = btree__big_endian(a.data, 4) | btree__big_endian(a.data + common - 4, 4) >> 32;
+        y = btree__big_endian(b.data, 4) | btree__big_endian(b.data + common - 4, 4) >> 32;
+    } else {
+        const size_t at = memcmp(a.data, b.data, 8) == 0 ? common - 8 : 0;
+        x = btree__big_endian(a.data + at, 8);
+        y = btree__big_endian(b.data + at, 8);
+    }
+    return x != y ? (x > y) - (x < y) : (a.size > b.size) - (a.size < b.size);
+}
+
 static inline int
 btree_compare(struct btree_entry a, struct btree_entry b)
 {
-    int order = slice_compare(a.key, b.key);
+    int order = btree_compare_keys(a.key, b.key);
     return order != 0 ? order : (a.row.v > b.row.v) - (a.row.v < b.row.v);
 }
 
