@@ -10,6 +10,7 @@ struct cursors {
     unsigned count;
     size_t distance; /* of the next column behind each of `at` */
     const uint8_t *at[PAGE_ROWS_MAX];
+    uint8_t null_bits[PAGE_ROWS_MAX]; /* of the eight columns in hand */
 };
 
 /* False unless all rows are plain, have equally many columns, and have all that are read. */
@@ -31,21 +32,19 @@ begin(struct cursors *cursors, const struct row_view *views, unsigned count, uns
     return differing == 0;
 }
 
-/* The byte of a row's bitmap that has this column's bit. */
+/* Fetches the byte of each bitmap that has this column's bit. Returns their union. */
 static unsigned
-null_bits(const struct cursors *cursors, unsigned row, unsigned column_no)
+load_null_bits(struct cursors *cursors, unsigned column_no)
 {
-    return cursors->views[row].tuple.data[TUPLE_HEADER_BYTES + column_no / 8];
-}
-
-static unsigned
-null_bits_of_all(const struct cursors *cursors, unsigned column_no)
-{
-    unsigned bits = 0;
-    for (unsigned i = 0; i < cursors->count; i++) {
-        bits |= null_bits(cursors, i, column_no);
+    const size_t count = cursors->count, at = TUPLE_HEADER_BYTES + column_no / 8;
+    const struct row_view *views = cursors->views;
+    unsigned all = 0;
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t bits = views[i].tuple.data[at];
+        cursors->null_bits[i] = bits;
+        all |= bits;
     }
-    return bits;
+    return all;
 }
 
 static inline void
@@ -57,59 +56,114 @@ copy_each(const struct cursors *cursors, uint8_t *to, size_t size)
     }
 }
 
-/* In all that follows `to` is NULL for a column that is stepped over. */
 static void
 read_fixed(struct cursors *cursors, unsigned size, uint8_t *to)
 {
-    if (to != NULL && size == 4) { /* constant sizes, so that no memcpy() is called */
+    if (size == 4) { /* constant sizes, so that no memcpy() is called */
         copy_each(cursors, to, 4);
-    } else if (to != NULL && size == 8) {
+    } else if (size == 8) {
         copy_each(cursors, to, 8);
-    } else if (to != NULL) {
+    } else {
         copy_each(cursors, to, size);
     }
     cursors->distance += size;
 }
 
-static inline void
-read_one_varying(struct cursors *cursors, unsigned row, struct slice *to)
+/* In what follows, `to` is NULL for a column that is stepped over. */
+
+/* Most values are short, and their length is one byte. */
+static inline struct slice
+varying_at(const uint8_t *at)
 {
-    const uint8_t *next = cursors->at[row] + cursors->distance;
-    size_t size = (size_t)(tuple_next_varint(&next) >> 1);
-    cursors->at[row] = next + size - cursors->distance;
-    if (to != NULL) {
-        to[row] = slice_make(next, size);
+    if (LIKELY(*at < 0x80)) {
+        return (struct slice){at + 1, *at >> 1};
     }
+    const size_t size = (size_t)(tuple_next_varint(&at) >> 1);
+    return (struct slice){at, size};
 }
 
-static void
+static inline void
 read_varying(struct cursors *cursors, struct slice *to)
 {
-    for (unsigned i = 0; i < cursors->count; i++) {
-        read_one_varying(cursors, i, to);
+    const size_t distance = cursors->distance, count = cursors->count;
+    for (size_t i = 0; i < count; i++) {
+        const struct slice value = varying_at(cursors->at[i] + distance);
+        cursors->at[i] = value.data + value.size;
+        if (to != NULL) {
+            to[i] = value;
+        }
+    }
+    cursors->distance = 0;
+}
+
+/* NULLs come at random, so what follows chooses between addresses, and has no branch for them.
+ * The values of NULLs are zeros. */
+static const uint8_t zeros[16];
+
+static inline const uint8_t *
+choose(bool is_null, const uint8_t *for_null, const uint8_t *for_value)
+{
+    const uint8_t *const both[2] = {for_value, for_null};
+    return both[is_null];
+}
+
+static inline void
+copy_with_nulls(struct cursors *cursors, unsigned bit, size_t size, uint8_t *to)
+{
+    const size_t distance = cursors->distance, count = cursors->count;
+    for (size_t i = 0; i < count; i++) {
+        const bool is_null = (cursors->null_bits[i] & bit) != 0;
+        if (to != NULL) {
+            memcpy(to + i * size, choose(is_null, zeros, cursors->at[i] + distance), size);
+        }
+        cursors->at[i] += size * !is_null;
     }
 }
 
-/* The values of NULLs are zeros. */
-static void
-read_with_nulls(struct cursors *cursors, unsigned column_no, size_t size, void *to, bool *nulls)
+static inline void
+read_varying_with_nulls(struct cursors *cursors, unsigned bit, struct slice *to)
 {
-    if (to != NULL) {
-        memset(to, 0, cursors->count * (size != 0 ? size : sizeof(struct slice)));
-    }
-    for (unsigned i = 0; i < cursors->count; i++) {
-        if ((null_bits(cursors, i, column_no) >> column_no % 8 & 1) != 0) {
-            if (nulls != NULL) {
-                nulls[i] = true;
-            }
-        } else if (size == 0) {
-            read_one_varying(cursors, i, to);
-        } else {
-            if (to != NULL) {
-                memcpy((uint8_t *)to + i * size, cursors->at[i] + cursors->distance, size);
-            }
-            cursors->at[i] += size;
+    const size_t distance = cursors->distance, count = cursors->count;
+    for (size_t i = 0; i < count; i++) {
+        const bool is_null = (cursors->null_bits[i] & bit) != 0;
+        const uint8_t *at = cursors->at[i] + distance;
+        const struct slice value = varying_at(choose(is_null, zeros, at));
+        cursors->at[i] = choose(is_null, at, value.data + value.size);
+        if (to != NULL) {
+            to[i] = (struct slice){choose(is_null, NULL, value.data), value.size};
         }
+    }
+    cursors->distance = 0;
+}
+
+static void
+read_with_nulls(struct cursors *cursors, unsigned bit, size_t size, void *to, bool *nulls)
+{
+    for (size_t i = 0, count = cursors->count; i < count; i++) {
+        nulls[i] = (cursors->null_bits[i] & bit) != 0;
+    }
+    if (size == 0) {
+        read_varying_with_nulls(cursors, bit, to);
+    } else if (size == 4) {
+        copy_with_nulls(cursors, bit, 4, to);
+    } else if (size == 8) {
+        copy_with_nulls(cursors, bit, 8, to);
+    } else {
+        copy_with_nulls(cursors, bit, size, to);
+    }
+}
+
+static void
+step_over(struct cursors *cursors, unsigned bit, size_t size, bool has_nulls)
+{
+    if (size != 0 && has_nulls) {
+        copy_with_nulls(cursors, bit, size, NULL);
+    } else if (size != 0) {
+        cursors->distance += size;
+    } else if (has_nulls) {
+        read_varying_with_nulls(cursors, bit, NULL);
+    } else {
+        read_varying(cursors, NULL);
     }
 }
 
@@ -124,14 +178,18 @@ decoder__add_by_column(const struct decoder *decoder, const struct row_view *vie
     }
     for (unsigned c = 0, with_nulls = 0; c < decoder->count; c++) {
         const struct decode_step *step = &decoder->steps[c];
-        struct vector *column = step->slot < 0 ? NULL : &columns[step->slot];
+        const unsigned bit = 1U << c % 8;
+        with_nulls = bit == 1 ? load_null_bits(&cursors, c) : with_nulls;
+        if (step->slot < 0) {
+            step_over(&cursors, bit, step->size, (with_nulls & bit) != 0);
+            continue;
+        }
+        struct vector *column = &columns[step->slot];
         size_t width = step->size != 0 ? step->size : sizeof(struct slice);
-        void *to = column == NULL ? NULL : (uint8_t *)column->data + first * width;
-        with_nulls = c % 8 == 0 ? null_bits_of_all(&cursors, c) : with_nulls >> 1;
-        if ((with_nulls & 1) != 0) {
-            read_with_nulls(&cursors, c, step->size, to,
-                            column == NULL ? NULL
-                                           : vector_nulls(column, capacity, arena) + first);
+        void *to = (uint8_t *)column->data + first * width;
+        if ((with_nulls & bit) != 0) {
+            read_with_nulls(&cursors, bit, step->size, to,
+                            vector_nulls(column, capacity, arena) + first);
         } else if (step->size != 0) {
             read_fixed(&cursors, step->size, to);
         } else {

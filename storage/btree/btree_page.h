@@ -58,7 +58,7 @@ btree__big_endian(const uint8_t *at, size_t size)
     return be64toh(word);
 }
 
-/* As slice_compare(). Most keys are a few integers, for which a call of memcmp() costs more than
+/* As slice_compare(). Most keys are a few integers, for which calling memcmp() costs more than
  * the comparison. The second word ends with the common bytes, and may overlap the first. */
 static inline int
 btree_compare_keys(struct slice a, struct slice b)

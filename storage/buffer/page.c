@@ -339,6 +339,7 @@ page_pin_resident(struct pages *pages, struct space_id space, struct page_no no)
 const uint8_t *
 page_address_hint(struct pages *pages, struct space_id space, struct page_no no)
 {
+    pool_prefetch(&pages->pool, pool_key(space.v, no.v + 1)); /* a scan asks for that next */
     const struct page *page = pool_peek(&pages->pool, pool_key(space.v, no.v));
     return page == NULL ? NULL : page->data;
 }

@@ -171,6 +171,14 @@ pool_peek(struct pool *pool, uint64_t key)
     return NULL;
 }
 
+void
+pool_prefetch(struct pool *pool, uint64_t key)
+{
+    const uint32_t at =
+        atomic_load_explicit(&pool->buckets[bucket_of(pool, key)], memory_order_relaxed);
+    __builtin_prefetch(&pool->frames[at - (at != 0)].key);
+}
+
 struct page *
 pool_find(struct pool *pool, uint64_t key)
 {

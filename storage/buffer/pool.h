@@ -94,6 +94,7 @@ void pool_deinit(struct pool *pool);
 
 /* The frame that held `key` a moment ago, or NULL. It is not pinned. */
 struct page *pool_peek(struct pool *pool, uint64_t key);
+void pool_prefetch(struct pool *pool, uint64_t key); /* what pool_peek() will read */
 /* Pins the frame of `key` if it is here, without a lock; may miss one that just came. */
 struct page *pool_find(struct pool *pool, uint64_t key);
 /* The same under the chain's lock: exact. */

@@ -171,6 +171,8 @@ heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test t
         __builtin_prefetch(line_at(next, line));
         __builtin_prefetch(next + offset);
         __builtin_prefetch(next + offset + CACHE_LINE_BYTES);
+        __builtin_prefetch(next + offset + size / 2);
+        __builtin_prefetch(next + offset + size - 1);
         const uint8_t *at = page + offset;
         if (tested == NULL || !same_writers(tested, at)) {
             struct version version;
