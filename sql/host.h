@@ -66,10 +66,11 @@ struct node_key {
 
 /* ALTER SYSTEM of a key in the configuration of every node. */
 struct node_key_change {
-    const char *name;    /* NULL: RESET ALL */
-    const char *value;   /* NULL: RESET */
-    const char *lines;   /* the same, but the items of a list are lines */
-    struct arena *arena; /* the statement's */
+    const char *name;            /* NULL: RESET ALL */
+    const char *value;           /* NULL: RESET */
+    const char *lines;           /* the same, but the items of a list are lines */
+    struct arena *arena;         /* the statement's */
+    struct sql_session *session; /* that runs it */
     /* Called once for each node, with a sentence. */
     void (*tell)(void *arg, const char *node, bool succeeded, const char *outcome);
     void *arg;

@@ -67,9 +67,11 @@ MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct 
 MUST_CHECK enum status sql_engine_node_keys(struct sql_engine *engine, struct waiter *waiter,
                                             struct arena *arena, struct node_key **rows_out,
                                             struct diag *diag);
-/* On the primary: adds or replaces rows in a transaction of its own, and awaits the commit. */
+/* On the primary: adds or replaces rows in a transaction of its own, and awaits the commit.
+ * That carries the receipt of the session which makes the change. */
+struct node_key_change;
 MUST_CHECK enum status sql_engine_put_node_keys(struct sql_engine *engine,
-                                                struct waiter *waiter,
+                                                const struct node_key_change *change,
                                                 const struct node_key *rows, struct diag *diag);
 
 struct table_changes {

@@ -141,6 +141,8 @@ bool sql_commit_checks_reads(const struct sql_session *session);
 bool sql_transaction_outlasts_primary(struct sql_session *session);
 /* An implicit transaction is open, and has neither written nor locked anything. */
 bool sql_has_read_in_pipeline(const struct sql_session *session);
+/* One is open that has written or locked something, so it can go on nowhere else. */
+bool sql_has_written_in_pipeline(const struct sql_session *session);
 /* Any thread: the running statement only reads and would outlast a change of the primary, or it
  * waits for an advisory lock. */
 bool sql_only_reads_or_waits(const struct sql_session *session);

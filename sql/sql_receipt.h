@@ -7,7 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/sql_text.h"
+#include "sql/sql.h"
 
 /* Session's thread, with sql_session_options.arg: appends the receipt of the commit at hand.
  * `tag` is the command tag that will follow, and empty for the commit of sql_sync(). It is NULL
@@ -20,6 +20,3 @@ void sql_leave_receipts(struct sql_session *session, sql_write_receipt_fn write,
 typedef void (*sql_hear_receipt_fn)(void *arg, uint64_t index, struct slice receipt);
 /* Only while no entry is applied. */
 void sql_hear_receipts(struct sql_engine *engine, sql_hear_receipt_fn hear, void *arg);
-
-/* False: a statement of the text may commit through another session, without a receipt. */
-bool sql_text_leaves_receipts(struct sql_text *text);

@@ -13,6 +13,8 @@
 
 size_t sql_replay_limit_bytes(const struct sql_session *session); /* the setting */
 
+uint64_t sql_commit_count(const struct sql_session *session); /* that have succeeded */
+
 /* A unit begins. Its trace may grow to `limit_bytes`. It follows `earlier`, which is copied,
  * unless that is empty. */
 void sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice earlier);

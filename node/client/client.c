@@ -15,6 +15,7 @@
 #include "node/client/lingering_close.h"
 #include "node/router/relay.h"
 #include "node/router/replay.h"
+#include "sql/sql_trace.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -446,15 +447,18 @@ client_commits_part(void *arg)
     if (client->is_relayed && !client->has_committed_part) {
         wire_parameter(&client->out, "rustydb.commits_part", "on");
     }
+    if (!client->has_committed_part) {
+        client->commits_before_part = sql_commit_count(client->session);
+    }
     client->has_committed_part = true;
 }
 
 void
-client_describe_part(struct diag *diag)
+client_describe_part(bool is_certain, struct diag *diag)
 {
-    UNUSED(
-        diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
-                  "the statement was interrupted, and may have committed a part of its work"));
+    UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
+                     "the statement was interrupted, and %s committed a part of its work",
+                     is_certain ? "has" : "may have"));
     diag_hint(diag, "Check what it has done before you run it again.");
 }
 

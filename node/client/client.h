@@ -134,6 +134,7 @@ struct client {
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
     bool has_committed_part;       /* a statement of the running unit has, or is about to */
+    uint64_t commits_before_part;  /* sql_commit_count() before that */
     struct named_unit named;       /* by it */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
@@ -228,7 +229,7 @@ void client_submitting(void *arg);
 /* sql_session_options.commits_part: neither this node nor a router runs the unit again. */
 void client_commits_part(void *arg);
 /* 08007 for such a unit, which has lost its primary or the outcome of a commit. */
-void client_describe_part(struct diag *diag);
+void client_describe_part(bool is_certain, struct diag *diag);
 /* sql_session_options.terminate; any thread, while the session is open. */
 void client_terminate(void *arg);
 /* Runner: until when the statement at hand may wait for a primary: however it waits, the client

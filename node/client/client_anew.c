@@ -45,7 +45,8 @@ client_put_back(struct client *client, struct slice bytes)
 void
 client_mark_start(struct client *client)
 {
-    client->answers_sent = false;
+    /* The statement cannot run anew without what its transaction has written before. */
+    client->answers_sent = sql_has_written_in_pipeline(client->session);
     client->script_out = client->out.size;
     client->query_series = sql_series(client->session);
     client->query_lock_stamp = sql_lock_stamp(client->session);

@@ -95,10 +95,12 @@ static void
 report_failure(struct client *client, const struct diag *diag)
 {
     struct diag refusal;
-    if (client->has_committed_part &&
-        (diag->status == STATUS_NOT_LEADER || diag->status == STATUS_OUTCOME_UNKNOWN)) {
+    const bool is_certain = client->has_committed_part &&
+                            sql_commit_count(client->session) != client->commits_before_part;
+    if ((is_certain && diag->status == STATUS_NOT_LEADER) ||
+        (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
         diag_clear(&refusal);
-        client_describe_part(&refusal);
+        client_describe_part(is_certain, &refusal);
         diag = &refusal;
     } else if (diag->status == STATUS_NOT_LEADER) {
         bool by_router =
@@ -142,6 +144,9 @@ static void
 statement_done(struct client *client)
 {
     UNUSED(relay_tell_locks(client)); /* the client may rely on them before its Sync */
+    if (client->script == NULL) {
+        replay_tell_part(client);
+    }
     if (client->script != NULL ? sql_script_count(client->script) == 0
                                : client->result.empty_query) {
         wire_empty(&client->out, 'I');
@@ -183,6 +188,7 @@ client_statement_ended(struct client *client)
         ask_read(client);
         break;
     case SQL_SUSPENDED:
+        replay_tell_part(client);
         wire_empty(&client->out, 's');
         break;
     case SQL_COPY_IN:

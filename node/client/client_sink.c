@@ -1,6 +1,7 @@
 /* client_sink.c: rows, COPY lines and notices of a running statement, as messages.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
+#include "node/router/replay.h"
 
 #include <stdlib.h>
 
@@ -84,6 +85,7 @@ sink_copy_out_end(struct sql_sink *sink)
 static void
 sink_copy_in_begin(struct sql_sink *sink, unsigned column_count)
 {
+    replay_tell_part(of(sink));
     wire_copy_response(&of(sink)->out, 'G', column_count, sink->binary);
 }
 

@@ -266,6 +266,19 @@ clients_end(struct clients *clients, uint32_t pid)
     mutex_unlock(&clients->mu);
 }
 
+bool
+clients_end_by_key(struct clients *clients, uint32_t pid, uint32_t secret)
+{
+    mutex_lock(&clients->mu);
+    unsigned slot = slot_of(clients, pid);
+    const bool exists = slot < clients->slot_count && clients->slots[slot]->secret == secret;
+    if (exists) {
+        client_terminate(clients->slots[slot]);
+    }
+    mutex_unlock(&clients->mu);
+    return exists;
+}
+
 unsigned
 clients_end_of(struct clients *clients, uint64_t router_id, bool spares_keepers)
 {

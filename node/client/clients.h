@@ -51,6 +51,8 @@ void clients_each(struct clients *clients, void (*each)(void *, const struct cli
                   void *arg);
 /* Ends the client with this pid; nothing if there is none. */
 void clients_end(struct clients *clients, uint32_t pid);
+/* The same if it also has this secret. False: there is no such client any more. */
+bool clients_end_by_key(struct clients *clients, uint32_t pid, uint32_t secret);
 /* Ends the sessions that serve clients of that node; how many they are. `spares_keepers`:
  * but not those that hold_keeps_for_router(). */
 unsigned clients_end_of(struct clients *clients, uint64_t router_id, bool spares_keepers);

@@ -124,3 +124,7 @@ struct lock_move {
 MUST_CHECK bool lock_moves_begin(struct frontend *frontend, struct lock_move *move);
 /* After it, whether it has succeeded or not. */
 void lock_moves_end(struct frontend *frontend, const struct lock_move *move);
+/* A client's runner: has the primary end the session with that BackendKeyData. Returns a log
+ * position behind which no commit of the session lies, or 0: the caller may ask again. */
+uint64_t relayed_ask_fence(struct services *services, uint64_t primary_id, struct slice key,
+                           struct waiter *waiter);

@@ -132,3 +132,36 @@ relayed_hear_terminate(struct frontend *frontend, struct peer_caller caller, str
     UNUSED(caller);
     clients_end(&frontend->clients, read_u32(&in));
 }
+
+uint64_t
+relayed_ask_fence(struct services *services, uint64_t primary_id, struct slice key,
+                  struct waiter *waiter)
+{
+    struct buf reply = BUF_EMPTY;
+    struct diag ignored = {0};
+    const struct peer_call call = {.kind = PEER_CALL_FENCE, .body = key, .waiter = waiter};
+    const enum status status =
+        peer_call_while_heard(services, primary_id, &call, &reply, &ignored);
+    const uint64_t index =
+        status == STATUS_OK && reply.size == sizeof(uint64_t) ? get_u64(reply.data) : 0;
+    buf_deinit(&reply);
+    return index;
+}
+
+/* Commits enter the log in the order in which they were submitted. So those of a session that
+ * is gone lie before the barrier. While the session exists, the router gets nothing and asks
+ * again. */
+void
+relayed_answer_fence(struct frontend *frontend, const struct peer_request *request,
+                     struct buf *reply_out)
+{
+    struct services *services = frontend->services;
+    struct reader in = reader_make(request->body);
+    const uint32_t pid = read_be32(&in), secret = read_be32(&in);
+    const uint64_t term = role_term(services->role);
+    struct diag ignored = {0};
+    if (!in.failed && term != 0 && !clients_end_by_key(&frontend->clients, pid, secret) &&
+        log_waits_commit_barrier(services->log_waits, term, &ignored) == STATUS_OK) {
+        buf_u64(reply_out, store_applied_index(services->store));
+    }
+}

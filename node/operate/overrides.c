@@ -350,8 +350,9 @@ add_row(struct node_key **rows_io, const char *name, const char *value, struct a
 /* RESET leaves a row, so that a node which is away will drop its value, too. */
 static enum status
 commit_change(struct services *services, const struct override_request *request,
-              struct waiter *waiter, struct arena *arena, struct diag *diag)
+              const struct node_key_change *statement, struct diag *diag)
 {
+    struct arena *arena = statement->arena;
     struct override_change change = change_of(request, arena);
     struct node_key *rows = NULL;
     for (int no = 0; no < KEY_COUNT; no++) {
@@ -365,7 +366,7 @@ commit_change(struct services *services, const struct override_request *request,
         add_row(&rows, ARCHIVE_CLUSTER_ROW,
                 arena_printf(arena, "%016" PRIx64 " %" PRIu64, id, position), arena);
     }
-    return sql_engine_put_node_keys(services->engine, waiter, rows, diag);
+    return sql_engine_put_node_keys(services->engine, statement, rows, diag);
 }
 
 static enum status
@@ -379,7 +380,7 @@ alter_everywhere(struct overrides *overrides, struct override_request *request,
     TRY(check_everywhere(overrides, &state, request, waiter, diag));
     bool is_logged = overrides__are_in_log(overrides);
     if (is_logged) {
-        TRY(commit_change(services, request, waiter, change->arena, diag));
+        TRY(commit_change(services, request, change, diag));
         request->number = (int64_t)store_applied_index(services->store);
         request->text = NULL;
     }

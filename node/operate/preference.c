@@ -110,7 +110,7 @@ preference_alter(struct switchover *switchover, struct waiter *waiter,
         TRY(sql_engine_node_keys(services->engine, waiter, change->arena, &rows, diag));
     }
     if (strcmp(list_in(rows), row.value) != 0) {
-        TRY(sql_engine_put_node_keys(services->engine, waiter, &row, diag));
+        TRY(sql_engine_put_node_keys(services->engine, change, &row, diag));
     }
     if (change->name != NULL) {
         change->tell(change->arg, "all nodes", true,

@@ -3,11 +3,46 @@
  * The primary tells the gtid of a block once that has written. Any other unit that may commit
  * is named here before it is sent (rule 15). This node applies the same log: there the commit
  * comes, or an entry of a newer term, after which it cannot come any more (rule 4). A
- * replacement for a primary that ended takes a fraction of a second.
+ * replacement for a primary that ended takes a fraction of a second. A primary that goes on is
+ * asked to end the session there, and then to log a barrier, behind which no commit of it
+ * comes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "node/client/frontend.h"
 #include "node/router/relay_internal.h"
+#include "node/router/replay.h"
 #include "proto/ids.h"
+
+/* A primary that is heard this long after the loss of a link has outlived it. */
+#define OUTLIVES_NS (INT64_C(100) * 1000 * 1000)
+
+/* ---- a primary that outlives the link ---- */
+
+struct fence {
+    int64_t lost_ns;
+    uint64_t index; /* no commit of the lost session lies behind it; 0: not known */
+};
+
+static struct fence
+fence_make(const struct relay *relay)
+{
+    return (struct fence){.lost_ns = clock_monotonic_ns(relay->client->services->env.clock)};
+}
+
+/* True: this node has applied all that the session on the lost link will ever commit. */
+static bool
+is_fenced(struct relay *relay, struct fence *fence)
+{
+    struct services *services = relay->client->services;
+    if (fence->index == 0 && sessions_may_move(services) &&
+        cluster_leader_id(services->cluster) == relay->primary_id &&
+        relay__primary_heard_ns(relay) > fence->lost_ns + OUTLIVES_NS) {
+        fence->index = relayed_ask_fence(
+            services, relay->primary_id,
+            slice_make(relay->cancel_key, sizeof(relay->cancel_key)), &relay->client->waiter);
+    }
+    return fence->index != 0 && store_applied_index(services->store) >= fence->index;
+}
 
 /* ---- a unit with a name ---- */
 
@@ -35,9 +70,11 @@ enum txn_outcome
 relay__await_receipt(struct relay *relay, struct receipt *receipt_out)
 {
     struct diag diag = {0};
+    struct fence fence = fence_make(relay);
     do {
         /* The term is read first: receipts are heard before a later term is applied. */
-        bool is_over = store_applied_term(relay->client->services->store) > relay->named_term;
+        bool is_over = store_applied_term(relay->client->services->store) > relay->named_term ||
+                       is_fenced(relay, &fence);
         *receipt_out = receipts_heard(relay->client, &relay->awaited);
         if (receipt_out->ends_unit) {
             return OUTCOME_COMMITTED;
@@ -92,12 +129,18 @@ relay__is_plain(struct slice unit, unsigned said)
     return plain;
 }
 
-/* See warn_router() of node/crash/crash_report.c. */
+/* See warn_router() of node/crash/crash_report.c. Its warning is never a whole message. */
 bool
 relay__was_warned(struct relay *relay)
 {
+    struct wire_message message;
+    struct slice whole;
     mutex_lock(&relay->mu);
-    bool was_warned = relay->in.size > relay->in_used || relay->tls_failure != NULL;
+    struct unit_reader unread = {
+        slice_make(relay->in.data + relay->in_used, relay->in.size - relay->in_used)};
+    while (unread.rest.size > 0 && relay__next_message(&unread, &message, &whole)) {
+    }
+    bool was_warned = unread.rest.size > 0 || relay->tls_failure != NULL;
     mutex_unlock(&relay->mu);
     return was_warned;
 }
@@ -113,7 +156,7 @@ is_plain_commit(struct slice unit, unsigned said)
     struct slice whole;
     unsigned run_count = 0;
     while (relay__next_message(&reader, &message, &whole)) {
-        if (strchr("QPBDECS", message.type) == NULL) {
+        if (strchr("QPBDECSH", message.type) == NULL) {
             return false;
         }
         run_count += message.type == 'Q' || message.type == 'E';
@@ -142,11 +185,15 @@ relay__outcome(struct relay *relay, enum sql_txn_status block)
     if (!gtid_parse(relay->gtid, &gtid)) {
         return OUTCOME_UNKNOWN;
     }
-    enum txn_outcome outcome = OUTCOME_IN_PROGRESS;
-    while ((outcome = store_txn_outcome(services->store, gtid)) == OUTCOME_IN_PROGRESS &&
-           relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK) {
-    }
-    return outcome;
+    struct fence fence = fence_make(relay);
+    do {
+        const bool is_over = is_fenced(relay, &fence);
+        const enum txn_outcome outcome = store_txn_outcome(services->store, gtid);
+        if (outcome != OUTCOME_IN_PROGRESS || is_over) {
+            return outcome == OUTCOME_IN_PROGRESS ? OUTCOME_ABORTED : outcome;
+        }
+    } while (relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK);
+    return OUTCOME_IN_PROGRESS;
 }
 
 static void
@@ -191,7 +238,11 @@ relay__answer_commit(struct client *client, struct slice unit, unsigned said)
         }
     }
     relay_block_ended(client, true);
-    client_say_ready(client, SQL_TXN_IDLE);
+    if (relay__is_part(unit)) {
+        replay_note_commit(client);
+    } else {
+        client_say_ready(client, SQL_TXN_IDLE);
+    }
     return true;
 }
 
@@ -210,8 +261,8 @@ relay__describe_change(const struct client *client, struct diag *diag)
 void
 relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone, struct diag *diag)
 {
-    if (relay->commits_part) {
-        client_describe_part(diag);
+    if (relay->commits_part || relay->has_committed_part) {
+        client_describe_part(relay->has_committed_part, diag);
         return;
     }
     if (!in_doubt && alone) {

@@ -59,6 +59,8 @@ struct relay {
     struct relay_note *executed; /* what EXECUTE has left for relay_unit_ended() */
     size_t customs_told;         /* how many of the custom settings here exist there, too */
     bool commits_part;           /* a statement of the unit there commits and goes on */
+    bool has_committed_part;     /* it is certain that the unit has */
+    bool part_is_settled;        /* the last answer to its parts is that of a COMMIT */
     char gtid[GTID_TEXT_MAX];    /* of the transaction there; "": it has written nothing */
     enum relay_there there;      /* changed by relay__move_there() alone */
     enum relay_here here;        /* changed by relay__move_here() alone */
@@ -239,6 +241,7 @@ bool relay__ends_with_only_commit(struct client *client, struct slice unit);
 struct relay_statement *relay__find_statement(struct relay *relay, const char *name);
 /* With a `signature`, the Close announces the router's Parse or PREPARE of a statement. */
 void relay__write_close(struct buf *out, const char *name, const struct buf *signature);
+bool relay__may_use_names(const char *text); /* by PREPARE, EXECUTE or DEALLOCATE */
 void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
 /* Adds a message of the client to relay->batch. */
 void relay__add_to_batch(struct relay *relay, const struct wire_message *message,
@@ -403,7 +406,8 @@ void relay__note_parameter(struct relay *relay, struct slice body);
 bool relay__shares_setting(const struct relay *relay, const char *name);
 
 /* ---- relay_wait.c ---- */
-bool relay__primary_moved(const struct relay *relay); /* as far as this node knows */
+bool relay__primary_moved(const struct relay *relay);       /* as far as this node knows */
+int64_t relay__primary_heard_ns(const struct relay *relay); /* last; 0: it is no member */
 bool relay__is_given_up(struct relay *relay, enum relay_wait wait);
 /* The waiter is cancelled. True: it is not any more, and the wait goes on. */
 bool relay__puts_cancel_off(struct relay *relay, enum relay_wait wait);

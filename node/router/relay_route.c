@@ -8,6 +8,7 @@
 #include "base/errors.h"
 #include "base/memory.h"
 #include "node/router/relay_internal.h"
+#include "node/router/replay.h"
 #include "sql/sql_move.h"
 
 #include <stdio.h>
@@ -279,8 +280,8 @@ relay_takes(struct client *client, const struct wire_message *message)
                refuse_as_replica(client, message);
     }
     bool there = relay_in_block(client) || block_is_there(client);
-    if ((primary && !there) || type == 'X' || type == '\0' ||
-        client_is(client, CLIENT_COPYING)) {
+    bool stays = primary || sql_has_written_in_pipeline(client->session);
+    if ((stays && !there) || type == 'X' || type == '\0' || client_is(client, CLIENT_COPYING)) {
         return false;
     }
     if (type == 'd' || type == 'c' || type == 'f') {
@@ -603,7 +604,7 @@ step_extended(struct client *client, const struct wire_message *message, struct 
         return true; /* no part of a COPY, or nothing is due */
     }
     if (message->type == 'H' && relay->there == THERE_NOTHING && !block_is_there(client) &&
-        next_part_has_come(client)) {
+        !(replay_runs(client) && client->in_decoded == 0) && next_part_has_come(client)) {
         return true; /* the two parts run as one, so that both run on the same node */
     }
     relay__add_to_batch(relay, message, whole);

@@ -118,8 +118,8 @@ forget(struct relay *relay, struct relay_statement *statement, bool ran_there)
     }
 }
 
-static bool
-may_use_names(const char *text)
+bool
+relay__may_use_names(const char *text)
 {
     return strcasestr(text, "deallocate") != NULL || strcasestr(text, "prepare") != NULL ||
            strcasestr(text, "execute") != NULL;
@@ -169,7 +169,7 @@ add_statement(struct relay *relay, const struct wire_message *message, struct sl
     memcpy(statement->name, name, strlen(name) + 1);
     buf_append(&statement->message, whole.data, whole.size);
     statement->text = (const char *)statement->message.data + (text - (const char *)whole.data);
-    statement->may_use_names = may_use_names(statement->text);
+    statement->may_use_names = relay__may_use_names(statement->text);
     statement->named.name = statement->name;
     list_init(&statement->link);
     names_add(&relay->statements, &statement->named);
@@ -392,7 +392,7 @@ text_to_search(const struct wire_message *message, const struct relay_statement 
 static void
 find_name_uses(struct part_expansion expansion, const char *chars)
 {
-    if (chars != NULL && expansion.relay->statements.count > 0 && may_use_names(chars)) {
+    if (chars != NULL && expansion.relay->statements.count > 0 && relay__may_use_names(chars)) {
         struct sql_text text = {.session = expansion.relay->client->session, .chars = chars};
         sql_text_each_part(&text, relay__expand_part, &expansion);
         sql_text_deinit(&text);

@@ -13,50 +13,12 @@
  *                                  replay.c may take the 40001 of a block back
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "base/thread.h"
-#include "node/router/relay_internal.h"
+#include "node/router/relay_attempt.h"
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
-#include "sql/sql_receipt.h"
 #include "sql/sql_trace.h"
 
 #include <limits.h>
-#include <stdatomic.h>
-#include <stdio.h>
-#include <stdlib.h>
-
-#define PUSH_BYTES ((size_t)256 << 10) /* of answers, before they go on to the client */
-/* A lost primary is noticed within this time: by pings, or by relay__is_given_up(). */
-#define NOTICE_NS (STREAM_PING_NS + INT64_C(1000) * 1000 * 1000)
-#define COMMIT_AT_STOP_NS (INT64_C(5000) * 1000 * 1000)
-#define COMMIT_POLL_US 1000
-
-/* A unit on its way, and what its answers have shown so far. */
-struct attempt {
-    struct slice unit;
-    enum sql_txn_status block; /* the client's, before the unit */
-    bool is_part;              /* its Sync is to come */
-    bool goes_on;              /* a part of it was sent and answered before */
-    size_t out_size;           /* of client->out, before the first answer */
-    struct slice own;          /* of relay->sent_own: the messages that are not answered yet */
-    unsigned succeeded;        /* how many of the client's extended messages have */
-    unsigned completed;        /* how many statements have */
-    bool is_stopped;           /* the primary has ended it with 57P01, wherever it was */
-    char last_control;         /* B, C or R: the last tag that was BEGIN, COMMIT or ROLLBACK */
-    bool is_skipped;           /* an earlier part has failed */
-    bool checks_copy;          /* CopyInResponse only says that the COPY goes on */
-    unsigned due;              /* of a part: answers still to come before it has ended */
-    bool pushed;              /* answers are on their way to the client: not to be taken back */
-    bool committed;           /* a COMMIT of it has ended well */
-    bool failed;              /* it was answered with an error */
-    bool ended;               /* ReadyForQuery, CopyInResponse, or all answers up to a Flush */
-    bool not_primary;         /* the other side is a replica by now, or stops */
-    bool rolled_back;         /* the newest command tag is ROLLBACK */
-    bool has_heard;           /* any message has come */
-    bool is_submitted;        /* the newest message is a gtid, as it is before a commit */
-    bool is_looked_up;        /* it has a name, and the log was asked about it */
-    enum txn_outcome outcome; /* what the log has said then */
-};
 
 /* ---- what a unit may commit ---- */
 
@@ -122,267 +84,18 @@ block_goes_on(const struct client *client, const struct attempt *attempt, unsign
                      (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) == 0;
 }
 
-/* ---- answers ---- */
-
-static bool
-message_is(const struct buf *message, const char *name)
-{
-    return strcmp((const char *)message->data + 5, name) == 0;
-}
-
-/* ParameterStatus. The client hears of settings only before a ReadyForQuery, because earlier
- * answers of a unit may be taken back. */
-static void
-take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
-{
-    const char *value = strchr((const char *)message->data + 5, '\0') + 1;
-    if (message_is(message, "rustydb.position")) {
-        log_waits_note_seen(relay->client->services->log_waits, strtoull(value, NULL, 10));
-    } else if (message_is(message, "rustydb.gtid")) {
-        snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
-    } else if (message_is(message, REPLAY_PARAMETER)) {
-        replay_hear_trace(relay->client, value);
-    } else if (message_is(message, "rustydb.commits_part")) {
-        relay->commits_part = true;
-    } else if (message_is(message, "rustydb.signature") && !answers_own) {
-        wire_cstring(&relay->signatures, value);
-    } else if (message_is(message, "rustydb.prepared")) {
-        wire_cstring(&relay->prepared, value);
-    } else if (message_is(message, "rustydb.changed")) {
-        sql_hear_changed_objects(relay->client->session, value);
-    } else if (message_is(message, "rustydb.literals")) {
-        wire_cstring(&relay->literals, value);
-    } else if (message_is(message, "rustydb.roles")) {
-        snprintf(relay->roles, sizeof(relay->roles), "%s", value);
-    } else if (message_is(message, "rustydb.random")) {
-        relay__adopt_series(relay->client, value);
-    } else if (message_is(message, "rustydb.channels")) {
-        relay__hear_channels(relay, value);
-    } else if (message_is(message, "rustydb.locks")) {
-        relay__hear_locks(relay, value);
-    } else if (message_is(message, "rustydb.sequences")) {
-        buf_clear(&relay->sequences);
-        wire_cstring(&relay->sequences, value);
-    } else if (message_is(message, "rustydb.keeps")) {
-        relay->keeps = relay->lacks_role || strcmp(value, "on") == 0;
-    } else if (message_is(message, "rustydb.configured")) {
-        relay__note_configured(relay->client, value);
-    } else if (message_is(message, "rustydb.idle_timeout_ns")) {
-        relay->idle_timeout_ns = strtoll(value, NULL, 10);
-    } else {
-        relay__note_parameter(relay, slice_make(message->data + 5, message->size - 5));
-    }
-}
-
-static bool
-has_sqlstate(const struct buf *message, const char *sqlstate)
-{
-    struct slice body = slice_make(message->data + 5, message->size - 5);
-    return strcmp(wire_report_field(body, 'C'), sqlstate) == 0;
-}
-
-/* Each message of a part has one last answer. An error answers all that are left. */
-static void
-count_answer(struct relay *relay, char type, struct attempt *attempt)
-{
-    if (type == 'E') {
-        relay__move_there(relay, THERE_ON_PART_ERROR);
-        attempt->due = 0;
-    } else if (strchr(LAST_ANSWERS, type) != NULL) {
-        attempt->due--;
-    }
-    attempt->ended = attempt->due == 0;
-}
-
-void
-relay__send_empty(struct relay *relay, char type)
-{
-    const uint8_t message[] = {(uint8_t)type, 0, 0, 0, 4};
-    relay_send(relay, slice_make(message, sizeof(message)));
-}
-
-/* What of an answer is the router's own. True: it goes no further. */
-static bool
-keep_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
-{
-    char type = (char)message->data[0];
-    bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
-    if (type == 'S' && attempt->not_primary &&
-        (message_is(message, "rustydb.random") || message_is(message, "rustydb.block"))) {
-        return true; /* a unit that is repeated draws the same numbers, in the same block */
-    }
-    if (type == 'S') {
-        take_parameter(relay, message, is_own);
-        return true;
-    }
-    if (attempt->own.size > 0 && strchr(LAST_ANSWERS, type) != NULL) {
-        attempt->own = slice_make(attempt->own.data + 1, attempt->own.size - 1);
-        attempt->succeeded += !is_own;
-        return is_own;
-    }
-    if (type == 'D' && is_own) {
-        return true;
-    }
-    bool skips_query = type == 'E' && is_own && relay->there == THERE_QUERY;
-    if (type == 'E' && (has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
-                        has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN))) {
-        attempt->not_primary = true;
-        attempt->is_stopped |= has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN);
-        attempt->ended = skips_query || attempt->due > 0; /* no ReadyForQuery will come */
-        return true;
-    }
-    if (skips_query) { /* the error of the router's Parse becomes that of the Query */
-        attempt->own.size = 0;
-        relay__send_empty(relay, 'S');
-    }
-    return false;
-}
-
-/* These come before the answers of the unit, which has not run if the BEGIN has failed. */
-static void
-take_begin_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
-{
-    char type = (char)message->data[0];
-    if (type == 'S') {
-        take_parameter(relay, message, true);
-    } else if (type == 'Z' && message->data[5] == SQL_TXN_BLOCK) {
-        buf_deinit(&relay->early_begin);
-        replay_complete_begin(relay->client);
-    } else if (type == 'Z' || type == 'E') {
-        attempt->not_primary = attempt->ended = true;
-    }
-}
-
-static void
-take_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
-{
-    char type = (char)message->data[0];
-    attempt->has_heard = true;
-    attempt->is_submitted = type == 'S' && message_is(message, "rustydb.gtid");
-    if (keep_answer(relay, message, attempt)) {
-        return;
-    }
-    attempt->failed |= type == 'E';
-    if (type == 'C') {
-        attempt->completed++;
-        attempt->committed |= message_is(message, "COMMIT");
-        attempt->rolled_back = message_is(message, "ROLLBACK");
-        if (message_is(message, "BEGIN") || message_is(message, "START TRANSACTION")) {
-            attempt->last_control = 'B';
-        } else if (message_is(message, "COMMIT") || attempt->rolled_back) {
-            attempt->last_control = (char)message->data[5];
-        }
-    }
-    if (attempt->due > 0) {
-        count_answer(relay, type, attempt);
-    }
-    if (type == 'Z') {
-        relay->txn_status = (char)message->data[5];
-        relay__move_there(relay, THERE_ON_READY);
-        attempt->ended = true;
-        if (attempt->not_primary) {
-            return;
-        }
-        client_report_parameters(relay->client, &relay->parameters);
-        replay_note_ready(relay->client, (enum sql_txn_status)relay->txn_status);
-    }
-    if (type == 'G') {
-        relay__move_there(relay, THERE_ON_COPY);
-        attempt->ended = true;
-        if (attempt->checks_copy) {
-            return;
-        }
-    }
-    buf_append(&relay->client->out, message->data, message->size);
-}
-
-/* The client's cancel request goes to the primary, whose answer then ends the unit as usual:
- * the block and its savepoints stay. Any other cancel, or one that cannot be delivered, costs
- * the link. */
-static enum status
-pass_cancel(struct relay *relay, struct diag *diag)
-{
-    struct waiter *waiter = &relay->client->waiter;
-    diag_clear(diag);
-    if (atomic_load(&waiter->cancelled) == CANCEL_USER) {
-        waiter_reset_cancel(waiter);
-        if (relay_send_cancel(relay)) {
-            return STATUS_OK;
-        }
-    }
-    return waiter_report_cancel(waiter, diag);
-}
-
-/* A node that stops still waits for the answer to a commit, from the first call until
- * *end_ns_io. It polls, because its waiter stays cancelled. True: the caller looks again. */
-static bool
-outwaits_stop(struct relay *relay, const struct attempt *attempt, int64_t *end_ns_io)
-{
-    struct client *client = relay->client;
-    int64_t now_ns = clock_monotonic_ns(client->services->env.clock);
-    if (!atomic_load(&client->lane->stopping)) {
-        return false;
-    }
-    if (*end_ns_io == 0) {
-        bool commits = attempt->block == SQL_TXN_IDLE
-                           ? relay->gtid[0] != '\0'
-                           : (relay__unit_says(client, attempt->unit) & SQL_SAYS_COMMIT) != 0;
-        *end_ns_io = commits ? now_ns + COMMIT_AT_STOP_NS : now_ns;
-    }
-    struct diag ignored = {0};
-    if (now_ns >= *end_ns_io || waiter_leave_lane(&client->waiter, &ignored) != STATUS_OK) {
-        return false;
-    }
-    thread_sleep_us(COMMIT_POLL_US);
-    return true;
-}
-
-/* Passes answers on until the unit has ended. STATUS_IO: the link is lost. */
-static enum status
-pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
-{
-    struct buf message = BUF_EMPTY;
-    struct clock *clock = relay->client->services->env.clock;
-    int64_t sent_ns = clock_monotonic_ns(clock), stop_end_ns = 0;
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && !attempt->ended) {
-        status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
-        if (status == STATUS_OK && relay->early_begin.size > 0) {
-            take_begin_answer(relay, &message, attempt);
-        } else if (status == STATUS_OK) {
-            take_answer(relay, &message, attempt);
-            if (relay->client->out.size > PUSH_BYTES && !attempt->ended) {
-                attempt->pushed = true;
-                status = client_push(relay->client);
-            }
-        }
-        if (status == STATUS_CANCELLED && outwaits_stop(relay, attempt, &stop_end_ns)) {
-            diag_clear(diag);
-            status = STATUS_OK;
-        } else if (status == STATUS_CANCELLED ||
-                   (status == STATUS_OK && !attempt->ended &&
-                    atomic_load(&relay->client->waiter.cancelled) == CANCEL_USER)) {
-            status = pass_cancel(relay, diag);
-        }
-    }
-    buf_deinit(&message);
-    /* If the primary is lost, the client's 10 s began when it may have gone. */
-    relay->patience_end_ns =
-        MAX(sent_ns, clock_monotonic_ns(clock) - NOTICE_NS) + PRIMARY_TIMEOUT_NS;
-    return status;
-}
-
 /* ---- to and fro ---- */
 
-/* The gtid of a block tells only the outcome of a COMMIT that is a unit by itself. */
+/* The gtid of a block tells only the outcome of a COMMIT that is a unit by itself. Outside a
+ * block a part may commit, too: a CALL does, and so does a statement like VACUUM. */
 static bool
 needs_name(struct relay *relay, const struct attempt *attempt)
 {
-    if (attempt->is_part || attempt->is_skipped || !list_empty(&relay->steps)) {
+    if (attempt->is_skipped) {
         return false;
     }
     return attempt->block == SQL_TXN_IDLE ||
-           ((attempt->goes_on || relay__may_have_several(attempt->unit)) &&
+           ((attempt->goes_on || attempt->is_part || relay__may_have_several(attempt->unit)) &&
             may_commit(attempt, relay__unit_says(relay->client, attempt->unit)));
 }
 
@@ -406,7 +119,7 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
         relay->owes_cancel = false;
         waiter_cancel(&relay->client->waiter);
     }
-    return pass_answers(relay, attempt, diag);
+    return relay__pass_answers(relay, attempt, diag);
 }
 
 /* Notes the `succeeded` first messages of a unit and the next one, which has failed; the rest
@@ -444,10 +157,14 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
 static void
 note_part_status(struct client *client, const struct attempt *attempt)
 {
+    client->relay->part_is_settled = false;
     if (attempt->is_part && attempt->last_control != 0) {
+        const unsigned said = relay__unit_says(client, attempt->unit);
         bool ends =
-            attempt->last_control != 'B' && (relay__unit_says(client, attempt->unit) &
-                                             (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
+            attempt->last_control != 'B' && (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
+        client->relay->part_is_settled = attempt->ends_with_commit &&
+                                         !client->relay->commits_part &&
+                                         relay__ends_with_only_commit(client, attempt->unit);
         client->relay->part_status = ends ? SQL_TXN_IDLE : SQL_TXN_BLOCK;
     }
 }
@@ -540,6 +257,49 @@ is_suspect(struct relay *relay, const struct attempt *attempt)
     return relay__was_warned(relay) || (attempt->has_heard && !attempt->is_submitted);
 }
 
+/* What a unit without an end has left, as far as the lost link tells. */
+struct loss {
+    bool cancelled, refused;
+    bool in_doubt;       /* it may have committed */
+    bool leaves_nothing; /* but for that, and for answers that the client has got */
+    bool is_undone;      /* nor has it got any */
+    bool moves_block, in_block;
+    enum replay_loss kind;
+};
+
+static struct loss
+assess(struct client *client, const struct attempt *attempt, unsigned said, enum status status)
+{
+    struct relay *relay = client->relay;
+    struct loss loss = {.cancelled = status == STATUS_CANCELLED || status == STATUS_LIMIT};
+    loss.refused = attempt->not_primary && !loss.cancelled;
+    loss.in_doubt = relay->commits_part || relay->has_committed_part ||
+                    attempt->outcome == OUTCOME_COMMITTED ||
+                    (!loss.refused && may_have_committed(client, attempt, said));
+    /* A session that has sent its image first has not begun the unit. */
+    bool may_have_run = attempt->has_heard && !relay->has_heard_image;
+    if (loss.refused && (attempt->has_heard || relay->there == THERE_NOTHING)) {
+        relay__await_image(relay);
+    }
+    loss.leaves_nothing = !attempt->pushed && !loss.cancelled && !attempt->committed &&
+                          !relay->has_changed_locks && !(may_have_run && relay->has_fetched);
+    loss.is_undone = loss.leaves_nothing && (!attempt->goes_on || attempt->is_fresh);
+    relay__adopt_channels(relay);
+    relay__adopt_locks(relay);
+    relay->lost_kept |= !loss.refused && sql_lock_stamp(client->session) != 0;
+    loss.moves_block = attempt->block == SQL_TXN_BLOCK && loss.refused && loss.is_undone &&
+                       !loss.in_doubt && !gives_up_block(attempt, said) &&
+                       relay__take_block(relay);
+    loss.in_block = block_goes_on(client, attempt, said);
+    bool resumes = attempt->goes_on && attempt->block == SQL_TXN_IDLE &&
+                   relay->lost_count == 0 &&
+                   (loss.refused || attempt->outcome == OUTCOME_ABORTED);
+    bool may_replay = loss.leaves_nothing && (loss.in_block || resumes) && !relay->has_fetched;
+    bool may_have_crashed = loss.refused ? attempt->was_warned : is_suspect(relay, attempt);
+    loss.kind = may_have_crashed ? LOSS_SUSPECT : may_replay ? LOSS_THERE : LOSS_MIDWAY;
+    return loss;
+}
+
 /* A unit that was not answered to its end, for the reason `status`; or was not sent, and is as
  * if the other side had refused it. */
 static enum verdict
@@ -547,31 +307,12 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
       struct diag *diag)
 {
     struct relay *relay = client->relay;
-    bool cancelled = status == STATUS_CANCELLED || status == STATUS_LIMIT;
-    bool refused = attempt->not_primary && !cancelled;
-    bool in_doubt =
-        relay->commits_part || (!refused && may_have_committed(client, attempt, said));
-    /* A session that has sent its image first has not begun the unit. */
-    bool may_have_run = attempt->has_heard && !relay->has_heard_image;
-    if (refused && (attempt->has_heard || relay->there == THERE_NOTHING)) {
-        relay__await_image(relay);
-    }
-    bool is_undone = !attempt->pushed && !attempt->goes_on && !cancelled &&
-                     !attempt->committed && !relay->has_changed_locks &&
-                     !(may_have_run && relay->has_fetched);
-    relay__adopt_channels(relay);
-    relay__adopt_locks(relay);
-    relay->lost_kept |= (in_doubt && relay->changes_channels) ||
-                        (!refused && sql_lock_stamp(client->session) != 0);
-    bool moves_block = attempt->block == SQL_TXN_BLOCK && refused && is_undone && !in_doubt &&
-                       !gives_up_block(attempt, said) && relay__take_block(relay);
-    bool in_block = block_goes_on(client, attempt, said);
-    enum replay_loss loss = !refused && is_suspect(relay, attempt)         ? LOSS_SUSPECT
-                            : is_undone && in_block && !relay->has_fetched ? LOSS_THERE
-                                                                           : LOSS_MIDWAY;
+    const struct loss loss = assess(client, attempt, said, status);
+    const bool changes_channels = relay->changes_channels,
+               is_outside = attempt->block == SQL_TXN_IDLE;
     bool is_innocent = relay__is_plain(attempt->unit, said) ||
-                       (attempt->outcome == OUTCOME_ABORTED && loss != LOSS_SUSPECT);
-    bool repeats = refused || (is_innocent && relay->lost_count++ == 0);
+                       (attempt->outcome == OUTCOME_ABORTED && loss.kind != LOSS_SUSPECT);
+    bool repeats = loss.refused || (is_innocent && relay->lost_count++ == 0);
     relay_hang_up(relay);
     bool one_commit =
         !relay->commits_part && relay__has_one_commit(attempt->unit, attempt->block, said);
@@ -581,35 +322,37 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         client->out.size = attempt->out_size;
     }
     enum txn_outcome outcome = attempt->outcome;
-    if (in_doubt && !cancelled && !attempt->pushed && !attempt->goes_on && !attempt->is_part &&
-        one_commit && !attempt->is_looked_up) {
+    if (loss.in_doubt && !loss.cancelled && !attempt->pushed && !attempt->goes_on &&
+        !attempt->is_part && one_commit && !attempt->is_looked_up) {
         outcome = relay__outcome(relay, attempt->block);
     }
-    in_doubt = in_doubt && outcome != OUTCOME_ABORTED;
+    const bool in_doubt = loss.in_doubt && outcome != OUTCOME_ABORTED;
+    relay->lost_kept |= changes_channels && (in_doubt || attempt->is_fresh);
     if (outcome == OUTCOME_COMMITTED && relay__answer_commit(client, attempt->unit, said)) {
         note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
     }
-    if (attempt->block != SQL_TXN_IDLE && !in_block && gives_up_block(attempt, said)) {
+    if (!is_outside && !loss.in_block && gives_up_block(attempt, said)) {
         sql_enter_failed_block(client->session);
         return UNIT_HERE;
     }
-    if (moves_block || (attempt->block == SQL_TXN_IDLE && is_undone && !in_doubt && repeats)) {
-        if (attempt->is_looked_up && leaves_failed_block(attempt, said)) {
+    if (loss.moves_block || (is_outside && loss.is_undone && !in_doubt && repeats)) {
+        if (attempt->is_looked_up && (attempt->is_part || leaves_failed_block(attempt, said))) {
             replay_note_repeat(client);
         }
         return UNIT_AGAIN;
     }
-    if (!cancelled && !in_doubt &&
-        (in_block || (attempt->block == SQL_TXN_IDLE && leaves_failed_block(attempt, said)))) {
-        replay_note_loss(client, loss);
+    if (!loss.cancelled && !in_doubt &&
+        (loss.in_block ||
+         (is_outside && (attempt->goes_on || leaves_failed_block(attempt, said))))) {
+        replay_note_loss(client, loss.kind);
     }
     if (attempt->outcome == OUTCOME_COMMITTED) {
         relay__describe_lost_answer(diag);
-    } else if (!cancelled || in_doubt) { /* a cancel does not say what became of the unit */
+    } else if (!loss.cancelled || in_doubt) { /* a cancel does not tell the outcome */
         diag_clear(diag);
         bool alone =
-            !refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
+            !loss.refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
         relay__describe_loss(relay, in_doubt, alone, diag);
     }
     note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
@@ -655,12 +398,12 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
 {
     struct relay *relay = client->relay;
     struct receipt receipt;
-    if (relay->named_term == 0 || attempt->not_primary || relay->commits_part) {
+    if (relay->named_term == 0 || (attempt->not_primary && !relay->commits_part)) {
         return false;
     }
     bool opens_record = leaves_failed_block(attempt, said) && replay_is_recording(client);
-    if (!(opens_record || may_have_committed(client, attempt, said)) ||
-        !relay__holds_for_all_texts(client, attempt->unit, sql_text_leaves_receipts)) {
+    if (!(opens_record || attempt->is_part || relay->commits_part ||
+          may_have_committed(client, attempt, said))) {
         return false;
     }
     attempt->is_looked_up = true;
@@ -669,22 +412,30 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
         relay__ends_with_only_commit(client, attempt->unit)) {
         attempt->outcome = OUTCOME_COMMITTED; /* only its Sync was left */
     }
+    if (attempt->outcome == OUTCOME_ABORTED && attempt->follows_commit) {
+        attempt->outcome = OUTCOME_UNKNOWN;
+    }
+    relay->commits_part &= attempt->outcome != OUTCOME_ABORTED;
+    relay->has_committed_part |=
+        attempt->outcome == OUTCOME_UNKNOWN && receipt.commit_count > 0;
     if (attempt->outcome != OUTCOME_COMMITTED) {
         return false;
     }
     log_waits_note_seen(client->services->log_waits, receipt.index);
     struct buf answers = BUF_EMPTY, message = BUF_EMPTY;
-    if (relay->keeps || attempt->goes_on || attempt->block != SQL_TXN_IDLE ||
+    if (relay->keeps || attempt->goes_on || attempt->is_part || attempt->not_primary ||
+        attempt->block != SQL_TXN_IDLE ||
         !relay__rebuild_answers(relay, &receipt, attempt->has_heard, &answers)) {
         return false;
     }
     for (size_t at = 0; at < answers.size; at += message.size) {
         buf_clear(&message);
         buf_append(&message, answers.data + at, 1 + (size_t)get_be32(answers.data + at + 1));
-        take_answer(relay, &message, attempt);
+        relay__take_answer(relay, &message, attempt);
     }
     buf_deinit(&message);
     buf_deinit(&answers);
+    relay__resume_notes(relay, true);
     note_unit(client, attempt);
     relay_hang_up(relay);
     return true;
@@ -734,18 +485,29 @@ come_here(struct client *client, const struct attempt *attempt)
     return UNIT_TOLD;
 }
 
+static struct attempt
+begin_attempt(struct client *client, struct slice unit)
+{
+    struct relay *relay = client->relay;
+    const bool goes_on = relay__there_is(relay, THERE_IN_PART);
+    relay->has_committed_part = goes_on && relay->commits_part;
+    return (struct attempt){.unit = unit,
+                            .block = block_of_client(relay),
+                            .is_part = relay__is_part(unit),
+                            .goes_on = goes_on,
+                            .is_fresh = relay->there == THERE_PART && relay->part_is_settled,
+                            .follows_commit = relay->has_committed_part,
+                            .is_skipped = relay->there == THERE_PART_FAILED,
+                            .out_size = client->out.size};
+}
+
 /* One try. UNIT_TOLD: the client has its answer. */
 static enum verdict
 try_unit(struct client *client, struct slice unit)
 {
     struct relay *relay = client->relay;
     struct diag diag = {0};
-    struct attempt attempt = {.unit = unit,
-                              .block = block_of_client(relay),
-                              .is_part = relay__is_part(unit),
-                              .goes_on = relay__there_is(relay, THERE_IN_PART),
-                              .is_skipped = relay->there == THERE_PART_FAILED,
-                              .out_size = client->out.size};
+    struct attempt attempt = begin_attempt(client, unit);
     enum status status = STATUS_OK;
     if (!attempt.goes_on && relay->early_begin.size == 0) {
         relay->commits_part = false;
@@ -775,9 +537,9 @@ try_unit(struct client *client, struct slice unit)
         return UNIT_TOLD;
     }
     status = exchange(relay, &attempt, &diag);
-    bool is_answered =
-        status == STATUS_IO && look_up(client, &attempt, relay__unit_says(client, unit));
-    if (relay->there != THERE_QUERY_COPY) { /* the Query commits behind its data */
+    bool is_answered = (status == STATUS_IO || attempt.not_primary) &&
+                       look_up(client, &attempt, relay__unit_says(client, unit));
+    if (!relay_copies_in(client)) { /* else it goes on behind its data */
         relay__forget_name(relay);
     }
     if (is_answered) {
@@ -788,6 +550,7 @@ try_unit(struct client *client, struct slice unit)
     }
     relay__resume_notes(relay, true);
     if (relay_copies_in(client)) {
+        relay->has_committed_part = relay->commits_part;
         relay->copy_says = relay__unit_says(client, unit);
         relay->copy_done_count = attempt.completed;
         buf_clear(&relay->copy_query);
@@ -847,8 +610,8 @@ relay__run_there(struct client *client, struct slice unit)
     return verdict != UNIT_HERE;
 }
 
-/* Lost before its end was sent, a COPY has left nothing; the client hears of it at once, and
- * what it still sends is dropped. */
+/* Lost before its end was sent, a COPY has left nothing. Unless it is replayed, the client
+ * hears of it at once, and what it still sends is dropped. */
 bool
 relay__may_copy(struct client *client)
 {
@@ -858,7 +621,9 @@ relay__may_copy(struct client *client)
     if (status != STATUS_OK) {
         struct attempt attempt = {.block = block_of_client(relay),
                                   .is_part = relay->there == THERE_PART_COPY,
-                                  .pushed = true, /* CopyInResponse */
+                                  .goes_on = true,
+                                  .out_size = client->out.size,
+                                  .was_warned = relay__was_warned(relay),
                                   .not_primary = true};
         UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
     }
@@ -890,13 +655,14 @@ await_copy(struct client *client, bool checks)
                               .is_part = is_part,
                               .due = is_part ? 1 : 0,
                               .goes_on = true,
+                              .follows_commit = relay->has_committed_part,
                               .checks_copy = checks,
                               .out_size = client->out.size};
     if (is_part) {
         relay__send_empty(relay, 'H');
     }
     relay__move_there(relay, THERE_ON_COPY_END);
-    enum status status = pass_answers(relay, &attempt, &diag);
+    enum status status = relay__pass_answers(relay, &attempt, &diag);
     UNUSED(status == STATUS_IO && look_up(client, &attempt, relay->copy_says));
     if (!relay_copies_in(client)) {
         relay__forget_name(relay);

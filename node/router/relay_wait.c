@@ -21,18 +21,18 @@ relay__primary_moved(const struct relay *relay)
     return leader_id != 0 && leader_id != relay->primary_id;
 }
 
-static int64_t
-primary_silent_ns(const struct relay *relay)
+int64_t
+relay__primary_heard_ns(const struct relay *relay)
 {
     struct services *services = relay->client->services;
     struct cluster_state state;
     cluster_state(services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].member.id == relay->primary_id) {
-            return now(relay) - state.members[i].heard_ns;
+            return state.members[i].heard_ns;
         }
     }
-    return INT64_MAX;
+    return 0;
 }
 
 /* It has applied an entry of a later primary, so it will answer each unit by itself. */
@@ -72,7 +72,8 @@ relay__is_given_up(struct relay *relay, enum relay_wait wait)
     relay->deposed_ns = relay->deposed_ns == 0 ? now(relay) : relay->deposed_ns;
     return (now(relay) - relay->deposed_ns >= DEPOSED_NS_MAX &&
             !former_primary_follows(relay)) ||
-           (relay__primary_moved(relay) && primary_silent_ns(relay) >= SILENCE_NS_MAX);
+           (relay__primary_moved(relay) &&
+            now(relay) - relay__primary_heard_ns(relay) >= SILENCE_NS_MAX);
 }
 
 /* An exchange of the router's own that is broken off costs the link, and all that the session

@@ -48,8 +48,12 @@ struct replay {
 
     /* the unit at hand */
     struct hash128 digest;
+    size_t part_bytes;     /* of its messages: those whose answers are all in `digest` */
+    uint64_t lock_stamp;   /* at its start */
+    char last_type;        /* of its messages */
+    bool has_call;         /* its answers have the tag of a CALL or DO */
     size_t out_at;         /* where its answers begin in client->out that are not digested */
-    bool has_sent;         /* some of them cannot be taken back */
+    bool has_sent;         /* some behind `part_bytes` cannot be taken back */
     char ready_status;     /* of its ReadyForQuery; 0: that is to come */
     struct buf told;       /* its trace on the primary; empty: there is none */
     bool is_unrepeatable;  /* by the primary's word */
@@ -61,6 +65,7 @@ struct replay {
 
     /* a replay */
     size_t unit_at, message_at, message_no; /* of the unit that it runs */
+    bool ends_in_part;                      /* the last of `units` has no end, and no trace */
     struct buf skips;                       /* replay_statements__plan() */
     bool was_unit_over, was_block_failed;   /* behind the error that it has taken back */
 };
@@ -109,7 +114,9 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     replay->digest = (struct hash128){.low = client->secret};
     replay->out_at = client->out.size;
     replay->has_sent = replay->is_unrepeatable = replay->has_mishap = replay->has_query = false;
-    replay->is_undone = false;
+    replay->is_undone = replay->has_call = false;
+    replay->part_bytes = 0;
+    replay->lock_stamp = sql_lock_stamp(client->session);
     buf_clear(&replay->told);
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
 }
@@ -143,6 +150,12 @@ make_room(struct client *client, struct buf *buf, size_t size)
     return has_room;
 }
 
+static bool
+copies_in(const struct client *client)
+{
+    return client_is(client, CLIENT_COPYING) || relay_copies_in(client);
+}
+
 /* A recorded unit has no ReadyForQuery before its end. So it has no Query that an error has
  * skipped, because that error might not come again. */
 void
@@ -159,9 +172,11 @@ replay_note_message(struct client *client, const struct wire_message *message)
         replay->router_bytes += message->body.size + 5;
         return;
     }
-    bool follows_query = replay->has_query;
-    replay->has_query = message->type == 'Q' || message->type == 'F';
-    if (follows_query || memchr("PBDECHSQF", message->type, 9) == NULL) {
+    const bool is_of_copy = memchr("dcf", message->type, 3) != NULL;
+    const bool follows_query = replay->has_query && !copies_in(client);
+    replay->has_query |= message->type == 'Q' || message->type == 'F';
+    replay->last_type = message->type;
+    if (follows_query || (!is_of_copy && memchr("PBDECHSQF", message->type, 9) == NULL)) {
         drop_record(client, REPLAY_UNREPEATABLE);
     } else if (make_room(client, &replay->messages, message->body.size + 5)) {
         buf_append(&replay->messages, message->body.data - 5, message->body.size + 5);
@@ -218,6 +233,13 @@ is_mishap(struct slice message)
                                          slice_make(message.data + 5, message.size - 5), 'C'));
 }
 
+static bool
+is_call(struct slice message)
+{
+    const char *tag = (const char *)message.data + 5;
+    return message.data[0] == 'C' && (strcmp(tag, "CALL") == 0 || strcmp(tag, "DO") == 0);
+}
+
 /* ParseComplete and CloseComplete are not digested, because a replay skips some of those. */
 static void
 digest_answers(struct client *client, bool takes_out)
@@ -232,6 +254,7 @@ digest_answers(struct client *client, bool takes_out)
         if (is_answer && message.data[0] != '1' && message.data[0] != '3') {
             replay->digest = digest_with(replay->digest, message);
         }
+        replay->has_call |= is_call(message);
         replay->has_mishap |= is_answer && is_mishap(message);
         if (takes_out && !is_answer) {
             memmove(out->data + kept, message.data, message.size);
@@ -299,6 +322,39 @@ record_unit(struct client *client, char txn_status)
         replay->has_failed |= txn_status == SQL_TXN_FAILED;
         begin_unit(client, NO_TRACE);
     }
+}
+
+/* All messages so far are answered, and the client may wait for that before it ends the
+ * unit. */
+static bool
+is_behind_part(const struct client *client)
+{
+    const char type = client->replay->last_type;
+    if (copies_in(client)) {
+        return type != 'd';
+    }
+    return client->state == CLIENT_IDLE && !relay_has_batch(client) &&
+           !relay__there_is(client->relay, THERE_SKIPPING) &&
+           (type == 'H' || type == 'c' || relay__there_is(client->relay, FROM(THERE_PART)));
+}
+
+/* A replay compares these answers before it sends what follows, so it commits nothing before.
+ * Only a procedure could, if it takes another path. */
+static void
+record_part(struct client *client)
+{
+    struct replay *replay = client->replay;
+    digest_answers(client, false);
+    client->answers_sent = true;
+    replay->has_sent = replay->has_call || replay->has_mishap ||
+                       replay->lock_stamp != sql_lock_stamp(client->session);
+    replay->part_bytes = replay->messages.size - replay->answered_bytes - client->in_decoded;
+}
+
+void
+replay_note_commit(struct client *client)
+{
+    drop_record(client, REPLAY_UNREPEATABLE);
 }
 
 void
@@ -473,6 +529,15 @@ replay_note_ready(struct client *client, enum sql_txn_status txn_status)
     replay->stage = STAGE_BETWEEN;
 }
 
+void
+replay_tell_part(struct client *client)
+{
+    if (client->is_relayed && client->replay != NULL && client->replay->limit_bytes > 0 &&
+        !sql_trace_is_repeatable(client->session)) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+    }
+}
+
 bool
 replay_tell_refusal(struct client *client)
 {
@@ -489,7 +554,7 @@ replay_hear_trace(struct client *client, const char *value)
     struct replay *replay = client->replay;
     if (replay->stage == STAGE_RECORDING || replay->stage == STAGE_COMPARING) {
         replay->is_undone |= strcmp(value, TOLD_UNDONE) == 0;
-        replay->is_unrepeatable = strcmp(value, TOLD_UNREPEATABLE) == 0;
+        replay->is_unrepeatable |= strcmp(value, TOLD_UNREPEATABLE) == 0;
         relay__hear_bytes(value, &replay->told); /* nothing of a single character */
     }
 }
@@ -565,6 +630,26 @@ unit_at_hand(const struct replay *replay)
                       replay->messages.size - replay->answered_bytes);
 }
 
+static bool
+runs_part(const struct replay *replay)
+{
+    return replay->ends_in_part &&
+           replay->unit_at + sizeof(struct unit_head) == replay->units.size;
+}
+
+/* The parts of the unit at hand that are answered become a recorded unit. */
+static void
+seal_parts(struct client *client, struct hash128 digest)
+{
+    struct replay *replay = client->replay;
+    const struct unit_head head = {replay->part_bytes, 0, digest};
+    replay->ends_in_part = replay->part_bytes > 0;
+    if (replay->ends_in_part) {
+        buf_append(&replay->units, &head, sizeof(head));
+        sql_trace_set_second_run(client->session, true);
+    }
+}
+
 /* Puts the next recorded unit into the input, or behind the last one the unit that was lost. */
 static void
 run_next_unit(struct client *client)
@@ -585,6 +670,9 @@ run_next_unit(struct client *client)
         if (replay->skips.data[replay->message_no++] == 0) {
             buf_append(&unit, whole.data, whole.size);
         }
+    }
+    if (runs_part(replay)) {
+        wire_empty(&unit, 'H');
     }
     client_put_back(client, buf_slice(&unit));
     buf_deinit(&unit);
@@ -632,11 +720,21 @@ take_error_back(struct client *client)
     relay_unit_ended(client, true);
     relay_block_ended(client, false);
     if (replay->loss == LOSS_HERE) {
-        replay_statements__close(client, unit_at_hand(replay), 'P', NO_TRACE);
+        replay_statements__close(client, unit_at_hand(replay), NO_TRACE);
     }
     sql_set_series(client->session, replay->series);
     client->at_unit_end = true;
     client->kept_stage = KEPT_NOT;
+}
+
+/* `has_run_here`: the unit at hand has left its changes of prepared statements. */
+static bool
+plan(struct client *client, bool has_run_here)
+{
+    struct replay *replay = client->replay;
+    const struct replayed_messages messages = {
+        buf_slice(&replay->messages), replay->answered_bytes, replay->has_failed, has_run_here};
+    return replay_statements__plan(client, &messages, &replay->skips);
 }
 
 /* Messages that were put back, or that the router has at hand, would run twice. */
@@ -648,14 +746,14 @@ begin_replay(struct client *client)
         client_is(client, CLIENT_BETWEEN_MESSAGES) && client->in_decoded == 0 &&
         (!relay_in_block(client) || relay__there_is(client->relay, FROM(THERE_PART_LOST)));
     replay->is_due = false;
-    if (!is_settled || replay->has_sent ||
-        !replay_statements__plan(buf_slice(&replay->messages), replay->answered_bytes,
-                                 replay->has_failed, &replay->skips) ||
+    replay->answered_bytes += replay->part_bytes;
+    if (!is_settled || replay->has_sent || !plan(client, replay->loss == LOSS_HERE) ||
         !await_next_term(client)) {
         frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
         drop_record(client, REPLAY_UNREPEATABLE);
         return;
     }
+    seal_parts(client, replay->digest);
     take_error_back(client);
     replay->stage = STAGE_COMPARING;
     replay->fate = REPLAY_DIFFERED;
@@ -663,27 +761,39 @@ begin_replay(struct client *client)
     run_next_unit(client);
 }
 
-/* The Query also drops the unnamed statement, which may not be the client's newest. */
+/* A COPY that fails leaves the rest of its unit in the input. */
+static void
+drop_rest_of_unit(struct client *client)
+{
+    client->in_used += client->in_decoded;
+    client->in_decoded = 0;
+}
+
+/* The Query also drops the unnamed statement, which may not be the client's newest. A COPY is
+ * ended by end_unit_anyway(). */
 static void
 undo_replay(struct client *client)
 {
-    struct buf query = BUF_EMPTY;
-    size_t start = wire_begin(&query, 'Q');
-    wire_cstring(&query, "ROLLBACK");
-    wire_end(&query, start);
-    client_put_back(client, buf_slice(&query));
-    buf_deinit(&query);
+    if (!copies_in(client)) {
+        struct buf query = BUF_EMPTY;
+        size_t start = wire_begin(&query, 'Q');
+        wire_cstring(&query, "ROLLBACK");
+        wire_end(&query, start);
+        client_put_back(client, buf_slice(&query));
+        buf_deinit(&query);
+    }
     client->replay->stage = STAGE_UNDOING;
     begin_unit(client, NO_TRACE);
 }
 
+/* `is_repeatable`: the unit that has run again is, and its digest is complete. */
 static void
-compare_unit(struct client *client, char txn_status)
+compare(struct client *client, bool is_repeatable)
 {
     struct replay *replay = client->replay;
     const struct unit_head head = head_at_hand(replay);
-    struct slice trace;
-    if (seal_unit(client, txn_status, &trace) != REPLAY_CARRIED ||
+    drop_rest_of_unit(client);
+    if (!is_repeatable ||
         !(hash128_equal(replay->digest, head.digest) ||
           fault_fires(client->services->env.faults, FAULT_CANARY_BLIND_REPLAY))) {
         undo_replay(client);
@@ -694,14 +804,30 @@ compare_unit(struct client *client, char txn_status)
     run_next_unit(client);
 }
 
+static void
+compare_unit(struct client *client, char txn_status)
+{
+    struct slice trace;
+    compare(client, seal_unit(client, txn_status, &trace) == REPLAY_CARRIED &&
+                        !runs_part(client->replay));
+}
+
+static void
+compare_part(struct client *client)
+{
+    digest_answers(client, true);
+    compare(client,
+            !client->replay->is_unrepeatable && sql_trace_is_repeatable(client->session));
+}
+
 /* The client is left as by the error that was taken back. */
 static void
 report_failure(struct client *client)
 {
     struct replay *replay = client->replay;
     struct diag diag = {0};
-    replay_statements__close(client, slice_make(replay->messages.data, replay->answered_bytes),
-                             'C', buf_slice(&replay->skips));
+    replay_statements__end(client, slice_make(replay->messages.data, replay->answered_bytes),
+                           buf_slice(&replay->skips));
     frontend_count_replay(client->frontend, replay->fate);
     drop_record(client, replay->fate);
     if (replay->was_block_failed) {
@@ -724,12 +850,12 @@ may_rewind(struct client *client, char txn_status)
 {
     struct replay *replay = client->replay;
     const struct relay *relay = relay_of(client);
-    bool is_possible = !replay->has_sent && !replay->has_failed && client->in_decoded == 0 &&
+    bool is_possible = !replay->has_sent && replay->part_bytes == 0 && !replay->has_failed &&
+                       client->in_decoded == 0 &&
                        (txn_status != SQL_TXN_IDLE || replay->answered_bytes == 0) &&
                        (relay->txn_status == SQL_TXN_IDLE ||
                         (!relay->keeps && relay->lock_stamp_there == 0)) &&
-                       replay_statements__plan(buf_slice(&replay->messages),
-                                               replay->answered_bytes, false, &replay->skips);
+                       plan(client, true);
     empty(&replay->skips);
     return is_possible;
 }
@@ -750,7 +876,7 @@ rewind_unit(struct client *client)
         relay->txn_status = replay->answered_bytes == 0 ? SQL_TXN_IDLE : SQL_TXN_BLOCK;
         relay->idle_timeout_ns = idle_timeout_ns;
     }
-    replay_statements__close(client, unit, 'P', NO_TRACE);
+    replay_statements__close(client, unit, NO_TRACE);
     client_put_back(client, unit);
     client->in_decoded = 0;
     client->in_rewound += unit.size;
@@ -793,12 +919,16 @@ end_unit(struct client *client, char txn_status)
     }
 }
 
-/* JDBC ends extended messages with a Query. An error among them skips it, until a Sync. */
+/* What the client sends next is no part of a replayed unit. But that may wait for data, as a
+ * COPY that had failed before. And an error skips the Query with which JDBC ends extended
+ * messages. */
 static void
-end_skipping(struct client *client)
+end_unit_anyway(struct client *client)
 {
-    if (client->in_decoded == 0 &&
-        (client->state == CLIENT_SKIPPING || relay__there_is(client->relay, THERE_SKIPPING))) {
+    if (copies_in(client)) {
+        client_put_back(client, slice_make("f\0\0\0\5", 6));
+    } else if (client->state == CLIENT_SKIPPING ||
+               relay__there_is(client->relay, THERE_SKIPPING)) {
         client_put_back(client, slice_make("S\0\0\0\4", 5));
     }
 }
@@ -818,7 +948,16 @@ replay_after_step(struct client *client)
         replay->ready_status = 0;
         end_unit(client, txn_status);
     }
-    if (UNLIKELY(replay->stage == STAGE_COMPARING)) {
-        end_skipping(client);
+    if (replay->stage == STAGE_RECORDING && !replay->has_sent &&
+        client->out.size > replay->out_at && is_behind_part(client)) {
+        record_part(client);
+    }
+    if (UNLIKELY(replay->stage == STAGE_COMPARING) && runs_part(replay) &&
+        client->in_decoded == 0 &&
+        client_is(client, CLIENT_BETWEEN_MESSAGES | CLIENT_COPYING)) {
+        compare_part(client);
+    }
+    if (UNLIKELY(replay_runs(client)) && client->in_decoded == 0) {
+        end_unit_anyway(client);
     }
 }

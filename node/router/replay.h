@@ -3,6 +3,7 @@
  * Promises: the client sees nothing of a replay whose answers and traces are all as they were.
  *           Any other is rolled back, and the client gets 40001. A block is replayed only when
  *           it can never commit where it was, at most once, and not after a crash in it.
+ *           So is a unit outside a block whose client has had answers to a Flush or a COPY.
  * Picture:  RECORDING --loss--> COMPARING --all the same--> UNRECORDED, with the unit at hand
  *               |                   +--else--> UNDOING --> UNRECORDED, with 40001
  *               +--what cannot be replayed--> UNRECORDED       all --block ends--> BETWEEN
@@ -39,6 +40,8 @@ void replay_note_loss(struct client *client, enum replay_loss loss);
 bool replay_is_recording(const struct client *client);
 /* The first unit of a record is sent to a second primary, which is the replay of its block. */
 void replay_note_repeat(struct client *client);
+/* The router has answered a COMMIT in the middle of a unit. */
+void replay_note_commit(struct client *client);
 /* The router answers a BEGIN before the primary has; and that one's answers have come. */
 void replay_note_early_begin(struct client *client);
 void replay_complete_begin(struct client *client);
@@ -64,6 +67,9 @@ void replay_resume(struct client *client, struct slice description);
 
 /* ---- between a router and its primary ---- */
 #define REPLAY_PARAMETER "rustydb.trace"
+/* On the primary, before an answer that may be the last of a part: says if the unit so far must
+ * not run again. */
+void replay_tell_part(struct client *client);
 /* On the primary, before it refuses a unit. True: the router may replay the block. */
 bool replay_tell_refusal(struct client *client);
 void replay_hear_trace(struct client *client, const char *value);

@@ -244,6 +244,9 @@ add_hold(struct sql_session *session, struct advisory_lock *lock,
          const struct advisory_request *request)
 {
     const struct savepoint *savepoint = session->transaction.savepoints;
+    if (list_empty(&session->advisory.of_transaction)) {
+        session->advisory.transaction_term = session->engine->advisory.term;
+    }
     struct advisory_hold *hold = advisory__find_or_add_hold(lock, &session->advisory, request);
     if (hold->count++ == 0 && savepoint != NULL) {
         hold->savepoint = savepoint->number;
@@ -394,6 +397,21 @@ advisory_release_since(struct sql_session *session, uint64_t savepoint)
         advisory__delete_holds(locks, &session->advisory.of_transaction, savepoint);
         mutex_unlock(&locks->mu);
     }
+}
+
+enum status
+advisory_check_transaction(struct sql_session *session, struct diag *diag)
+{
+    struct advisory_locks *locks = &session->engine->advisory;
+    if (list_empty(&session->advisory.of_transaction)) {
+        return STATUS_OK;
+    }
+    mutex_lock(&locks->mu);
+    const bool is_lost = session->advisory.transaction_term != locks->term;
+    mutex_unlock(&locks->mu);
+    return is_lost ? diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                               "could not finish the transaction: the primary has changed")
+                   : STATUS_OK;
 }
 
 void

@@ -46,6 +46,7 @@ struct advisory_locks {
 struct advisory_owner {
     struct list of_session;     /* its holds */
     struct list of_transaction; /* the same; only its own thread changes this list */
+    uint64_t transaction_term;  /* in which it has got the first of those */
     _Atomic(unsigned) hold_count;
     _Atomic(uint64_t) stamp; /* sql_lock_stamp() */
     _Atomic(bool) is_away;   /* sql_locks_are_away() */
@@ -70,6 +71,9 @@ MUST_CHECK enum status advisory_run(struct sql_context *cx,
                                     const struct advisory_request *request, bool *done_out);
 /* Releases the transaction's locks that were taken since the savepoint; 0: all of them. */
 void advisory_release_since(struct sql_session *session, uint64_t savepoint);
+/* 40001 if the transaction has locks of a term that is over: others may have got them since. */
+MUST_CHECK enum status advisory_check_transaction(struct sql_session *session,
+                                                  struct diag *diag);
 void advisory_release_session(struct sql_session *session);
 /* Any thread. The first appends as locks_list() does. */
 void advisory_list(struct advisory_locks *locks, struct buf *reports_out);

@@ -308,15 +308,20 @@ sql_engine_node_keys(struct sql_engine *engine, struct waiter *waiter, struct ar
 }
 
 enum status
-sql_engine_put_node_keys(struct sql_engine *engine, struct waiter *waiter,
+sql_engine_put_node_keys(struct sql_engine *engine, const struct node_key_change *change,
                          const struct node_key *rows, struct diag *diag)
 {
+    struct waiter *waiter = change->session->waiter;
     struct arena arena;
     struct sql_context cx;
     arena_init(&arena); /* it takes no memory before its first use */
     TRY(open_context(engine, waiter, &arena, &cx, diag));
     txn_grant_reserve(cx.txn);
     enum status status = catalog_put_node_keys(&cx, rows, NULL);
+    if (status == STATUS_OK) { /* RESET ALL has more to commit */
+        status = commit_messages_add_receipt(
+            change->session, cx.txn, change->name == NULL ? NULL : "ALTER SYSTEM", diag);
+    }
     catalog_unref(cx.catalog);
     arena_deinit(&arena);
     if (status != STATUS_OK) {

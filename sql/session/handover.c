@@ -431,6 +431,12 @@ sql_transaction_outlasts_primary(struct sql_session *session)
 }
 
 bool
+sql_has_written_in_pipeline(const struct sql_session *session)
+{
+    return session->transaction.block == BLOCK_IMPLICIT && !sql_has_read_in_pipeline(session);
+}
+
+bool
 sql_has_read_in_pipeline(const struct sql_session *session)
 {
     return session->transaction.block == BLOCK_IMPLICIT && has_only_read(session);

@@ -648,6 +648,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
         return STATUS_OK;
     }
     TRY(crash_scope_admit(session, &result->diag));
+    TRY(advisory_check_transaction(session, &result->diag));
     TRY(txn_check(session->transaction.txn, &result->diag));
     session__pass_lock_timeout(session);
     const struct parallel_limits *limits = &session->settings.parallel;

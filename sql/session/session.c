@@ -805,8 +805,11 @@ sql_engine_end_term(struct sql_engine *engine, bool may_move)
         struct sql_session *session = LIST_ITEM(it, struct sql_session, link);
         bool is_awaited =
             may_move && session->term_ended != NULL && session->term_ended(session->node_arg);
+        /* What it holds here is of its transaction: see advisory_check_transaction(). */
+        bool only_fails = may_move && session->advisory.node_id == engine->options.origin &&
+                          (sql_lock_stamp(session) == 0 || sql_locks_are_away(session));
         if ((atomic_load(&session->temporary.used) && !may_move) ||
-            (atomic_load(&session->advisory.hold_count) > 0 && !is_awaited)) {
+            (atomic_load(&session->advisory.hold_count) > 0 && !is_awaited && !only_fails)) {
             (void)interrupt(session, true);
         }
     }

@@ -2,6 +2,7 @@
  * a kind (1 byte), a key (4 bytes) and a value:
  *
  *   'N'  nextval()   the sequence; its value, and the CSN that was visible (8 bytes each)
+ *   'O'  nextval()   0; the value of a sequence that the transaction has made or altered
  *   'C'  currval()   the sequence, or 0 for lastval(); whether there is a value (1 byte), its
  *                    sequence (4 bytes) and the value (8 bytes)
  *   'R'  chance      the size of the value; the value
@@ -10,6 +11,8 @@
 #include "sql/session/trace.h"
 #include "base/errors.h"
 #include "base/hash.h"
+#include "sql/session/maintenance/session_checks.h"
+#include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_trace.h"
@@ -23,6 +26,12 @@ size_t
 sql_replay_limit_bytes(const struct sql_session *session)
 {
     return session->settings.replay_limit_bytes;
+}
+
+uint64_t
+sql_commit_count(const struct sql_session *session)
+{
+    return session->trace.commit_count;
 }
 
 void
@@ -185,34 +194,110 @@ trace_execute(struct sql_context *cx, const char *name)
     }
 }
 
-/* These leave nothing when their transaction is rolled back. The statements of a routine are
- * judged one by one. */
+/* These leave nothing when their transaction is rolled back. */
+static const enum ast_statement_kind transactional_kinds[] = {
+    AST_SELECT,
+    AST_INSERT,
+    AST_UPDATE,
+    AST_MERGE,
+    AST_DELETE,
+    AST_TRANSACTION,
+    AST_SET,
+    AST_SET_CONSTRAINTS,
+    AST_SHOW,
+    AST_CALL,
+    AST_DO,
+    AST_LOCK,
+    AST_NOTIFY,
+    AST_LISTEN,
+    AST_UNLISTEN,
+    AST_DECLARE,
+    AST_FETCH,
+    AST_CLOSE,
+    AST_EXECUTE,
+    AST_EXPLAIN,
+    AST_TRUNCATE,
+    AST_ANALYZE,
+    AST_REFRESH,
+    AST_CREATE_TABLE,
+    AST_CREATE_INDEX,
+    AST_CREATE_SEQUENCE,
+    AST_CREATE_FUNCTION,
+    AST_ALTER_ROUTINE,
+    AST_COMMENT_ROUTINE,
+    AST_CREATE_AGGREGATE,
+    AST_CREATE_CAST,
+    AST_CREATE_OPERATOR,
+    AST_CREATE_ENUM,
+    AST_ALTER_ENUM,
+    AST_CREATE_COMPOSITE,
+    AST_ALTER_COMPOSITE,
+    AST_MOVE_TYPE,
+    AST_CREATE_BASE,
+    AST_CREATE_RANGE,
+    AST_CREATE_DOMAIN,
+    AST_ALTER_DOMAIN,
+    AST_ALTER_TABLE,
+    AST_SET_OWNER,
+    AST_RENAME,
+    AST_SET_SCHEMA,
+    AST_CREATE_SCHEMA,
+    AST_ALTER_SEQUENCE,
+    AST_CREATE_AS,
+    AST_COMMENT,
+    AST_CREATE_VIEW,
+    AST_DROP,
+    AST_CREATE_ROLE,
+    AST_ALTER_ROLE,
+    AST_RENAME_ROLE,
+    AST_ROLE_SETTING,
+    AST_DROP_ROLE,
+    AST_GRANT_ROLE,
+    AST_GRANT,
+    AST_DEFAULT_PRIVILEGES,
+    AST_REASSIGN_OWNED,
+    AST_DROP_OWNED,
+    AST_CREATE_POLICY,
+    AST_ALTER_POLICY,
+    AST_DROP_POLICY,
+    AST_CREATE_TRIGGER,
+    AST_ALTER_TRIGGER,
+    AST_DROP_TRIGGER,
+    AST_EVENT_TRIGGER,
+    AST_CREATE_FOREIGN,
+    AST_ALTER_FOREIGN,
+    AST_DROP_FOREIGN,
+    AST_CREATE_EXTENSION,
+    AST_ALTER_EXTENSION,
+    AST_DROP_EXTENSION,
+    AST_COMMENT_EXTENSION,
+};
+
+static bool
+is_transactional(const struct ast_statement *statement)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(transactional_kinds); i++) {
+        if (transactional_kinds[i] == statement->kind) {
+            return !statement__commits_itself(statement);
+        }
+    }
+    return statement->kind == AST_COPY && statement->copy.file == NULL;
+}
+
+/* The statements of a routine are judged one by one. The client's node knows what PREPARE and
+ * DEALLOCATE have left, if the client has sent them (node/router/replay_statements.h). */
 void
 trace_statement(struct sql_context *cx, const struct ast_statement *statement)
 {
-    switch (statement->kind) {
-    case AST_SELECT:
-    case AST_INSERT:
-    case AST_UPDATE:
-    case AST_MERGE:
-    case AST_DELETE:
-    case AST_TRANSACTION:
-    case AST_SET:
-    case AST_SET_CONSTRAINTS:
-    case AST_SHOW:
-    case AST_CALL:
-    case AST_DO:
-    case AST_LOCK:
-    case AST_NOTIFY:
-    case AST_DECLARE:
-    case AST_FETCH:
-    case AST_CLOSE:
-        return;
-    case AST_EXECUTE:
-        trace_execute(cx, statement->execute.name);
-        return;
-    default:
+    const bool is_of_names =
+        statement->kind == AST_PREPARE || statement->kind == AST_DEALLOCATE;
+    const bool is_nested = cx->session->sink != NULL || cx->session->routines.call != NULL;
+    if (is_of_names ? is_nested : !is_transactional(statement)) {
         trace_unrepeatable(cx);
+    }
+    const char *executed = statement__executed_name(statement);
+    if (executed != NULL) {
+        trace_execute(cx, executed);
     }
 }
 
@@ -250,8 +335,12 @@ void
 trace_draw(struct sql_context *cx, uint32_t sequence, int64_t value)
 {
     struct trace *trace = open_trace(cx);
-    if (trace != NULL) {
-        uint8_t drawn[16];
+    uint8_t drawn[16];
+    if (trace != NULL && sequence_is_of_txn(cx->txn, (struct object_id){sequence})) {
+        UNUSED(recall(trace, 'O', 0, drawn, sizeof(uint64_t))); /* it has another id by now */
+        put_be64(drawn, (uint64_t)value);
+        note(trace, 'O', 0, drawn, sizeof(uint64_t));
+    } else if (trace != NULL) {
         put_be64(drawn, (uint64_t)value);
         put_be64(drawn + 8, store_visible_csn(cx->store));
         note(trace, 'N', sequence, drawn, sizeof(drawn));

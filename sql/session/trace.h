@@ -14,6 +14,7 @@ struct trace {
     size_t limit_bytes;
     bool is_partial, is_unrepeatable, reads_sequences, sets_sequences;
     bool is_second_run;
+    uint64_t commit_count;
 };
 
 void trace_deinit(struct trace *trace);

@@ -263,6 +263,7 @@ static void
 count_transaction(struct sql_session *session, bool committed)
 {
     session->trace.is_unrepeatable |= committed;
+    session->trace.commit_count += committed;
     accounted_transaction_end(session, committed);
     activity_note_transaction_end(&session->activity, committed);
 }
@@ -461,7 +462,8 @@ add_receipt(struct sql_session *session, const char *tag, void (*committed)(void
 {
     bool goes_on = committed != session->committed || session->transaction.chain ||
                    session->transaction.follow_ups.size > 0;
-    return commit_messages_add_receipt(session, goes_on ? NULL : tag, diag);
+    return commit_messages_add_receipt(session, session->transaction.txn, goes_on ? NULL : tag,
+                                       diag);
 }
 
 /* A procedure may take another path than it did, before the BEGIN of the same unit. */
@@ -520,6 +522,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
     ASSERT(session->transaction.commit == NULL);
     if (deferred_work_run(session, diag) != STATUS_OK ||
         ddl_run_on_commit(session, diag) != STATUS_OK ||
+        advisory_check_transaction(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
         become_writer(session, diag) != STATUS_OK ||
         forbid_in_replay(session, diag) != STATUS_OK ||

@@ -2,7 +2,8 @@
 # lost_answers_test.sh: statements outside a block whose primary is lost. The client of a node that lives gets the answer
 # of one that has committed. One that has not runs again, unless it has crashed the primary. A preloaded library is the
 # fault point: it drops what a primary says to a router while a file names that word, and its cbrt(1) crashes.
-# It also makes a router pause in the middle of a text, before the word "in-pieces".
+# It also makes a router pause in the middle of a text, before the word "in-pieces". And it breaks a link in place of sending a
+# word, once for each file "cut-WORD".
 source "$(dirname "$0")/lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
 ulimit -c 0
@@ -13,7 +14,9 @@ cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "bu
 #include <sys/socket.h>
 #include <unistd.h>
 #define DROPS(word) (memmem(data, size, word, strlen(word)) && access(WORK "/" word, F_OK) == 0)
+#define CUTS(word) (memmem(data, size, word, strlen(word)) && unlink(WORK "/cut-" word) == 0)
 ssize_t send(int fd, const void *data, size_t size, int flags) {
+    if (CUTS("rustydb.gtid") || CUTS("unsent") || CUTS("NOTICE")) return shutdown(fd, SHUT_RDWR), size;
     const char *rest = memmem(data, size, "in-pieces", 9);
     if (rest == data) usleep(100000);
     else if (rest) size = rest - (const char *)data;
@@ -51,6 +54,33 @@ heard() {
 has_rows() { [ "$(sql "$replica" "SELECT count(*) FROM t WHERE note LIKE '$round-%'")" = "$1" ]; }
 insert() { echo "INSERT INTO t (note) VALUES ('$round-$1')"; }
 GOES_ON="Z[I] T D[1] C[SELECT 1] Z[I]"
+
+say "only the link breaks, and the primary goes on"
+choose_nodes
+# over_cut_link WORD NAME ANSWERS STEP...
+over_cut_link() {
+    round=cut$2
+    clients=()
+    talk "$2" "$replica" "${@:4}"
+    [ -z "$1" ] || touch "$WORK/cut-$1"
+    go
+    wait "${clients[@]}"
+    heard "$2" "$3 $GOES_ON"
+}
+add() { echo "INSERT INTO t (note) VALUES ('$1')"; }
+over_cut_link rustydb.gtid committed-alone "C[INSERT 0 1]" "Q $(add committed-alone)"
+over_cut_link unsent unsent-alone "C[INSERT 0 1]" "Q /* unsent */ $(add unsent-alone)"
+over_cut_link unsent block "C[BEGIN] C[INSERT 0 1] Z[T] C[COMMIT]" "Q BEGIN; $(add block)" "W Z" "Q COMMIT /* unsent */"
+over_cut_link unsent moved "1 2 D[1] C[SELECT 1] 1 2 C[INSERT 0 1]" "P SELECT 1" R H "W C" "P /* unsent */ $(add moved)" R S
+over_cut_link unsent call "1 2 C[DO]" "P DO /* unsent */ \$\$BEGIN $(add call); COMMIT; END\$\$" R H "W C" S
+over_cut_link "" flushed "C[BEGIN] C[INSERT 0 1] Z[T] 1 2 C[COMMIT]" "Q BEGIN; $(add flushed)" "W Z" \
+    "! touch $WORK/cut-rustydb.gtid" "P COMMIT" R H "W C" S
+touch "$WORK/cut-unsent"
+equal "ALTER SYSTEM" ok "$(sqlstate_of "$replica" "ALTER SYSTEM /* unsent */ SET maintenance.auto_vacuum = off")"
+touch "$WORK/cut-NOTICE"
+equal "ALTER SYSTEM that has committed" ok "$(sqlstate_of "$replica" "ALTER SYSTEM RESET maintenance.auto_vacuum")"
+equal "links that were left to cut" "" "$(find "$WORK" -name 'cut-*')"
+equal "the primary" "$primary" "$(primary_name)"
 
 for round in position gtid; do
     say "committed, and nothing has come from the $round on"
@@ -110,9 +140,9 @@ from conversations_client import encode
 from protocol_client import Client
 ROUND, WORK, PORT, PID, PRIMARY = sys.argv[1], pathlib.Path(sys.argv[3]), *map(int, [sys.argv[2], *sys.argv[4:]])
 ADD, COPY = f"INSERT INTO t (note) VALUES ('{ROUND}')", "COPY t (note) FROM STDIN"
-CASES = [(f"Q {COPY}", "G", f"d {ROUND}|c", "ERROR 40001 I"),
-         (f"P {COPY}|R|S", "G", f"d {ROUND}|c|S", "COPY 1 ERROR 40001 I"),
-         (f"P {ADD}|R|H", "C", "S", "ERROR 40001 I"),
+CASES = [(f"Q {COPY}", "G", f"d {ROUND}|c", "COPY 1 I"),
+         (f"P {COPY}|R|S", "G", f"d {ROUND}|c|S", "COPY 1 I"),
+         (f"P {ADD}|R|H", "C", "S", "I"),
          ("Q BEGIN; SELECT 1", "Z", f"Q {ADD}; COMMIT", "INSERT 0 1 COMMIT I"),
          ("Q BEGIN; SELECT 1", "Z", f"P {ADD}|R|P COMMIT|R|S", "INSERT 0 1 COMMIT I")]
 clients, watcher = [Client(PORT) for _ in CASES], Client(PRIMARY)
@@ -136,7 +166,7 @@ for client, (first, _, last, wanted) in zip(clients, CASES):
     is_told = said.endswith("ERROR 08007 I") and "was committed" in client.error
     assert is_told if ROUND == "committed" else said == wanted, f"{first}|{last}: {said}"
 said = clients[0].query(f"SELECT count(*) FROM t WHERE note = '{ROUND}'")
-assert said == f"{5 if ROUND == 'committed' else 2} SELECT 1 I", said
+assert said == "5 SELECT 1 I", said
 PY
     wait_for 30 stopped "$primary"
     restart_primary

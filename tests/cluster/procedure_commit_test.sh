@@ -72,6 +72,7 @@ for kind, body in (("P", parse), ("B", bytes(8)), ("E", bytes(5)), (sys.argv[3],
     client.send(kind, body)
 while (message := client.message())[0] not in "EC":
     pass
+assert message[0] != "E" or "has committed a part" in fields(message[1])["M"], message
 print(fields(message[1])["C"] if message[0] == "E" else "done")
 END
 }

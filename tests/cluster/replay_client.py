@@ -23,6 +23,9 @@ ROLLBACK = ("ROLLBACK", "ROLLBACK I")
 CHANGED = (READ, "10 SELECT 1 I")
 NEW_ITEM = "INSERT INTO item (k) VALUES ({k}) RETURNING item::text"
 ITEMS = "SELECT item::text FROM item WHERE k = {k}"
+COPY = "COPY item (k) FROM STDIN"
+COUNT = "SELECT count(*) FROM item WHERE k = {k}"
+NONE_PREPARED = ("SELECT count(*) FROM pg_prepared_statements", "0 SELECT 1 I")
 EXPECTED = " /* fails */"
 TWICE = "INSERT INTO account VALUES ({k}, 0)" + EXPECTED
 BACK = ("ROLLBACK TO a", "ROLLBACK T")
@@ -78,12 +81,35 @@ CASES = {
                     [("INSERT INTO locked VALUES ({k})", "INSERT 0 1 T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
     "waiting at first": case([], [(f"P BEGIN|R|P {ADD}|R|P INSERT INTO locked VALUES ({{k}})|R|S",
                                    "BEGIN UPDATE 1 INSERT 0 1 T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
-    "begun in a part": case(["P BEGIN|R|H"], [("SAVEPOINT a", LOST)] + FAILS[1:]),
+    "begun in a part": case(["P BEGIN|R|H"], [("SAVEPOINT a", "SAVEPOINT T"), COMMIT]),
     "ended in a part": case(["BEGIN", ADD, "P COMMIT|R|H"],
-                            [(f"P {ADD}|R|S", "ERROR 40001 I"), (READ, "1 SELECT 1 I")]),
+                            [(f"P {ADD}|R|S", "UPDATE 1 I"), (READ, "2 SELECT 1 I")]),
+    "only the sync is left": case(["BEGIN", ADD, "P COMMIT|R|H"], [("H|S", "I"), (READ, "1 SELECT 1 I")]),
+    "part behind a commit": case(["BEGIN", ADD, "P COMMIT|R|H", f"P {ADD}|R|H"],
+                                 [("H|S", "ERROR 40001 I"), (READ, "1 SELECT 1 I")]),
+    "parts": case([f"P:s {ADD}|R:s|H", "R:s|H"], [("R:s|S", "UPDATE 1 I"), (READ, "3 SELECT 1 I")]),
+    "parts in a block": case(["BEGIN", ADD, f"P {ADD}|R|H"], [("R|S", "UPDATE 1 T"), COMMIT, (READ, "3 SELECT 1 I")]),
+    "query behind a part": case([f"P {ADD}|R|H"], [(ADD, "UPDATE 1 I"), (READ, "2 SELECT 1 I")]),
+    "part differs": case([f"P {ADD} RETURNING n|R|H"], [("R|S", "ERROR 40001 I"), CHANGED], CHANGE),
+    "call in a part": case([f"P DO $$BEGIN {ADD}; END$$|R|H"],
+                           [(f"P {ADD}|R|S", "ERROR 40001 I"), (READ, "0 SELECT 1 I")]),
+    "copy": case([f"Q {COPY}|d {{k}}"], [("d {k}|c", "COPY 2 I"), (COUNT, "2 SELECT 1 I")]),
+    "bound copy": case([f"P {COPY}|R|S|d {{k}}"], [("d {k}|c|S", "COPY 2 I"), (COUNT, "2 SELECT 1 I")]),
+    "copy differs": case([f"Q {READ}; {COPY}|d {{k}}"], [("d {k}|c", "ERROR 40001 I"), (COUNT, "0 SELECT 1 I")],
+                         CHANGE),
+    "copy behind a commit": case([f"Q BEGIN; {ADD}; COMMIT; {COPY}|d {{k}}"],
+                                 [("d {k}|c", "ERROR 40001 I"), (READ, "1 SELECT 1 I")]),
+    "copies in a block": case(["BEGIN", f"Q {COPY}|d {{k}}|c", "COPY (SELECT 1) TO STDOUT", f"Q {COPY}|d {{k}}"],
+                              [("d {k}|c", "COPY 2 T"), COMMIT, (COUNT, "3 SELECT 1 I")]),
+    "copy fails now": case(["CREATE TABLE t{k} (k int UNIQUE)", "BEGIN", "P COPY t{k} FROM STDIN|R|S|d 1|d 2|c|S"],
+                           FAILS, "INSERT INTO t{k} VALUES (1)"),
+    "copy begins now": case(["BEGIN", ADD, "SAVEPOINT a", "COPY t{k} FROM STDIN" + EXPECTED, BACK[0]], FAILS,
+                            "CREATE TABLE t{k} (k int)"),
     "chained": case(["BEGIN; INSERT INTO item (k) VALUES ({k}); COMMIT AND CHAIN", ADD],
-                    FAILS + [("SELECT count(*) FROM item WHERE k = {k}", "1 SELECT 1 I")]),
+                    FAILS + [(COUNT, "1 SELECT 1 I")]),
     "advisory": case(["BEGIN", ADD, "SELECT pg_advisory_xact_lock({k})"], FAILS),
+    "advisory at commit": case(["BEGIN", "SELECT pg_advisory_xact_lock({k})", ADD], [("COMMIT", "ERROR 40001 I")]),
+    "advisory reader": case(["BEGIN", "SELECT pg_advisory_xact_lock({k})"], [("SELECT 1", LOST), ROLLBACK]),
     "setval": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD, "DO $$BEGIN PERFORM setval('s{k}', 7); END$$"], FAILS),
     "setval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD], [(SETVAL, LOST), ROLLBACK], waits=True),
     "setval alone": case(["CREATE SEQUENCE s{k}"],
@@ -96,7 +122,22 @@ CASES = {
     "timeout": case(["BEGIN", ADD, "SAVEPOINT a", "SET lock_timeout = 1; LOCK locked" + EXPECTED, BACK[0]], FAILS),
     "execute": case(["PREPARE e AS " + ADD, "BEGIN", "EXECUTE e"], [COMMIT, (READ, "1 SELECT 1 I")]),
     "execute another": case([f"P:e {ADD}|S", "BEGIN", "EXECUTE e", f"C:e|P:e {CHANGE}|S"], FAILS),
-    "definition": case(["BEGIN", ADD, "CREATE TABLE t{k} ()"], FAILS),
+    "migration": case(["CREATE TABLE r{k} AS SELECT 1", "BEGIN", "CREATE TABLE t{k} (id serial PRIMARY KEY)",
+                       "INSERT INTO t{k} DEFAULT VALUES", "ALTER TABLE t{k} ADD n int DEFAULT 7",
+                       "CREATE INDEX ON t{k} (n)", "TRUNCATE r{k}", "EXPLAIN (COSTS OFF) SELECT 1"],
+                      [COMMIT, ("SELECT id + n + (SELECT count(*) FROM r{k}) FROM t{k}", "8 SELECT 1 I")]),
+    "object id": case(["BEGIN", "CREATE TABLE t{k} ()", "SELECT 't{k}'::regclass::oid"], FAILS, "CREATE TABLE r{k} ()"),
+    "listen": case(["BEGIN", ADD, "LISTEN c{k}"], [COMMIT, ("SELECT pg_listening_channels()", "c{k} SELECT 1 I")]),
+    "prepare": case(["BEGIN", "PREPARE e AS " + ADD, "EXECUTE e"],
+                    [("EXECUTE e", "UPDATE 1 T"), COMMIT, ("EXECUTE e", "UPDATE 1 I"), (READ, "3 SELECT 1 I")]),
+    "deallocate": case([f"P:old {READ}|S", "PREPARE e AS SELECT", "BEGIN", f"P:s {ADD}|R:s|S", "DEALLOCATE old",
+                        "P DEALLOCATE e|R|S", "DEALLOCATE s"], [COMMIT, (READ, "1 SELECT 1 I"), NONE_PREPARED]),
+    "deallocate all": case([f"P:old {READ}|S", "BEGIN", f"P:s {ADD}|R:s|S", "DEALLOCATE ALL"],
+                           [COMMIT, (READ, "1 SELECT 1 I"), NONE_PREPARED]),
+    "differs before deallocate": case(["BEGIN", "PREPARE e AS SELECT", f"P:s {ADD}|S", READ, ADD,
+                                       "DEALLOCATE s; DEALLOCATE e"], FAILS[:3] + [NONE_PREPARED], CHANGE),
+    "prepared anew": case([f"P:s {ADD}|S", "BEGIN", "R:s|S", "DEALLOCATE s", "PREPARE s AS " + CHANGE], FAILS),
+    "discard": case(["BEGIN", ADD, "DISCARD SEQUENCES"], FAILS),
     "off": case(["SET rustydb.replay_limit = 0", "BEGIN", ADD], FAILS),
     "off in the block": case(["BEGIN", ADD, "SET LOCAL rustydb.replay_limit = 0"], FAILS),
     "large": case(["SET rustydb.replay_limit = '8kB'", "BEGIN", ADD + " /* " + "x" * 9000 + " */"], FAILS),
@@ -110,19 +151,19 @@ def send(client, unit, k=0):
 
 def must(client, unit, k=0):
     send(client, unit, k)
-    if unit.endswith("|H"):
-        while client.message()[0] != "C":
+    if unit.endswith(("|H", "|d {k}")):
+        while client.message()[0] != ("C" if unit.endswith("|H") else "G"):
             pass
         return ""
     said = client.until_ready()
+    if "|c" in unit:  # That has ended at CopyInResponse.
+        said = client.until_ready()
     assert ("ERROR" in said) == (EXPECTED in unit) and "FATAL" not in said, f"{unit}: {said}"
     return said
 
 
 def cases(round_no, primary, ports, shell):
-    # A deposed primary ends the sessions that have an advisory lock of their transaction. Only a router has parts.
-    relayed = ("advisory", "begun in a part", "ended in a part")
-    places = [(name, port) for name in CASES for port in ports if name not in relayed or port != primary]
+    places = [(name, port) for name in CASES for port in ports]
     sessions = [(round_no * 1000 + i, name, port, Client(port)) for i, (name, port) in enumerate(places)]
     holder, watcher, told = Client(primary), Client(primary), {}
     must(holder, "INSERT INTO account SELECT {k} + i, 0 FROM generate_series(0, 999) i", round_no * 1000)
@@ -150,7 +191,7 @@ def cases(round_no, primary, ports, shell):
             if i > 0 or not waits:
                 send(client, unit, k)
             said = client.until_ready()
-            if said != wanted.format(told=told.get(k)):
+            if said != wanted.format(told=told.get(k), k=k):
                 wrong.append(f"{name} at port {port}: {unit}: expected {wanted}, got {said}")
                 break
     sys.exit("\n".join(wrong) or 0)

@@ -93,9 +93,16 @@ new_transfer(struct simulation *simulation, uint64_t timeline)
 static enum sim_answer
 move_money(struct simulation *simulation, struct sim_client *client, int account, int amount)
 {
-    char sql[128];
+    char sql[200];
     snprintf(sql, sizeof(sql), "UPDATE account SET balance = balance + %d WHERE id = %d",
              amount, account);
+    if (amount % 8 == 0) { /* a replay meets what PREPARE and DEALLOCATE have left */
+        const unsigned long long name = rng_next(simulation->rng);
+        snprintf(sql, sizeof(sql),
+                 "PREPARE m%llx AS UPDATE account SET balance = balance + %d WHERE id = %d; "
+                 "EXECUTE m%llx; DEALLOCATE m%llx",
+                 name, amount, account, name, name);
+    }
     return run(simulation, client, sql);
 }
 

@@ -188,6 +188,7 @@ statement_alter_system(struct sql_session *session, struct run *run, struct sql_
         .value = set->kind == AST_SET_VALUE ? set_statement_text(cx->arena, set) : NULL,
         .lines = set->kind == AST_SET_VALUE ? as_lines(set, cx->arena) : NULL,
         .arena = cx->arena,
+        .session = session,
         .tell = tell_outcome,
         .arg = session};
     if (change.name != NULL && strcasecmp(change.name, mode_name()) == 0) {

@@ -21,9 +21,9 @@ sql_hear_receipts(struct sql_engine *engine, sql_hear_receipt_fn hear, void *arg
 }
 
 enum status
-commit_messages_add_receipt(struct sql_session *session, const char *tag, struct diag *diag)
+commit_messages_add_receipt(struct sql_session *session, struct txn *txn, const char *tag,
+                            struct diag *diag)
 {
-    struct txn *txn = session->transaction.txn;
     if (session->write_receipt == NULL || !txn_has_redo(txn)) {
         return STATUS_OK;
     }

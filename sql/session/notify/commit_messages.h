@@ -7,7 +7,7 @@
 
 /* Adds the receipt, if the session leaves them and the commit will be logged. `tag` is as for
  * sql_write_receipt_fn. Fails: 40001 in a later term than that of the receipts. */
-MUST_CHECK enum status commit_messages_add_receipt(struct sql_session *session, const char *tag,
-                                                   struct diag *diag);
+MUST_CHECK enum status commit_messages_add_receipt(struct sql_session *session, struct txn *txn,
+                                                   const char *tag, struct diag *diag);
 /* store_receive_fn, with a struct sql_engine. */
 void commit_messages_receive(void *arg, struct csn csn, struct slice messages);

@@ -5,7 +5,6 @@
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
-#include "sql/sql_receipt.h"
 #include "sql/sql_text.h"
 #include "storage/txn/serial/serial.h"
 
@@ -139,17 +138,6 @@ sql_text_only_reads(struct sql_text *text)
     return reads;
 }
 
-bool
-sql_text_leaves_receipts(struct sql_text *text)
-{
-    const struct sql_prepared *prepared = parsed(text);
-    bool leaves = prepared != NULL;
-    for (unsigned i = 0; leaves && i < prepared->count; i++) {
-        leaves = prepared->statements[i].ast->kind != AST_ALTER_SYSTEM;
-    }
-    return leaves;
-}
-
 static unsigned
 says(const struct ast_statement *ast)
 {
@@ -273,8 +261,8 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
     part->name = slice_from_text(name);
 }
 
-static const char *
-executed_name(const struct ast_statement *ast)
+const char *
+statement__executed_name(const struct ast_statement *ast)
 {
     ast = ast->kind == AST_EXPLAIN ? ast->explain.statement : ast;
     ast = ast->kind == AST_CREATE_AS ? ast->create_as.query : ast;
@@ -290,7 +278,7 @@ part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
         .says = says(ast),
         .takes_snapshot = (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0,
         .is_call = ast->kind == AST_CALL || ast->kind == AST_DO,
-        .executed = executed_name(ast)};
+        .executed = statement__executed_name(ast)};
     tell_own(ast, &part);
     if (ast->kind == AST_TRANSACTION && ast->transaction.kind >= AST_TXN_SAVEPOINT) {
         part.savepoint = ast->transaction.kind == AST_TXN_SAVEPOINT ? SQL_SAVEPOINT_SET

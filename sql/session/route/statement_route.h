@@ -24,3 +24,5 @@ bool prepared__calls_writer(struct sql_session *session, struct sql_prepared *pr
 /* For sql_each_configured(). */
 void session__note_configured(struct sql_session *session, const char *name);
 bool session__is_configured(const struct sql_session *session, const char *name);
+/* The name in an EXECUTE, also below EXPLAIN or CREATE TABLE AS; else NULL. */
+const char *statement__executed_name(const struct ast_statement *ast);

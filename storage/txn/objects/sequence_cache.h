@@ -25,3 +25,5 @@ MUST_CHECK enum status sequence_next_cached(struct txn *txn, struct object_id se
 MUST_CHECK enum status sequence_take_again(struct txn *txn, struct object_id sequence,
                                            int64_t value, struct csn drawn, bool *is_own_out,
                                            struct diag *diag);
+/* The transaction sees a version of the sequence that it has made itself. */
+bool sequence_is_of_txn(struct txn *txn, struct object_id sequence);

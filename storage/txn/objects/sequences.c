@@ -423,6 +423,21 @@ sequence_take_again(struct txn *txn, struct object_id sequence, int64_t value, s
     return STATUS_OK;
 }
 
+bool
+sequence_is_of_txn(struct txn *txn, struct object_id sequence)
+{
+    struct store *store = txn->store;
+    struct generation *g = find(store, txn, sequence);
+    if (g == NULL) {
+        return false;
+    }
+    mutex_lock(&store->objects.mu);
+    const bool is_own = g->created_by.v != 0;
+    mutex_unlock(&store->objects.mu);
+    generation_unpin(g);
+    return is_own;
+}
+
 /* setval() of a sequence that others see takes effect at once and is not undone, as in
  * PostgreSQL. */
 static enum status

@@ -1,0 +1,264 @@
+/* relay_answers.c: the primary's answers to a unit go to the client, but for the router's own.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "base/thread.h"
+#include "node/router/relay_attempt.h"
+#include "node/router/replay.h"
+
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define PUSH_BYTES ((size_t)256 << 10) /* of answers, before they go on to the client */
+/* A lost primary is noticed within this time: by pings, or by relay__is_given_up(). */
+#define NOTICE_NS (STREAM_PING_NS + INT64_C(1000) * 1000 * 1000)
+#define COMMIT_AT_STOP_NS (INT64_C(5000) * 1000 * 1000)
+#define COMMIT_POLL_US 1000
+
+static bool
+message_is(const struct buf *message, const char *name)
+{
+    return strcmp((const char *)message->data + 5, name) == 0;
+}
+
+/* ParameterStatus. The client hears of settings only before a ReadyForQuery, because earlier
+ * answers of a unit may be taken back. */
+static void
+take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
+{
+    const char *value = strchr((const char *)message->data + 5, '\0') + 1;
+    if (message_is(message, "rustydb.position")) {
+        log_waits_note_seen(relay->client->services->log_waits, strtoull(value, NULL, 10));
+    } else if (message_is(message, "rustydb.gtid")) {
+        snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
+    } else if (message_is(message, REPLAY_PARAMETER)) {
+        replay_hear_trace(relay->client, value);
+    } else if (message_is(message, "rustydb.commits_part")) {
+        relay->commits_part = true;
+    } else if (message_is(message, "rustydb.signature") && !answers_own) {
+        wire_cstring(&relay->signatures, value);
+    } else if (message_is(message, "rustydb.prepared")) {
+        wire_cstring(&relay->prepared, value);
+    } else if (message_is(message, "rustydb.changed")) {
+        sql_hear_changed_objects(relay->client->session, value);
+    } else if (message_is(message, "rustydb.literals")) {
+        wire_cstring(&relay->literals, value);
+    } else if (message_is(message, "rustydb.roles")) {
+        snprintf(relay->roles, sizeof(relay->roles), "%s", value);
+    } else if (message_is(message, "rustydb.random")) {
+        relay__adopt_series(relay->client, value);
+    } else if (message_is(message, "rustydb.channels")) {
+        relay__hear_channels(relay, value);
+    } else if (message_is(message, "rustydb.locks")) {
+        relay__hear_locks(relay, value);
+    } else if (message_is(message, "rustydb.sequences")) {
+        buf_clear(&relay->sequences);
+        wire_cstring(&relay->sequences, value);
+    } else if (message_is(message, "rustydb.keeps")) {
+        relay->keeps = relay->lacks_role || strcmp(value, "on") == 0;
+    } else if (message_is(message, "rustydb.configured")) {
+        relay__note_configured(relay->client, value);
+    } else if (message_is(message, "rustydb.idle_timeout_ns")) {
+        relay->idle_timeout_ns = strtoll(value, NULL, 10);
+    } else {
+        relay__note_parameter(relay, slice_make(message->data + 5, message->size - 5));
+    }
+}
+
+static bool
+has_sqlstate(const struct buf *message, const char *sqlstate)
+{
+    struct slice body = slice_make(message->data + 5, message->size - 5);
+    return strcmp(wire_report_field(body, 'C'), sqlstate) == 0;
+}
+
+/* Each message of a part has one last answer. An error answers all that are left. */
+static void
+count_answer(struct relay *relay, char type, struct attempt *attempt)
+{
+    if (type == 'E') {
+        relay__move_there(relay, THERE_ON_PART_ERROR);
+        attempt->due = 0;
+    } else if (strchr(LAST_ANSWERS, type) != NULL) {
+        attempt->due--;
+    }
+    attempt->ended = attempt->due == 0;
+}
+
+void
+relay__send_empty(struct relay *relay, char type)
+{
+    const uint8_t message[] = {(uint8_t)type, 0, 0, 0, 4};
+    relay_send(relay, slice_make(message, sizeof(message)));
+}
+
+/* What of an answer is the router's own. True: it goes no further. */
+static bool
+keep_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
+{
+    char type = (char)message->data[0];
+    bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
+    if (type == 'S' && attempt->not_primary &&
+        (message_is(message, "rustydb.random") || message_is(message, "rustydb.block"))) {
+        return true; /* a unit that is repeated draws the same numbers, in the same block */
+    }
+    if (type == 'S') {
+        take_parameter(relay, message, is_own);
+        return true;
+    }
+    if (attempt->own.size > 0 && strchr(LAST_ANSWERS, type) != NULL) {
+        attempt->own = slice_make(attempt->own.data + 1, attempt->own.size - 1);
+        attempt->succeeded += !is_own;
+        return is_own;
+    }
+    if (type == 'D' && is_own) {
+        return true;
+    }
+    bool skips_query = type == 'E' && is_own && relay->there == THERE_QUERY;
+    if (type == 'E' && (has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
+                        has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN))) {
+        attempt->not_primary = true;
+        attempt->is_stopped |= has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN);
+        attempt->ended = skips_query || attempt->due > 0; /* no ReadyForQuery will come */
+        return true;
+    }
+    if (skips_query) { /* the error of the router's Parse becomes that of the Query */
+        attempt->own.size = 0;
+        relay__send_empty(relay, 'S');
+    }
+    return false;
+}
+
+/* These come before the answers of the unit, which has not run if the BEGIN has failed. */
+static void
+take_begin_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
+{
+    char type = (char)message->data[0];
+    if (type == 'S') {
+        take_parameter(relay, message, true);
+    } else if (type == 'Z' && message->data[5] == SQL_TXN_BLOCK) {
+        buf_deinit(&relay->early_begin);
+        replay_complete_begin(relay->client);
+    } else if (type == 'Z' || type == 'E') {
+        attempt->not_primary = attempt->ended = true;
+    }
+}
+
+void
+relay__take_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
+{
+    char type = (char)message->data[0];
+    attempt->has_heard = true;
+    attempt->is_submitted = type == 'S' && message_is(message, "rustydb.gtid");
+    if (keep_answer(relay, message, attempt)) {
+        return;
+    }
+    attempt->failed |= type == 'E';
+    attempt->ends_with_commit = type == 'C' && message_is(message, "COMMIT");
+    if (type == 'C') {
+        attempt->completed++;
+        attempt->committed |= message_is(message, "COMMIT");
+        attempt->rolled_back = message_is(message, "ROLLBACK");
+        if (message_is(message, "BEGIN") || message_is(message, "START TRANSACTION")) {
+            attempt->last_control = 'B';
+        } else if (message_is(message, "COMMIT") || attempt->rolled_back) {
+            attempt->last_control = (char)message->data[5];
+        }
+    }
+    if (attempt->due > 0) {
+        count_answer(relay, type, attempt);
+    }
+    if (type == 'Z') {
+        relay->txn_status = (char)message->data[5];
+        relay__move_there(relay, THERE_ON_READY);
+        attempt->ended = true;
+        if (attempt->not_primary) {
+            return;
+        }
+        client_report_parameters(relay->client, &relay->parameters);
+        replay_note_ready(relay->client, (enum sql_txn_status)relay->txn_status);
+    }
+    if (type == 'G') {
+        relay__move_there(relay, THERE_ON_COPY);
+        attempt->ended = true;
+        if (attempt->checks_copy) {
+            return;
+        }
+    }
+    buf_append(&relay->client->out, message->data, message->size);
+}
+
+/* The client's cancel request goes to the primary, whose answer then ends the unit as usual:
+ * the block and its savepoints stay. Any other cancel, or one that cannot be delivered, costs
+ * the link. */
+static enum status
+pass_cancel(struct relay *relay, struct diag *diag)
+{
+    struct waiter *waiter = &relay->client->waiter;
+    diag_clear(diag);
+    if (atomic_load(&waiter->cancelled) == CANCEL_USER) {
+        waiter_reset_cancel(waiter);
+        if (relay_send_cancel(relay)) {
+            return STATUS_OK;
+        }
+    }
+    return waiter_report_cancel(waiter, diag);
+}
+
+/* A node that stops still waits for the answer to a commit, from the first call until
+ * *end_ns_io. It polls, because its waiter stays cancelled. True: the caller looks again. */
+static bool
+outwaits_stop(struct relay *relay, const struct attempt *attempt, int64_t *end_ns_io)
+{
+    struct client *client = relay->client;
+    int64_t now_ns = clock_monotonic_ns(client->services->env.clock);
+    if (!atomic_load(&client->lane->stopping)) {
+        return false;
+    }
+    if (*end_ns_io == 0) {
+        bool commits = attempt->block == SQL_TXN_IDLE
+                           ? relay->gtid[0] != '\0'
+                           : (relay__unit_says(client, attempt->unit) & SQL_SAYS_COMMIT) != 0;
+        *end_ns_io = commits ? now_ns + COMMIT_AT_STOP_NS : now_ns;
+    }
+    struct diag ignored = {0};
+    if (now_ns >= *end_ns_io || waiter_leave_lane(&client->waiter, &ignored) != STATUS_OK) {
+        return false;
+    }
+    thread_sleep_us(COMMIT_POLL_US);
+    return true;
+}
+
+enum status
+relay__pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
+{
+    struct buf message = BUF_EMPTY;
+    struct clock *clock = relay->client->services->env.clock;
+    int64_t sent_ns = clock_monotonic_ns(clock), stop_end_ns = 0;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && !attempt->ended) {
+        status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
+        if (status == STATUS_OK && relay->early_begin.size > 0) {
+            take_begin_answer(relay, &message, attempt);
+        } else if (status == STATUS_OK) {
+            relay__take_answer(relay, &message, attempt);
+            if (relay->client->out.size > PUSH_BYTES && !attempt->ended) {
+                attempt->pushed = true;
+                status = client_push(relay->client);
+            }
+        }
+        if (status == STATUS_CANCELLED && outwaits_stop(relay, attempt, &stop_end_ns)) {
+            diag_clear(diag);
+            status = STATUS_OK;
+        } else if (status == STATUS_CANCELLED ||
+                   (status == STATUS_OK && !attempt->ended &&
+                    atomic_load(&relay->client->waiter.cancelled) == CANCEL_USER)) {
+            status = pass_cancel(relay, diag);
+        }
+    }
+    buf_deinit(&message);
+    /* If the primary is lost, the client's 10 s began when it may have gone. */
+    relay->patience_end_ns =
+        MAX(sent_ns, clock_monotonic_ns(clock) - NOTICE_NS) + PRIMARY_TIMEOUT_NS;
+    return status;
+}

@@ -1,0 +1,44 @@
+/* relay_attempt.h: one try of a unit on the primary, for relay_there.c and relay_answers.c.
+ * Thread:   the client's runner.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "node/router/relay_internal.h"
+
+/* A unit on its way, and what its answers have shown so far. */
+struct attempt {
+    struct slice unit;
+    enum sql_txn_status block; /* the client's, before the unit */
+    bool is_part;              /* its Sync is to come */
+    bool goes_on;              /* a part of it was sent and answered before */
+    bool is_fresh;             /* that part has ended with COMMIT, and left nothing open */
+    bool follows_commit;       /* a procedure of an earlier part has committed */
+    size_t out_size;           /* of client->out, before the first answer */
+    struct slice own;          /* of relay->sent_own: the messages that are not answered yet */
+    unsigned succeeded;        /* how many of the client's extended messages have */
+    unsigned completed;        /* how many statements have */
+    bool is_stopped;           /* the primary has ended it with 57P01, wherever it was */
+    char last_control;         /* B, C or R: the last tag that was BEGIN, COMMIT or ROLLBACK */
+    bool is_skipped;           /* an earlier part has failed */
+    bool checks_copy;          /* CopyInResponse only says that the COPY goes on */
+    unsigned due;              /* of a part: answers still to come before it has ended */
+    bool pushed;              /* answers are on their way to the client: not to be taken back */
+    bool committed;           /* a COMMIT of it has ended well */
+    bool ends_with_commit;    /* its newest answer says so */
+    bool failed;              /* it was answered with an error */
+    bool ended;               /* ReadyForQuery, CopyInResponse, or all answers up to a Flush */
+    bool not_primary;         /* the other side is a replica by now, or stops */
+    bool rolled_back;         /* the newest command tag is ROLLBACK */
+    bool has_heard;           /* any message has come */
+    bool is_submitted;        /* the newest message is a gtid, as it is before a commit */
+    bool was_warned;          /* of a crash, while the data of a COPY was sent */
+    bool is_looked_up;        /* it has a name, and the log was asked about it */
+    enum txn_outcome outcome; /* what the log has said then */
+};
+
+/* Takes one message of the primary, and adds it to client->out if it is for the client. */
+void relay__take_answer(struct relay *relay, const struct buf *message,
+                        struct attempt *attempt);
+/* Passes answers on until the unit has ended. STATUS_IO: the link is lost. */
+MUST_CHECK enum status relay__pass_answers(struct relay *relay, struct attempt *attempt,
+                                           struct diag *diag);
