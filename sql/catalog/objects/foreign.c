@@ -80,7 +80,8 @@ catalog_user_mapping(struct sql_context *cx, uint32_t server, uint32_t role,
                      struct foreign_object **object_out)
 {
     TRY(catalog_foreign_children(cx, server, object_out));
-    while (*object_out != NULL && (*object_out)->role != role) {
+    while (*object_out != NULL &&
+           ((*object_out)->kind != ACL_USER_MAPPING || (*object_out)->role != role)) {
         *object_out = (*object_out)->next;
     }
     return STATUS_OK;
