@@ -37,6 +37,10 @@ MUST_CHECK enum status foreign__finish_create(struct sql_session *session,
 MUST_CHECK enum status foreign__check_alter(struct sql_context *cx,
                                             const struct table_def *table,
                                             const struct ast_alter_table *statement);
+/* Keeps the OPTIONS (..) of a new column. Any other kind of table gets a warning for them. */
+MUST_CHECK enum status foreign__finish_column(struct sql_session *session,
+                                              struct object_id table,
+                                              const struct ast_column_def *column);
 /* OPTIONS (..) of the column, or with `column` NULL of the table, which is locked. */
 MUST_CHECK enum status foreign__alter_options(struct sql_session *session,
                                               struct object_id table, const char *column,

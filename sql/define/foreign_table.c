@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/foreign.h"
+#include "sql/session/notice.h"
 #include "sql/session/session.h"
 
 #define FOREIGN_TABLES_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -78,13 +79,28 @@ foreign__finish_create(struct sql_session *session, const struct ast_create_tabl
         TRY(catalog_put_foreign(cx, &object));
     }
     for (unsigned i = 0; i < statement->column_count; i++) {
-        const struct ast_column_def *column = &statement->columns[i];
-        if (statement->server == NULL && column->foreign_options.count > 0) {
-            return relation_check_kind(cx, statement->table.name, RELATION_TABLE,
-                                       AST_OBJECT_FOREIGN_TABLE);
-        }
-        TRY(foreign__alter_options(session, table, column->name, &column->foreign_options));
+        TRY(foreign__finish_column(session, table, &statement->columns[i]));
     }
+    return STATUS_OK;
+}
+
+enum status
+foreign__finish_column(struct sql_session *session, struct object_id table,
+                       const struct ast_column_def *column)
+{
+    const struct table_def *relation;
+    if (column->foreign_options.count == 0) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(session_context(session), table, &relation));
+    if (relation->kind == RELATION_FOREIGN) {
+        return foreign__alter_options(session, table, column->name, &column->foreign_options);
+    }
+    /* PostgreSQL refuses them, but release 0.6.0 has accepted them. */
+    session_notice(
+        session, session_sink(session), "WARNING", SQLSTATE_WARNING,
+        "OPTIONS of column \"%s\" are ignored, because \"%s\" is not a foreign table",
+        column->name, relation->name);
     return STATUS_OK;
 }
 

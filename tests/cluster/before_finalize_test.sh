@@ -68,6 +68,7 @@ ACCEPTED=(
     "CREATE TABLE longest (s text UNIQUE); INSERT INTO longest VALUES (repeat('a', 783))"
     "CREATE TABLE widest AS SELECT $(seq -s , -f '1::int8 c%g' 492)"
     "CREATE TABLE texts AS SELECT $(seq -s , -f "md5('') c%g" 500)"
+    "CREATE TABLE opted (a int OPTIONS (x '1')); ALTER TABLE opted ADD b int OPTIONS (x '1', x '2')"
     "CREATE VIEW locks AS SELECT 1 FROM t, ids FOR UPDATE"
     "CREATE VIEW arms AS $(seq -s ' UNION ALL ' -f 'SELECT %g' 590)"
     "CREATE VIEW v3 AS SELECT regexp_replace(s, s, '', 1, 1, 'e') FROM t"

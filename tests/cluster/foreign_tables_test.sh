@@ -35,6 +35,11 @@ for statement in "CREATE FOREIGN TABLE g () SERVER s OPTIONS (program 'true')" \
     equal "$statement" 0A000 "$(PGDATABASE=shop sqlstate_of "$R" "$statement")"
 done
 
+say "column options of an ordinary table, which release 0.6.0 accepts"
+said=$(must "$R" "CREATE TABLE opted (a int OPTIONS (x '1')); ALTER TABLE opted ADD b int OPTIONS (x '1');
+    SELECT count(*), count(attfdwoptions) FROM pg_attribute WHERE attrelid = 'opted'::regclass AND attnum > 0" 2>&1)
+[[ $said == 'WARNING:  OPTIONS of column "a"'*'WARNING:  OPTIONS of column "b"'*'2|0' ]] || fail "$said"
+
 say "a dump, a template and a restart"
 psql -Xq -v ON_ERROR_STOP=1 -p "$R" -f "$WORK/dump" restored >/dev/null || fail "restore"
 must "$R" "CREATE DATABASE copied TEMPLATE shop"

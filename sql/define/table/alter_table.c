@@ -174,7 +174,7 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     column.not_null = false;
     TRY(catalog_table_by_id(cx, table_id, &table));
     TRY(add_new_column(session, table, &column, ast->generated, sequence));
-    TRY(foreign__alter_options(session, table_id, ast->name, &ast->foreign_options));
+    TRY(foreign__finish_column(session, table_id, ast));
     if (not_null && column.missing.data != NULL) {
         return catalog_set_not_null(cx, table_id, column_no + 1, true);
     }
