@@ -17,17 +17,26 @@ thread_number(void)
 }
 
 #ifdef RUSTYDB_DEBUG
-#define HELD_MAX 16
+#define HELD_MAX 32
 static _Thread_local struct {
     const struct mutex *locks[HELD_MAX];
     unsigned count;
 } held;
 
+/* Parts of one structure share a rank, and are taken in the order of their addresses. */
+static bool
+is_later_part(const struct mutex *mutex, const struct mutex *earlier)
+{
+    const bool has_parts = mutex->rank == LOCK_RANK_ROW_LOCKS || mutex->rank == LOCK_RANK_TXN;
+    return has_parts && mutex->rank == earlier->rank && (uintptr_t)mutex > (uintptr_t)earlier;
+}
+
 static void
 note_locked(const struct mutex *mutex)
 {
     for (unsigned i = 0; i < held.count; i++) {
-        ASSERT(held.locks[i]->rank < mutex->rank || mutex->rank == LOCK_RANK_LEAF);
+        ASSERT(held.locks[i]->rank < mutex->rank || mutex->rank == LOCK_RANK_LEAF ||
+               is_later_part(mutex, held.locks[i]));
     }
     ASSERT(held.count < HELD_MAX);
     held.locks[held.count++] = mutex;

@@ -1,7 +1,8 @@
 /* store_shared.h: the state that the parts of a store share.
  *
- * Lock order: table_locks.mu, row_locks.mu, txns.mu, sequences, objects.mu, gate, page latches,
- * state_mu. No mutex is held while waiting for the gate; state_mu is a leaf.
+ * Lock order: table_locks.mu, the parts of row_locks, txns.mu, a shelf, sequences, objects.mu,
+ * gate, page latches, state_mu. No mutex is held while waiting for the gate; state_mu is a
+ * leaf.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -42,13 +43,13 @@ struct store {
     struct objects objects;
     struct txns txns;
     struct snapshots snapshots;
-    struct lock_table table_locks, row_locks;
+    struct lock_table table_locks, row_locks[ROW_LOCK_PARTS];
     /* tables that someone wants or holds in a strong mode, by hash: weak lockers look first */
     _Atomic(uint32_t) strong[STRONG_COUNTERS];
     _Atomic(uint64_t) strong_ended; /* rises when somebody lets such a lock go */
     struct mutex sequences_mu;      /* SEQUENCES: ranges and marks of all sequences */
     uint64_t last_cache_key;        /* under sequences_mu: txn/sequence_cache.h */
-    uint64_t deadlock_walks;        /* under all three lock mutexes */
+    uint64_t deadlock_walks;        /* under locks__freeze() */
 
     _Atomic(uint64_t) visible_csn; /* published last (rule 6); pairs with txn_take_snapshot */
     _Atomic(uint64_t) catalog_csn; /* published just before it; see sql/session/transaction.c */
@@ -106,6 +107,8 @@ struct store {
 /* Everything at or below this CSN is the past of every snapshot: versions that ended there can
  * go (rule 7). */
 struct csn store_horizon(struct store *store);
+/* The same or an older one: it walks the transactions about once for each visible CSN. */
+struct csn store_recent_horizon(struct store *store);
 
 /* ---- store_apply.c ---- */
 /* Latches the node as damaged: divergence, corruption. */

@@ -68,7 +68,7 @@ store_writer_term(struct store *store)
 bool
 store_has_many_locks(struct store *store)
 {
-    return atomic_load(&store->row_locks.held_count) > ROW_LOCKS_FEW;
+    return row_locks_held(store->row_locks) > ROW_LOCKS_FEW;
 }
 
 uint64_t

@@ -11,8 +11,9 @@ HEAD = """# Locks
 
 Made from `base/lock_ranks.def` by `tools/locks_md.py`; do not edit.
 
-A thread takes mutexes in rising rank and never two of one rank (`LEAF` aside); debug builds stop at the first breach
-(`base/lock.c`). Sessions that wait for a row, a table, the log or a page sleep through `base/wait.h` and hold none of these.
+A thread takes mutexes in rising rank; debug builds stop at the first breach (`base/lock.c`).
+It never takes two of one rank, except of `LEAF`, and of `ROW_LOCKS` and `TXN` in the order of their addresses.
+Sessions that wait for a row, a table, the log or a page sleep through `base/wait.h` and hold none of these.
 Page latches and the gate (`storage/buffer/`) are not mutexes and have rules of their own in `storage/page/pages.h`.
 
 | rank | name | what it guards |

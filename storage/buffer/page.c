@@ -88,9 +88,9 @@ void
 space_truncate(struct pages *pages, struct space_id space, uint32_t page_count)
 {
     ASSERT(gate_held(pages));
-    mutex_lock(&pages->append_mu);
+    mutex_lock(&pages->append_mu[space.v % APPEND_PARTS]);
     spaces_truncate(&pages->spaces, space.v, page_count);
-    mutex_unlock(&pages->append_mu);
+    mutex_unlock(&pages->append_mu[space.v % APPEND_PARTS]);
 }
 
 /* ---- frames ---- */
@@ -402,7 +402,7 @@ append_frame(struct pages *pages, uint32_t space, struct page *fresh, uint32_t *
 {
     struct page *page = NULL;
     uint32_t no = PAGE_NO_NONE;
-    mutex_lock(&pages->append_mu);
+    mutex_lock(&pages->append_mu[space % APPEND_PARTS]);
     enum status status = spaces_next_page(&pages->spaces, space, &no, diag);
     if (status == STATUS_OK) {
         uint64_t key = pool_key(space, no);
@@ -414,7 +414,7 @@ append_frame(struct pages *pages, uint32_t space, struct page *fresh, uint32_t *
         spaces_append(&pages->spaces, space, no);
         *no_out = no;
     }
-    mutex_unlock(&pages->append_mu);
+    mutex_unlock(&pages->append_mu[space % APPEND_PARTS]);
     if (page != fresh) {
         latch_release(&fresh->latch);
         pool_give_back(&pages->pool, fresh);

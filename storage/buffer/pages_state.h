@@ -30,6 +30,7 @@
 #include "storage/page/spaces.h"
 
 #define WRITE_BATCH_MAX SLOT_RUN_MAX /* pages written out in one go */
+#define APPEND_PARTS 64u             /* spaces that can grow at the same time */
 #define ASIDES_PAID_MAX 32u          /* images set aside that one writer writes out */
 
 struct aside { /* an old image of a page, which the running checkpoint needs */
@@ -70,8 +71,9 @@ struct pages {
     struct pool pool;
     struct gate gate;
     _Atomic(uint64_t) epoch, cut_epoch; /* cut_epoch 0: no checkpoint in flight */
-    struct mutex append_mu; /* from the choice of a new page's number until the page counts */
-    struct mutex aside_mu;  /* guards aside_frames and staging */
+    /* by space: from the choice of a new page's number until the page counts */
+    struct mutex append_mu[APPEND_PARTS];
+    struct mutex aside_mu;     /* guards aside_frames and staging */
     struct page *aside_frames; /* frames that may have an image set aside */
     _Atomic(uint32_t) aside_count;
     uint32_t aside_max; /* beyond it writers write some out when they leave the gate */

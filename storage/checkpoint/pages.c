@@ -83,7 +83,9 @@ new_pages(const struct pages_options *options)
     gate__init(&pages->gate);
     mutex_init(&pages->run_mu, LOCK_RANK_CHECKPOINT);
     cond_init(&pages->run_over);
-    mutex_init(&pages->append_mu, LOCK_RANK_APPEND);
+    for (unsigned i = 0; i < APPEND_PARTS; i++) {
+        mutex_init(&pages->append_mu[i], LOCK_RANK_APPEND);
+    }
     mutex_init(&pages->aside_mu, LOCK_RANK_LEAF);
     return pages;
 }
@@ -271,7 +273,9 @@ pages_close(struct pages *pages)
     gate__deinit(&pages->gate);
     cond_deinit(&pages->run_over);
     mutex_deinit(&pages->run_mu);
-    mutex_deinit(&pages->append_mu);
+    for (unsigned i = 0; i < APPEND_PARTS; i++) {
+        mutex_deinit(&pages->append_mu[i]);
+    }
     mutex_deinit(&pages->aside_mu);
     buf_deinit(&pages->directory.bytes);
     buf_deinit(&pages->meta.bytes);

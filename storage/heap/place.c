@@ -95,7 +95,7 @@ place_make_room(const struct heap *heap, struct page *page, size_t need)
     }
     page_dirty(page);
     if (heap_page_room_compacted(data, heap->page_size) < need) {
-        place_prune(heap, page, store_horizon(heap->store));
+        place_prune(heap, page, store_recent_horizon(heap->store));
     }
     if (heap_page_room_compacted(data, heap->page_size) < need || !page_only_mine(page)) {
         return false;

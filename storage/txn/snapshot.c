@@ -225,6 +225,22 @@ store_horizon(struct store *store)
     }
 }
 
+/* A horizon stays one for ever, because no later snapshot is older. So it does no harm if two
+ * threads store theirs in the wrong order, or if the two words are of different walks. */
+struct csn
+store_recent_horizon(struct store *store)
+{
+    struct txns *txns = &store->txns;
+    const uint64_t visible = atomic_load(&store->visible_csn);
+    if (atomic_load(&txns->recent_horizon_at) == visible) {
+        return (struct csn){atomic_load(&txns->recent_horizon)};
+    }
+    const struct csn horizon = store_horizon(store);
+    atomic_store_explicit(&txns->recent_horizon, horizon.v, memory_order_release);
+    atomic_store_explicit(&txns->recent_horizon_at, visible, memory_order_release);
+    return horizon;
+}
+
 bool
 store_has_ended_snapshot(struct store *store, struct csn before)
 {
@@ -316,9 +332,15 @@ txn__sleep_until_end(struct txn *txn, struct txn *owner, int64_t deadline_ns,
     list_push_back(&owner->end_waiters, &wait.link);
     atomic_store(&owner->has_end_waiters, true);
     txn->waits_for = owner;
+    /* No cycle leads through one that is awake. It will look itself before it sleeps. */
+    const bool may_close_cycle = owner->sleeps;
+    if (!may_close_cycle) {
+        txn->sleeps = true;
+        txn->sleeps_since_us = clock_wall_us(txn->store->env->clock);
+    }
     mutex_unlock(&txns->mu);
 
-    enum status status = deadlock_check(txn, diag);
+    enum status status = may_close_cycle ? deadlock_check(txn, diag) : STATUS_OK;
     if (status == STATUS_OK) {
         status = txn_woken(txn, waiter_wait(txn->waiter, deadline_ns), diag);
     }

@@ -30,6 +30,9 @@ void
 txns_init(struct store *store)
 {
     mutex_init(&store->txns.mu, LOCK_RANK_TXN);
+    for (unsigned i = 0; i < TXN_SHELVES; i++) {
+        mutex_init(&store->txns.shelves[i].mu, LOCK_RANK_TXN);
+    }
     list_init(&store->txns.writers);
     atomic_init(&store->txns.all, NULL);
     store->txns.serial = serial_set_new();
@@ -58,15 +61,20 @@ txns_deinit(struct store *store)
     }
     outcomes_delete(store->txns.outcomes);
     serial_set_delete(store->txns.serial);
+    for (unsigned i = 0; i < TXN_SHELVES; i++) {
+        mutex_deinit(&store->txns.shelves[i].mu);
+    }
     mutex_deinit(&store->txns.mu);
 }
 
 static struct txn *
-txn_new(struct store *store)
+txn_new(struct store *store, struct txn_shelf *shelf)
 {
     struct txn *txn = calloc(1, sizeof(*txn));
     ASSERT(txn != NULL);
     txn->store = store;
+    txn->shelf = shelf;
+    atomic_init(&txn->state, TXN_ABORTED);
     txn->level_capacity = 4;
     txn->levels = calloc(txn->level_capacity, sizeof(*txn->levels));
     ASSERT(txn->levels != NULL);
@@ -75,8 +83,9 @@ txn_new(struct store *store)
     list_init(&txn->table_locks);
     list_init(&txn->row_locks);
     txn->all_next = atomic_load(&store->txns.all);
-    /* release: who walks `all` sees the struct whole */
-    atomic_store_explicit(&store->txns.all, txn, memory_order_release);
+    /* who walks `all` sees the struct whole */
+    while (!atomic_compare_exchange_weak(&store->txns.all, &txn->all_next, txn)) {
+    }
     return txn;
 }
 
@@ -91,19 +100,20 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
                          "this node found its data damaged and serves none of it");
     }
     TRY(store__refuse_under_repair(store, diag));
-    mutex_lock(&store->txns.mu);
-    struct txn *txn = store->txns.free;
+    struct txn_shelf *shelf = &store->txns.shelves[options->owner % TXN_SHELVES];
+    mutex_lock(&shelf->mu);
+    struct txn *txn = shelf->free;
     if (txn != NULL) {
-        store->txns.free = txn->free_next;
+        shelf->free = txn->free_next;
     } else {
-        txn = txn_new(store);
+        txn = txn_new(store, shelf);
     }
     txn->in_use = true;
     txn->life_no++;
     txn->waiter = options->waiter;
     txn->owner = options->owner;
     atomic_store(&txn->state, TXN_RUNNING);
-    mutex_unlock(&store->txns.mu);
+    mutex_unlock(&shelf->mu);
     txn->isolation = options->isolation;
     txn->read_only = options->read_only;
     txn->usage = options->usage;
@@ -120,11 +130,27 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     return STATUS_OK;
 }
 
-/* Back to the free list. Nobody waits for it or finds it any more. */
+/* Of one that has written or locked. The mutex also keeps rule 4, which may have seen its term,
+ * from killing the next life of the struct. */
+static void
+forget_rank(struct txn *txn)
+{
+    struct txns *txns = &txn->store->txns;
+    atomic_store(&txn->term, 0);
+    atomic_store_explicit(&txn->rank, 0, memory_order_relaxed);
+    txn->savepoint_id_count = 0;
+    mutex_lock(&txns->mu);
+    buf_deinit(&txn->savepoint_ranks);
+    txn->xid_count = 0;
+    txn->done = NULL;
+    mutex_unlock(&txns->mu);
+}
+
+/* Back to its shelf. Nobody waits for it or finds it any more. */
 static void
 recycle(struct txn *txn)
 {
-    struct store *store = txn->store;
+    struct txn_shelf *shelf = txn->shelf;
     ASSERT(list_empty(&txn->table_locks) && list_empty(&txn->row_locks));
     redo_reset(txn);
     txn->delta_count = 0;
@@ -133,19 +159,17 @@ recycle(struct txn *txn)
     txn->part_count = 0;
     txn_withdraw_exports(txn);
     atomic_store_explicit(&txn->announced, 0, memory_order_release);
-    atomic_store(&txn->term, 0);
-    atomic_store_explicit(&txn->rank, 0, memory_order_relaxed);
-    txn->savepoint_id_count = 0;
-    mutex_lock(&store->txns.mu);
-    buf_deinit(&txn->savepoint_ranks);
+    if (atomic_load_explicit(&txn->rank, memory_order_relaxed) != 0) {
+        forget_rank(txn);
+    }
+    ASSERT(!txn__alive(txn) && txn_term(txn) == 0 && txn->xid_count == 0);
     ASSERT(!txn->in_running && txn->gtid.number == 0);
-    txn->xid_count = 0;
+    mutex_lock(&shelf->mu);
     txn->in_use = false;
     txn->waiter = NULL;
-    txn->done = NULL;
-    txn->free_next = store->txns.free;
-    store->txns.free = txn;
-    mutex_unlock(&store->txns.mu);
+    txn->free_next = shelf->free;
+    shelf->free = txn;
+    mutex_unlock(&shelf->mu);
 }
 
 /* ---- small observers ---- */
@@ -551,11 +575,13 @@ void
 txn_release(struct txn *txn, uint64_t savepoint)
 {
     unsigned depth = depth_of(txn, savepoint);
-    mutex_lock(&txn->store->txns.mu);
-    for (size_t i = txn->xid_count; i > 0 && txn->xids[i - 1].depth >= depth; i--) {
-        txn->xids[i - 1].depth = depth - 1;
+    if (txn->xid_count > 0) {
+        mutex_lock(&txn->store->txns.mu);
+        for (size_t i = txn->xid_count; i > 0 && txn->xids[i - 1].depth >= depth; i--) {
+            txn->xids[i - 1].depth = depth - 1;
+        }
+        mutex_unlock(&txn->store->txns.mu);
     }
-    mutex_unlock(&txn->store->txns.mu);
     size_t first = txn->delta_count;
     while (first > 0 && txn->deltas[first - 1].depth >= depth) {
         first--;
@@ -800,7 +826,7 @@ txn__abort_older_terms(struct store *store, uint64_t term, struct txn **submitte
     mutex_lock(&store->txns.mu);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
         uint64_t mine = atomic_load(&txn->term);
-        if (!txn->in_use || mine == 0 || mine >= term) {
+        if (mine == 0 || mine >= term) {
             continue;
         }
         int running = TXN_RUNNING, submitted = TXN_SUBMITTED;
@@ -825,9 +851,11 @@ txn_wake_everyone(struct store *store)
 {
     mutex_lock(&store->txns.mu);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
+        mutex_lock(&txn->shelf->mu); /* or the waiter might go with its session */
         if (txn->waiter != NULL) {
             waiter_wake(txn->waiter);
         }
+        mutex_unlock(&txn->shelf->mu);
     }
     mutex_unlock(&store->txns.mu);
 }

@@ -10,6 +10,7 @@
 struct lock_request;
 struct serial;
 struct txn_delta;
+struct txn_shelf;
 
 #define FAST_LOCKS 16u  /* weak table locks kept in the transaction */
 #define VIEWS_CACHED 8u /* table views remembered */
@@ -72,6 +73,7 @@ struct txn {
     /* ---- read by anyone ---- */
     struct store *store;
     struct txn *all_next;        /* set once */
+    struct txn_shelf *shelf;     /* set once */
     _Atomic(int) state;          /* enum txn_state, or TXN_STATE_KILLED */
     _Atomic(uint64_t) announced; /* lowest CSN that its snapshot may be; 0: none (rule 7) */
     _Atomic(uint64_t) term;      /* 0: no write and no lock yet (rule 1) */
@@ -81,14 +83,19 @@ struct txn {
     _Atomic(unsigned) fast_count; /* slots ever used in this life */
     _Atomic(bool) has_end_waiters, is_taking_rank;
 
-    /* ---- the session's ---- */
+    /* ---- written under the shelf's mutex ---- */
     bool in_use;
+    uint64_t owner;
+    uint64_t life_no;      /* tells the transactions apart that have used this struct */
+    struct waiter *waiter; /* NULL: SUBMITTED, which is set under txns.mu, or not in use */
+    struct txn *free_next; /* while SUBMITTED, rule 4 may use it */
+
+    /* ---- the session's ---- */
     _Atomic(enum isolation) isolation; /* locks__holds_up() reads that of others */
     bool read_only, has_snapshot, has_ddl;
     bool is_serializable;
     struct serial *serial; /* NULL: its reads and writes are not watched */
     bool may_use_reserve;  /* txn_grant_reserve() */
-    struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;
     struct build_workers build_workers;
     struct usage *usage;         /* txn_options' */
@@ -137,20 +144,17 @@ struct txn {
     struct txn *number_next;
     struct list running_link; /* txns.writers, from the first xid on */
     bool in_running;
-    uint64_t owner;
-    uint64_t life_no;           /* tells the transactions apart that have used this struct */
     bool is_only_writer;        /* read without the mutex by whoever ends the transaction */
     struct buf exports;         /* struct exported_snapshot */
     struct buf savepoint_ranks; /* uint64_t, rising; not those that were rolled back */
     struct list end_waiters;
-    struct txn *free_next;
     txn_done_fn done;
     void *done_arg;
 
-    /* ---- waits-for graph; under all three lock mutexes to read, under one to write ---- */
+    /* ---- waits-for graph; under locks__freeze() to read, under one mutex to write ---- */
     struct txn *waits_for;         /* txns.mu: sleeps until that one ends */
     struct lock_request *requests; /* the lock it queues for, or NULL; that lock table's mu */
-    bool sleeps;                   /* deadlock_check() let it: its edges are in the graph */
+    _Atomic(bool) sleeps;          /* its edges are in the graph; set only under txns.mu */
     bool gives_way;                /* its request fails, whoever closes a cycle through it */
     bool prevails;                 /* when it closes a cycle, another one's request fails */
     int64_t sleeps_since_us;       /* wall clock */
@@ -159,7 +163,9 @@ struct txn {
     bool walk_by_turn; /* walk_from waits for it by the order of a queue alone */
 
     struct list table_locks; /* holders; table_locks.mu */
-    struct list row_locks;   /* holders; row_locks.mu */
+    /* Holders. The list is the owner's; another thread adds to it only while the owner stands
+     * in a queue, and under the mutex of that queue. */
+    struct list row_locks;
 };
 
 /* ---- txn.c ---- */

@@ -10,21 +10,32 @@ struct serial_set;
 struct txn;
 
 #define TXN_BUCKETS 1024u
+#define TXN_SHELVES 67u /* a prime, because the numbers of sessions rise in steps */
+
+/* Free transactions of the sessions whose numbers lead here. A struct txn stays with its shelf,
+ * and each of its lives begins and ends under the shelf's mutex. See README.md. */
+struct txn_shelf {
+    char apart[64];  /* from the cache line of its neighbour */
+    struct mutex mu; /* TXN; after txns.mu */
+    struct txn *free;
+};
 
 struct txns {
     struct mutex mu; /* TXN */
     /* guarded by mu */
     struct txn *by_number[TXN_BUCKETS]; /* those with a gtid */
-    struct txn *free;
-    struct list writers;       /* transactions with an xid, until they are released */
-    struct txn *only_writer;   /* txn_shut_out_writers(); or NULL */
-    uint64_t writers_from_csn; /* the commit of the last such transaction */
+    struct list writers;                /* transactions with an xid, until they are released */
+    struct txn *only_writer;            /* txn_shut_out_writers(); or NULL */
+    uint64_t writers_from_csn;          /* the commit of the last such transaction */
     uint64_t last_export_no;
-    /* every txn struct ever made; pushed under mu, walked by anyone (rule 7) */
+    /* every txn struct ever made; pushed and walked by anyone (rule 7) */
     _Atomic(struct txn *) all;
     _Atomic(uint64_t) last_rank;    /* see txn_rank_of() */
     _Atomic(uint64_t) term_rank;    /* last_rank when this node last became the primary */
     _Atomic(uint64_t) import_count; /* see txn_import_snapshot() */
     struct serial_set *serial;      /* has its own mutex */
     struct outcomes *outcomes;
+    /* store_recent_horizon(): a horizon, and the visible CSN before it was found */
+    _Atomic(uint64_t) recent_horizon, recent_horizon_at;
+    struct txn_shelf shelves[TXN_SHELVES];
 };

@@ -60,6 +60,13 @@ lock_entry__hash(uint32_t table, uint64_t row)
     return hash_word(hash_word(table) + row);
 }
 
+/* The part of the row locks that has the row. The buckets go by the low bits of the hash. */
+static inline unsigned
+lock_entry__part(uint32_t table, uint64_t row)
+{
+    return (unsigned)(lock_entry__hash(table, row) >> 48) % ROW_LOCK_PARTS;
+}
+
 /* May be read without the mutex. While it is 0, the row has no entry. */
 static inline _Atomic(uint32_t) *
 lock_entry__counter(const struct lock_table *locks, uint32_t table, uint64_t row)
@@ -90,7 +97,7 @@ MUST_CHECK enum status locks__queue(struct lock_request *request, uint32_t table
 void locks__give_back(struct txn *txn, struct lock_table *locks, uint32_t table, uint64_t row,
                       unsigned mode);
 
-/* ---- locks.c; all three lock mutexes are held ---- */
+/* ---- locks.c; under locks__freeze() ---- */
 typedef void (*txn_visit_fn)(void *arg, const struct txn *txn);
 /* The holders that keep a queued request from being granted, and who queues in front of it. */
 void locks__visit_in_the_way(const struct lock_request *request, txn_visit_fn visit, void *arg);

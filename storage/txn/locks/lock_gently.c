@@ -22,8 +22,7 @@ await_writer(struct txn *txn, struct txn *other, struct gentle_lock lock, int64_
     mutex_lock(&store->table_locks.mu);
     mutex_lock(&store->txns.mu);
     atomic_store(&other->has_end_waiters, true); /* before the look at its locks */
-    bool writes =
-        other->in_use && txn__alive(other) && locks__holds_up(other, lock.table, lock.mode);
+    bool writes = txn__alive(other) && locks__holds_up(other, lock.table, lock.mode);
     mutex_unlock(&store->table_locks.mu);
     if (writes) {
         return txn__sleep_until_end(txn, other, deadline_ns, diag);
@@ -48,12 +47,15 @@ struct table_user {
     uint64_t life_no;
 };
 
-/* Under table_locks.mu and txns.mu. */
+/* Under table_locks.mu. */
 static bool
 uses_table(struct table_user user, struct object_id table)
 {
-    return user.txn->in_use && user.txn->life_no == user.life_no && txn__alive(user.txn) &&
-           locks__holds_up(user.txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
+    mutex_lock(&user.txn->shelf->mu);
+    const bool uses = user.txn->life_no == user.life_no && txn__alive(user.txn) &&
+                      locks__holds_up(user.txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
+    mutex_unlock(&user.txn->shelf->mu);
+    return uses;
 }
 
 /* A rollback to a savepoint wakes the sleeper, too. For the analysis: as await_writer(). */
@@ -83,15 +85,15 @@ table_await_users(struct txn *txn, struct object_id table, bool only_repeatable,
     struct store *store = txn->store;
     struct buf found = BUF_EMPTY;
     mutex_lock(&store->table_locks.mu);
-    mutex_lock(&store->txns.mu);
     for (struct txn *it = atomic_load(&store->txns.all); it != NULL; it = it->all_next) {
+        mutex_lock(&it->shelf->mu);
         const struct table_user user = {it, it->life_no};
+        mutex_unlock(&it->shelf->mu);
         if (it != txn && uses_table(user, table) &&
             (!only_repeatable || it->isolation == ISOLATION_REPEATABLE_READ)) {
             buf_append(&found, &user, sizeof(user));
         }
     }
-    mutex_unlock(&store->txns.mu);
     mutex_unlock(&store->table_locks.mu);
     const struct table_user *users = (const void *)found.data;
     int64_t deadline_ns = txn_deadline(txn);

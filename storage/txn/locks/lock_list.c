@@ -2,10 +2,11 @@
 #include "storage/txn/locks/lock_list.h"
 #include "storage/store_shared.h"
 #include "storage/txn/locks/lock_entry.h"
+#include "storage/txn/locks/txn_locks.h"
 #include "storage/txn/txn_id.h"
 #include "storage/txn/txn_state.h"
 
-/* All three lock mutexes are held while one exists. */
+/* It exists under locks__freeze(). */
 struct listing {
     struct buf *reports;
     struct lock_report report; /* the next one */
@@ -102,7 +103,7 @@ list_wait(struct listing *listing, struct txn *txn)
         report->table = arriving->entry->table;
         report->mode = (enum table_lock_mode)arriving->arriving;
         locks__visit_before_arrival(arriving, add_blocker, listing);
-    } else if (txn->waits_for != NULL && txn->waits_for->in_use) {
+    } else if (txn->waits_for != NULL) {
         report->kind = LOCK_OF_TRANSACTION; /* a gentle lock awaits some that have no xid */
         report->number = txn->waits_for->in_running ? txn_id(txn->waits_for) : 0;
         report->mode = TABLE_LOCK_SHARE;
@@ -114,20 +115,19 @@ void
 locks_list(struct store *store, struct buf *reports_out)
 {
     struct listing listing = {.reports = reports_out};
-    mutex_lock(&store->table_locks.mu);
-    mutex_lock(&store->row_locks.mu);
-    mutex_lock(&store->txns.mu);
+    locks__freeze(store);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
-        if (txn->in_use && txn__alive(txn)) {
+        mutex_lock(&txn->shelf->mu); /* so that the locks are those of the owner shown */
+        const bool is_alive = txn__alive(txn);
+        if (is_alive) {
             list_held(&listing, txn);
-            if (txn->sleeps) {
-                list_wait(&listing, txn);
-            }
+        }
+        mutex_unlock(&txn->shelf->mu);
+        if (is_alive && txn->sleeps) {
+            list_wait(&listing, txn);
         }
     }
-    mutex_unlock(&store->txns.mu);
-    mutex_unlock(&store->row_locks.mu);
-    mutex_unlock(&store->table_locks.mu);
+    locks__thaw(store);
 }
 
 /* txn_visit_fn */
@@ -144,11 +144,9 @@ locks_keep_waiting(const struct txn *holder)
 {
     struct store *store = holder->store;
     const struct txn *sought = holder;
-    mutex_lock(&store->table_locks.mu);
-    mutex_lock(&store->row_locks.mu);
-    mutex_lock(&store->txns.mu);
+    locks__freeze(store);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
-        if (!txn->in_use || !txn__alive(txn) || !txn->sleeps) {
+        if (!txn__alive(txn) || !txn->sleeps) {
             continue;
         }
         if (txn->requests != NULL && !txn->requests->granted) {
@@ -157,9 +155,7 @@ locks_keep_waiting(const struct txn *holder)
             strike_off(&sought, txn->waits_for);
         }
     }
-    mutex_unlock(&store->txns.mu);
-    mutex_unlock(&store->row_locks.mu);
-    mutex_unlock(&store->table_locks.mu);
+    locks__thaw(store);
     return sought == NULL;
 }
 
@@ -167,10 +163,8 @@ struct lock_counts
 locks_count(struct store *store)
 {
     struct lock_counts counts = {0};
-    mutex_lock(&store->table_locks.mu);
-    mutex_lock(&store->row_locks.mu);
-    mutex_lock(&store->txns.mu);
-    counts.held = store->table_locks.held_count + store->row_locks.held_count;
+    locks__freeze(store);
+    counts.held = store->table_locks.held_count + row_locks_held(store->row_locks);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
         if (txn->sleeps) {
             lock_counts_add_waiter(&counts, txn->sleeps_since_us);
@@ -179,8 +173,6 @@ locks_count(struct store *store)
             counts.held += atomic_load(&txn->fast[i].word) != 0;
         }
     }
-    mutex_unlock(&store->txns.mu);
-    mutex_unlock(&store->row_locks.mu);
-    mutex_unlock(&store->table_locks.mu);
+    locks__thaw(store);
     return counts;
 }

@@ -1,10 +1,10 @@
 /* locks.c: see locks.h.
  *
- * Two lock tables (by table id, by row) with one mechanism: an entry has holders and a queue in
- * order. Whoever releases hands the lock on to the first of the queue that it fits. In front of
- * the table locks stands a fast path: the three weak modes, which do not conflict with each
- * other, are noted in the transaction itself unless `strong` says that someone wants or holds a
- * strong mode on a table of that hash.
+ * Tables are locked by id, and rows in ROW_LOCK_PARTS parts by their hash. All have one
+ * mechanism: an entry has holders and a queue in order. Whoever releases hands the lock on to
+ * the first of the queue that it fits. In front of the table locks stands a fast path: the
+ * three weak modes, which do not conflict with each other, are noted in the transaction itself
+ * unless `strong` says that someone wants or holds a strong mode on a table of that hash.
  *
  *     weak                              strong
  *     note in own slot                  strong[h]++
@@ -66,52 +66,24 @@ static const uint16_t row_conflicts[] = {
 
 /* ---- memory ---- */
 
-static void
-lock_table_init(struct lock_table *locks, enum lock_rank rank, const uint16_t *conflicts,
-                unsigned bucket_count, uint64_t held_max)
-{
-    mutex_init(&locks->mu, rank);
-    locks->conflicts = conflicts;
-    locks->bucket_count = locks->used_count = bucket_count;
-    locks->held_max = held_max;
-    locks->buckets = calloc(bucket_count, sizeof(struct lock_entry *));
-    locks->used = calloc(bucket_count, sizeof(*locks->used));
-    ASSERT(locks->buckets != NULL && locks->used != NULL);
-}
-
-static void
-lock_table_deinit(struct lock_table *locks)
-{
-    ASSERT(locks->held_count == 0);
-    while (locks->free_entries != NULL) {
-        struct lock_entry *entry = locks->free_entries;
-        locks->free_entries = entry->next;
-        free(entry);
-    }
-    while (locks->free_holders != NULL) {
-        struct lock_holder *holder = locks->free_holders;
-        locks->free_holders = holder->free_next;
-        free(holder);
-    }
-    free(locks->buckets);
-    free(locks->used);
-    mutex_deinit(&locks->mu);
-}
-
 void
 locks_init(struct store *store)
 {
-    lock_table_init(&store->table_locks, LOCK_RANK_TABLE_LOCKS, table_conflicts,
-                    TABLE_LOCK_BUCKETS, ROW_LOCKS_MAX);
-    lock_table_init(&store->row_locks, LOCK_RANK_ROW_LOCKS, row_conflicts, ROW_LOCK_BUCKETS,
-                    ROW_LOCKS_MAX);
+    lock_table__init(&store->table_locks, LOCK_RANK_TABLE_LOCKS, table_conflicts,
+                     TABLE_LOCK_BUCKETS, ROW_LOCKS_MAX);
+    for (unsigned i = 0; i < ROW_LOCK_PARTS; i++) {
+        lock_table__init(&store->row_locks[i], LOCK_RANK_ROW_LOCKS, row_conflicts,
+                         ROW_LOCK_BUCKETS, ROW_LOCKS_MAX / ROW_LOCK_PARTS);
+    }
 }
 
 void
 locks_deinit(struct store *store)
 {
-    lock_table_deinit(&store->table_locks);
-    lock_table_deinit(&store->row_locks);
+    lock_table__deinit(&store->table_locks);
+    for (unsigned i = 0; i < ROW_LOCK_PARTS; i++) {
+        lock_table__deinit(&store->row_locks[i]);
+    }
 }
 
 static _Atomic(uint32_t) *
@@ -524,7 +496,7 @@ weak_holder(struct txn *txn, uint32_t table, unsigned mode)
 {
     struct store *store = txn->store;
     for (struct txn *it = atomic_load(&store->txns.all); it != NULL; it = it->all_next) {
-        if (it == txn || !it->in_use || !txn__alive(it)) {
+        if (it == txn || !txn__alive(it)) {
             continue;
         }
         atomic_store(&it->has_end_waiters, true);
@@ -667,26 +639,64 @@ first_holder_from(struct list *held, unsigned depth)
     return first;
 }
 
-static void
-release_slow(struct txn *txn, struct lock_table *locks, unsigned depth)
+static unsigned
+part_of(const struct lock_holder *holder)
 {
-    struct list *held = holders_of(txn->store, locks, txn);
-    if (list_empty(held)) {
-        return;
+    return lock_entry__part(holder->entry->table, holder->entry->row);
+}
+
+/* The parts that the row locks from `first` to the end of the list are in. */
+static unsigned
+parts_from(const struct list *first, const struct list *held)
+{
+    unsigned parts = 0;
+    for (const struct list *it = first; it != held && parts != ROW_LOCK_ALL_PARTS;
+         it = it->next) {
+        parts |= 1u << part_of(LIST_ITEM(it, struct lock_holder, txn_link));
     }
-    mutex_lock(&locks->mu);
-    for (struct list *it = first_holder_from(held, depth); it != held;) {
+    return parts;
+}
+
+/* Calls `change` for the holders at `depth` or deeper. The row locks change in one step, so
+ * whoever is woken by one of them does not meet the next. */
+static void
+change_holders(struct txn *txn, unsigned depth,
+               void (*change)(struct lock_table *locks, struct lock_holder *holder))
+{
+    struct store *store = txn->store;
+    struct list *first = first_holder_from(&txn->row_locks, depth);
+    const unsigned parts = parts_from(first, &txn->row_locks);
+    row_locks__enter(store, parts);
+    for (struct list *it = first; it != &txn->row_locks;) {
         struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
         it = it->next;
-        struct lock_entry *entry = holder->entry;
-        if (entry->row == 0 && holder->modes >> (TABLE_LOCK_ROW_EXCLUSIVE + 1) != 0) {
-            atomic_fetch_add(&txn->store->strong_ended, 1); /* before anybody gets past it */
-        }
-        holder_delete(locks, holder);
-        grant_queue(entry);
-        entry_tidy(txn->store, locks, entry);
+        change(&store->row_locks[part_of(holder)], holder);
     }
-    mutex_unlock(&locks->mu);
+    row_locks__leave(store, parts);
+    if (list_empty(&txn->table_locks)) {
+        return;
+    }
+    mutex_lock(&store->table_locks.mu);
+    for (struct list *it = first_holder_from(&txn->table_locks, depth);
+         it != &txn->table_locks;) {
+        struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
+        it = it->next;
+        change(&store->table_locks, holder);
+    }
+    mutex_unlock(&store->table_locks.mu);
+}
+
+static void
+release_holder(struct lock_table *locks, struct lock_holder *holder)
+{
+    struct store *store = holder->txn->store;
+    struct lock_entry *entry = holder->entry;
+    if (entry->row == 0 && holder->modes >> (TABLE_LOCK_ROW_EXCLUSIVE + 1) != 0) {
+        atomic_fetch_add(&store->strong_ended, 1); /* before anybody gets past it */
+    }
+    holder_delete(locks, holder);
+    grant_queue(entry);
+    entry_tidy(store, locks, entry);
 }
 
 void
@@ -701,32 +711,20 @@ locks__release(struct txn *txn, unsigned depth)
     if (depth == 0) {
         atomic_store(&txn->fast_count, 0);
     }
-    release_slow(txn, &txn->store->row_locks, depth);
-    release_slow(txn, &txn->store->table_locks, depth);
+    change_holders(txn, depth, release_holder);
 }
 
 /* A holder joins the one of its entry at the outer depth, where the transaction is now. */
 static void
-move_up_slow(struct txn *txn, struct lock_table *locks, unsigned depth)
+move_holder_up(struct lock_table *locks, struct lock_holder *holder)
 {
-    struct list *held = holders_of(txn->store, locks, txn);
-    ASSERT(txn->depth == depth - 1);
-    if (list_empty(held)) {
-        return;
+    struct lock_holder *outer = holder_find(holder->entry, holder->txn);
+    if (outer != NULL) {
+        outer->modes |= holder->modes;
+        holder_delete(locks, holder);
+    } else {
+        holder->depth = holder->txn->depth;
     }
-    mutex_lock(&locks->mu);
-    for (struct list *it = first_holder_from(held, depth); it != held;) {
-        struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
-        struct lock_holder *outer = holder_find(holder->entry, txn);
-        it = it->next;
-        if (outer != NULL) {
-            outer->modes |= holder->modes;
-            holder_delete(locks, holder);
-        } else {
-            holder->depth = txn->depth;
-        }
-    }
-    mutex_unlock(&locks->mu);
 }
 
 void
@@ -736,8 +734,8 @@ locks__move_up(struct txn *txn, unsigned depth)
     for (unsigned i = 0; i < count; i++) {
         txn->fast[i].depth = MIN(txn->fast[i].depth, depth - 1);
     }
-    move_up_slow(txn, &txn->store->row_locks, depth);
-    move_up_slow(txn, &txn->store->table_locks, depth);
+    ASSERT(txn->depth == depth - 1);
+    change_holders(txn, depth, move_holder_up);
 }
 
 /* ---- for lock_list.c ---- */
@@ -778,17 +776,19 @@ locks__visit_before_arrival(const struct lock_holder *holder, txn_visit_fn visit
                                    .passes = true};
     visit_holders(&request, visit, arg);
     for (struct txn *it = atomic_load(&txn->store->txns.all); it != NULL; it = it->all_next) {
-        if (it != txn && it->in_use && txn__alive(it) &&
+        mutex_lock(&it->shelf->mu);
+        if (it != txn && txn__alive(it) &&
             (fast_modes(it, entry->table) & table_conflicts[holder->arriving]) != 0) {
             visit(arg, it);
         }
+        mutex_unlock(&it->shelf->mu);
     }
 }
 
 /* ---- deadlocks ----
  * A cycle closes with the last sleeper that joins it, so each looks once, before it sleeps: is
  * it reachable from itself? Edges: the transaction whose end it sleeps for; the holders of what
- * it queues for, and those in front of it whose mode conflicts. All three mutexes are held, so
+ * it queues for, and those in front of it whose mode conflicts. All lock mutexes are held, so
  * nothing moves. Looking and joining are one step (`sleeps`): of two that close a cycle at once
  * the second finds it, and the first, whose edges it followed, gets its lock.
  *
@@ -912,9 +912,7 @@ enum status
 deadlock_check(struct txn *txn, struct diag *diag)
 {
     struct store *store = txn->store;
-    mutex_lock(&store->table_locks.mu);
-    mutex_lock(&store->row_locks.mu);
-    mutex_lock(&store->txns.mu);
+    locks__freeze(store);
     struct walk walk;
     bool found = find_cycle(store, txn, &walk);
     while (found && (let_pass(&walk) || turn_away(&walk))) {
@@ -922,9 +920,7 @@ deadlock_check(struct txn *txn, struct diag *diag)
     }
     txn->sleeps = !found;
     txn->sleeps_since_us = clock_wall_us(store->env->clock);
-    mutex_unlock(&store->txns.mu);
-    mutex_unlock(&store->row_locks.mu);
-    mutex_unlock(&store->table_locks.mu);
+    locks__thaw(store);
     return found ? report_deadlock(diag) : STATUS_OK;
 }
 
@@ -932,9 +928,7 @@ void
 locks_visit_awaited(struct store *store, const struct waiter *waiter,
                     void (*visit)(void *arg, const struct waiter *awaited), void *arg)
 {
-    mutex_lock(&store->table_locks.mu);
-    mutex_lock(&store->row_locks.mu);
-    mutex_lock(&store->txns.mu);
+    locks__freeze(store);
     struct txn *txn = atomic_load(&store->txns.all);
     while (txn != NULL && !(txn->sleeps && txn->waiter == waiter)) {
         txn = txn->all_next;
@@ -946,7 +940,5 @@ locks_visit_awaited(struct store *store, const struct waiter *waiter,
     for (const struct txn *it = walk.first; it != NULL; it = it->walk_next) {
         visit(arg, it->waiter);
     }
-    mutex_unlock(&store->txns.mu);
-    mutex_unlock(&store->row_locks.mu);
-    mutex_unlock(&store->table_locks.mu);
+    locks__thaw(store);
 }

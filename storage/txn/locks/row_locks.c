@@ -10,6 +10,12 @@
 
 #define ALL_MODES (~0U)
 
+static struct lock_table *
+locks_of(const struct row_request *request)
+{
+    return &request->txn->store->row_locks[lock_entry__part(request->table.v, request->row.v)];
+}
+
 static enum row_lock_mode
 strongest(unsigned modes)
 {
@@ -96,7 +102,7 @@ static bool
 must_wait(const struct row_request *request, struct lock_entry *entry)
 {
     const struct lock_request probe = {
-        .locks = &request->txn->store->row_locks,
+        .locks = locks_of(request),
         .entry = entry,
         .txn = request->txn,
         .mode = request->mode,
@@ -133,7 +139,7 @@ static enum status
 take(struct row_request *request, struct lock_entry *entry, bool keeps, struct diag *diag)
 {
     struct txn *txn = request->txn;
-    struct lock_table *locks = &txn->store->row_locks;
+    struct lock_table *locks = locks_of(request);
     bool adds = request->held < request->mode && (keeps || request->has_turn);
     if (!adds && !request->has_turn) {
         return STATUS_OK;
@@ -167,7 +173,7 @@ take(struct row_request *request, struct lock_entry *entry, bool keeps, struct d
 enum status
 row_lock_try(struct row_request *request, bool keeps, struct diag *diag)
 {
-    struct lock_table *locks = &request->txn->store->row_locks;
+    struct lock_table *locks = locks_of(request);
     uint32_t table = request->table.v;
     ASSERT(request->row.v != 0);
     request->held = 0;
@@ -195,7 +201,7 @@ row_lock_await_turn(struct row_request *request, struct diag *diag)
     struct txn *txn = request->txn;
     /* Every waiter waits for the row's writer, so the writer must not queue behind any. */
     bool goes_first = request->is_writer || request->has_turn || request->skips_queue;
-    struct lock_request queued = {.locks = &txn->store->row_locks,
+    struct lock_request queued = {.locks = locks_of(request),
                                   .txn = txn,
                                   .mode = request->mode,
                                   .only_locks = request->only_locks,
@@ -225,7 +231,7 @@ is_locked_before(const struct lock_entry *entry, uint64_t rank)
 bool
 row_lock_has_holder_before(const struct row_request *request, uint64_t rank)
 {
-    struct lock_table *locks = &request->txn->store->row_locks;
+    struct lock_table *locks = locks_of(request);
     mutex_lock(&locks->mu);
     const struct lock_entry *entry = lock_entry__find(locks, request->table.v, request->row.v);
     bool has = entry != NULL && is_locked_before(entry, rank);
@@ -236,7 +242,7 @@ row_lock_has_holder_before(const struct row_request *request, uint64_t rank)
 void
 row_lock_wake_repeatable_readers(const struct row_request *request)
 {
-    struct lock_table *locks = &request->txn->store->row_locks;
+    struct lock_table *locks = locks_of(request);
     mutex_lock(&locks->mu);
     struct lock_entry *entry = lock_entry__find(locks, request->table.v, request->row.v);
     if (entry != NULL) {
@@ -250,7 +256,7 @@ row_lock_end(struct row_request *request)
 {
     if (request->has_turn) {
         struct txn *txn = request->txn;
-        locks__give_back(txn, &txn->store->row_locks, request->table.v, request->row.v, 0);
+        locks__give_back(txn, locks_of(request), request->table.v, request->row.v, 0);
         request->has_turn = false;
     }
 }
@@ -260,7 +266,7 @@ row_lock_undo(struct row_request *request)
 {
     if (request->added != 0) {
         struct txn *txn = request->txn;
-        locks__give_back(txn, &txn->store->row_locks, request->table.v, request->row.v,
+        locks__give_back(txn, locks_of(request), request->table.v, request->row.v,
                          request->added);
         request->added = 0;
         request->has_turn = false;

@@ -16,6 +16,10 @@ void locks__release(struct txn *txn, unsigned depth); /* taken at that depth or 
 bool locks__holds_up(const struct txn *holder, struct object_id table,
                      enum table_lock_mode mode);
 void locks__move_up(struct txn *txn, unsigned depth); /* RELEASE SAVEPOINT */
+/* Takes table_locks.mu, every part of the row locks and txns.mu. Then no edge of the waits-for
+ * graph moves. Transactions that nobody waits for may still begin and end. */
+void locks__freeze(struct store *store);
+void locks__thaw(struct store *store);
 /* 40P01 when `txn`, about to sleep, would close a cycle of sleepers; else it is one from here
- * on, until it clears `sleeps`. Takes the three mutexes. */
+ * on, until it clears `sleeps`. Calls locks__freeze(). */
 MUST_CHECK enum status deadlock_check(struct txn *txn, struct diag *diag);

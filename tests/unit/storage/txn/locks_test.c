@@ -7,6 +7,7 @@
 #include "base/thread.h"
 #include "storage/store_shared.h"
 #include "storage/txn/locks/lock_table.h"
+#include "storage/txn/locks/txn_locks.h"
 #include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
@@ -91,14 +92,9 @@ take(void *arg)
 static bool
 sleeps(struct session *s)
 {
-    struct store *store = s->txn->store;
-    mutex_lock(&store->table_locks.mu);
-    mutex_lock(&store->row_locks.mu);
-    mutex_lock(&store->txns.mu);
+    locks__freeze(s->txn->store);
     bool asleep = s->txn->sleeps;
-    mutex_unlock(&store->txns.mu);
-    mutex_unlock(&store->row_locks.mu);
-    mutex_unlock(&store->table_locks.mu);
+    locks__thaw(s->txn->store);
     return asleep;
 }
 
@@ -167,7 +163,7 @@ row_lock__every_pair_of_modes__conflicts_as_postgresql(void **state)
             session_end(&second);
         }
     }
-    assert_int_equal(f->lab.store->row_locks.held_count, 0);
+    assert_int_equal(row_locks_held(f->lab.store->row_locks), 0);
 }
 
 /* Many row locks do not make long chains, and each is still found after the table has grown. */
@@ -175,8 +171,8 @@ static void
 row_lock__many__buckets_grow(void **state)
 {
     struct fixture *f = *state;
-    const struct lock_table *locks = &f->lab.store->row_locks;
-    const uint64_t count = 5 * (uint64_t)locks->bucket_count;
+    const struct lock_table *locks = &f->lab.store->row_locks[0];
+    const uint64_t count = 5 * (uint64_t)locks->bucket_count * ROW_LOCK_PARTS;
     struct session holder, other;
     session_begin(&holder, &f->lab);
     session_begin(&other, &f->lab);
@@ -184,7 +180,8 @@ row_lock__many__buckets_grow(void **state)
         assert_int_equal(lab_lock_row(holder.txn, row, ROW_LOCK_UPDATE, LOCK_WAIT, NULL),
                          STATUS_OK);
     }
-    assert_true(locks->bucket_count >= count);
+    assert_in_range(locks->entry_count, count / ROW_LOCK_PARTS / 2, count / ROW_LOCK_PARTS * 2);
+    assert_true(locks->bucket_count >= locks->entry_count);
     for (struct row_id row = {1}; row.v <= count + 100; row.v++) {
         assert_int_equal(!could_write(other.txn, row, ROW_LOCK_SHARE), row.v <= count);
     }
@@ -320,7 +317,7 @@ locks__savepoints_released__holders_join(void **state)
             txn_rollback_to(s.txn, outer);
         }
         txn_release(s.txn, outer);
-        assert_int_equal(s.txn->store->row_locks.held_count, 1);
+        assert_int_equal(row_locks_held(s.txn->store->row_locks), 1);
     }
     struct row_request request = {
         .txn = s.txn, .table = LAB_TABLE, .row = row, .mode = ROW_LOCK_KEY_SHARE};
@@ -356,7 +353,7 @@ lock_wait__timeout_and_cancel__are_told_apart(void **state)
     waiter_reset_cancel(&s.waiter);
     session_end(&s);
     session_end(&holder);
-    assert_int_equal(f->lab.store->row_locks.held_count, 0);
+    assert_int_equal(row_locks_held(f->lab.store->row_locks), 0);
 }
 
 /* A cycle over two rows: the one that closes it gets 40P01, the other its lock. */

@@ -154,7 +154,7 @@ transfers__many_threads_and_checkpoints__sum_stays(void **state)
                   atomic_load(&w->failed));
     assert_true(atomic_load(&w->committed) > WORKERS * TRANSFERS / 4);
     assert_false(atomic_load(&w->wrong_sum));
-    assert_int_equal(w->lab.store->row_locks.held_count, 0);
+    assert_int_equal(row_locks_held(w->lab.store->row_locks), 0);
     assert_int_equal(w->lab.store->table_locks.held_count, 0);
     lab_catch_up(&w->follower, 0);
     lab_same_state(&w->lab, &w->follower);
