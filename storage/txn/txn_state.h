@@ -12,8 +12,9 @@ struct serial;
 struct txn_delta;
 struct txn_shelf;
 
-#define FAST_LOCKS 16u  /* weak table locks kept in the transaction */
-#define VIEWS_CACHED 8u /* table views remembered */
+#define FAST_LOCKS 16u   /* weak table locks kept in the transaction */
+#define VIEWS_CACHED 32u /* views remembered: a table or index has one for each mode */
+#define VIEW_HINTS 128u
 
 #define REDO_CHUNK_BYTES                                                                       \
     ((size_t)960 << 10) /* a part; leaves room for its head in an entry                    \
@@ -55,8 +56,24 @@ struct view_cache {
         struct table_view view;
         unsigned capacity;
     } views[VIEWS_CACHED];
+    uint8_t hints[VIEW_HINTS]; /* by id and mode: where in `views` to look first */
     unsigned next;
 };
+
+/* NULL: it has no view of the object in that mode. */
+static inline struct cached_view *
+view_cache_find(struct view_cache *cache, struct object_id id, enum view_mode mode)
+{
+    uint8_t *hint = &cache->hints[(2 * id.v + mode) % VIEW_HINTS];
+    for (unsigned i = 0; i < VIEWS_CACHED; i++) {
+        const unsigned at = (*hint + i) % VIEWS_CACHED;
+        if (cache->views[at].id.v == id.v && cache->views[at].mode == mode) {
+            *hint = (uint8_t)at;
+            return &cache->views[at];
+        }
+    }
+    return NULL;
+}
 
 /* Somebody asleep until a transaction ends. Lives on the sleeper's stack; under txns.mu. */
 struct end_wait {

@@ -238,11 +238,7 @@ look(struct store *store, struct txn *txn, struct xid xid, enum view_mode mode,
 {
     uint64_t version = atomic_load_explicit(&store->objects.version, memory_order_acquire);
     uint64_t snapshot = mode == VIEW_READ ? txn->snapshot.csn.v : 0;
-    struct cached_view *cached = NULL;
-    for (unsigned i = 0; i < VIEWS_CACHED && cached == NULL; i++) {
-        struct cached_view *it = &cache->views[i];
-        cached = it->id.v == id.v && it->mode == mode ? it : NULL;
-    }
+    struct cached_view *cached = view_cache_find(cache, id, mode);
     if (cached != NULL && still_good(cached, version, snapshot, xid.v)) {
         return cached->view.table == NULL ? NULL : &cached->view;
     }
