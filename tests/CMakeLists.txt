@@ -25,6 +25,8 @@ harness(pages_model model rustydb_tests_lib)
 harness(maps_bench maps rustydb_storage_checkpoint)
 harness(ledger cluster rustydb_base PkgConfig::LIBPQ Threads::Threads)
 harness(commit_latency bench rustydb_base PkgConfig::LIBPQ)
+add_library(mutex_times MODULE bench/mutex_times/mutex_times.c)
+target_link_libraries(mutex_times PRIVATE rustydb_options Threads::Threads ${CMAKE_DL_LIBS})
 harness(steps sql rustydb_base PkgConfig::LIBPQ)
 test_release(0.6.2 rusty-db-server node/main.c)
 test_release(1.0.0 rusty-db-server node/main.c rusty-db-upgrade backup/upgrade_main.c
