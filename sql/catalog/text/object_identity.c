@@ -6,6 +6,7 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/objects/key_triggers.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/change.h"
@@ -197,9 +198,17 @@ identify_trigger(struct sql_context *cx, struct object_address at, struct object
 {
     struct value *row;
     TRY(read_row(cx, RUSTYDB_TRIGGER_OID, TRIGGER_OID_INDEX, at.id, &row));
-    return row == NULL ? STATUS_OK
-                       : identify_part(cx, "trigger", &row[COL_RUSTYDB_TRIGGER_TGNAME],
-                                       row[COL_RUSTYDB_TRIGGER_TGRELID].u32, out);
+    if (row != NULL) {
+        return identify_part(cx, "trigger", &row[COL_RUSTYDB_TRIGGER_TGNAME],
+                             row[COL_RUSTYDB_TRIGGER_TGRELID].u32, out);
+    }
+    struct trigger_def *of_key;
+    TRY(catalog__find_key_trigger(cx, at.id, &of_key));
+    if (of_key == NULL) {
+        return STATUS_OK;
+    }
+    const struct value name = value_text(of_key->name);
+    return identify_part(cx, "trigger", &name, of_key->table.v, out);
 }
 
 static enum status
