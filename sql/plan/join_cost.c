@@ -8,6 +8,8 @@
 #define HASH_PROBE_COST 1.2
 #define PAIR_COST 0.1
 #define HALF_FITS 0.5
+/* A guess that no row lacks a partner makes all later joins look free, and is often wrong. */
+#define UNMATCHED_SHARE_LEAST 0.05
 #define SHARE_LEAST 0.001 /* of the rows of a semi or anti join: all of this is a guess */
 
 struct path
@@ -166,7 +168,9 @@ static double
 test_rows(const struct join_sides *sides)
 {
     double share = share_that_fits(sides);
-    return MAX(sides->left->rows * (sides->kind == JOIN_SEMI ? share : 1 - share), 1);
+    return MAX(sides->left->rows *
+                   (sides->kind == JOIN_SEMI ? share : MAX(1 - share, UNMATCHED_SHARE_LEAST)),
+               1);
 }
 
 /* IS NULL also keeps the left rows without a partner, of which statistics know nothing. */
@@ -180,7 +184,8 @@ path__share_after_outer(const struct join_sides *sides, const struct expr *condi
     }
     const double fits =
         MIN(share_that_fits(sides), sides->right->node->rows * share_of_all_pairs(sides));
-    return MAX(share, MAX(1 - fits, 0) * sides->left->rows / join_rows(sides));
+    return MAX(share,
+               MAX(1 - fits, UNMATCHED_SHARE_LEAST) * sides->left->rows / join_rows(sides));
 }
 
 bool

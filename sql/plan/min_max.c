@@ -7,13 +7,14 @@
  * A condition may make the search long: it is only done if the same index answers the
  * condition.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
 struct ends {
     struct arena *arena;
     const struct query *query;
-    const struct table_def *table;
+    const struct table_def *table; /* NULL: FROM is a UNION ALL */
     bool possible;
 };
 
@@ -81,6 +82,47 @@ has_index(const struct ends *ends, unsigned column_no)
     return false;
 }
 
+/* Does it give the rows of one range that fit its WHERE, or aggregate them? */
+static bool
+reads_one_range(const struct query *query)
+{
+    return query->kind == QUERY_SELECT && query->set_operation == SET_NONE &&
+           query->group_count == 0 && query->having == NULL && query->grouping_set_count == 0 &&
+           query->window_count == 0 && query->lock.mode == 0 && query->range_count == 1 &&
+           query->from_count == 1 && !expr__is_volatile(query->where);
+}
+
+static bool
+is_stored_table(const struct range *range)
+{
+    return range->kind == RANGE_TABLE && range->table->view_rows == NULL &&
+           range->policy == NULL && range->sample == NULL;
+}
+
+/* Does each arm of a UNION ALL have an index for this column? The arms are then merged. */
+static bool
+arms_have_index(const struct query *query, unsigned column_no)
+{
+    if (query->limit != NULL || query->offset != NULL || query->sort_count > 0 ||
+        query_has_effects(query) || thread_check_stack(NULL) != STATUS_OK) {
+        return false;
+    }
+    if (query->set_operation != SET_NONE) {
+        return query->set_operation == SET_UNION_ALL &&
+               arms_have_index(query->left, column_no) &&
+               arms_have_index(query->right, column_no);
+    }
+    if (!reads_one_range(query) || query->has_aggregates || query->has_set_calls ||
+        query->distinct || query->distinct_on_count > 0 ||
+        !is_stored_table(&query->ranges[0])) {
+        return false;
+    }
+    const struct expr *column = query->targets[query__target_of_column(query, column_no)].expr;
+    return column->kind == EXPR_COLUMN && column->column.level == 0 &&
+           has_index(&(struct ends){.query = query, .table = query->ranges[0].table},
+                     column->column.column_no);
+}
+
 static bool
 is_end(const struct ends *ends, const struct expr *call)
 {
@@ -88,7 +130,10 @@ is_end(const struct ends *ends, const struct expr *call)
     const struct expr *arg = call->arg_count == 1 ? call->args[0] : NULL;
     return (strcmp(name, "min") == 0 || strcmp(name, "max") == 0) && call->op.filter == NULL &&
            arg != NULL && arg->kind == EXPR_COLUMN && arg->column.level == 0 &&
-           arg->type == call->type && has_index(ends, arg->column.column_no);
+           arg->type == call->type &&
+           (ends->table != NULL
+                ? has_index(ends, arg->column.column_no)
+                : arms_have_index(ends->query->ranges[0].subquery, arg->column.column_no));
 }
 
 static void
@@ -151,11 +196,16 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
         .limit = new_expr(arena, EXPR_CONST, TYPE_INT8),
         .reads_only = true,
     };
+    if (ends->table == NULL) {
+        query->ranges = arena_new(arena, struct range);
+        *query->ranges = *ends->query->ranges;
+        query->ranges->subquery = query_copy(&copy, query->ranges->subquery, 1);
+    }
     query->targets[0] = (struct target){.expr = column, .name = "end"};
     query->sort_keys[0] =
         (struct sort_key){.descending = descending, .nulls_first = descending};
     query->limit->constant.i64 = 1;
-    if (!ends->table->columns[column->column.column_no].not_null ||
+    if (ends->table == NULL || !ends->table->columns[column->column.column_no].not_null ||
         ends->table->child_count > 0) { /* a child may have dropped NOT NULL */
         query->where = expr__both(arena, query->where, is_not_null(arena, column));
     }
@@ -176,23 +226,22 @@ replace_aggregate(void *arg, const struct expr *expr, unsigned depth)
 }
 
 static bool
-is_of_one_table(const struct query *query)
+reads_whole_union(const struct query *query)
 {
-    return query->kind == QUERY_SELECT && query->set_operation == SET_NONE &&
-           query->has_aggregates && query->group_count == 0 && query->having == NULL &&
-           query->grouping_set_count == 0 && query->window_count == 0 &&
-           query->lock.mode == 0 && query->range_count == 1 && query->from_count == 1 &&
-           query->ranges[0].kind == RANGE_TABLE && query->ranges[0].table->view_rows == NULL &&
-           query->ranges[0].policy == NULL && query->ranges[0].sample == NULL;
+    const struct range *range = &query->ranges[0];
+    return range->kind == RANGE_SUBQUERY && range->subquery->set_operation == SET_UNION_ALL &&
+           query->where == NULL;
 }
 
 const struct query *
 query__find_ends(struct arena *arena, const struct query *query)
 {
-    if (!is_of_one_table(query) || expr__is_volatile(query->where)) {
+    if (!query->has_aggregates || !reads_one_range(query) ||
+        !(is_stored_table(&query->ranges[0]) || reads_whole_union(query))) {
         return query;
     }
-    struct ends ends = {arena, query, query->ranges[0].table, true};
+    const struct range *range = &query->ranges[0];
+    struct ends ends = {arena, query, range->kind == RANGE_TABLE ? range->table : NULL, true};
     for (unsigned i = 0; i < query->target_count; i++) {
         expr_walk(query->targets[i].expr, 0, visit_aggregate, &ends);
     }

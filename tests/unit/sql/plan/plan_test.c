@@ -147,6 +147,9 @@ static const struct {
      "Limit; Nested Loop; Sort; Seq Scan on t; Index Scan using u_t on u"},
     {"select * from t where id = 5 or id = 7", "Index Scan using t_pkey on t"},
     {"select max(id) from t", "Result"},
+    {"select max(id) from (select id from t union all select t_id from u) s", "Result"},
+    {"select max(id) from (select id from t union all select h from t) s",
+     "Aggregate; Append; Seq Scan on t; Seq Scan on t"},
     /* what equals a known value is known */
     {"select * from t join u on t.id = u.t_id where t.id = 5",
      "Nested Loop; Index Scan using t_pkey on t; Index Scan using u_t on u"},

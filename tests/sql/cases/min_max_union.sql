@@ -1,0 +1,20 @@
+-- min() and max() over a UNION ALL whose arms have indexes.
+CREATE TABLE a (k int, v text);
+CREATE TABLE b (v text, k int);
+CREATE INDEX ON a (k);
+CREATE INDEX ON b (k DESC);
+CREATE VIEW ab AS SELECT k, v FROM a UNION ALL SELECT k, v FROM b WHERE k < 90;
+SELECT min(k), max(k) FROM ab;
+INSERT INTO a VALUES (NULL, 'n');
+INSERT INTO b VALUES ('n', NULL);
+SELECT min(k), max(k) FROM ab;
+INSERT INTO a SELECT g, 'a' FROM generate_series(1, 50) g;
+INSERT INTO b SELECT 'b', g FROM generate_series(20, 100) g;
+SELECT min(k), max(k), max(k) - min(k) FROM ab;
+SELECT max(k), max(v) FROM ab;
+SELECT g, (SELECT max(k) FROM (SELECT k FROM a WHERE k < g UNION ALL SELECT k FROM b WHERE k < g) u) FROM generate_series(10, 70, 30) g;
+SELECT g, (SELECT max(k) + g FROM ab) FROM generate_series(1, 2) g;
+SELECT max(k) FROM ((SELECT k FROM b ORDER BY k LIMIT 3) UNION ALL SELECT k FROM a WHERE k < 5) u;
+SELECT g, (SELECT (SELECT max(k) FROM (SELECT k FROM a WHERE k < g UNION ALL SELECT k FROM b WHERE k < h) u) FROM generate_series(25, 25) h) FROM generate_series(10, 40, 30) g;
+DROP VIEW ab;
+DROP TABLE a, b;
