@@ -60,6 +60,7 @@ struct sharing {
 struct gather_node {
     struct node node;
     struct node *scan;
+    double weight;           /* pipeline__weight() */
     struct sharing *sharing; /* NULL: the pipeline runs alone */
     bool is_over;            /* it will not be cut any more */
     bool is_streaming;       /* the next rows come from the pipeline itself */
@@ -317,7 +318,9 @@ gather__offer(struct node *node)
     }
     const struct sql_context *cx = node->ex->cx;
     struct core_pool *pool = txn_waiter(cx->txn)->core_pool;
-    const uint64_t page_bytes = table_scan_page_bytes(scan);
+    /* A page counts for the work that the joins above the scan do with its rows. */
+    const uint64_t page_bytes =
+        (uint64_t)((double)table_scan_page_bytes(scan) * gather->weight);
     gather->is_over = pool == NULL || cx->parallel == NULL || cx->parallel->worker_count == 0 ||
                       left.end * page_bytes < cx->parallel->table_bytes ||
                       left.first >= left.end;
@@ -545,6 +548,7 @@ gather__open(struct execution *ex, const struct plan_node *top, struct node **no
     struct gather_node *gather = (struct gather_node *)node;
     TRY(exec__open_in_pipeline(ex, top, &node->left));
     gather->scan = pipeline__scan(node->left);
+    gather->weight = pipeline__weight(top);
     seq_scan__set_gather(gather->scan, node);
     return STATUS_OK;
 }

@@ -3,6 +3,7 @@
 
 /* A scan of fewer rows ends before a worker is awake. The gather looks at the real size. */
 #define SCAN_COST_MIN 2000.0
+#define WEIGHT_MAX 64.0
 
 static bool is_safe_plan(const struct plan_node *plan);
 
@@ -197,6 +198,16 @@ streams(const struct plan_node *plan)
     }
 }
 
+double
+pipeline__weight(const struct plan_node *top)
+{
+    double cost = top->cost;
+    for (; streams(top); top = top->left) {
+        cost -= top->right != NULL && pipeline__keeps_right(top) ? top->right->cost : 0;
+    }
+    return MIN(MAX(cost / MAX(top->cost, 1), 1), WEIGHT_MAX);
+}
+
 bool
 pipeline__is_worth_sharing(const struct execution *ex, const struct plan_node *top)
 {
@@ -206,7 +217,7 @@ pipeline__is_worth_sharing(const struct execution *ex, const struct plan_node *t
         scan = scan->left;
     }
     bool is = scan->kind == PLAN_SEQ_SCAN && limits != NULL &&
-              (scan->cost >= SCAN_COST_MIN || limits->is_forced);
+              (scan->cost * pipeline__weight(top) >= SCAN_COST_MIN || limits->is_forced);
     for (const struct plan_node *plan = top; is && plan != NULL; plan = plan->left) {
         is = is_safe_operator(plan) &&
              (plan->right == NULL || pipeline__keeps_right(plan) || is_safe_plan(plan->right));

@@ -13,6 +13,8 @@
 
 /* Is `top` the upper end of such a pipeline, over a table that may be large? */
 bool pipeline__is_worth_sharing(const struct execution *ex, const struct plan_node *top);
+/* How many times as much as its scan alone the pipeline is expected to do for a page. */
+double pipeline__weight(const struct plan_node *top);
 /* Does this join of a pipeline read its right side once, so that clones borrow those rows? */
 bool pipeline__keeps_right(const struct plan_node *join);
 /* Can workers compute this aggregation for parts of its input, to be combined later? */

@@ -62,6 +62,7 @@ def duckdb_ms(options: argparse.Namespace, text: str) -> float:
 def run_once(server: cliffs.Server, text: str, workers: int) -> tuple[float, float, object]:
     """The milliseconds of processor time and of wall time, and the answer."""
     server.connection.run(f"SET max_parallel_workers_per_gather = {workers}")
+    server.connection.run(text)  # the other server has just used the processor's caches
     begun_ns, begun = server.nanoseconds(), time.perf_counter()
     answer = server.connection.run(text)
     wall = time.perf_counter() - begun
