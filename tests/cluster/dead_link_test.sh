@@ -18,6 +18,6 @@ expect 1 "UPDATE t SET n = 1" "UPDATE 1"
 
 link=$(ss -Htn state established dport "$port" | awk '{ sub(/.*:/, "", $3); print $3 }' | paste -sd,)
 nft "table ip cut { chain in { type filter hook input priority 0; tcp sport { $link } drop; }; }" || fail "nft"
-expect 1 "COMMIT" "ERROR:  "
-equal "the row" 2 "$(must "$port" "SET lock_timeout = '20s'; UPDATE t SET n = n + 2 RETURNING n")"
+expect 1 "COMMIT" "COMMIT"
+equal "the row" 3 "$(must "$port" "SET lock_timeout = '20s'; UPDATE t SET n = n + 2 RETURNING n")"
 close_session 1

@@ -25,7 +25,7 @@ must "$P" "CREATE TABLE one (n int); INSERT INTO one VALUES (0); CREATE TABLE re
 until_enough() { while [ ! -e "$WORK/enough" ]; do yes copied | head -n 5000; sleep 0.1; done; }
 copy_with() { # NAME TEXT
     { echo "$2"; until_enough; printf '\\.\nSELECT 1;\n'; } |
-        timeout 60 psql -XAtq -v VERBOSITY=sqlstate -p "$port" >"$WORK/$1" 2>&1 &
+        PGOPTIONS='-c rustydb.replay_limit=0' timeout 60 psql -XAtq -v VERBOSITY=sqlstate -p "$port" >"$WORK/$1" 2>&1 &
     HELPERS+=($!)
 }
 # Under way, it has the table's lock.
@@ -56,8 +56,7 @@ sessions_go_on() {
     answer 4
     equal "a statement outside a block" "UPDATE 1" "$GOT"
     answer 8
-    [ "${GOT#ERROR:  08007: }" != "$GOT" ] || fail "a statement behind the end of a block: $GOT"
-    expect 8 "ROLLBACK" "ROLLBACK"
+    equal "a statement behind the end of a block" "ROLLBACK; UPDATE 1" "$GOT"
     for number in 1 5; do
         expect $number "INSERT INTO notes VALUES ('rest')" "INSERT 0 1"
         expect $((number + 1)) "ROLLBACK" "ROLLBACK"
