@@ -53,10 +53,22 @@ uint64_t sql_lock_stamp(const struct sql_session *session); /* 0: it has no such
 bool sql_locks_are_away(const struct sql_session *session);
 /* The client's session on the primary has this stamp. */
 void sql_set_lock_stamp(struct sql_session *session, uint64_t stamp);
-/* Takes the locks that are reserved under the stamp. STATUS_NOT_LEADER: the caller may try
- * again, here or on the primary. STATUS_CONFLICT (55P03): they are lost. */
+/* Takes the locks that are reserved under the stamp, or else those of `list`, which may be
+ * empty. STATUS_NOT_LEADER: the caller may try again, here or on the primary. STATUS_CONFLICT
+ * (55P03): they are lost. */
 MUST_CHECK enum status sql_claim_locks(struct sql_session *session, uint64_t stamp,
-                                       struct diag *diag);
+                                       struct slice list, struct diag *diag);
+
+/* ---- the same after a failover: sql/session/advisory_retake.c ---- */
+/* On the primary: appends a list of the session's locks for its router, or nothing if they are
+ * too many. Needs cluster version 0.6.1. */
+void sql_locks_describe(struct sql_session *session, struct buf *list_out);
+/* While it is set, the router knows that locks may be released, and will not use its list. */
+void sql_locks_expect_release(struct sql_session *session, bool expects);
+uint64_t sql_locks_term_of(struct slice list);
+/* In the router's session: `term` is over, and nobody else has got a listed lock in it. Only
+ * then may the list be claimed. */
+bool sql_locks_outlasted_term(const struct sql_session *session, uint64_t term);
 
 /* ---- temporary objects and held cursors ---- */
 #define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)

@@ -96,8 +96,12 @@ static uint64_t
 session_state(struct sql_session *session)
 {
     const struct sql_series series = sql_series(session);
-    const uint64_t words[] = {sql_settings_version(session), sql_role_changes(session),
-                              sql_channels_version(session), series.words[0], series.words[1]};
+    const uint64_t words[] = {sql_settings_version(session),
+                              sql_role_changes(session),
+                              sql_channels_version(session),
+                              series.words[0],
+                              series.words[1],
+                              sql_lock_stamp(session)};
     return hash64(slice_make(words, sizeof(words)), 0);
 }
 
@@ -106,8 +110,7 @@ changes_session(struct client *client)
 {
     struct sql_session *session = client->session;
     return session_state(session) != client->named.session_state ||
-           sql_changes_channels(session) || sql_session_keeps(session) ||
-           sql_lock_stamp(session) != 0;
+           sql_changes_channels(session) || sql_session_keeps(session);
 }
 
 /* Rows and notices stay out of the log: they may show what no table holds. */

@@ -308,6 +308,7 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->channels);
     buf_deinit(&relay->block);
     buf_deinit(&relay->image);
+    buf_deinit(&relay->lock_list);
     buf_deinit(&relay->sequences);
     buf_deinit(&relay->signatures);
     relay__forget_session(relay);

@@ -164,6 +164,10 @@ relay__take_carried(struct client *client, struct slice record)
     if (kind == 'P') {
         return take_listing(client, &reader);
     }
+    if (kind == RECORD_UNLOCK) {
+        sql_locks_expect_release(client->session, true);
+        return reader_done(&reader);
+    }
     if (kind == '2') {
         sql_trace_set_second_run(client->session, true);
         return reader_done(&reader);

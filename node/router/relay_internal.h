@@ -12,7 +12,8 @@
 
 #define LAST_ANSWERS "123TnCIs" /* one of them ends each extended message that succeeds */
 #define SENT_AS_PLACEHOLDER UINT64_MAX
-#define RECORD_CLAIM 'A'       /* with a stamp of 8 bytes: relay_locks.c */
+#define RECORD_CLAIM 'A'       /* with a stamp of 8 bytes and a list: relay_locks.c */
+#define RECORD_UNLOCK 'W'      /* the unit may release locks: relay_locks.c */
 #define RECORD_BLOCK_CHECK 'B' /* it fails outside a block: relay_begin.c */
 #define RECORD_IMAGE 'I'       /* with an image: relay_image.c */
 #define MESSAGE_IMAGE 'k'      /* the same, from a former primary to a router */
@@ -77,6 +78,8 @@ struct relay {
     bool has_heard_image;      /* from the session there, which runs nothing any more */
     bool has_fetched;          /* with that: its last transaction has used a held cursor */
     uint64_t lock_stamp_there; /* sql_lock_stamp() of the session there */
+    struct buf lock_list;      /* sql_locks_describe() of it, kept after its loss; or empty */
+    bool may_unlock;           /* the unit under way was announced to release locks */
     bool has_changed_locks;    /* that stamp is not adopted yet */
     struct buf block; /* the record that continues the block there; empty: it cannot move */
     bool moves_block; /* `steps` continue the client's block */
@@ -438,6 +441,11 @@ void relay__adopt_sequences(struct relay *relay);
 
 /* ---- relay_locks.c ---- */
 void relay__hear_locks(struct relay *relay, const char *value);
+void relay__hear_lock_list(struct relay *relay, const char *value);
+/* Appends the record that goes before a text which may release a lock, or returns false. */
+bool relay__write_unlock(struct relay *relay, const char *text, struct buf *out);
+/* The link is lost, and the client's locks may be taken again. */
+bool relay__may_retake_locks(const struct relay *relay);
 void relay__adopt_locks(struct relay *relay); /* after the statements that run here again */
 /* The session is outside a block here, and has advisory locks or an image that it cannot use
  * here. */

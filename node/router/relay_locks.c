@@ -3,6 +3,9 @@
  * The session on the primary tells its stamp (sql/sql_move.h) as rustydb.locks, and the session
  * here keeps it. Nothing more runs for the client until a session on the next primary, or the
  * one here, has claimed the locks with that stamp. If they are lost, the client's session ends.
+ *
+ * After a switchover the locks are reserved there. For a failover the router also keeps their
+ * list, which the claim brings along (sql/session/advisory_retake.c).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "node/router/relay_internal.h"
@@ -27,6 +30,10 @@ relay_tell_locks(struct client *client)
     char value[17];
     snprintf(value, sizeof(value), "%" PRIx64, stamp);
     wire_parameter(&client->out, "rustydb.locks", value);
+    struct buf list = BUF_EMPTY;
+    sql_locks_describe(client->session, &list);
+    relay__tell_bytes(client, "rustydb.lock_list", buf_slice(&list));
+    buf_deinit(&list);
     client->lock_stamp_told = stamp;
     return true;
 }
@@ -35,9 +42,8 @@ enum status
 relay__take_claim(struct client *client, struct reader *record, struct diag *diag)
 {
     uint64_t stamp = read_be64(record);
-    TRY(sql_claim_locks(client->session, stamp, diag));
-    client->lock_stamp_told = stamp;
-    return STATUS_OK;
+    return sql_claim_locks(client->session, stamp, read_slice(record, reader_left(record)),
+                           diag);
 }
 
 /* ---- on the client's node ---- */
@@ -47,6 +53,56 @@ relay__hear_locks(struct relay *relay, const char *value)
 {
     relay->lock_stamp_there = strtoull(value, NULL, 16);
     relay->has_changed_locks = true;
+    buf_clear(&relay->lock_list); /* the new one follows */
+}
+
+void
+relay__hear_lock_list(struct relay *relay, const char *value)
+{
+    relay__hear_bytes(value, &relay->lock_list);
+}
+
+/* A release that this misses, as in a function, costs the primary a forfeit. */
+bool
+relay__write_unlock(struct relay *relay, const char *text, struct buf *out)
+{
+    if (text == NULL || relay->may_unlock || relay->primary_release <= RELEASE_FIRST ||
+        (strcasestr(text, "advisory_unlock") == NULL &&
+         strcasestr(text, "discard all") == NULL)) {
+        return false;
+    }
+    relay->may_unlock = true;
+    relay__write_record(out, slice_make((const uint8_t[]){RECORD_UNLOCK}, 1));
+    return true;
+}
+
+bool
+relay__may_retake_locks(const struct relay *relay)
+{
+    return relay->lock_list.size > 0 && !relay->may_unlock;
+}
+
+/* Empty unless the log vouches for it. */
+static struct slice
+list_to_claim(const struct client *client)
+{
+    const struct slice list =
+        client->relay == NULL ? slice_make("", 0) : buf_slice(&client->relay->lock_list);
+    return list.size > 0 && sql_locks_outlasted_term(client->session, sql_locks_term_of(list))
+               ? list
+               : slice_make("", 0);
+}
+
+/* Only the first entry of a later term shows that the log has no more forfeits. */
+static enum status
+await_end_of_term(struct relay *relay, struct diag *diag)
+{
+    const uint64_t term = sql_locks_term_of(buf_slice(&relay->lock_list));
+    while (term != 0 && relay->primary_term > term &&
+           store_applied_term(relay->client->services->store) <= term) {
+        TRY(relay_rest(relay, relay->attempt_end_ns, diag));
+    }
+    return STATUS_OK;
 }
 
 void
@@ -69,33 +125,35 @@ relay__state_is_elsewhere(const struct client *client)
            sql_txn_status(client->session) == SQL_TXN_IDLE;
 }
 
-/* False: the session there has the locks. */
-static bool
+static void
 write_claim(struct relay *relay, struct buf *out)
 {
-    uint64_t stamp = sql_lock_stamp(relay->client->session);
-    if (stamp == 0 || stamp == relay->lock_stamp_there) {
-        return false;
-    }
-    uint8_t record[1 + sizeof(stamp)] = {RECORD_CLAIM};
-    put_be64(record + 1, stamp);
-    relay__write_record(out, slice_make(record, sizeof(record)));
-    relay->lock_stamp_there = stamp;
-    return true;
+    const struct slice list = list_to_claim(relay->client);
+    struct buf record = BUF_EMPTY;
+    relay->lock_stamp_there = sql_lock_stamp(relay->client->session);
+    buf_u8(&record, RECORD_CLAIM);
+    buf_be64(&record, relay->lock_stamp_there);
+    buf_append(&record, list.data, list.size);
+    relay__write_record(out, buf_slice(&record));
+    buf_deinit(&record);
 }
 
 enum status
 relay__tell_sequences_and_locks(struct relay *relay, struct diag *diag)
 {
-    if (relay->primary_release == RELEASE_FIRST &&
-        sql_lock_stamp(relay->client->session) != 0) {
+    const uint64_t stamp = sql_lock_stamp(relay->client->session);
+    const bool claims = stamp != 0 && stamp != relay->lock_stamp_there;
+    if (relay->primary_release == RELEASE_FIRST && stamp != 0) {
         relay->lost_kept = true; /* it would ignore the claim */
         return STATUS_CONFLICT;
     }
+    TRY(claims ? await_end_of_term(relay, diag) : STATUS_OK);
     struct buf unit = BUF_EMPTY;
-    bool has_sequences = relay__write_sequences(relay, &unit);
-    if (!write_claim(relay, &unit) && !has_sequences) {
+    if (!relay__write_sequences(relay, &unit) && !claims) {
         return STATUS_OK;
+    }
+    if (claims) {
+        write_claim(relay, &unit);
     }
     enum status status = relay__run_own_unit(relay, buf_slice(&unit), diag);
     buf_deinit(&unit);
@@ -111,7 +169,13 @@ enum status
 relay__claim_here(struct client *client)
 {
     struct diag ignored = {0};
-    return sql_locks_are_away(client->session)
-               ? sql_claim_locks(client->session, sql_lock_stamp(client->session), &ignored)
-               : STATUS_OK;
+    if (!sql_locks_are_away(client->session)) {
+        return STATUS_OK;
+    }
+    TRY(sql_claim_locks(client->session, sql_lock_stamp(client->session), list_to_claim(client),
+                        &ignored));
+    if (client->relay != NULL) {
+        buf_deinit(&client->relay->lock_list);
+    }
+    return STATUS_OK;
 }

@@ -740,6 +740,7 @@ relay_tell_position(struct client *client)
     if (client->router_repeats && block_is_here(client)) {
         relay__tell_block(client);
     }
+    sql_locks_expect_release(client->session, false);
     bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session);
     if (keeps != client->keeps_told) {
         client->keeps_told = keeps;

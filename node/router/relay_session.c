@@ -213,7 +213,10 @@ relay__untell(struct relay *relay)
     relay->client->channels_there = 0;
     relay->changes_channels = false;
     relay->lock_stamp_there = 0;
-    relay->has_changed_locks = false;
+    if (relay->may_unlock) {
+        buf_clear(&relay->lock_list);
+    }
+    relay->has_changed_locks = relay->may_unlock = false;
     buf_clear(&relay->block);
     buf_clear(&relay->sequences);
     sql_untell_sequences(relay->client->session);
@@ -314,6 +317,9 @@ relay__note_parameter(struct relay *relay, struct slice body)
     const char *name = read_cstring(&reader), *value = read_cstring(&reader);
     if (value != NULL && strcmp(name, "rustydb.block") == 0) {
         relay__hear_bytes(value, &relay->block); /* also behind a BEGIN of the router */
+    }
+    if (value != NULL && strcmp(name, "rustydb.lock_list") == 0) {
+        relay__hear_lock_list(relay, value); /* also behind a claim */
     }
     if (value != NULL && strcmp(name, "rustydb.superuser_settings") == 0) {
         struct buf values = BUF_EMPTY; /* also behind a SET that the router repeats */

@@ -634,6 +634,12 @@ relay__send_unit(struct relay *relay, struct slice unit)
         if ((type == 'B' || type == 'D') && walk.name != NULL && !walk.is_changed) {
             supply_statement(&sending, walk.name, walk.earlier);
         }
+        const char *text = type == 'Q'   ? relay__text_in(&walk.message)
+                           : type == 'B' ? walk.text
+                                         : NULL;
+        if (relay__write_unlock(relay, text, &sending.bytes)) {
+            count_message(&sending, true);
+        }
         if (type == 'Q' && relay__write_rest_start(relay, &sending.bytes)) {
             count_message(&sending, true);
         }

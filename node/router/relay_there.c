@@ -179,6 +179,7 @@ note_unit(struct client *client, const struct attempt *attempt)
         relay__adopt_locks(client->relay);
         return;
     }
+    client->relay->may_unlock = false;
     relay_unit_ended(client, attempt->failed || attempt->is_skipped);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
@@ -286,7 +287,8 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     loss.is_undone = loss.leaves_nothing && (!attempt->goes_on || attempt->is_fresh);
     relay__adopt_channels(relay);
     relay__adopt_locks(relay);
-    relay->lost_kept |= !loss.refused && sql_lock_stamp(client->session) != 0;
+    relay->lost_kept |= !loss.refused && sql_lock_stamp(client->session) != 0 &&
+                        (loss.cancelled || !relay__may_retake_locks(relay));
     loss.moves_block = attempt->block == SQL_TXN_BLOCK && loss.refused && loss.is_undone &&
                        !loss.in_doubt && !gives_up_block(attempt, said) &&
                        relay__take_block(relay);
@@ -332,6 +334,8 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
     }
+    /* What has committed may have taken more locks than the list has. */
+    relay->lost_kept |= in_doubt && !loss.refused && sql_lock_stamp(client->session) != 0;
     if (!is_outside && !loss.in_block && gives_up_block(attempt, said)) {
         sql_enter_failed_block(client->session);
         return UNIT_HERE;

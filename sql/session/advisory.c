@@ -30,6 +30,7 @@ advisory_locks_deinit(struct advisory_locks *locks)
 {
     advisory__drop_reserved(locks);
     buf_deinit(&locks->offer.bytes);
+    buf_deinit(&locks->forfeits);
     names_deinit(&locks->reserved_by_stamp);
     names_deinit(&locks->locks);
     mutex_deinit(&locks->mu);
@@ -247,7 +248,11 @@ add_hold(struct sql_session *session, struct advisory_lock *lock,
     if (list_empty(&session->advisory.of_transaction)) {
         session->advisory.transaction_term = session->engine->advisory.term;
     }
+    if (list_empty(&session->advisory.of_session)) {
+        session->advisory.session_term = session->engine->advisory.term;
+    }
     struct advisory_hold *hold = advisory__find_or_add_hold(lock, &session->advisory, request);
+    advisory__note_grant(&session->engine->advisory, hold);
     if (hold->count++ == 0 && savepoint != NULL) {
         hold->savepoint = savepoint->number;
     }
@@ -336,8 +341,16 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     owner->wanted_since_us = clock_wall_us(cx->engine->options.env->clock);
     list_push_back(&lock->queue, &owner->queue_link);
     list_push_back(&locks->waiting, &owner->waiting_link);
-    while (status == STATUS_OK && (locks->is_frozen || (request->verb == ADVISORY_LOCK &&
-                                                        visit_blockers(owner, NULL) > 0))) {
+    while (status == STATUS_OK) {
+        if (!locks->is_frozen && advisory__owes_forfeits(locks, lock)) {
+            status = advisory__log_forfeits(cx);
+            status = status == STATUS_OK ? check_role(cx) : status;
+            continue;
+        }
+        if (!locks->is_frozen &&
+            (request->verb != ADVISORY_LOCK || visit_blockers(owner, NULL) == 0)) {
+            break;
+        }
         if (!locks->is_frozen && find_deadlock(locks, cx->store, owner)) {
             if (let_one_pass(locks, cx->store)) {
                 continue;
@@ -379,6 +392,7 @@ release(struct sql_context *cx, const struct advisory_request *request, bool *wa
     *was_held_out = hold != NULL;
     if (hold != NULL) {
         if (--hold->count == 0) {
+            advisory__note_release(locks, hold);
             delete_hold(hold);
         }
         renew_stamp(locks, owner);
@@ -417,7 +431,14 @@ advisory_check_transaction(struct sql_session *session, struct diag *diag)
 void
 advisory_release_session(struct sql_session *session)
 {
+    struct advisory_locks *locks = &session->engine->advisory;
     if (sql_lock_stamp(session) != 0) {
+        mutex_lock(&locks->mu);
+        LIST_EACH(it, &session->advisory.of_session)
+        {
+            advisory__note_release(locks, LIST_ITEM(it, struct advisory_hold, owner_link));
+        }
+        mutex_unlock(&locks->mu);
         sql_set_lock_stamp(session, 0);
     }
 }

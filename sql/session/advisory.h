@@ -2,7 +2,8 @@
  *
  * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary
  *           gives locks. Those of sessions follow a switchover or an upgrade (sql/sql_move.h);
- *           otherwise sessions that hold some end when it steps down.
+ *           otherwise sessions that hold some end when it steps down, and their routers may
+ *           take the locks again.
  *           A deadlock that also has waits for rows or tables is found within a second.
  * Thread:   the session's.
  * Fails:    40P01, 55P03 (lock_timeout), 57014, 53200 (too many), 25006 (on a replica).
@@ -20,6 +21,8 @@ struct advisory_offer {
     bool is_confirmed;
     struct buf bytes;
 };
+
+#define ADVISORY_FILTER_BYTES 65536U
 
 /* Of an engine. */
 struct advisory_locks {
@@ -40,19 +43,30 @@ struct advisory_locks {
     uint64_t offer_number; /* that they came with */
     bool is_confirmed;     /* they may be claimed */
     int64_t reserved_ns;
+
+    /* advisory_retake.c */
+    uint64_t term_before;  /* that of the entries before those of `term` */
+    struct buf forfeits;   /* that the log does not have yet */
+    uint64_t logged_bytes; /* of earlier ones */
+    bool has_granted;
+    /* A bit for the hash of each key that somebody has held in this term: at all, and alone. */
+    uint8_t granted[ADVISORY_FILTER_BYTES], granted_alone[ADVISORY_FILTER_BYTES];
 };
 
 /* Of a session, or of a reservation. Any thread may read the atomic fields. */
 struct advisory_owner {
     struct list of_session;     /* its holds */
     struct list of_transaction; /* the same; only its own thread changes this list */
-    uint64_t transaction_term;  /* in which it has got the first of those */
+    uint64_t session_term, transaction_term; /* in which it has got the first of each list */
     _Atomic(unsigned) hold_count;
     _Atomic(uint64_t) stamp; /* sql_lock_stamp() */
     _Atomic(bool) is_away;   /* sql_locks_are_away() */
     _Atomic(bool) is_blocked;
-    struct waiter *waiter;        /* NULL in a reservation */
-    struct advisory_lock *wanted; /* that it queues for; NULL: none */
+    _Atomic(uint64_t) forfeited_term; /* the last one in which the log has a forfeit of it */
+    bool is_listed;                   /* its router may have a list of its locks */
+    bool may_release;                 /* sql_locks_expect_release() */
+    struct waiter *waiter;            /* NULL in a reservation */
+    struct advisory_lock *wanted;     /* that it queues for; NULL: none */
     bool wants_shared;
     int64_t wanted_since_us; /* wall clock */
     uint64_t session_no;
@@ -75,6 +89,8 @@ void advisory_release_since(struct sql_session *session, uint64_t savepoint);
 MUST_CHECK enum status advisory_check_transaction(struct sql_session *session,
                                                   struct diag *diag);
 void advisory_release_session(struct sql_session *session);
+/* Apply thread: the body of a commit message with FORFEIT_MARK. */
+void advisory_hear_forfeits(struct sql_engine *engine, struct reader *in);
 /* Any thread. The first appends as locks_list() does. */
 void advisory_list(struct advisory_locks *locks, struct buf *reports_out);
 struct lock_counts;

@@ -36,3 +36,15 @@ struct advisory_hold *advisory__find_or_add_hold(struct advisory_lock *lock,
 void advisory__delete_holds(struct advisory_locks *locks, struct list *holds,
                             uint64_t savepoint);
 void advisory__drop_reserved(struct advisory_locks *locks);
+
+/* ---- advisory_retake.c ---- */
+void advisory__begin_term(struct advisory_locks *locks, uint64_t term_before);
+void advisory__note_grant(struct advisory_locks *locks, const struct advisory_hold *hold);
+void advisory__note_release(struct advisory_locks *locks, const struct advisory_hold *hold);
+/* True: advisory__log_forfeits() must come before anybody gets the lock. */
+bool advisory__owes_forfeits(const struct advisory_locks *locks,
+                             const struct advisory_lock *lock);
+/* It releases the mutex while it waits. */
+MUST_CHECK enum status advisory__log_forfeits(struct sql_context *cx);
+/* Gives the session all locks of the list. False: none, for somebody may have held one. */
+bool advisory__retake(struct sql_session *session, struct slice list);

@@ -89,7 +89,10 @@ reserve_next(struct advisory_locks *locks, struct reader *in)
         atomic_store(&reservation->owner.stamp, stamp);
     }
     struct advisory_lock *lock = advisory__find_or_add_lock(locks, database, &request);
-    advisory__find_or_add_hold(lock, &reservation->owner, &request)->count = count;
+    struct advisory_hold *hold =
+        advisory__find_or_add_hold(lock, &reservation->owner, &request);
+    hold->count = count;
+    advisory__note_grant(locks, hold);
 }
 
 /* ---- on the former primary ---- */
@@ -237,6 +240,7 @@ sql_locks_begin_term(struct sql_engine *engine, uint64_t term, uint64_t term_bef
     struct advisory_offer *offer = &locks->offer;
     mutex_lock(&locks->mu);
     locks->term = term;
+    advisory__begin_term(locks, term_before);
     locks->offer_number = offer->number;
     locks->is_confirmed = offer->is_confirmed;
     locks->reserved_ns = now_ns(engine);
@@ -348,23 +352,15 @@ sql_set_lock_stamp(struct sql_session *session, uint64_t stamp)
     mutex_unlock(&locks->mu);
 }
 
-static enum status
-claim(struct sql_session *session, uint64_t stamp, struct diag *diag)
+/* False: it is another session's. */
+static bool
+take_reserved(struct advisory_locks *locks, struct advisory_owner *owner,
+              struct reservation *reservation)
 {
-    struct advisory_locks *locks = &session->engine->advisory;
-    struct advisory_owner *owner = &session->advisory;
-    struct reservation *reservation = find_reservation(locks, stamp);
-    if (locks->term == 0 || session__in_recovery(&session->cx) ||
-        (reservation != NULL && !locks->is_confirmed)) {
-        return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
-                         "the primary is changing");
-    }
-    if (reservation == NULL || reservation->owner.node_id != owner->node_id ||
+    if (reservation->owner.node_id != owner->node_id ||
         reservation->owner.session_no != owner->session_no) {
-        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
-                         "the session's advisory locks are lost");
+        return false;
     }
-    advisory__delete_holds(locks, &owner->of_session, 0);
     LIST_EACH(it, &reservation->owner.of_session)
     {
         LIST_ITEM(it, struct advisory_hold, owner_link)->owner = owner;
@@ -372,16 +368,38 @@ claim(struct sql_session *session, uint64_t stamp, struct diag *diag)
     }
     list_move_all(&owner->of_session, &reservation->owner.of_session);
     drop_reservation(locks, reservation);
+    return true;
+}
+
+static enum status
+claim(struct sql_session *session, uint64_t stamp, struct slice list, struct diag *diag)
+{
+    struct advisory_locks *locks = &session->engine->advisory;
+    struct advisory_owner *owner = &session->advisory;
+    struct reservation *reservation = find_reservation(locks, stamp);
+    if (locks->term == 0 || session__in_recovery(&session->cx) ||
+        (reservation != NULL ? !locks->is_confirmed : locks->is_frozen)) {
+        return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                         "the primary is changing");
+    }
+    advisory__delete_holds(locks, &owner->of_session, 0);
+    if (reservation != NULL ? !take_reserved(locks, owner, reservation)
+                            : !advisory__retake(session, list)) {
+        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
+                         "the session's advisory locks are lost");
+    }
+    owner->session_term = locks->term;
     atomic_store(&owner->stamp, stamp);
     atomic_store(&owner->is_away, false);
     return STATUS_OK;
 }
 
 enum status
-sql_claim_locks(struct sql_session *session, uint64_t stamp, struct diag *diag)
+sql_claim_locks(struct sql_session *session, uint64_t stamp, struct slice list,
+                struct diag *diag)
 {
     mutex_lock(&session->engine->advisory.mu);
-    enum status status = claim(session, stamp, diag);
+    enum status status = claim(session, stamp, list, diag);
     mutex_unlock(&session->engine->advisory.mu);
     return status;
 }

@@ -1,5 +1,7 @@
 /* commit.c: see commit.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/commit.h"
+#include "base/errors.h"
+#include "base/thread.h"
 #include "sql/session/session_state.h"
 
 #include <stdlib.h>
@@ -137,4 +139,68 @@ commit_leave(struct pending_commit *commit, struct sql_engine *engine)
         give_to_engine(commit, engine);
     }
     return pending;
+}
+
+#define CALLBACK_POLL_US 20
+
+void
+commit_wait_wake(void *arg)
+{
+    struct commit_wait *wait = arg;
+    waiter_wake(wait->waiter);
+    atomic_store(&wait->is_told, true);
+}
+
+void
+commit_wait_end(struct commit_wait *wait)
+{
+    while (!atomic_load(&wait->is_told)) {
+        thread_sleep_us(CALLBACK_POLL_US);
+    }
+}
+
+/* Takes commit. */
+static enum status
+await_alone(struct pending_commit *commit, struct sql_engine *engine, struct commit_wait *wait,
+            struct diag *diag)
+{
+    struct csn csn;
+    for (waiter_arm(wait->waiter); commit_fate(commit, &csn) == COMMIT_PENDING;
+         waiter_arm(wait->waiter)) {
+        const enum status status = waiter_wait(wait->waiter, WAIT_FOREVER);
+        if (status != STATUS_OK && commit_leave(commit, engine)) {
+            return status == STATUS_CANCELLED ? waiter_report_cancel(wait->waiter, diag)
+                                              : diag_fail(diag, status, SQLSTATE_OUT_OF_MEMORY,
+                                                          "no thread is left to wait on");
+        }
+    }
+    commit_wait_end(wait);
+    if (!commit_finish(commit, engine)) {
+        return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                         "this node is not the primary any more");
+    }
+    commit_delete(commit);
+    return STATUS_OK;
+}
+
+enum status
+commit_message_alone(struct sql_engine *engine, struct waiter *waiter, struct slice message,
+                     struct diag *diag)
+{
+    struct txn *txn = NULL;
+    struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED, .waiter = waiter};
+    TRY(txn_begin(engine->options.store, &options, &txn, diag));
+    txn_grant_reserve(txn);
+    struct commit_wait wait = {.waiter = waiter};
+    struct pending_commit *commit = commit_new();
+    enum status status = txn_add_message(txn, message, diag);
+    status = status == STATUS_OK
+                 ? commit_start(commit, engine, txn, commit_wait_wake, &wait, diag)
+                 : status;
+    if (status != STATUS_OK) {
+        commit_delete(commit);
+        txn_abort(txn);
+        return status;
+    }
+    return await_alone(commit, engine, &wait, diag);
 }

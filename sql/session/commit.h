@@ -45,3 +45,16 @@ bool commit_finish(struct pending_commit *commit, struct sql_engine *engine);
 /* The session goes on without knowing. False: the fate has just become known. The commit is the
  * engine's afterwards. */
 bool commit_leave(struct pending_commit *commit, struct sql_engine *engine);
+
+/* For a thread that awaits a commit by itself. */
+struct commit_wait {
+    struct waiter *waiter;
+    atomic_bool is_told; /* the callback is through with this struct and with the waiter */
+};
+void commit_wait_wake(void *arg);               /* as `committed`, with a struct commit_wait */
+void commit_wait_end(struct commit_wait *wait); /* once the fate is known */
+
+/* Commits a transaction that has only this message, and waits. A cancel ends the wait, and
+ * leaves the outcome open. */
+MUST_CHECK enum status commit_message_alone(struct sql_engine *engine, struct waiter *waiter,
+                                            struct slice message, struct diag *diag);

@@ -303,6 +303,7 @@ sql_session_close(struct sql_session *session)
     sql_script_close(&session->script);
     session__abort(session, BLOCK_NONE);
     portal__close_held(session);
+    session->advisory.may_release = false; /* its router may miss this end */
     advisory_release_session(session);
     notify_deinit(session);
     portal__free_spare(session);

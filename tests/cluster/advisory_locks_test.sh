@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # advisory_locks_test.sh: an advisory lock that was taken through one node counts on all of them, goes with its
-# session, and a deadlock is found. A session whose lock was lost with the primary does not go on.
+# session, and a deadlock is found. After a failover a session has its locks again, unless
+# another one has held them in between, on either primary.
 source "$(dirname "$0")/lib.sh"
 
 ask() { timeout 60 psql -XAtq -p "$@" 2>&1; }
@@ -25,18 +26,66 @@ wait $!
 equal "deadlocks" 1 "$(cat "$WORK/first" "$WORK/second" | grep -c 'deadlock detected')"
 wait_for 30 is_free
 
-for port in $(all_ports); do
-    [ "$(ask "$port" -c "SELECT pg_is_in_recovery()")" = f ] || replica=$port
-done
-ask "$replica" -c "SELECT pg_advisory_lock(7)" -c "\\! touch $WORK/held" -c "$(until_file killed)" \
-    -c "SELECT 'went' || ' on'" >"$WORK/holder" &
-holder=$!
-wait_for 30 test -e "$WORK/held" # without its answer, the replica would take the lock anew on the next primary
-wait_for 30 is_taken
-kill_node "$(primary_name)"
-up_again
-wait_for 30 all_healthy
-touch "$WORK/killed"
-wait "$holder"
-! grep -q 'went on' "$WORK/holder" || fail "a session went on without its lock"
-wait_for 30 is_free
+nodes=$(for name in $(node_names); do echo "$name $(port_of "$name") $(node_pid "$name")"; done)
+PYTHONPATH=$ROOT/tests/cluster python3 -B - "$(primary_name)" "$nodes" <<'PY' || fail "see above"
+import os, signal, sys, time
+from protocol_client import Client
+NODES = sorted((name != sys.argv[1], int(port), int(pid)) for name, port, pid in map(str.split, sys.argv[2].splitlines()))
+(_, PRIMARY, PID), *REPLICAS = NODES
+def expect(client, text, wanted):
+    said = client.query(text)
+    assert said == wanted, f"{text}: {said}"
+def until(client, text, wanted):
+    end = time.monotonic() + 60
+    while client.query(text) != wanted:
+        assert time.monotonic() < end, text
+        time.sleep(0.05)
+def holder(port, key, more=""):
+    client = Client(port)
+    assert "ERROR" not in client.query(f"SELECT pg_advisory_lock({key}); {more}")
+    return client
+def takes(key):
+    return f"SELECT pg_try_advisory_xact_lock({key})"
+YES, NO, ENDS = "t SELECT 1 I", "f SELECT 1 I", "FATAL 57P01 end"
+other = Client(PRIMARY)
+other.query("""CREATE TABLE t (k int); CREATE TABLE locked ();
+    CREATE PROCEDURE leaves(k int) LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_unlock(k); LOCK locked; END'""")
+
+# The primary ends the sessions of a silent node, and gives their locks to others.
+silent = holder(REPLICAS[0][1], 1)
+os.kill(REPLICAS[0][2], signal.SIGSTOP)
+try:
+    until(other, takes(1), YES)
+finally:
+    os.kill(REPLICAS[0][2], signal.SIGCONT)
+until(Client(REPLICAS[0][1]), takes(1), YES)
+
+blocker, groups = Client(PRIMARY), []
+blocker.query("BEGIN; LOCK locked")
+for k, (_, port, _) in zip((10, 20), REPLICAS):
+    idle = holder(port, k, f"SELECT pg_advisory_lock({k}), pg_advisory_lock_shared(0)")
+    overtaken, migrates, calls, unlocks = (holder(port, k + i) for i in range(1, 5))
+    migrates.query(f"BEGIN; CREATE TABLE t{k} ()")
+    for client, text in ((migrates, "LOCK locked"), (calls, f"CALL leaves({k + 3})"),
+                         (unlocks, f"SELECT pg_advisory_unlock({k + 4}); LOCK locked")):
+        client.send("Q", text.encode() + b"\0")
+    until(other, takes(k + 3), YES)
+    until(other, takes(k + 4), YES)
+    groups.append((k, idle, overtaken, migrates, calls, unlocks))
+os.kill(PID, signal.SIGKILL)
+other = Client(REPLICAS[1][1])
+until(other, takes(0) + " FROM t", "SELECT 0 I")
+for k, idle, overtaken, migrates, calls, unlocks in groups:
+    expect(other, takes(k + 1), YES)
+    expect(overtaken, "SELECT 1", ENDS)
+    for client in (calls, unlocks):
+        assert client.until_ready().endswith(ENDS)
+    assert migrates.until_ready() == "LOCK TABLE T"
+    expect(migrates, "COMMIT", "COMMIT I")
+    expect(other, takes(k + 2), NO)
+    for is_free in (NO, YES):
+        expect(idle, f"SELECT pg_advisory_unlock({k})", YES)
+        expect(other, takes(k), is_free)
+    expect(other, takes(0), NO)
+expect(silent, "SELECT 1", ENDS)
+PY

@@ -1,6 +1,5 @@
 /* maintenance.c: see maintenance.h; and CHECKPOINT. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance/maintenance.h"
-#include "base/thread.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/commit.h"
 #include "sql/session/maintenance/session_checks.h"
@@ -14,7 +13,6 @@
 
 #include <stdio.h>
 
-#define CALLBACK_POLL_US 20
 #define NOT_AWAITED "the statement is committed; the nodes follow by themselves"
 #define WAY_BACK_LOCK_NS INT64_C(2000000000) /* other statements queue behind its request */
 #define WAY_BACK_NS INT64_C(10000000000)     /* in all, with its commit */
@@ -241,19 +239,6 @@ maintenance_forbid_rerun(struct sql_session *session)
     }
 }
 
-struct commit_wait {
-    struct waiter *waiter;
-    atomic_bool is_told; /* the callback is through with this struct and with the waiter */
-};
-
-static void
-wake_committer(void *arg)
-{
-    struct commit_wait *wait = arg;
-    waiter_wake(wait->waiter);
-    atomic_store(&wait->is_told, true);
-}
-
 /* A cancel leaves the commit in doubt, as for any other commit. */
 static void
 await_fate(struct sql_session *session, struct commit_wait *wait)
@@ -265,9 +250,7 @@ await_fate(struct sql_session *session, struct commit_wait *wait)
             return;
         }
     }
-    while (!atomic_load(&wait->is_told)) {
-        thread_sleep_us(CALLBACK_POLL_US);
-    }
+    commit_wait_end(wait);
 }
 
 enum status
@@ -275,7 +258,7 @@ session__commit_and_wait(struct sql_session *session)
 {
     struct diag *diag = session->cx.diag;
     struct commit_wait wait = {.waiter = session->waiter};
-    enum sql_state state = session__commit_telling(session, "", wake_committer, &wait, diag);
+    enum sql_state state = session__commit_telling(session, "", commit_wait_wake, &wait, diag);
     if (state == SQL_COMMITTING) {
         struct sql_result result;
         await_fate(session, &wait);

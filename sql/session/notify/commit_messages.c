@@ -4,8 +4,6 @@
 #include "base/errors.h"
 #include "sql/session/session_state.h"
 
-#define RECEIPT_MARK UINT32_MAX /* where a notification has its database */
-
 void
 sql_leave_receipts(struct sql_session *session, sql_write_receipt_fn write, uint64_t term)
 {
@@ -48,7 +46,10 @@ commit_messages_receive(void *arg, struct csn csn, struct slice messages)
     while (!in.failed && reader_left(&in) > 0) {
         struct slice message = read_bytes(&in);
         struct reader body = reader_make(message);
-        if (read_u32(&body) != RECEIPT_MARK) {
+        const uint32_t mark = read_u32(&body);
+        if (mark == FORFEIT_MARK) {
+            advisory_hear_forfeits(engine, &body);
+        } else if (mark != RECEIPT_MARK) {
             channels_publish(&engine->channels, csn, message);
         } else if (engine->hear_receipt != NULL) {
             engine->hear_receipt(engine->receipt_arg, csn.v,

@@ -1,9 +1,13 @@
-/* commit_messages.h: the two kinds of messages in a commit: notifications and receipts.
+/* commit_messages.h: the messages in a commit: notifications, receipts, and forfeits of locks.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "sql/sql_receipt.h"
 #include "storage/store.h"
+
+/* These stand where a notification has its database. */
+#define RECEIPT_MARK UINT32_MAX
+#define FORFEIT_MARK (UINT32_MAX - 1)
 
 /* Adds the receipt, if the session leaves them and the commit will be logged. `tag` is as for
  * sql_write_receipt_fn. Fails: 40001 in a later term than that of the receipts. */
