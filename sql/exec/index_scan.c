@@ -6,10 +6,14 @@
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
+#include "storage/heap/index/row_sieve.h"
 
 #include <stdlib.h>
 
 #define INDEX_ROWS_MAX 128U
+#define SIEVE_BITS_PER_ROW 16
+#define SIEVE_LOG2_MIN 12U
+#define SIEVE_LOG2_MAX 24U
 
 struct index_scan_node {
     struct node node;
@@ -25,6 +29,8 @@ struct index_scan_node {
     struct slice *keys;
     unsigned key_count, next_key;
     struct buf prefix; /* a skip scan's key of the first column; empty before the first one */
+    struct node *sieve_scan; /* of plan->scan.sieve; NULL until it is needed */
+    struct row_sieve sieve;
 };
 
 static enum status
@@ -325,7 +331,7 @@ next_range(struct index_scan_node *scan)
 }
 
 static enum status
-start(struct index_scan_node *scan)
+start_range(struct index_scan_node *scan)
 {
     scan->started = true;
     buf_clear(&scan->prefix);
@@ -333,6 +339,53 @@ start(struct index_scan_node *scan)
         TRY(make_keys(scan));
     }
     return next_range(scan);
+}
+
+static void
+clear_sieve(struct index_scan_node *scan)
+{
+    struct row_sieve *sieve = &scan->sieve;
+    const double wanted = scan->node.plan->scan.sieve->rows * SIEVE_BITS_PER_ROW;
+    if (sieve->words == NULL) {
+        unsigned log2 = SIEVE_LOG2_MIN;
+        while (log2 < SIEVE_LOG2_MAX && (double)(1U << log2) < wanted) {
+            log2++;
+        }
+        sieve->bit_count_log2 = log2;
+        sieve->words = arena_alloc(&scan->node.ex->arena, (1U << log2) / 8);
+    }
+    memset(sieve->words, 0, (1U << sieve->bit_count_log2) / 8);
+    sieve->added_count = 0;
+}
+
+/* A sieve that is full lacks rows, so it is not used. */
+static enum status
+fill_sieve(struct index_scan_node *scan)
+{
+    struct execution *ex = scan->node.ex;
+    if (scan->sieve_scan == NULL) {
+        TRY(exec__open_node(ex, scan->node.plan->scan.sieve, &scan->sieve_scan));
+    }
+    struct index_scan_node *other = (struct index_scan_node *)scan->sieve_scan;
+    clear_sieve(scan);
+    exec__restart(&other->node);
+    scratch__reset(&other->node.scratch);
+    TRY(start_range(other));
+    while (!other->ended && !row_sieve_is_full(&scan->sieve)) {
+        TRY(index_scan_fill_sieve(other->scan, &scan->sieve, ex->cx->diag));
+        other->ended = other->node.plan->scan.bounds->list_no < 0;
+        TRY(other->ended ? STATUS_OK : next_range(other));
+    }
+    index_scan_node_stop(&other->node);
+    index_scan_use_sieve(scan->scan, row_sieve_is_full(&scan->sieve) ? NULL : &scan->sieve);
+    return STATUS_OK;
+}
+
+static enum status
+start(struct index_scan_node *scan)
+{
+    TRY(start_range(scan));
+    return scan->node.plan->scan.sieve == NULL || scan->ended ? STATUS_OK : fill_sieve(scan);
 }
 
 /* Rows of the index to `views`; *any_out false: the next key's turn, or the end. */

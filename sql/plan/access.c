@@ -690,7 +690,7 @@ best_search(const struct scan_request *request)
         if (index_keys__serve(request->pl, keys, request->conjuncts, request->count)) {
             const struct scan_path path = index_path(request, keys);
             if (is_bounded(&path) && (best.index == NULL || path.cost < best.cost) &&
-                access__is_usable(request->pl, path.index)) {
+                path.index != request->unwanted && access__is_usable(request->pl, path.index)) {
                 best = path;
             }
         }
@@ -753,6 +753,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     if (rel_out->loop.count > 0) {
         rel_out->depends = request->outer_mask;
     }
+    TRY(index_sieve__plan(request, taken, rel_out));
     struct px *filter = NULL;
     TRY(scan_filter(request, &path, taken, &rel_out->layout, &node->rows, &filter));
     if (kind != PLAN_GIN_FETCH && !path.is_of_view) {

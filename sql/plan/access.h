@@ -19,6 +19,7 @@ struct scan_request {
     uint64_t outer_mask;
     double table_rows;
     bool gives_ids; /* of rows, in the place of the columns that the query reads */
+    const struct index_def *unwanted; /* that no search is to use; or NULL */
 };
 
 /* ---- access.c ---- */
@@ -80,6 +81,11 @@ bool key_match__side(const struct scan_request *request, const struct expr *expr
 /* ---- index_only.c ---- */
 /* Do the keys of the index have all that the query reads of the table? */
 bool index_only__covers(const struct scan_request *request, const struct index_keys *keys);
+
+/* ---- index_sieve.c ---- */
+/* Gives the scan in `rel`, which has its bounds but no filter yet, a sieve if that pays. */
+MUST_CHECK enum status index_sieve__plan(const struct scan_request *request, const bool *taken,
+                                         struct rel *rel);
 
 /* ---- index_union.c ---- */
 struct union_estimate {

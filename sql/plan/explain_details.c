@@ -267,6 +267,8 @@ explain__details(struct explainer *e, const struct plan_node *top)
     struct text_list bounds = {0}, filters = {0}, once = {0};
     if (node->kind == PLAN_INDEX_SCAN || node->kind == PLAN_TID_SCAN) {
         write_index_bounds(e, node, &bounds);
+        explain_text(e->out, "Intersected With",
+                     node->scan.sieve != NULL ? node->scan.sieve->scan.index->name : NULL);
     } else if (node->kind == PLAN_GIN_SEARCH) {
         write_gin_search(e, node);
     } else if (node->kind == PLAN_GIN_FETCH && node->scan.search != NULL) {

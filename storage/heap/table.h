@@ -177,6 +177,13 @@ unsigned index_keys_for_column(const struct index_definition *index,
  * scan stops. The visits to the heap are added to *fetch_count_io, unless that is NULL. */
 void index_scan_spare_heap(struct index_scan *scan, unsigned key_count,
                            uint64_t *fetch_count_io);
+/* Adds the rows of all entries in the range, also those that the snapshot does not see, and
+ * reads no row. It stops early if the sieve is full. */
+struct row_sieve;
+MUST_CHECK enum status index_scan_fill_sieve(struct index_scan *scan, struct row_sieve *sieve,
+                                             struct diag *diag);
+/* The scan may leave out rows that the sieve lacks, until it stops. NULL: it gives all. */
+void index_scan_use_sieve(struct index_scan *scan, const struct row_sieve *sieve);
 /* Starts over with another range, keeping memory: for nested loops and prepared look-ups. */
 MUST_CHECK enum status index_scan_restart(struct index_scan *scan,
                                           const struct index_range *range, struct diag *diag);

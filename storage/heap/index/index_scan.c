@@ -10,6 +10,7 @@
 #include "storage/heap/index/confirmed_entries.h"
 #include "storage/heap/index/dead_entries.h"
 #include "storage/heap/index/keys.h"
+#include "storage/heap/index/row_sieve.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/row_cache.h"
 #include "storage/heap/serial_keys.h"
@@ -65,6 +66,7 @@ struct index_scan {
     struct confirmer confirmer;
     struct key_decoder decoder;
     uint64_t *fetch_count;
+    const struct row_sieve *sieve; /* or NULL */
     unsigned dead_count;
     uint16_t dead[DEAD_MAX]; /* numbers of the cursor's entries that look dead for everybody */
 };
@@ -192,6 +194,19 @@ index_scan_spare_heap(struct index_scan *scan, unsigned key_count, uint64_t *fet
     scan->spares_heap = scan->cursor.pieces.copies_notes = true;
     scan->fetch_count = fetch_count_io;
     key_decoder_start(&scan->decoder, scan->index->index_def, scan->heap.definition, key_count);
+}
+
+/* SERIALIZABLE finds concurrent writers by visiting the rows of the range that it notes. */
+void
+index_scan_use_sieve(struct index_scan *scan, const struct row_sieve *sieve)
+{
+    scan->sieve = scan->layout == 0 ? sieve : NULL;
+}
+
+static bool
+is_sifted_out(const struct index_scan *scan, struct row_id row)
+{
+    return UNLIKELY(scan->sieve != NULL) && !row_sieve_may_have(scan->sieve, row);
 }
 
 enum status
@@ -351,6 +366,10 @@ take_row(struct index_scan *scan, struct btree_entry entry, struct row_view *vie
         *taken_out = true;
         return STATUS_OK;
     }
+    if (is_sifted_out(scan, entry.row)) {
+        scan->leaf_is_dead = false;
+        return STATUS_OK;
+    }
     if (UNLIKELY(scan->fetch_count != NULL)) {
         ++*scan->fetch_count;
     }
@@ -445,7 +464,8 @@ fetch_together(struct index_scan *scan, unsigned wanted)
     unsigned count = 0;
     for (unsigned i = first; i < end; i++) {
         rows[count] = key_cursor_entry(&scan->cursor, i).row;
-        count += count == 0 || rows[count].v - rows[count - 1].v > NEIGHBOUR_IDS;
+        count += !is_sifted_out(scan, rows[count]) &&
+                 (count == 0 || rows[count].v - rows[count - 1].v > NEIGHBOUR_IDS);
     }
     if (count >= TOGETHER_ROWS_MIN) {
         row_cache_fetch(&scan->heap, rows, count);
@@ -507,6 +527,20 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
     return STATUS_OK;
 }
 
+enum status
+index_scan_fill_sieve(struct index_scan *scan, struct row_sieve *sieve, struct diag *diag)
+{
+    do {
+        TRY(txn_check(scan->txn, diag));
+        TRY(next_leaf(scan, diag));
+        for (; scan->next_entry < scan->cursor.count; scan->next_entry++) {
+            row_sieve_add(sieve, key_cursor_entry(&scan->cursor, scan->next_entry).row);
+        }
+        scan->usage.read += scan->cursor.count;
+    } while (scan->cursor.count > 0 && !row_sieve_is_full(sieve));
+    return STATUS_OK;
+}
+
 static void
 count_usage(const struct index_scan *scan)
 {
@@ -547,6 +581,7 @@ index_scan_stop(struct index_scan *scan)
     scan->txn = NULL;
     scan->spares_heap = scan->cursor.pieces.copies_notes = false;
     scan->fetch_count = NULL;
+    scan->sieve = NULL;
     scan->remembered = NULL;
     scan->horizon.v = 0;
     scan->remembered_for = (struct snapshot){0};
