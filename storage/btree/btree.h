@@ -124,7 +124,12 @@ struct btree_cursor {
     unsigned count, capacity;
     struct btree_link leaf; /* that they are of */
     bool copies_notes;      /* the caller's to set; a start leaves it */
-    struct buf note;        /* of that leaf (page/page_note.h); empty: it has none */
+    /* The caller's to set while it looks up one key after another in the same tree. If two in
+     * turn have begun on one leaf, the next one tries that leaf before it descends. */
+    bool tries_last_leaf;
+    bool has_stayed;
+    struct btree_link first_leaf; /* of the last forward start */
+    struct buf note;              /* of that leaf (page/page_note.h); empty: it has none */
 };
 
 void btree_cursor_init(struct btree_cursor *cursor);

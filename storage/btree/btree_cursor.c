@@ -42,6 +42,7 @@ void
 btree_cursor_start(struct btree_cursor *cursor, const struct btree *tree,
                    struct btree_bound low, struct btree_bound high, bool backward)
 {
+    cursor->has_stayed &= cursor->tries_last_leaf && cursor->tree.space.v == tree->space.v;
     cursor->tree = *tree;
     cursor->backward = backward;
     cursor->done = false;
@@ -207,11 +208,44 @@ find_leaf(const struct btree *tree, struct btree_entry from, struct page **leaf_
     }
 }
 
+/* The leaf does not know its lower fence, but its first item is at least that. */
+static bool
+surely_covers(const uint8_t *page, struct btree_entry entry)
+{
+    struct btree_entry high;
+    return btree_page_level(page) == 0 && btree_page_count(page) > 0 &&
+           (!btree_page_high(page, &high) || btree_compare(entry, high) < 0) &&
+           btree_compare(btree_page_item(page, 0).entry, entry) <= 0;
+}
+
+/* As find_leaf(). Keys of a join often rise slowly. A miss at the edge of a leaf is followed by
+ * a descent to the same leaf, or to a new one that the next key confirms. */
+static enum status
+find_near(struct btree_cursor *cursor, struct btree_entry from, struct page **leaf_out,
+          struct diag *diag)
+{
+    if (cursor->has_stayed) {
+        TRY(pin_shared(&cursor->tree, cursor->first_leaf, leaf_out, diag));
+        if (*leaf_out != NULL && surely_covers(page_data(*leaf_out), from)) {
+            return STATUS_OK;
+        }
+        if (*leaf_out != NULL) {
+            let_go(*leaf_out);
+        }
+    }
+    TRY(find_leaf(&cursor->tree, from, leaf_out, diag));
+    const struct btree_link found = {page_number(*leaf_out),
+                                     btree_page_use(page_data(*leaf_out))};
+    cursor->has_stayed = cursor->tries_last_leaf && btree_link_equal(found, cursor->first_leaf);
+    cursor->first_leaf = found;
+    return STATUS_OK;
+}
+
 static enum status
 find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *diag)
 {
     struct page *leaf = NULL;
-    TRY(find_leaf(&cursor->tree, from, &leaf, diag));
+    TRY(find_near(cursor, from, &leaf, diag));
     const uint8_t *data = page_data(leaf);
     const unsigned slot = btree_page_lower_bound(data, from);
     const bool is_of_key = from.row.v > 0 && slot < btree_page_count(data) &&

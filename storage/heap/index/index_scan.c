@@ -214,6 +214,7 @@ index_scan_restart(struct index_scan *scan, const struct index_range *range, str
 {
     UNUSED(diag);
     scan->usage.scans++;
+    scan->cursor.pieces.tries_last_leaf = true;
     start(scan, range);
     return STATUS_OK;
 }
@@ -580,6 +581,7 @@ index_scan_stop(struct index_scan *scan)
     }
     scan->txn = NULL;
     scan->spares_heap = scan->cursor.pieces.copies_notes = false;
+    scan->cursor.pieces.tries_last_leaf = false;
     scan->fetch_count = NULL;
     scan->sieve = NULL;
     scan->remembered = NULL;

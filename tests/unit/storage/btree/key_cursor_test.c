@@ -198,6 +198,44 @@ key_cursor__common_beginning__is_not_read_for_each_key(void **state)
     assert_in_range(after.hits + after.reads - before.hits - before.reads, 1, 50);
 }
 
+static void
+set_number(struct key *key, uint64_t number)
+{
+    key->row = number;
+    key->bytes[1] = (uint8_t)(number >> 8);
+    key->bytes[2] = (uint8_t)number;
+}
+
+/* Goal: look-ups of neighbouring keys need no descent, and still find each key while the leaves
+ * split. Method: the pages that are touched are counted, for rising and then falling keys. */
+static void
+key_cursor__neighbouring_keys__stay_on_their_leaf(void **state)
+{
+    enum { COUNT = 8000 };
+    struct fixture *f = *state;
+    struct key key = {.bytes = {2}, .size = 12};
+    uint64_t touched = 0;
+    for (unsigned i = 1; i <= COUNT; i++) {
+        set_number(&key, 2 * i);
+        insert(f, &key);
+    }
+    f->cursor.pieces.tries_last_leaf = true;
+    for (unsigned i = 1; i <= 2 * COUNT; i++) {
+        set_number(&key, i <= COUNT ? 2 * i : 2 * (2 * COUNT - i) + 1);
+        if (i > COUNT) {
+            insert(f, &key);
+        }
+        const struct btree_bound bound = {entry_of(&key).key, true};
+        const uint64_t before = pages_counts_of_thread().hits;
+        key_cursor_start(&f->cursor, &f->tree, bound, bound, false);
+        assert_int_equal(key_cursor_next(&f->cursor, &f->diag), STATUS_OK);
+        touched += pages_counts_of_thread().hits - before;
+        assert_int_equal(f->cursor.count, 1);
+        assert_int_equal(key_cursor_entry(&f->cursor, 0).row.v, key.row);
+    }
+    assert_in_range(touched, 2 * COUNT, 3 * COUNT);
+}
+
 int
 main(void)
 {
@@ -205,6 +243,8 @@ main(void)
         cmocka_unit_test_setup_teardown(key_cursor__random_ranges__agree_with_the_model, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(key_cursor__common_beginning__is_not_read_for_each_key,
+                                        setup, teardown),
+        cmocka_unit_test_setup_teardown(key_cursor__neighbouring_keys__stay_on_their_leaf,
                                         setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
