@@ -259,13 +259,32 @@ read_mac(struct slice text, uint8_t *out)
     return digits == 2 * MAC_BYTES && (group_size == 0 || group == group_size);
 }
 
+/* Six bytes without their leading zeros, as the arp of BSD and macOS prints them. */
+static bool
+read_short_mac(struct slice text, uint8_t *out)
+{
+    const uint8_t *at = text.data, *end = at + text.size;
+    const uint8_t mark = text.size > 0 && memchr(at, ':', text.size) != NULL ? ':' : '-';
+    for (unsigned i = 0; i < MAC_BYTES; i++) {
+        if ((i > 0 && (at == end || *at++ != mark)) || at == end || hex_digit(*at) < 0) {
+            return false;
+        }
+        out[i] = (uint8_t)hex_digit(*at++);
+        if (at < end && hex_digit(*at) >= 0) {
+            out[i] = (uint8_t)(out[i] << 4 | hex_digit(*at++));
+        }
+    }
+    return at == end;
+}
+
 static enum status
 mac_read(const struct styled_text *source, struct arena *arena, struct value *out,
          struct diag *diag)
 {
     uint8_t *bytes = arena_alloc(arena, MAC_BYTES);
     out->bytes = slice_make(bytes, MAC_BYTES);
-    return read_mac(number_text_trim(source->text), bytes)
+    const struct slice text = number_text_trim(source->text);
+    return read_mac(text, bytes) || read_short_mac(text, bytes)
                ? STATUS_OK
                : type__bad_text("macaddr", source->text, diag);
 }

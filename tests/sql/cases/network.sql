@@ -27,3 +27,6 @@ SELECT '0/0'::pg_lsn - 1::numeric;
 SELECT 'G/0'::pg_lsn;
 SELECT '42'::xid, '0x10'::xid = 16, '18446744073709551615'::xid8, '7'::xid8 < '8'::xid8, '4294967297'::xid8::xid;
 SELECT 'x'::xid;
+SELECT '1:2:3:4:5:6'::macaddr, '0-1b-c-d4-5-f'::macaddr;
+SELECT '1:2:3:4:5'::macaddr;
+SELECT '1:2-3:4:5:6'::macaddr;
