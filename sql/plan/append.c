@@ -233,6 +233,9 @@ become_partition(const struct stand_in *s, const struct table_def *partition, co
         for (unsigned i = 0; node->kind == PLAN_ID_UNION && i < node->scan.append->count; i++) {
             become_partition(s, partition, alias, node->scan.append->scans[i]);
         }
+        if (node->kind == PLAN_INDEX_SCAN && node->scan.sieve != NULL) {
+            become_partition(s, partition, alias, (void *)(uintptr_t)node->scan.sieve);
+        }
         node->scan.table = partition;
         node->range = range;
         for (unsigned i = 0; i < node->scan.wanted.count; i++) {

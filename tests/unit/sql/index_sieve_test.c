@@ -49,12 +49,31 @@ sieve__rows_change_in_and_beside_a_transaction__loses_none(void **state)
     expect_same_rows(&f->a, false);
 }
 
+static void
+sieve__partition_has_its_columns_in_another_order__loses_none(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE t (id int, a int, b int, note text, kind uuid) "
+                 "PARTITION BY RANGE (id);"
+                 "CREATE TABLE part (kind uuid, note text, b int, a int, id int);"
+                 "ALTER TABLE t ATTACH PARTITION part DEFAULT;"
+                 "INSERT INTO t SELECT g, g % 47, nullif(g % 43, 0) "
+                 "FROM generate_series(1, 20000) g;"
+                 "CREATE INDEX ON t (a); CREATE INDEX ON t (b); ANALYZE t",
+                 NULL);
+    expect_same_rows(&f->a, true);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(
             sieve__rows_change_in_and_beside_a_transaction__loses_none, fixture_open,
+            fixture_close),
+        cmocka_unit_test_setup_teardown(
+            sieve__partition_has_its_columns_in_another_order__loses_none, fixture_open,
             fixture_close),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
