@@ -348,13 +348,11 @@ holds_style(size_t slot)
 }
 
 /* A change of these settings gives texts another meaning. */
-static const size_t meaning_slots[] = {SETTING_TIMEZONE,
-                                       SETTING_DATESTYLE,
-                                       SETTING_INTERVALSTYLE,
-                                       SETTING_SEARCH_PATH,
-                                       SETTING_BYTEA_OUTPUT,
-                                       SETTING_ROW_SECURITY,
-                                       SETTING_STANDARD_CONFORMING_STRINGS};
+static const size_t meaning_slots[] = {
+    SETTING_TIMEZONE,      SETTING_DATESTYLE,
+    SETTING_INTERVALSTYLE, SETTING_SEARCH_PATH,
+    SETTING_BYTEA_OUTPUT,  SETTING_EXTRA_FLOAT_DIGITS,
+    SETTING_ROW_SECURITY,  SETTING_STANDARD_CONFORMING_STRINGS};
 
 static bool
 gives_meaning(size_t slot)

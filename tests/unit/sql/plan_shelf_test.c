@@ -88,6 +88,18 @@ new_session__text_means_something_else__gets_its_own_answer(void **state)
 }
 
 static void
+folded_float__other_digits_are_set__is_computed_again(void **state)
+{
+    static const char text[] = "SELECT 0.123456789012345::float8 || 'x'";
+    struct fixture *f = *state;
+    warm_up(f, text);
+    expect_state(&f->a, "SET extra_float_digits = -3", NULL);
+    expect_line(&f->a, text, "\n0.123456789012x\n");
+    expect_state(&f->a, "RESET extra_float_digits", NULL);
+    expect_line(&f->a, text, "\n0.123456789012345x\n");
+}
+
+static void
 new_session__right_was_revoked_meanwhile__is_refused(void **state)
 {
     struct fixture *f = *state;
@@ -112,6 +124,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(new_session__same_role_and_settings__has_the_plan),
         CASE(new_session__text_means_something_else__gets_its_own_answer),
+        CASE(folded_float__other_digits_are_set__is_computed_again),
         CASE(new_session__right_was_revoked_meanwhile__is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
