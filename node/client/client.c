@@ -466,6 +466,11 @@ void
 client_submitting(void *arg)
 {
     struct client *client = arg;
+    /* A driver shows only the error of a Query, and not the COMMIT before it. */
+    if (client->script != NULL && client->script_left > 0 &&
+        (!client->is_relayed || client->router_repeats)) {
+        client_commits_part(client);
+    }
     if (!client->is_relayed) {
         return;
     }

@@ -140,13 +140,20 @@ statement_failed(struct client *client, const struct diag *diag)
     }
 }
 
+/* The client may rely on an answer before its unit has ended. */
 static void
-statement_done(struct client *client)
+tell_router_before_answer(struct client *client)
 {
-    UNUSED(relay_tell_locks(client)); /* the client may rely on them before its Sync */
+    UNUSED(relay_tell_locks(client));
     if (client->script == NULL) {
         replay_tell_part(client);
     }
+}
+
+static void
+statement_done(struct client *client)
+{
+    tell_router_before_answer(client);
     if (client->script != NULL ? sql_script_count(client->script) == 0
                                : client->result.empty_query) {
         wire_empty(&client->out, 'I');
@@ -188,7 +195,7 @@ client_statement_ended(struct client *client)
         ask_read(client);
         break;
     case SQL_SUSPENDED:
-        replay_tell_part(client);
+        tell_router_before_answer(client);
         wire_empty(&client->out, 's');
         break;
     case SQL_COPY_IN:

@@ -72,6 +72,12 @@ for k, (_, port, _) in zip((10, 20), REPLICAS):
     until(other, takes(k + 3), YES)
     until(other, takes(k + 4), YES)
     groups.append((k, idle, overtaken, migrates, calls, unlocks))
+fetches = Client(REPLICAS[0][1])  # It has a row that tells of its lock, and its portal has more.
+for kind, body in (("P", b"\0SELECT pg_try_advisory_lock(2) FROM generate_series(1, 2)" + bytes(3)), ("B", bytes(8)),
+                   ("E", bytes(4) + b"\1"), ("H", b"")):
+    fetches.send(kind, body)
+while fetches.message()[0] != "s":
+    pass
 os.kill(PID, signal.SIGKILL)
 other = Client(REPLICAS[1][1])
 until(other, takes(0) + " FROM t", "SELECT 0 I")
@@ -88,4 +94,7 @@ for k, idle, overtaken, migrates, calls, unlocks in groups:
         expect(other, takes(k), is_free)
     expect(other, takes(0), NO)
 expect(silent, "SELECT 1", ENDS)
+expect(other, takes(2), YES)
+fetches.send("S")
+assert (said := fetches.until_ready()).endswith(ENDS) or fetches.query("SELECT 1") == ENDS, said
 PY

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # procedure_commit_test.sh: a procedure that commits, by both protocols and through a replica. When its primary hands over,
-# stops or dies after the first commit, the client gets 08007 and no node runs the CALL again.
+# stops or dies after the first commit, the client gets 08007 and no node runs the CALL again. So it is with a Query
+# that has several transactions.
 source "$(dirname "$0")/lib.sh"
 up 3
 must "$P" "CREATE TABLE steps (run text, step int); CREATE TABLE go (run text);
@@ -76,6 +77,17 @@ assert message[0] != "E" or "has committed a part" in fields(message[1])["M"], m
 print(fields(message[1])["C"] if message[0] == "E" else "done")
 END
 }
+# as_query PORT: the same steps as statements of one Query. as_copy PORT: the second one is a COPY.
+first_step() { echo "BEGIN; INSERT INTO steps VALUES ('$name', 1); COMMIT"; }
+as_query() {
+    sqlstate_of "$1" "$(first_step);
+        DO \$\$ BEGIN WHILE NOT EXISTS (SELECT FROM go WHERE run = '$name') LOOP PERFORM pg_sleep(0.01); END LOOP; END \$\$;
+        INSERT INTO steps VALUES ('$name', 2)"
+}
+as_copy() {
+    { wait_for 60 sql "$1" "SELECT 1 / count(*) FROM go WHERE run = '$name'" && printf '%s\t2\n' "$name"; } |
+        sqlstate_of "$1" "$(first_step); COPY steps FROM STDIN"
+}
 hand_over() { cluster switchover --from "$(primary_name)" --to "$(node_names | grep -vx "$(primary_name)" | tail -n 1)"; }
 stop_primary() {
     local name
@@ -84,6 +96,11 @@ stop_primary() {
 }
 interrupted "switchover, at the primary" "$(port_of "$(primary_name)")" hand_over
 interrupted "switchover, at a replica" "$(replica_port)" hand_over
+CALLER=as_query interrupted "a Query at the primary" "$(port_of "$(primary_name)")" hand_over
+CALLER=as_query interrupted "a Query at a replica" "$(replica_port)" hand_over
+CALLER=as_copy interrupted "a Query with COPY" "$(replica_port)" kill_node "$(primary_name)"
+up_again
+wait_for 30 all_healthy
 for LAST in S H; do
     CALLER=by_messages interrupted "switchover, at the primary, $LAST" "$(port_of "$(primary_name)")" hand_over
     CALLER=by_messages interrupted "switchover, at a replica, $LAST" "$(replica_port)" hand_over
