@@ -667,7 +667,7 @@ refuse_generated(struct sql_context *cx, const struct table_def *table, unsigned
     if (reader == table->column_count) {
         return STATUS_OK;
     }
-    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "cannot alter type of a column used by a generated column");
     diag_detail(cx->diag, "Column \"%s\" is used by generated column \"%s\".",
                 table->columns[no].name, table->columns[reader].name);
