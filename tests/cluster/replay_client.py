@@ -98,7 +98,7 @@ CASES = {
     "copy differs": case([f"Q {READ}; {COPY}|d {{k}}"], [("d {k}|c", "ERROR 40001 I"), (COUNT, "0 SELECT 1 I")],
                          CHANGE),
     "copy behind a commit": case([f"Q BEGIN; {ADD}; COMMIT; {COPY}|d {{k}}"],
-                                 [("d {k}|c", "ERROR 40001 I"), (READ, "1 SELECT 1 I")]),
+                                 [("d {k}|c", "ERROR 08007 I"), (READ, "1 SELECT 1 I")]),
     "copies in a block": case(["BEGIN", f"Q {COPY}|d {{k}}|c", "COPY (SELECT 1) TO STDOUT", f"Q {COPY}|d {{k}}"],
                               [("d {k}|c", "COPY 2 T"), COMMIT, (COUNT, "3 SELECT 1 I")]),
     "copy fails now": case(["CREATE TABLE t{k} (k int UNIQUE)", "BEGIN", "P COPY t{k} FROM STDIN|R|S|d 1|d 2|c|S"],
