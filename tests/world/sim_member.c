@@ -43,6 +43,8 @@ write_configuration(struct sim_member *member)
     struct buf text = BUF_EMPTY;
     struct vfs *vfs = member->env.vfs;
     print_configuration(member, &text);
+    /* An operator who finds the disk full makes room for the file. */
+    sim_vfs_limit(sim_world_disk(member->world, member->number), UINT64_MAX);
     STATUS_IGNORED(vfs_remove(vfs, HOME "/members.toml", NULL)); /* there may be none */
     ASSERT(vfs_sync_dir(vfs, HOME, NULL) == STATUS_OK);
     ASSERT(vfs_write_file(vfs, HOME "/conf", "rustydb.toml", text.data, text.size, NULL) ==
