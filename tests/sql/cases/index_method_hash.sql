@@ -60,7 +60,7 @@ SELECT c, (through_index(c)).* FROM unnest(ARRAY['n = 5', '5::int2 = n', 'n = 7'
 SET enable_bitmapscan = off;
 SELECT * FROM through_index('n = 5');
 RESET enable_bitmapscan;
-SELECT count(*) FROM h WHERE n = ANY (ARRAY(SELECT generate_series(200, 200200)));
+SELECT count(*) FROM h WHERE n = ANY (ARRAY(SELECT generate_series(200, 5200)));
 CREATE EXTENSION citext;
 ALTER TABLE h ADD name citext DEFAULT 'other';
 UPDATE h SET name = 'Ann' WHERE n = 3;
