@@ -5,7 +5,7 @@
  *   SELECT (SELECT id FROM t ORDER BY id DESC LIMIT 1)
  *
  * A condition may make the search long: it is only done if the same index answers the
- * condition.
+ * condition. A UNION ALL counts as indexed if each of its arms is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/plan/planner.h"
