@@ -43,6 +43,16 @@ left_join__right_column_is_null__keeps_rows_without_partner(void **state)
                     1500, 2000);
 }
 
+static void
+anti_join__all_values_seem_to_match__keeps_more_than_a_few_rows(void **state)
+{
+    struct fixture *f = *state;
+    make_tables(f);
+    assert_in_range(estimate(&f->a, "EXPLAIN SELECT FROM sale s WHERE NOT EXISTS "
+                                    "(SELECT FROM sale o WHERE o.ticket = s.ticket)"),
+                    50, 200);
+}
+
 /* The small parts are guessed to have one row each, so their product looks free. */
 static void
 join__condition_of_three_parts__makes_no_product(void **state)
@@ -65,6 +75,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(join__composite_key__has_no_more_values_than_rows),
         CASE(left_join__right_column_is_null__keeps_rows_without_partner),
+        CASE(anti_join__all_values_seem_to_match__keeps_more_than_a_few_rows),
         CASE(join__condition_of_three_parts__makes_no_product),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
