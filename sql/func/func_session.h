@@ -127,8 +127,8 @@ struct func_session_hooks {
     enum status (*restore_statistics)(struct func_call *call, bool of_column,
                                       const struct type *const *types, const struct value *args,
                                       bool *is_whole_out);
-    /* Sends a NOTICE to the client. */
-    void (*notice)(struct sql_context *cx, const char *message);
+    /* Sends a NOTICE or a WARNING to the client. */
+    void (*notice)(struct sql_context *cx, const char *severity, const struct diag *message);
     /* inet_client_addr() and its like; NULL: unknown. */
     const struct sql_end *(*end)(struct sql_context *cx, bool is_server);
     /* Where a cursor stands in a table; *found_out false: on none of its rows. */

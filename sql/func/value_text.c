@@ -289,9 +289,11 @@ note_empty_query(struct sql_context *cx, const struct value_source *source, stru
         cx->session_hooks->notice != NULL &&
         type_without_domain(source->type) == TYPE_TSQUERY &&
         number_text_trim(source->text).size == 0) {
-        cx->session_hooks->notice(
-            cx, arena_printf(arena, "text-search query doesn't contain lexemes: \"%.*s\"",
-                             (int)source->text.size, (const char *)source->text.data));
+        struct diag *message = arena_new(arena, struct diag);
+        diag_fail(message, STATUS_INVALID, SQLSTATE_SUCCESS,
+                  "text-search query doesn't contain lexemes: \"%.*s\"", (int)source->text.size,
+                  (const char *)source->text.data);
+        cx->session_hooks->notice(cx, "NOTICE", message);
     }
 }
 

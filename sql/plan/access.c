@@ -12,6 +12,7 @@
 
 #define ROWS_UNKNOWN 1000.0
 #define KEY_COST 2.0       /* of a row that is made from its key, in the place of FETCH_COST */
+#define TID_COST 1.5       /* of a row in a range of ctids */
 #define RANGE_OF_ROW 0.005 /* between two bounds that the outer row of a loop gives */
 #define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
 
@@ -56,6 +57,7 @@ struct scan_path {
     const struct conjunct *either; /* an OR whose arms have an index each; it has none itself */
     bool is_gin;                   /* it searches for terms, and has no bounds */
     bool is_tid;                   /* it has no index, and `keys` has ctid as the only column */
+    bool is_binding;               /* only a look-up of one row may displace it */
     bool is_of_view;               /* it has no index, and equal[0] names the keys of a view */
     bool has_null;                 /* a condition in `equal` is IS NULL */
     double look_ups, rows, cost;
@@ -363,6 +365,9 @@ ctid_as_key(struct arena *arena, unsigned range_no)
 {
     struct expr *ctid = arena_new(arena, struct expr);
     struct index_keys *keys = arena_new(arena, struct index_keys);
+    struct index_def *index = arena_new(arena, struct index_def);
+    index->storage.column_count = 1;
+    keys->index = index;
     *ctid = (struct expr){.kind = EXPR_COLUMN, .type = TYPE_TID, .typmod = -1};
     ctid->column.range_no = range_no;
     ctid->column.column_no = COLUMN_NO_CTID;
@@ -371,7 +376,28 @@ ctid_as_key(struct arena *arena, unsigned range_no)
     return keys;
 }
 
-/* Replaces *path_io if a condition names rows by their ctid. Only a sequential scan reads
+/* No index displaces a closed range of a statement that runs once, because only this scan warns
+ * of rows beyond the table's size (sql/exec/tid_range.h). A scan that is repeated needs both
+ * bounds: an open range would pass the ids of all deleted rows each time. */
+static void
+take_tid_range(const struct scan_request *request, struct scan_path path,
+               struct scan_path *path_io)
+{
+    const bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
+    path.equal_count = 0;
+    path.single = false;
+    path.low = find_side(request, &path, '>');
+    path.high = find_side(request, &path, '<');
+    const bool is_closed = path.low >= 0 && path.high >= 0;
+    if (is_closed || (!is_repeated && (path.low >= 0 || path.high >= 0))) {
+        path.rows = MAX(request->table_rows * range_share(request, path.low, path.high), 1);
+        path.cost = LOOK_UP_COST + path.rows * TID_COST + sort_cost(request->pl, path.rows);
+        path.is_binding = is_closed && !is_repeated;
+        *path_io = path;
+    }
+}
+
+/* Replaces *path_io if conditions name or bound the ctid. Only a sequential scan reads
  * tables of the past and catalog tables completely. */
 static void
 take_tid_path(const struct scan_request *request, struct scan_path *path_io)
@@ -391,6 +417,8 @@ take_tid_path(const struct scan_request *request, struct scan_path *path_io)
         path.rows = path.look_ups;
         path.cost = path.look_ups + sort_cost(request->pl, path.rows);
         *path_io = path;
+    } else {
+        take_tid_range(request, path, path_io);
     }
 }
 
@@ -490,7 +518,7 @@ best_path(const struct scan_request *request)
             continue;
         }
         path.cost = cost_with_order(request, &path);
-        if (is_better(pl, &path, &best)) {
+        if ((path.single || !best.is_binding) && is_better(pl, &path, &best)) {
             best = path;
         }
     }

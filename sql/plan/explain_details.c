@@ -66,6 +66,9 @@ write_conditions(struct explainer *e, const char *name, const struct text_list *
 static const char *
 index_key(struct explainer *e, const struct plan_node *node, unsigned no)
 {
+    if (node->kind == PLAN_TID_SCAN) {
+        return explain__column(e, explain__alias(node), "ctid", e->options->verbose);
+    }
     uint16_t column_no = node->scan.index->storage.columns[no].column_no;
     if (column_no != COLUMN_COMPUTED) {
         return explain__column(e, explain__alias(node),
@@ -111,7 +114,7 @@ write_index_bounds(struct explainer *e, const struct plan_node *node, struct tex
     const struct index_bounds *bounds = node->scan.bounds;
     const bool is_tid = node->kind == PLAN_TID_SCAN;
     for (unsigned i = bounds->skips ? 1 : 0; i < bounds->equal_count; i++) {
-        const char *key = is_tid ? "ctid" : index_key(e, node, i);
+        const char *key = index_key(e, node, i);
         const struct explain_row row = {.rest = key};
         if (bounds->equal[i] == NULL) {
             add_comparison(e, list, key, "IS", "NULL");

@@ -80,6 +80,8 @@ name_operator(struct arena *arena, const struct plan_node *node, struct operator
         if (node->join.kind != JOIN_INNER && node->join.kind != JOIN_CROSS) {
             head->title = arena_printf(arena, "%s %s Join", method, head->join);
         }
+    } else if (node->kind == PLAN_TID_SCAN && node->scan.bounds->equal_count == 0) {
+        head->title = head->type = "Tid Range Scan";
     } else if (node->kind == PLAN_DISTINCT && node->distinct.key_count > 0) {
         head->title = head->type = "Unique";
     } else if (node->kind == PLAN_AGGREGATE || node->kind == PLAN_DISTINCT) {

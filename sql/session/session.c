@@ -844,10 +844,9 @@ hook_end(struct sql_context *cx, bool is_server)
 }
 
 static void
-tell_client(struct sql_context *cx, const char *message)
+tell_client(struct sql_context *cx, const char *severity, const struct diag *message)
 {
-    session_notice(cx->session, session_sink(cx->session), "NOTICE", SQLSTATE_SUCCESS, "%s",
-                   message);
+    session_send_notice(cx->session, session_sink(cx->session), severity, message);
 }
 
 const struct func_session_hooks *

@@ -9,6 +9,8 @@
 #include <stdint.h>
 
 #define TID_ROWS_PER_BLOCK 256U
+#define TID_PAGE_BYTES                                                                         \
+    8192U /* what PostgreSQL's tools take for a block, whatever our pages are */
 #define TID_UNUSED_BIT 0x8000 /* of the offset: no row has it */
 
 static inline int64_t

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/row_map.h"
 #include "base/errors.h"
+#include "base/wait.h"
 
 #define ENTRY_BYTES 8
 
@@ -78,6 +79,31 @@ row_map_read(const struct heap *heap, struct row_id row, struct warm *warm,
     }
     *at_out = row_map_get(heap, page, row);
     page_unpin(page);
+    return STATUS_OK;
+}
+
+enum status
+row_map_find(const struct heap *heap, struct row_span span, enum span_end end,
+             struct row_id *row_out, struct diag *diag)
+{
+    const uint64_t per_page = row_map_rows_per_page(heap);
+    unsigned pin_flags = 0;
+    *row_out = (struct row_id){0};
+    span.first = MAX(span.first, 1);
+    span.last = MIN(span.last, per_page * space_page_count(heap->pages, heap->row_map));
+    while (row_out->v == 0 && span.first <= span.last) {
+        struct row_id row = {end == SPAN_FIRST ? span.first : span.last};
+        const struct page_no no = page_of(heap, row);
+        struct page *page = NULL;
+        TRY(page_pin(heap->pages, heap->row_map, no, pin_flags, &page, diag));
+        while (row_out->v == 0 && span.first <= span.last && page_of(heap, row).v == no.v) {
+            row_out->v = version_at_none(row_map_get(heap, page, row)) ? 0 : row.v;
+            row.v = end == SPAN_FIRST ? ++span.first : --span.last;
+        }
+        page_unpin(page);
+        pin_flags = PIN_SCAN; /* any number of empty pages may follow */
+        TRY(waiter_progress(per_page, diag));
+    }
     return STATUS_OK;
 }
 

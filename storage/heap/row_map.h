@@ -5,10 +5,15 @@
 #pragma once
 
 #include "storage/heap/heap.h"
+#include "storage/heap/row_ids.h"
 
 /* `warm` NULL: outside the gate; else inside it. */
 MUST_CHECK enum status row_map_read(const struct heap *heap, struct row_id row,
                                     struct warm *warm, struct version_at *at_out,
+                                    struct diag *diag);
+/* As table_find_row_id(). Outside the gate. */
+MUST_CHECK enum status row_map_find(const struct heap *heap, struct row_span span,
+                                    enum span_end end, struct row_id *row_out,
                                     struct diag *diag);
 void row_map_read_ahead(const struct heap *heap, struct row_id row); /* as page_read_ahead() */
 /* Pins the page of the row's entry, making it if need be. Outside the gate. */

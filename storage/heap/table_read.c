@@ -6,6 +6,8 @@
 #include "base/wait.h"
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/row_ids.h"
+#include "storage/heap/row_map.h"
 #include "storage/heap/scan_pages.h"
 #include "storage/heap/scan_value.h"
 #include "storage/heap/serial_keys.h"
@@ -236,6 +238,19 @@ table_fetch_view(struct txn *txn, struct object_id table, struct row_view *view_
     }
     walk_end(&walk);
     return status;
+}
+
+enum status
+table_find_row_id(struct txn *txn, struct object_id table, struct row_span span,
+                  enum span_end end, struct row_id *row_out, struct diag *diag)
+{
+    *row_out = (struct row_id){0};
+    const struct table_view *view = objects_table_read(txn, table);
+    if (view == NULL) {
+        return no_table(diag, table);
+    }
+    const struct heap heap = heap_of(txn_store(txn), view->table);
+    return row_map_find(&heap, span, end, row_out, diag);
 }
 
 enum status

@@ -30,6 +30,23 @@ for statement in "SELECT xmax FROM t" "SELECT cmin FROM t" "CREATE INDEX ON t ((
     equal "$statement" 0A000 "$(sqlstate_of "$P" "$statement")"
 done
 
+# A queue has rows in blocks beyond its size. Ranges that would miss them are warned, also on a replica.
+must "$P" "CREATE TABLE queue (n int); CREATE INDEX ON queue (n); INSERT INTO queue SELECT generate_series(1, 50000)"
+warnings() { must "$1" "SELECT count(*) FROM queue WHERE $2" 2>&1 | grep -c 'beyond its size' || true; }
+equal "warnings before the deletion" 0 "$(warnings "$P" "ctid >= '(0,0)' AND ctid < '(9,0)'")"
+must "$P" "DELETE FROM queue WHERE n <= 49000"
+must "$P" "VACUUM FULL queue" 2>/dev/null
+pages=$(must "$P" "SELECT relpages FROM pg_class WHERE relname = 'queue'")
+for port in "$P" "$replica"; do
+    equal "warnings for the first range" 1 "$(warnings "$port" "ctid < '(1,0)'")"
+    equal "warnings for the last range" 1 "$(warnings "$port" "ctid >= '(1,0)' AND ctid < '($pages,0)' AND n = 49500")"
+done
+for range in "ctid >= '($pages,0)'" "ctid BETWEEN '(0,0)' AND (SELECT max(ctid) FROM queue)" "ctid < '(194,7)'"; do
+    equal "warnings for $range" 0 "$(warnings "$P" "$range")"
+done
+plan=$(must "$P" "EXPLAIN (ANALYZE, COSTS OFF) SELECT FROM queue WHERE ctid >= '(193,0)' AND ctid < '(194,0)' AND n < 0" 2>/dev/null)
+[[ $plan == *"Tid Range Scan"*"Rows Removed by Filter: 256"* ]] || fail "a range reads other rows: $plan"
+
 digest="SELECT md5(string_agg(concat(id, ctid, xmin), ' ' ORDER BY id)) FROM t"
 expected=$(must "$P" "$digest")
 writes="INSERT INTO seen VALUES (-1) RETURNING txid_current()"

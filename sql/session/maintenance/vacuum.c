@@ -11,13 +11,13 @@
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
 #include "sql/settings/options.h"
+#include "sql/types/tid.h"
 
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#define RELPAGE_BYTES 8192U /* what PostgreSQL's tools take for a page, whatever ours are */
 #define BATCHED_TABLE_BYTES (256U << 10)
 #define BATCHED_TABLES_MAX 32U
 
@@ -43,7 +43,7 @@ static uint64_t
 pages_of(const struct sql_context *cx, struct object_id relation)
 {
     const struct object_size size = table_size(cx->txn, relation);
-    return (size.heap_bytes + size.index_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
+    return (size.heap_bytes + size.index_bytes + TID_PAGE_BYTES - 1) / TID_PAGE_BYTES;
 }
 
 static void

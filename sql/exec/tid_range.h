@@ -1,0 +1,25 @@
+/* tid_range.h: the range of ctids that a Tid Range Scan reads (sql/exec only).
+ *
+ * Row ids are not used again, so a table can have rows in blocks beyond its size. A client that
+ * reads ranges up to that size would miss them, and is warned.
+ * Thread: the session's.
+ * See:    docs/sql/system-columns.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/exec/exec_internal.h"
+
+struct tid_range {
+    int64_t first, last; /* both belong to it; it is empty if first > last */
+    bool may_warn;       /* its upper bound may have been computed from the table's size */
+};
+
+/* Computes the bounds of the node's plan. */
+MUST_CHECK enum status tid_range__compute(struct node *node, struct tid_range *range_out);
+/* Removes the first block that has any row from the range, and the empty ones before it.
+ * *block_out is the part of the range in that block, and empty if there is no such block. */
+MUST_CHECK enum status tid_range__take_block(struct node *node, struct tid_range *range_io,
+                                             struct tid_range *block_out);
+/* Sends the warning if the range calls for it. */
+MUST_CHECK enum status tid_range__warn(struct node *node, struct tid_range range,
+                                       bool *has_warned_out);
