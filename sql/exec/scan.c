@@ -459,7 +459,7 @@ view_scan_restart(struct node *node)
 }
 
 /* Another scan of the same computed catalog that has its rows from this run, or NULL. The
- * definition of pg_depend alone reads pg_trigger seven times. */
+ * definition of pg_depend alone reads pg_trigger nine times. */
 static const struct view_scan_node *
 find_twin(const struct view_scan_node *view)
 {
