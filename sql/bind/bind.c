@@ -132,7 +132,7 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
     struct query *query = NULL;
     bool gives_result = params != NULL && params->gives_result;
     TRY(gives_result ? bind__result_frame(&b, &statement) : STATUS_OK);
-    enum status status = bind__either_frozen_ids(&b, bind_whole, statement, &query);
+    enum status status = bind__either_reading(&b, bind_whole, statement, &query);
     *query_out = status == STATUS_OK ? query : NULL;
     return status == STATUS_OK || cx->txn == NULL ? status : wait_for_definitions(&b, status);
 }
@@ -145,7 +145,7 @@ bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
                        .arena = cx->arena,
                        .params = params,
                        .function = params != NULL ? params->routine : NULL};
-    enum status status = bind__either_frozen_ids(&b, bind_whole, statement, query_out);
+    enum status status = bind__either_reading(&b, bind_whole, statement, query_out);
     if (status != STATUS_OK) {
         return wait_for_definitions(&b, status);
     }

@@ -310,7 +310,7 @@ bind_view_text(struct binder *b, const void *arg, struct query **query_out)
     if (text->view->system_query != NULL) {
         return cast_to_columns(b, text->view, query_out);
     }
-    for (unsigned i = 0; b->frozen_ids == FROZEN_IDS_AS_XID && i < text->view->column_count;
+    for (unsigned i = 0; b->reading == READING_AS_POSTGRES && i < text->view->column_count;
          i++) {
         if ((*query_out)->targets[i].expr->type->oid != text->view->columns[i].type->oid) {
             return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
@@ -371,7 +371,7 @@ bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
     b->views = &open;
     b->view_owner = is_system ? BOOTSTRAP_ROLE : view->security_invoker ? 0 : view->owner;
     const struct view_text text = {view, parent, &script.statements[0]->select};
-    enum status status = bind__either_frozen_ids(b, bind_view_text, &text, query_out);
+    enum status status = bind__either_reading(b, bind_view_text, &text, query_out);
     b->cx = outer.cx;
     b->params = outer.params;
     b->no_positions = outer.no_positions;

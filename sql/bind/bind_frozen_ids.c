@@ -2,7 +2,7 @@
  *
  * The catalog stores them as oid, and release 0.6.0 showed them so. After finalize they are
  * xid, as in PostgreSQL. That type has no order and few casts, so a query that does not bind
- * with it is bound once more with oid.
+ * with it is bound once more with oid (bind_reading.c).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "sql/bind/bind_internal.h"
@@ -16,7 +16,7 @@ const struct table_def *
 bind__with_frozen_xids(struct binder *b, const struct table_def *table)
 {
     const bool is_class = table->id.v == CLASS_RELATION;
-    if ((!is_class && table->id.v != CLASS_DATABASE) || b->frozen_ids == FROZEN_IDS_AS_OID ||
+    if ((!is_class && table->id.v != CLASS_DATABASE) || b->reading == READING_AS_0_6_0 ||
         b->cx->store == NULL ||
         pages_versions(store_pages(b->cx->store)).cluster < FROZEN_XIDS_SINCE) {
         return table;
@@ -29,40 +29,6 @@ bind__with_frozen_xids(struct binder *b, const struct table_def *table)
     columns[is_class ? COL_PG_CLASS_RELMINMXID : COL_PG_DATABASE_DATMINMXID].type = TYPE_XID;
     *shown = *table;
     shown->columns = columns;
-    b->frozen_ids = FROZEN_IDS_AS_XID;
+    b->reading = READING_AS_POSTGRES;
     return shown;
-}
-
-/* Errors of class 42 are about names and types. */
-static bool
-may_be_about_types(const struct diag *diag)
-{
-    return diag != NULL &&
-           (strncmp(diag->sqlstate, "42", 2) == 0 || diag->status == STATUS_UNSUPPORTED);
-}
-
-enum status
-bind__either_frozen_ids(struct binder *b, bind_attempt_fn *attempt, const void *arg,
-                        struct query **query_out)
-{
-    const struct binder before = *b;
-    b->frozen_ids = FROZEN_IDS_NOT_MET;
-    enum status status = attempt(b, arg, query_out);
-    if (status != STATUS_OK && b->frozen_ids == FROZEN_IDS_AS_XID &&
-        may_be_about_types(b->cx->diag)) {
-        struct diag *first = arena_new(b->arena, struct diag);
-        const struct binder failed = *b;
-        *first = *b->cx->diag;
-        diag_clear(b->cx->diag);
-        *b = before;
-        b->frozen_ids = FROZEN_IDS_AS_OID;
-        if (attempt(b, arg, query_out) == STATUS_OK) {
-            status = STATUS_OK;
-        } else {
-            *b = failed;
-            *b->cx->diag = *first;
-        }
-    }
-    b->frozen_ids = before.frozen_ids;
-    return status;
 }

@@ -140,7 +140,7 @@ struct open_view {
     struct object_id id;
 };
 
-enum frozen_ids { FROZEN_IDS_NOT_MET, FROZEN_IDS_AS_XID, FROZEN_IDS_AS_OID };
+enum reading { READING_NOT_CHOSEN, READING_AS_POSTGRES, READING_AS_0_6_0 };
 
 struct binder {
     struct sql_context *cx;
@@ -161,7 +161,7 @@ struct binder {
     bool allows_view_cycles;              /* the query will not run */
     uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
-    enum frozen_ids frozen_ids;           /* see bind_frozen_ids.c */
+    enum reading reading;                 /* see bind_reading.c */
     bool collates_as_0_6_0;               /* see infer_any_arbiters() */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
@@ -178,13 +178,15 @@ MUST_CHECK enum status bind__sample(struct binder *b, struct scope *scope,
                                     const struct ast_from *ast, unsigned range_no);
 
 /* ---- bind_frozen_ids.c ---- */
-typedef enum status bind_attempt_fn(struct binder *b, const void *arg,
-                                    struct query **query_out);
 /* A copy of pg_class or pg_database with columns of type xid, or `table` itself. */
 const struct table_def *bind__with_frozen_xids(struct binder *b, const struct table_def *table);
+
+/* ---- bind_reading.c ---- */
+typedef enum status bind_attempt_fn(struct binder *b, const void *arg,
+                                    struct query **query_out);
 /* If both attempts fail, the error is that of the first. */
-MUST_CHECK enum status bind__either_frozen_ids(struct binder *b, bind_attempt_fn *attempt,
-                                               const void *arg, struct query **query_out);
+MUST_CHECK enum status bind__either_reading(struct binder *b, bind_attempt_fn *attempt,
+                                            const void *arg, struct query **query_out);
 
 /* ---- bind_variable.c ---- */
 struct row_shape;

@@ -302,16 +302,21 @@ scope_of_tableoid(const struct scope *scope, unsigned *level_out)
     return NULL;
 }
 
-/* *expr_out NULL: no table of that scope has such a system column. */
+/* *expr_out NULL: no table of that scope has such a system column. In release 0.6.0 a parameter
+ * of that name hid it. */
 static enum status
 bare_system_column(struct binder *b, const struct scope *scope, const struct ast_expr *ast,
-                   struct expr **expr_out)
+                   bool is_parameter, struct expr **expr_out)
 {
     const struct visible_table *found = NULL;
     *expr_out = NULL;
+    if (is_parameter && b->reading == READING_AS_0_6_0) {
+        return STATUS_OK;
+    }
     for (unsigned i = 0; i < scope->names->table_count; i++) {
         const struct visible_table *table = &scope->names->tables[i];
         if (bind__has_system_column(scope, table, ast->column.names[0])) {
+            b->reading = is_parameter ? READING_AS_POSTGRES : b->reading;
             if (found != NULL) {
                 return ambiguous(b, ast->column.names[0], ast->position);
             }
@@ -475,8 +480,8 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
             *expr_out = use_column(b, found, level, ast->position);
             return STATUS_OK;
         }
-        struct expr *system = NULL; /* a parameter of that name hides it */
-        TRY(param == NULL ? bare_system_column(b, at, ast, &system) : STATUS_OK);
+        struct expr *system = NULL;
+        TRY(bare_system_column(b, at, ast, param != NULL, &system));
         if (system != NULL) {
             system->column.level = level;
             *expr_out = system;

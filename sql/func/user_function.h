@@ -93,7 +93,7 @@ struct user_function {
     /* The extension with the code that `body` names; "" in the language internal; or NULL. */
     const char *library;
     bool is_plpgsql;
-    float cost, rows; /* 0: the default; ROWS is only kept and shown */
+    float cost, rows; /* 0: the default */
     char parallel;    /* pg_proc.proparallel: kept and shown */
     bool security_definer;
     bool is_leakproof; /* of a built-in function: only shown */

@@ -12,6 +12,7 @@
  * gap after each set. Only targets with effects are computed in that way here.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
+#include "sql/func/user_function.h"
 #include "sql/parse/ast.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -49,6 +50,15 @@ compile_call(struct planner *pl, const struct expr *expr, const struct layout *l
         out->is_ordered |= out->args[i]->is_ordered;
     }
     return STATUS_OK;
+}
+
+/* The ROWS that a user's function was declared with, or `otherwise`. */
+static double
+declared_rows(const struct expr *call, double otherwise)
+{
+    const struct user_call *user = call->kind == EXPR_SET_CALL ? call->op.user_call : NULL;
+    return user != NULL && user->function->rows > 0 ? MAX((double)user->function->rows, 1.0)
+                                                    : otherwise;
 }
 
 /* ---- in the select list ---- */
@@ -174,7 +184,12 @@ add_calls(struct planner *pl, const struct set_parts *parts, struct rel *rel)
     struct plan_node *input = rel->node, *node = plan__node(pl, PLAN_PROJECT_SET);
     struct layout layout = rel->layout;
     node->left = input;
-    node->rows = input->rows * ROWS_OF_TARGET;
+    double rows_of_row = 1;
+    for (unsigned i = 0; i < parts->count; i++) {
+        const double rows = parts->calls[i]->kind == EXPR_SET_CALL ? ROWS_OF_TARGET : 1;
+        rows_of_row = MAX(rows_of_row, declared_rows(parts->calls[i], rows));
+    }
+    node->rows = input->rows * rows_of_row;
     node->cost = input->cost + node->rows * 0.1;
     node->sets.call_count = parts->count;
     node->sets.calls = arena_array(pl->cx->arena, struct plan_set_call, parts->count);
@@ -268,7 +283,8 @@ plan__function_scan(struct planner *pl, const struct range *range, struct plan_n
             node->sets.calls[i].column_count = range->call_rows[i]->field_count;
             node->sets.calls[i].is_dropped = dropped_fields(pl, range, i);
         }
-        node->rows = range->calls[i]->kind == EXPR_SET_CALL ? ROWS_OF_CALL : node->rows;
+        const double rows = range->calls[i]->kind == EXPR_SET_CALL ? ROWS_OF_CALL : 1;
+        node->rows = MAX(node->rows, declared_rows(range->calls[i], rows));
     }
     node->cost = node->rows;
     return STATUS_OK;

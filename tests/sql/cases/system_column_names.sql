@@ -20,6 +20,14 @@ CREATE TABLE bad AS SELECT * FROM extent;
 CREATE MATERIALIZED VIEW bad AS SELECT * FROM extent;
 ALTER TABLE doc ADD xmax int;
 ALTER TABLE doc RENAME id TO ctid;
+-- A system column comes before a parameter of its name, as other columns do.
+CREATE FUNCTION unchanged(xmin text) RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM doc WHERE xmin::text = unchanged.xmin';
+SELECT unchanged('1'), unchanged((SELECT xmin::text FROM doc));
+CREATE FUNCTION place(ctid text) RETURNS bool LANGUAGE plpgsql AS $$
+#variable_conflict use_column
+BEGIN RETURN (SELECT ctid::text <> place.ctid FROM doc); END $$;
+SELECT place('none');
+DROP FUNCTION unchanged, place;
 DROP VIEW extent, versioned, renamed;
 DROP TABLE doc;
 DROP TYPE bounds;
