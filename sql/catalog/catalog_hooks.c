@@ -20,6 +20,7 @@
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
+#include "storage/heap/own_size.h"
 
 #include <ctype.h>
 
@@ -681,7 +682,7 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     }
     struct object_size size = {0};
     struct diag ignored = {0};
-    if (object_size(cx->store, (struct object_id){oid}, &size, &ignored) != STATUS_OK) {
+    if (object_size_for(cx->txn, (struct object_id){oid}, &size, &ignored) != STATUS_OK) {
         return STATUS_OK; /* a view or a sequence has no pages */
     }
     const struct table_def *table;

@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "storage/heap/index/index_build.h"
 #include "storage/heap/index/keys.h"
+#include "storage/heap/own_size.h"
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/page/pages_versions.h"
@@ -356,6 +357,26 @@ table_size(struct txn *txn, struct object_id table)
         size.index_bytes = space_bytes(txn_store(txn)->pages, body_tree(view->table->body));
     }
     return size;
+}
+
+enum status
+object_size_for(struct txn *txn, struct object_id object, struct object_size *size_out,
+                struct diag *diag)
+{
+    struct store *store = txn_store(txn);
+    const struct table_view *view = objects_table_read(txn, object);
+    bool is_own = view != NULL && view->table->created_by.v != 0;
+    uint64_t index_bytes = 0;
+    for (unsigned i = 0; view != NULL && i < view->index_count; i++) {
+        is_own |= view->indexes[i]->created_by.v != 0;
+        index_bytes += space_bytes(store->pages, body_tree(view->indexes[i]->body));
+    }
+    if (!is_own) {
+        return object_size(store, object, size_out, diag);
+    }
+    *size_out = table_size(txn, object);
+    size_out->index_bytes += index_bytes;
+    return STATUS_OK;
 }
 
 enum status
