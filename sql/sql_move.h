@@ -67,8 +67,17 @@ void sql_locks_describe(struct sql_session *session, struct buf *list_out);
 void sql_locks_expect_release(struct sql_session *session, bool expects);
 uint64_t sql_locks_term_of(struct slice list);
 /* In the router's session: `term` is over, and nobody else has got a listed lock in it. Only
- * then may the list be claimed. */
-bool sql_locks_outlasted_term(const struct sql_session *session, uint64_t term);
+ * then may the list be claimed. With a `start_us`, the same for the locks of the transaction
+ * that began then. */
+bool sql_locks_outlasted_term(const struct sql_session *session, uint64_t term,
+                              int64_t start_us);
+/* On the primary, before each unit of a router; needs cluster version 0.6.1. A commit of the
+ * unit carries the session's stamp if that has changed, as it may in a deferred trigger. */
+void sql_locks_begin_unit(struct sql_session *session);
+/* In the router's session: before a unit is sent; and after its loss, whether one of its
+ * commits has carried another stamp than the router knows. */
+void sql_locks_forget_logged(struct sql_session *session);
+bool sql_locks_were_missed(const struct sql_session *session);
 
 /* ---- temporary objects and held cursors ---- */
 #define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)

@@ -4,6 +4,9 @@
  *           nextval(), currval(), lastval() and the random numbers and UUIDs. A unit that
  *           follows a trace gets these results for as long as it asks in the same order, and
  *           then leaves the same trace. It commits nothing.
+ *           A trace also has the calls of setval() and for advisory locks. What outlasts a
+ *           rollback is not done again. A lock of the transaction is taken again only if
+ *           nobody has had it in the present term, which must directly follow its own.
  * Thread:   the one that runs the session.
  * See:      node/router/replay.h.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -23,11 +26,19 @@ void sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct sli
 void sql_trace_set_second_run(struct sql_session *session, bool is_second);
 bool sql_trace_is_second_run(const struct sql_session *session);
 bool sql_trace_sets_sequences(const struct sql_session *session); /* by setval() */
-/* The unit has neither ended a transaction nor done anything that a rollback may leave. */
+/* The unit has not ended a transaction, and its trace has all that a rollback may leave. */
 bool sql_trace_is_repeatable(const struct sql_session *session);
+/* Moreover, a rollback leaves nothing. So a unit that has not answered may run anew. */
+bool sql_trace_leaves_nothing(const struct sql_session *session);
+/* The unit has called setval() or asked for an advisory lock. Once it has answered, it may run
+ * again only if it follows its trace. */
+bool sql_trace_is_needed(const struct sql_session *session);
 bool
 sql_trace_reads_sequences(const struct sql_session *session); /* by currval() or lastval() */
 /* The trace of a unit that leaves a block open. It is lent until the session runs again. False:
  * it is beyond its limit, lacks what was drawn before the block, or the block has failed for
  * good. */
 bool sql_trace_end(struct sql_session *session, struct slice *trace_out);
+/* The term in which that unit has got an advisory lock for its transaction; 0: it has none. */
+uint64_t sql_trace_lock_term(struct slice trace);
+int64_t sql_trace_start_us(struct slice trace); /* of the transaction */

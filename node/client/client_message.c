@@ -132,6 +132,7 @@ statement_failed(struct client *client, const struct diag *diag)
         }
         return;
     }
+    UNUSED(relay_tell_locks(client)); /* they outlast the error, which may end a part */
     report_failure(client, diag);
     if (client->script != NULL) {
         script_ended(client);

@@ -1,6 +1,7 @@
 /* client_sink.c: rows, COPY lines and notices of a running statement, as messages.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
+#include "node/router/relay.h"
 #include "node/router/replay.h"
 
 #include <stdlib.h>
@@ -46,6 +47,7 @@ sink_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
         *diag = client->diag;
         return diag->status;
     }
+    relay_warn_of_locks(client);
     if (client->calls_function) {
         return wire_function_result(&client->out, batch, &cells, diag);
     }
@@ -70,6 +72,7 @@ static enum status
 sink_copy_out(struct sql_sink *sink, struct slice line)
 {
     struct client *client = of(sink);
+    relay_warn_of_locks(client);
     size_t start = wire_begin(&client->out, 'd');
     buf_append(&client->out, line.data, line.size);
     wire_end(&client->out, start);
@@ -85,6 +88,7 @@ sink_copy_out_end(struct sql_sink *sink)
 static void
 sink_copy_in_begin(struct sql_sink *sink, unsigned column_count)
 {
+    relay_warn_of_locks(of(sink));
     replay_tell_part(of(sink));
     wire_copy_response(&of(sink)->out, 'G', column_count, sink->binary);
 }
@@ -93,6 +97,7 @@ static void
 sink_notice(struct sql_sink *sink, const char *severity, const struct diag *diag)
 {
     struct client *client = of(sink);
+    relay_warn_of_locks(client);
     client_say_notice(client, severity, diag);
     enum status status = push_if_large(client); /* a loop may raise notices without end */
     if (status != STATUS_OK && status != STATUS_CANCELLED) {

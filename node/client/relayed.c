@@ -7,6 +7,7 @@
  * A node that restarts for an upgrade is silent, too, but its clients come back. What they
  * could not get again is kept for longer.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/fault.h"
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
 #include "node/rpc/peer_calls.h"
@@ -160,8 +161,9 @@ relayed_answer_fence(struct frontend *frontend, const struct peer_request *reque
     const uint32_t pid = read_be32(&in), secret = read_be32(&in);
     const uint64_t term = role_term(services->role);
     struct diag ignored = {0};
-    if (!in.failed && term != 0 && !clients_end_by_key(&frontend->clients, pid, secret) &&
-        log_waits_commit_barrier(services->log_waits, term, &ignored) == STATUS_OK) {
+    if (fault_fires(services->env.faults, FAULT_CANARY_NO_BARRIER) ||
+        (!in.failed && term != 0 && !clients_end_by_key(&frontend->clients, pid, secret) &&
+         log_waits_commit_barrier(services->log_waits, term, &ignored) == STATUS_OK)) {
         buf_u64(reply_out, store_applied_index(services->store));
     }
 }

@@ -65,6 +65,8 @@ bool relay_may_pause(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not
  * understand that. */
 bool relay_tell_locks(struct client *client);
+/* In the middle of a statement, before an answer from which the client may learn of a lock. */
+void relay_warn_of_locks(struct client *client);
 /* Runner, between two statements of a script: true if the script has ended a block here and its
  * rest is for the primary. That rest is the next Query of the input then. */
 bool relay_cuts_query(struct client *client);

@@ -170,6 +170,20 @@ relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned sai
     return is_plain_commit(unit, said) || (block == SQL_TXN_IDLE && said == SQL_SAYS_OTHER);
 }
 
+/* A commit is visible a moment before its messages are heard. */
+static void
+await_messages(struct relay *relay)
+{
+    struct services *services = relay->client->services;
+    const uint64_t index = store_applied_index(services->store);
+    struct cluster_state state;
+    struct diag diag = {0};
+    do {
+        cluster_state(services->cluster, &state);
+    } while (state.applied_index < index &&
+             relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK);
+}
+
 enum txn_outcome
 relay__outcome(struct relay *relay, enum sql_txn_status block)
 {
@@ -190,6 +204,7 @@ relay__outcome(struct relay *relay, enum sql_txn_status block)
         const bool is_over = is_fenced(relay, &fence);
         const enum txn_outcome outcome = store_txn_outcome(services->store, gtid);
         if (outcome != OUTCOME_IN_PROGRESS || is_over) {
+            await_messages(relay);
             return outcome == OUTCOME_IN_PROGRESS ? OUTCOME_ABORTED : outcome;
         }
     } while (relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK);

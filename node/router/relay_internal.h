@@ -228,7 +228,10 @@ struct part_expansion {
 void relay__expand_part(void *arg, const struct sql_part *part);
 
 /* ---- relay_says.c ---- */
-unsigned relay__unit_says(struct client *client, struct slice unit); /* enum sql_says, of all */
+/* Behind the last COMMIT or ROLLBACK a block begins, by BEGIN or AND CHAIN. */
+#define SAYS_REOPENS (SQL_SAYS_OTHER * 2U)
+/* enum sql_says of all its statements, and SAYS_REOPENS. */
+unsigned relay__unit_says(struct client *client, struct slice unit);
 /* False also if a text is not known here. */
 bool relay__holds_for_all_texts(struct client *client, struct slice unit,
                                 bool (*holds)(struct sql_text *));
@@ -446,6 +449,9 @@ void relay__hear_lock_list(struct relay *relay, const char *value);
 bool relay__write_unlock(struct relay *relay, const char *text, struct buf *out);
 /* The link is lost, and the client's locks may be taken again. */
 bool relay__may_retake_locks(const struct relay *relay);
+/* Before the replay of a block that has got locks in `term`, unless that is 0: waits until the
+ * log has all forfeits of that term. False: another session may have had such a lock then. */
+bool relay__await_end_of_locks(struct client *client, uint64_t term, int64_t start_us);
 void relay__adopt_locks(struct relay *relay); /* after the statements that run here again */
 /* The session is outside a block here, and has advisory locks or an image that it cannot use
  * here. */

@@ -15,7 +15,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define STAMP_UNLISTED UINT64_MAX /* as client->lock_stamp_told: the list is still to come */
+
 /* ---- on the primary ---- */
+
+static void
+tell_stamp(struct client *client, uint64_t stamp)
+{
+    char value[17];
+    snprintf(value, sizeof(value), "%" PRIx64, stamp);
+    wire_parameter(&client->out, "rustydb.locks", value);
+}
+
+static bool
+may_tell(const struct client *client)
+{
+    return client->router_repeats && sessions_may_move(client->services);
+}
 
 bool
 relay_tell_locks(struct client *client)
@@ -24,18 +40,35 @@ relay_tell_locks(struct client *client)
     if (!client->is_relayed || stamp == client->lock_stamp_told) {
         return true;
     }
-    if (!client->router_repeats || !sessions_may_move(client->services)) {
+    if (!may_tell(client)) {
         return false;
     }
-    char value[17];
-    snprintf(value, sizeof(value), "%" PRIx64, stamp);
-    wire_parameter(&client->out, "rustydb.locks", value);
+    tell_stamp(client, stamp);
     struct buf list = BUF_EMPTY;
     sql_locks_describe(client->session, &list);
     relay__tell_bytes(client, "rustydb.lock_list", buf_slice(&list));
     buf_deinit(&list);
     client->lock_stamp_told = stamp;
     return true;
+}
+
+/* A statement may take a lock for each row, so the list waits for its end. Without a list the
+ * router ends its client's session at a loss. */
+void
+relay_warn_of_locks(struct client *client)
+{
+    const uint64_t stamp = client->is_relayed ? sql_lock_stamp(client->session) : 0;
+    if (stamp == 0 || stamp == client->lock_stamp_told ||
+        client->lock_stamp_told == STAMP_UNLISTED) {
+        return;
+    }
+    if (may_tell(client)) {
+        tell_stamp(client, stamp);
+        client->lock_stamp_told = STAMP_UNLISTED;
+    } else if (!client->keeps_told) {
+        wire_parameter(&client->out, "rustydb.keeps", "on");
+        client->keeps_told = true;
+    }
 }
 
 enum status
@@ -88,7 +121,8 @@ list_to_claim(const struct client *client)
 {
     const struct slice list =
         client->relay == NULL ? slice_make("", 0) : buf_slice(&client->relay->lock_list);
-    return list.size > 0 && sql_locks_outlasted_term(client->session, sql_locks_term_of(list))
+    return list.size > 0 &&
+                   sql_locks_outlasted_term(client->session, sql_locks_term_of(list), 0)
                ? list
                : slice_make("", 0);
 }
@@ -103,6 +137,24 @@ await_end_of_term(struct relay *relay, struct diag *diag)
         TRY(relay_rest(relay, relay->attempt_end_ns, diag));
     }
     return STATUS_OK;
+}
+
+/* If the primary goes on, only the link has broken, and waiting would not help. */
+bool
+relay__await_end_of_locks(struct client *client, uint64_t term, int64_t start_us)
+{
+    struct diag diag = {0};
+    struct cluster_state state;
+    if (term == 0) {
+        return true;
+    }
+    const int64_t end_ns = client_patience_end(client);
+    do {
+        cluster_state(client->services->cluster, &state);
+    } while (store_applied_term(client->services->store) <= term &&
+             (state.leader_id == 0 || state.term > term) &&
+             relay_rest(relay_of(client), end_ns, &diag) == STATUS_OK);
+    return sql_locks_outlasted_term(client->session, term, start_us);
 }
 
 void

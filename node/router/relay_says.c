@@ -17,9 +17,16 @@ text_of(struct client *client, const struct wire_message *message, const char *b
 
 /* sql_part_fn */
 static void
-add_block_end(void *said, const struct sql_part *part)
+add_block_end(void *said_io, const struct sql_part *part)
 {
-    *(unsigned *)said |= part->says & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK);
+    const unsigned ends = SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK;
+    unsigned *said = said_io;
+    if ((part->says & ends) != 0) {
+        const bool chains = (part->says & SQL_SAYS_OTHER) != 0;
+        *said = (*said & ~SAYS_REOPENS) | (part->says & ends) | (chains ? SAYS_REOPENS : 0);
+    } else if (part->says == SQL_SAYS_BEGIN && (*said & ends) != 0) {
+        *said |= SAYS_REOPENS;
+    }
 }
 
 /* A cancel must not interrupt the parser here, or a

@@ -109,6 +109,9 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     if (needs_name(relay, attempt)) {
         relay__name_unit(relay);
     }
+    if (!attempt->goes_on) {
+        sql_locks_forget_logged(relay->client->session);
+    }
     relay__send_unit(relay, attempt->unit);
     attempt->own = buf_slice(&relay->sent_own);
     bool is_query = attempt->unit.data[0] == 'Q' || attempt->unit.data[0] == 'F';
@@ -160,8 +163,9 @@ note_part_status(struct client *client, const struct attempt *attempt)
     client->relay->part_is_settled = false;
     if (attempt->is_part && attempt->last_control != 0) {
         const unsigned said = relay__unit_says(client, attempt->unit);
-        bool ends =
-            attempt->last_control != 'B' && (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
+        bool ends = attempt->last_control != 'B' &&
+                    (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0 &&
+                    (attempt->failed || (said & SAYS_REOPENS) == 0);
         client->relay->part_is_settled = attempt->ends_with_commit &&
                                          !client->relay->commits_part &&
                                          relay__ends_with_only_commit(client, attempt->unit);
@@ -232,13 +236,14 @@ leaves_failed_block(const struct attempt *attempt, unsigned said)
 }
 
 /* The client hears of it, and of its block that is failed now. So is one whose BEGIN alone has
- * failed, if the client has sent more without waiting: that must not commit by itself. */
+ * failed, if the client has sent more without waiting: that must not commit by itself. The same
+ * holds for the block that "COMMIT; BEGIN" was to begin, whatever became of that COMMIT. */
 static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
 {
     bool in_block =
-        leaves_failed_block(attempt, said) ||
+        leaves_failed_block(attempt, said) || (said & SAYS_REOPENS) != 0 ||
         (said == SQL_SAYS_BEGIN && (client->in.size > client->in_used || client->input_waits));
     if (in_block) {
         sql_enter_failed_block(client->session);
@@ -388,6 +393,7 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
         sql_trace_set_second_run(client->session, true);
     }
     enum verdict verdict = weigh(client, attempt, said, status, diag);
+    client->relay->lost_kept |= sql_locks_were_missed(client->session);
     if (!client->relay->lost_kept) {
         return verdict;
     }

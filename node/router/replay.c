@@ -21,6 +21,7 @@
 /* Values of REPLAY_PARAMETER that are no trace. */
 #define TOLD_UNREPEATABLE "-"
 #define TOLD_PARTIAL "+"
+#define TOLD_NEEDED "!" /* sql_trace_is_needed() */
 #define TOLD_UNDONE "=" /* by a cancel; the trace of a block follows */
 
 enum stage { STAGE_BETWEEN, STAGE_RECORDING, STAGE_UNRECORDED, STAGE_COMPARING, STAGE_UNDOING };
@@ -41,15 +42,17 @@ struct replay {
     size_t limit_bytes;       /* of both buffers */
     uint64_t term;            /* that this node led at the block's start; 0: none */
     struct sql_series series; /* at the block's start */
+    uint64_t lock_term;       /* in which the block has got its first advisory lock; 0: none */
+    int64_t start_us;         /* of the block, if it has one */
     bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
     bool has_failed;          /* a unit of it has, within a savepoint */
-    bool is_lost_to_router;   /* of a router's session: the router has no record of the block */
-    size_t router_bytes;      /* the size of that record, or a little more */
+    bool is_lost_to_router; /* of a router's session: its block would not outlast a handover */
+    size_t router_bytes;    /* the size of that record, or a little more */
 
     /* the unit at hand */
     struct hash128 digest;
     size_t part_bytes;     /* of its messages: those whose answers are all in `digest` */
-    uint64_t lock_stamp;   /* at its start */
+    bool needs_trace;      /* by the primary's word */
     char last_type;        /* of its messages */
     bool has_call;         /* its answers have the tag of a CALL or DO */
     size_t out_at;         /* where its answers begin in client->out that are not digested */
@@ -114,9 +117,8 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     replay->digest = (struct hash128){.low = client->secret};
     replay->out_at = client->out.size;
     replay->has_sent = replay->is_unrepeatable = replay->has_mishap = replay->has_query = false;
-    replay->is_undone = replay->has_call = false;
+    replay->is_undone = replay->has_call = replay->needs_trace = false;
     replay->part_bytes = 0;
-    replay->lock_stamp = sql_lock_stamp(client->session);
     buf_clear(&replay->told);
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
 }
@@ -135,6 +137,10 @@ begin_record(struct client *client, bool is_at_rest)
     replay->term = role_term(client->services->role);
     replay->series = sql_series(client->session);
     replay->has_failed = false;
+    replay->lock_term = 0;
+    if (client->is_relayed && is_possible) {
+        sql_locks_begin_unit(client->session);
+    }
     begin_unit(client, NO_TRACE);
 }
 
@@ -320,6 +326,10 @@ record_unit(struct client *client, char txn_status)
         buf_append(&replay->units, trace.data, trace.size);
         replay->answered_bytes = replay->messages.size;
         replay->has_failed |= txn_status == SQL_TXN_FAILED;
+        if (replay->lock_term == 0 && sql_trace_lock_term(trace) != 0) {
+            replay->lock_term = sql_trace_lock_term(trace);
+            replay->start_us = sql_trace_start_us(trace);
+        }
         begin_unit(client, NO_TRACE);
     }
 }
@@ -338,6 +348,13 @@ is_behind_part(const struct client *client)
            (type == 'H' || type == 'c' || relay__there_is(client->relay, FROM(THERE_PART)));
 }
 
+/* Parts have no trace. */
+static bool
+needs_trace(const struct client *client)
+{
+    return client->replay->needs_trace || sql_trace_is_needed(client->session);
+}
+
 /* A replay compares these answers before it sends what follows, so it commits nothing before.
  * Only a procedure could, if it takes another path. */
 static void
@@ -346,8 +363,7 @@ record_part(struct client *client)
     struct replay *replay = client->replay;
     digest_answers(client, false);
     client->answers_sent = true;
-    replay->has_sent = replay->has_call || replay->has_mishap ||
-                       replay->lock_stamp != sql_lock_stamp(client->session);
+    replay->has_sent = replay->has_call || replay->has_mishap || needs_trace(client);
     replay->part_bytes = replay->messages.size - replay->answered_bytes - client->in_decoded;
 }
 
@@ -387,13 +403,14 @@ replay_complete_begin(struct client *client)
 
 /* ---- in a handover ---- */
 
+/* The next process would not know the forfeits that this one has heard. */
 bool
 replay_may_save(const struct client *client)
 {
     const struct replay *replay = client->replay;
     return client->is_relayed
                ? replay != NULL && replay->limit_bytes > 0 && !replay->is_lost_to_router
-               : replay_is_recording(client);
+               : replay_is_recording(client) && replay->lock_term == 0;
 }
 
 void
@@ -415,7 +432,7 @@ replay_note_cancel(struct client *client)
 {
     struct sql_session *session = client->session;
     if (client->replay == NULL || client->has_committed_part ||
-        !sql_trace_is_repeatable(session) || sql_trace_reads_sequences(session) ||
+        !sql_trace_leaves_nothing(session) || sql_trace_reads_sequences(session) ||
         sql_has_used_held_cursor(session)) {
         return;
     }
@@ -451,7 +468,8 @@ void
 replay_describe(const struct client *client, struct buf *out)
 {
     const struct replay *replay = client->replay;
-    if (!replay_is_recording(client) || replay->answered_bytes != replay->messages.size) {
+    if (!replay_is_recording(client) || replay->lock_term != 0 ||
+        replay->answered_bytes != replay->messages.size) {
         return;
     }
     buf_u64(out, replay->limit_bytes);
@@ -499,6 +517,7 @@ tell_trace(struct client *client)
     if (is_repeatable && sql_trace_end(client->session, &trace)) {
         relay__tell_bytes(client, REPLAY_PARAMETER, trace);
         replay->router_bytes += sizeof(struct unit_head) + trace.size;
+        replay->is_lost_to_router |= sql_trace_lock_term(trace) != 0;
     } else {
         wire_parameter(&client->out, REPLAY_PARAMETER,
                        is_repeatable ? TOLD_PARTIAL : TOLD_UNREPEATABLE);
@@ -532,20 +551,25 @@ replay_note_ready(struct client *client, enum sql_txn_status txn_status)
 void
 replay_tell_part(struct client *client)
 {
-    if (client->is_relayed && client->replay != NULL && client->replay->limit_bytes > 0 &&
-        !sql_trace_is_repeatable(client->session)) {
+    if (!client->is_relayed || client->replay == NULL || client->replay->limit_bytes == 0) {
+        return;
+    }
+    if (!sql_trace_is_repeatable(client->session)) {
         wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+    } else if (sql_trace_is_needed(client->session)) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_NEEDED);
     }
 }
 
 bool
 replay_tell_refusal(struct client *client)
 {
-    bool is_repeatable = sql_trace_is_repeatable(client->session);
-    if (!is_repeatable && client->replay != NULL && client->replay->limit_bytes > 0) {
-        tell_trace(client);
+    const bool leaves_nothing = sql_trace_leaves_nothing(client->session);
+    if (!leaves_nothing && client->replay != NULL && client->replay->limit_bytes > 0) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+        client->replay->is_lost_to_router = true;
     }
-    return is_repeatable;
+    return leaves_nothing;
 }
 
 void
@@ -555,6 +579,7 @@ replay_hear_trace(struct client *client, const char *value)
     if (replay->stage == STAGE_RECORDING || replay->stage == STAGE_COMPARING) {
         replay->is_undone |= strcmp(value, TOLD_UNDONE) == 0;
         replay->is_unrepeatable |= strcmp(value, TOLD_UNREPEATABLE) == 0;
+        replay->needs_trace |= strcmp(value, TOLD_NEEDED) == 0;
         relay__hear_bytes(value, &replay->told); /* nothing of a single character */
     }
 }
@@ -586,7 +611,7 @@ may_take_back(struct client *client, enum replay_loss loss)
     const struct replay *replay = client->replay;
     struct sql_session *session = client->session;
     if (loss == LOSS_MIDWAY || loss == LOSS_SUSPECT || replay->has_sent ||
-        replay->is_unrepeatable || !sql_trace_is_repeatable(session)) {
+        replay->is_unrepeatable || !sql_trace_leaves_nothing(session)) {
         return false;
     }
     return loss == LOSS_THERE ||
@@ -748,7 +773,8 @@ begin_replay(struct client *client)
     replay->is_due = false;
     replay->answered_bytes += replay->part_bytes;
     if (!is_settled || replay->has_sent || !plan(client, replay->loss == LOSS_HERE) ||
-        !await_next_term(client)) {
+        !await_next_term(client) ||
+        !relay__await_end_of_locks(client, replay->lock_term, replay->start_us)) {
         frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
         drop_record(client, REPLAY_UNREPEATABLE);
         return;
@@ -816,8 +842,8 @@ static void
 compare_part(struct client *client)
 {
     digest_answers(client, true);
-    compare(client,
-            !client->replay->is_unrepeatable && sql_trace_is_repeatable(client->session));
+    compare(client, !client->replay->is_unrepeatable && !needs_trace(client) &&
+                        sql_trace_is_repeatable(client->session));
 }
 
 /* The client is left as by the error that was taken back. */

@@ -62,8 +62,8 @@ enum func_flag {
      * Calls that use one sequence are still ordered, by plan/sequence_order.c. */
     FUNC_UNORDERED = 1 << 4,
     FUNC_ANY_ROLE = 1 << 5, /* it is harmless, or checks privileges itself */
-    /* A block that calls it may be replayed: it takes no advisory lock, and a rollback leaves
-     * nothing of it that could harm. */
+    /* A block that calls it may be replayed: a rollback leaves nothing of it that could harm,
+     * or its session notes the call in the trace (sql/sql_trace.h). */
     FUNC_REPEATS = 1 << 6,
     /* It is stable, and reads only the text style and the start times of its context. So it may
      * run in a parallel worker, as immutable functions may. */

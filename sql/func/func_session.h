@@ -63,9 +63,9 @@ struct func_session_hooks {
     /* nextval(), out of the session's cache of that sequence. */
     enum status (*sequence_draw)(struct sql_context *cx, uint32_t sequence, int64_t *value_out,
                                  struct diag *diag);
-    /* setval() has succeeded. It empties the cache, and sets currval() if `is_called`. */
-    void (*sequence_was_set)(struct sql_context *cx, uint32_t sequence, int64_t value,
-                             bool is_called);
+    /* setval(). It empties the cache, and sets currval() if `is_called`. */
+    enum status (*sequence_set)(struct sql_context *cx, uint32_t sequence, int64_t value,
+                                bool is_called, struct diag *diag);
     /* Corrects the last_value of a sequence that was called: a replica only knows the end of
      * the range that the primary has reserved. */
     void (*sequence_ask_last)(struct sql_context *cx, uint32_t sequence, int64_t *value_io);

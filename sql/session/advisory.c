@@ -252,7 +252,7 @@ add_hold(struct sql_session *session, struct advisory_lock *lock,
         session->advisory.session_term = session->engine->advisory.term;
     }
     struct advisory_hold *hold = advisory__find_or_add_hold(lock, &session->advisory, request);
-    advisory__note_grant(&session->engine->advisory, hold);
+    advisory__note_grant(&session->engine->advisory, lock, request->shared);
     if (hold->count++ == 0 && savepoint != NULL) {
         hold->savepoint = savepoint->number;
     }
@@ -406,11 +406,26 @@ void
 advisory_release_since(struct sql_session *session, uint64_t savepoint)
 {
     struct advisory_locks *locks = &session->engine->advisory;
-    if (!list_empty(&session->advisory.of_transaction)) {
+    struct advisory_owner *owner = &session->advisory;
+    if (!list_empty(&owner->of_transaction)) {
         mutex_lock(&locks->mu);
-        advisory__delete_holds(locks, &session->advisory.of_transaction, savepoint);
+        LIST_EACH(it, &owner->of_transaction)
+        {
+            const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, owner_link);
+            if (hold->savepoint >= savepoint) {
+                advisory__note_release(locks, hold);
+            }
+        }
+        advisory__delete_holds(locks, &owner->of_transaction, savepoint);
         mutex_unlock(&locks->mu);
     }
+    owner->traced_us = savepoint == 0 ? 0 : owner->traced_us;
+}
+
+void
+advisory_expect_end(struct sql_session *session)
+{
+    session->advisory.traced_us = 0;
 }
 
 enum status
@@ -443,46 +458,71 @@ advisory_release_session(struct sql_session *session)
     }
 }
 
-/* A wait that a change of the primary or a restart has ended leaves nothing, so its block may
- * be replayed. No recorded unit has got a lock, and one that a replay took might outlast its
- * rollback. */
+/* A call that has succeeded in the earlier run. The session's own locks are as the block has
+ * left them, so its calls for those change nothing. But the statements before an unlock have
+ * just run without their lock, which is harmless only if nobody has had it. */
 static enum status
-acquire_traced(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
+repeat(struct sql_context *cx, const struct advisory_request *request, uint64_t term)
 {
-    const enum status status =
-        trace_follows(&cx->session->trace)
-            ? diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                        "could not finish the transaction: the primary has changed")
-            : acquire(cx, request, done_out);
-    if (status != STATUS_NOT_LEADER && status != STATUS_CANCELLED) {
-        trace_unrepeatable(cx);
+    struct advisory_locks *locks = &cx->engine->advisory;
+    if (!request->of_transaction && request->verb != ADVISORY_UNLOCK) {
+        return STATUS_OK;
     }
+    mutex_lock(&locks->mu);
+    struct advisory_lock *lock = advisory__find_or_add_lock(locks, cx->database_id, request);
+    enum status status = check_role(cx);
+    if (status == STATUS_OK && !advisory__vouch(cx->session, lock, request->shared,
+                                                request->of_transaction ? term : 0)) {
+        status = trace_refuse(cx->diag, "Another session may have held its advisory lock.");
+    }
+    if (status == STATUS_OK && request->of_transaction) {
+        add_hold(cx->session, lock, request);
+    }
+    settle(locks, lock);
+    mutex_unlock(&locks->mu);
     return status;
+}
+
+static enum status
+run_first(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
+{
+    struct sql_session *session = cx->session;
+    if (request->verb == ADVISORY_UNLOCK_ALL) {
+        advisory_release_session(session);
+        return STATUS_OK;
+    }
+    if (request->verb == ADVISORY_UNLOCK) {
+        return release(cx, request, done_out);
+    }
+    if (atomic_load(&session->advisory.hold_count) >= HOLDS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
+                         "a session can hold at most %u advisory locks", HOLDS_MAX);
+    }
+    return acquire(cx, request, done_out);
 }
 
 enum status
 advisory_run(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
 {
     struct sql_session *session = cx->session;
+    uint64_t term = 0;
     *done_out = true;
-    if (request->verb == ADVISORY_UNLOCK_ALL) {
-        advisory_release_session(session);
-        return STATUS_OK;
+    if (trace_follows(&session->trace)) {
+        TRY(trace_recall_lock(cx, request, done_out, &term));
+        TRY(*done_out ? repeat(cx, request, term) : STATUS_OK);
+    } else {
+        TRY(run_first(cx, request, done_out));
+        term = session->advisory.transaction_term;
     }
-    if (request->verb == ADVISORY_UNLOCK) {
-        TRY(release(cx, request, done_out));
-        if (!*done_out && session->sink != NULL) {
-            session_notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
-                           "you don't own a lock of type %s",
-                           request->shared ? "ShareLock" : "ExclusiveLock");
-        }
-        return STATUS_OK;
+    if (trace_lock(cx, request, *done_out, term) && *done_out && request->of_transaction) {
+        session->advisory.traced_us = session->cx.txn_start_us;
     }
-    if (atomic_load(&session->advisory.hold_count) >= HOLDS_MAX) {
-        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
-                         "a session can hold at most %u advisory locks", HOLDS_MAX);
+    if (request->verb == ADVISORY_UNLOCK && !*done_out && session->sink != NULL) {
+        session_notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
+                       "you don't own a lock of type %s",
+                       request->shared ? "ShareLock" : "ExclusiveLock");
     }
-    return acquire_traced(cx, request, done_out);
+    return STATUS_OK;
 }
 
 /* ---- for sql/monitor.h ---- */

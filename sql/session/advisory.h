@@ -3,7 +3,7 @@
  * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary
  *           gives locks. Those of sessions follow a switchover or an upgrade (sql/sql_move.h);
  *           otherwise sessions that hold some end when it steps down, and their routers may
- *           take the locks again.
+ *           take the locks again. So may the replay of a transaction (sql/sql_trace.h).
  *           A deadlock that also has waits for rows or tables is found within a second.
  * Thread:   the session's.
  * Fails:    40P01, 55P03 (lock_timeout), 57014, 53200 (too many), 25006 (on a replica).
@@ -63,10 +63,15 @@ struct advisory_owner {
     _Atomic(bool) is_away;   /* sql_locks_are_away() */
     _Atomic(bool) is_blocked;
     _Atomic(uint64_t) forfeited_term; /* the last one in which the log has a forfeit of it */
-    bool is_listed;                   /* its router may have a list of its locks */
-    bool may_release;                 /* sql_locks_expect_release() */
-    struct waiter *waiter;            /* NULL in a reservation */
-    struct advisory_lock *wanted;     /* that it queues for; NULL: none */
+    _Atomic(int64_t) forfeited_us;    /* the latest start of a transaction that has one */
+    _Atomic(uint64_t) logged_stamp;   /* that a commit of the unit at hand has carried; or 0 */
+    int64_t traced_us; /* the start of its transaction, if a replay may take its locks; or 0 */
+    uint64_t unit_stamp;          /* at the start of the unit at hand */
+    bool logs_stamps;             /* sql_locks_begin_unit() was called */
+    bool is_listed;               /* its router may have a list of its locks */
+    bool may_release;             /* sql_locks_expect_release() */
+    struct waiter *waiter;        /* NULL in a reservation */
+    struct advisory_lock *wanted; /* that it queues for; NULL: none */
     bool wants_shared;
     int64_t wanted_since_us; /* wall clock */
     uint64_t session_no;
@@ -85,12 +90,17 @@ MUST_CHECK enum status advisory_run(struct sql_context *cx,
                                     const struct advisory_request *request, bool *done_out);
 /* Releases the transaction's locks that were taken since the savepoint; 0: all of them. */
 void advisory_release_since(struct sql_session *session, uint64_t savepoint);
+/* The transaction ends as its client has asked, so its locks need no forfeit. */
+void advisory_expect_end(struct sql_session *session);
+/* Before a commit: adds a message with the session's stamp, if its router may not know that. */
+MUST_CHECK enum status advisory_add_stamp(struct sql_session *session, struct diag *diag);
 /* 40001 if the transaction has locks of a term that is over: others may have got them since. */
 MUST_CHECK enum status advisory_check_transaction(struct sql_session *session,
                                                   struct diag *diag);
 void advisory_release_session(struct sql_session *session);
-/* Apply thread: the body of a commit message with FORFEIT_MARK. */
+/* Apply thread: the body of a commit message with FORFEIT_MARK, or with STAMP_MARK. */
 void advisory_hear_forfeits(struct sql_engine *engine, struct reader *in);
+void advisory_hear_stamp(struct sql_engine *engine, struct reader *in);
 /* Any thread. The first appends as locks_list() does. */
 void advisory_list(struct advisory_locks *locks, struct buf *reports_out);
 struct lock_counts;

@@ -39,7 +39,8 @@ void advisory__drop_reserved(struct advisory_locks *locks);
 
 /* ---- advisory_retake.c ---- */
 void advisory__begin_term(struct advisory_locks *locks, uint64_t term_before);
-void advisory__note_grant(struct advisory_locks *locks, const struct advisory_hold *hold);
+void advisory__note_grant(struct advisory_locks *locks, const struct advisory_lock *lock,
+                          bool shared);
 void advisory__note_release(struct advisory_locks *locks, const struct advisory_hold *hold);
 /* True: advisory__log_forfeits() must come before anybody gets the lock. */
 bool advisory__owes_forfeits(const struct advisory_locks *locks,
@@ -48,3 +49,7 @@ bool advisory__owes_forfeits(const struct advisory_locks *locks,
 MUST_CHECK enum status advisory__log_forfeits(struct sql_context *cx);
 /* Gives the session all locks of the list. False: none, for somebody may have held one. */
 bool advisory__retake(struct sql_session *session, struct slice list);
+/* For a replay: nobody else has had the lock in the present term, which directly follows `term`
+ * unless that is 0. If so, this counts as a grant. */
+bool advisory__vouch(struct sql_session *session, const struct advisory_lock *lock, bool shared,
+                     uint64_t term);

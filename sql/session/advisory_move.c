@@ -92,7 +92,7 @@ reserve_next(struct advisory_locks *locks, struct reader *in)
     struct advisory_hold *hold =
         advisory__find_or_add_hold(lock, &reservation->owner, &request);
     hold->count = count;
-    advisory__note_grant(locks, hold);
+    advisory__note_grant(locks, lock, hold->shared);
 }
 
 /* ---- on the former primary ---- */

@@ -5,9 +5,14 @@
  * a lock that has left a session without its router's knowledge is granted to nobody until a
  * *forfeit* of that session is committed. The router's node hears of it by applying the log.
  *
+ * The same holds for the locks that a replay takes again. A forfeit of those names their
+ * transaction by its start, and leaves the session's own locks and later transactions alone.
+ *
  * A list is u64 term, and for each hold: u64 key, u8 whether that is a pair, u8 whether it is
  * shared, u64 count. docs/format/entry.md has the bytes of a forfeit.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/env.h"
+#include "base/fault.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "sql/session/advisory_internal.h"
@@ -22,6 +27,7 @@
 
 struct forfeit {
     uint64_t node_id, session_no, key_hash;
+    int64_t start_us; /* of the transaction; 0: the lock was the session's */
 };
 
 static uint64_t
@@ -63,9 +69,11 @@ void
 advisory__note_release(struct advisory_locks *locks, const struct advisory_hold *hold)
 {
     const struct advisory_owner *owner = hold->owner;
-    if (owner->is_listed && !owner->may_release && locks->term != 0) {
-        const struct forfeit forfeit = {owner->node_id, owner->session_no,
-                                        key_hash(hold->lock)};
+    const bool may_be_retaken =
+        hold->of_transaction ? owner->traced_us != 0 : owner->is_listed && !owner->may_release;
+    if (may_be_retaken && locks->term != 0) {
+        const struct forfeit forfeit = {owner->node_id, owner->session_no, key_hash(hold->lock),
+                                        hold->of_transaction ? owner->traced_us : 0};
         struct memory_account *before = memory_swap_account(NULL); /* it outlasts the client */
         buf_append(&locks->forfeits, &forfeit, sizeof(forfeit));
         UNUSED(memory_swap_account(before));
@@ -102,9 +110,11 @@ write_forfeits(const struct advisory_locks *locks, struct buf *out)
     buf_u64(out, locks->term);
     for (size_t at = 0; at < locks->forfeits.size; at += sizeof(struct forfeit)) {
         const struct forfeit next = forfeit_at(locks, at);
-        if (next.node_id != last.node_id || next.session_no != last.session_no) {
+        if (next.node_id != last.node_id || next.session_no != last.session_no ||
+            next.start_us != last.start_us) {
             buf_u64(out, next.node_id);
             buf_u64(out, next.session_no);
+            buf_u64(out, (uint64_t)next.start_us);
         }
         last = next;
     }
@@ -129,26 +139,92 @@ advisory__log_forfeits(struct sql_context *cx)
     return status;
 }
 
+void
+sql_locks_begin_unit(struct sql_session *session)
+{
+    session->advisory.logs_stamps = true;
+    session->advisory.unit_stamp = sql_lock_stamp(session);
+}
+
+enum status
+advisory_add_stamp(struct sql_session *session, struct diag *diag)
+{
+    const struct advisory_owner *owner = &session->advisory;
+    const uint64_t stamp = sql_lock_stamp(session);
+    if (stamp == 0 || stamp == owner->unit_stamp || !owner->logs_stamps ||
+        !txn_has_redo(session->transaction.txn)) {
+        return STATUS_OK;
+    }
+    struct buf message = BUF_EMPTY;
+    buf_u32(&message, STAMP_MARK);
+    buf_u64(&message, owner->node_id);
+    buf_u64(&message, owner->session_no);
+    buf_u64(&message, stamp);
+    const enum status status =
+        txn_add_message(session->transaction.txn, buf_slice(&message), diag);
+    buf_deinit(&message);
+    return status;
+}
+
 /* ---- on the router's node ---- */
+
+/* Reads a node and a session. NULL: that is no client of this node. `sessions_mu` is held. */
+static struct advisory_owner *
+read_owner(struct sql_engine *engine, struct reader *in)
+{
+    const uint64_t node_id = read_u64(in), session_no = read_u64(in);
+    if (node_id != engine->options.origin) {
+        return NULL;
+    }
+    LIST_EACH(it, &engine->sessions)
+    {
+        struct advisory_owner *owner = &LIST_ITEM(it, struct sql_session, link)->advisory;
+        if (owner->node_id == node_id && owner->session_no == session_no) {
+            return owner;
+        }
+    }
+    return NULL;
+}
+
 void
 advisory_hear_forfeits(struct sql_engine *engine, struct reader *in)
 {
     const uint64_t term = read_u64(in);
+    mutex_lock(&engine->sessions_mu);
     while (!in->failed && reader_left(in) > 0) {
-        const uint64_t node_id = read_u64(in), session_no = read_u64(in);
-        if (node_id != engine->options.origin) {
-            continue;
+        struct advisory_owner *owner = read_owner(engine, in);
+        const int64_t start_us = (int64_t)read_u64(in);
+        if (owner != NULL && start_us == 0) {
+            atomic_store(&owner->forfeited_term, term);
+        } else if (owner != NULL && start_us > atomic_load(&owner->forfeited_us)) {
+            atomic_store(&owner->forfeited_us, start_us);
         }
-        mutex_lock(&engine->sessions_mu);
-        LIST_EACH(it, &engine->sessions)
-        {
-            struct advisory_owner *owner = &LIST_ITEM(it, struct sql_session, link)->advisory;
-            if (owner->node_id == node_id && owner->session_no == session_no) {
-                atomic_store(&owner->forfeited_term, term);
-            }
-        }
-        mutex_unlock(&engine->sessions_mu);
     }
+    mutex_unlock(&engine->sessions_mu);
+}
+
+void
+advisory_hear_stamp(struct sql_engine *engine, struct reader *in)
+{
+    mutex_lock(&engine->sessions_mu);
+    struct advisory_owner *owner = read_owner(engine, in);
+    if (owner != NULL) {
+        atomic_store(&owner->logged_stamp, read_u64(in));
+    }
+    mutex_unlock(&engine->sessions_mu);
+}
+
+void
+sql_locks_forget_logged(struct sql_session *session)
+{
+    atomic_store_explicit(&session->advisory.logged_stamp, 0, memory_order_relaxed);
+}
+
+bool
+sql_locks_were_missed(const struct sql_session *session)
+{
+    const uint64_t logged = atomic_load(&session->advisory.logged_stamp);
+    return logged != 0 && logged != sql_lock_stamp(session);
 }
 
 uint64_t
@@ -160,10 +236,11 @@ sql_locks_term_of(struct slice list)
 
 /* The term is read first: forfeits are heard before a later term is applied. */
 bool
-sql_locks_outlasted_term(const struct sql_session *session, uint64_t term)
+sql_locks_outlasted_term(const struct sql_session *session, uint64_t term, int64_t start_us)
 {
     return store_applied_term(session->cx.store) > term &&
-           atomic_load(&session->advisory.forfeited_term) < term;
+           (start_us == 0 ? atomic_load(&session->advisory.forfeited_term) < term
+                          : atomic_load(&session->advisory.forfeited_us) < start_us);
 }
 
 /* ---- on the next primary ---- */
@@ -180,29 +257,53 @@ advisory__begin_term(struct advisory_locks *locks, uint64_t term_before)
 }
 
 void
-advisory__note_grant(struct advisory_locks *locks, const struct advisory_hold *hold)
+advisory__note_grant(struct advisory_locks *locks, const struct advisory_lock *lock,
+                     bool shared)
 {
-    const uint64_t hash = key_hash(hold->lock);
+    const uint64_t hash = key_hash(lock);
     const size_t at = hash / 8 % ADVISORY_FILTER_BYTES;
     const uint8_t bit = (uint8_t)(1U << hash % 8);
     locks->has_granted = true;
     locks->granted[at] |= bit;
-    if (!hold->shared) {
+    if (!shared) {
         locks->granted_alone[at] |= bit;
     }
 }
 
 /* A session of an earlier term of this node may still have a hold. */
 static bool
-was_free(const struct advisory_locks *locks, const struct advisory_hold *wanted)
+was_free(const struct sql_session *session, const struct advisory_lock *lock, bool shared)
 {
-    const uint64_t hash = key_hash(wanted->lock);
-    const uint8_t *filter = wanted->shared ? locks->granted_alone : locks->granted;
-    bool is_free = (filter[hash / 8 % ADVISORY_FILTER_BYTES] & 1U << hash % 8) == 0;
-    LIST_EACH(it, &wanted->lock->holds)
+    const struct advisory_locks *locks = &session->engine->advisory;
+    const uint64_t hash = key_hash(lock);
+    const uint8_t *filter = shared ? locks->granted_alone : locks->granted;
+    bool is_free = (filter[hash / 8 % ADVISORY_FILTER_BYTES] & 1U << hash % 8) == 0 ||
+                   fault_fires(session->engine->options.env->faults, FAULT_CANARY_BLIND_RETAKE);
+    LIST_EACH(it, &lock->holds)
     {
         const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
-        is_free &= hold->owner == wanted->owner || (hold->shared && wanted->shared);
+        is_free &= hold->owner == &session->advisory || (hold->shared && shared);
+    }
+    return is_free;
+}
+
+/* What the session holds already has passed such a check, or has never left it. */
+bool
+advisory__vouch(struct sql_session *session, const struct advisory_lock *lock, bool shared,
+                uint64_t term)
+{
+    struct advisory_locks *locks = &session->engine->advisory;
+    if (locks->term == 0 || locks->is_frozen || (term != 0 && term != locks->term_before)) {
+        return false;
+    }
+    bool is_free = was_free(session, lock, shared);
+    LIST_EACH(it, &lock->holds)
+    {
+        const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
+        is_free |= hold->owner == &session->advisory && (shared || !hold->shared);
+    }
+    if (is_free) {
+        advisory__note_grant(locks, lock, shared);
     }
     return is_free;
 }
@@ -223,14 +324,15 @@ advisory__retake(struct sql_session *session, struct slice list)
             advisory__find_or_add_lock(locks, session->cx.database_id, &request);
         struct advisory_hold *hold = advisory__find_or_add_hold(lock, owner, &request);
         hold->count = read_u64(&in);
-        is_free = !in.failed && was_free(locks, hold);
+        is_free = !in.failed && was_free(session, lock, hold->shared);
     }
     if (!is_free) {
         advisory__delete_holds(locks, &owner->of_session, 0);
     }
     LIST_EACH(it, &owner->of_session)
     {
-        advisory__note_grant(locks, LIST_ITEM(it, struct advisory_hold, owner_link));
+        const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, owner_link);
+        advisory__note_grant(locks, hold->lock, hold->shared);
     }
     return is_free;
 }

@@ -388,7 +388,8 @@ sql_leave_block(struct sql_session *session)
 bool
 sql_commit_checks_reads(const struct sql_session *session)
 {
-    return session->transaction.txn != NULL && txn_is_serializable(session->transaction.txn);
+    return session->transaction.txn != NULL && (txn_is_serializable(session->transaction.txn) ||
+                                                !list_empty(&session->advisory.of_transaction));
 }
 
 bool

@@ -459,9 +459,6 @@ find_sequence(struct sql_session *session, uint32_t sequence)
 static enum status
 check_sequence(struct sql_context *cx, const char *call)
 {
-    if (cx->session != NULL && strcmp(call, "setval()") == 0) {
-        TRY(trace_admit_setval(cx));
-    }
     if (cx->session == NULL || !cx->session->settings.in_maintenance ||
         (txn_has_writes(cx->txn) && catalog_is_private(cx->catalog))) {
         return STATUS_OK;
@@ -556,15 +553,28 @@ draw_from_sequence(struct sql_context *cx, uint32_t sequence, int64_t *value_out
     return STATUS_OK;
 }
 
-static void
-note_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_called)
+static enum status
+set_sequence(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_called,
+             struct diag *diag)
 {
+    const bool is_shared = !sequence_is_of_txn(cx->txn, (struct object_id){sequence});
+    bool is_done = false;
+    if (is_shared) {
+        TRY(trace_before_setval(cx, sequence, value, is_called, &is_done, diag));
+    }
+    if (!is_done) {
+        TRY(sequence_set(cx->txn, (struct object_id){sequence}, value, is_called, diag));
+    }
+    if (is_shared) {
+        trace_setval(cx, sequence, value, is_called);
+    }
     struct sequence_seen *seen = is_called ? note_value(cx->session, sequence, value)
                                            : find_sequence(cx->session, sequence);
     if (seen != NULL) {
         seen->cache = (struct sequence_cache){0};
     }
-    cx->session->trace.sets_sequences = true;
+    cx->session->trace.sets_sequences |= is_shared;
+    return STATUS_OK;
 }
 
 /* Without an answer the end of the range stays, which no value that was given out exceeds. */
@@ -859,7 +869,7 @@ session__hooks(void)
         .note_chance = trace_chance,
         .sequence_check = check_sequence,
         .sequence_draw = draw_from_sequence,
-        .sequence_was_set = note_setval,
+        .sequence_set = set_sequence,
         .sequence_ask_last = ask_last_value,
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,

@@ -113,6 +113,7 @@ struct executed_control {
 struct session_transaction {
     struct txn *txn; /* NULL between transactions */
     enum block block;
+    bool is_lost;               /* the failed block has had its savepoints on a lost primary */
     bool repeatable_read;       /* also under SERIALIZABLE: see txn_is_serializable() */
     bool says_uncommitted;      /* READ COMMITTED was asked for as READ UNCOMMITTED */
     enum ast_choice deferrable; /* as BEGIN or SET TRANSACTION gave it */

@@ -1,23 +1,30 @@
-/* trace.c: see trace.h. A trace is the start of the transaction (8 bytes), and then entries of
- * a kind (1 byte), a key (4 bytes) and a value:
+/* trace.c: see trace.h. A trace is the start of the transaction (8 bytes), trace.lock_term
+ * (8 bytes), trace.refusal_count (4 bytes), and then entries of a kind (1 byte), a key
+ * (4 bytes) and a value:
  *
  *   'N'  nextval()   the sequence; its value, and the CSN that was visible (8 bytes each)
  *   'O'  nextval()   0; the value of a sequence that the transaction has made or altered
  *   'C'  currval()   the sequence, or 0 for lastval(); whether there is a value (1 byte), its
  *                    sequence (4 bytes) and the value (8 bytes)
+ *   'S'  setval()    the sequence; its value (8 bytes), and whether it is called (1 byte)
+ *   'L'  a lock that was taken or released   lock_call(); its key (8 bytes)
  *   'R'  chance      the size of the value; the value
  *   'X'  EXECUTE     0; a hash of the statement's text (8 bytes)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/trace.h"
 #include "base/errors.h"
 #include "base/hash.h"
+#include "sql/func/func_session.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_trace.h"
 
-#define HEAD_BYTES 8U
+#define LOCK_TERM_AT 8U
+#define REFUSALS_AT 16U
+#define HEAD_BYTES 20U
+#define SETVAL_BYTES 9U
 #define ENTRY_HEAD_BYTES 5U
 #define SEEN_BYTES 13U
 #define IDLE_BYTES_MAX ((size_t)4 << 10)
@@ -42,7 +49,7 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     buf_clear(&trace->earlier);
     buf_trim(&trace->bytes, IDLE_BYTES_MAX);
     buf_trim(&trace->earlier, IDLE_BYTES_MAX);
-    buf_be64(&trace->bytes, 0);
+    buf_append(&trace->bytes, (const uint8_t[HEAD_BYTES]){0}, HEAD_BYTES);
     if (earlier.size >= HEAD_BYTES) {
         buf_append(&trace->earlier, earlier.data, earlier.size);
     }
@@ -50,6 +57,8 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     trace->limit_bytes = limit_bytes;
     trace->is_partial = trace->is_unrepeatable = false;
     trace->reads_sequences = trace->sets_sequences = false;
+    trace->is_needed = trace->has_lasting_effect = false;
+    trace->lock_term = trace->refusal_count = 0;
 }
 
 void
@@ -77,6 +86,30 @@ sql_trace_is_repeatable(const struct sql_session *session)
 }
 
 bool
+sql_trace_leaves_nothing(const struct sql_session *session)
+{
+    return sql_trace_is_repeatable(session) && !session->trace.has_lasting_effect;
+}
+
+bool
+sql_trace_is_needed(const struct sql_session *session)
+{
+    return session->trace.is_needed;
+}
+
+uint64_t
+sql_trace_lock_term(struct slice trace)
+{
+    return trace.size < HEAD_BYTES ? 0 : get_be64(trace.data + LOCK_TERM_AT);
+}
+
+int64_t
+sql_trace_start_us(struct slice trace)
+{
+    return (int64_t)get_be64(trace.data);
+}
+
+bool
 sql_trace_reads_sequences(const struct sql_session *session)
 {
     return session->trace.reads_sequences;
@@ -91,6 +124,10 @@ sql_trace_end(struct sql_session *session, struct slice *trace_out)
         return false;
     }
     put_be64(trace->bytes.data, (uint64_t)session->cx.txn_start_us);
+    put_be64(trace->bytes.data + LOCK_TERM_AT, trace->lock_term);
+    put_be32(trace->bytes.data + REFUSALS_AT, trace_follows(trace)
+                                                  ? get_be32(trace->earlier.data + REFUSALS_AT)
+                                                  : trace->refusal_count);
     *trace_out = buf_slice(&trace->bytes);
     return true;
 }
@@ -111,7 +148,7 @@ trace_follows(const struct trace *trace)
 int64_t
 trace_start_us(const struct trace *trace, int64_t now_us)
 {
-    return trace_follows(trace) ? (int64_t)get_be64(trace->earlier.data) : now_us;
+    return trace_follows(trace) ? sql_trace_start_us(buf_slice(&trace->earlier)) : now_us;
 }
 
 void
@@ -121,14 +158,11 @@ trace_unrepeatable(struct sql_context *cx)
 }
 
 enum status
-trace_admit_setval(struct sql_context *cx)
+trace_refuse(struct diag *diag, const char *detail)
 {
-    if (!cx->session->trace.is_second_run) {
-        return STATUS_OK;
-    }
-    UNUSED(diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+    UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
                      "could not finish the transaction: the primary has changed"));
-    diag_detail(cx->diag, "Its setval() may have taken effect, and is not called again.");
+    diag_detail(diag, "%s", detail);
     return STATUS_CONFLICT;
 }
 
@@ -171,6 +205,19 @@ note(struct trace *trace, uint8_t kind, uint32_t key, const void *value, size_t 
     buf_be32(&trace->bytes, key);
     buf_append(&trace->bytes, value, size);
     trace->seen_at = kind == 'C' ? trace->seen_at : trace->bytes.size;
+}
+
+/* As recall(), for an entry that also has this value. */
+static bool
+recall_same(struct trace *trace, uint8_t kind, uint32_t key, struct slice value)
+{
+    const size_t at = trace->earlier_at;
+    uint8_t earlier[SETVAL_BYTES];
+    ASSERT(value.size <= sizeof(earlier));
+    const bool is_same = recall(trace, kind, key, earlier, value.size) &&
+                         memcmp(earlier, value.data, value.size) == 0;
+    trace->earlier_at = is_same ? trace->earlier_at : at;
+    return is_same;
 }
 
 /* Close and Parse may have given the name to another text before a replay. */
@@ -218,6 +265,7 @@ static const enum ast_statement_kind transactional_kinds[] = {
     AST_EXPLAIN,
     AST_TRUNCATE,
     AST_ANALYZE,
+    AST_CLUSTER,
     AST_REFRESH,
     AST_CREATE_TABLE,
     AST_CREATE_INDEX,
@@ -273,9 +321,13 @@ static const enum ast_statement_kind transactional_kinds[] = {
     AST_COMMENT_EXTENSION,
 };
 
+/* In a block, a REINDEX that would commit by itself is refused. */
 static bool
-is_transactional(const struct ast_statement *statement)
+is_transactional(const struct sql_session *session, const struct ast_statement *statement)
 {
+    if (statement->kind == AST_REINDEX) {
+        return session->transaction.block == BLOCK_OPEN;
+    }
     for (size_t i = 0; i < ARRAY_SIZE(transactional_kinds); i++) {
         if (transactional_kinds[i] == statement->kind) {
             return !statement__commits_itself(statement);
@@ -292,7 +344,7 @@ trace_statement(struct sql_context *cx, const struct ast_statement *statement)
     const bool is_of_names =
         statement->kind == AST_PREPARE || statement->kind == AST_DEALLOCATE;
     const bool is_nested = cx->session->sink != NULL || cx->session->routines.call != NULL;
-    if (is_of_names ? is_nested : !is_transactional(statement)) {
+    if (is_of_names ? is_nested : !is_transactional(cx->session, statement)) {
         trace_unrepeatable(cx);
     }
     const char *executed = statement__executed_name(statement);
@@ -382,4 +434,86 @@ trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *seque
     *sequence_io = get_be32(seen + 1);
     *value_io = (int64_t)get_be64(seen + 5);
     return seen[0] != 0;
+}
+
+/* ---- what outlasts a rollback ---- */
+
+static struct slice
+setval_entry(int64_t value, bool is_called, uint8_t bytes_out[SETVAL_BYTES])
+{
+    put_be64(bytes_out, (uint64_t)value);
+    bytes_out[8] = is_called;
+    return slice_make(bytes_out, SETVAL_BYTES);
+}
+
+/* A setval() that has returned is in the log, so a replay leaves it out. */
+enum status
+trace_before_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_called,
+                    bool *is_done_out, struct diag *diag)
+{
+    struct trace *trace = &cx->session->trace;
+    uint8_t bytes[SETVAL_BYTES];
+    *is_done_out = recall_same(trace, 'S', sequence, setval_entry(value, is_called, bytes));
+    if (!*is_done_out && (trace->is_second_run || trace_follows(trace))) {
+        return trace_refuse(diag,
+                            "Its setval() may have taken effect, and is not called again.");
+    }
+    trace->is_needed = trace->has_lasting_effect = true;
+    return STATUS_OK;
+}
+
+void
+trace_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_called)
+{
+    struct trace *trace = open_trace(cx);
+    uint8_t bytes[SETVAL_BYTES];
+    if (trace != NULL) {
+        note(trace, 'S', sequence, setval_entry(value, is_called, bytes).data, sizeof(bytes));
+    }
+}
+
+static uint32_t
+lock_call(const struct advisory_request *request)
+{
+    return (uint32_t)request->verb << 3 | (uint32_t)request->of_transaction << 2 |
+           (uint32_t)request->shared << 1 | (uint32_t)request->is_pair;
+}
+
+/* A call that has returned false has no entry, because a queue may have fewer jobs to skip by
+ * now. Their count is bounded, or a loop that tries another key than before would never end. */
+enum status
+trace_recall_lock(struct sql_context *cx, const struct advisory_request *request,
+                  bool *done_out, uint64_t *term_out)
+{
+    struct trace *trace = &cx->session->trace;
+    uint8_t key[8];
+    put_be64(key, request->key);
+    *term_out = sql_trace_lock_term(buf_slice(&trace->earlier));
+    *done_out = recall_same(trace, 'L', lock_call(request), slice_make(key, sizeof(key)));
+    const bool may_refuse =
+        (request->verb == ADVISORY_TRY || request->verb == ADVISORY_UNLOCK) &&
+        trace->refusal_count < get_be32(trace->earlier.data + REFUSALS_AT);
+    return *done_out || may_refuse
+               ? STATUS_OK
+               : trace_refuse(cx->diag, "It asks for other advisory locks than before.");
+}
+
+bool
+trace_lock(struct sql_context *cx, const struct advisory_request *request, bool is_done,
+           uint64_t term)
+{
+    struct trace *trace = &cx->session->trace;
+    uint8_t key[8];
+    put_be64(key, request->key);
+    trace->is_needed = true;
+    trace->has_lasting_effect |= is_done && !request->of_transaction;
+    trace->refusal_count += !is_done && trace->refusal_count < UINT32_MAX;
+    if (is_done && request->of_transaction) {
+        trace->lock_term = term;
+        trace->is_unrepeatable |= term == 0;
+    }
+    if (open_trace(cx) != NULL && is_done) {
+        note(trace, 'L', lock_call(request), key, sizeof(key));
+    }
+    return !trace->is_partial && !trace->is_unrepeatable && !trace_follows(trace);
 }

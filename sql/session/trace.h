@@ -5,6 +5,7 @@
 
 #include "sql/context.h"
 
+struct advisory_request;
 struct ast_statement;
 
 struct trace {
@@ -13,7 +14,11 @@ struct trace {
     size_t seen_at;    /* in `bytes`: from here on there are only entries of currval() */
     size_t limit_bytes;
     bool is_partial, is_unrepeatable, reads_sequences, sets_sequences;
+    bool is_needed;          /* sql_trace_is_needed() */
+    bool has_lasting_effect; /* that a replay does not have again */
     bool is_second_run;
+    uint64_t lock_term;     /* in which it has got a lock for its transaction; 0: none */
+    uint32_t refusal_count; /* of calls for advisory locks that have returned false */
     uint64_t commit_count;
 };
 
@@ -22,7 +27,6 @@ bool trace_follows(const struct trace *trace); /* an earlier one */
 /* The start of a transaction that would begin at `now_us`. */
 int64_t trace_start_us(const struct trace *trace, int64_t now_us);
 void trace_statement(struct sql_context *cx, const struct ast_statement *statement);
-MUST_CHECK enum status trace_admit_setval(struct sql_context *cx);
 
 /* Of struct func_session_hooks. */
 void trace_unrepeatable(struct sql_context *cx);
@@ -35,3 +39,18 @@ void trace_draw(struct sql_context *cx, uint32_t sequence, int64_t value); /* af
 /* After currval(), or lastval() for the key 0. Returns whether there is a value. */
 bool trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *sequence_io,
                 int64_t *value_io);
+/* Before setval() of a sequence that others see. *is_done_out: the earlier run has set it. */
+MUST_CHECK enum status trace_before_setval(struct sql_context *cx, uint32_t sequence,
+                                           int64_t value, bool is_called, bool *is_done_out,
+                                           struct diag *diag);
+void trace_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_called);
+
+/* In a replay: the result that this call has had, and the term of its lock. 40001: the earlier
+ * run has not made the call. */
+MUST_CHECK enum status trace_recall_lock(struct sql_context *cx,
+                                         const struct advisory_request *request, bool *done_out,
+                                         uint64_t *term_out);
+/* After a call for an advisory lock. False: no replay will follow this trace. */
+bool trace_lock(struct sql_context *cx, const struct advisory_request *request, bool is_done,
+                uint64_t term);
+MUST_CHECK enum status trace_refuse(struct diag *diag, const char *detail); /* 40001 */

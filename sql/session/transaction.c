@@ -264,6 +264,9 @@ count_transaction(struct sql_session *session, bool committed)
 {
     session->trace.is_unrepeatable |= committed;
     session->trace.commit_count += committed;
+    if (committed) {
+        advisory_expect_end(session);
+    }
     accounted_transaction_end(session, committed);
     activity_note_transaction_end(&session->activity, committed);
 }
@@ -277,7 +280,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->cx.txn = NULL;
     session->transaction.block = block_after;
     session->transaction.snapshot_taken = session->transaction.has_read = false;
-    session->transaction.id_was_shown = false;
+    session->transaction.id_was_shown = session->transaction.is_lost = false;
     session->transaction.kept_csn.v = 0;
     session->transaction.in_pipeline = session->transaction.executed.is_pending = false;
     session->transaction.savepoints = NULL;
@@ -390,6 +393,7 @@ sql_enter_failed_block(struct sql_session *session)
     ASSERT(session->transaction.block == BLOCK_NONE);
     ASSERT(session->transaction.txn == NULL);
     session->transaction.block = BLOCK_FAILED;
+    session->transaction.is_lost = true;
 }
 
 /* After a rollback to a savepoint, the definitions that were made since are gone. */
@@ -526,6 +530,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
         notify_before_commit(session, diag) != STATUS_OK ||
         become_writer(session, diag) != STATUS_OK ||
         forbid_in_replay(session, diag) != STATUS_OK ||
+        advisory_add_stamp(session, diag) != STATUS_OK ||
         add_receipt(session, tag, committed, diag) != STATUS_OK ||
         txn_certify(session->transaction.txn, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
@@ -794,6 +799,7 @@ end_block(struct sql_session *session, bool commits, bool chain, const char *tag
         return state;
     }
     session->trace.is_unrepeatable = true;
+    advisory_expect_end(session);
     session__abort(session, BLOCK_NONE);
     return start_next_of_chain(session, diag);
 }
@@ -920,8 +926,12 @@ run_savepoint(struct sql_session *session, const struct ast_transaction *stateme
     struct savepoint *savepoint = find_savepoint(session, statement->savepoint);
     if (savepoint == NULL) {
         result->state = SQL_FAILED;
-        diag_fail(&result->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SAVEPOINT_SPECIFICATION,
-                  "savepoint \"%s\" does not exist", statement->savepoint);
+        STATUS_IGNORED(session->transaction.is_lost
+                           ? trace_refuse(&result->diag, "Its savepoints are lost.")
+                           : diag_fail(&result->diag, STATUS_NOT_FOUND,
+                                       SQLSTATE_INVALID_SAVEPOINT_SPECIFICATION,
+                                       "savepoint \"%s\" does not exist",
+                                       statement->savepoint));
         session__fail(session);
         return;
     }

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # advisory_locks_test.sh: an advisory lock that was taken through one node counts on all of them, goes with its
 # session, and a deadlock is found. After a failover a session has its locks again, unless
-# another one has held them in between, on either primary.
+# another one has held them in between, on either primary. So has a transaction. A session does not outlive a lock that its
+# router has not heard of.
 source "$(dirname "$0")/lib.sh"
 
 ask() { timeout 60 psql -XAtq -p "$@" 2>&1; }
@@ -52,13 +53,21 @@ other.query("""CREATE TABLE t (k int); CREATE TABLE locked ();
     CREATE PROCEDURE leaves(k int) LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_unlock(k); LOCK locked; END'""")
 
 # The primary ends the sessions of a silent node, and gives their locks to others.
-silent = holder(REPLICAS[0][1], 1)
+silent, silent_block, retries = holder(REPLICAS[0][1], 1), Client(REPLICAS[0][1]), holder(REPLICAS[1][1], 4)
+silent_block.query("BEGIN; SELECT pg_advisory_xact_lock(3)")
 os.kill(REPLICAS[0][2], signal.SIGSTOP)
 try:
     until(other, takes(1), YES)
+    until(other, takes(3), YES)
 finally:
     os.kill(REPLICAS[0][2], signal.SIGCONT)
 until(Client(REPLICAS[0][1]), takes(1), YES)
+
+# The forfeit of a transaction that has failed harms neither its session nor the next transaction.
+expect(retries, "BEGIN; SELECT pg_advisory_xact_lock(5); SELECT 1 / count(*) FROM t", "BEGIN  SELECT 1 ERROR 22012 E")
+expect(other, takes(5), YES)
+retries.query("ROLLBACK")
+retries.query("BEGIN; SELECT pg_advisory_xact_lock(5)")
 
 blocker, groups = Client(PRIMARY), []
 blocker.query("BEGIN; LOCK locked")
@@ -66,7 +75,7 @@ for k, (_, port, _) in zip((10, 20), REPLICAS):
     idle = holder(port, k, f"SELECT pg_advisory_lock({k}), pg_advisory_lock_shared(0)")
     overtaken, migrates, calls, unlocks = (holder(port, k + i) for i in range(1, 5))
     migrates.query(f"BEGIN; CREATE TABLE t{k} ()")
-    for client, text in ((migrates, "LOCK locked"), (calls, f"CALL leaves({k + 3})"),
+    for client, text in ((migrates, "LOCK locked IN SHARE MODE"), (calls, f"CALL leaves({k + 3})"),
                          (unlocks, f"SELECT pg_advisory_unlock({k + 4}); LOCK locked")):
         client.send("Q", text.encode() + b"\0")
     until(other, takes(k + 3), YES)
@@ -77,6 +86,11 @@ for kind, body in (("P", b"\0SELECT pg_try_advisory_lock(2) FROM generate_series
                    ("E", bytes(4) + b"\1"), ("H", b"")):
     fetches.send(kind, body)
 while fetches.message()[0] != "s":
+    pass
+streams = Client(REPLICAS[0][1])  # The same in the middle of a long answer.
+streams.send("Q", b"""SELECT pg_try_advisory_lock(6), repeat('x', 100000), pg_sleep(i / 30 * 60)
+                      FROM generate_series(1, 30) i\0""")
+while streams.message()[0] != "D":
     pass
 os.kill(PID, signal.SIGKILL)
 other = Client(REPLICAS[1][1])
@@ -94,6 +108,10 @@ for k, idle, overtaken, migrates, calls, unlocks in groups:
         expect(other, takes(k), is_free)
     expect(other, takes(0), NO)
 expect(silent, "SELECT 1", ENDS)
+expect(silent_block, "SELECT 1", "ERROR 40001 E")
+expect(retries, "SELECT pg_advisory_unlock(4)", "t SELECT 1 T")
+expect(other, takes(5), NO)
+assert (said := streams.until_ready()).endswith(ENDS) or streams.query("SELECT 1") == ENDS, said[-40:]
 expect(other, takes(2), YES)
 fetches.send("S")
 assert (said := fetches.until_ready()).endswith(ENDS) or fetches.query("SELECT 1") == ENDS, said

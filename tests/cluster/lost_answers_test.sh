@@ -112,6 +112,32 @@ for round in position gtid; do
     restart_primary
 done
 
+say "a commit has taken a lock of its session, and the router has not heard of it"
+round=lock
+choose_nodes
+must "$replica" "CREATE TABLE locks (k int);
+    CREATE FUNCTION takes() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_lock(new.k); RETURN NULL; END';
+    CREATE CONSTRAINT TRIGGER takes AFTER INSERT ON locks INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION takes()"
+for n in 1 2 3; do open_session $n "$replica"; done
+expect 1 "BEGIN; INSERT INTO locks VALUES (1); $(insert block)" BEGIN
+expect 2 "DELETE FROM locks WHERE false" DELETE
+expect 3 "INSERT INTO locks VALUES (3)" INSERT
+touch "$WORK/rustydb.position" "$WORK/rustydb.gtid"
+send 1 COMMIT
+send 2 "WITH taken AS (INSERT INTO locks VALUES (2)) $(insert alone)"
+wait_for 30 has_rows 2
+pause_pids "$(node_pid "$primary")"
+rm -f "$WORK"/rustydb.*
+kill_node "$primary"
+for n in 1 2; do
+    send $n "SELECT 'went on'"
+    last_words $n
+    [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "session $n without its lock: $GOT"
+done
+expect 3 "SELECT pg_advisory_unlock(3) AS held" "held; t"
+close_session 3
+restart_primary
+
 say "a procedure has committed a part, and the router has not heard of it"
 round=part
 choose_nodes

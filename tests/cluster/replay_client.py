@@ -3,6 +3,7 @@
 cases ROUND PRIMARY PORTS SHELL   opens the blocks of CASES at each port, runs the shell command, and goes on
 writers ROUND PID PORTS [OWN]     prints what it wrote while the primary PID was killed, or hung with its OWN port
 """
+import fnmatch
 import os
 import signal
 import subprocess
@@ -30,13 +31,24 @@ EXPECTED = " /* fails */"
 TWICE = "INSERT INTO account VALUES ({k}, 0)" + EXPECTED
 BACK = ("ROLLBACK TO a", "ROLLBACK T")
 SETVAL = "DO $$BEGIN PERFORM setval('s{k}', 7); LOCK locked; END$$"
+TAKE = "SELECT pg_advisory_xact_lock({k})"
+SHARE = "SELECT pg_advisory_xact_lock_shared({k})"
+NEXT_JOB = "SELECT i FROM unnest(ARRAY[0, {k}]) i WHERE pg_try_advisory_xact_lock(i) LIMIT 1"
+SPIN = "DO $$BEGIN WHILE NOT pg_try_advisory_xact_lock({k}, (" + READ + ")) LOOP END LOOP; END$$"
+TAKE_AND_WAIT = "DO $$BEGIN PERFORM pg_advisory_xact_lock({k}); INSERT INTO locked VALUES (0); END$$"
+KEEP = "SELECT pg_advisory_lock({k})"
+UNLOCK = "SELECT pg_advisory_unlock({k})"
+HOLDS = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = {k} AND pid = pg_backend_pid()"
+HELD = (HOLDS, "1 SELECT 1 T")
+KEPT_ONCE = [(UNLOCK, "t SELECT 1 I"), (UNLOCK, "*f SELECT 1 I")]
+STILL_FAILED = [(ADD, "ERROR 25P02 E"), ROLLBACK]
 FAILS = [(ADD, LOST), (ADD, "ERROR 25P02 E"), ROLLBACK, (READ, "0 SELECT 1 I")]
 
 
 def case(before, after, meanwhile=None, waits=None):
     """A unit is a Query, or steps of conversations_client.py with "|" between them. `after` has units and their
-    answers, in which {told} is the row that the last INSERT of `before` has returned. With `waits`, the first of them
-    is sent before the primary changes. Another session runs `meanwhile` after that change."""
+    answers, in which * is anything and {told} is the row that the last INSERT of `before` has returned. With `waits`,
+    the first of them is sent before the primary changes. Another session runs `meanwhile` after that change."""
     return before, after, meanwhile, waits
 
 
@@ -107,10 +119,41 @@ CASES = {
                             "CREATE TABLE t{k} (k int)"),
     "chained": case(["BEGIN; INSERT INTO item (k) VALUES ({k}); COMMIT AND CHAIN", ADD],
                     FAILS + [(COUNT, "1 SELECT 1 I")]),
-    "advisory": case(["BEGIN", ADD, "SELECT pg_advisory_xact_lock({k})"], FAILS),
-    "advisory at commit": case(["BEGIN", "SELECT pg_advisory_xact_lock({k})", ADD], [("COMMIT", "ERROR 40001 I")]),
-    "advisory reader": case(["BEGIN", "SELECT pg_advisory_xact_lock({k})"], [("SELECT 1", LOST), ROLLBACK]),
-    "setval": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD, "DO $$BEGIN PERFORM setval('s{k}', 7); END$$"], FAILS),
+    "block behind a commit": case(["BEGIN", ADD], [("COMMIT; BEGIN; INSERT INTO locked VALUES (0)", "*ERROR * E"),
+                                                   *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True),
+    "bound behind a commit": case(["BEGIN", ADD],
+                                  [("P COMMIT AND CHAIN|R|P INSERT INTO locked VALUES (0)|R|S", "*ERROR * E"),
+                                   *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True),
+    "chained in a part": case(["BEGIN", ADD, "P COMMIT AND CHAIN|R|H", f"P {ADD}|R|H"],
+                              [(f"P {ADD}|R|S", "*ERROR * E"), *STILL_FAILED]),
+    "savepoint is lost": case(["BEGIN", READ, ADD, "SAVEPOINT a"],
+                              [(ADD, LOST), (BACK[0], LOST), ROLLBACK, ("BEGIN; " + BACK[0], "BEGIN ERROR 3B001 E")],
+                              CHANGE),
+    "advisory": case(["BEGIN", ADD, TAKE, TAKE], [HELD, COMMIT, (READ, "1 SELECT 1 I")]),
+    "advisory at commit": case([f"P BEGIN|R|P {TAKE}|R|S", ADD], [COMMIT, (READ, "1 SELECT 1 I")]),
+    "advisory overtaken": case(["BEGIN", ADD, TAKE], FAILS, SHARE),
+    "advisory reader": case(["BEGIN", TAKE], [("COMMIT", "ERROR 40001 I")], TAKE),
+    "advisory shared": case(["BEGIN", "SELECT pg_try_advisory_xact_lock_shared({k})"], [HELD, COMMIT], SHARE),
+    "advisory shared overtaken": case(["BEGIN", ADD, SHARE], FAILS, TAKE),
+    "advisory queue": case(["BEGIN", NEXT_JOB], [HELD, COMMIT]),
+    "advisory other key": case(["BEGIN", SPIN], FAILS[:3], CHANGE),
+    "advisory at hand": case(["BEGIN", ADD], [(TAKE_AND_WAIT, "DO T"), HELD, COMMIT], waits=True),
+    "advisory in a part": case(["BEGIN", ADD, f"P {TAKE}|R|H"], [("R|S", LOST), ROLLBACK]),
+    "session lock": case(["BEGIN", KEEP, ADD, TAKE], [COMMIT, (READ, "1 SELECT 1 I"), *KEPT_ONCE]),
+    "session lock differs": case(["BEGIN", KEEP, READ, ADD], FAILS[:3] + KEPT_ONCE, CHANGE),
+    "unlocked": case(["BEGIN", KEEP, ADD, UNLOCK, UNLOCK], [(HOLDS, "0 SELECT 1 T"), COMMIT, (READ, "1 SELECT 1 I")]),
+    "unlocked once": case([KEEP, KEEP, "BEGIN", ADD, UNLOCK], [COMMIT, *KEPT_ONCE]),
+    "unlocked and overtaken": case([KEEP, "BEGIN", ADD, UNLOCK], FAILS, TAKE),
+    "reindex": case(["CREATE TABLE t{k} (k int PRIMARY KEY)", "BEGIN", "INSERT INTO t{k} VALUES (2), (1)",
+                     "REINDEX TABLE t{k}", "CLUSTER t{k} USING t{k}_pkey"], [COMMIT, ("TABLE t{k}", "1 2 SELECT 2 I")]),
+    "setval": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD, "SELECT setval('s{k}', 7)"],
+                   [COMMIT, ("SELECT currval('s{k}') = 7 AND nextval('s{k}') > 8", "t SELECT 1 I")],
+                   "SELECT nextval('s{k}')"),
+    "setval differs": case(["CREATE SEQUENCE s{k}", "BEGIN",
+                            f"DO $$BEGIN PERFORM setval('s{{k}}', 1 + ({READ})); END$$"],
+                           FAILS[:3] + [("SELECT nextval('s{k}')", "2 SELECT 1 I")], CHANGE),
+    "setval of its own": case(["BEGIN", "CREATE SEQUENCE s{k}", "SELECT setval('s{k}', 7)"],
+                              [COMMIT, ("SELECT nextval('s{k}')", "8 SELECT 1 I")]),
     "setval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD], [(SETVAL, LOST), ROLLBACK], waits=True),
     "setval alone": case(["CREATE SEQUENCE s{k}"],
                          [(SETVAL, "ERROR 40001 I"), ("SELECT setval('s{k}', 8)", "8 SELECT 1 I")], waits=True),
@@ -167,7 +210,7 @@ def cases(round_no, primary, ports, shell):
     sessions = [(round_no * 1000 + i, name, port, Client(port)) for i, (name, port) in enumerate(places)]
     holder, watcher, told = Client(primary), Client(primary), {}
     must(holder, "INSERT INTO account SELECT {k} + i, 0 FROM generate_series(0, 999) i", round_no * 1000)
-    must(holder, "BEGIN; LOCK locked")
+    must(holder, "BEGIN; LOCK locked; SELECT pg_advisory_xact_lock(0)")
     for k, name, _, client in sessions:
         before, after, _, waits = CASES[name]
         must(client, "SET rustydb.read_consistency = strong")
@@ -191,7 +234,7 @@ def cases(round_no, primary, ports, shell):
             if i > 0 or not waits:
                 send(client, unit, k)
             said = client.until_ready()
-            if said != wanted.format(told=told.get(k), k=k):
+            if not fnmatch.fnmatchcase(said, wanted.format(told=told.get(k), k=k)):
                 wrong.append(f"{name} at port {port}: {unit}: expected {wanted}, got {said}")
                 break
     sys.exit("\n".join(wrong) or 0)

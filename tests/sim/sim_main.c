@@ -50,7 +50,9 @@ static const char *const canary_names[] = {[CANARY_NONE] = "none",
                                            [CANARY_EARLY_PAGE_FORMAT] = "early-page-format",
                                            [CANARY_CACHE_TRUSTED] = "cache-trusted",
                                            [CANARY_SHORT_LOG_VOTES] = "short-log-votes",
-                                           [CANARY_BLIND_REPLAY] = "blind-replay"};
+                                           [CANARY_BLIND_REPLAY] = "blind-replay",
+                                           [CANARY_BLIND_RETAKE] = "blind-retake",
+                                           [CANARY_NO_BARRIER] = "no-barrier"};
 static const char *const plan_names[] = {[PLAN_FIXED] = "fixed",
                                          [PLAN_MEMBERS] = "members",
                                          [PLAN_SITES] = "sites",
@@ -73,7 +75,8 @@ usage(const char *name)
             "       [--canary early-ack|apply-skips|early-root|root-ahead|old-id|\n"
             "                 old-checkpoint|wrong-majority|no-rewind|\n"
             "                 early-entry-format|early-page-format|\n"
-            "                 cache-trusted|short-log-votes|blind-replay]\n",
+            "                 cache-trusted|short-log-votes|blind-replay|\n"
+            "                 blind-retake|no-barrier]\n",
             name);
     return 2;
 }

@@ -144,6 +144,12 @@ set_canary(struct simulation *simulation, struct sim_member *member)
     case CANARY_BLIND_REPLAY:
         member->faults.chance[FAULT_CANARY_BLIND_REPLAY] = 1;
         break;
+    case CANARY_BLIND_RETAKE:
+        member->faults.chance[FAULT_CANARY_BLIND_RETAKE] = 1;
+        break;
+    case CANARY_NO_BARRIER:
+        member->faults.chance[FAULT_CANARY_NO_BARRIER] = 1;
+        break;
     case CANARY_SHORT_LOG_VOTES:
         member->faults.chance[FAULT_CANARY_SHORT_LOG_VOTES] = 1;
         break;
@@ -256,6 +262,7 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
     if (options->has_administrator) {
         administrator_start(simulation);
     }
+    wardens_start(simulation);
     weather_start(simulation);
     run_until(simulation, NULL,
               sim_world_now_ns(simulation->world) + options->seconds * NS_PER_S);

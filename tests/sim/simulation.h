@@ -6,6 +6,7 @@
  *   - a session reads its own acknowledged transfer, on whatever node it is;
  *   - a strong read sees the newest acknowledged transfer of any session;
  *   - a named snapshot shows the same on every node that has it, and at the end, too;
+ *   - no two clients that were told of no error have held one advisory lock at the same time;
  *   - statements fail only for reasons that the weather explains;
  *   - no member takes itself for damaged, and none stops unless it was removed or replaced;
  *   - no member refuses to start, unless it has no root from before a forced recovery
@@ -48,6 +49,8 @@ enum canary {
     CANARY_CACHE_TRUSTED,      /* a start takes the page cache for the log on disk */
     CANARY_SHORT_LOG_VOTES, /* a member whose disk has lost log votes as if it never had it */
     CANARY_BLIND_REPLAY,    /* a replay does not compare its answers (rule 16) */
+    CANARY_BLIND_RETAKE,    /* a lock is taken again though another session has had it */
+    CANARY_NO_BARRIER, /* a router does not wait for the commits of a lost link (rule 15) */
 };
 
 /* What the operator does; the weather is the same in all plans. */

@@ -3,6 +3,7 @@
  *   simulation.c   the run: set up, let it happen, heal, end
  *   bank.c         clients and what they know of their transfers
  *   administrator.c  a client that keeps snapshots and moves tables
+ *   wardens.c      clients that take turns with an advisory lock
  *   weather.c      faults
  *   disks.c        faults of disks
  *   operator.c     changes of members and sites
@@ -27,6 +28,7 @@
 #define VERDICT_HOST 20
 #define OPERATOR_HOST 21
 #define ADMINISTRATOR_HOST 22
+#define WARDEN_HOST 23
 #define SNAPSHOTS_KEPT 2
 #define ACCOUNT_COUNT 24
 #define START_BALANCE 1000
@@ -99,6 +101,7 @@ struct simulation {
     uint32_t finalized_version; /* the highest that a finalize had the right to set */
     struct transfer *transfers;
     uint64_t transfer_count, transfer_capacity;
+    struct buf tenures; /* of wardens.c */
     struct snapshot_note snapshots[SNAPSHOTS_KEPT];
     unsigned snapshot_count; /* that were ever asked for */
     bool loaded;             /* the bank is open */
@@ -136,6 +139,9 @@ void administrator_prepare(struct simulation *simulation, struct sim_member *mem
 void administrator_start(struct simulation *simulation);
 /* Reads the snapshots that are left at the client's node. On a thread. */
 void administrator_audit(struct simulation *simulation, struct sim_client *client);
+
+/* ---- wardens.c ---- */
+void wardens_start(struct simulation *simulation);
 
 /* ---- weather.c ---- */
 /* May a statement get this error because of the faults so far? */

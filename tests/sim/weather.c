@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #define DOWN_NS_MOST (1500 * NS_PER_MS)
+#define STALL_NS_MOST (1000 * NS_PER_MS)
 #define ROOT_CRASH_ONE_IN 20
 #define PARTITION_NS_LEAST (200 * NS_PER_MS)
 #define PARTITION_NS_MOST (3000 * NS_PER_MS)
@@ -241,6 +242,31 @@ reset_some(struct simulation *simulation, struct sim_member *member)
     }
 }
 
+static void
+reset_links_of_primary(void *arg)
+{
+    struct simulation *simulation = arg;
+    for (unsigned a = 0; a < simulation->machine_count && !simulation->healing; a++) {
+        sim_world_disk_delay(simulation->world, a, NS_PER_MS);
+        for (unsigned b = 0; b < simulation->machine_count; b++) {
+            if (a != b && sim_member_is_primary(&simulation->members[a])) {
+                sim_world_reset_connections(simulation->world, a, b);
+            }
+        }
+    }
+}
+
+/* Routers lose their links to a primary that goes on, and whose commits are still on their way
+ * when the routers ask for them. Only the barrier of rule 15 keeps those from running twice. */
+static void
+reset_under_slow_commits(struct simulation *simulation)
+{
+    for (unsigned i = 0; i < simulation->machine_count; i++) {
+        sim_world_disk_delay(simulation->world, i, STALL_NS_MOST);
+    }
+    sim_world_at(simulation->world, STALL_NS_MOST / 10, reset_links_of_primary, simulation);
+}
+
 /* ---- switchover ---- */
 
 struct handover {
@@ -303,7 +329,7 @@ static void
 one_fault(struct simulation *simulation)
 {
     struct sim_member *member = any_member(simulation);
-    switch (rng_below(simulation->rng, 16)) {
+    switch (rng_below(simulation->rng, 17)) {
     case 0:
         weather_crash(simulation, member);
         break;
@@ -345,6 +371,9 @@ one_fault(struct simulation *simulation)
         break;
     case 14:
         disks_end_process(simulation, member);
+        break;
+    case 15:
+        reset_under_slow_commits(simulation);
         break;
     default:
         member->faults.chance[FAULT_MESSAGE_DROPPED] = 0;

@@ -452,12 +452,12 @@ set_sequence(struct func_call *call, const struct value *v, bool is_called, stru
     TRY(check_change(call, "setval()"));
     TRY(require_of_sequence(call, v[0].u32, RIGHT_UPDATE));
     struct object_id sequence = {v[0].u32};
-    TRY(name_sequence(call, v,
-                      sequence_set(call->cx->txn, sequence, v[1].i64, is_called, call->diag)));
     const struct func_session_hooks *hooks = hooks_of(call);
-    if (hooks->sequence_was_set != NULL) {
-        hooks->sequence_was_set(call->cx, v[0].u32, v[1].i64, is_called);
-    }
+    TRY(name_sequence(
+        call, v,
+        hooks->sequence_set != NULL
+            ? hooks->sequence_set(call->cx, sequence.v, v[1].i64, is_called, call->diag)
+            : sequence_set(call->cx->txn, sequence, v[1].i64, is_called, call->diag)));
     out->i64 = v[1].i64;
     return STATUS_OK;
 }

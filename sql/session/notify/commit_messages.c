@@ -49,6 +49,8 @@ commit_messages_receive(void *arg, struct csn csn, struct slice messages)
         const uint32_t mark = read_u32(&body);
         if (mark == FORFEIT_MARK) {
             advisory_hear_forfeits(engine, &body);
+        } else if (mark == STAMP_MARK) {
+            advisory_hear_stamp(engine, &body);
         } else if (mark != RECEIPT_MARK) {
             channels_publish(&engine->channels, csn, message);
         } else if (engine->hear_receipt != NULL) {

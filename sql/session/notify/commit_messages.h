@@ -1,4 +1,4 @@
-/* commit_messages.h: the messages in a commit: notifications, receipts, and forfeits of locks.
+/* commit_messages.h: the messages in a commit: notifications, receipts, and news of locks.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -8,6 +8,7 @@
 /* These stand where a notification has its database. */
 #define RECEIPT_MARK UINT32_MAX
 #define FORFEIT_MARK (UINT32_MAX - 1)
+#define STAMP_MARK (UINT32_MAX - 2)
 
 /* Adds the receipt, if the session leaves them and the commit will be logged. `tag` is as for
  * sql_write_receipt_fn. Fails: 40001 in a later term than that of the receipts. */
