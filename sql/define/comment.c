@@ -1,14 +1,21 @@
 /* comment.c: COMMENT ON. The object is locked, so that DROP finds the comment.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/large_object.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
+#include "sql/define/foreign.h"
 #include "sql/define/locked_names.h"
+#include "sql/define/routine/function.h"
+#include "sql/define/type/user_type.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
+
+#define FURTHER_KINDS_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 would not drop their comments */
 
 static enum status
 find_constraint(struct sql_context *cx, const struct ast_comment *ast,
@@ -94,6 +101,84 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
 }
 
 static enum status
+find_domain_constraint(struct sql_session *session, const struct ast_comment *ast,
+                       struct comment_place *place)
+{
+    struct sql_context *cx = session_context(session);
+    const struct type *type;
+    const struct table_def *domain = NULL;
+    TRY(ddl__lock_type(session, &ast->relation, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, &type));
+    TRY(ddl_find_type(cx, &ast->relation, &type));
+    TRY(type->base != NULL ? catalog_domain(cx, type, &domain) : STATUS_OK);
+    for (unsigned i = 0; domain != NULL && i < domain->constraint_count; i++) {
+        if (strcmp(domain->constraints[i].name, ast->name) == 0) {
+            *place =
+                (struct comment_place){domain->constraints[i].id.v, COMMENT_ON_CONSTRAINT, 0};
+            return STATUS_OK;
+        }
+    }
+    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                     "constraint \"%s\" for domain %s does not exist", ast->name,
+                     type->sql_name);
+}
+
+static enum status
+find_owned(struct sql_context *cx, enum acl_kind kind, const char *name, uint32_t *id_out)
+{
+    TRY(securable_find(cx, kind, name, id_out));
+    return access_require(cx, kind, *id_out, RIGHT_OWNER);
+}
+
+static enum status
+find_tablespace(struct sql_session *session, const char *name, uint32_t *id_out)
+{
+    for (uint32_t locked = 0;; locked = *id_out) { /* the name may move during the wait */
+        TRY(find_owned(session_context(session), ACL_TABLESPACE, name, id_out));
+        if (*id_out == locked) {
+            return STATUS_OK;
+        }
+        TRY(ddl_lock_object(session, *id_out, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+    }
+}
+
+/* The object's row is written, so that whoever unlinks it sees the comment or gets 40001. */
+static enum status
+find_large_object(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    struct large_object object;
+    TRY(find_owned(cx, ACL_LARGE_OBJECT, name, id_out));
+    TRY(large_object_lock(cx, *id_out, &object));
+    return large_object_resize(cx, &object, object.size);
+}
+
+/* The kinds of objects that release 0.6.0 cannot comment. */
+static enum status
+find_further(struct sql_session *session, const struct ast_comment *ast,
+             struct comment_place *place)
+{
+    struct sql_context *cx = session_context(session);
+    const bool is_server = ast->kind == AST_COMMENT_SERVER;
+    TRY(catalog_require_release(cx, FURTHER_KINDS_SINCE, "COMMENT on such an object"));
+    switch (ast->kind) {
+    case AST_COMMENT_DOMAIN_CONSTRAINT:
+        return find_domain_constraint(session, ast, place);
+    case AST_COMMENT_CAST:
+        place->class_id = COMMENT_ON_CAST;
+        return ddl__lock_commented_cast(session, ast->types, &place->object);
+    case AST_COMMENT_TABLESPACE:
+        place->class_id = COMMENT_ON_TABLESPACE;
+        return find_tablespace(session, ast->name, &place->object);
+    case AST_COMMENT_LARGE_OBJECT:
+        place->class_id = COMMENT_ON_LARGE_OBJECT;
+        return find_large_object(cx, ast->name, &place->object);
+    default:
+        place->class_id = is_server ? COMMENT_ON_SERVER : COMMENT_ON_WRAPPER;
+        TRY(foreign__lock(session));
+        return find_owned(cx, is_server ? ACL_SERVER : ACL_WRAPPER, ast->name, &place->object);
+    }
+}
+
+static enum status
 find_place(struct sql_session *session, const struct ast_comment *ast,
            struct comment_place *place)
 {
@@ -109,8 +194,7 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
         return catalog_require_databases(cx, "COMMENT ON DATABASE");
     case AST_COMMENT_SCHEMA:
         place->class_id = COMMENT_ON_SCHEMA;
-        TRY(securable_find(cx, ACL_SCHEMA, ast->name, &place->object));
-        return access_require(cx, ACL_SCHEMA, place->object, RIGHT_OWNER);
+        return find_owned(cx, ACL_SCHEMA, ast->name, &place->object);
     case AST_COMMENT_TYPE:
         place->class_id = COMMENT_ON_TYPE;
         TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
@@ -123,6 +207,13 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
         }
         place->object = type->oid;
         return access_require_type(cx, type, RIGHT_OWNER);
+    case AST_COMMENT_DOMAIN_CONSTRAINT:
+    case AST_COMMENT_CAST:
+    case AST_COMMENT_TABLESPACE:
+    case AST_COMMENT_WRAPPER:
+    case AST_COMMENT_SERVER:
+    case AST_COMMENT_LARGE_OBJECT:
+        return find_further(session, ast, place);
     default:
         return find_in_relation(session, ast, place);
     }

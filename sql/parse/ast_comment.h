@@ -11,12 +11,19 @@ enum ast_comment_kind {
     AST_COMMENT_DATABASE,
     AST_COMMENT_POLICY,
     AST_COMMENT_TRIGGER,
-    AST_COMMENT_TYPE
+    AST_COMMENT_TYPE,
+    AST_COMMENT_DOMAIN_CONSTRAINT,
+    AST_COMMENT_CAST,
+    AST_COMMENT_TABLESPACE,
+    AST_COMMENT_WRAPPER,
+    AST_COMMENT_SERVER,
+    AST_COMMENT_LARGE_OBJECT
 };
 struct ast_comment {
     enum ast_comment_kind kind;
     enum ast_object_kind object;
-    struct ast_relation relation; /* TYPE: the type */
-    const char *name;             /* of the column, constraint or schema */
+    struct ast_relation relation; /* or the type or domain */
+    const char *name;             /* of a part of that, or of an object outside of schemas */
+    struct ast_type_name *types;  /* the source and the target of a cast */
     const char *text;             /* NULL: it goes */
 };

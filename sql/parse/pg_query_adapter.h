@@ -287,6 +287,10 @@ MUST_CHECK enum status parse__signature(struct reader *reader, PgQuery__ObjectTy
 MUST_CHECK enum status parse__create_operator(struct reader *reader,
                                               const PgQuery__DefineStmt *node,
                                               struct ast_create_function *create);
+/* pg_query_comment.c */
+MUST_CHECK enum status parse__comment(struct reader *reader, const PgQuery__CommentStmt *node,
+                                      struct ast_comment *comment);
+
 /* pg_query_cast.c */
 MUST_CHECK enum status parse__create_cast(struct reader *reader,
                                           const PgQuery__CreateCastStmt *node,

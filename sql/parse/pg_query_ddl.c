@@ -745,66 +745,6 @@ read_truncate(struct reader *reader, const PgQuery__TruncateStmt *node,
     return parse__relations(reader, node->n_relations, node->relations, &truncate_out->tables);
 }
 
-/* ---- COMMENT ON ---- */
-static enum status
-read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
-             struct ast_comment *comment)
-{
-    static const struct {
-        PgQuery__ObjectType type;
-        enum ast_comment_kind kind;
-        enum ast_object_kind object;
-    } kinds[] = {
-        {PG_QUERY__OBJECT_TYPE__OBJECT_TABLE, AST_COMMENT_RELATION, AST_OBJECT_TABLE},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_INDEX, AST_COMMENT_RELATION, AST_OBJECT_INDEX},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_SEQUENCE, AST_COMMENT_RELATION, AST_OBJECT_SEQUENCE},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_VIEW, AST_COMMENT_RELATION, AST_OBJECT_VIEW},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW, AST_COMMENT_RELATION, AST_OBJECT_MATERIALIZED},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_TABLE, AST_COMMENT_RELATION,
-         AST_OBJECT_FOREIGN_TABLE},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_COLUMN, AST_COMMENT_COLUMN, AST_OBJECT_TABLE},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_TABCONSTRAINT, AST_COMMENT_CONSTRAINT, AST_OBJECT_TABLE},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_COMMENT_SCHEMA, AST_OBJECT_SCHEMA},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_ROLE, AST_COMMENT_ROLE, AST_OBJECT_OTHER},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE, AST_COMMENT_DATABASE, AST_OBJECT_OTHER},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_TRIGGER, AST_COMMENT_TRIGGER, AST_OBJECT_TABLE},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_POLICY, AST_COMMENT_POLICY, AST_OBJECT_TABLE},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_TYPE, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
-        {PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
-    };
-    size_t i = 0;
-    while (i < ARRAY_SIZE(kinds) && kinds[i].type != node->objtype) {
-        i++;
-    }
-    if (i == ARRAY_SIZE(kinds)) {
-        return parse__refuse_object(reader, "COMMENT ON", node->objtype, "");
-    }
-    comment->kind = kinds[i].kind;
-    comment->object = kinds[i].object;
-    comment->text = parse__text(reader, node->comment);
-    if (comment->kind == AST_COMMENT_SCHEMA || comment->kind == AST_COMMENT_ROLE ||
-        comment->kind == AST_COMMENT_DATABASE) {
-        comment->name = parse__string(reader, node->object);
-        return STATUS_OK;
-    }
-    if (comment->kind == AST_COMMENT_TYPE) {
-        parse__last_names(reader, node->object->type_name->n_names,
-                          node->object->type_name->names, &comment->relation);
-        return STATUS_OK;
-    }
-    const PgQuery__List *names = node->object->list;
-    size_t count = names->n_items;
-    if (comment->kind != AST_COMMENT_RELATION) {
-        comment->name = parse__string(reader, names->items[--count]);
-    }
-    if (count == 0) {
-        return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                         "column name must be qualified");
-    }
-    parse__last_names(reader, count, names->items, &comment->relation);
-    return STATUS_OK;
-}
-
 /* ---- CREATE TABLE AS ---- */
 static enum status
 read_into(struct reader *reader, const PgQuery__IntoClause *into, struct ast_create_as *create)
@@ -960,7 +900,7 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         return read_create_as(reader, node->create_table_as_stmt, statement);
     case PG_QUERY__NODE__NODE_COMMENT_STMT:
         statement->kind = AST_COMMENT;
-        return read_comment(reader, node->comment_stmt, &statement->comment);
+        return parse__comment(reader, node->comment_stmt, &statement->comment);
     case PG_QUERY__NODE__NODE_VIEW_STMT:
         statement->kind = AST_CREATE_VIEW;
         return read_create_view(reader, node->view_stmt, &statement->create_view);

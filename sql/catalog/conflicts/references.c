@@ -341,6 +341,7 @@ references_hold_commented(struct sql_context *cx, uint32_t class_id, uint32_t ob
                                      : class_id == COMMENT_ON_POLICY     ? &policy_kind
                                      : class_id == COMMENT_ON_FUNCTION   ? &function_kind
                                      : class_id == COMMENT_ON_OPERATOR   ? &function_kind
+                                     : class_id == COMMENT_ON_CAST       ? &function_kind
                                      : class_id == COMMENT_ON_TRIGGER    ? &trigger_kind
                                                                          : NULL;
     struct reference reference = reference_to(cx, object, kind == &type_kind);

@@ -10,21 +10,24 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 
+/* A large object may have the OID of any other object, also of one in another database. So its
+ * row has the database in place of the object, and the OID in place of the attribute. */
 static void
-key_of(const struct comment_place *place, struct value *keys)
+key_of(const struct sql_context *cx, const struct comment_place *place, struct value *keys)
 {
-    keys[0] = value_oid(place->object);
+    const bool is_large = place->class_id == COMMENT_ON_LARGE_OBJECT;
+    keys[0] = value_oid(is_large ? cx->database_id : place->object);
     keys[1] = value_oid(place->class_id);
-    keys[2] = value_i32((int32_t)place->attribute_no);
+    keys[2] = value_i32((int32_t)(is_large ? place->object : place->attribute_no));
 }
 
 enum status
 catalog_set_comment(struct sql_context *cx, const struct comment_place *place, const char *text)
 {
     struct value keys[3];
-    key_of(place, keys);
+    key_of(cx, place, keys);
     if (place->object < CATALOG_OBJECT_ID_END && !comment_is_shared(place->class_id) &&
-        !schema_is_first_public(place->object)) {
+        place->class_id != COMMENT_ON_LARGE_OBJECT && !schema_is_first_public(place->object)) {
         TRY(catalog_require_postgres(cx, "COMMENT on a built-in object"));
     }
     if (cx->ddl_log != NULL) {
@@ -53,17 +56,61 @@ catalog__drop_comments(struct sql_context *cx, uint32_t object)
 }
 
 enum status
+catalog__drop_large_comment(struct sql_context *cx, uint32_t object)
+{
+    struct value keys[3];
+    key_of(cx, &(struct comment_place){object, COMMENT_ON_LARGE_OBJECT, 0}, keys);
+    return catalog__delete_where(cx, COMMENT_INDEX, keys, 3);
+}
+
+enum status
 catalog_comment(struct sql_context *cx, const struct comment_place *place, struct buf *out,
                 bool *found_out)
 {
     struct value keys[3];
     struct catalog_scan scan;
-    key_of(place, keys);
+    key_of(cx, place, keys);
     TRY(catalog__scan(cx, COMMENT_INDEX, keys, place->class_id == 0 ? 1 : 3, &scan));
     enum status status = catalog__scan_next(cx, &scan, found_out);
     if (status == STATUS_OK && *found_out) {
         buf_append(out, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.data,
                    scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.size);
+    }
+    catalog__scan_close(&scan);
+    const struct comment_place large = {place->object, COMMENT_ON_LARGE_OBJECT, 0};
+    return status == STATUS_OK && !*found_out && place->class_id == 0
+               ? catalog_comment(cx, &large, out, found_out)
+               : status;
+}
+
+/* With one key, only the rows of other objects than large ones are meant. */
+static enum status
+add_rows(struct sql_context *cx, bool of_shared, const struct value *keys, unsigned key_count,
+         struct view_rows *rows)
+{
+    struct catalog_scan scan;
+    TRY(key_count > 0 ? catalog__scan(cx, COMMENT_INDEX, keys, key_count, &scan)
+                      : catalog__scan_all(cx, RUSTYDB_COMMENT_OID, &scan));
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        if (status != STATUS_OK || !found) {
+            break;
+        }
+        const uint32_t class_id = scan.values[COL_RUSTYDB_COMMENT_CLASSOID].u32;
+        const bool is_large = class_id == COMMENT_ON_LARGE_OBJECT;
+        if (comment_is_shared(class_id) == of_shared && !(is_large && key_count == 1)) {
+            struct value *v = view_rows_add(rows);
+            memcpy(v, scan.values, 3 * sizeof(*v));
+            if (is_large) {
+                v[0] = value_oid((uint32_t)v[2].i32);
+                v[2] = value_i32(0);
+            }
+            v[rows->column_count - 1] = (struct value){
+                .bytes =
+                    arena_copy(cx->arena, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes)};
+        }
     }
     catalog__scan_close(&scan);
     return status;
@@ -73,22 +120,11 @@ enum status
 catalog__add_comment_rows(struct sql_context *cx, bool of_shared, const struct value *object,
                           struct view_rows *rows)
 {
-    struct catalog_scan scan;
-    TRY(object != NULL ? catalog__scan(cx, COMMENT_INDEX, object, 1, &scan)
-                       : catalog__scan_all(cx, RUSTYDB_COMMENT_OID, &scan));
-    bool found = true;
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && found) {
-        status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found &&
-            comment_is_shared(scan.values[COL_RUSTYDB_COMMENT_CLASSOID].u32) == of_shared) {
-            struct value *v = view_rows_add(rows);
-            memcpy(v, scan.values, 3 * sizeof(*v));
-            v[rows->column_count - 1] = (struct value){
-                .bytes =
-                    arena_copy(cx->arena, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes)};
-        }
+    if (object == NULL) {
+        return add_rows(cx, of_shared, NULL, 0, rows);
     }
-    catalog__scan_close(&scan);
-    return status;
+    struct value large[3];
+    key_of(cx, &(struct comment_place){object->u32, COMMENT_ON_LARGE_OBJECT, 0}, large);
+    TRY(add_rows(cx, of_shared, object, 1, rows));
+    return add_rows(cx, of_shared, large, 3, rows);
 }

@@ -265,6 +265,14 @@ renumber_class_row(const struct copying *c, struct value old_limit, struct value
                : renumber_text(c, true, &v[COL_PG_CLASS_RELPARTBOUND].bytes);
 }
 
+/* Its row has the id of the database, and the OID of the object, which stays (comment.c). */
+static bool
+is_large_comment(const struct table_def *table, const struct value *v)
+{
+    return table->id.v == RUSTYDB_COMMENT_OID &&
+           v[COL_RUSTYDB_COMMENT_CLASSOID].u32 == COMMENT_ON_LARGE_OBJECT;
+}
+
 static enum status
 write_row(const struct copying *c, const struct source_row *row, struct buf *relations)
 {
@@ -279,6 +287,8 @@ write_row(const struct copying *c, const struct source_row *row, struct buf *rel
     }
     if (table->id.v == PG_NAMESPACE_OID) {
         v[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(c->to->database_id);
+    } else if (is_large_comment(table, old)) {
+        v[COL_RUSTYDB_COMMENT_OBJOID] = value_oid(c->to->database_id);
     } else if (table->id.v == RUSTYDB_FUNCTION_OID) {
         TRY(catalog__body_form(old) != BODY_QUOTED
                 ? renumber_value(c, TYPE_TEXT, &v[COL_RUSTYDB_FUNCTION_PROSRC])
@@ -298,7 +308,8 @@ is_copied(const struct copying *c, const struct catalog_scan *scan)
     uint32_t id = scan->values[0].u32, table = scan->table->id.v;
     return catalog__scan_database(scan) == c->from->database_id &&
            ((table != RUSTYDB_COMMENT_OID && table != PG_STATISTIC_OID) ||
-            id >= CATALOG_OBJECT_ID_END || schema_is_first_public(id));
+            id >= CATALOG_OBJECT_ID_END || schema_is_first_public(id) ||
+            is_large_comment(scan->table, scan->values));
 }
 
 /* Only the database `postgres` can have other privileges on these than their first. */

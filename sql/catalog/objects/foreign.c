@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/extensions/extension.h"
 
@@ -129,6 +130,7 @@ enum status
 catalog_drop_foreign(struct sql_context *cx, uint32_t id)
 {
     TRY(catalog__drop_securable(cx, id));
+    TRY(catalog__drop_comments(cx, id));
     return delete_row(cx, id);
 }
 

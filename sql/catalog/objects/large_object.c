@@ -2,6 +2,7 @@
 #include "sql/catalog/objects/large_object.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "storage/txn/snapshot.h"
 
@@ -251,6 +252,7 @@ large_object_drop(struct sql_context *cx, const struct large_object *object)
 {
     struct value key = value_oid(object->id);
     TRY(delete_pages(cx, object->id, 0));
+    TRY(catalog__drop_large_comment(cx, object->id));
     TRY(catalog__delete_where(cx, LARGE_OBJECT_INDEX, &key, 1));
     txn_next_command(cx->txn);
     return STATUS_OK;

@@ -104,6 +104,7 @@ MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx, bool of
                                                  const struct value *object,
                                                  struct view_rows *rows);
 MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t object);
+MUST_CHECK enum status catalog__drop_large_comment(struct sql_context *cx, uint32_t object);
 
 /* ---- view.c ---- */
 /* Records what a rule or policy reads. `needs`: struct column_need. */

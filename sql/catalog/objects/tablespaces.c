@@ -221,6 +221,7 @@ catalog_drop_tablespace(struct sql_context *cx, const struct tablespace_def *tab
     TRY(references_check_others(cx, tablespace->id, 0, tablespace->name));
     TRY(catalog__delete_where(cx, TABLESPACE_OID_INDEX, &key, 1));
     TRY(catalog__drop_securable(cx, tablespace->id));
+    TRY(catalog__drop_comments(cx, tablespace->id));
     return catalog__finish_change(cx);
 }
 

@@ -436,12 +436,17 @@ MUST_CHECK enum status catalog_constraint_definition(struct sql_context *cx,
                                                      bool pretty, struct buf *out);
 /* ---- COMMENT ON (comment.c) ---- */
 enum comment_class { /* the catalog that the object is in, as pg_description.classoid */
+                     COMMENT_ON_TABLESPACE = 1213,
                      COMMENT_ON_TYPE = 1247,
                      COMMENT_ON_FUNCTION = 1255,
                      COMMENT_ON_RELATION = 1259,
                      COMMENT_ON_ROLE = 1260,
                      COMMENT_ON_DATABASE = 1262,
+                     COMMENT_ON_SERVER = 1417,
+                     COMMENT_ON_WRAPPER = 2328,
+                     COMMENT_ON_CAST = 2605,
                      COMMENT_ON_CONSTRAINT = 2606,
+                     COMMENT_ON_LARGE_OBJECT = 2613,
                      COMMENT_ON_SCHEMA = 2615,
                      COMMENT_ON_OPERATOR = 2617,
                      COMMENT_ON_TRIGGER = 2620,
@@ -453,7 +458,8 @@ enum comment_class { /* the catalog that the object is in, as pg_description.cla
 static inline bool
 comment_is_shared(uint32_t class_id)
 {
-    return class_id == COMMENT_ON_ROLE || class_id == COMMENT_ON_DATABASE;
+    return class_id == COMMENT_ON_ROLE || class_id == COMMENT_ON_DATABASE ||
+           class_id == COMMENT_ON_TABLESPACE;
 }
 struct comment_place {
     uint32_t object, class_id;

@@ -163,6 +163,46 @@ statement_create_cast(struct sql_session *session, struct run *run, struct sql_s
     return ddl__store_routine(session, false, &cast);
 }
 
+/* *cast_out NULL: no user has made it. */
+static enum status
+lock_cast(struct sql_session *session, const struct type *const *types,
+          const struct user_function **cast_out)
+{
+    struct sql_context *cx = session_context(session);
+    for (uint32_t locked = 0;; locked = (*cast_out)->func.oid) { /* it may go during the wait */
+        TRY(user_cast_find(cx, types[0], types[1], cast_out));
+        if (*cast_out == NULL || (*cast_out)->func.oid == locked) {
+            return STATUS_OK;
+        }
+        TRY(require_owner(cx, types));
+        TRY(ddl_lock_object(session, (*cast_out)->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    }
+}
+
+static enum status
+refuse_missing(struct sql_context *cx, const char *command, const struct type *const *types)
+{
+    return cast_is_listed(types[0], types[1])
+               ? unsupported(cx, arena_printf(cx->arena,
+                                              "%s of a built-in cast or of one of an extension",
+                                              command))
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                           "%s does not exist", written_cast(cx, types));
+}
+
+enum status
+ddl__lock_commented_cast(struct sql_session *session, const struct ast_type_name *names,
+                         uint32_t *id_out)
+{
+    struct sql_context *cx = session_context(session);
+    const struct type *types[2];
+    const struct user_function *cast;
+    TRY(read_types(cx, names, types));
+    TRY(lock_cast(session, types, &cast));
+    *id_out = cast != NULL ? cast->func.oid : 0;
+    return cast != NULL ? STATUS_OK : refuse_missing(cx, "COMMENT", types);
+}
+
 enum status
 ddl__drop_cast(struct sql_session *session, const struct ast_drop *statement,
                struct sql_sink *sink, bool *found_out)
@@ -177,20 +217,9 @@ ddl__drop_cast(struct sql_session *session, const struct ast_drop *statement,
         return STATUS_OK;
     }
     TRY(status);
-    for (uint32_t locked = 0;; locked = cast->func.oid) { /* it may go during the wait */
-        TRY(user_cast_find(cx, types[0], types[1], &cast));
-        if (cast == NULL || cast->func.oid == locked) {
-            break;
-        }
-        TRY(require_owner(cx, types));
-        TRY(ddl_lock_object(session, cast->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    }
+    TRY(lock_cast(session, types, &cast));
     if (cast == NULL) {
-        return statement->if_exists ? STATUS_OK
-               : cast_is_listed(types[0], types[1])
-                   ? unsupported(cx, "DROP CAST of a built-in cast or of one of an extension")
-                   : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                               "%s does not exist", written_cast(cx, types));
+        return statement->if_exists ? STATUS_OK : refuse_missing(cx, "DROP CAST", types);
     }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     const char *name;

@@ -16,6 +16,10 @@ MUST_CHECK enum status ddl__find_function(struct sql_context *cx,
 MUST_CHECK enum status ddl__drop_function(struct sql_session *session,
                                           const struct ast_drop *statement, unsigned no,
                                           struct sql_sink *sink, bool *found_out);
+/* Finds and locks the cast from names[0] to names[1], one of which the current role owns. */
+MUST_CHECK enum status ddl__lock_commented_cast(struct sql_session *session,
+                                                const struct ast_type_name *names,
+                                                uint32_t *id_out);
 /* *found_out false: IF EXISTS has found no cast of a user. */
 MUST_CHECK enum status ddl__drop_cast(struct sql_session *session,
                                       const struct ast_drop *statement, struct sql_sink *sink,
