@@ -18,6 +18,10 @@ MUST_CHECK enum status copy_in_take(struct copy_in *copy, struct slice data);
 /* At the end of the input: inserts the rows that are still pending. */
 MUST_CHECK enum status copy_in_finish(struct copy_in *copy);
 void copy_in_close(struct copy_in *copy); /* takes copy; NULL is fine */
+/* These stand around all that may call functions. A function may change definitions, and the
+ * COPY goes on with those of its start. */
+void copy_in_enter(struct copy_in *copy);
+void copy_in_leave(struct copy_in *copy);
 
 /* Adds the table and the number of the next line to the context of an error. */
 void copy_in_add_context(const struct copy_in *copy, struct diag *diag);

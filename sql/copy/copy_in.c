@@ -3,11 +3,13 @@
  * Input comes in pieces of any size: whole lines are read where they lie, the rest waits in
  * `pending`. A newline after an odd number of backslashes belongs to the data.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/long_texts.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/copy/copy_internal.h"
 #include "sql/define/locked_names.h"
+#include "sql/session/routine/saved_context.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -32,7 +34,23 @@ copy_in_close(struct copy_in *copy)
     buf_deinit(&copy->converted);
     buf_deinit(&copy->cut);
     arena_deinit(&copy->line_arena);
+    catalog_unref(copy->catalog);
     free(copy);
+}
+
+void
+copy_in_enter(struct copy_in *copy)
+{
+    copy->held = (struct held_tables){.ids = &copy->table->id, .count = 1};
+    saved_context__look_back(copy->cx->session, copy->catalog);
+    run_hold_tables(copy->cx->session, &copy->held);
+}
+
+void
+copy_in_leave(struct copy_in *copy)
+{
+    run_release_tables(copy->cx->session, &copy->held);
+    saved_context__look_ahead(copy->cx->session);
 }
 
 static enum status
@@ -170,8 +188,11 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     mark_columns(copy, &options.force_null, copy->null_if_quoted);
     copy->values = arena_array(cx->arena, struct value, table->column_count + 1);
     run->copy_in = copy; /* freed with the run from here on */
-    run->cx.catalog = cx->catalog;
-    TRY(row_inserter_open(&run->cx, table, given, where, &copy->inserter));
+    run->cx.catalog = copy->catalog = catalog_ref(cx->catalog);
+    copy_in_enter(copy);
+    status = row_inserter_open(&run->cx, table, given, where, &copy->inserter);
+    copy_in_leave(copy);
+    TRY(status);
     sink->copy_in_begin(sink, count);
     sink->binary = false;
     return STATUS_OK;
@@ -187,17 +208,26 @@ shown_input(struct copy_in *copy, struct slice data)
                         cut ? "..." : "");
 }
 
+/* Adds a line to the context, behind those of a function that has failed. */
+__attribute__((format(printf, 2, 3))) static void
+say(struct diag *diag, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    diag_add_context(diag, "\n", format, args);
+    va_end(args);
+}
+
 static void
 say_line(struct copy_in *copy, struct slice line)
 {
     struct diag *diag = copy->cx->diag;
     if (line.size <= SHOWN_BYTES_MAX && utf8_valid_prefix(line) < line.size) {
-        diag_while(diag, "COPY %s, line %llu", copy->table->name,
-                   (unsigned long long)copy->line_no);
+        say(diag, "COPY %s, line %llu", copy->table->name, (unsigned long long)copy->line_no);
         return;
     }
-    diag_while(diag, "COPY %s, line %llu: \"%s\"", copy->table->name,
-               (unsigned long long)copy->line_no, shown_input(copy, line));
+    say(diag, "COPY %s, line %llu: \"%s\"", copy->table->name,
+        (unsigned long long)copy->line_no, shown_input(copy, line));
 }
 
 enum status
@@ -487,7 +517,7 @@ say_refused(struct copy_in *copy, struct slice line, enum status status)
         say_line(copy, line);
     } else {
         uint64_t line_no = copy->first_line + row_inserter_refused(copy->inserter);
-        diag_while(diag, "COPY %s, line %llu", copy->table->name, (unsigned long long)line_no);
+        say(diag, "COPY %s, line %llu", copy->table->name, (unsigned long long)line_no);
     }
     return status;
 }

@@ -7,6 +7,7 @@
 #include "sql/copy/copy.h"
 #include "sql/func/value_text.h"
 #include "sql/session/monitor/activity.h"
+#include "sql/session/run.h"
 #include "sql/session/statements.h"
 #include "sql/types/encoding_map.h"
 
@@ -32,7 +33,9 @@ enum line_end { LINE_END_UNKNOWN, LINE_END_LF, LINE_END_CRLF, LINE_END_CR };
 struct copy_in {
     struct sql_context *cx;    /* the session's */
     struct activity *activity; /* the session's, which shows the progress */
+    struct catalog *catalog;   /* a reference to the one that has `table` */
     const struct table_def *table;
+    struct held_tables held;
     struct copy_options options;
     unsigned column_count;
     const unsigned *columns;

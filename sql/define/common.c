@@ -218,7 +218,9 @@ ddl__check_index_idle(struct sql_session *session, const struct index_def *index
 enum status
 ddl__check_idle(struct sql_session *session, const struct table_def *table, const char *verb)
 {
-    if (!runs_release_table(session, table->id)) {
+    bool is_held;
+    TRY(runs_hold_table(session, table, &is_held));
+    if (is_held || !runs_release_table(session, table->id)) {
         return refuse_in_use(session_context(session)->diag, verb, table->name);
     }
     return foreign_keys_check_idle(session, table, verb);

@@ -16,6 +16,7 @@
 #include "sql/func/value_text.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/routine/saved_context.h"
+#include "sql/session/routine/trigger_times.h"
 
 #include <stdio.h>
 
@@ -476,9 +477,19 @@ look_at(struct looker *l, const struct key_event *event)
     }
     bool found;
     TRY(lock_other_table(l, event, &found));
-    return !found                     ? STATUS_OK
-           : event->kind == KEY_ADDED ? check_added(l, event)
-                                      : check_removed(l, event);
+    if (!found) {
+        return STATUS_OK;
+    }
+    struct trigger_time *time;
+    TRY(trigger_time_start_key(l->session, l->t.key, event->table,
+                               event->kind == KEY_ADDED     ? TRIGGER_INSERT
+                               : event->kind == KEY_DELETED ? TRIGGER_DELETE
+                                                            : TRIGGER_UPDATE,
+                               &time));
+    const enum status status =
+        event->kind == KEY_ADDED ? check_added(l, event) : check_removed(l, event);
+    trigger_time_stop(l->session, time);
+    return status;
 }
 
 /* The function may change any row, and also definitions, so what was found before is void.

@@ -87,6 +87,17 @@ pl__set_trigger_variables(struct pl_frame *f)
     return set_row(f, old, call->old);
 }
 
+bool
+pl__is_temporary_row(const struct pl_frame *f, const struct typed_value *value)
+{
+    if (f->call->trigger == NULL || f->program->row_type != TYPE_RECORD ||
+        value->type != TYPE_RECORD || value->collated == NULL) {
+        return false;
+    }
+    const struct pl_variable *new = f->program->found->next, *old = new->next;
+    return value->collated == f->shapes[new->no] || value->collated == f->shapes[old->no];
+}
+
 void
 pl__set_event_variables(struct pl_frame *f)
 {

@@ -38,7 +38,9 @@ sql_copy_data(struct sql_session *session, struct slice data, struct sql_sink *s
     struct crash_context scope;
     crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
     session->sink = sink; /* for the notices of triggers and other functions */
+    copy_in_enter(run->copy_in);
     enum status status = copy_in_take(run->copy_in, data);
+    copy_in_leave(run->copy_in);
     session->sink = NULL;
     crash_context_leave(&scope);
     if (status != STATUS_OK) {
@@ -63,8 +65,10 @@ sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *
     struct crash_context scope;
     crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
     session->sink = sink;
+    copy_in_enter(run->copy_in);
     bool is_done = failure == NULL && copy_in_finish(run->copy_in) == STATUS_OK &&
                    foreign_keys_check(session, &result->diag) == STATUS_OK;
+    copy_in_leave(run->copy_in);
     session->sink = NULL;
     crash_context_leave(&scope);
     if (!is_done) {

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/tree_walk.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/routine/trigger_times.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
@@ -196,8 +197,17 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
                     "A transaction is written to the log as a whole, when it commits.");
         return STATUS_UNSUPPORTED;
     }
-    TRY(options->analyze ? run_measured(session, run, result, &options->shown.counts)
-                         : run_plan(session, run, result));
+    const struct table_def *target = run->compiled->unit->query->table;
+    struct trigger_times triggers = {.arena = cx->arena,
+                                     .caller = session->routines.call,
+                                     .target = {target != NULL ? target->id.v : 0}};
+    struct trigger_times *outer = session->routines.trigger_times;
+    session->routines.trigger_times = &triggers;
+    const enum status status = options->analyze
+                                   ? run_measured(session, run, result, &options->shown.counts)
+                                   : run_plan(session, run, result);
+    session->routines.trigger_times = outer;
+    TRY(status);
     int64_t end_ns = clock_monotonic_ns(clock);
     explain_begin(out);
     TRY(plan_explain(cx, run->unit->plan, &options->shown, out));
@@ -208,9 +218,7 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
         explain_duration(out, "Planning Time", (double)(planned_ns - begin_ns));
     }
     if (options->analyze) {
-        static const struct explain_group triggers = {.name = "Triggers", .is_list = true};
-        explain_open(out, &triggers);
-        explain_close(out, &triggers);
+        trigger_times_explain(&triggers, options->shown.timing, options->shown.verbose, out);
     }
     if (options->summary && options->analyze) {
         explain_duration(out, "Execution Time", (double)(end_ns - planned_ns));

@@ -36,3 +36,38 @@ runs_release_index(struct sql_session *session, struct object_id index)
 {
     return release(session, index, plan_scans_index);
 }
+
+void
+run_hold_tables(struct sql_session *session, struct held_tables *held)
+{
+    held->outer = session->routines.held;
+    held->busy_with = session->routines.busy_with;
+    session->routines.held = held;
+    session->routines.busy_with = NULL;
+}
+
+void
+run_release_tables(struct sql_session *session, const struct held_tables *held)
+{
+    session->routines.held = held->outer;
+    session->routines.busy_with = held->busy_with;
+}
+
+enum status
+runs_hold_table(struct sql_session *session, const struct table_def *table, bool *holds_out)
+{
+    *holds_out = false;
+    while (session->routines.held != NULL) {
+        for (const struct held_tables *held = session->routines.held; held != NULL;
+             held = held->outer) {
+            for (unsigned i = 0; i < held->count; i++) {
+                *holds_out |= held->ids[i].v == table->id.v;
+            }
+        }
+        if (*holds_out || table->parent.v == 0) {
+            break;
+        }
+        TRY(catalog_table_by_id(&session->cx, table->parent, &table));
+    }
+    return STATUS_OK;
+}

@@ -95,3 +95,16 @@ const struct run *run_next_open(const struct sql_session *session, const struct 
  * a row start anew at their first Execute. Returns false if another run still uses it. */
 bool runs_release_table(struct sql_session *session, struct object_id table);
 bool runs_release_index(struct sql_session *session, struct object_id index);
+/* The tables that a COPY or TRUNCATE works on. While it holds them, the functions that it calls
+ * may change all other definitions. The session may then look back (saved_context.h). */
+struct held_tables {
+    const struct object_id *ids;
+    unsigned count;
+    const struct held_tables *outer; /* run_hold_tables() sets these two */
+    const char *busy_with;
+};
+void run_hold_tables(struct sql_session *session, struct held_tables *held);
+void run_release_tables(struct sql_session *session, const struct held_tables *held);
+/* Is the table held, or one whose partition it is? */
+MUST_CHECK enum status runs_hold_table(struct sql_session *session,
+                                       const struct table_def *table, bool *holds_out);

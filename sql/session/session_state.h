@@ -159,7 +159,9 @@ struct session_routines {
     struct saved_context *saved;       /* the innermost; or NULL */
     bool looks_back;                   /* the session uses the catalog of an earlier snapshot */
     struct catalog *set_aside;         /* the newest catalog, while `looks_back` */
-    const char *busy_with;     /* the running utility statement, except CALL and its like */
+    const char *busy_with; /* the running utility statement, except CALL and its like */
+    const struct held_tables *held;      /* the innermost (run.h); or NULL */
+    struct trigger_times *trigger_times; /* of the running EXPLAIN ANALYZE; or NULL */
     uint64_t definition_count; /* statements of routines that may have changed the catalog */
     struct arena raised;       /* diag.whole of the last long error that a routine raised */
 };

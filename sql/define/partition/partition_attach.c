@@ -16,6 +16,7 @@
 #include "sql/define/table/typed.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
+#include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/transaction.h"
 #include "storage/page/pages_versions.h"
@@ -150,6 +151,9 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
         TRY(partition__lock_parent(session, parent->id, TABLE_LOCK_ACCESS_EXCLUSIVE, &parent));
         TRY(ddl_name_moved(cx, name, parent->id, &moved));
     }
+    bool is_held;
+    TRY(runs_hold_table(session, parent, &is_held));
+    TRY(is_held ? ddl__check_idle(session, parent, "CREATE TABLE .. PARTITION OF") : STATUS_OK);
     TRY(check_same_persistence(cx, "create", schema_is_temporary(schema), parent));
     *out = *statement;
     TRY(ddl__inherit_tablespace(cx, parent->storage.tablespace, &out->tablespace));

@@ -15,6 +15,7 @@
 #include "sql/exec/exec.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/notice.h"
+#include "sql/session/routine/saved_context.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
@@ -602,10 +603,18 @@ static enum status
 fire_triggers(const struct emptied *emptied, bool is_before)
 {
     struct sql_context *cx = session_context(emptied->session);
+    struct held_tables held = {.ids = emptied->tables, .count = emptied->count};
     for (unsigned i = 0; i < emptied->count; i++) {
         const struct table_def *table;
+        const uint64_t definition_count = saved_context_definition_count(emptied->session);
         TRY(catalog_table_by_id(cx, emptied->tables[i], &table));
-        TRY(triggers_fire_truncate(cx, table, is_before));
+        run_hold_tables(emptied->session, &held);
+        const enum status status = triggers_fire_truncate(cx, table, is_before);
+        run_release_tables(emptied->session, &held);
+        TRY(status);
+        if (definition_count != saved_context_definition_count(emptied->session)) {
+            TRY(session_snapshot(emptied->session, cx->diag));
+        }
     }
     return STATUS_OK;
 }

@@ -11,6 +11,7 @@
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
+#include "sql/session/routine/trigger_times.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
@@ -501,8 +502,8 @@ detach_cursors(struct sql_session *session, const struct trigger_call *call)
     }
 }
 
-enum status
-routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
+static enum status
+call_trigger(struct sql_context *cx, struct trigger_call *call)
 {
     if (call->trigger->function == SUPPRESS_REDUNDANT_OID) {
         return trigger_suppress_redundant(cx, call);
@@ -518,6 +519,15 @@ routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
         detach_cursors(cx->session, call);
     }
     routine__unref(inner.routine);
+    return status;
+}
+
+enum status
+routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
+{
+    struct trigger_time *time = trigger_time_start(cx->session, call);
+    const enum status status = call_trigger(cx, call);
+    trigger_time_stop(cx->session, time);
     return status;
 }
 
