@@ -83,8 +83,8 @@ check_parameter(struct sql_context *cx, const struct storage_parameter *paramete
 {
     static const char *const types[] = {"boolean", "integer", "floating point"};
     char *end;
-    double value =
-        parameter->type == PARAMETER_INT ? (double)strtol(text, &end, 10) : strtod(text, &end);
+    double value = strtod(text, &end);
+    value = parameter->type == PARAMETER_INT ? rint(value) : value;
     struct ast_option option = {.name = parameter->name, .value = text};
     bool truth, good = end != text && *end == 0 && !isnan(value);
     if (parameter->type == PARAMETER_BOOL) {

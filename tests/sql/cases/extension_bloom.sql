@@ -6,6 +6,10 @@ CREATE EXTENSION bloom SCHEMA aside;
 INSERT INTO b SELECT g, g % 7, 't' || g % 11, nullif('v' || g % 3, 'v0') FROM generate_series(1, 500) g;
 CREATE INDEX b_all ON b USING bloom (n, m, t aside.text_ops, v) WITH (length = 512, col1 = 3, col32 = 4095);
 ALTER INDEX b_all SET (col2 = 5);
+ALTER INDEX b_all SET (col3 = 0.6, col4 = '1e2');
+ALTER INDEX b_all SET (col3 = 0.4);
+ALTER INDEX b_all SET (length = many);
+ALTER INDEX b_all RESET (col3, col4);
 \d b
 \d b_all
 SELECT amname, amtype, pg_indexam_has_property(oid, 'can_multi_col'), pg_describe_object(2601, oid, 0) FROM pg_am WHERE amname = 'bloom';
