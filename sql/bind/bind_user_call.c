@@ -360,8 +360,9 @@ make_batch_call(struct binder *b, const struct func *func, const struct func_mat
     call->arg_count = func->arg_count;
     call->args = arena_array(b->arena, struct expr *, func->arg_count + 1);
     for (unsigned i = 0; i < func->arg_count; i++) {
-        TRY(bind__coerce(b, args[i], match->arg_types[i], -1, CAST_IMPLICIT, position,
-                         &call->args[i]));
+        const struct type *type =
+            func->args[i]->base != NULL ? func->args[i] : match->arg_types[i];
+        TRY(bind__coerce(b, args[i], type, -1, CAST_IMPLICIT, position, &call->args[i]));
     }
     bool fills_row = func->result == TYPE_ANYELEMENT && type_is_composite(match->result);
     return fills_row ? bind__check_filled_row(b, args[0], expr_out) : STATUS_OK;
@@ -560,12 +561,23 @@ refuse_kind(struct binder *b, const struct ast_expr *ast, struct expr *const *ar
     return bind__fail_at(b, ast->position, STATUS_INVALID);
 }
 
-/* The resolver has set an error that speaks of functions. */
+/* The resolver has set an error that speaks of functions. A type's name before one literal is
+ * a cast, however many functions have that name. */
 static enum status
 refuse_unresolved(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
                   enum status status)
 {
     struct diag *diag = b->cx->diag;
+    if (!ast->op.of_procedure && ast->op.schema == NULL && ast->args.count == 1 &&
+        ast->args.items[0]->kind == AST_STRING &&
+        strcmp(diag->sqlstate, SQLSTATE_AMBIGUOUS_FUNCTION) == 0) {
+        const struct type *type;
+        TRY(catalog_find_type(b->cx, NULL, ast->op.name, &type));
+        if (type != NULL && !type_is_row(type)) {
+            diag_clear(diag);
+            return STATUS_OK;
+        }
+    }
     if (ast->op.of_procedure && strcmp(diag->sqlstate, SQLSTATE_AMBIGUOUS_FUNCTION) == 0) {
         diag_clear(diag);
         diag_fail(diag, status, SQLSTATE_AMBIGUOUS_FUNCTION, "procedure %s is not unique",

@@ -117,15 +117,17 @@ struct extension {
     /* Its objects are in pg_catalog of every database, whether it is created or not. */
     bool is_built_in;
     uint32_t fixed_id;    /* not 0: every database has it, with this id */
+    const char *required; /* an extension whose types it may name; NULL: none */
     const char *language; /* a built-in language that is its member; NULL: none */
     const struct extension_function *functions;
     unsigned function_count;
     /* The models of its types, each of which acts as itself. A model's name is stored. In
      * `functions`, the model's `array_type` stands for the array of the type. A composite
-     * model has only a name and fields. */
+     * model has only a name and fields, and that of a domain only a name and a base. */
     const struct type *types;
     unsigned type_count;
-    const struct index_method *method;       /* NULL: it brings none */
+    const char *const *constraints;    /* by type: those of a domain, as in CREATE DOMAIN */
+    const struct index_method *method; /* NULL: it brings none */
     const struct extension_wrapper *wrapper; /* NULL: it brings none */
     const struct operator_class *classes;
     unsigned class_count;

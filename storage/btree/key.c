@@ -196,6 +196,9 @@ key__encode_value(struct buf *out, enum column_kind kind, struct slice bytes)
     case COLUMN_CASELESS:
         encode_caseless(out, bytes);
         return;
+    case COLUMN_KEYED:
+        key__encode_bytes(out, keyed_key(bytes));
+        return;
     case COLUMN_NUMERIC:
         encode_numeric(out, bytes);
         return;

@@ -15,9 +15,20 @@ column_kind_size(enum column_kind kind)
         [COLUMN_INTERVAL] = 16, [COLUMN_UUID] = 16,     [COLUMN_TIMETZ] = 16,
         [COLUMN_BITS] = 0,      [COLUMN_ARRAY] = 0,     [COLUMN_JSONB] = 0,
         [COLUMN_RANGE] = 0,     [COLUMN_COMPOSITE] = 0, [COLUMN_CASELESS] = 0,
+        [COLUMN_KEYED] = 0,
     };
     ASSERT((unsigned)kind < ARRAY_SIZE(sizes));
     return sizes[kind];
+}
+
+struct slice
+keyed_key(struct slice value)
+{
+    if (value.size < KEYED_HEADER_BYTES) {
+        return value;
+    }
+    return slice_make(value.data + KEYED_HEADER_BYTES,
+                      MIN((size_t)get_u32(value.data), value.size - KEYED_HEADER_BYTES));
 }
 
 static uint64_t

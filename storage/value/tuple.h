@@ -49,9 +49,14 @@ enum column_kind {
     COLUMN_RANGE = 19,     /* the same */
     COLUMN_COMPOSITE = 20, /* the same */
     COLUMN_CASELESS = 21,  /* UTF-8 text that is compared in lower case */
+    COLUMN_KEYED = 22,     /* u32 size of a key, the key in memcmp order, and a rest */
 };
 
-#define COLUMN_KIND_LAST COLUMN_CASELESS
+#define COLUMN_KIND_LAST COLUMN_KEYED
+
+#define KEYED_HEADER_BYTES 4U
+/* The part of a KEYED value that is compared. A damaged size is cut to the value. */
+struct slice keyed_key(struct slice value);
 
 /* Bytes of a fixed-size kind; 0 for a varying one. */
 unsigned column_kind_size(enum column_kind kind);

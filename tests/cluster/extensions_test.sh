@@ -39,6 +39,8 @@ say "types and operator classes"
 must "$R" "CREATE DATABASE typed"
 PGDATABASE=typed must "$R" "CREATE SCHEMA e; SET search_path = public, e; CREATE EXTENSION citext SCHEMA e; CREATE EXTENSION pg_trgm SCHEMA e;
     CREATE EXTENSION hstore SCHEMA e; CREATE EXTENSION ltree SCHEMA e; CREATE EXTENSION intarray SCHEMA e;
+    CREATE EXTENSION earthdistance SCHEMA e CASCADE; CREATE TABLE spots (lat float8, box cube UNIQUE, spot earth DEFAULT ll_to_earth(1, 2));
+    CREATE INDEX ON spots (ll_to_earth(lat, 0)); INSERT INTO spots VALUES (50, '(3,4),(1,2)');
     CREATE TABLE tags (a int[], q query_int); CREATE INDEX ON tags USING gin (a gin__int_ops); INSERT INTO tags VALUES ('{1,2}', '1&!3');
     CREATE TABLE tree (p ltree PRIMARY KEY CHECK (p ? '{a.*}'), q lquery, x ltxtquery); INSERT INTO tree VALUES ('a.b', '*.b{1,}', 'a&!c');
     CREATE TABLE u (name citext PRIMARY KEY CHECK (name NOT IN ('root', 'admin')), bio text DEFAULT 'Hello world', h hstore DEFAULT 'a=>1, b=>NULL');
@@ -47,6 +49,10 @@ PGDATABASE=typed must "$R" "CREATE SCHEMA e; SET search_path = public, e; CREATE
     CREATE VIEW w AS SELECT max(name) FROM u WHERE name = 'ANN' AND name <> 'nobody' AND bio % 'hello word'"
 types_work_in() {
     equal "a query_int of $1" '1 & !3' "$(PGDATABASE=$1 PGOPTIONS="-c enable_seqscan=off" must "$R" "SELECT q FROM tags WHERE a OPERATOR(e.@@) '2'")"
+    equal "a cube of $1" '(3, 4),(1, 2)' "$(PGDATABASE=$1 PGOPTIONS="-c enable_seqscan=off" must "$R" "SELECT box FROM spots
+        WHERE e.ll_to_earth(lat, 0) OPERATOR(e.=) e.ll_to_earth(50, 0)")"
+    equal "an equal cube of $1" 23505 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO spots VALUES (0, '(1,2),(3,4)')")"
+    equal "a place of $1" 23514 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO spots VALUES (0, NULL, '1,2,3')")"
     equal "a path of $1" a.b "$(PGDATABASE=$1 must "$R" "SELECT p FROM tree WHERE e.ltq_regex(p, q) AND e.ltxtq_exec(p, x)")"
     equal "a view of $1" Ann "$(PGDATABASE=$1 PGOPTIONS="-c enable_seqscan=off" must "$R" "TABLE w")"
     equal "a key of $1" 23505 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO u VALUES ('aNN')")"
@@ -68,6 +74,9 @@ equal "UTF-8 in binary COPY as LATIN1" 0 "$(LC_ALL=C tr -cd '\303' <"$WORK/binar
 PGCLIENTENCODING=LATIN1 psql -Xq -v ON_ERROR_STOP=1 -p "$R" typed_copied -c "TRUNCATE u" -c "COPY u FROM STDIN BINARY" <"$WORK/binary" ||
     fail "binary COPY"
 equal "after binary COPY" "$(PGDATABASE=typed must "$R" "TABLE u")" "$(PGDATABASE=typed_copied must "$R" "TABLE u")"
+psql -Xq -p "$R" typed -c "COPY spots TO STDOUT BINARY" >"$WORK/binary"
+psql -Xq -v ON_ERROR_STOP=1 -p "$R" typed_copied -c "TRUNCATE spots" -c "COPY spots FROM STDIN BINARY" <"$WORK/binary" || fail "binary cubes"
+equal "after binary COPY of cubes" "$(PGDATABASE=typed must "$R" "TABLE spots")" "$(PGDATABASE=typed_copied must "$R" "TABLE spots")"
 
 say "two sessions create one extension"
 open_session 1 "$R"

@@ -35,7 +35,8 @@ EXTENSION_VALUES = {
     "citext": ";Abc;ß(a|B)*", "hstore": ";a=>1,b=>NULL;id=>x", "ltree": ";a;a.b.c", "lquery": "*;a.*{1,2}.!c@",
     "ltxtquery": "a;a* & !(b | c%)", "query_int": "1;1&(2|!3)",
     "_citext": "{};{a,NULL}", "_hstore": "{};{a=>1,NULL}", "_ltree": "{};{a.b,NULL};{{a},{b}}",
-    "_lquery": "{};{*,NULL}",
+    "_lquery": "{};{*,NULL}", "cube": "();1,2;(3,-inf),(nan,0)", "_cube": "{};{1,NULL}",
+    "earth": "6378168;0,0,-6378168", "_earth": "{};{6378168,NULL}",
 }
 # The arguments of these are sorted ones, which come behind WITHIN GROUP.
 ORDERED_SETS = {"mode": 0, "percentile_cont": 1, "percentile_disc": 1}

@@ -11,6 +11,7 @@
 #include "sql/catalog/views/views.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/system/object_address.h"
+#include "sql/types/array.h"
 
 #define PG_AM_OID 2601U
 #define PG_LANGUAGE_OID 2612U
@@ -80,6 +81,14 @@ view_extension_versions(const struct table_def *table, struct sql_context *cx,
         v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_RELOCATABLE] = value_bool(one->fixed_id == 0);
         v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_SCHEMA] =
             value_text(one->fixed_id != 0 ? "pg_catalog" : NULL);
+        if (one->required != NULL) {
+            const struct value name = value_text(one->required);
+            struct array_builder names;
+            array_begin(&names, TYPE_NAME);
+            array_add(&names, &name);
+            v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_REQUIRES] =
+                (struct value){.bytes = array_finish(&names, cx->arena)};
+        }
         v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_COMMENT] = value_text(one->comment);
     }
     return view_rows_give(&rows, values_out, row_count_out);
@@ -144,6 +153,14 @@ view_extension_dependencies(const struct table_def *table, struct sql_context *c
         const struct address self = {COMMENT_ON_EXTENSION, one->id};
         if (one->schema != SCHEMA_PG_CATALOG) {
             add_dependency(&rows, self, 'n', (struct address){PG_NAMESPACE_OID, one->schema});
+        }
+        struct installed_extension *required = NULL;
+        if (code != NULL && code->required != NULL) {
+            TRY(catalog_extension_by_name(cx, code->required, &required));
+        }
+        if (required != NULL) {
+            add_dependency(&rows, self, 'n',
+                           (struct address){COMMENT_ON_EXTENSION, required->id});
         }
         if (code != NULL && code->language != NULL) {
             struct address language = {.class_id = PG_LANGUAGE_OID};

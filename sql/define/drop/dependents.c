@@ -709,7 +709,9 @@ static enum status
 add_going_type(struct dependents *d, const struct type *type, const char *needs)
 {
     struct sql_context *cx = session_context(d->session);
-    if (type->extras != NULL && type->base == NULL && !type_is_user_base(type)) {
+    struct installed_extension *extension;
+    TRY(catalog_extension_of_member(cx, type->oid, &extension));
+    if (extension != NULL) {
         return dependents__add_extension_with(d, type->oid, needs);
     }
     if (type->oid == d->dropped) {
@@ -741,7 +743,12 @@ add_domain_expressions(const struct type_mentions *names, const struct type *typ
     }
     for (unsigned i = 0; i < domain->constraint_count; i++) {
         const char *name = domain->constraints[i].name;
-        if (names_type(names, domain->constraints[i].condition)) {
+        bool is_going = false;
+        if (!names_type(names, domain->constraints[i].condition)) {
+            continue;
+        }
+        TRY(dependents__has_member(names->d, type->oid, &is_going));
+        if (!is_going) {
             dependents__add(names->d, &(struct dependent){.text = arena_printf(
                                                               cx->arena, "constraint %s", name),
                                                           .needs = names->needs,

@@ -106,6 +106,9 @@ MUST_CHECK enum status dependents__add_routines_over(struct dependents *d,
                                                      unsigned attribute_no, const char *needs);
 /* Locks an extension, and adds what needs one of its members. */
 MUST_CHECK enum status dependents__add_member_users(struct dependents *d, uint32_t extension);
+/* Is the object a member of an extension that goes? */
+MUST_CHECK enum status dependents__has_member(const struct dependents *d, uint32_t id,
+                                              bool *has_out);
 /* The servers of a wrapper, or the user mappings and foreign tables of a server. */
 MUST_CHECK enum status dependents__add_foreign_children(struct dependents *d, uint32_t parent,
                                                         const char *needs);

@@ -19,6 +19,15 @@ is_listed(const struct dependents *d, uint32_t id)
     return found;
 }
 
+enum status
+dependents__has_member(const struct dependents *d, uint32_t id, bool *has_out)
+{
+    struct installed_extension *extension;
+    TRY(catalog_extension_of_member(session_context(d->session), id, &extension));
+    *has_out = extension != NULL && is_listed(d, extension->id);
+    return STATUS_OK;
+}
+
 struct class_users {
     struct dependents *d;
     const char *extension;

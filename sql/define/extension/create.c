@@ -10,6 +10,7 @@
 #include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/builtin_proc.h"
+#include "sql/parse/parse.h"
 #include "sql/session/statements.h"
 
 static enum status
@@ -63,6 +64,8 @@ struct installer {
     const struct extension *extension;
     struct installed_extension *installed;
     struct member_types types; /* what the extension's models are in this database */
+    const struct installed_extension *required; /* NULL: none */
+    struct member_types required_types;
 };
 
 static enum status
@@ -107,8 +110,9 @@ add_callers(const struct installer *in, const struct extension_function *member,
 static const struct type *
 own_type(const struct installer *in, const struct type *type)
 {
-    return type_is_composite(type) ? in->types.items[type - in->extension->types]
-                                   : member_types_own(in->types, type);
+    return type_is_composite(type) || type->base != NULL
+               ? in->types.items[type - in->extension->types]
+               : member_types_own(in->types, member_types_own(in->required_types, type));
 }
 
 static enum status
@@ -172,17 +176,77 @@ add_composite(const struct installer *in, const struct type *model,
 }
 
 static enum status
+add_domain(const struct installer *in, const struct type *model, const struct type **type_out)
+{
+    struct sql_context *cx = session_context(in->session);
+    const struct new_column domain = {.name = model->name,
+                                      .type = member_types_own(in->required_types, model->base),
+                                      .typmod = -1};
+    uint32_t oid;
+    TRY(catalog_add_domain(cx, in->installed->schema, &domain, &oid));
+    return catalog_type_by_oid(cx, oid, type_out);
+}
+
+static enum status
+append_schema(struct sql_context *cx, const struct installed_extension *of,
+              const char **path_io)
+{
+    const char *name;
+    struct buf quoted = BUF_EMPTY;
+    TRY(securable_name(cx, (struct object_ref){ACL_SCHEMA, of->schema, 0}, &name));
+    catalog_quote_identifier(name, &quoted);
+    *path_io = arena_printf(cx->arena, "%s, %.*s", *path_io, (int)quoted.size,
+                            (const char *)quoted.data);
+    buf_deinit(&quoted);
+    return STATUS_OK;
+}
+
+/* They come after the functions, which they may call. */
+static enum status
+add_constraints(const struct installer *in, const struct type *domain, const char *constraints)
+{
+    struct sql_context *cx = session_context(in->session);
+    const char *const *outer_path = cx->search_path;
+    const char *path = "pg_catalog";
+    struct parsed_script script;
+    TRY(append_schema(cx, in->installed, &path));
+    TRY(in->required != NULL ? append_schema(cx, in->required, &path) : STATUS_OK);
+    TRY(parse_script(arena_printf(cx->arena, "CREATE DOMAIN d t %s", constraints), cx->arena,
+                     &script, cx->diag));
+    cx->search_path = &path;
+    const enum status status =
+        ddl__add_domain_checks(in->session, domain->oid, &script.statements[0]->create_domain);
+    cx->search_path = outer_path;
+    return status;
+}
+
+static enum status
 add_type(struct installer *in, const struct type *model)
 {
     struct sql_context *cx = session_context(in->session);
     struct installed_extension *installed = in->installed;
     const struct type **type = &in->types.items[in->types.count++];
     TRY(ddl__check_free_type(cx, installed->schema, model->name));
-    TRY(type_is_composite(model)
-            ? add_composite(in, model, type)
+    TRY(type_is_composite(model) ? add_composite(in, model, type)
+        : model->base != NULL
+            ? add_domain(in, model, type)
             : catalog_add_model_type(cx, installed->schema, model->name, model, type));
     installed->members[installed->member_count++] = (*type)->oid;
     return STATUS_OK;
+}
+
+/* The lock keeps the extension from being dropped or moved. NULL: it is not installed. */
+static enum status
+hold_extension(struct sql_session *session, const char *name,
+               struct installed_extension **extension_out)
+{
+    for (uint32_t locked = 0;; locked = (*extension_out)->id) {
+        TRY(catalog_extension_by_name(session_context(session), name, extension_out));
+        if (*extension_out == NULL || (*extension_out)->id == locked) {
+            return STATUS_OK;
+        }
+        TRY(ddl_lock_object(session, (*extension_out)->id, TABLE_LOCK_ACCESS_SHARE));
+    }
 }
 
 static enum status
@@ -190,7 +254,13 @@ add_members(struct sql_session *session, const struct extension *extension, uint
             struct installed_extension *installed)
 {
     struct sql_context *cx = session_context(session);
-    struct installer in = {session, extension, installed, {0}};
+    struct installer in = {.session = session, .extension = extension, .installed = installed};
+    if (extension->required != NULL) {
+        struct installed_extension *required;
+        TRY(catalog_extension_by_name(cx, extension->required, &required));
+        TRY(catalog_extension_types(cx, required, &in.required_types));
+        in.required = required;
+    }
     in.types.items = arena_array(cx->arena, const struct type *, extension->type_count + 1);
     const struct acting before = cx->acting;
     size_t most_of_each = 2 + ARRAY_SIZE(extension->functions->signs);
@@ -204,6 +274,11 @@ add_members(struct sql_session *session, const struct extension *extension, uint
     }
     for (unsigned i = 0; status == STATUS_OK && i < extension->function_count; i++) {
         status = add_function(&in, &extension->functions[i]);
+    }
+    for (unsigned i = 0; status == STATUS_OK && i < extension->type_count; i++) {
+        if (extension->types[i].base != NULL) {
+            status = add_constraints(&in, in.types.items[i], extension->constraints[i]);
+        }
     }
     if (status == STATUS_OK && extension->wrapper != NULL) {
         status = foreign__add_member(session, installed->name, installed->id);
@@ -296,7 +371,34 @@ install_built_in(struct sql_session *session, const struct ast_extension *ast,
     return STATUS_OK;
 }
 
-/* CASCADE has nothing to do, because no extension that is built requires another. */
+/* CASCADE installs a missing one in the same schema. */
+static enum status
+provide_required(struct sql_session *session, const struct extension *extension, bool cascade,
+                 uint32_t schema, struct sql_sink *sink)
+{
+    struct sql_context *cx = session_context(session);
+    struct installed_extension *required;
+    if (extension->required == NULL) {
+        return STATUS_OK;
+    }
+    TRY(hold_extension(session, extension->required, &required));
+    if (required != NULL) {
+        return STATUS_OK;
+    }
+    if (!cascade) {
+        diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                  "required extension \"%s\" is not installed", extension->required);
+        diag_hint(cx->diag,
+                  "Use CREATE EXTENSION ... CASCADE to install required extensions too.");
+        return STATUS_NOT_FOUND;
+    }
+    session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                   "installing required extension \"%s\"", extension->required);
+    extension = extension_by_name(extension->required);
+    TRY(provide_required(session, extension, cascade, schema, sink));
+    return install(session, extension, schema);
+}
+
 enum status
 statement_create_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
                            struct sql_result *result)
@@ -335,5 +437,6 @@ statement_create_extension(struct sql_session *session, struct run *run, struct 
                          ast->name);
     }
     TRY(choose_schema(cx, ast->schema, &schema));
+    TRY(provide_required(session, extension, ast->cascade, schema, sink));
     return install(session, extension, schema);
 }

@@ -260,6 +260,18 @@ add_check(struct sql_session *session, const struct type *type,
     return added.validated ? check_rows(session, domain, stored.text) : STATUS_OK;
 }
 
+enum status
+ddl__add_domain_checks(struct sql_session *session, uint32_t domain,
+                       const struct ast_create_domain *statement)
+{
+    for (unsigned i = 0; i < statement->check_count; i++) {
+        const struct type *type;
+        TRY(catalog_type_by_oid(session_context(session), domain, &type));
+        TRY(add_check(session, type, &statement->checks[i]));
+    }
+    return STATUS_OK;
+}
+
 /* ---- statements ---- */
 enum status
 statement_create_domain(struct sql_session *session, struct run *run, struct sql_sink *sink,
@@ -293,12 +305,7 @@ statement_create_domain(struct sql_session *session, struct run *run, struct sql
     TRY(access_require_type(cx, domain.type, RIGHT_USAGE));
     TRY(added_check_type(cx, domain.type));
     TRY(catalog_add_domain(cx, schema, &domain, &oid));
-    for (unsigned i = 0; i < statement->check_count; i++) {
-        const struct type *type;
-        TRY(catalog_type_by_oid(cx, oid, &type));
-        TRY(add_check(session, type, &statement->checks[i]));
-    }
-    return STATUS_OK;
+    return ddl__add_domain_checks(session, oid, statement);
 }
 
 static enum status

@@ -6,6 +6,7 @@
 
 #include "storage/txn/locks/locks.h"
 
+struct ast_create_domain;
 struct ast_drop;
 struct ast_relation;
 struct sql_context;
@@ -33,6 +34,11 @@ MUST_CHECK enum status ddl__drop_type(struct sql_session *session,
                                       const struct ast_drop *statement,
                                       const struct ast_relation *name, struct sql_sink *sink,
                                       bool *found_out);
+
+/* ---- domain.c ---- */
+/* Gives a new domain the CHECK constraints of the statement. */
+MUST_CHECK enum status ddl__add_domain_checks(struct sql_session *session, uint32_t domain,
+                                              const struct ast_create_domain *statement);
 
 /* ---- composite.c ---- */
 /* These fail with 0A000 if stored values of the relation's row type prevent a change of the

@@ -109,6 +109,7 @@ compare_values(enum column_kind kind, const struct value *a, const struct value 
     case COLUMN_JSONB:
     case COLUMN_RANGE:     /* range_order */
     case COLUMN_CASELESS:  /* extension_citext */
+    case COLUMN_KEYED:     /* extension_cube */
     case COLUMN_COMPOSITE: /* composite_types */
         break;
     case COLUMN_BITS: {
