@@ -1,6 +1,6 @@
 /* direct.c: the one row of a query without FROM, computed without running its operators.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/exec/exec_internal.h"
+#include "sql/exec/call_chain.h"
 
 #define DIRECT_ARGS_MAX 3U
 
@@ -153,6 +153,17 @@ execution_compute_directly(struct execution *ex, struct sql_context *cx,
                            struct value *values_out)
 {
     const struct plan_node *root = ex->plan->root;
+    if (UNLIKELY(!ex->has_tried_chain) && root->column_count == 1) {
+        ex->chain = call_chain__make(root->project.targets[0], cx->param_count, &ex->arena);
+        ex->has_tried_chain = true;
+    }
+    if (ex->chain != NULL) {
+        bool is_done;
+        enum status status = call_chain__run(ex->chain, cx, values_out, &is_done);
+        if (status != STATUS_OK || is_done) {
+            return status;
+        }
+    }
     execution__renew(ex, cx);
     for (unsigned i = 0; i < root->column_count; i++) {
         const struct value *value;

@@ -84,6 +84,8 @@ struct execution {
     struct rows **work; /* of recursive WITH queries: what the last round gave */
     struct subplan_state **subplans;
     struct node *root, *newest;
+    struct call_chain *chain; /* of a direct plan, once `has_tried_chain`; NULL: it has none */
+    bool has_tried_chain;
     struct late_rows late;      /* plan->late */
     struct plan_counts *counts; /* by operator; NULL: nobody measures */
     struct clock *clock;

@@ -78,3 +78,19 @@ BEGIN
     END LOOP;
     RAISE NOTICE '%', shown;
 END $$;
+
+-- Arithmetic meets NULL, an error and recursion after it has run without them.
+CREATE FUNCTION weigh(n int, step int) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE total bigint := 0; day date := '2020-02-27'; gap int;
+BEGIN
+    FOREACH gap IN ARRAY ARRAY[1, 2, 3, NULL, 4] LOOP
+        RAISE NOTICE '% % %', day + gap * n, num_nulls(gap, n + 1), extract(day FROM day + n) > gap;
+        total := total + coalesce(gap + 100 / (n - step), 1000);
+        total := total + n * 2 - step;
+    END LOOP;
+    RETURN total + CASE WHEN n > 1 THEN weigh(n - 1, step) ELSE 0 END;
+END $$;
+SELECT weigh(2, 0);
+SELECT weigh(1, NULL);
+SELECT weigh(2, 1);
+DROP FUNCTION weigh;
