@@ -83,6 +83,23 @@ row_map_read(const struct heap *heap, struct row_id row, struct warm *warm,
 }
 
 enum status
+row_map_read_near(const struct heap *heap, struct row_id row, struct page **page_io,
+                  struct version_at *at_out, struct diag *diag)
+{
+    const struct page_no no = page_of(heap, row);
+    *at_out = VERSION_AT_NONE;
+    if (row.v == 0 || no.v >= space_page_count(heap->pages, heap->row_map)) {
+        return STATUS_OK;
+    }
+    if (*page_io == NULL || page_number(*page_io).v != no.v) {
+        page_unpin(*page_io);
+        TRY(page_pin(heap->pages, heap->row_map, no, 0, page_io, diag));
+    }
+    *at_out = row_map_get(heap, *page_io, row);
+    return STATUS_OK;
+}
+
+enum status
 row_map_find(const struct heap *heap, struct row_span span, enum span_end end,
              struct row_id *row_out, struct diag *diag)
 {

@@ -11,6 +11,10 @@
 MUST_CHECK enum status row_map_read(const struct heap *heap, struct row_id row,
                                     struct warm *warm, struct version_at *at_out,
                                     struct diag *diag);
+/* The same outside the gate. *page_io is the pinned page of the last call, or NULL. */
+MUST_CHECK enum status row_map_read_near(const struct heap *heap, struct row_id row,
+                                         struct page **page_io, struct version_at *at_out,
+                                         struct diag *diag);
 /* As table_find_row_id(). Outside the gate. */
 MUST_CHECK enum status row_map_find(const struct heap *heap, struct row_span span,
                                     enum span_end end, struct row_id *row_out,

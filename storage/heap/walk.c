@@ -19,10 +19,20 @@ walk_init(struct walk *walk, const struct heap *heap, struct row_id row, struct 
 }
 
 void
+walk_move(struct walk *walk, struct row_id row)
+{
+    walk->row = row;
+    walk->head = walk->at = VERSION_AT_NONE;
+    walk->restarts = 0;
+    walk->has_moved = walk->keeps_map = true;
+}
+
+void
 walk_end(struct walk *walk)
 {
     page_unpin(walk->page);
-    walk->page = NULL;
+    page_unpin(walk->map_page);
+    walk->page = walk->map_page = NULL;
 }
 
 static enum status
@@ -33,7 +43,7 @@ pin_at(struct walk *walk, struct version_at at, struct diag *diag)
         if (page_number(walk->page).v == at.page.v) {
             return STATUS_OK;
         }
-        walk_end(walk);
+        page_unpin(walk->page);
     }
     walk->pages_visited++;
     if (walk->warm == NULL) {
@@ -70,11 +80,14 @@ enum status
 walk_step(struct walk *walk, bool *there_out, struct diag *diag)
 {
     struct version_at next = walk->version.prev;
-    bool from_map = walk->page == NULL;
-    *there_out = false;
+    bool from_map = walk->page == NULL || walk->has_moved;
+    *there_out = walk->has_moved = false;
     for (;;) {
         if (from_map) {
-            TRY(row_map_read(walk->heap, walk->row, walk->warm, &walk->head, diag));
+            TRY(walk->keeps_map
+                    ? row_map_read_near(walk->heap, walk->row, &walk->map_page, &walk->head,
+                                        diag)
+                    : row_map_read(walk->heap, walk->row, walk->warm, &walk->head, diag));
             next = walk->head;
         }
         if (version_at_none(next)) {

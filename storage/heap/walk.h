@@ -16,6 +16,9 @@ struct walk {
     struct page *page;      /* pinned while `version` is used */
     struct version version; /* as of one look; the tuple is borrowed from the page */
     unsigned restarts, pages_visited;
+    bool has_moved;        /* by walk_move(), and has not stepped since */
+    bool keeps_map;        /* it has ever moved */
+    struct page *map_page; /* then: of the row map, pinned; or NULL */
 };
 /* A walk inside the gate starts over after each miss, so it is certain to end only while its
  * pages fit `warm`. True: the caller must walk this chain outside the gate. */
@@ -26,6 +29,9 @@ walk_is_too_long(const struct walk *walk)
 }
 void walk_init(struct walk *walk, const struct heap *heap, struct row_id row,
                struct warm *warm);
+/* Begins anew with another row, outside the gate. The pages of the last row stay pinned until
+ * other ones are needed, because rows that are read in turn are often neighbours. */
+void walk_move(struct walk *walk, struct row_id row);
 /* The head, or the next older version. After a restart newer ones may come again.
  * *there_out false: the end. */
 MUST_CHECK enum status walk_step(struct walk *walk, bool *there_out, struct diag *diag);

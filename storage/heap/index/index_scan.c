@@ -51,6 +51,7 @@ struct index_scan {
     struct btree tree;
     struct key_cursor cursor;
     unsigned next_entry;
+    struct walk walk;  /* of the last row; it has pages only within index_scan_next() */
     struct buf tuples; /* what the rows lent point into */
     struct buf key;    /* of the version at hand */
     struct key_source key_source;
@@ -182,6 +183,7 @@ index_scan_reopen(struct txn *txn, struct object_id index, const struct index_ra
     scan->table = with_newest_columns(txn, view->table);
     generation_pin(scan->table);
     scan->heap = heap_of(txn_store(txn), scan->table);
+    walk_init(&scan->walk, &scan->heap, (struct row_id){0}, NULL);
     scan->usage = usage_begin_scan(txn);
     start(scan, range);
     *scan_io = scan;
@@ -252,6 +254,7 @@ try_remembered(struct index_scan *scan, struct walk *walk, bool *there_out, stru
         known->at.page.v >= space_page_count(scan->heap.pages, scan->heap.space)) {
         return STATUS_OK;
     }
+    walk_end(walk);
     TRY(page_pin(scan->heap.pages, scan->heap.space, known->at.page, 0, &walk->page, diag));
     page_latch_shared(walk->page);
     *there_out = heap_page_read(page_data(walk->page), scan->heap.page_size, known->at.line,
@@ -320,13 +323,13 @@ static enum status
 fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *view_out,
           bool *taken_out, struct diag *diag)
 {
-    struct walk walk;
+    struct walk *walk = &scan->walk;
     bool there = false, is_dead = false;
     *taken_out = false;
-    walk_init(&walk, &scan->heap, entry.row, NULL);
-    enum status status = find_visible(scan, &walk, &there, &is_dead, diag);
+    walk_move(walk, entry.row);
+    enum status status = find_visible(scan, walk, &there, &is_dead, diag);
     if (status == STATUS_OK && there) {
-        struct slice tuple = walk.version.tuple, plain = tuple;
+        struct slice tuple = walk->version.tuple, plain = tuple;
         status = key_source_plain(&scan->key_source, &scan->heap, scan->index->index_def,
                                   &plain, diag);
         enum key_form form = KEY_ABSENT;
@@ -336,18 +339,17 @@ fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *vi
         }
         if (form != KEY_ABSENT && slice_equal(buf_slice(&scan->key), entry.key)) {
             status = row_append_whole(&scan->heap, scan->txn, tuple, &scan->tuples, diag);
-            view_out->writer = walk.version.writer;
-            view_out->revision = walk.version.revision;
+            view_out->writer = walk->version.writer;
+            view_out->revision = walk->version.revision;
             *taken_out = true;
             scan->usage.fetched++;
             if (may_confirm(scan)) {
-                confirmer_add(&scan->confirmer, scan->next_entry - 1, &walk.version);
+                confirmer_add(&scan->confirmer, scan->next_entry - 1, &walk->version);
             }
         }
-        is_dead = !*taken_out && has_outlived_key(scan, &walk.version);
+        is_dead = !*taken_out && has_outlived_key(scan, &walk->version);
         key_source_forget(&scan->key_source);
     }
-    walk_end(&walk);
     if (UNLIKELY(is_dead) && status == STATUS_OK && scan->cursor.depth == 0) {
         scan->dead[scan->dead_count++] = (uint16_t)(scan->next_entry - 1);
     } else {
@@ -392,6 +394,7 @@ static void
 remove_dead(struct index_scan *scan)
 {
     struct key_list entries = {0};
+    walk_end(&scan->walk);
     for (unsigned i = 0; i < scan->dead_count; i++) {
         key_list_add(&entries, key_cursor_entry(&scan->cursor, scan->dead[i]), false);
     }
@@ -415,6 +418,7 @@ note_confirmed(struct index_scan *scan, struct diag *diag)
 static enum status
 next_leaf(struct index_scan *scan, struct diag *diag)
 {
+    walk_end(&scan->walk);
     /* The last few entries of a leaf go as well, so that the leaf itself can go. */
     if (scan->dead_count >= DEAD_MIN ||
         (scan->dead_count > 0 && scan->leaf_is_dead && !key_cursor_is_done(&scan->cursor))) {
@@ -474,23 +478,11 @@ fetch_together(struct index_scan *scan, unsigned wanted)
     return end;
 }
 
-enum status
-index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacity,
-                unsigned *count_out, struct diag *diag)
+static enum status
+take_rows(struct index_scan *scan, struct row_view *rows, unsigned capacity,
+          unsigned *count_out, struct diag *diag)
 {
     unsigned count = 0, prepared_end = 0;
-    *count_out = 0;
-    buf_clear(&scan->tuples);
-    struct snapshot snapshot = txn_snapshot(scan->txn);
-    if (scan->remembered_for.csn.v != snapshot.csn.v ||
-        scan->remembered_for.command != snapshot.command) {
-        forget(scan);
-        scan->remembered_for = snapshot;
-    }
-    if (scan->spares_heap) {
-        confirmer_begin(&scan->confirmer, &scan->heap, &scan->cursor.pieces, snapshot.csn);
-    }
-    struct page_counts pages_before = pages_counts_of_thread();
     while (count < capacity && scan->tuples.size < WHOLE_ROWS_BYTES_MAX) {
         if (scan->next_entry == scan->cursor.count) {
             if (count > 0 && !key_cursor_is_done(&scan->cursor)) {
@@ -517,6 +509,30 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
             remove_dead(scan);
         }
     }
+    *count_out = count;
+    return STATUS_OK;
+}
+
+enum status
+index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacity,
+                unsigned *count_out, struct diag *diag)
+{
+    unsigned count = 0;
+    *count_out = 0;
+    buf_clear(&scan->tuples);
+    struct snapshot snapshot = txn_snapshot(scan->txn);
+    if (scan->remembered_for.csn.v != snapshot.csn.v ||
+        scan->remembered_for.command != snapshot.command) {
+        forget(scan);
+        scan->remembered_for = snapshot;
+    }
+    if (scan->spares_heap) {
+        confirmer_begin(&scan->confirmer, &scan->heap, &scan->cursor.pieces, snapshot.csn);
+    }
+    struct page_counts pages_before = pages_counts_of_thread();
+    enum status status = take_rows(scan, rows, capacity, &count, diag);
+    walk_end(&scan->walk);
+    TRY(status);
     if (UNLIKELY(scan->dead_count >= DEAD_MIN)) {
         remove_dead(scan);
     }
