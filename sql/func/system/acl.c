@@ -250,7 +250,8 @@ write_name(struct sql_context *cx, uint32_t role, struct buf *out)
     }
     buf_append_text(out, quote);
     for (size_t i = 0; i < name.size; i++) {
-        buf_printf(out, "%s%c", name.data[i] == '"' ? "\"" : "", name.data[i]);
+        buf_append_text(out, name.data[i] == '"' ? "\"" : "");
+        buf_u8(out, name.data[i]);
     }
     buf_append_text(out, quote);
     buf_deinit(&name);
@@ -276,8 +277,8 @@ write_item(struct sql_context *cx, struct acl_item item,
     buf_append_text(&text, "=");
     for (unsigned i = 0; letters[i] != '\0'; i++) {
         if ((item.rights & 1U << i) != 0) {
-            buf_printf(&text, "%c%s", letters[i],
-                       (GRANTABLE(item.rights) & 1U << i) != 0 ? "*" : "");
+            buf_u8(&text, (uint8_t)letters[i]);
+            buf_append_text(&text, (GRANTABLE(item.rights) & 1U << i) != 0 ? "*" : "");
         }
     }
     buf_append_text(&text, "/");

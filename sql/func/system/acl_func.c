@@ -25,14 +25,37 @@ require_catalog(struct func_call *call)
                : func__unsupported(call, "a privilege without a catalog");
 }
 
+/* pg_dump asks for the default of each object, and most objects have the same owner. */
+struct written_default {
+    uint8_t class;
+    uint32_t owner;
+    struct slice array;
+};
+#define WRITTEN_DEFAULTS 16U
+
 DEFINE_ROWS(default_privileges, 2)
 {
     struct sql_context cx = context_in(call, call->arena);
     if (acl_class_of(v[0].b) == NULL) {
         return func__invalid(call, "unrecognized objtype abbreviation");
     }
+    if (call->state == NULL) {
+        call->state = arena_array(call->state_arena, struct written_default, WRITTEN_DEFAULTS);
+    }
+    struct written_default *known = call->state, *end = known + WRITTEN_DEFAULTS;
+    for (; known < end && known->class != 0; known++) {
+        if (known->class == v[0].b && known->owner == v[1].u32) {
+            out->bytes = known->array;
+            return STATUS_OK;
+        }
+    }
     struct acl acl = acl_default(cx.arena, v[0].b, v[1].u32);
-    return acl_write(&cx, &acl, &out->bytes);
+    TRY(acl_write(&cx, &acl, &out->bytes));
+    if (known < end) {
+        *known = (struct written_default){v[0].b, v[1].u32,
+                                          arena_copy(call->state_arena, out->bytes)};
+    }
+    return STATUS_OK;
 }
 
 DEFINE_ROWS(make_acl_item, 4)
