@@ -28,6 +28,23 @@ start_found(unsigned count, struct arena *arena)
                           arena_zalloc(arena, MAX(count, 1U))};
 }
 
+static void
+add_answers(struct found found, struct vector answers, unsigned count, bool sought)
+{
+    if (answers.nulls == NULL && !answers.is_constant) {
+        const uint8_t *restrict data = answers.data;
+        for (unsigned i = 0; i < count; i++) {
+            found.hit[i] |= (data[i] != 0) == sought;
+        }
+        return;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        bool is_null = vector_is_null(&answers, i);
+        found.unknown[i] |= is_null;
+        found.hit[i] |= !is_null && (VECTOR_AT(&answers, uint8_t, i) != 0) == sought;
+    }
+}
+
 /* Compares all rows with one element. `sought`: the answer that decides. */
 static enum status
 compare_element(struct execution *ex, const struct px *px, const struct vector *left,
@@ -40,11 +57,7 @@ compare_element(struct execution *ex, const struct px *px, const struct vector *
     }
     struct arena_mark mark = arena_mark(arena);
     TRY(px__call(ex, px, px->func, TYPE_BOOL, args, 2, count, arena, &result));
-    for (unsigned i = 0; i < count; i++) {
-        bool is_null = vector_is_null(&result, i);
-        found->unknown[i] |= is_null;
-        found->hit[i] |= !is_null && (VECTOR_AT(&result, uint8_t, i) != 0) == sought;
-    }
+    add_answers(*found, result, count, sought);
     arena_rewind(arena, mark);
     return STATUS_OK;
 }
@@ -55,10 +68,16 @@ answer(const struct found *found, unsigned count, bool if_hit, struct arena *are
        struct vector *out)
 {
     vector_init(out, TYPE_BOOL, count, arena);
-    uint8_t *data = out->data;
+    uint8_t *restrict data = out->data;
+    const uint8_t *hit = found->hit, *unknown = found->unknown;
     for (unsigned i = 0; i < count; i++) {
-        data[i] = (found->hit[i] != 0) == if_hit;
-        if (!found->hit[i] && found->unknown[i]) {
+        data[i] = (hit[i] != 0) == if_hit;
+    }
+    if (memchr(unknown, 1, count) == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (!hit[i] && unknown[i]) {
             vector_nulls(out, count, arena)[i] = true;
         }
     }

@@ -343,18 +343,19 @@ column_equal(const struct rows_column *column, uint32_t number, const struct vec
         return a_null && b_null;
     }
     const uint8_t *a = column->data + (size_t)number * column->size;
+    if (column->is_bytes) { /* the same bytes are an equal value of any type */
+        const struct value x = {.bytes = *(const struct slice *)(const void *)a};
+        const struct value y = {.bytes = VECTOR_AT(vector, struct slice, row)};
+        return waiter_pass(y.bytes.size) || slice_equal(x.bytes, y.bytes) ||
+               (!type_compares_bytes(column->type) &&
+                (waiter_pass(x.bytes.size) || value_compare(column->type, &x, &y) == 0));
+    }
     if (!type_compares_bytes(column->type)) {
         struct vector stored = {.type = column->type, .data = column->data};
         struct value x, y;
         vector_get(&stored, number, &x);
         vector_get(vector, row, &y);
-        return (column->is_bytes && waiter_pass(x.bytes.size + y.bytes.size)) ||
-               value_compare(column->type, &x, &y) == 0;
-    }
-    if (column->is_bytes) {
-        struct slice key = VECTOR_AT(vector, struct slice, row);
-        return waiter_pass(key.size) ||
-               slice_equal(*(const struct slice *)(const void *)a, key);
+        return value_compare(column->type, &x, &y) == 0;
     }
     unsigned from = vector->is_constant ? 0 : row;
     const uint8_t *b = (const uint8_t *)vector->data + (size_t)from * column->size;

@@ -197,6 +197,29 @@ batch__gather(struct batch *out, const struct batch *in, const uint16_t *rows, u
     }
 }
 
+/* Most values are so short that a call of memcpy() costs more than the copy. Two moves of a
+ * fixed size, which may overlap, cover each of them. */
+static inline void
+copy_value(uint8_t *to, const uint8_t *from, size_t size)
+{
+    if (size > 32) {
+        memcpy(to, from, size);
+    } else if (size >= 16) {
+        memcpy(to, from, 16);
+        memcpy(to + size - 16, from + size - 16, 16);
+    } else if (size >= 8) {
+        memcpy(to, from, 8);
+        memcpy(to + size - 8, from + size - 8, 8);
+    } else if (size >= 4) {
+        memcpy(to, from, 4);
+        memcpy(to + size - 4, from + size - 4, 4);
+    } else if (size > 0) {
+        to[0] = from[0];
+        to[size / 2] = from[size / 2];
+        to[size - 1] = from[size - 1];
+    }
+}
+
 static size_t
 own_bytes(struct slice *values, unsigned count, struct arena *arena)
 {
@@ -207,7 +230,8 @@ own_bytes(struct slice *values, unsigned count, struct arena *arena)
     uint8_t *to = arena_alloc(arena, total);
     for (unsigned i = 0; i < count; i++) {
         size_t size = values[i].size & ~SLICE_LATE;
-        values[i].data = size == 0 ? to : memcpy(to, values[i].data, size);
+        copy_value(to, values[i].data, size);
+        values[i].data = to;
         to += size;
     }
     return total;
@@ -251,12 +275,14 @@ word_at(const struct vector *vector, unsigned row, unsigned size, bool generic)
     if (vector_is_null(vector, row)) {
         return NULL_HASH;
     }
+    if (generic && vector->type->physical == PHYSICAL_BYTES) {
+        const struct value value = {.bytes = VECTOR_AT(vector, struct slice, row)};
+        return waiter_pass(value.bytes.size) ? 0 : value_hash(vector->type, &value);
+    }
     if (generic) {
         struct value value;
         vector_get(vector, row, &value);
-        return vector->type->physical == PHYSICAL_BYTES && waiter_pass(value.bytes.size)
-                   ? 0
-                   : value_hash(vector->type, &value);
+        return value_hash(vector->type, &value);
     }
     switch (size) {
     case 1:
