@@ -1,8 +1,8 @@
 /* join_hash.c: hash join: the right side is kept in memory by the hash of its keys, the left
- * side is looked up in it a batch at a time. Inner, left, full, semi and anti.
+ * side is looked up in it a batch at a time. Inner, outer, semi and anti.
  *
  * Picture:  BUILD (all of right) -> PROBE (pairs and unmatched rows, in the order of left)
- *           -> REST (full: right rows that nothing matched) -> PART, if there are -> BUILD ..
+ *           -> REST (right, full: right rows that nothing matched) -> PART, if any -> BUILD ..
  *           Semi and anti joins give no pairs: after each left batch its rows that matched, or
  *           the others. Without a left row they do not read the right side.
  *
@@ -25,7 +25,7 @@ struct hash_join_node {
     unsigned kept_count; /* right's columns: none of them if only the keys are asked */
     struct row_hash hash;
     struct join_input input;
-    bool *right_matched; /* FULL: by row number */
+    bool *right_matched; /* RIGHT, FULL: by row number */
     uint32_t rest_next;
     bool has_left;       /* input.left is in hand */
     struct batch *pairs; /* left's columns, then right's; what is given out, but for tests */
@@ -42,6 +42,13 @@ is_test(const struct hash_join_node *join)
 {
     enum join_kind kind = join->node.plan->join.kind;
     return kind == JOIN_SEMI || kind == JOIN_ANTI;
+}
+
+static bool
+gives_all_left(const struct hash_join_node *join)
+{
+    enum join_kind kind = join->node.plan->join.kind;
+    return kind == JOIN_LEFT || kind == JOIN_FULL;
 }
 
 static enum status
@@ -188,7 +195,7 @@ build(struct hash_join_node *join, bool *split_out)
     if (keeps_right_order(node)) {
         row_hash__put_oldest_first(&join->hash);
     }
-    if (node->plan->join.kind == JOIN_FULL) {
+    if (plan_node_gives_all_right(node->plan)) {
         join->right_matched = memory_zalloc(MAX(join->rows.count, 1U));
         if (join->right_matched == NULL) {
             return sql_out_of_memory(node->ex->cx);
@@ -229,8 +236,7 @@ find_partners(struct hash_join_node *join)
 static bool
 keeps_unmatched_in_place(const struct hash_join_node *join)
 {
-    enum join_kind kind = join->node.plan->join.kind;
-    return (kind == JOIN_LEFT || kind == JOIN_FULL) && !join_input__has_rounds(&join->input);
+    return gives_all_left(join) && !join_input__has_rounds(&join->input);
 }
 
 /* Pairs with equal keys, as many as fit into a batch. A test needs one good pair for a row. */
@@ -375,7 +381,7 @@ end_left(struct hash_join_node *join)
     }
     if (is_test(join)) {
         give_tested(join);
-    } else if (join->node.plan->join.kind != JOIN_INNER && !keeps_unmatched_in_place(join)) {
+    } else if (gives_all_left(join) && !keeps_unmatched_in_place(join)) {
         make_batch(join, insert_unmatched(join, 0, 0));
     }
 }
@@ -389,9 +395,9 @@ probe(struct hash_join_node *join)
     if (!join->has_left) {
         TRY(next_left(join));
         if (!join->has_left) {
-            join->state = node->is_shared                      ? HASH_ENDED
-                          : node->plan->join.kind == JOIN_FULL ? HASH_REST
-                                                               : HASH_PART;
+            join->state = node->is_shared                         ? HASH_ENDED
+                          : plan_node_gives_all_right(node->plan) ? HASH_REST
+                                                                  : HASH_PART;
             return STATUS_OK;
         }
         TRY(begin_left(join));
@@ -456,7 +462,7 @@ start(struct hash_join_node *join)
         }
     }
     TRY(build(join, &is_split));
-    if (is_split || (join->rows.count == 0 && (kind == JOIN_INNER || kind == JOIN_SEMI) &&
+    if (is_split || (join->rows.count == 0 && kind != JOIN_ANTI && !gives_all_left(join) &&
                      !join_input__has_rounds(&join->input))) {
         join->state = HASH_PART; /* nothing will match: left is not read */
         join->has_left = false;

@@ -192,7 +192,7 @@ streams(const struct plan_node *plan)
         return plan->filter != NULL && !plan->filters_once;
     case PLAN_NEST_LOOP:
     case PLAN_HASH_JOIN:
-        return plan->join.kind != JOIN_FULL;
+        return !plan_node_gives_all_right(plan);
     default:
         return false;
     }

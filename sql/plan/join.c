@@ -204,6 +204,7 @@ make_join(const struct join_request *request, const struct path *path, struct re
     struct join_request swapped = *request;
     swapped.left = request->right;
     swapped.right = request->left;
+    swapped.kind = request->kind == JOIN_LEFT ? JOIN_RIGHT : request->kind;
     const struct merge_way merge =
         merge_join__plan(request->pl, path, request->conds, request->count);
     enum status status = STATUS_OK;

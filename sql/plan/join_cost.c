@@ -7,6 +7,7 @@
 #define HASH_BUILD_COST 1.5
 #define HASH_PROBE_COST 1.2
 #define PAIR_COST 0.1
+#define TURNED_ROWS_LEAST 10000.0 /* of the right side of a LEFT JOIN that is not hashed */
 #define HALF_FITS 0.5
 /* A guess that no row lacks a partner makes all later joins look free, and is often wrong. */
 #define UNMATCHED_SHARE_LEAST 0.05
@@ -269,6 +270,16 @@ gives_one_row(const struct plan_node *node)
            node->scan.bounds->is_single;
 }
 
+/* A LEFT JOIN that keeps its left side in memory gives the rows in the order of the right side.
+ * Locks and effects would follow that order, and small joins have too little to gain. */
+static bool
+may_turn_right(const struct join_sides *sides)
+{
+    return sides->kind == JOIN_LEFT &&
+           sides->right->node->rows >= MAX(TURNED_ROWS_LEAST, 2 * sides->left->rows) &&
+           sides->pl->query->kind == QUERY_SELECT && !query_has_effects(sides->pl->query);
+}
+
 /* Semi and anti joins. */
 static unsigned
 join_test(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
@@ -331,7 +342,7 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
     path.method = JOIN_BY_HASH;
     price_hash(sides, &path);
     ways_out[count++] = path;
-    if (sides->kind == JOIN_INNER) {
+    if (sides->kind == JOIN_INNER || may_turn_right(sides)) {
         path.method = JOIN_BY_HASH_OF_LEFT;
         price_hash(sides, &path);
         ways_out[count++] = path;

@@ -402,6 +402,13 @@ plan_node_merges(const struct plan_node *node)
     return node->kind == PLAN_NEST_LOOP && node->join.key_count > 0;
 }
 
+/* Does a hash join also give the right rows that match nothing? They come last. */
+static inline bool
+plan_node_gives_all_right(const struct plan_node *join)
+{
+    return join->join.kind == JOIN_RIGHT || join->join.kind == JOIN_FULL;
+}
+
 /* The time zone in which values of two types are compared (sql/types/cross_type.h). */
 static inline const struct zone *
 plan_zone(const struct sql_context *cx)

@@ -82,7 +82,7 @@ plan__waiting_side(const struct plan_node *join)
     if (left_locks) {
         return join->join.kind == JOIN_INNER ? JOIN_SIDE_LEFT : JOIN_SIDE_NONE;
     }
-    return join->join.kind != JOIN_FULL ? JOIN_SIDE_RIGHT : JOIN_SIDE_NONE;
+    return plan_node_gives_all_right(join) ? JOIN_SIDE_NONE : JOIN_SIDE_RIGHT;
 }
 
 /* Does it give rows before it has read all of its left input? */

@@ -14,7 +14,7 @@
 
 enum join_method {
     JOIN_BY_HASH,         /* the right side is kept in memory */
-    JOIN_BY_HASH_OF_LEFT, /* inner joins only: the left side is */
+    JOIN_BY_HASH_OF_LEFT, /* inner and left joins only: the left side is */
     JOIN_BY_LOOP,
     JOIN_BY_INDEX, /* a loop: each row of the left side is looked up in an index of the right */
     JOIN_BY_PART,  /* a loop whose right side is planned with the left row: loop_part.c */

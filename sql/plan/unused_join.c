@@ -121,24 +121,23 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
     return true;
 }
 
-/* Outer joins go first, because their conditions may be the only readers of inner ones. */
+/* The optional side goes first, because it may shrink to one table. The other side goes last,
+ * because the condition of a join that is dropped may have been the only reader of it. */
 static struct from_item *
 without_unused(struct planner *pl, struct from_item *item, struct uses *uses)
 {
     if (!item->is_join || from__is_test(item)) {
         return item;
     }
-    if (item->join == JOIN_LEFT && is_unused(pl, item, item->right, uses)) {
-        return without_unused(pl, item->left, uses);
-    }
-    if (item->join == JOIN_RIGHT && is_unused(pl, item, item->left, uses)) {
-        return without_unused(pl, item->right, uses);
-    }
     struct from_item *join = arena_new(pl->cx->arena, struct from_item);
     *join = *item;
-    join->right = without_unused(pl, item->right, uses);
-    join->left = without_unused(pl, item->left, uses);
-    return join;
+    struct from_item **optional = item->join == JOIN_RIGHT ? &join->left : &join->right;
+    struct from_item **kept = item->join == JOIN_RIGHT ? &join->right : &join->left;
+    *optional = without_unused(pl, *optional, uses);
+    const bool is_dropped = (item->join == JOIN_LEFT || item->join == JOIN_RIGHT) &&
+                            is_unused(pl, item, *optional, uses);
+    *kept = without_unused(pl, *kept, uses);
+    return is_dropped ? *kept : join;
 }
 
 void
