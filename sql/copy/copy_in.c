@@ -41,7 +41,7 @@ copy_in_close(struct copy_in *copy)
 void
 copy_in_enter(struct copy_in *copy)
 {
-    copy->held = (struct held_tables){.ids = &copy->table->id, .count = 1};
+    copy->held = (struct held_tables){.ids = &copy->table->id, .count = 1, .take_rows = true};
     saved_context__look_back(copy->cx->session, copy->catalog);
     run_hold_tables(copy->cx->session, &copy->held);
 }

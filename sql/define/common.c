@@ -110,12 +110,15 @@ ddl_require_newest_catalog(struct sql_session *session)
     return STATUS_OK;
 }
 
+/* New rows go into partitions, but never into tables that inherit. */
 static enum status
-check_other_table(struct sql_context *cx, const struct table_def *changed, uint32_t object)
+check_other_table(struct sql_context *cx, struct object_id written, bool only_inserts,
+                  uint32_t object)
 {
+    const struct table_def *changed;
     struct partition_tree tree;
-    TRY(catalog_table_by_id(cx, changed->id, &changed));
-    TRY(catalog_tree_below(cx, changed, &tree));
+    TRY(catalog_table_by_id(cx, written, &changed));
+    TRY((only_inserts ? catalog_partition_tree : catalog_tree_below)(cx, changed, &tree));
     for (unsigned i = 0; i < tree.count; i++) {
         if (tree.tables[i]->id.v == object) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
@@ -132,13 +135,20 @@ check_other_table(struct sql_context *cx, const struct table_def *changed, uint3
 static enum status
 check_not_being_changed(struct sql_session *session, uint32_t object)
 {
+    struct sql_context *cx = session_context(session);
+    for (const struct held_tables *held = runs_innermost_held(session); held != NULL;
+         held = held->outer) {
+        for (unsigned i = 0; held->take_rows && i < held->count; i++) {
+            TRY(check_other_table(cx, held->ids[i], true, object));
+        }
+    }
     for (const struct run *run = NULL; (run = run_next_open(session, run)) != NULL;) {
         const struct query *query = run->unit->query;
         for (unsigned i = 0; i <= query->with_count; i++) {
             const struct query *part = i < query->with_count ? query->with[i]->query : query;
-            TRY(part->table == NULL
-                    ? STATUS_OK
-                    : check_other_table(session_context(session), part->table, object));
+            TRY(part->table == NULL ? STATUS_OK
+                                    : check_other_table(cx, part->table->id,
+                                                        part->kind == QUERY_INSERT, object));
         }
     }
     return STATUS_OK;

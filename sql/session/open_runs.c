@@ -53,6 +53,12 @@ run_release_tables(struct sql_session *session, const struct held_tables *held)
     session->routines.busy_with = held->busy_with;
 }
 
+const struct held_tables *
+runs_innermost_held(const struct sql_session *session)
+{
+    return session->routines.held;
+}
+
 enum status
 runs_hold_table(struct sql_session *session, const struct table_def *table, bool *holds_out)
 {

@@ -100,11 +100,13 @@ bool runs_release_index(struct sql_session *session, struct object_id index);
 struct held_tables {
     const struct object_id *ids;
     unsigned count;
+    bool take_rows;                  /* rows go into them by the definitions of the start */
     const struct held_tables *outer; /* run_hold_tables() sets these two */
     const char *busy_with;
 };
 void run_hold_tables(struct sql_session *session, struct held_tables *held);
 void run_release_tables(struct sql_session *session, const struct held_tables *held);
+const struct held_tables *runs_innermost_held(const struct sql_session *session); /* or NULL */
 /* Is the table held, or one whose partition it is? */
 MUST_CHECK enum status runs_hold_table(struct sql_session *session,
                                        const struct table_def *table, bool *holds_out);
