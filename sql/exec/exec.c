@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/pipeline.h"
+#include "sql/exec/tid_range.h"
 #include "sql/host.h"
 #include "storage/txn/snapshot.h"
 
@@ -252,6 +253,10 @@ execution_next(struct execution *ex, struct batch **batch_out)
         return STATUS_OK;
     }
     TRY(txn_check(ex->cx->txn, ex->cx->diag));
+    if (ex->begun_run_no != ex->run_no) {
+        ex->begun_run_no = ex->run_no;
+        TRY(tid_range__warn_of_filters(ex));
+    }
     TRY(ex->plan->late_count == 0 ? exec__next(ex->root, batch_out)
                                   : late__next(ex, batch_out));
     if (*batch_out == NULL) {

@@ -86,6 +86,7 @@ struct execution {
     struct node *root, *newest;
     struct call_chain *chain; /* of a direct plan, once `has_tried_chain`; NULL: it has none */
     bool has_tried_chain;
+    uint64_t begun_run_no;      /* the last run that was asked for rows */
     struct late_rows late;      /* plan->late */
     struct plan_counts *counts; /* by operator; NULL: nobody measures */
     struct clock *clock;

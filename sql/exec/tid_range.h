@@ -1,7 +1,8 @@
-/* tid_range.h: the range of ctids that a Tid Range Scan reads (sql/exec only).
+/* tid_range.h: the range of ctids that a scan reads (sql/exec only).
  *
  * Row ids are not used again, so a table can have rows in blocks beyond its size. A client that
- * reads ranges up to that size would miss them, and is warned.
+ * reads ranges up to that size would miss them, and is warned. So is one that ends a range at
+ * PostgreSQL's last offset of a block, which updated rows exceed.
  * Thread: the session's.
  * See:    docs/sql/system-columns.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -11,11 +12,12 @@
 
 struct tid_range {
     int64_t first, last; /* both belong to it; it is empty if first > last */
+    int64_t bound;       /* the upper one as it was written */
     bool may_warn;       /* its upper bound may have been computed from the table's size */
 };
 
-/* Computes the bounds of the node's plan. */
-MUST_CHECK enum status tid_range__compute(struct node *node, struct tid_range *range_out);
+MUST_CHECK enum status tid_range__compute(struct node *node, const struct index_bounds *bounds,
+                                          struct arena *arena, struct tid_range *range_out);
 /* Removes the first block that has any row from the range, and the empty ones before it.
  * *block_out is the part of the range in that block, and empty if there is no such block. */
 MUST_CHECK enum status tid_range__take_block(struct node *node, struct tid_range *range_io,
@@ -23,3 +25,8 @@ MUST_CHECK enum status tid_range__take_block(struct node *node, struct tid_range
 /* Sends the warning if the range calls for it. */
 MUST_CHECK enum status tid_range__warn(struct node *node, struct tid_range range,
                                        bool *has_warned_out);
+/* The same for a sorted list, which may count off the offsets of whole blocks. */
+MUST_CHECK enum status tid_range__warn_of_list(struct node *node, const int64_t *tids,
+                                               unsigned count, bool *has_warned_out);
+/* The same for the ranges that other scans have in their filters, at the start of a run. */
+MUST_CHECK enum status tid_range__warn_of_filters(struct execution *ex);

@@ -21,9 +21,8 @@ struct tid_scan_node {
     unsigned row_count, next_row;
     unsigned target; /* rows wanted in a batch: few at first, LIMIT may stop us */
     struct buf tuple;
-    /* of a range */
-    struct tid_range block, rest;
     uint64_t warned_run_no;
+    struct tid_range block, rest; /* of a range */
 };
 
 static bool
@@ -85,12 +84,22 @@ static enum status
 begin_range(struct tid_scan_node *scan)
 {
     struct node *node = &scan->node;
-    bool has_warned = scan->warned_run_no == node->ex->run_no;
     scratch__reset(&scan->room);
     scan->tids = arena_array(&scan->room.arena, int64_t, (size_t)2 * TID_ROWS_PER_BLOCK);
     scan->row_count = scan->next_row = 0;
-    TRY(tid_range__compute(node, &scan->rest));
-    TRY(has_warned ? STATUS_OK : tid_range__warn(node, scan->rest, &has_warned));
+    return tid_range__compute(node, node->plan->scan.bounds, &node->scratch.arena, &scan->rest);
+}
+
+static enum status
+warn_once(struct tid_scan_node *scan)
+{
+    struct node *node = &scan->node;
+    bool has_warned = scan->warned_run_no == node->ex->run_no;
+    if (!has_warned) {
+        TRY(is_range(scan)
+                ? tid_range__warn(node, scan->rest, &has_warned)
+                : tid_range__warn_of_list(node, scan->tids, scan->row_count, &has_warned));
+    }
     scan->warned_run_no = has_warned ? node->ex->run_no : 0;
     return STATUS_OK;
 }
@@ -102,6 +111,7 @@ begin(struct tid_scan_node *scan)
     scratch__reset(&node->scratch);
     scan->target = 1;
     TRY(is_range(scan) ? begin_range(scan) : list_rows(scan));
+    TRY(warn_once(scan));
     return table_note_read(node->ex->cx->txn, node->plan->scan.table->id, node->ex->cx->diag);
 }
 

@@ -376,8 +376,26 @@ ctid_as_key(struct arena *arena, unsigned range_no)
     return keys;
 }
 
-/* No index displaces a closed range of a statement that runs once, because only this scan warns
- * of rows beyond the table's size (sql/exec/tid_range.h). A scan that is repeated needs both
+/* Only a sequential scan reads tables of the past and catalog tables completely. */
+static bool
+begin_tid_path(const struct scan_request *request, struct scan_path *path_out)
+{
+    if (!needs_row_column(request->pl, request->range_no, COLUMN_NO_CTID) ||
+        request->table->as_of != NULL || request->table->id.v < CATALOG_OBJECT_ID_END) {
+        return false;
+    }
+    *path_out =
+        (struct scan_path){.keys = ctid_as_key(request->pl->cx->arena, request->range_no),
+                           .is_tid = true,
+                           .list_no = -1,
+                           .low = -1,
+                           .high = -1,
+                           .look_ups = 1};
+    return true;
+}
+
+/* No index displaces a closed range of a statement that runs once, because this scan can check
+ * any bounds for the warnings of sql/exec/tid_range.h. A scan that is repeated needs both
  * bounds: an open range would pass the ids of all deleted rows each time. */
 static void
 take_tid_range(const struct scan_request *request, struct scan_path path,
@@ -397,21 +415,14 @@ take_tid_range(const struct scan_request *request, struct scan_path path,
     }
 }
 
-/* Replaces *path_io if conditions name or bound the ctid. Only a sequential scan reads
- * tables of the past and catalog tables completely. */
+/* Replaces *path_io if conditions name or bound the ctid. */
 static void
 take_tid_path(const struct scan_request *request, struct scan_path *path_io)
 {
-    if (!needs_row_column(request->pl, request->range_no, COLUMN_NO_CTID) ||
-        request->table->as_of != NULL || request->table->id.v < CATALOG_OBJECT_ID_END) {
+    struct scan_path path;
+    if (!begin_tid_path(request, &path)) {
         return;
     }
-    struct scan_path path = {.keys = ctid_as_key(request->pl->cx->arena, request->range_no),
-                             .is_tid = true,
-                             .list_no = -1,
-                             .low = -1,
-                             .high = -1,
-                             .look_ups = 1};
     path.single = take_equal(request, &path);
     if (path.single ? !path.has_null : take_list(request, &path)) {
         path.rows = path.look_ups;
@@ -748,6 +759,25 @@ access__search(const struct scan_request *request, bool *taken, struct rel *rel_
     return plan_search(request, &path, taken, rel_io);
 }
 
+/* Another scan has a range of ctids in its filter. Bounds that are known at the start of the
+ * statement are kept, so that the statement gets the same warnings. */
+static enum status
+note_filtered_ctids(const struct scan_request *request, struct plan_node *node)
+{
+    struct scan_path path;
+    if (!request->pl->runs_once || !begin_tid_path(request, &path)) {
+        return STATUS_OK;
+    }
+    path.low = find_side(request, &path, '>');
+    path.high = find_side(request, &path, '<');
+    if (path.high < 0 || reads_outer(request, path.low) || reads_outer(request, path.high)) {
+        return STATUS_OK;
+    }
+    node->filtered_ctids = arena_new(request->pl->cx->arena, struct index_bounds);
+    TRY(make_side(request, &path, '>', &node->filtered_ctids->low));
+    return make_side(request, &path, '<', &node->filtered_ctids->high);
+}
+
 enum status
 access__scan(const struct scan_request *request, bool *taken, struct rel *rel_out)
 {
@@ -781,6 +811,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     if (rel_out->loop.count > 0) {
         rel_out->depends = request->outer_mask;
     }
+    TRY(path.is_tid || kind == PLAN_VIEW_SCAN ? STATUS_OK : note_filtered_ctids(request, node));
     TRY(index_sieve__plan(request, taken, rel_out));
     struct px *filter = NULL;
     TRY(scan_filter(request, &path, taken, &rel_out->layout, &node->rows, &filter));

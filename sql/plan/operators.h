@@ -271,6 +271,8 @@ struct plan_node {
     struct plan_node *left, *right; /* outer and inner; the only input is `left` */
     struct px *filter;              /* on the rows given out */
     bool filters_once; /* FILTER: its condition reads no slot, and is asked before any row */
+    /* Of a scan whose filter has a range of ctids: its bounds, for sql/exec/tid_range.h. */
+    struct index_bounds *filtered_ctids;
     union {
         struct { /* scans */
             const struct table_def *table;

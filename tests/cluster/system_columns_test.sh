@@ -32,14 +32,25 @@ done
 
 # A queue has rows in blocks beyond its size. Ranges that would miss them are warned, also on a replica.
 must "$P" "CREATE TABLE queue (n int); CREATE INDEX ON queue (n); INSERT INTO queue SELECT generate_series(1, 50000)"
-warnings() { must "$1" "SELECT count(*) FROM queue WHERE $2" 2>&1 | grep -c 'beyond its size' || true; }
+warnings() { must "$1" "SELECT count(*) FROM queue WHERE $2" 2>&1 | grep -c 'whose ctid lies beyond' || true; }
 equal "warnings before the deletion" 0 "$(warnings "$P" "ctid >= '(0,0)' AND ctid < '(9,0)'")"
+must "$P" "UPDATE queue SET n = n WHERE n IN (100, 200)"
+equal "warnings for a range that cuts updated rows off" 1 "$(warnings "$P" "ctid BETWEEN '(0,0)' AND '(0,291)'")"
+equal "warnings for a range between two rows" 0 "$(warnings "$P" "ctid BETWEEN '(0,0)' AND '(0,356)'")"
+must "$P" "UPDATE queue SET n = n WHERE n = 35" # its ctid becomes (0,291)
+page="ARRAY(SELECT format('(0,%s)', i)::tid FROM generate_series(0, 291) i)"
+for range in "ctid BETWEEN '(0,1)' AND '(0,291)'" "ctid > '(0,0)' AND ctid < '(0,291)'" "ctid = ANY ($page)"; do
+    equal "warnings for $range" 1 "$(warnings "$P" "$range")"
+done
+equal "warnings for a list of rows" 0 "$(warnings "$P" "ctid = ANY (ARRAY(SELECT ctid FROM queue LIMIT 999))")"
 must "$P" "DELETE FROM queue WHERE n <= 49000"
 must "$P" "VACUUM FULL queue" 2>/dev/null
 pages=$(must "$P" "SELECT relpages FROM pg_class WHERE relname = 'queue'")
 for port in "$P" "$replica"; do
     equal "warnings for the first range" 1 "$(warnings "$port" "ctid < '(1,0)'")"
     equal "warnings for the last range" 1 "$(warnings "$port" "ctid >= '(1,0)' AND ctid < '($pages,0)' AND n = 49500")"
+    equal "warnings of an index scan" 1 "$(warnings "$port" "ctid < '(1,0)' AND n = 49500")"
+    equal "warnings of a join" 1 "$(warnings "$port" "ctid BETWEEN '(0,0)' AND '($pages,0)' AND n IN (SELECT generate_series(1, 2))")"
 done
 for range in "ctid >= '($pages,0)'" "ctid BETWEEN '(0,0)' AND (SELECT max(ctid) FROM queue)" "ctid < '(194,7)'"; do
     equal "warnings for $range" 0 "$(warnings "$P" "$range")"
