@@ -4,8 +4,8 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/cache/as_of.h"
-#include "sql/catalog/columns.h"
 #include "sql/catalog/objects/inheritance.h"
+#include "sql/catalog/views/shown_columns.h"
 
 #include <stdlib.h>
 
@@ -65,14 +65,18 @@ struct expr *
 bind__shown_column(struct binder *b, const struct query *query, unsigned range_no, unsigned no)
 {
     const struct range *range = &query->ranges[range_no];
-    struct expr *args[2] = {bind__range_column(b, query, range_no, no)};
-    if (range->kind != RANGE_TABLE || no != COL_PG_ATTRIBUTE_ATTMISSINGVAL ||
-        range->table->id.v >= CATALOG_OBJECT_ID_END ||
-        strcmp(range->table->name, "pg_attribute") != 0) {
+    struct expr *args[2 + SHOWN_INPUT_COUNT] = {bind__range_column(b, query, range_no, no)};
+    unsigned rule_no;
+    const unsigned *inputs =
+        range->kind == RANGE_TABLE ? shown_column_find(range->table->id.v, no, &rule_no) : NULL;
+    if (inputs == NULL) {
         return args[0];
     }
-    args[1] = bind__range_column(b, query, range_no, COL_PG_ATTRIBUTE_ATTTYPID);
-    return bind__syntax_call(b, "missing_value", TYPE_TEXT_ARRAY, 2, args);
+    args[1] = bind__int(b, rule_no);
+    for (unsigned i = 0; i < SHOWN_INPUT_COUNT; i++) {
+        args[2 + i] = bind__range_column(b, query, range_no, inputs[i]);
+    }
+    return bind__syntax_call(b, "shown_column", args[0]->type, ARRAY_SIZE(args), args);
 }
 
 struct name_space *

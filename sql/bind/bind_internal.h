@@ -550,7 +550,7 @@ struct from_item *bind__leaf(struct binder *b, unsigned range_no);
 void bind__add_from(struct binder *b, struct query *query, struct from_item *item);
 struct expr *bind__range_column(struct binder *b, const struct query *query, unsigned range_no,
                                 unsigned column_no);
-/* The same as its name stands for it: pg_attribute.attmissingval is decoded. */
+/* The same as its name stands for it: see sql/catalog/views/shown_columns.h. */
 struct expr *bind__shown_column(struct binder *b, const struct query *query, unsigned range_no,
                                 unsigned no);
 /* Everything a range shows, under `alias`. */

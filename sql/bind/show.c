@@ -553,7 +553,7 @@ show_call(struct shower *s, const struct expr *expr)
     if (expr_makes_row(expr)) {
         return show__row(s, expr);
     }
-    if (expr_calls(expr, "missing_value")) {
+    if (expr_calls(expr, "shown_column")) {
         return show__expr(s, expr->args[0], false);
     }
     if (expr_calls(expr, "record_field")) {

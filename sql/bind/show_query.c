@@ -445,6 +445,7 @@ show_from(struct shower *s, const struct query *query)
 static const char *
 name_by_itself(const struct shower *s, const struct expr *expr)
 {
+    expr = expr_calls(expr, "shown_column") ? expr->args[0] : expr;
     if (expr->kind != EXPR_COLUMN || s->form == EXPR_TEXT_STORED ||
         expr->written_collation != NULL) {
         return NULL;

@@ -16,10 +16,12 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/catalog/text/constraint_text.h"
 #include "sql/catalog/text/object_identity.h"
+#include "sql/catalog/views/shown_columns.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
+#include "sql/types/tid.h"
 #include "storage/heap/own_size.h"
 
 #include <ctype.h>
@@ -683,7 +685,7 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     struct object_size size = {0};
     struct diag ignored = {0};
     if (object_size_for(cx->txn, (struct object_id){oid}, &size, &ignored) != STATUS_OK) {
-        return STATUS_OK; /* a view or a sequence has no pages */
+        return STATUS_OK; /* a view has no pages */
     }
     const struct table_def *table;
     const struct index_def *index;
@@ -691,6 +693,10 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     TRY(oid >= CATALOG_OBJECT_ID_END ? catalog_index_by_id(cx, oid, &table, &index)
                                      : catalog_find_index(cx, schema, name, &table, &index));
     uint64_t own = index != NULL ? size.index_bytes : size.heap_bytes + size.row_map_bytes;
+    if (own == 0 && index == NULL) { /* a sequence counts as one page, as in relpages */
+        TRY(catalog_find_table_by_id(cx, (struct object_id){oid}, &table));
+        own = table != NULL && table->kind == RELATION_SEQUENCE ? TID_PAGE_BYTES : 0;
+    }
     uint64_t bytes = (part & SIZE_MAIN) != 0 ? own : 0;
     bytes += (part & SIZE_AUXILIARY) != 0 ? size.long_value_bytes : 0;
     bytes += (part & SIZE_INDEXES) != 0 && index == NULL ? size.index_bytes : 0;
@@ -803,6 +809,7 @@ catalog_func_hooks(void)
         .possible_changes = catalog__possible_changes,
         .comment = comment,
         .serial_sequence = serial_sequence,
+        .show_column = shown_column_compute,
         .relation_size = relation_size,
         .database_size = database_size,
         .tablespace_size = catalog__tablespace_size,

@@ -159,6 +159,10 @@ struct func_catalog_hooks {
     /* pg_get_serial_sequence(): "public.t_id_seq". */
     enum status (*serial_sequence)(struct sql_context *cx, struct slice table,
                                    struct slice column, struct buf *out, bool *found_out);
+    /* sql/catalog/views/shown_columns.h */
+    enum status (*show_column)(struct sql_context *cx, unsigned rule_no,
+                               const struct value *inputs, struct arena *arena,
+                               struct value *value_io);
     /* pg_relation_size() and its like. */
     enum status (*relation_size)(struct sql_context *cx, uint32_t oid, enum size_part part,
                                  int64_t *bytes_out, bool *found_out);

@@ -49,8 +49,10 @@
                                         .physical = PHYSICAL_BYTES,                            \
                                         .order = ORDER_##order_,                               \
                                         .length = (length_),                                   \
-                                        .align = 'i',                                          \
-                                        .storage = 'p',                                        \
+                                        .align = (length_) == -1   ? 'd'                       \
+                                                 : (length_) == -2 ? 'c'                       \
+                                                                   : 'i',                      \
+                                        .storage = (length_) == -1 ? 'x' : 'p',                \
                                         .category = (category_),                               \
                                         .acts_as = TYPE_##acts_,                               \
                                         .ops = &ops_,                                          \

@@ -72,6 +72,7 @@ type__make_array(const struct type_description *of, const struct type *element,
     array->name = of->array_name;
     array->sql_name = of->array_sql_name;
     array->element_type = element;
+    array->align = element->align == 'd' ? 'd' : 'i';
     array->depth = element->depth;
 }
 

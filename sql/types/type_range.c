@@ -50,6 +50,7 @@ type_make_range(const struct type_description *of, struct type *type, struct typ
     type->sql_name = of->sql_name;
     type->array_type = array;
     type->element_type = of->subtype;
+    type->align = of->subtype->align == 'd' ? 'd' : 'i';
     type__make_array(of, type, array);
 }
 

@@ -395,8 +395,7 @@ fill_row(const struct table_def *table, const struct constraint_def *constraint,
                                      : ORIGIN_LOCAL;
     v[COL_PG_CONSTRAINT_CONISLOCAL] = value_bool(origin.is_local);
     v[COL_PG_CONSTRAINT_CONINHCOUNT] = value_i32(origin.parent_count);
-    v[COL_PG_CONSTRAINT_CONNOINHERIT] =
-        value_bool(is_key ? !is_derived : constraint->no_inherit);
+    v[COL_PG_CONSTRAINT_CONNOINHERIT] = value_bool(constraint->no_inherit && !is_derived);
     v[COL_PG_CONSTRAINT_CONBIN] = value_text(constraint->condition);
 }
 

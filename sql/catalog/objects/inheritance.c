@@ -303,3 +303,12 @@ catalog_set_check_origin(struct sql_context *cx, struct object_id check, struct 
     TRY(catalog__edit_row(cx, CONSTRAINT_ID_INDEX, &key, 1, edit_check, &origin));
     return catalog__finish_change(cx);
 }
+
+enum status
+catalog_mark_key_as_copy(struct sql_context *cx, struct object_id key)
+{
+    const struct value id = value_oid(key.v);
+    TRY(catalog__set_field(cx, CONSTRAINT_ID_INDEX, &id, 1, COL_PG_CONSTRAINT_CONNOINHERIT,
+                           value_bool(false)));
+    return catalog__finish_change(cx);
+}

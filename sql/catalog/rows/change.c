@@ -15,6 +15,7 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/types/by_value.h"
 
 #include <stdio.h>
 
@@ -93,16 +94,17 @@ catalog__fill_type(struct value *values, const struct type *type, int32_t typmod
     values[COL_PG_ATTRIBUTE_ATTTYPID] = value_oid(type->oid);
     values[COL_PG_ATTRIBUTE_ATTLEN] = value_i16(type->length);
     values[COL_PG_ATTRIBUTE_ATTTYPMOD] = value_i32(typmod);
-    values[COL_PG_ATTRIBUTE_ATTBYVAL] = value_bool(type->length > 0 && type->length <= 8);
+    values[COL_PG_ATTRIBUTE_ATTBYVAL] = value_bool(type_is_by_value(type));
     values[COL_PG_ATTRIBUTE_ATTALIGN] = value_char(type->align);
     values[COL_PG_ATTRIBUTE_ATTSTORAGE] = value_char(type->storage);
     values[COL_PG_ATTRIBUTE_ATTCOLLATION] =
         value_oid(collation != 0 ? collation : type_collation(type));
 }
 
-enum status
-catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned no,
-                           const struct new_column *column)
+/* A column of an index has the `collation` of its key, whatever type the index stores. */
+static enum status
+add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned no,
+                  const struct new_column *column, const uint32_t *collation)
 {
     struct catalog_row row;
     TRY(catalog__hold_column_type(cx, relation, column->type));
@@ -111,6 +113,9 @@ catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned n
     v[COL_PG_ATTRIBUTE_ATTRELID] = value_oid(relation);
     v[COL_PG_ATTRIBUTE_ATTNAME] = value_text(column->name);
     catalog__fill_type(v, column->type, column->typmod, column->collation);
+    if (collation != NULL) {
+        v[COL_PG_ATTRIBUTE_ATTCOLLATION] = value_oid(*collation);
+    }
     v[COL_PG_ATTRIBUTE_ATTSTATTARGET] = value_i32(-1);
     catalog__write_missing(cx->arena, column->missing, v);
     v[COL_PG_ATTRIBUTE_ATTNUM] = value_i16((int)no);
@@ -121,6 +126,13 @@ catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned n
     v[COL_PG_ATTRIBUTE_ATTGENERATED] = value_char(column->generated ? 's' : 0);
     v[COL_PG_ATTRIBUTE_ATTISLOCAL] = value_bool(true); /* attislocal */
     return catalog__insert(cx, PG_ATTRIBUTE_OID, row.values);
+}
+
+enum status
+catalog__add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned no,
+                           const struct new_column *column)
+{
+    return add_attribute_row(cx, relation, no, column, NULL);
 }
 
 /* What others see must not need what is gone with this session. */
@@ -384,6 +396,14 @@ new_key_type(const struct table_def *table, const struct new_index *index,
                                                 : table->columns[column->column_no].type;
 }
 
+static uint32_t
+key_collation(const struct table_def *table, const struct new_index *index, unsigned no,
+              uint16_t column_no, const struct type *type)
+{
+    return index->collations[no] != 0 ? index->collations[no]
+                                      : index_usual_collation(table, column_no, type);
+}
+
 static enum status
 resolve_classes(struct sql_context *cx, const struct table_def *table,
                 const struct new_index *index, const struct index_definition *definition,
@@ -412,9 +432,7 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
         buf_printf(&option, "%s%u", gap,
                    (column->descending ? 1u : 0u) | (column->nulls_first ? 2u : 0u));
         buf_printf(&collation, "%s%u", gap,
-                   index->collations[i] != 0
-                       ? index->collations[i]
-                       : index_usual_collation(table, column->column_no, type));
+                   key_collation(table, index, i, column->column_no, type));
         buf_printf(&class, "%s%u", gap, classes[i]->oid);
     }
     for (unsigned i = 0; i < index->include_count; i++) {
@@ -602,6 +620,8 @@ add_index_attributes(struct sql_context *cx, const struct table_def *table, uint
             copy = (struct new_column){
                 .name = column->name, .type = column->type, .typmod = column->typmod};
         }
+        const uint32_t collation =
+            i < count ? key_collation(table, index, i, no, copy.type) : 0;
         const struct type *key =
             i < count ? operator_class_key_type(classes[i], copy.type, no == COLUMN_COMPUTED)
                       : copy.type;
@@ -609,7 +629,7 @@ add_index_attributes(struct sql_context *cx, const struct table_def *table, uint
             copy.type = key;
             copy.typmod = -1;
         }
-        TRY(catalog__add_attribute_row(cx, id, i + 1, &copy));
+        TRY(add_attribute_row(cx, id, i + 1, &copy, &collation));
     }
     return STATUS_OK;
 }
@@ -744,6 +764,9 @@ catalog__delete_relation_rows(struct sql_context *cx, uint32_t id)
     TRY(catalog__delete_where(cx, ATTRIBUTE_INDEX, &key, 1));
     TRY(catalog__delete_statistics(cx, &key, 1));
     TRY(catalog__drop_comments(cx, id));
+    if (catalog__has_row_type(id, RELATION_TABLE)) {
+        TRY(catalog__drop_comments(cx, id | ROW_ARRAY_OID_BIT));
+    }
     TRY(catalog__drop_securable(cx, id));
     return catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1);
 }

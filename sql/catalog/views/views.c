@@ -17,6 +17,7 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/types/array.h"
+#include "sql/types/by_value.h"
 #include "sql/types/collation.h"
 #include "sql/types/span.h"
 
@@ -105,6 +106,19 @@ subscript_handler(const struct type *type)
                                                      : 0;
 }
 
+/* The oids are those of func/named_functions.def. A domain has that of its base type. */
+static uint32_t
+analyze_function(const struct type *type)
+{
+    enum { OF_TSVECTOR = 3688, OF_ARRAY = 3816, OF_RANGE = 3916, OF_MULTIRANGE = 4242 };
+    const struct type *base = type_without_domain(type);
+    return type_named(base) != base   ? OF_ARRAY
+           : type_is_range(base)      ? OF_RANGE
+           : type_is_multirange(base) ? OF_MULTIRANGE
+           : base == TYPE_TSVECTOR    ? OF_TSVECTOR
+                                      : 0;
+}
+
 static enum status
 add_type(void *arg, const struct type *type, uint32_t schema)
 {
@@ -112,20 +126,21 @@ add_type(void *arg, const struct type *type, uint32_t schema)
     for (unsigned c = 0; c < COL_PG_TYPE_TYPDEFAULTBIN; c++) {
         v[c] = (struct value){0};
     }
+    const bool is_pseudo = type_named(type)->category == 'P';
     v[COL_PG_TYPE_OID] = value_oid(type->oid);
     v[COL_PG_TYPE_TYPNAME] = value_text(type->name);
     v[COL_PG_TYPE_TYPNAMESPACE] = value_oid(schema);
     v[COL_PG_TYPE_TYPOWNER] = value_oid(OWNER_OID);
     v[COL_PG_TYPE_TYPLEN] = value_i16(type->length);
-    v[COL_PG_TYPE_TYPBYVAL] = value_bool(type->length > 0 && type->length <= 8);
+    v[COL_PG_TYPE_TYPBYVAL] = value_bool(type_is_by_value(type));
     v[COL_PG_TYPE_TYPTYPE] = value_char(type->base != NULL                  ? 'd'
-                                        : type_named(type)->category == 'P' ? 'p'
+                                        : is_pseudo || type == TYPE_UNKNOWN ? 'p'
                                         : type_is_composite(type)           ? 'c'
                                         : type->category == 'E'             ? 'e'
                                         : type_is_range(type)               ? 'r'
                                         : type_is_multirange(type)          ? 'm'
                                                                             : 'b');
-    v[COL_PG_TYPE_TYPCATEGORY] = value_char(type->category);
+    v[COL_PG_TYPE_TYPCATEGORY] = value_char(is_pseudo ? 'P' : type->category);
     v[COL_PG_TYPE_TYPISPREFERRED] = value_bool(type->preferred);
     v[COL_PG_TYPE_TYPISDEFINED] = value_bool(!type_is_shell(type));
     v[COL_PG_TYPE_TYPDELIM] = value_char(array_delimiter(type_named(type)));
@@ -138,10 +153,13 @@ add_type(void *arg, const struct type *type, uint32_t schema)
     }
     v[COL_PG_TYPE_TYPSUBSCRIPT] = value_oid(subscript_handler(type));
     show_modifier_functions(type, v);
+    v[COL_PG_TYPE_TYPANALYZE] = value_oid(analyze_function(type));
     v[COL_PG_TYPE_TYPALIGN] = value_char(type->align);
     v[COL_PG_TYPE_TYPSTORAGE] = value_char(type->storage);
     v[COL_PG_TYPE_TYPBASETYPE] = value_oid(type_oid(type->base));
     v[COL_PG_TYPE_TYPTYPMOD] = value_i32(type->base != NULL ? type->base_typmod : -1);
+    v[COL_PG_TYPE_TYPNDIMS] =
+        value_i32(type->base != NULL && type_named(type->base) != type->base);
     v[COL_PG_TYPE_TYPCOLLATION] = value_oid(type_collation(type));
     return STATUS_OK;
 }

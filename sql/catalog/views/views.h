@@ -14,3 +14,11 @@ view_fn view_sequence; /* of one sequence: its state */
 /* What a view's function ends with: the rows belong to the caller. */
 enum status view_rows_give(const struct view_rows *rows, struct value **values_out,
                            unsigned *row_count_out);
+
+/* The "=" of a column of a foreign key: between the referenced and the referring type, which
+ * are `types`, and within each of the two. `class` is that of the referenced index, or NULL. */
+#define KEY_OPERATOR_COUNT 3
+MUST_CHECK enum status catalog__key_operators(struct sql_context *cx,
+                                              const struct operator_class *class,
+                                              const struct type *const *types,
+                                              uint32_t *oids_out);

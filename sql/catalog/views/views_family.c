@@ -1,4 +1,4 @@
-/* views_family.c: the rows of pg_amop and pg_amproc.
+/* views_family.c: the rows of pg_amop and pg_amproc, and the operators of foreign keys.
  *
  * A B-tree family has the comparisons that exist between the input types of its classes, and a
  * family for equality has those "=". The operators of another class follow from its kind of
@@ -163,6 +163,51 @@ view_family_operators(const struct table_def *table, struct sql_context *cx,
         add_classes(&out, classes, count);
     }
     return view_rows_give(&out.rows, values_out, row_count_out);
+}
+
+static uint32_t
+find_equality(const struct family_rows *known, const struct type *left,
+              const struct type *right)
+{
+    const struct type *args[] = {left, right};
+    return find_operator(known, &(struct func){.name = "=", .arg_count = 2, .args = args});
+}
+
+static bool
+family_has(uint32_t family, const struct type *type)
+{
+    unsigned count;
+    const struct operator_class *classes = operator_class_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        if (classes[i].family == family && classes[i].input == type) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A referring value of a type outside the family is cast to the referenced type. */
+enum status
+catalog__key_operators(struct sql_context *cx, const struct operator_class *class,
+                       const struct type *const *types, uint32_t *oids_out)
+{
+    struct family_rows known = {0};
+    const struct type *own = class != NULL ? class->input : TYPE_INVALID,
+                      *other = type_without_domain(types[1]);
+    if (own == NULL || find_equality(&known, own, own) == 0) { /* it is an extension's */
+        struct user_function *routines = NULL;
+        TRY(catalog_find_functions(
+            cx,
+            &(struct function_search){.name = "=", .of_operators = true, .of_extensions = true},
+            &routines));
+        known.routines = routines;
+        own = type_without_domain(types[0]);
+    }
+    other = class != NULL && family_has(class->family, other) ? other : own;
+    oids_out[0] = find_equality(&known, own, other);
+    oids_out[1] = find_equality(&known, own, own);
+    oids_out[2] = find_equality(&known, other, other);
+    return STATUS_OK;
 }
 
 enum status

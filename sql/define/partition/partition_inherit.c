@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/define/common.h"
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
@@ -341,6 +342,9 @@ inherit_index(struct heir *h, const struct index_def *wanted)
         own =
             &h->table
                  ->indexes[h->table->index_count - 1]; /* they are in the order of their ids */
+        TRY(own->constraint == CONSTRAINT_NONE
+                ? STATUS_OK
+                : catalog_mark_key_as_copy(cx, own->constraint_id));
     }
     TRY(catalog_set_index_parent(cx, own, wanted));
     return reload(h);

@@ -472,6 +472,7 @@ ddl__add_foreign_key(struct sql_session *session, struct object_id table,
     }
     TRY(choose_name(&m));
     TRY(check_types(&m));
+    m.key.no_inherit = m.child->partitioning == NULL;
     TRY(ddl__store_foreign_key(session, &m.key));
     return partition__derive_keys(session, m.key.referenced);
 }

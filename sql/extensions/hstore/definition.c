@@ -508,7 +508,7 @@ static const struct operator_class classes[] = {
     {CLASS(BTREE_CLASS, "btree_hstore_ops", METHOD_BTREE), .comparisons = comparisons},
     {CLASS(HASH_CLASS, "hash_hstore_ops", METHOD_HASH), .terms = TERMS_VALUE},
     {CLASS(GIN_CLASS, "gin_hstore_ops", METHOD_GIN), .terms = TERMS_PAIRS, .split = split,
-     .operators = operators, .operator_count = ARRAY_SIZE(operators)},
+     .key_type = TYPE_TEXT, .operators = operators, .operator_count = ARRAY_SIZE(operators)},
 };
 
 static const struct cast_entry casts[] = {

@@ -230,6 +230,7 @@ static const struct operator_class gin_class = {
     .name = "gin_trgm_ops",
     .family_name = "gin_trgm_ops",
     .input = TYPE_TEXT,
+    .key_type = TYPE_INT4,
     .method = METHOD_GIN,
     .terms = TERMS_TRIGRAMS,
     .extension = "pg_trgm",

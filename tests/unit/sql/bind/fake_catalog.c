@@ -5,6 +5,7 @@
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/catalog/views/shown_columns.h"
 
 #include "base/errors.h"
 #include "sql/func/func_catalog.h"
@@ -304,4 +305,13 @@ catalog_shows_built_in(struct sql_context *cx, uint32_t schema, const char *name
     UNUSED(name);
     *shows_out = false;
     return STATUS_OK;
+}
+
+const unsigned *
+shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
+{
+    UNUSED(relation);
+    UNUSED(column_no);
+    *rule_no_out = 0;
+    return NULL;
 }

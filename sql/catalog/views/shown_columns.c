@@ -1,0 +1,207 @@
+/* shown_columns.c: see shown_columns.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/views/shown_columns.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/operator_class.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/views.h"
+#include "sql/func/value_text.h"
+#include "sql/types/array.h"
+
+struct showing {
+    struct sql_context *cx;
+    struct arena *arena;
+    unsigned column_no;
+    const struct value *inputs; /* none is NULL */
+};
+
+/* ---- pg_attribute ---- */
+
+/* The catalog holds the stored bytes of the value in hexadecimal (rows/added_column.c). A
+ * dropped column has no type any more. */
+static enum status
+show_missing(const struct showing *s, struct value *value_io)
+{
+    const struct type *type = NULL;
+    struct value hex, bytes, value;
+    if (value_io->is_null) {
+        return STATUS_OK;
+    }
+    struct array stored = array_open(TYPE_TEXT_ARRAY, value_io->bytes);
+    TRY(catalog_type_by_oid(s->cx, s->inputs[0].u32, &type));
+    value_io->is_null = type == NULL || !array_next(&stored, &hex);
+    if (value_io->is_null) {
+        return STATUS_OK;
+    }
+    TRY(value_from_text(TYPE_BYTEA, -1, hex.bytes, s->arena, &bytes, s->cx->diag));
+    value_from_column(type, &(struct column_value){.bytes = bytes.bytes}, &value);
+    struct buf text = BUF_EMPTY;
+    const enum status status = value_show(s->cx, type, &value, &text);
+    if (status == STATUS_OK) {
+        struct array_builder shown;
+        array_begin(&shown, TYPE_TEXT);
+        array_add(&shown, &(struct value){.bytes = buf_slice(&text)});
+        value_io->bytes = array_finish(&shown, s->arena);
+    }
+    buf_deinit(&text);
+    return status;
+}
+
+/* The number of brackets in a declaration is not kept. A view declares none. */
+static enum status
+show_dimensions(const struct showing *s, struct value *value_io)
+{
+    const struct type *type = NULL;
+    struct catalog_scan scan;
+    bool found = false;
+    TRY(s->inputs[2].i16 == -1 ? catalog_type_by_oid(s->cx, s->inputs[0].u32, &type)
+                               : STATUS_OK);
+    if (type == NULL || type_named(type) == type) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan(s->cx, CLASS_OID_INDEX, &s->inputs[1], 1, &scan));
+    const enum status status = catalog__scan_next(s->cx, &scan, &found);
+    if (status == STATUS_OK && found) {
+        const char kind = (char)scan.values[COL_PG_CLASS_RELKIND].b;
+        *value_io = value_i32(kind != RELATION_VIEW && kind != RELATION_MATERIALIZED);
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* ---- pg_class ---- */
+
+/* A sequence counts as one row on one page. */
+static enum status
+show_count(const struct showing *s, struct value *value_io)
+{
+    if (s->inputs[0].b == RELATION_SEQUENCE) {
+        *value_io =
+            s->column_no == COL_PG_CLASS_RELPAGES ? value_i32(1) : (struct value){.f32 = 1};
+    }
+    return STATUS_OK;
+}
+
+static enum status
+show_file(const struct showing *s, struct value *value_io)
+{
+    *value_io = s->inputs[0].b == RELATION_COMPOSITE ? value_oid(0) : *value_io;
+    return STATUS_OK;
+}
+
+/* ---- pg_constraint ---- */
+
+static enum status
+show_columns(const struct showing *s, struct value *value_io)
+{
+    UNUSED(s);
+    value_io->is_null =
+        value_io->is_null || array_open(TYPE_INT2_ARRAY, value_io->bytes).count == 0;
+    return STATUS_OK;
+}
+
+/* The class by which the key's unique index compares a column of `parent`. */
+static const struct operator_class *
+class_of(const struct table_def *parent, const struct constraint_def *key, unsigned column_no)
+{
+    for (unsigned i = 0; i < parent->index_count; i++) {
+        const struct index_def *index = &parent->indexes[i];
+        for (unsigned k = 0; index->id.v == key->index.v && k < index->storage.column_count;
+             k++) {
+            if (index->storage.columns[k].column_no == column_no && index->classes[k] != NULL) {
+                return index->classes[k];
+            }
+        }
+    }
+    return operator_class_default(METHOD_BTREE, parent->columns[column_no].type);
+}
+
+static enum status
+list_operators(const struct showing *s, const struct table_def *child,
+               const struct table_def *parent, const struct constraint_def *key,
+               struct value *value_out)
+{
+    uint32_t oids[INDEX_COLUMNS_MAX][KEY_OPERATOR_COUNT];
+    for (unsigned i = 0; i < key->column_count; i++) {
+        const unsigned no = key->referenced_columns[i] - 1U;
+        const struct type *types[] = {parent->columns[no].type,
+                                      child->columns[key->columns[i] - 1].type};
+        TRY(catalog__key_operators(s->cx, class_of(parent, key, no), types, oids[i]));
+    }
+    struct array_builder builder;
+    array_begin(&builder, TYPE_OID);
+    for (unsigned i = 0; i < key->column_count; i++) {
+        const struct value oid = value_oid(oids[i][s->column_no - COL_PG_CONSTRAINT_CONPFEQOP]);
+        array_add(&builder, &oid);
+    }
+    *value_out = (struct value){.bytes = array_finish(&builder, s->arena)};
+    return STATUS_OK;
+}
+
+static enum status
+show_operators(const struct showing *s, struct value *value_io)
+{
+    const struct object_id referenced = {s->inputs[2].u32}, table = {s->inputs[1].u32};
+    const struct table_def *child = NULL, *parent = NULL;
+    TRY(referenced.v == 0 ? STATUS_OK : catalog_find_table_by_id(s->cx, referenced, &parent));
+    TRY(parent == NULL ? STATUS_OK : catalog_find_table_by_id(s->cx, table, &child));
+    for (unsigned i = 0; child != NULL && i < child->constraint_count; i++) {
+        if (child->constraints[i].id.v == s->inputs[0].u32) {
+            return list_operators(s, child, parent, &child->constraints[i], value_io);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- all rules ---- */
+
+#define OF_KEY                                                                                 \
+    {                                                                                          \
+        COL_PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONRELID, COL_PG_CONSTRAINT_CONFRELID         \
+    }
+
+/* An input that is left out is the first column, which is the oid. */
+static const struct rule {
+    uint32_t relation;
+    unsigned column_no;
+    enum status (*show)(const struct showing *s, struct value *value_io);
+    unsigned inputs[SHOWN_INPUT_COUNT];
+} rules[] = {
+    {PG_ATTRIBUTE_OID,
+     COL_PG_ATTRIBUTE_ATTMISSINGVAL,
+     show_missing,
+     {COL_PG_ATTRIBUTE_ATTTYPID}},
+    {PG_ATTRIBUTE_OID,
+     COL_PG_ATTRIBUTE_ATTNDIMS,
+     show_dimensions,
+     {COL_PG_ATTRIBUTE_ATTTYPID, COL_PG_ATTRIBUTE_ATTRELID, COL_PG_ATTRIBUTE_ATTLEN}},
+    {PG_CLASS_OID, COL_PG_CLASS_RELFILENODE, show_file, {COL_PG_CLASS_RELKIND}},
+    {PG_CLASS_OID, COL_PG_CLASS_RELPAGES, show_count, {COL_PG_CLASS_RELKIND}},
+    {PG_CLASS_OID, COL_PG_CLASS_RELTUPLES, show_count, {COL_PG_CLASS_RELKIND}},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONKEY, show_columns, {0}},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPFEQOP, show_operators, OF_KEY},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPPEQOP, show_operators, OF_KEY},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFFEQOP, show_operators, OF_KEY},
+};
+
+const unsigned *
+shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
+{
+    for (unsigned i = 0; relation < CATALOG_OBJECT_ID_END && i < ARRAY_SIZE(rules); i++) {
+        if (rules[i].relation == relation && rules[i].column_no == column_no) {
+            *rule_no_out = i;
+            return rules[i].inputs;
+        }
+    }
+    return NULL;
+}
+
+enum status
+shown_column_compute(struct sql_context *cx, unsigned rule_no, const struct value *inputs,
+                     struct arena *arena, struct value *value_io)
+{
+    const struct rule *rule = &rules[rule_no];
+    if (inputs[0].is_null) { /* an outer join has found no row */
+        return STATUS_OK;
+    }
+    return rule->show(&(struct showing){cx, arena, rule->column_no, inputs}, value_io);
+}

@@ -1,0 +1,17 @@
+/* shown_columns.h: columns of catalog tables that a query sees otherwise than they are stored.
+ *
+ * Promises: the rules read the rows of every release, so a corrected value needs no migration.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/context.h"
+
+#define SHOWN_INPUT_COUNT 3
+
+/* Returns the columns of the same row that the rule for a column reads; NULL: it has none. */
+const unsigned *shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out);
+/* Replaces the stored value by the shown one, whose bytes lie in `arena`. */
+MUST_CHECK enum status shown_column_compute(struct sql_context *cx, unsigned rule_no,
+                                            const struct value *inputs, struct arena *arena,
+                                            struct value *value_io);
