@@ -393,10 +393,6 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
     }
     const struct type *info = NULL;
     TRY(catalog_find_type(b->cx, name->schema, name->name, &info));
-    if (info == NULL && name->name[0] == '_') { /* _mood is mood[] */
-        TRY(catalog_find_type(b->cx, name->schema, name->name + 1, &info));
-        info = info != NULL ? info->array_type : NULL;
-    }
     bool is_spelling = info != NULL && strcmp(info->name, name->name) != 0; /* "integer" */
     if (info == NULL || is_spelling || name->is_setof) {
         return no_such_type(b, name);

@@ -123,6 +123,25 @@ find_domain_constraint(struct sql_session *session, const struct ast_comment *as
 }
 
 static enum status
+find_type(struct sql_context *cx, const struct ast_comment *ast, uint32_t *id_out)
+{
+    const struct type *type;
+    const bool is_array = ast->types->is_array;
+    TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
+    if (type == NULL && postgres_has_type(ast->relation.schema, ast->relation.name)) {
+        return postgres_refuse("type", ast->relation.name, cx->diag);
+    }
+    type = is_array && type != NULL ? type->array_type : type;
+    if (type == NULL) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                         "type \"%s%s\" does not exist", ast->relation.name,
+                         is_array ? "[]" : "");
+    }
+    *id_out = type->oid;
+    return access_require_type(cx, type, RIGHT_OWNER);
+}
+
+static enum status
 find_owned(struct sql_context *cx, enum acl_kind kind, const char *name, uint32_t *id_out)
 {
     TRY(securable_find(cx, kind, name, id_out));
@@ -183,7 +202,6 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
            struct comment_place *place)
 {
     struct sql_context *cx = session_context(session);
-    const struct type *type;
     struct database database;
     switch (ast->kind) {
     case AST_COMMENT_ROLE:
@@ -197,16 +215,7 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
         return find_owned(cx, ACL_SCHEMA, ast->name, &place->object);
     case AST_COMMENT_TYPE:
         place->class_id = COMMENT_ON_TYPE;
-        TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
-        if (type == NULL && postgres_has_type(ast->relation.schema, ast->relation.name)) {
-            return postgres_refuse("type", ast->relation.name, cx->diag);
-        }
-        if (type == NULL) {
-            return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                             "type \"%s\" does not exist", ast->relation.name);
-        }
-        place->object = type->oid;
-        return access_require_type(cx, type, RIGHT_OWNER);
+        return find_type(cx, ast, &place->object);
     case AST_COMMENT_DOMAIN_CONSTRAINT:
     case AST_COMMENT_CAST:
     case AST_COMMENT_TABLESPACE:

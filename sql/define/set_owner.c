@@ -78,6 +78,7 @@ change_type_owner(struct sql_session *session, const struct ast_set_owner *ast)
     uint32_t schema;
     TRY(ddl__lock_type(session, &ast->object.name, TABLE_LOCK_EXCLUSIVE, &type));
     TRY(ddl_find_type(cx, &ast->object.name, &type));
+    TRY(ddl__check_no_array(cx, type));
     TRY(catalog_type_schema(cx, type, &schema));
     TRY(securable_load(cx, (struct object_ref){ACL_TYPE, type_securable_id(type), 0}, &object));
     if (object.relation_kind != 0 && object.relation_kind != RELATION_COMPOSITE) {

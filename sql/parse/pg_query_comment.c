@@ -11,6 +11,8 @@ read_commented(struct reader *reader, const PgQuery__Node *object, struct ast_co
     if (object->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
         parse__last_names(reader, object->type_name->n_names, object->type_name->names,
                           &comment->relation);
+        comment->types = arena_new(reader->arena, struct ast_type_name);
+        comment->types->is_array = object->type_name->n_array_bounds > 0;
         return STATUS_OK;
     }
     if (object->node_case != PG_QUERY__NODE__NODE_LIST) {

@@ -437,6 +437,10 @@ read_other_object(struct reader *reader, const PgQuery__Node *node, struct ast_d
     case AST_DROP_TRANSFORM:
         name->name = parse__string(reader, node->list->items[1]);
         return read_type_pair(reader, 1, node->list->items, drop->types[no]);
+    case AST_DROP_TYPE:
+        read_other_name(reader, node, name, NULL);
+        drop->types[no][0].is_array = node->type_name->n_array_bounds > 0;
+        return STATUS_OK;
     case AST_DROP_CAST:
         return read_type_pair(reader, 2, node->list->items, drop->types[no]);
     case AST_DROP_OPERATOR:

@@ -255,9 +255,9 @@ catalog__named_type(struct sql_context *cx, uint32_t oid, const struct type **ty
                                          "type with OID %u does not exist", oid);
 }
 
-enum status
-catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
-                  const struct type **type_out)
+static enum status
+find_named_type(struct sql_context *cx, const char *schema, const char *name,
+                const struct type **type_out)
 {
     bool may_be_built_in = schema == NULL || strcmp(schema, "pg_catalog") == 0;
     *type_out = may_be_built_in ? type_by_name(name) : NULL;
@@ -274,6 +274,19 @@ catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
     while (walk.schema != 0 && *type_out == NULL) {
         TRY(catalog_type_in_schema(cx, walk.schema, name, type_out));
         TRY(search_path_next(cx, &walk));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
+                  const struct type **type_out)
+{
+    TRY(find_named_type(cx, schema, name, type_out));
+    if (*type_out == NULL && name[0] == '_') { /* _mood is mood[] */
+        TRY(find_named_type(cx, schema, name + 1, type_out));
+        const struct type *element = *type_out;
+        *type_out = element != NULL && !type_is_shell(element) ? element->array_type : NULL;
     }
     return STATUS_OK;
 }
@@ -682,12 +695,14 @@ catalog_drop_type(struct sql_context *cx, const struct type *type)
         const struct value multirange = value_oid(type->multirange->oid);
         TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &multirange, 1));
         TRY(catalog__drop_comments(cx, multirange.u32));
+        TRY(catalog__drop_comments(cx, type->multirange->array_type->oid));
     }
     struct value key = value_oid(type->oid);
     TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, ENUM_TYPE_INDEX, &key, 1));
     TRY(catalog__drop_domain_constraints(cx, type->oid));
     TRY(catalog__drop_comments(cx, type->oid));
+    TRY(catalog__drop_comments(cx, type->array_type->oid));
     TRY(catalog__drop_securable(cx, type->oid));
     return catalog__finish_change(cx);
 }

@@ -316,11 +316,10 @@ drop_others(struct sql_session *session, const struct ast_drop *statement,
             struct sql_sink *sink)
 {
     for (unsigned i = 0; i < statement->names.count; i++) {
-        const struct ast_relation *name = &statement->names.items[i];
         bool exists = false;
         bool is_type = statement->other->form == AST_DROP_TYPE;
         if (is_type) {
-            TRY(ddl__drop_type(session, statement, name, sink, &exists));
+            TRY(ddl__drop_type(session, statement, i, sink, &exists));
         } else if (statement->other->form == AST_DROP_CAST) {
             TRY(ddl__drop_cast(session, statement, sink, &exists));
         } else if (statement->signatures != NULL) {

@@ -228,6 +228,13 @@ find_object(struct sql_context *cx, const struct ast_drop *statement, unsigned n
     case AST_DROP_CLASS:
     case AST_DROP_FAMILY:
         return find_of_method(cx, kind, name, detail, notice_out);
+    case AST_DROP_TYPE:
+        if (statement->types[no][0].is_array) {
+            *notice_out = arena_printf(cx->arena, "type \"%s[]\" does not exist",
+                                       written(cx, name->schema, name->name));
+            return STATUS_OK;
+        }
+        /* fall through */
     default:
         TRY(other_exists(cx, kind, name, &exists));
         if (!exists) {
@@ -251,7 +258,8 @@ ddl__drop_absent(struct sql_session *session, const struct ast_drop *statement, 
     }
     if (!statement->if_exists) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "type \"%s\" does not exist", statement->names.items[no].name);
+                         "type \"%s%s\" does not exist", statement->names.items[no].name,
+                         statement->types[no][0].is_array ? "[]" : "");
     }
     session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS, "%s, skipping", notice);
     return STATUS_OK;

@@ -31,7 +31,7 @@ lock_shell(struct sql_session *session, const struct ast_relation *written, uint
     struct ast_relation name = {.name = written->name};
     TRY(securable_name(cx, (struct object_ref){ACL_SCHEMA, schema, 0}, &name.schema));
     TRY(ddl__lock_type(session, &name, TABLE_LOCK_ACCESS_EXCLUSIVE, shell_out));
-    if (*shell_out == NULL) {
+    if (*shell_out == NULL || type_named(*shell_out) != *shell_out) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                   "type \"%s\" does not exist", name.name);
         diag_hint(cx->diag, "Create the type as a shell type, then create its I/O functions, "

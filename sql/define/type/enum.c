@@ -181,12 +181,14 @@ find_relation(struct sql_context *cx, const struct type *type,
 }
 
 enum status
-ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
-               const struct ast_relation *name, struct sql_sink *sink, bool *found_out)
+ddl__drop_type(struct sql_session *session, const struct ast_drop *statement, unsigned no,
+               struct sql_sink *sink, bool *found_out)
 {
     struct sql_context *cx = session_context(session);
     const struct type *type = NULL;
-    TRY(ddl__lock_type(session, name, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
+    TRY(ddl__lock_type(session, &statement->names.items[no], TABLE_LOCK_ACCESS_EXCLUSIVE,
+                       &type));
+    type = type != NULL && statement->types[no][0].is_array ? type->array_type : type;
     *found_out = type != NULL;
     if (type == NULL) {
         return STATUS_OK;
@@ -198,14 +200,15 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
     }
     if (type->base == NULL && strcmp(statement->other->tag, "DROP DOMAIN") == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                         "\"%s\" is not a domain", type->name);
+                         "\"%s\" is not a domain",
+                         statement->types[no][0].is_array ? type->sql_name : type->name);
     }
+    const struct type *whole = type_named(type) != type ? type_named(type) : type_owner(type);
     const struct table_def *relation;
     TRY(find_relation(cx, type, &relation));
-    if (type_owner(type) != type ||
-        (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
+    if (whole != type || (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
         const char *kind = relation == NULL ? "type" : relation_words_of(relation->kind)->name,
-                   *owner = type_owner(type)->sql_name;
+                   *owner = whole->sql_name;
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                   "cannot drop type %s because %s %s requires it", type->sql_name, kind, owner);
         diag_hint(cx->diag, "You can drop %s %s instead.", kind, owner);
@@ -234,6 +237,19 @@ move_composite(struct sql_session *session, const struct table_def *relation, ui
     TRY(ddl__check_free_name(session, schema, name, false, NULL, &taken));
     return schema != relation->schema ? catalog_move_relation(cx, relation, schema)
                                       : catalog_rename_relation(cx, relation->id, name);
+}
+
+enum status
+ddl__check_no_array(struct sql_context *cx, const struct type *type)
+{
+    if (type_named(type) == type) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+              "cannot alter array type %s", type->sql_name);
+    diag_hint(cx->diag, "You can alter type %s, which will alter the array type as well.",
+              type_named(type)->sql_name);
+    return STATUS_INVALID;
 }
 
 enum status
@@ -270,6 +286,7 @@ statement_move_type(struct sql_session *session, struct run *run, struct sql_sin
     }
     TRY(ddl__lock_type(session, &ast->type, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
     TRY(ddl_find_type(cx, &ast->type, &type));
+    TRY(ddl__check_no_array(cx, type));
     TRY(catalog_type_schema(cx, type, &schema));
     if (ast->new_schema != NULL) {
         uint32_t before = schema;

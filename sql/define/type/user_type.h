@@ -29,11 +29,12 @@ MUST_CHECK enum status ddl__check_free_or_shell(struct sql_context *cx, uint32_t
 /* Gives a locked type that schema and name, if they are free. */
 MUST_CHECK enum status ddl__move_type(struct sql_session *session, const struct type *type,
                                       uint32_t schema, const char *name);
-/* *found_out is false if there is no such type. */
+/* Fails with 42809 for an array type, which changes only with its element type. */
+MUST_CHECK enum status ddl__check_no_array(struct sql_context *cx, const struct type *type);
+/* Drops type `no` of the statement. *found_out is false if there is no such type. */
 MUST_CHECK enum status ddl__drop_type(struct sql_session *session,
-                                      const struct ast_drop *statement,
-                                      const struct ast_relation *name, struct sql_sink *sink,
-                                      bool *found_out);
+                                      const struct ast_drop *statement, unsigned no,
+                                      struct sql_sink *sink, bool *found_out);
 
 /* ---- domain.c ---- */
 /* Gives a new domain the CHECK constraints of the statement. */
