@@ -79,6 +79,14 @@ void sql_locks_begin_unit(struct sql_session *session);
 void sql_locks_forget_logged(struct sql_session *session);
 bool sql_locks_were_missed(const struct sql_session *session);
 
+/* The open transaction has advisory locks that end with it. */
+bool sql_block_has_locks(const struct sql_session *session);
+
+/* ---- settings ---- */
+/* The commit of the open transaction will leave another role, or a setting that only
+ * sql_each_configured() tells of. */
+bool sql_block_configures(const struct sql_session *session);
+
 /* ---- temporary objects and held cursors ---- */
 #define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)
 /* This primary is about to restart: for sql_must_pack() its term is over. */

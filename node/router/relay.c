@@ -945,6 +945,7 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
     if (link_of(relay) != RELAY_DOWN) {
         relay_hang_up(relay);
     }
+    TRY(relay__end_doubt(relay, deadline_ns, diag));
     for (bool is_first = true;; is_first = false) {
         struct diag reason = {0};
         relay->attempt_end_ns = MIN(deadline_ns, now(relay) + ATTEMPT_NS);

@@ -49,6 +49,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         relay__adopt_series(relay->client, value);
     } else if (message_is(message, "rustydb.channels")) {
         relay__hear_channels(relay, value);
+    } else if (message_is(message, "rustydb.changes_session")) {
+        relay->changes_session = true;
     } else if (message_is(message, "rustydb.locks")) {
         relay__hear_locks(relay, value);
     } else if (message_is(message, "rustydb.sequences")) {

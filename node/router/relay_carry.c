@@ -20,7 +20,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define CHANNELS_PENDING "?" /* as rustydb.channels: the commit of the block will change them */
 #define OWN_NOTIFICATIONS_WAIT_NS (INT64_C(1000) * 1000 * 1000)
 
 /* True: the other session lacks client->series_there, and the caller must tell it. */
@@ -231,20 +230,13 @@ relay__tell_channels(struct client *client)
         wire_parameter(&client->out, "rustydb.channels", (const char *)text.data);
         buf_deinit(&text);
     }
-    if (sql_changes_channels(client->session)) {
-        wire_parameter(&client->out, "rustydb.channels", CHANNELS_PENDING);
-    }
 }
 
 void
 relay__hear_channels(struct relay *relay, const char *value)
 {
-    if (strcmp(value, CHANNELS_PENDING) == 0) {
-        relay->changes_channels = true;
-    } else {
-        buf_clear(&relay->channels);
-        wire_cstring(&relay->channels, value);
-    }
+    buf_clear(&relay->channels);
+    wire_cstring(&relay->channels, value);
 }
 
 void

@@ -12,6 +12,7 @@
 #include "node/router/relay_internal.h"
 #include "node/router/replay.h"
 #include "proto/ids.h"
+#include "sql/sql_move.h"
 
 /* A primary that is heard this long after the loss of a link has outlived it. */
 #define OUTLIVES_NS (INT64_C(100) * 1000 * 1000)
@@ -172,7 +173,7 @@ relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned sai
 
 /* A commit is visible a moment before its messages are heard. */
 static void
-await_messages(struct relay *relay)
+await_messages(struct relay *relay, int64_t deadline_ns)
 {
     struct services *services = relay->client->services;
     const uint64_t index = store_applied_index(services->store);
@@ -180,8 +181,7 @@ await_messages(struct relay *relay)
     struct diag diag = {0};
     do {
         cluster_state(services->cluster, &state);
-    } while (state.applied_index < index &&
-             relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK);
+    } while (state.applied_index < index && relay_rest(relay, deadline_ns, &diag) == STATUS_OK);
 }
 
 enum txn_outcome
@@ -204,11 +204,38 @@ relay__outcome(struct relay *relay, enum sql_txn_status block)
         const bool is_over = is_fenced(relay, &fence);
         const enum txn_outcome outcome = store_txn_outcome(services->store, gtid);
         if (outcome != OUTCOME_IN_PROGRESS || is_over) {
-            await_messages(relay);
+            await_messages(relay, relay->patience_end_ns);
             return outcome == OUTCOME_IN_PROGRESS ? OUTCOME_ABORTED : outcome;
         }
     } while (relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK);
     return OUTCOME_IN_PROGRESS;
+}
+
+/* A commit of another primary is applied, behind which none of the lost link comes. */
+static bool
+is_succeeded(const struct relay *relay)
+{
+    struct cluster_state state;
+    cluster_state(relay->client->services->cluster, &state);
+    return state.leader_id != 0 && state.leader_id != relay->primary_id &&
+           state.term > relay->primary_term &&
+           store_applied_term(relay->client->services->store) >= state.term;
+}
+
+enum status
+relay__end_doubt(struct relay *relay, int64_t deadline_ns, struct diag *diag)
+{
+    if (!relay->is_in_doubt) {
+        return STATUS_OK;
+    }
+    struct fence fence = fence_make(relay);
+    while (!is_succeeded(relay) && !is_fenced(relay, &fence)) {
+        TRY(relay_rest(relay, deadline_ns, diag));
+    }
+    await_messages(relay, deadline_ns);
+    relay->is_in_doubt = false;
+    relay->lost_kept |= sql_locks_were_missed(relay->client->session);
+    return relay->lost_kept ? STATUS_CONFLICT : STATUS_OK;
 }
 
 static void

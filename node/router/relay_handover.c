@@ -102,7 +102,7 @@ describe_there(const struct relay *relay, struct buf *out)
     buf_bytes(out, buf_slice(&relay->image));
     buf_u8(out, relay->has_heard_image);
     buf_u8(out, relay->has_fetched);
-    buf_u8(out, relay->changes_channels);
+    buf_u8(out, relay->changes_session);
     buf_u64(out, relay->lock_stamp_there);
     buf_u64(out, client->series_there.words[0]);
     buf_u64(out, client->series_there.words[1]);
@@ -143,7 +143,7 @@ resume_there(struct relay *relay, struct reader *in)
     buf_append(&relay->image, image.data, image.size);
     relay->has_heard_image = read_u8(in) != 0;
     relay->has_fetched = read_u8(in) != 0;
-    relay->changes_channels = read_u8(in) != 0;
+    relay->changes_session = read_u8(in) != 0;
     relay->lock_stamp_there = read_u64(in);
     client->series_there.words[0] = read_u64(in);
     client->series_there.words[1] = read_u64(in);

@@ -80,12 +80,13 @@ struct relay {
     uint64_t lock_stamp_there; /* sql_lock_stamp() of the session there */
     struct buf lock_list;      /* sql_locks_describe() of it, kept after its loss; or empty */
     bool may_unlock;           /* the unit under way was announced to release locks */
+    bool is_in_doubt;          /* a commit of the lost link may still come, with new locks */
     bool has_changed_locks;    /* that stamp is not adopted yet */
     struct buf block; /* the record that continues the block there; empty: it cannot move */
     bool moves_block; /* `steps` continue the client's block */
     struct buf early_begin;   /* the text of a BEGIN that only the router has answered so far */
     struct buf sequences;     /* the values of rustydb.sequences, until they are adopted */
-    bool changes_channels;    /* the commit of the block there will */
+    bool changes_session;     /* the commit of the block there will, and no note has that */
     struct buf channels;      /* the value of rustydb.channels, until it is adopted */
     struct buf literals;      /* the values of rustydb.literals in the answers to the unit */
     struct buf prepared;      /* the values of rustydb.prepared in the answers to the unit */
@@ -237,8 +238,8 @@ bool relay__holds_for_all_texts(struct client *client, struct slice unit,
                                 bool (*holds)(struct sql_text *));
 /* Does it bind a CALL or DO? That may commit without a Sync, and the word of it may be lost. */
 bool relay__unit_binds_call(struct client *client, struct slice unit);
-/* False: it runs one statement at most. This parses nothing. */
-bool relay__may_have_several(struct slice unit);
+/* False: it runs one statement at most, and that has no AND CHAIN. This parses nothing. */
+bool relay__may_have_several(struct relay *relay, struct slice unit);
 /* Its last Execute is a plain COMMIT, and no other one ends a block. */
 bool relay__ends_with_only_commit(struct client *client, struct slice unit);
 
@@ -341,13 +342,17 @@ bool relay__was_warned(struct relay *relay);
 /* BEGIN and its like without anything else to them: they cannot have ended the server that ran
  * them. Of everything else that is not certain. */
 bool relay__is_plain(struct slice unit, unsigned said);
-/* As rustydb.gtid: the block has written nothing, but only its COMMIT vouches for its reads. */
+/* As rustydb.gtid: the block has written nothing, but its COMMIT has to run. */
 #define GTID_UNCHECKED "?"
 /* Only one transaction can have been committed by the unit: the one that relay->gtid names. */
 bool relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned said);
 /* Waits until it is known here what became of the commit that was under way there; UNKNOWN or
  * IN_PROGRESS when that cannot be told, or not soon. */
 enum txn_outcome relay__outcome(struct relay *relay, enum sql_txn_status block);
+/* Before a new link: waits until the log has all that the lost one will ever commit.
+ * STATUS_CONFLICT: that has taken advisory locks of the session, which are gone. */
+MUST_CHECK enum status relay__end_doubt(struct relay *relay, int64_t deadline_ns,
+                                        struct diag *diag);
 /* 40001 of a transaction; 08007 of a commit, with the transaction's name where the primary has
  * told it; 08006 of what stood alone and changed nothing. */
 void relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone,

@@ -166,11 +166,20 @@ relay__adopt_locks(struct relay *relay)
     }
 }
 
+/* Else a replica goes on reading, as it must while there is no majority. */
+static bool
+must_end_doubt(const struct client *client)
+{
+    return client->relay->is_in_doubt &&
+           (sql_locks_were_missed(client->session) || role_is_primary(client->services->role));
+}
+
 bool
 relay__state_is_elsewhere(const struct client *client)
 {
     const struct relay *relay = client->relay;
-    return ((relay != NULL && (relay->image.size > 0 || relay->lost_kept)) ||
+    return ((relay != NULL &&
+             (relay->image.size > 0 || relay->lost_kept || must_end_doubt(client))) ||
             (sql_lock_stamp(client->session) != 0 &&
              (sql_locks_are_away(client->session) ||
               !role_is_primary(client->services->role)))) &&

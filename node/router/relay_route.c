@@ -677,6 +677,21 @@ tell_number(struct client *client, const char *name, uint64_t number)
     wire_parameter(&client->out, name, text);
 }
 
+/* Its commit will change the session in a way that the router hears of only afterwards. */
+static bool
+block_changes_session(const struct sql_session *session)
+{
+    return sql_changes_channels(session) || sql_block_configures(session);
+}
+
+/* The router may not answer the COMMIT of such a block by itself, though it has not written. */
+static bool
+commit_must_run(struct sql_session *session)
+{
+    return sql_commit_checks_reads(session) || sql_block_has_locks(session) ||
+           block_changes_session(session);
+}
+
 /* One unit may end a block and begin the next, as COMMIT AND CHAIN does. */
 static void
 tell_block_gtid(struct client *client)
@@ -689,7 +704,7 @@ tell_block_gtid(struct client *client)
     if (status != SQL_TXN_BLOCK) {
         return;
     }
-    if (!sql_block_gtid(client->session, gtid) && sql_commit_checks_reads(client->session) &&
+    if (!sql_block_gtid(client->session, gtid) && commit_must_run(client->session) &&
         sessions_may_move(client->services)) {
         snprintf(gtid, sizeof(gtid), GTID_UNCHECKED);
     }
@@ -736,6 +751,9 @@ relay_tell_position(struct client *client)
         relay__tell_series(client);
         relay__tell_channels(client);
         relay_tell_sequences(client);
+    }
+    if (client->router_repeats && block_changes_session(client->session)) {
+        wire_parameter(&client->out, "rustydb.changes_session", "on");
     }
     if (client->router_repeats && block_is_here(client)) {
         relay__tell_block(client);

@@ -103,15 +103,19 @@ relay__unit_binds_call(struct client *client, struct slice unit)
 }
 
 bool
-relay__may_have_several(struct slice unit)
+relay__may_have_several(struct relay *relay, struct slice unit)
 {
     struct unit_reader reader = {unit};
     struct wire_message message;
     struct slice whole;
     unsigned count = 0;
     while (relay__next_message(&reader, &message, &whole)) {
-        const char *text = message.type == 'Q' ? relay__text_in(&message) : NULL;
-        const char *end = text == NULL ? NULL : strchr(text, ';');
+        const struct relay_statement *bound =
+            message.type == 'B' ? relay__find_statement(relay, relay__statement_named(&message))
+                                : NULL;
+        const char *text = bound != NULL ? bound->text : relay__text_in(&message);
+        const char *end = text == NULL || message.type != 'Q' ? NULL : strchr(text, ';');
+        count += text != NULL && strcasestr(text, "chain") != NULL;
         count += message.type == 'E' || message.type == 'Q';
         count += end != NULL && end[strspn(end, "; \t\r\n")] != '\0';
     }

@@ -211,7 +211,7 @@ relay__untell(struct relay *relay)
     relay->customs_told = 0;
     relay->client->series_there = (struct sql_series){0};
     relay->client->channels_there = 0;
-    relay->changes_channels = false;
+    relay->changes_session = false;
     relay->lock_stamp_there = 0;
     if (relay->may_unlock) {
         buf_clear(&relay->lock_list);

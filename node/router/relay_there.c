@@ -95,7 +95,8 @@ needs_name(struct relay *relay, const struct attempt *attempt)
         return false;
     }
     return attempt->block == SQL_TXN_IDLE ||
-           ((attempt->goes_on || attempt->is_part || relay__may_have_several(attempt->unit)) &&
+           ((attempt->goes_on || attempt->is_part ||
+             relay__may_have_several(relay, attempt->unit)) &&
             may_commit(attempt, relay__unit_says(relay->client, attempt->unit)));
 }
 
@@ -197,7 +198,7 @@ note_unit(struct client *client, const struct attempt *attempt)
     sql_follow_superuser_settings(client->session);
     relay__adopt_locks(client->relay);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
-        client->relay->changes_channels = false;
+        client->relay->changes_session = false;
         relay__notify_before_ready(client);
     }
 }
@@ -315,12 +316,11 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
 {
     struct relay *relay = client->relay;
     const struct loss loss = assess(client, attempt, said, status);
-    const bool changes_channels = relay->changes_channels,
+    const bool changes_session = relay->changes_session,
                is_outside = attempt->block == SQL_TXN_IDLE;
     bool is_innocent = relay__is_plain(attempt->unit, said) ||
                        (attempt->outcome == OUTCOME_ABORTED && loss.kind != LOSS_SUSPECT);
     bool repeats = loss.refused || (is_innocent && relay->lost_count++ == 0);
-    relay_hang_up(relay);
     bool one_commit =
         !relay->commits_part && relay__has_one_commit(attempt->unit, attempt->block, said);
     /* The client must see which part was committed. */
@@ -333,8 +333,14 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         !attempt->is_part && one_commit && !attempt->is_looked_up) {
         outcome = relay__outcome(relay, attempt->block);
     }
+    if (outcome == OUTCOME_COMMITTED && attempt->block == SQL_TXN_BLOCK && one_commit) {
+        relay_block_ended(client, true); /* its notes would end with the link */
+    }
+    relay_hang_up(relay);
     const bool in_doubt = loss.in_doubt && outcome != OUTCOME_ABORTED;
-    relay->lost_kept |= changes_channels && (in_doubt || attempt->is_fresh);
+    relay->is_in_doubt |=
+        in_doubt && outcome != OUTCOME_COMMITTED && sessions_may_move(client->services);
+    relay->lost_kept |= changes_session && (in_doubt || attempt->is_fresh);
     if (outcome == OUTCOME_COMMITTED && relay__answer_commit(client, attempt->unit, said)) {
         note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
@@ -379,7 +385,7 @@ relay__end_session(struct client *client)
                      "terminating connection because the primary has changed"));
     diag_detail(&end,
                 "The session's held cursors, temporary tables and advisory locks are gone, "
-                "and so is a LISTEN of its last transaction.");
+                "and so are the role, settings and LISTEN of its last transaction.");
     client_fail(client, "FATAL", &end);
 }
 

@@ -443,6 +443,24 @@ advisory_check_transaction(struct sql_session *session, struct diag *diag)
                    : STATUS_OK;
 }
 
+bool
+sql_block_has_locks(const struct sql_session *session)
+{
+    return !list_empty(&session->advisory.of_transaction);
+}
+
+enum status
+advisory_confirm_block(struct sql_session *session, struct diag *diag)
+{
+    const struct sql_options *options = &session->engine->options;
+    const uint64_t term = session->advisory.transaction_term;
+    if (!sql_block_has_locks(session) || session->transaction.block != BLOCK_OPEN ||
+        term == 0 || options->host->confirm_term == NULL) {
+        return STATUS_OK;
+    }
+    return options->host->confirm_term(options->host_arg, session->waiter, term, diag);
+}
+
 void
 advisory_release_session(struct sql_session *session)
 {

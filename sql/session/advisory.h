@@ -97,6 +97,8 @@ MUST_CHECK enum status advisory_add_stamp(struct sql_session *session, struct di
 /* 40001 if the transaction has locks of a term that is over: others may have got them since. */
 MUST_CHECK enum status advisory_check_transaction(struct sql_session *session,
                                                   struct diag *diag);
+/* The same for a block that commits without an entry, by asking a majority. */
+MUST_CHECK enum status advisory_confirm_block(struct sql_session *session, struct diag *diag);
 void advisory_release_session(struct sql_session *session);
 /* Apply thread: the body of a commit message with FORFEIT_MARK, or with STAMP_MARK. */
 void advisory_hear_forfeits(struct sql_engine *engine, struct reader *in);

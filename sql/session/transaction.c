@@ -529,6 +529,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
         advisory_check_transaction(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
         become_writer(session, diag) != STATUS_OK ||
+        (!needs_entry(session) && advisory_confirm_block(session, diag) != STATUS_OK) ||
         forbid_in_replay(session, diag) != STATUS_OK ||
         advisory_add_stamp(session, diag) != STATUS_OK ||
         add_receipt(session, tag, committed, diag) != STATUS_OK ||

@@ -10,6 +10,7 @@ ulimit -c 0
 
 cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "building the fault point"
 #define _GNU_SOURCE
+#include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -17,6 +18,10 @@ cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "bu
 #define CUTS(word) (memmem(data, size, word, strlen(word)) && unlink(WORK "/cut-" word) == 0)
 ssize_t send(int fd, const void *data, size_t size, int flags) {
     if (CUTS("rustydb.gtid") || CUTS("unsent") || CUTS("NOTICE")) return shutdown(fd, SHUT_RDWR), size;
+    if (memmem(data, size, "open-locks", 10) && unlink(WORK "/stop-at-open-locks") == 0) {
+        size = sendto(fd, data, size, flags, 0, 0);
+        return raise(SIGSTOP), size;
+    }
     const char *rest = memmem(data, size, "in-pieces", 9);
     if (rest == data) usleep(100000);
     else if (rest) size = rest - (const char *)data;
@@ -136,6 +141,70 @@ for n in 1 2; do
 done
 expect 3 "SELECT pg_advisory_unlock(3) AS held" "held; t"
 close_session 3
+restart_primary
+
+say "what a block has done to its session outlasts a lost COMMIT, or the session ends"
+round=session
+choose_nodes
+must "$replica" "CREATE ROLE lesser"
+for n in 1 2 3 4 5; do open_session $n "$replica"; done
+open_session 6 "$(port_of "$primary")"
+expect 1 "BEGIN; SET work_mem = '7MB'; PREPARE p AS SELECT 8 AS n; $(insert set)" BEGIN
+expect 2 "BEGIN; $(insert role); SET ROLE lesser" BEGIN
+expect 3 "BEGIN; SET ROLE lesser; SELECT set_config('work_mem', '7MB', false)" BEGIN
+expect 4 "BEGIN; $(insert chain)" BEGIN
+expect 6 "BEGIN; SELECT pg_advisory_xact_lock(6)" BEGIN
+touch "$WORK/rustydb.position"
+for n in 1 2; do send $n COMMIT; done
+wait_for 30 has_rows 2
+pause_pids "$(node_pid "$primary")"
+rm -f "$WORK"/rustydb.*
+send 3 COMMIT
+send 4 "COMMIT AND CHAIN"
+for n in 1 3 4; do
+    answer $n
+    equal "the COMMIT of session $n" COMMIT "$GOT"
+done
+expect 5 "SELECT pg_try_advisory_lock(6) AS got" "got; t"
+send 6 COMMIT
+kill -CONT "$(node_pid "$primary")"
+answer 6
+[[ $GOT == *"ERROR:  40001"* ]] || fail "a block without its lock: $GOT"
+expect 1 "SHOW work_mem; EXECUTE p" "work_mem; 7MB; (1 row); n; 8"
+expect 3 "SELECT current_user || current_setting('work_mem') AS v" "v; lesser7MB"
+send 2 "SELECT 'went on'"
+last_words 2
+[[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "a session without its role: $GOT"
+for n in 1 3 4 5 6; do close_session $n; done
+has_rows 3 || fail "the rows of these blocks"
+
+say "a commit whose outcome has stayed open has taken a lock of its session"
+round=open
+choose_nodes
+third=$(node_names | grep -vx "$primary" | tail -n 1)
+for n in 1 2; do open_session $n "$replica"; done
+expect 1 "BEGIN; INSERT INTO locks VALUES (11); $(insert locks)" BEGIN
+expect 2 "BEGIN; $(insert plain)" BEGIN
+pause_pids "$(node_pid "$third")"
+# The entries reach the router's node, but no word that they are committed.
+touch "$WORK/rustydb.gtid" "$WORK/rustydb.position" "$WORK/stop-at-open-locks"
+send 1 COMMIT
+wait_for 30 test ! -e "$WORK/stop-at-open-locks"
+await_pause "$(node_pid "$primary")"
+send 2 COMMIT
+kill_node "$primary"
+rm -f "$WORK"/rustydb.*
+for n in 1 2; do
+    answer $n
+    [[ $GOT == *"ERROR:  08007"* ]] || fail "session $n without a majority: $GOT"
+done
+kill -CONT "$(node_pid "$third")"
+wait_for 30 has_rows 1
+send 1 "SELECT 'went on'"
+last_words 1
+[[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "a session without its lock: $GOT"
+expect 2 "$(insert again)" INSERT
+close_session 2
 restart_primary
 
 say "a procedure has committed a part, and the router has not heard of it"

@@ -5,6 +5,7 @@
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 #include "sql/sql_text.h"
 #include "storage/txn/serial/serial.h"
 
@@ -404,6 +405,18 @@ sql_custom_setting_statement(const struct sql_session *session, size_t no, struc
     func_quote_literal(slice_from_text(settings->slots[SETTING_COUNT + no].name), out);
     buf_append(out, ", '', true)", sizeof(", '', true)"));
     return true;
+}
+
+bool
+sql_block_configures(const struct sql_session *session)
+{
+    bool configures = session->transaction.configured.size > 0;
+    for (size_t i = 0; !configures && i < session->settings.undo_count; i++) {
+        const struct setting_undo *undo = &session->settings.undo[i];
+        configures = !undo->is_local && (undo->slot == SETTING_ROLE ||
+                                         undo->slot == SETTING_SESSION_AUTHORIZATION);
+    }
+    return configures;
 }
 
 void
