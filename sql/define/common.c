@@ -132,8 +132,8 @@ check_other_table(struct sql_context *cx, struct object_id written, bool only_in
 
 /* A statement that called a function goes on writing by the definitions that it began with. Its
  * rows would escape a constraint that the function adds. */
-static enum status
-check_not_being_changed(struct sql_session *session, uint32_t object)
+enum status
+ddl_check_not_being_changed(struct sql_session *session, uint32_t object)
 {
     struct sql_context *cx = session_context(session);
     for (const struct held_tables *held = runs_innermost_held(session); held != NULL;
@@ -159,7 +159,7 @@ ddl_lock_object(struct sql_session *session, uint32_t object, enum table_lock_mo
 {
     struct sql_context *cx = session_context(session);
     if (routine_is_running(session) && mode >= TABLE_LOCK_SHARE) {
-        TRY(check_not_being_changed(session, object));
+        TRY(ddl_check_not_being_changed(session, object));
     }
     TRY(table_lock(cx->txn, (struct object_id){object}, mode, LOCK_WAIT, cx->diag));
     TRY(session_refresh_latest(session, cx->diag));

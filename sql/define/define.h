@@ -37,6 +37,9 @@ MUST_CHECK enum status ddl_lock(struct sql_session *session, struct object_id ta
  * under REPEATABLE READ the call fails with 40001 if it does not. */
 MUST_CHECK enum status ddl_lock_object(struct sql_session *session, uint32_t object,
                                        enum table_lock_mode mode);
+/* 55006 if a statement that has called this one is writing the table. */
+MUST_CHECK enum status ddl_check_not_being_changed(struct sql_session *session,
+                                                   uint32_t object);
 /* Under REPEATABLE READ, fails with 40001 if any definition has changed since the snapshot. */
 MUST_CHECK enum status ddl_require_newest_catalog(struct sql_session *session);
 /* Locks the database that has the name when the lock is granted. Its id is 0 if none has. */

@@ -13,6 +13,7 @@
 #include "sql/define/type/user_type.h"
 #include "sql/session/notice.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
@@ -241,6 +242,14 @@ name_check(struct sql_session *session, const struct table_def *domain, const ch
                          : ddl__make_constraint_name(session, domain, NULL, "check", name_out);
 }
 
+/* catalog_each_fn. A constraint that is NOT VALID holds for new rows all the same. */
+static enum status
+check_not_written(void *session, struct sql_context *cx, const struct table_def *table)
+{
+    UNUSED(cx);
+    return ddl_check_not_being_changed(session, table->id.v);
+}
+
 static enum status
 add_check(struct sql_session *session, const struct type *type,
           const struct ast_constraint *constraint)
@@ -257,7 +266,12 @@ add_check(struct sql_session *session, const struct type *type,
                                    .condition = stored.text};
     TRY(name_check(session, domain, constraint->name, &added.name));
     TRY(catalog_add_constraint(cx, domain, &added)); /* first: its functions may write rows */
-    return added.validated ? check_rows(session, domain, stored.text) : STATUS_OK;
+    if (added.validated) {
+        return check_rows(session, domain, stored.text);
+    }
+    return routine_is_running(session)
+               ? mentions_each_holder(cx, domain->id.v, check_not_written, session)
+               : STATUS_OK;
 }
 
 enum status

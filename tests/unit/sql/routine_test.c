@@ -180,6 +180,7 @@ function__defines_what_its_caller_writes__55006(void **state)
         "CREATE UNIQUE INDEX ON part (a)",
         "ALTER TABLE part ADD CHECK (a < 2)",
         "ALTER DOMAIN d ADD CHECK (VALUE < 2)",
+        "ALTER DOMAIN d ADD CHECK (VALUE < 2) NOT VALID",
         "DROP DOMAIN d CASCADE",
         "TRUNCATE part",
         "DROP TABLE part",
