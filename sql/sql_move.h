@@ -72,7 +72,9 @@ uint64_t sql_locks_term_of(struct slice list);
 bool sql_locks_outlasted_term(const struct sql_session *session, uint64_t term,
                               int64_t start_us);
 /* On the primary, before each unit of a router; needs cluster version 0.6.1. A commit of the
- * unit carries the session's stamp if that has changed, as it may in a deferred trigger. */
+ * unit carries the session's stamp if that has changed, as it may in a deferred trigger. The
+ * commit of a block carries a stamp that no session has if the unit has made
+ * sql_block_configures() true. */
 void sql_locks_begin_unit(struct sql_session *session);
 /* In the router's session: before a unit is sent; and after its loss, whether one of its
  * commits has carried another stamp than the router knows. */
@@ -86,6 +88,8 @@ bool sql_block_has_locks(const struct sql_session *session);
 /* The commit of the open transaction will leave another role, or a setting that only
  * sql_each_configured() tells of. */
 bool sql_block_configures(const struct sql_session *session);
+/* Such a transaction has committed since the last sql_each_configured(). */
+bool sql_has_configured(const struct sql_session *session);
 
 /* ---- temporary objects and held cursors ---- */
 #define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)

@@ -147,6 +147,7 @@ tell_router_before_answer(struct client *client)
 {
     UNUSED(relay_tell_locks(client));
     if (client->script == NULL) {
+        relay_tell_session_changes(client);
         replay_tell_part(client);
     }
 }

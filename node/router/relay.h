@@ -65,6 +65,8 @@ bool relay_may_pause(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not
  * understand that. */
 bool relay_tell_locks(struct client *client);
+/* In a block: tells a router of roles, settings and channels that a loss would take along. */
+void relay_tell_session_changes(struct client *client);
 /* In the middle of a statement, before an answer from which the client may learn of a lock. */
 void relay_warn_of_locks(struct client *client);
 /* Runner, between two statements of a script: true if the script has ended a block here and its
@@ -100,8 +102,8 @@ void relay_note_execute(struct client *client, bool failed,
  * run. */
 void relay_unit_ended(struct client *client, bool failed);
 /* Runner: the session's transaction is over, and with it what was noted in it counts, or not.
- */
-void relay_block_ended(struct client *client, bool committed);
+ * False: a statement that had run on the primary has failed here. */
+bool relay_block_ended(struct client *client, bool committed);
 /* Runner: before a statement that this node has refused runs anew. Fails: 57014. */
 MUST_CHECK enum status relay_before_anew(struct client *client, struct diag *diag);
 /* Runner: a Query that this node refused because it did not lead any more, of which nothing was

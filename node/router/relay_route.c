@@ -684,6 +684,31 @@ block_changes_session(const struct sql_session *session)
     return sql_changes_channels(session) || sql_block_configures(session);
 }
 
+static void
+tell_keeps(struct client *client, bool keeps)
+{
+    if (keeps != client->keeps_told) {
+        client->keeps_told = keeps;
+        wire_parameter(&client->out, "rustydb.keeps", keeps ? "on" : "off");
+    }
+}
+
+/* Roles and computed settings reach the router only outside a block. If a block follows their
+ * commit at once, nothing but this session has them until that block has ended. */
+void
+relay_tell_session_changes(struct client *client)
+{
+    if (!client->is_relayed || !block_is_here(client)) {
+        return;
+    }
+    if (client->router_repeats && block_changes_session(client->session)) {
+        wire_parameter(&client->out, "rustydb.changes_session", "on");
+    }
+    if (sql_has_configured(client->session)) {
+        tell_keeps(client, true);
+    }
+}
+
 /* The router may not answer the COMMIT of such a block by itself, though it has not written. */
 static bool
 commit_must_run(struct sql_session *session)
@@ -752,18 +777,14 @@ relay_tell_position(struct client *client)
         relay__tell_channels(client);
         relay_tell_sequences(client);
     }
-    if (client->router_repeats && block_changes_session(client->session)) {
-        wire_parameter(&client->out, "rustydb.changes_session", "on");
-    }
+    relay_tell_session_changes(client);
     if (client->router_repeats && block_is_here(client)) {
         relay__tell_block(client);
     }
     sql_locks_expect_release(client->session, false);
-    bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session);
-    if (keeps != client->keeps_told) {
-        client->keeps_told = keeps;
-        wire_parameter(&client->out, "rustydb.keeps", keeps ? "on" : "off");
-    }
+    bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session) ||
+                 sql_has_configured(client->session);
+    tell_keeps(client, keeps);
     tell_block_gtid(client);
 }
 

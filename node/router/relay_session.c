@@ -436,21 +436,23 @@ relay__adopt_roles(struct relay *relay)
     }
 }
 
-static void
+static bool
 repeat_here(struct client *client, const struct relay_note *note)
 {
     sql_repeat_prepare(client->session,
                        note->signature.size == 0 ? "" : (const char *)note->signature.data);
-    UNUSED(relay__run_quietly(client, note->text));
+    const bool has_run = relay__run_quietly(client, note->text);
     sql_repeat_prepare(client->session, NULL);
+    return has_run;
 }
 
-void
+bool
 relay_block_ended(struct client *client, bool committed)
 {
     struct relay *relay = client->relay;
+    bool has_all = true;
     if (relay == NULL) {
-        return;
+        return has_all;
     }
     forget_notes(&relay->bound_texts);
     relay__forget_portals(relay);
@@ -462,11 +464,12 @@ relay_block_ended(struct client *client, bool committed)
             continue;
         }
         if (note->ran_there) {
-            repeat_here(client, note);
+            has_all &= repeat_here(client, note);
             note->ran_there = false;
         }
         keep(relay, note);
     }
+    return has_all;
 }
 
 /* ---- noting ---- */

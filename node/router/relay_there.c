@@ -334,7 +334,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         outcome = relay__outcome(relay, attempt->block);
     }
     if (outcome == OUTCOME_COMMITTED && attempt->block == SQL_TXN_BLOCK && one_commit) {
-        relay_block_ended(client, true); /* its notes would end with the link */
+        relay->lost_kept |= !relay_block_ended(client, true); /* before the link's notes go */
     }
     relay_hang_up(relay);
     const bool in_doubt = loss.in_doubt && outcome != OUTCOME_ABORTED;

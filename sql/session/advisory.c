@@ -454,8 +454,7 @@ advisory_confirm_block(struct sql_session *session, struct diag *diag)
 {
     const struct sql_options *options = &session->engine->options;
     const uint64_t term = session->advisory.transaction_term;
-    if (!sql_block_has_locks(session) || session->transaction.block != BLOCK_OPEN ||
-        term == 0 || options->host->confirm_term == NULL) {
+    if (!sql_block_has_locks(session) || term == 0 || options->host->confirm_term == NULL) {
         return STATUS_OK;
     }
     return options->host->confirm_term(options->host_arg, session->waiter, term, diag);

@@ -67,6 +67,7 @@ struct advisory_owner {
     _Atomic(uint64_t) logged_stamp;   /* that a commit of the unit at hand has carried; or 0 */
     int64_t traced_us; /* the start of its transaction, if a replay may take its locks; or 0 */
     uint64_t unit_stamp;          /* at the start of the unit at hand */
+    bool unit_configures;         /* sql_block_configures() at that time */
     bool logs_stamps;             /* sql_locks_begin_unit() was called */
     bool is_listed;               /* its router may have a list of its locks */
     bool may_release;             /* sql_locks_expect_release() */
@@ -97,7 +98,7 @@ MUST_CHECK enum status advisory_add_stamp(struct sql_session *session, struct di
 /* 40001 if the transaction has locks of a term that is over: others may have got them since. */
 MUST_CHECK enum status advisory_check_transaction(struct sql_session *session,
                                                   struct diag *diag);
-/* The same for a block that commits without an entry, by asking a majority. */
+/* The same for a transaction that commits without an entry, by asking a majority. */
 MUST_CHECK enum status advisory_confirm_block(struct sql_session *session, struct diag *diag);
 void advisory_release_session(struct sql_session *session);
 /* Apply thread: the body of a commit message with FORFEIT_MARK, or with STAMP_MARK. */

@@ -139,18 +139,23 @@ advisory__log_forfeits(struct sql_context *cx)
     return status;
 }
 
+#define STAMP_OF_NOBODY UINT64_MAX
+
 void
 sql_locks_begin_unit(struct sql_session *session)
 {
     session->advisory.logs_stamps = true;
     session->advisory.unit_stamp = sql_lock_stamp(session);
+    session->advisory.unit_configures = sql_block_configures(session);
 }
 
 enum status
 advisory_add_stamp(struct sql_session *session, struct diag *diag)
 {
     const struct advisory_owner *owner = &session->advisory;
-    const uint64_t stamp = sql_lock_stamp(session);
+    const bool configures_unseen = session->transaction.block == BLOCK_OPEN &&
+                                   !owner->unit_configures && sql_block_configures(session);
+    const uint64_t stamp = configures_unseen ? STAMP_OF_NOBODY : sql_lock_stamp(session);
     if (stamp == 0 || stamp == owner->unit_stamp || !owner->logs_stamps ||
         !txn_has_redo(session->transaction.txn)) {
         return STATUS_OK;

@@ -123,6 +123,7 @@ struct session_transaction {
     struct savepoint *savepoints;                /* innermost first */
     struct large_descriptors *large_descriptors; /* in `arena`; NULL: none was opened */
     struct buf configured;  /* names that set_config() has set, each with a zero byte */
+    bool has_configured;    /* sql_has_configured() */
     bool is_audited;        /* the audit log waits for the end of this transaction */
     uint64_t audited_count; /* statements that succeeded, less those that an exception undid */
     struct executed_control executed;

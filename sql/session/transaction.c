@@ -29,6 +29,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 #include "storage/txn/outcomes.h"
 #include "storage/txn/serial/serial.h"
 #include "storage/txn/txn_id.h"
@@ -539,6 +540,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
         return SQL_FAILED;
     }
     struct txn *txn = session->transaction.txn;
+    session->transaction.has_configured |= sql_block_configures(session);
     if (!needs_entry(session)) {
         txn_note_unlogged_commit(txn);
         if (!txn_has_writes(txn)) {

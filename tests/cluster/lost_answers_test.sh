@@ -178,6 +178,29 @@ last_words 2
 for n in 1 3 4 5 6; do close_session $n; done
 has_rows 3 || fail "the rows of these blocks"
 
+say "a session that cannot get its committed role or setting back ends"
+round=unheard
+choose_nodes
+must "$replica" "CREATE TABLE demotes (n int);
+    CREATE FUNCTION demote() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN SET ROLE lesser; RETURN NULL; END';
+    CREATE CONSTRAINT TRIGGER demote AFTER INSERT ON demotes INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION demote()"
+for n in 1 2 3; do open_session $n "$replica"; done
+expect 1 "BEGIN; $(insert chained); SELECT set_config('app.tenant', 'b', false); COMMIT AND CHAIN" BEGIN
+expect 2 "BEGIN; $(insert deferred); INSERT INTO demotes VALUES (1)" BEGIN
+expect 3 "SET ROLE lesser" SET
+expect 3 "BEGIN; SET LOCAL ROLE none; $(insert privileged); SET session_replication_role = replica" BEGIN
+touch "$WORK/rustydb.position"
+for n in 2 3; do send $n COMMIT; done
+wait_for 30 has_rows 3
+kill_node "$primary"
+rm -f "$WORK"/rustydb.*
+for n in 1 2 3; do
+    send $n "SELECT 'went on'"
+    last_words $n
+    [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "session $n without its setting: $GOT"
+done
+restart_primary
+
 say "a commit whose outcome has stayed open has taken a lock of its session"
 round=open
 choose_nodes

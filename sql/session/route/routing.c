@@ -419,6 +419,12 @@ sql_block_configures(const struct sql_session *session)
     return configures;
 }
 
+bool
+sql_has_configured(const struct sql_session *session)
+{
+    return session->transaction.has_configured;
+}
+
 void
 sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
                     void *arg)
@@ -440,4 +446,5 @@ sql_each_configured(struct sql_session *session, void (*each)(void *arg, const c
         buf_deinit(&text);
     }
     buf_clear(&session->transaction.configured);
+    session->transaction.has_configured = false;
 }
