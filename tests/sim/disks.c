@@ -35,6 +35,7 @@ disks_end_process(struct simulation *simulation, struct sim_member *member)
 void
 disks_fail_sync(struct simulation *simulation, struct sim_member *member)
 {
+    simulation->has_ordered_failed_sync = true;
     sim_vfs_break_at_sync(disk_of(member), 1 + rng_below(simulation->rng, 10));
 }
 

@@ -101,7 +101,8 @@ struct simulation {
     uint32_t finalized_version; /* the highest that a finalize had the right to set */
     struct transfer *transfers;
     uint64_t transfer_count, transfer_capacity;
-    struct buf tenures; /* of wardens.c */
+    bool has_ordered_failed_sync; /* a statement may meet it before its node has ended */
+    struct buf tenures;           /* of wardens.c */
     struct snapshot_note snapshots[SNAPSHOTS_KEPT];
     unsigned snapshot_count; /* that were ever asked for */
     bool loaded;             /* the bank is open */

@@ -467,5 +467,6 @@ weather_explains(const struct simulation *simulation, const char *sqlstate)
             return true;
         }
     }
-    return simulation->result->full_disk_count > 0 && strcmp(sqlstate, "53100") == 0;
+    return (simulation->result->full_disk_count > 0 && strcmp(sqlstate, "53100") == 0) ||
+           (simulation->has_ordered_failed_sync && strcmp(sqlstate, "58030") == 0);
 }
