@@ -79,7 +79,7 @@ def check_switchover():
     page.wait("the lag", lambda: page.row("Nodes", "Node", here).get("Lag", "").endswith("s"), refresh=True)
     equal("the nodes", sorted(ports), [row["Node"].split()[0] for row in page.rows("Nodes")])
     blocks = [start_session(f"BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT {text};")
-              for text in ("count(*) FROM pg_class", "count(*), clock_timestamp() FROM pg_class", "pg_advisory_xact_lock(1)")]
+              for text in ("count(*) FROM pg_class", "count(*), clock_timestamp() FROM pg_class", "pg_export_snapshot()")]
     for block in blocks:
         block.stdout.readline()
     for confirms in (False, True):
