@@ -802,7 +802,7 @@ try_link(struct relay *relay, struct diag *diag)
     }
     relay->primary_id = state.leader_id;
     relay->primary_term = state.term;
-    relay__note_release(relay, primary->version);
+    relay->primary_release = release_parse(primary->version);
     send_startup(relay);
     TRY(connect_to(relay, &primary->member, diag));
     TRY(skip_to_ready(relay, diag));

@@ -15,26 +15,12 @@
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
-#include "storage/page/pages_versions.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #define OWN_NOTIFICATIONS_WAIT_NS (INT64_C(1000) * 1000 * 1000)
-
-/* No member is older than its cluster, whether or not this node has heard its version. Release
- * 0.6.0 would be told of roles by their names, which other roles may have by now. */
-void
-relay__note_release(struct relay *relay, const char *version)
-{
-    const struct services *services = relay->client->services;
-    relay->primary_release = release_parse(version);
-    if (sessions_may_move(services)) {
-        const uint32_t least = pages_versions(store_pages(services->store)).cluster;
-        relay->primary_release = MAX(relay->primary_release, least);
-    }
-}
 
 /* True: the other session lacks client->series_there, and the caller must tell it. */
 static bool

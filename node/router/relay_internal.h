@@ -424,7 +424,6 @@ bool relay__is_given_up(struct relay *relay, enum relay_wait wait);
 bool relay__puts_cancel_off(struct relay *relay, enum relay_wait wait);
 
 /* ---- relay_carry.c ---- */
-void relay__note_release(struct relay *relay, const char *version); /* of the primary */
 /* Each appends one message for the session there, or returns false: none is needed. */
 bool relay__write_name(struct relay *relay, struct buf *out);
 bool relay__write_trace(struct relay *relay, struct buf *out);
