@@ -2,7 +2,8 @@
  *
  * Promises: answers come from the catalogs as this node has applied them, on replicas too.
  * Does not: check passwords or count connections. The caller authenticates the client, and
- *           then calls sql_session_open() with the role's name.
+ *           then calls sql_session_open() with the role's name. Another role may have got that
+ *           name meanwhile, which sql_login_role() shows.
  * Thread:   any that may block; waits go through `waiter`.
  * Fails:    57P03 before sql_engine_ready(). An unknown role or database is no failure.
  * SPDX-License-Identifier: Apache-2.0 */

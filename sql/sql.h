@@ -148,8 +148,8 @@ struct sql_session_options {
     /* Of a session that stands in for an earlier login: it takes the stored settings of these
      * names only, because others were stored since. The list ends with NULL. NULL: all. */
     const char *const *stored_names;
-    /* A replica first tries to catch up, so that the login takes the newest stored settings. */
-    bool catches_up;
+    /* The node has applied all that was acknowledged before the login began. */
+    bool has_caught_up;
     /* It stands in for a session that has begun, so LOGIN and CONNECT are not asked again. */
     bool is_admitted;
 };

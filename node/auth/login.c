@@ -228,6 +228,15 @@ apply_rules(struct login *login, const struct auth_rules *rules, struct diag *di
     return refuse(login, "no pg_hba.conf entry", diag);
 }
 
+bool
+login_catch_up(const struct login *login)
+{
+    struct services *services = login->logins->services;
+    return !(role_is_primary(services->role) &&
+             log_waits_is_lately_confirmed(services->log_waits)) &&
+           log_waits_catch_up(services->log_waits, login->waiter);
+}
+
 enum status
 login_find_role(struct login *login, struct diag *diag)
 {

@@ -66,6 +66,9 @@ struct login_counts {
 };
 struct login_counts logins_counts(const struct logins *logins);
 
+/* Tries for a short time to apply all that has been acknowledged, so that the login goes by the
+ * newest roles and passwords. False: that has failed, or a primary had no need of it. */
+bool login_catch_up(const struct login *login);
 /* Sets `role`. */
 MUST_CHECK enum status login_find_role(struct login *login, struct diag *diag);
 /* True: a session of this replica has written something that is not applied here yet. */

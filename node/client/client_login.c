@@ -54,15 +54,24 @@ client_login_describe(struct client *client, bool is_router)
                        .has_certificate = tls_peer_is_user(client->stream, client->user)};
 }
 
+enum status
+client_login_require_role(const struct client_login *login, uint32_t role_id, struct diag *diag)
+{
+    if (role_id == login->attempt.role.role_id) {
+        return STATUS_OK;
+    }
+    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                     "role \"%s\" was created, dropped or renamed during the login",
+                     login->attempt.user));
+    diag_hint(diag, "Connect again.");
+    return STATUS_INVALID;
+}
+
 static enum status
 trust_rest_login(struct client_login *login, uint32_t role_id, struct diag *diag)
 {
     TRY(login_find_role(&login->attempt, diag));
-    if (role_id != login->attempt.role.role_id) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-                         "role \"%s\" was dropped or renamed after the login",
-                         login->attempt.user);
-    }
+    TRY(client_login_require_role(login, role_id, diag));
     login->phase = LOGIN_PROVEN;
     return STATUS_OK;
 }

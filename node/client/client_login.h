@@ -29,6 +29,7 @@ struct client_login {
     struct login attempt;
     enum login_phase phase;
     bool is_delayed;          /* its proof waits in `in` until login_may_guess() */
+    bool has_caught_up;       /* by login_catch_up() */
     uint32_t relayed_role_id; /* 0: the router did not say */
     struct scram scram;
     uint8_t md5_salt[MD5_SALT_BYTES];
@@ -47,5 +48,8 @@ MUST_CHECK enum status client_login_begin(struct client *client, struct diag *di
 /* For the router of another member, whose client has logged in there as the role `role_id`. */
 MUST_CHECK enum status client_login_begin_relayed(struct client *client, uint32_t role_id,
                                                   struct diag *diag);
+/* Fails with 28000 unless `role_id` is the role that this login has found under its name. */
+MUST_CHECK enum status client_login_require_role(const struct client_login *login,
+                                                 uint32_t role_id, struct diag *diag);
 /* Takes the next message if it is whole and not delayed. */
 MUST_CHECK enum status client_login_step(struct client *client, struct diag *diag);

@@ -10,6 +10,7 @@
 #include "node/router/replay.h"
 #include "node/security/certificate.h"
 #include "node/services/held_files.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/sql_move.h"
 
 #include <stdio.h>
@@ -379,11 +380,12 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     }
     options.stored_names = startup->router_id != 0 ? names : NULL;
     options.is_admitted = startup->router_id != 0 && startup->is_admitted;
-    options.catches_up = startup->router_id == 0 && !asks_for_stale_reads(startup);
+    options.has_caught_up = client->login->has_caught_up;
     const struct earlier_login earlier =
         startup->router_id != 0 ? startup->earlier : (struct earlier_login){0};
     TRY(sql_session_reopen(client->services->engine, &options, &earlier, &client->session,
                            diag));
+    TRY(client_login_require_role(client->login, sql_login_role(client->session), diag));
     if (startup->router_id != 0 && startup->database_id != 0) {
         TRY(sql_require_database(client->session, startup->database_id, diag));
     }
@@ -451,9 +453,15 @@ begin_login(struct client *client, uint32_t code, struct slice body, struct diag
     snprintf(client->database, sizeof(client->database), "%s", startup->database);
     client_login_describe(client, startup->router_id != 0);
     TRY(check_serving(client, diag));
-    return startup->router_id != 0
-               ? client_login_begin_relayed(client, startup->earlier.role_id, diag)
-               : client_login_begin(client, diag);
+    if (startup->router_id != 0) {
+        return client_login_begin_relayed(client, startup->earlier.role_id, diag);
+    }
+    /* The session of another database catches up at any level, because that may be new. */
+    if (!asks_for_stale_reads(startup) ||
+        strcmp(client->database, DATABASE_POSTGRES_NAME) != 0) {
+        client->login->has_caught_up = login_catch_up(&client->login->attempt);
+    }
+    return client_login_begin(client, diag);
 }
 
 void

@@ -139,6 +139,12 @@ sql_append_role_ids(const struct sql_session *session, char text_io[SQL_ROLE_TEX
              session->settings.roles.session, session->settings.roles.current);
 }
 
+uint32_t
+sql_login_role(const struct sql_session *session)
+{
+    return session->login_role;
+}
+
 bool
 sql_logged_in_as_superuser(const struct sql_session *session)
 {

@@ -144,10 +144,7 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
 {
     struct role role;
     const bool is_postgres = strcmp(session->database, DATABASE_POSTGRES_NAME) == 0;
-    session->is_login_unconfirmed = rights_are_in_doubt(session);
-    if (is_postgres && options->catches_up) {
-        catch_up_for_login(session);
-    }
+    session->is_login_unconfirmed = !options->has_caught_up && rights_are_in_doubt(session);
     TRY(is_postgres ? enter_postgres(session, diag) : enter_database(session, diag));
     TRY(session->is_of_node
             ? check_node_login(session, &role)

@@ -78,6 +78,34 @@ with hanging(replica):
 assert "57P0" in (said := guest.until_ready()), said
 assert owner.query("SELECT count(*) FROM orders") == "0 SELECT 1 I"
 
+
+# A replica that is behind takes a login under a name that is new, or has gone to another role.
+def log_in_behind(name, change):
+    """The session, or None if the replica has refused it because it could not catch up in time."""
+    client = Client(replica.port, start=False)
+    with hanging(replica):
+        must(admin, "INSERT INTO visits SELECT 'x' FROM generate_series(1, 2000); DELETE FROM visits", change)
+        client.packet(struct.pack("!i", PROTOCOL) + b"user\0" + name.encode() + b"\0database\0postgres\0\0")
+    return client if client.until_ready() == "I" else None
+
+
+for number in range(20):
+    must(admin, f"CREATE USER eve{number}")
+    await_answer(Client(replica.port), f"SELECT count(*) FROM pg_roles WHERE rolname = 'eve{number}'", "1")
+    heir = log_in_behind(f"eve{number}", f"ALTER ROLE eve{number} RENAME TO ex{number}; CREATE USER eve{number}")
+    fresh = log_in_behind(f"fay{number}", f"CREATE USER fay{number}")
+    must(admin, f"ALTER ROLE fay{number} RENAME TO gil{number}; CREATE USER fay{number} SUPERUSER")
+    WHO = "INSERT INTO visits VALUES (session_user) RETURNING who"
+    assert not fresh or (said := fresh.query(WHO)) == f"gil{number} INSERT 0 1 I", said
+    if heir:
+        here = heir.query("SELECT usesysid FROM pg_stat_activity WHERE pid = pg_backend_pid()").split()[0]
+        assert (said := heir.query(WHO + f" = pg_get_userbyid({here})")) == "t INSERT 0 1 I", said
+    if fresh and heir and number >= 2:
+        break
+else:
+    raise AssertionError("no login waits for the replica to catch up")
+must(admin, "DELETE FROM visits")
+
 # A primary that was deposed without knowing it takes a login and a SET ROLE.
 ann, watcher = Client(primary.port, user="ann"), Client(replica.port)
 await_answer(watcher, "SELECT count(*) FROM pg_database WHERE datname = 'shop' AND datacl IS NOT NULL", "1")
