@@ -9,6 +9,7 @@
 #include "storage/temporary_image.h"
 #include "base/arena.h"
 #include "base/errors.h"
+#include "storage/txn/locks/locks.h"
 #include "storage/txn/objects/objects.h"
 #include "storage/txn/txn.h"
 
@@ -168,9 +169,14 @@ store_pack_temporary(struct store *store, struct waiter *waiter, struct slice id
 
 /* ---- unpacking ---- */
 
+/* A session whose link has broken may still be unpacking the same image. Its objects are not
+ * visible yet, so the lock waits for its outcome. */
 static enum status
 take_id(struct image_work *work, struct object_id id, struct buf *ids_out)
 {
+    TRY(object_is_temporary(id)
+            ? table_lock(work->txn, id, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, work->diag)
+            : STATUS_OK);
     struct generation *other = object_is_temporary(id) ? objects_pin(work->store, id) : NULL;
     if (other != NULL) {
         generation_unpin(other);

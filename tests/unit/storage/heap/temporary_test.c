@@ -1,7 +1,9 @@
 /* temporary_test.c: temporary tables: no log, no checkpoint and no follower knows of them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/progress.h"
+#include "base/thread.h"
 #include "storage/store_shared.h"
+#include "storage/temporary_image.h"
 #include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
 #include "tests/lib/unit.h"
@@ -217,6 +219,62 @@ temporary_table__changed_during_its_vacuum__stays_whole(void **state)
     vacuum_beside_writer(true);
 }
 
+struct unpacker {
+    struct session session;
+    struct thread thread;
+    struct slice image;
+    struct buf ids;
+    enum status status;
+};
+
+static void
+unpack_image(void *arg)
+{
+    struct unpacker *unpacker = arg;
+    struct session *session = &unpacker->session;
+    unpacker->status = store_unpack_temporary(session->world->store, &session->waiter,
+                                              unpacker->image, &unpacker->ids, &session->diag);
+}
+
+static void
+temporary_image__unpacked_by_several_at_once__goes_to_one(void **state)
+{
+    UNUSED(state);
+    struct world world;
+    struct session session;
+    struct buf image = BUF_EMPTY;
+    struct unpacker unpackers[4];
+    world_open(&world, 4096, POOL_PAGES);
+    session_init(&session, &world);
+    const struct temporary_table made = make_table(&session);
+    const struct object_id ids[] = {made.id, made.index};
+    fill_table(&session, made.id);
+    assert_int_equal(store_pack_temporary(world.store, &session.waiter,
+                                          slice_make(ids, sizeof(ids)), SIZE_MAX, &image,
+                                          &session.diag),
+                     STATUS_OK);
+    store_forget_temporary(world.store, ids, ARRAY_SIZE(ids));
+    for (size_t i = 0; i < ARRAY_SIZE(unpackers); i++) {
+        unpackers[i] = (struct unpacker){.image = buf_slice(&image)};
+        session_init(&unpackers[i].session, &world);
+        assert_int_equal(thread_start(&unpackers[i].thread, THREAD_ANY, "test", unpack_image,
+                                      &unpackers[i], &session.diag),
+                         STATUS_OK);
+    }
+    size_t refused_count = 0;
+    for (size_t i = 0; i < ARRAY_SIZE(unpackers); i++) {
+        thread_join(&unpackers[i].thread);
+        refused_count += unpackers[i].status == STATUS_CONFLICT;
+        buf_deinit(&unpackers[i].ids);
+        session_deinit(&unpackers[i].session);
+    }
+    assert_int_equal(refused_count, ARRAY_SIZE(unpackers) - 1);
+    assert_int_equal(count_rows(&session, made.id), ROW_COUNT);
+    buf_deinit(&image);
+    session_deinit(&session);
+    world_close(&world);
+}
+
 int
 main(void)
 {
@@ -224,6 +282,7 @@ main(void)
         cmocka_unit_test(temporary_table__larger_than_memory__leaves_nothing_behind),
         cmocka_unit_test(temporary_table__changed_with_a_permanent_one__is_not_in_the_log),
         cmocka_unit_test(temporary_table__changed_during_its_vacuum__stays_whole),
+        cmocka_unit_test(temporary_image__unpacked_by_several_at_once__goes_to_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
