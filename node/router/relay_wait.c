@@ -77,13 +77,15 @@ relay__is_given_up(struct relay *relay, enum relay_wait wait)
 }
 
 /* An exchange of the router's own that is broken off costs the link, and all that the session
- * there has. So a cancel request waits for the client's unit, or joins the one that is sent. */
+ * there has. A session that is left while it unpacks an image keeps the next one from taking
+ * it. So a cancel request waits for the client's unit, or joins the one that is sent. */
 bool
 relay__puts_cancel_off(struct relay *relay, enum relay_wait wait)
 {
     struct client *client = relay->client;
     bool is_own = wait != RELAY_WAIT_ANSWER || relay->there == THERE_NOTHING;
-    bool has_much = relay != client->relay || relay->keeps || relay->lock_stamp_there != 0;
+    bool has_much = relay != client->relay || relay->keeps || relay->image.size > 0 ||
+                    relay->lock_stamp_there != 0;
     if (!is_own || !has_much || atomic_load(&client->waiter.cancelled) != CANCEL_USER) {
         return false;
     }

@@ -117,6 +117,15 @@ for client in clients:
     client.send("Q", b"SELECT pg_sleep(50) FROM t\0")
     cancel(client)
     assert client.query("SELECT count(*) FROM t") == "100000 SELECT 1 I"
+
+# One of these comes while the next primary unpacks, and the next statement follows at once.
+subprocess.run([sys.argv[1], "switchover"], check=True, stdout=subprocess.DEVNULL)
+for client in clients:
+    for power in range(8):
+        client.send("Q", b"SELECT pg_sleep(50) FROM t\0")
+        client.speaks(0.001 * 2 ** power)
+        cancel(client)
+    assert client.query("SELECT count(*) FROM t") == "100000 SELECT 1 I"
 PYTHON
 
 say "the primary stops, and has 20 MiB of each session"
