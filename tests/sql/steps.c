@@ -189,6 +189,7 @@ main(int argc, char **argv)
         fprintf(stderr, "usage: steps FILE\n");
         return 2;
     }
+    setvbuf(stdout, NULL, _IOLBF, 0); /* a dialogue that hangs shows where */
     PGconn *sessions[SESSIONS_MAX] = {NULL};
     char *line = NULL;
     size_t capacity = 0;
