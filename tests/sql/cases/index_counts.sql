@@ -21,10 +21,14 @@ TABLE counts;
 TRUNCATE t;
 TABLE counts;
 DROP INDEX t_few, t_long;
-INSERT INTO t SELECT g, g FROM generate_series(1, 20000) g;
-VACUUM t;
+INSERT INTO t SELECT g, g FROM generate_series(1, 100) g;
+-- A snapshot of background work could keep deleted rows, but not these.
+BEGIN;
+INSERT INTO t SELECT g, g FROM generate_series(201, 20000) g;
+ROLLBACK;
+ANALYZE t;
 SELECT relpages AS before FROM pg_class WHERE relname = 't' \gset
-DELETE FROM t WHERE k % 100 > 0;
+INSERT INTO t SELECT g, g FROM generate_series(101, 200) g;
 VACUUM FULL t;
 SELECT reltuples, relpages < :before / 4 AS is_smaller FROM pg_class WHERE relname = 't';
 TABLE counts;
