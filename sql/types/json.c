@@ -90,18 +90,24 @@ open_text(const uint8_t *at, const uint8_t *end)
 
 /* ---- jsonb ---- */
 
+static inline const uint8_t *
+skip_binary(const uint8_t *at)
+{
+    const uint8_t *end = at + 1;
+    if (at[0] == JSON_STRING || at[0] == JSON_NUMBER) {
+        (void)read_sized(&end);
+    } else if (at[0] >= JSON_ARRAY) {
+        end = at + CONTAINER_HEADER + get_u32(at + 5);
+    }
+    return end;
+}
+
 static struct json
 open_binary(const uint8_t *at)
 {
-    struct json value = {.kind = (enum json_kind)at[0], .is_binary = true};
-    const uint8_t *end = at + 1;
-    if (value.kind >= JSON_ARRAY) {
-        end = at + CONTAINER_HEADER + get_u32(at + 5);
-    } else if (value.kind == JSON_STRING || value.kind == JSON_NUMBER) {
-        (void)read_sized(&end);
-    }
-    value.raw = slice_make(at, (size_t)(end - at));
-    return value;
+    return (struct json){.kind = (enum json_kind)at[0],
+                         .is_binary = true,
+                         .raw = slice_make(at, (size_t)(skip_binary(at) - at))};
 }
 
 struct json
@@ -161,6 +167,47 @@ json_next(struct json_items *items, struct arena *arena, struct slice *key_out,
     return true;
 }
 
+void
+json_skip_elements(struct json_items *elements, uint32_t count)
+{
+    const uint8_t *at = elements->at;
+    for (; count > 0; count--) {
+        at = skip_binary(at);
+    }
+    (void)waiter_pass((size_t)(at - elements->at)); /* loops of callers look */
+    elements->at = at;
+}
+
+/* Neighbours in the order of keys begin alike, so the last byte tells most of them apart. */
+static inline bool
+is_key(struct slice name, struct slice key)
+{
+    return name.size == key.size &&
+           (key.size == 0 || (name.data[key.size - 1] == key.data[key.size - 1] &&
+                              memcmp(name.data, key.data, key.size) == 0));
+}
+
+bool
+json_seek_field(struct json_items *fields, struct slice key, struct json *value_out)
+{
+    const uint8_t *at = fields->at;
+    bool found = false;
+    while (at < fields->end) {
+        const struct slice name = read_sized(&at);
+        if (is_key(name, key)) {
+            *value_out = open_binary(at);
+            found = true;
+        }
+        at = skip_binary(at);
+        if (found || name.size > key.size) {
+            break;
+        }
+    }
+    (void)waiter_pass((size_t)(at - fields->at)); /* loops of callers look */
+    fields->at = at;
+    return found;
+}
+
 uint32_t
 json_count(const struct json *container)
 {
@@ -184,6 +231,9 @@ json_field(const struct json *object, struct slice key, struct arena *arena,
            struct json *value_out)
 {
     struct json_items items = json_items(object);
+    if (object->is_binary) {
+        return json_seek_field(&items, key, value_out);
+    }
     struct slice name;
     struct json value;
     bool found = false;
@@ -191,9 +241,6 @@ json_field(const struct json *object, struct slice key, struct arena *arena,
         if (slice_equal(name, key)) {
             *value_out = value;
             found = true;
-            if (object->is_binary) {
-                break;
-            }
         }
     }
     (void)waiter_pass((size_t)(items.at - object->raw.data)); /* loops of callers look */
@@ -207,6 +254,13 @@ json_element(const struct json *array, int64_t number, struct arena *arena,
     number += number < 0 ? (int64_t)json_count(array) : 0;
     struct json_items items = json_items(array);
     struct slice key;
+    if (array->is_binary) {
+        if (number < 0 || number >= json_count(array)) {
+            return false;
+        }
+        json_skip_elements(&items, (uint32_t)number);
+        return json_next(&items, arena, &key, value_out);
+    }
     while (number >= 0 && json_next(&items, arena, &key, value_out)) {
         if (number-- == 0) {
             return true;

@@ -45,6 +45,11 @@ struct json_items json_items(const struct json *container);
 /* False at the end. `arena` for keys with escapes; the key of an array's element is empty. */
 bool json_next(struct json_items *items, struct arena *arena, struct slice *key_out,
                struct json *value_out);
+/* Of a jsonb array: passes that many elements, which must be there. */
+void json_skip_elements(struct json_items *elements, uint32_t count);
+/* Of a jsonb object: moves behind the field of that name. The keys of all objects are in one
+ * order, so a search for a later name may go on from there, but not after a miss. */
+bool json_seek_field(struct json_items *fields, struct slice key, struct json *value_out);
 uint32_t json_count(const struct json *container);
 /* The field of an object: of several with that name the last. */
 bool json_field(const struct json *object, struct slice key, struct arena *arena,

@@ -2,6 +2,7 @@
 #include "sql/types/json_offsets.h"
 #include "base/memory.h"
 #include "base/wait.h"
+#include "storage/value/tuple_sized.h"
 
 #define ITEMS_MIN 24U /* a walk over fewer is as fast as a search */
 
@@ -84,68 +85,45 @@ visit(struct json_offsets *offsets, const struct json *container)
         offsets->count++;
     }
     memmove(all + 1, all, no * sizeof(*all));
-    if (found.starts == NULL && found.walked_bytes > container->raw.size) {
+    if (found.starts == NULL && found.walked_bytes > 2 * container->raw.size) {
         found.starts = collect_starts(container);
     }
     all[0] = found;
     return all;
 }
 
-static void
-note_walk(struct json_searched *searched, const struct json *container,
-          const struct json *found)
+void
+json_offsets_skip(struct json_offsets *offsets, struct json_items *elements, uint32_t count)
 {
-    searched->walked_bytes +=
-        found != NULL ? (size_t)(found->raw.data - container->raw.data) : container->raw.size;
-}
-
-/* Returns the key of the item. */
-static struct slice
-read_item(const struct json *container, uint32_t start, struct json *value_out)
-{
-    struct json_items items = json_items(container);
-    struct slice key;
-    items.at = container->raw.data + start;
-    (void)json_next(&items, NULL, &key, value_out);
-    return key;
-}
-
-bool
-json_offsets_element(struct json_offsets *offsets, const struct json *array, int64_t number,
-                     struct json *value_out)
-{
-    const int64_t count = json_count(array);
-    number += number < 0 ? count : 0;
-    if (number < 0 || number >= count) {
-        return false;
-    }
-    struct json_searched *searched = visit(offsets, array);
+    struct json_searched *searched = visit(offsets, &elements->of);
     if (searched->starts != NULL) {
-        (void)read_item(array, searched->starts[number], value_out);
-    } else {
-        (void)json_element(array, number, NULL, value_out);
-        note_walk(searched, array, value_out);
+        elements->at = searched->container + searched->starts[count];
+        return;
     }
-    return true;
+    json_skip_elements(elements, count);
+    searched->walked_bytes += (size_t)(elements->at - searched->container);
 }
 
 bool
-json_offsets_field(struct json_offsets *offsets, const struct json *object, struct slice key,
-                   struct json *value_out)
+json_offsets_seek(struct json_offsets *offsets, struct json_items *fields, struct slice key,
+                  struct json *value_out)
 {
-    struct json_searched *searched = visit(offsets, object);
+    struct json_searched *searched = visit(offsets, &fields->of);
     if (searched->starts == NULL) {
-        bool is_found = json_field(object, key, NULL, value_out);
-        note_walk(searched, object, is_found ? value_out : NULL);
+        const uint8_t *from = fields->at;
+        const bool is_found = json_seek_field(fields, key, value_out);
+        searched->walked_bytes += (size_t)(fields->at - from);
         return is_found;
     }
-    for (uint32_t low = 0, high = json_count(object); low < high;) {
+    for (uint32_t low = 0, high = json_count(&fields->of); low < high;) {
         const uint32_t middle = low + (high - low) / 2;
-        const struct slice name = read_item(object, searched->starts[middle], value_out);
+        const uint8_t *start = searched->container + searched->starts[middle], *at = start;
+        struct slice name = read_sized(&at);
         const int order =
             name.size == key.size ? slice_compare(name, key) : (name.size > key.size ? 1 : -1);
         if (order == 0) {
-            return true;
+            fields->at = start;
+            return json_next(fields, NULL, &name, value_out);
         }
         low = order < 0 ? middle + 1 : low;
         high = order > 0 ? middle : high;

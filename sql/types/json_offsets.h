@@ -1,8 +1,8 @@
 /* json_offsets.h: finds elements and fields of large jsonb containers that are searched again
  * and again, without a walk. The stored form has no offsets, so they are collected here.
  *
- * Promises: the answers of json_element() and json_field(). A container gets offsets once the
- *           walks in it have cost as much as collecting them does, and only if memory allows.
+ * Promises: the answers of json_skip_elements() and json_seek_field(). A container gets offsets
+ *           once the walks in it have passed twice its size, and only if memory allows.
  * Owns:     the offsets of the containers that were searched last. A container is known by its
  *           address, so json_offsets_forget() is due before its bytes change or go.
  * Thread:   one at a time.
@@ -36,8 +36,9 @@ void json_offsets_forget(struct json_offsets *offsets, struct slice bytes);
 /* May offsets save time in this container? */
 bool json_is_worth_offsets(const struct json *container);
 bool json_buffers_hold(const struct json_buffers *buffers, const struct json *container);
-/* Both take a container that is worth offsets. */
-bool json_offsets_element(struct json_offsets *offsets, const struct json *array,
-                          int64_t number, struct json *value_out);
-bool json_offsets_field(struct json_offsets *offsets, const struct json *object,
-                        struct slice key, struct json *value_out);
+/* Both are for a container that is worth offsets. The first takes its items from the start,
+ * and a number below their count. */
+void json_offsets_skip(struct json_offsets *offsets, struct json_items *elements,
+                       uint32_t count);
+bool json_offsets_seek(struct json_offsets *offsets, struct json_items *fields,
+                       struct slice key, struct json *value_out);

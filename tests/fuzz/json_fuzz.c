@@ -1,6 +1,6 @@
 /* json_fuzz.c: a text as json, as jsonb and as a path. What is shown of it is read as the same.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/types/json.h"
+#include "sql/types/json_offsets.h"
 #include "sql/types/jsonpath.h"
 #include "sql/types/utf8.h"
 #include "tests/fuzz/decoder.h"
@@ -18,6 +18,11 @@ void
 fuzz_seeds(struct buf *seeds_out)
 {
     static const char *const texts[] = {
+        "[0,1,2,3,4,5,6,7,8,9,[],{},\"\",true,null,0,1,2,3,4,5,6,7,8,{\"\":0,\"a\":1,\"b\":2,"
+        "\"c\":3,\"d\":4,\"e\":5,\"f\":6,\"g\":7,\"h\":8,\"i\":9,\"j\":0,\"k\":1,\"l\":2,\"m\":"
+        "3,"
+        "\"aa\":[],\"ba\":{},\"ca\":0,\"da\":1,\"ea\":2,\"fa\":3,\"ga\":4,\"ha\":5,\"iaa\":6,"
+        "\"iba\":7}]",
         "{\"a\": [1, -2.50e+3, true, false, null], \"\": {\"b\": {}, \"b\": [[], 0.1E-7]}}",
         "[\"\\u00e4\\ud83d\\ude00\\n\\\"\\\\\\/\", \"\xc3\xa4\xe2\x82\xac\", {\"\\t\": 1e40}]",
         "strict $.a[0, 2 to last].**{1 to 3}.* ? (@.b >= -1.5 && !(@ == \"x\\u00e4\")).size()",
@@ -44,6 +49,40 @@ fuzz_seeds(struct buf *seeds_out)
     arena_deinit(&arena);
 }
 
+static bool
+is_same(const struct json *a, const struct json *b)
+{
+    return a->kind == b->kind && a->raw.data == b->raw.data && a->raw.size == b->raw.size;
+}
+
+/* Each search in a jsonb finds the item that the walk is at, with offsets and without. */
+static void
+search(const struct json *container)
+{
+    struct json_offsets offsets = {0};
+    const bool has_offsets = json_is_worth_offsets(container);
+    struct json_items items = json_items(container);
+    struct slice key;
+    struct json item, found;
+    for (uint32_t no = 0; json_next(&items, NULL, &key, &item); no++) {
+        struct json_items others = json_items(container);
+        if (container->kind == JSON_ARRAY) {
+            ASSERT(json_element(container, no, NULL, &found) && is_same(&found, &item));
+            if (has_offsets) {
+                json_offsets_skip(&offsets, &others, no);
+                ASSERT(others.at == item.raw.data);
+            }
+        } else {
+            ASSERT(json_field(container, key, NULL, &found) && is_same(&found, &item));
+            if (has_offsets) {
+                ASSERT(json_offsets_seek(&offsets, &others, key, &found));
+                ASSERT(is_same(&found, &item) && others.at == items.at);
+            }
+        }
+    }
+    json_offsets_deinit(&offsets);
+}
+
 /* The readers of a json trust its text. */
 static void
 walk(const struct json *value, struct arena *arena)
@@ -60,6 +99,9 @@ walk(const struct json *value, struct arena *arena)
             walk(&item, arena);
         }
         ASSERT(count == json_count(value));
+        if (value->is_binary) {
+            search(value);
+        }
     }
 }
 

@@ -2,10 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/json/json_func.h"
 #include "base/errors.h"
-#include "sql/context.h"
-#include "sql/func/implement.h"
+#include "sql/func/json/json_search.h"
 #include "sql/types/array.h"
-#include "sql/types/json_offsets.h"
 
 enum status
 func__json_text(struct func_call *call, const struct json *json, struct value *out)
@@ -46,59 +44,6 @@ func__json_index(struct slice text, int32_t *out)
     return any && at == text.size && value >= INT32_MIN && value <= INT32_MAX;
 }
 
-/* ---- searches ---- */
-
-/* The rows of a batch may share a document, and its bytes stay while the batch is computed. */
-static enum status
-run_searches(FUNC_PARAMETERS, func_typed_row_fn row)
-{
-    struct json_offsets of_batch;
-    of_batch.count = 0;
-    call->state = &of_batch;
-    enum status status = func__run_typed_rows(call, args, count, result, call->arg_count, row);
-    call->state = NULL;
-    json_offsets_deinit(&of_batch);
-    return status;
-}
-
-/* As DEFINE_ROWS_OF, for a function that calls find_field() or find_element(). */
-#define DEFINE_SEARCH(name)                                                                    \
-    static enum status name##_row(struct func_call *call, const struct type *const *types,     \
-                                  const struct value *v, struct value *out);                   \
-    enum status name(FUNC_PARAMETERS)                                                          \
-    {                                                                                          \
-        return run_searches(call, args, count, result, name##_row);                            \
-    }                                                                                          \
-    static enum status name##_row(struct func_call *call, const struct type *const *types,     \
-                                  const struct value *v, struct value *out)
-
-/* Those of a variable last from one statement to the next. */
-static struct json_offsets *
-offsets_for(const struct func_call *call, const struct json *container)
-{
-    struct json_buffers *variables = call->cx != NULL ? call->cx->variables : NULL;
-    return variables != NULL && json_buffers_hold(variables, container) ? &variables->offsets
-                                                                        : call->state;
-}
-
-static bool
-find_field(struct func_call *call, const struct json *object, struct slice key,
-           struct json *value_out)
-{
-    return json_is_worth_offsets(object)
-               ? json_offsets_field(offsets_for(call, object), object, key, value_out)
-               : json_field(object, key, call->arena, value_out);
-}
-
-static bool
-find_element(struct func_call *call, const struct json *array, int32_t number,
-             struct json *value_out)
-{
-    return json_is_worth_offsets(array)
-               ? json_offsets_element(offsets_for(call, array), array, number, value_out)
-               : json_element(array, number, call->arena, value_out);
-}
-
 /* ---- ->, ->> ---- */
 
 /* The document that a path leads to, or its text. */
@@ -120,7 +65,8 @@ field(struct func_call *call, const struct type *type, const struct value *v, bo
 {
     struct json document = func__json(type, &v[0]), found;
     TRY(func__json_check(call, &document));
-    bool has = document.kind == JSON_OBJECT && find_field(call, &document, v[1].bytes, &found);
+    bool has =
+        document.kind == JSON_OBJECT && func__find_field(call, &document, v[1].bytes, &found);
     return give(call, has, &found, as_text, out);
 }
 DEFINE_SEARCH(json_object_field)
@@ -138,7 +84,8 @@ element(struct func_call *call, const struct type *type, const struct value *v, 
 {
     struct json document = func__json(type, &v[0]), found;
     TRY(func__json_check(call, &document));
-    bool has = document.kind == JSON_ARRAY && find_element(call, &document, v[1].i32, &found);
+    bool has =
+        document.kind == JSON_ARRAY && func__find_element(call, &document, v[1].i32, &found);
     if (document.is_binary && document.kind < JSON_ARRAY) { /* as an array of one */
         has = v[1].i32 == 0 || v[1].i32 == -1;
         found = document;
@@ -161,10 +108,10 @@ step(struct func_call *call, struct json *json, struct slice name)
 {
     struct json inner;
     int32_t index;
-    bool found = json->kind == JSON_OBJECT ? find_field(call, json, name, &inner)
-                 : json->kind == JSON_ARRAY
-                     ? func__json_index(name, &index) && find_element(call, json, index, &inner)
-                     : false;
+    bool found = json->kind == JSON_OBJECT  ? func__find_field(call, json, name, &inner)
+                 : json->kind == JSON_ARRAY ? func__json_index(name, &index) &&
+                                                  func__find_element(call, json, index, &inner)
+                                            : false;
     if (found) {
         *json = inner;
     }
@@ -251,31 +198,17 @@ DEFINE_ROWS_OF(jsonb_pretty, 1)
 
 /* ---- @>, <@ ---- */
 
-static bool contains(const struct json *whole, const struct json *part);
+static bool contains(struct func_call *call, const struct json *whole, const struct json *part);
 
 static bool
-has_item(const struct json *array, const struct json *part)
+has_item(struct func_call *call, const struct json *array, const struct json *part)
 {
     struct json_items items = json_items(array);
     struct slice key;
     struct json item;
     while (json_next(&items, NULL, &key, &item) && !waiter_work(ROW_STEPS)) {
-        if (part->kind >= JSON_ARRAY ? item.kind == part->kind && contains(&item, part)
+        if (part->kind >= JSON_ARRAY ? item.kind == part->kind && contains(call, &item, part)
                                      : json_compare(&item, part) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Moves on to the field of that name. The keys of all objects are in one order, so a search for
- * a later name goes on from here. */
-static bool
-skip_to_field(struct json_items *fields, struct slice name, struct json *value_out)
-{
-    struct slice key;
-    while (json_next(fields, NULL, &key, value_out)) {
-        if (slice_equal(key, name)) {
             return true;
         }
     }
@@ -284,7 +217,7 @@ skip_to_field(struct json_items *fields, struct slice name, struct json *value_o
 
 /* Two documents of one kind. */
 static bool
-contains(const struct json *whole, const struct json *part)
+contains(struct func_call *call, const struct json *whole, const struct json *part)
 {
     if (part->kind < JSON_ARRAY) {
         return json_compare(whole, part) == 0;
@@ -294,9 +227,9 @@ contains(const struct json *whole, const struct json *part)
     struct json item, found;
     while (json_next(&items, NULL, &key, &item) && !waiter_work(ROW_STEPS)) {
         bool has = part->kind == JSON_ARRAY
-                       ? has_item(whole, &item)
-                       : skip_to_field(&fields, key, &found) && found.kind == item.kind &&
-                             contains(&found, &item);
+                       ? has_item(call, whole, &item)
+                       : func__seek_field(call, &fields, key, &found) &&
+                             found.kind == item.kind && contains(call, &found, &item);
         if (!has) {
             return false;
         }
@@ -306,24 +239,24 @@ contains(const struct json *whole, const struct json *part)
 
 /* An array contains a scalar that it has, which is no rule for arrays inside of others. */
 static bool
-contains_document(const struct value *whole, const struct value *part)
+contains_document(struct func_call *call, const struct value *whole, const struct value *part)
 {
     struct json a = json_open(true, whole->bytes), b = json_open(true, part->bytes);
     if (a.kind == JSON_ARRAY && b.kind < JSON_ARRAY) {
-        return has_item(&a, &b);
+        return has_item(call, &a, &b);
     }
-    return a.kind == b.kind && contains(&a, &b);
+    return a.kind == b.kind && contains(call, &a, &b);
 }
-DEFINE_ROWS(jsonb_contains, 2)
+DEFINE_SEARCH(jsonb_contains)
 {
-    UNUSED(call);
-    out->b = contains_document(&v[0], &v[1]);
+    UNUSED(types);
+    out->b = contains_document(call, &v[0], &v[1]);
     return STATUS_OK;
 }
-DEFINE_ROWS(jsonb_contained, 2)
+DEFINE_SEARCH(jsonb_contained)
 {
-    UNUSED(call);
-    out->b = contains_document(&v[1], &v[0]);
+    UNUSED(types);
+    out->b = contains_document(call, &v[1], &v[0]);
     return STATUS_OK;
 }
 
@@ -334,7 +267,7 @@ exists(struct func_call *call, const struct json *document, struct slice name)
 {
     struct json found;
     if (document->kind == JSON_OBJECT) {
-        return find_field(call, document, name, &found);
+        return func__find_field(call, document, name, &found);
     }
     if (document->kind == JSON_STRING) {
         return slice_equal(json_unquoted(document, NULL), name);

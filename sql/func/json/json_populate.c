@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "base/thread.h"
-#include "sql/func/implement.h"
 #include "sql/func/json/json_func.h"
+#include "sql/func/json/json_search.h"
 #include "sql/func/value_text.h"
 #include "sql/types/record.h"
 
@@ -115,16 +115,19 @@ fill_row(struct func_call *call, const struct json *object, const struct type *t
     struct record_field field;
     struct json item;
     enum status status = thread_check_stack(call->diag);
+    struct json_searches searches;
+    func__begin_searches(call, &searches);
     record_begin(&builder, type);
     while (status == STATUS_OK && record_next(&base, &field)) {
         status = func__row_done(call, object->raw.size / ROW_STEPS);
-        if (status == STATUS_OK && json_field(object, field.name, call->arena, &item)) {
+        if (status == STATUS_OK && func__find_field(call, object, field.name, &item)) {
             status = fill_value(call, &item, &field);
         }
         if (status == STATUS_OK) {
             record_add(&builder, &field);
         }
     }
+    func__end_searches(call);
     row->is_null = false;
     return record_finish(&builder, status, call->arena, &row->bytes, call->diag);
 }

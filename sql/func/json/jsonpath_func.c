@@ -1,7 +1,7 @@
 /* jsonpath_func.c: jsonb_path_query() and its like, and the operators @? and @@.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "sql/func/implement.h"
+#include "sql/func/json/json_search.h"
 #include "sql/func/json/jsonpath_internal.h"
 
 /* A path that does not change from row to row is parsed once. */
@@ -13,7 +13,8 @@ struct parsed {
 static enum status
 get_path(struct func_call *call, struct slice text, const struct path **out)
 {
-    struct parsed *parsed = call->state;
+    struct json_searches *searches = call->state;
+    struct parsed *parsed = searches->state;
     *out = parsed == NULL ? NULL : &parsed->path;
     if (parsed != NULL && slice_equal(parsed->text, text)) {
         return STATUS_OK;
@@ -23,7 +24,7 @@ get_path(struct func_call *call, struct slice text, const struct path **out)
     parsed = arena_new(arena, struct parsed);
     parsed->text = arena_copy(arena, text);
     TRY(path_parse(parsed->text, arena, &parsed->path, call->diag));
-    call->state = keep ? parsed : call->state;
+    searches->state = keep ? parsed : searches->state;
     *out = &parsed->path;
     return STATUS_OK;
 }
@@ -82,25 +83,30 @@ path_match(struct func_call *call, const struct value *v, bool is_silent, struct
                            "single boolean result is expected");
 }
 
-DEFINE_ROWS(jsonb_path_exists, call->arg_count)
+DEFINE_SEARCH(jsonb_path_exists)
 {
+    UNUSED(types);
     return path_exists(call, v, false, out);
 }
-DEFINE_ROWS(jsonb_path_exists_silent, 2)
+DEFINE_SEARCH(jsonb_path_exists_silent)
 {
+    UNUSED(types);
     return path_exists(call, v, true, out);
 }
-DEFINE_ROWS(jsonb_path_match, call->arg_count)
+DEFINE_SEARCH(jsonb_path_match)
 {
+    UNUSED(types);
     return path_match(call, v, false, out);
 }
-DEFINE_ROWS(jsonb_path_match_silent, 2)
+DEFINE_SEARCH(jsonb_path_match_silent)
 {
+    UNUSED(types);
     return path_match(call, v, true, out);
 }
 
-DEFINE_ROWS(jsonb_path_query_first, call->arg_count)
+DEFINE_SEARCH(jsonb_path_query_first)
 {
+    UNUSED(types);
     struct path_items found = {0};
     enum path_outcome outcome;
     TRY(run_path(call, v, call->arg_count, false, &found, &outcome));
@@ -109,8 +115,9 @@ DEFINE_ROWS(jsonb_path_query_first, call->arg_count)
     return func__row_done(call, ROW_STEPS);
 }
 
-DEFINE_ROWS(jsonb_path_query_array, call->arg_count)
+DEFINE_SEARCH(jsonb_path_query_array)
 {
+    UNUSED(types);
     struct path_items found = {0};
     enum path_outcome outcome;
     TRY(run_path(call, v, call->arg_count, false, &found, &outcome));
@@ -141,8 +148,12 @@ jsonb_path_query(SET_PARAMETERS)
         lasting.arena = call->call.state_arena;
         lasting.state = NULL;
         results = arena_new(lasting.arena, struct results);
-        TRY(run_path(&lasting, call->args, call->call.arg_count, false, &results->found,
-                     &outcome));
+        struct json_searches searches;
+        func__begin_searches(&lasting, &searches);
+        enum status status = run_path(&lasting, call->args, call->call.arg_count, false,
+                                      &results->found, &outcome);
+        func__end_searches(&lasting);
+        TRY(status);
         call->state = results;
     }
     for (; *count_out < BATCH_ROWS_MAX && results->next < results->found.count;

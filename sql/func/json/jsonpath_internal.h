@@ -27,7 +27,8 @@ struct path_query {
     bool is_silent;     /* a failure of the path is PATH_FAILED and no error */
 };
 
-/* `found` NULL: only whether there is anything, for which a lax path stops at the first. */
+/* `found` NULL: only whether there is anything, for which a lax path stops at the first. The
+ * call must have begun its searches (json_search.h). */
 MUST_CHECK enum status path_run(struct func_call *call, const struct path_query *query,
                                 struct path_items *found, enum path_outcome *outcome_out);
 

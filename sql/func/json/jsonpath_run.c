@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/thread.h"
-#include "sql/func/implement.h"
+#include "sql/func/json/json_search.h"
 #include "sql/func/json/jsonpath_internal.h"
 #include "sql/func/text/regex.h"
 #include "sql/types/number_text.h"
@@ -199,7 +199,7 @@ walk_key(struct run *run, const struct path_item *item, const struct json *value
                    : fail(run, SQLSTATE_JSON_MEMBER_NOT_FOUND,
                           "jsonpath member accessor can only be applied to an object");
     }
-    if (json_field(value, item->text, run->call->arena, &field)) {
+    if (func__find_field(run->call, value, item->text, &field)) {
         return hand_on(run, item, &field, found);
     }
     return run->forgives ? PATH_NOTHING
@@ -272,16 +272,18 @@ walk_subscript(struct run *run, const struct path_item *item,
                     "jsonpath array subscript is out of bounds");
     }
     enum path_outcome all = PATH_NOTHING, one = PATH_NOTHING;
-    struct json_items items =
-        value->kind == JSON_ARRAY ? json_items(value) : (struct json_items){0};
-    for (int64_t i = 0; i <= MIN(to, size - 1) && goes_on(one, &all, found) && !waiter_work(1);
-         i++) {
+    from = MAX(from, 0);
+    to = MIN(to, size - 1);
+    struct json_items items = value->kind == JSON_ARRAY && from <= to
+                                  ? func__elements_from(run->call, value, (uint32_t)from)
+                                  : (struct json_items){0};
+    for (int64_t i = from; i <= to && goes_on(one, &all, found) && !waiter_work(1); i++) {
         struct json element = *value;
         struct slice key;
         if (value->kind == JSON_ARRAY) {
             (void)json_next(&items, run->call->arena, &key, &element);
         }
-        one = i < from ? PATH_NOTHING : hand_on(run, item, &element, found);
+        one = hand_on(run, item, &element, found);
     }
     (void)goes_on(one, &all, found);
     return all;
@@ -832,7 +834,7 @@ walk_variable(struct run *run, const struct path_item *item, struct path_items *
         value = json_open(
             true, json_encode(json_node_new(run->call->arena, JSON_NULL, slice_make("", 0)),
                               run->call->arena));
-    } else if (!json_field(variables, item->text, run->call->arena, &value)) {
+    } else if (!func__find_field(run->call, variables, item->text, &value)) {
         run->throws = true; /* PostgreSQL tells this one always */
         return fail_named(run, SQLSTATE_UNDEFINED_OBJECT, "could not find jsonpath variable \"",
                           item->text);
