@@ -7,7 +7,8 @@
     "relid oid, indexrelid oid, schemaname name, relname name, indexrelname name, "
 
 static void
-put_names(struct view_writer *out, const struct table_def *table, const struct index_def *index)
+put_names(struct view_writer *out, const struct table_outline *table,
+          const struct index_outline *index)
 {
     view_put_int(out, table->id.v);
     view_put_int(out, index->id.v);
@@ -23,11 +24,11 @@ put_names(struct view_writer *out, const struct table_def *table, const struct i
                  "indexname name"
 
 static void
-put_stat(const struct listing *listing, const struct table_def *table)
+put_stat(const struct listing *listing, const struct table_outline *table)
 {
     struct view_writer *out = listing->out;
     for (unsigned i = 0; i < table->index_count; i++) {
-        const struct index_def *index = &table->indexes[i];
+        const struct index_outline *index = &table->indexes[i];
         const uint64_t *counts = listing_counts(listing, index->id);
         put_names(out, table, index);
         view_put_count(out, counts[USAGE_SCANS]);
@@ -47,7 +48,7 @@ LISTING_VIEW(stat_sys_indexes_view, STAT_COLUMNS, LISTED_CATALOGS, COUNTS_OF_CLU
 #define IO_COLUMNS NAME_COLUMNS "idx_blks_read int8, idx_blks_hit int8"
 
 static void
-put_io(const struct listing *listing, const struct table_def *table)
+put_io(const struct listing *listing, const struct table_outline *table)
 {
     for (unsigned i = 0; i < table->index_count; i++) {
         const uint64_t *counts = listing_counts(listing, table->indexes[i].id);
@@ -71,14 +72,14 @@ LISTING_VIEW(statio_sys_indexes_view, IO_COLUMNS, LISTED_CATALOGS, COUNTS_OF_NOD
 /* An index of which nothing is known yet has been counted from now on: it never looks older
  * than its counts are. */
 static void
-put_usage(const struct listing *listing, const struct table_def *table)
+put_usage(const struct listing *listing, const struct table_outline *table)
 {
     struct view_writer *out = listing->out;
     uint64_t now_us = (uint64_t)(out->cx->txn_start_us + EPOCH_2000_US);
     uint64_t reset_us = (uint64_t)accounting_database_reset_us(
         sql_engine_accounting(out->cx->engine), out->cx->database_id);
     for (unsigned i = 0; i < table->index_count; i++) {
-        const struct index_def *index = &table->indexes[i];
+        const struct index_outline *index = &table->indexes[i];
         const uint64_t *counts = listing_counts(listing, index->id);
         uint64_t since_us = counts[USAGE_COUNTED_SINCE_US];
         view_put_text(out, table->name);
@@ -90,7 +91,7 @@ put_usage(const struct listing *listing, const struct table_def *table)
         view_put_count(out, counts[USAGE_TUPLES_FETCHED]);
         view_put_text(out, table->schema_name);
         view_put_float(out, (double)listing_size(listing, index->id).index_bytes / MIB_BYTES);
-        view_put_bool(out, index->storage.unique || index->storage.deferrable);
+        view_put_bool(out, index->is_unique);
     }
 }
 

@@ -3,15 +3,11 @@
 #include "node/accounting/keeper_internal.h"
 #include "sql/accounting/counters.h"
 
-static enum status
-visit(void *arg, struct sql_context *cx, const struct table_def *table)
+static void
+visit(void *arg, const struct table_outline *table)
 {
     const struct listing *listing = arg;
-    UNUSED(cx);
-    if (relation_stores_rows(table)) {
-        listing->put_rows(listing, table);
-    }
-    return STATUS_OK;
+    listing->put_rows(listing, table);
 }
 
 enum status
@@ -31,10 +27,10 @@ listing_run(struct keeper *keeper, struct view_writer *out, struct listing_optio
         listing.counts = usage_of_transaction(out->cx->txn);
     }
     if ((options.tables & LISTED_CATALOGS) != 0) {
-        status = catalog_each_builtin(out->cx, visit, &listing);
+        catalog_outline_builtins(out->cx, visit, &listing);
     }
-    if (status == STATUS_OK && (options.tables & LISTED_USERS) != 0) {
-        status = catalog_each_stored_table(out->cx, visit, &listing);
+    if ((options.tables & LISTED_USERS) != 0) {
+        status = catalog_outline_tables(out->cx, visit, &listing);
     }
     tally_set_clear(&listing.counts);
     return status;
@@ -49,7 +45,7 @@ listing_size(const struct listing *listing, struct object_id relation)
 }
 
 void
-listing_put_index_sum(const struct listing *listing, const struct table_def *table,
+listing_put_index_sum(const struct listing *listing, const struct table_outline *table,
                       unsigned counter)
 {
     uint64_t sum = 0;

@@ -5,6 +5,7 @@
 
 #include "node/accounting/keeper.h"
 #include "node/views/views.h"
+#include "sql/catalog/cache/outlines.h"
 #include "storage/txn/usage.h"
 
 /* A view with a row for each table, or for each of its indexes. */
@@ -12,14 +13,14 @@ struct listing {
     struct view_writer *out;
     struct tally_set counts; /* of BOOK_RELATIONS */
     uint32_t owner;          /* for usage_key() */
-    void (*put_rows)(const struct listing *listing, const struct table_def *table);
+    void (*put_rows)(const struct listing *listing, const struct table_outline *table);
 };
 enum listed { LISTED_USERS = 1, LISTED_CATALOGS = 2, LISTED_ALL = 3 };
 enum listed_counts { COUNTS_OF_TRANSACTION, COUNTS_OF_NODE, COUNTS_OF_CLUSTER };
 struct listing_options {
     enum listed tables;
     enum listed_counts scope;
-    void (*put_rows)(const struct listing *listing, const struct table_def *table);
+    void (*put_rows)(const struct listing *listing, const struct table_outline *table);
 };
 MUST_CHECK enum status listing_run(struct keeper *keeper, struct view_writer *out,
                                    struct listing_options options);
@@ -40,7 +41,7 @@ listing_counts(const struct listing *listing, struct object_id relation)
 /* Of what is committed; zeros for a relation that is not. */
 struct object_size listing_size(const struct listing *listing, struct object_id relation);
 /* Writes the sum of a counter over the indexes; NULL for a table that has none. */
-void listing_put_index_sum(const struct listing *listing, const struct table_def *table,
+void listing_put_index_sum(const struct listing *listing, const struct table_outline *table,
                            unsigned counter);
 
 /* Writes a counter that is a point in time. */

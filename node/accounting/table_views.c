@@ -6,7 +6,7 @@
 #include <math.h>
 
 static void
-put_names(struct view_writer *out, const struct table_def *table)
+put_names(struct view_writer *out, const struct table_outline *table)
 {
     view_put_int(out, table->id.v);
     view_put_text(out, table->schema_name);
@@ -27,7 +27,7 @@ put_names(struct view_writer *out, const struct table_def *table)
     "autovacuum_count int8, analyze_count int8, autoanalyze_count int8, tablename name"
 
 static void
-put_use(const struct listing *listing, const struct table_def *table)
+put_use(const struct listing *listing, const struct table_outline *table)
 {
     struct view_writer *out = listing->out;
     const uint64_t *counts = listing_counts(listing, table->id);
@@ -43,7 +43,7 @@ put_use(const struct listing *listing, const struct table_def *table)
 }
 
 static void
-put_stat(const struct listing *listing, const struct table_def *table)
+put_stat(const struct listing *listing, const struct table_outline *table)
 {
     struct view_writer *out = listing->out;
     const struct tally *tally = tally_set_get(&listing->counts, table->id.v);
@@ -84,7 +84,7 @@ LISTING_VIEW(stat_xact_sys_tables_view, USE_COLUMNS, LISTED_CATALOGS, COUNTS_OF_
     "tidx_blks_read int8, tidx_blks_hit int8"
 
 static void
-put_io(const struct listing *listing, const struct table_def *table)
+put_io(const struct listing *listing, const struct table_outline *table)
 {
     const uint64_t *counts = listing_counts(listing, table->id);
     put_names(listing->out, table);
@@ -129,14 +129,14 @@ const struct view_definition statio_sys_sequences_view = {
 
 /* The rows changed since the last ANALYZE, of those that it found. */
 static double
-stale_percent(const struct table_def *table, uint64_t changed)
+stale_percent(const struct table_outline *table, uint64_t changed)
 {
     return table->row_count < 0 ? 100
                                 : MIN(100, 100 * (double)changed / MAX(table->row_count, 1));
 }
 
 static void
-put_statistics(const struct listing *listing, const struct table_def *table)
+put_statistics(const struct listing *listing, const struct table_outline *table)
 {
     struct view_writer *out = listing->out;
     const struct tally *tally = tally_set_get(&listing->counts, table->id.v);
