@@ -854,10 +854,12 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
 
 /* ---- a scan for each row of a loop ---- */
 
-/* The conditions on `right` alone, then those of the join. */
+/* The conditions on `right` alone, then those of the join. The join tests all of its own that
+ * are no bounds. So a volatile one counts as naming the outer row, which keeps the scan from
+ * running it a second time. */
 static struct conjunct *
 all_conditions(struct planner *pl, const struct rel *right, const struct conjunct *conds,
-               unsigned count)
+               unsigned count, uint64_t outer_mask)
 {
     unsigned own = right->own.count;
     struct conjunct *all = arena_array(pl->cx->arena, struct conjunct, MAX(own + count, 1U));
@@ -868,6 +870,7 @@ all_conditions(struct planner *pl, const struct rel *right, const struct conjunc
         memcpy(all + own, conds, count * sizeof(*all));
     }
     for (unsigned i = own; i < own + count; i++) {
+        all[i].mask |= expr__is_volatile(all[i].expr) ? outer_mask : 0;
         all[i].expr =
             expr_behind_barrier(pl->cx->arena, pl->query->ranges[right->range_no].policy,
                                 (struct expr *)all[i].expr);
@@ -896,7 +899,7 @@ plan__look_up_cost(struct planner *pl, const struct rel *right, const struct con
         .pl = pl,
         .range_no = right->range_no,
         .table = range->table,
-        .conjuncts = all_conditions(pl, right, conds, count),
+        .conjuncts = all_conditions(pl, right, conds, count, outer_mask),
         .count = right->own.count + count,
         .outer_mask = outer_mask,
         .table_rows = pl->total_rows[right->range_no],
@@ -917,9 +920,9 @@ plan__look_up(struct planner *pl, const struct rel *right, const struct conjunct
     enum wanted_order order = pl->wants_order;
     *taken_out = arena_array(pl->cx->arena, bool, MAX(all, 1U));
     pl->wants_order = ORDER_ANY;
-    enum status status =
-        plan__scan_table(pl, right->range_no, all_conditions(pl, right, conds, count), all,
-                         outer_mask, *taken_out, rel_out);
+    enum status status = plan__scan_table(pl, right->range_no,
+                                          all_conditions(pl, right, conds, count, outer_mask),
+                                          all, outer_mask, *taken_out, rel_out);
     pl->wants_order = order;
     return status;
 }
