@@ -538,6 +538,20 @@ catalog__drop_domain_constraints(struct sql_context *cx, uint32_t domain)
     return catalog__delete_where(cx, CONSTRAINT_TABLE_INDEX, keys, 2);
 }
 
+enum status
+catalog__move_domain_constraints(struct sql_context *cx, uint32_t domain, uint32_t schema)
+{
+    struct table_def def = {.id = {domain}};
+    TRY(catalog__load_checks(cx, &def));
+    for (unsigned i = 0; i < def.constraint_count; i++) {
+        const struct value keys[] = {value_oid(0), value_oid(domain),
+                                     value_text(def.constraints[i].name)};
+        TRY(catalog__set_field(cx, CONSTRAINT_TABLE_INDEX, keys, ARRAY_SIZE(keys),
+                               COL_PG_CONSTRAINT_CONNAMESPACE, value_oid(schema)));
+    }
+    return STATUS_OK;
+}
+
 static void
 edit_validated(struct value *values, const void *arg)
 {

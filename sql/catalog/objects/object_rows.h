@@ -44,6 +44,8 @@ MUST_CHECK enum status catalog__load_inheritance(struct sql_context *cx,
 /* By an index with its first `key_count` columns equal to `keys`. */
 /* CHECKs of a table, or (`table` 0) of a domain. */
 MUST_CHECK enum status catalog__load_checks(struct sql_context *cx, struct table_def *def);
+MUST_CHECK enum status catalog__move_domain_constraints(struct sql_context *cx, uint32_t domain,
+                                                        uint32_t schema);
 MUST_CHECK enum status catalog__drop_domain_constraints(struct sql_context *cx,
                                                         uint32_t domain);
 /* For qsort() of struct object_id. */

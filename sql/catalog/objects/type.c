@@ -722,5 +722,6 @@ catalog_move_type(struct sql_context *cx, const struct type *type, uint32_t sche
     const struct value key = value_oid(type->oid),
                        place[] = {value_text(name), value_oid(schema)};
     TRY(catalog__edit_row(cx, TYPE_OID_INDEX, &key, 1, edit_place, place));
+    TRY(catalog__move_domain_constraints(cx, type->oid, schema));
     return catalog__finish_change(cx);
 }
