@@ -128,6 +128,7 @@ MUST_CHECK enum status sql_session_reopen(struct sql_engine *engine,
                                           const struct sql_session_options *options,
                                           const struct earlier_login *earlier,
                                           struct sql_session **session_out, struct diag *diag);
+/* The id of the role that has logged in, whatever roles the session has taken since. */
 uint32_t sql_login_role(const struct sql_session *session);
 bool sql_logged_in_as_superuser(const struct sql_session *session);
 /* Appends their ids as a comment to the text of sql_role_statements(). */

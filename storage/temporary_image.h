@@ -17,7 +17,8 @@ MUST_CHECK enum status store_pack_temporary(struct store *store, struct waiter *
                                             struct slice ids, size_t limit_bytes,
                                             struct buf *image, struct diag *diag);
 /* Makes all objects or none, and appends their ids to `ids_out`. STATUS_NOT_LEADER on a node
- * that takes no writes; STATUS_CONFLICT if one of the ids is in use. */
+ * that takes no writes; STATUS_CONFLICT if one of the ids is in use. It waits while another
+ * session unpacks one of the ids. */
 MUST_CHECK enum status store_unpack_temporary(struct store *store, struct waiter *waiter,
                                               struct slice image, struct buf *ids_out,
                                               struct diag *diag);

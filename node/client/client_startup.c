@@ -456,7 +456,7 @@ begin_login(struct client *client, uint32_t code, struct slice body, struct diag
     if (startup->router_id != 0) {
         return client_login_begin_relayed(client, startup->earlier.role_id, diag);
     }
-    /* The session of another database catches up at any level, because that may be new. */
+    /* A login to another database catches up at any level, because the database may be new. */
     if (!asks_for_stale_reads(startup) ||
         strcmp(client->database, DATABASE_POSTGRES_NAME) != 0) {
         client->login->has_caught_up = login_catch_up(&client->login->attempt);
