@@ -9,7 +9,7 @@ SELECT pg_describe_object(refclassid, refobjid, 0) FROM pg_depend
 ALTER EXTENSION cube SET SCHEMA public;
 ALTER EXTENSION earthdistance SET SCHEMA public;
 DROP SCHEMA "Geo";
-\dD earth
+SELECT conname, connamespace::regnamespace, pg_get_constraintdef(oid) FROM pg_constraint WHERE contypid = 'earth'::regtype ORDER BY 1;
 \dx+ earthdistance
 SELECT earth(), sec_to_gc(x), gc_to_sec(x) FROM unnest('{-1,0,1000,2e7,3e7,NaN}'::float8[]) x;
 CREATE TABLE place (name text, lat float8, lon float8, spot earth);
