@@ -1,9 +1,7 @@
-/* definition.c: the extension fuzzystrmatch: Levenshtein distance and Soundex. Metaphone is not
- * built.
+/* definition.c: the extension fuzzystrmatch, and its Levenshtein distance and Soundex.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "sql/extensions/extension.h"
-#include "sql/func/implement.h"
+#include "sql/extensions/fuzzystrmatch/spelling.h"
 #include "sql/types/utf8.h"
 
 #define CHARACTERS_MAX 255U /* of each text of a distance */
@@ -157,12 +155,12 @@ static const struct extension_function functions[] = {
     {ROW("levenshtein_less_equal", "levenshtein_less_equal", bounded, INT, TEXT, TEXT, INT)},
     {ROW("levenshtein_less_equal", "levenshtein_less_equal_with_costs", bounded_with_costs, INT,
          TEXT, TEXT, INT, INT, INT, INT)},
-    {ROW("metaphone", "metaphone", NULL, TEXT, TEXT, INT)},
+    {ROW("metaphone", "metaphone", fuzzystrmatch__metaphone, TEXT, TEXT, INT)},
     {ROW("soundex", "soundex", soundex, TEXT, TEXT)},
     {ROW("text_soundex", "soundex", soundex, TEXT, TEXT)},
     {ROW("difference", "difference", difference, INT, TEXT, TEXT)},
-    {ROW("dmetaphone", "dmetaphone", NULL, TEXT, TEXT)},
-    {ROW("dmetaphone_alt", "dmetaphone_alt", NULL, TEXT, TEXT)},
+    {ROW("dmetaphone", "dmetaphone", fuzzystrmatch__first_code, TEXT, TEXT)},
+    {ROW("dmetaphone_alt", "dmetaphone_alt", fuzzystrmatch__second_code, TEXT, TEXT)},
 };
 
 const struct extension extension_fuzzystrmatch = {
