@@ -22,7 +22,7 @@ check_system() {
     # shellcheck disable=SC1091
     . /etc/os-release
     [ "${ID:-}" = debian ] && [ "${VERSION_ID:-}" = 12 ] && return
-    die "this is ${PRETTY_NAME:-an unknown system}; RustyDB is built on Debian 12. Elsewhere install by hand: gcc, cmake >= 3.25, ninja, pkg-config, libuv, protobuf-c and its compiler, libpg_query 15, libmicrohttpd, libraft $RAFT_VERSION (static), libpq, psql 15, xxhash, lz4, pcre2, libidn, libxcrypt, jansson, libsystemd, libedit, Chart.js 3, cmocka, tzdata."
+    die "this is ${PRETTY_NAME:-an unknown system}; RustyDB is built on Debian 12. Elsewhere install by hand: gcc, cmake >= 3.25, ninja, pkg-config, libuv, protobuf-c and its compiler, libpg_query 15, libmicrohttpd, libraft $RAFT_VERSION (static), libpq, psql 15, xxhash, lz4, pcre2, libidn, libxcrypt, zlib, jansson, libsystemd, libedit, Chart.js 3, cmocka, tzdata."
 }
 
 # ---- apt ----
@@ -189,7 +189,7 @@ main() {
     local packages=(gcc libc6-dev binutils cmake ninja-build pkg-config protobuf-c-compiler
         libuv1-dev libprotobuf-c-dev libpg-query-dev libmicrohttpd-dev libxxhash-dev
         liblz4-dev libpcre2-dev libjansson-dev libpq-dev libssl-dev libsystemd-dev
-        libgnutls28-dev libidn-dev libcrypt-dev libedit-dev libjs-chart.js postgresql-client-15 tzdata)
+        libgnutls28-dev libidn-dev libcrypt-dev zlib1g-dev libedit-dev libjs-chart.js postgresql-client-15 tzdata)
     case "${1:-}" in
     '') ;;
     --tests)

@@ -121,7 +121,7 @@ for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "COMMENT ON
 done
 
 must "$R" "CREATE EXTENSION pgcrypto"
-for call in "pgp_sym_encrypt('a', 'k')" "pgp_armor_headers('')" "encrypt('a', 'k', 'bf')" "crypt('a', gen_salt('bf', 18))" \
+for call in "pgp_sym_encrypt('a', 'k', 'cipher-algo=bf')" "encrypt('a', 'k', 'bf')" "crypt('a', gen_salt('bf', 18))" \
     "crypt(repeat('a', 512), gen_salt('md5'))" "crypt('a', 'aä')" "hmac('a', 'k', 'shake128')"; do
     equal "$call" 0A000 "$(sqlstate_of "$R" "SELECT $call")"
 done

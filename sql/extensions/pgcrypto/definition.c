@@ -1,4 +1,4 @@
-/* definition.c: the extension pgcrypto, and its random values. OpenPGP is not built.
+/* definition.c: the extension pgcrypto, and its random values.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/extensions/pgcrypto/pgcrypto.h"
 #include "sql/func/func_session.h"
@@ -36,6 +36,7 @@ random_uuid(struct func_call *call, const struct value *v, struct value *out)
 #define TEXT TYPE_TEXT
 #define BYTEA TYPE_BYTEA
 #define ROW EXTENSION_FUNCTION
+#define PGP(name, symbol, ...) ROW(name, #symbol, pgcrypto__##symbol, __VA_ARGS__)
 static const struct extension_function functions[] = {
     {EXTENSION_BATCH("digest", "pg_digest", pgcrypto__digest, BYTEA, TEXT, TEXT)},
     {EXTENSION_BATCH("digest", "pg_digest", pgcrypto__digest, BYTEA, BYTEA, TEXT)},
@@ -54,40 +55,34 @@ static const struct extension_function functions[] = {
     {ROW("gen_random_bytes", "pg_random_bytes", random_bytes, VOLATILE, BYTEA, TYPE_INT4)},
     {ROW("gen_random_uuid", "pg_random_uuid", random_uuid, VOLATILE, TYPE_UUID, NULL),
      .takes_nulls = true},
-    {ROW("pgp_sym_encrypt", "pgp_sym_encrypt_text", NULL, VOLATILE, BYTEA, TEXT, TEXT)},
-    {ROW("pgp_sym_encrypt_bytea", "pgp_sym_encrypt_bytea", NULL, VOLATILE, BYTEA, BYTEA, TEXT)},
-    {ROW("pgp_sym_encrypt", "pgp_sym_encrypt_text", NULL, VOLATILE, BYTEA, TEXT, TEXT, TEXT)},
-    {ROW("pgp_sym_encrypt_bytea", "pgp_sym_encrypt_bytea", NULL, VOLATILE, BYTEA, BYTEA, TEXT,
+    {PGP("pgp_sym_encrypt", pgp_sym_encrypt_text, VOLATILE, BYTEA, TEXT, TEXT)},
+    {PGP("pgp_sym_encrypt_bytea", pgp_sym_encrypt_bytea, VOLATILE, BYTEA, BYTEA, TEXT)},
+    {PGP("pgp_sym_encrypt", pgp_sym_encrypt_text, VOLATILE, BYTEA, TEXT, TEXT, TEXT)},
+    {PGP("pgp_sym_encrypt_bytea", pgp_sym_encrypt_bytea, VOLATILE, BYTEA, BYTEA, TEXT, TEXT)},
+    {PGP("pgp_sym_decrypt", pgp_sym_decrypt_text, IMMUTABLE, TEXT, BYTEA, TEXT)},
+    {PGP("pgp_sym_decrypt_bytea", pgp_sym_decrypt_bytea, IMMUTABLE, BYTEA, BYTEA, TEXT)},
+    {PGP("pgp_sym_decrypt", pgp_sym_decrypt_text, IMMUTABLE, TEXT, BYTEA, TEXT, TEXT)},
+    {PGP("pgp_sym_decrypt_bytea", pgp_sym_decrypt_bytea, IMMUTABLE, BYTEA, BYTEA, TEXT, TEXT)},
+    {PGP("pgp_pub_encrypt", pgp_pub_encrypt_text, VOLATILE, BYTEA, TEXT, BYTEA)},
+    {PGP("pgp_pub_encrypt_bytea", pgp_pub_encrypt_bytea, VOLATILE, BYTEA, BYTEA, BYTEA)},
+    {PGP("pgp_pub_encrypt", pgp_pub_encrypt_text, VOLATILE, BYTEA, TEXT, BYTEA, TEXT)},
+    {PGP("pgp_pub_encrypt_bytea", pgp_pub_encrypt_bytea, VOLATILE, BYTEA, BYTEA, BYTEA, TEXT)},
+    {PGP("pgp_pub_decrypt", pgp_pub_decrypt_text, IMMUTABLE, TEXT, BYTEA, BYTEA)},
+    {PGP("pgp_pub_decrypt_bytea", pgp_pub_decrypt_bytea, IMMUTABLE, BYTEA, BYTEA, BYTEA)},
+    {PGP("pgp_pub_decrypt", pgp_pub_decrypt_text, IMMUTABLE, TEXT, BYTEA, BYTEA, TEXT)},
+    {PGP("pgp_pub_decrypt_bytea", pgp_pub_decrypt_bytea, IMMUTABLE, BYTEA, BYTEA, BYTEA, TEXT)},
+    {PGP("pgp_pub_decrypt", pgp_pub_decrypt_text, IMMUTABLE, TEXT, BYTEA, BYTEA, TEXT, TEXT)},
+    {PGP("pgp_pub_decrypt_bytea", pgp_pub_decrypt_bytea, IMMUTABLE, BYTEA, BYTEA, BYTEA, TEXT,
          TEXT)},
-    {ROW("pgp_sym_decrypt", "pgp_sym_decrypt_text", NULL, IMMUTABLE, TEXT, BYTEA, TEXT)},
-    {ROW("pgp_sym_decrypt_bytea", "pgp_sym_decrypt_bytea", NULL, IMMUTABLE, BYTEA, BYTEA,
-         TEXT)},
-    {ROW("pgp_sym_decrypt", "pgp_sym_decrypt_text", NULL, IMMUTABLE, TEXT, BYTEA, TEXT, TEXT)},
-    {ROW("pgp_sym_decrypt_bytea", "pgp_sym_decrypt_bytea", NULL, IMMUTABLE, BYTEA, BYTEA, TEXT,
-         TEXT)},
-    {ROW("pgp_pub_encrypt", "pgp_pub_encrypt_text", NULL, VOLATILE, BYTEA, TEXT, BYTEA)},
-    {ROW("pgp_pub_encrypt_bytea", "pgp_pub_encrypt_bytea", NULL, VOLATILE, BYTEA, BYTEA,
-         BYTEA)},
-    {ROW("pgp_pub_encrypt", "pgp_pub_encrypt_text", NULL, VOLATILE, BYTEA, TEXT, BYTEA, TEXT)},
-    {ROW("pgp_pub_encrypt_bytea", "pgp_pub_encrypt_bytea", NULL, VOLATILE, BYTEA, BYTEA, BYTEA,
-         TEXT)},
-    {ROW("pgp_pub_decrypt", "pgp_pub_decrypt_text", NULL, IMMUTABLE, TEXT, BYTEA, BYTEA)},
-    {ROW("pgp_pub_decrypt_bytea", "pgp_pub_decrypt_bytea", NULL, IMMUTABLE, BYTEA, BYTEA,
-         BYTEA)},
-    {ROW("pgp_pub_decrypt", "pgp_pub_decrypt_text", NULL, IMMUTABLE, TEXT, BYTEA, BYTEA, TEXT)},
-    {ROW("pgp_pub_decrypt_bytea", "pgp_pub_decrypt_bytea", NULL, IMMUTABLE, BYTEA, BYTEA, BYTEA,
-         TEXT)},
-    {ROW("pgp_pub_decrypt", "pgp_pub_decrypt_text", NULL, IMMUTABLE, TEXT, BYTEA, BYTEA, TEXT,
-         TEXT)},
-    {ROW("pgp_pub_decrypt_bytea", "pgp_pub_decrypt_bytea", NULL, IMMUTABLE, BYTEA, BYTEA, BYTEA,
-         TEXT, TEXT)},
-    {ROW("pgp_key_id", "pgp_key_id_w", NULL, IMMUTABLE, TEXT, BYTEA)},
-    {ROW("armor", "pg_armor", NULL, IMMUTABLE, TEXT, BYTEA)},
-    {ROW("armor", "pg_armor", NULL, IMMUTABLE, TEXT, BYTEA, TYPE_TEXT_ARRAY, TYPE_TEXT_ARRAY)},
-    {ROW("dearmor", "pg_dearmor", NULL, IMMUTABLE, BYTEA, TEXT)},
+    {ROW("pgp_key_id", "pgp_key_id_w", pgcrypto__pgp_key_id, IMMUTABLE, TEXT, BYTEA)},
+    {ROW("armor", "pg_armor", pgcrypto__armor, IMMUTABLE, TEXT, BYTEA)},
+    {ROW("armor", "pg_armor", pgcrypto__armor, IMMUTABLE, TEXT, BYTEA, TYPE_TEXT_ARRAY,
+         TYPE_TEXT_ARRAY)},
+    {ROW("dearmor", "pg_dearmor", pgcrypto__dearmor, IMMUTABLE, BYTEA, TEXT)},
     {ROW("pgp_armor_headers", "pgp_armor_headers", NULL, IMMUTABLE, TYPE_RECORD, TEXT, TEXT,
          TEXT),
-     .arg_names = {NULL, "key", "value"}, .returns_set = true, .column_count = 2},
+     .rows = pgcrypto__armor_headers, .arg_names = {NULL, "key", "value"}, .returns_set = true,
+     .column_count = 2},
 };
 
 const struct extension extension_pgcrypto = {

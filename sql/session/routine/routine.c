@@ -433,7 +433,9 @@ run_code(struct func_call *call, struct routine_call *inner)
                          function->func.name, function->library);
     }
     inner->result.is_null = false;
-    return code->run(call, inner->args, &inner->result);
+    struct func_call own = *call; /* `call` counts the routine's oid as an argument */
+    own.arg_count = function->func.arg_count;
+    return code->run(&own, inner->args, &inner->result);
 }
 
 /* `run` is that of a CALL, and `rows` is for a set-returning function; else they are NULL. */

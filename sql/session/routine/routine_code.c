@@ -130,9 +130,15 @@ give_row(struct extension_call *outer, const char *const *texts)
 static enum status
 find_columns(struct code_call *c)
 {
-    const struct type *result = c->call->routine->function->func.result;
+    const struct user_function *function = c->call->routine->function;
     const struct user_function *callee = c->call->callee;
+    const struct type *result = function->func.result;
     struct extension_call *outer = &c->outer;
+    if (result == TYPE_RECORD && function->output_count > 0) {
+        outer->columns = function->outputs;
+        outer->column_count = function->output_count;
+        return STATUS_OK;
+    }
     if (result == TYPE_RECORD && (callee == NULL || callee->column_count == 0)) {
         return diag_fail(
             outer->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

@@ -1,4 +1,4 @@
--- The functions of pgcrypto, without OpenPGP.
+-- The functions of pgcrypto other than those of OpenPGP.
 CREATE EXTENSION pgcrypto;
 SELECT proname, pg_get_function_arguments(oid), pg_get_function_result(oid), prosrc, provolatile, proisstrict FROM pg_proc WHERE probin ~ 'pgcrypto' ORDER BY oid;
 SELECT name, digest('abc', name), hmac('abc', 'key', name) FROM unnest('{MD5,sha1,sha224,sha256,sha-384,sha512,sha3-256,ripemd160,NULL}'::text[]) name;
