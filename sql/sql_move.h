@@ -88,8 +88,13 @@ bool sql_block_has_locks(const struct sql_session *session);
 /* The commit of the open transaction will leave another role, or a setting that only
  * sql_each_configured() tells of. */
 bool sql_block_configures(const struct sql_session *session);
-/* Such a transaction has committed since the last sql_each_configured(). */
+/* Such a transaction has committed since the last report. */
 bool sql_has_configured(const struct sql_session *session);
+/* As sql_each_configured(), in the middle of a unit; sql_setting_changes() must be 0. Until
+ * that function is called, it repeats its statements after each change of a setting, because a
+ * router runs them behind all SET statements of the unit. */
+void sql_report_configured(struct sql_session *session,
+                           void (*each)(void *arg, const char *text), void *arg);
 
 /* ---- temporary objects and held cursors ---- */
 #define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)

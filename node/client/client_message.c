@@ -42,8 +42,8 @@ ready_for_query(struct client *client, bool failed)
     relay_unit_ended(client, failed);
     if (sql_txn_status(client->session) == SQL_TXN_IDLE) {
         relay_block_ended(client, !failed && !client->rolled_back);
-        relay_pass_configured(client);
     }
+    relay_pass_configured(client);
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->waiter.limit_ns = WAIT_FOREVER;
     client->rest_start_us = 0;
@@ -133,6 +133,7 @@ statement_failed(struct client *client, const struct diag *diag)
         return;
     }
     UNUSED(relay_tell_locks(client)); /* they outlast the error, which may end a part */
+    relay_tell_session(client);       /* so does what a procedure has committed */
     report_failure(client, diag);
     if (client->script != NULL) {
         script_ended(client);
@@ -146,8 +147,8 @@ static void
 tell_router_before_answer(struct client *client)
 {
     UNUSED(relay_tell_locks(client));
+    relay_tell_session(client);
     if (client->script == NULL) {
-        relay_tell_session_changes(client);
         replay_tell_part(client);
     }
 }

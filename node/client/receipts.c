@@ -145,11 +145,11 @@ write_receipt(void *arg, const char *tag, struct buf *receipt_out)
     struct client *client = arg;
     bool is_last = ends_unit(client, tag);
     buf_u64(receipt_out, client->named.name);
-    buf_u8(receipt_out, (uint8_t)((is_last ? ENDS_UNIT : 0) |
-                                  (changes_session(client) ? CHANGES_SESSION : 0)));
+    const bool changes = changes_session(client); /* its answers are not rebuilt then */
+    buf_u8(receipt_out, (uint8_t)((is_last ? ENDS_UNIT : 0) | (changes ? CHANGES_SESSION : 0)));
     wire_cstring(receipt_out, is_last ? tag : "");
     relay_tell_sequences(client);
-    if (is_last && !client->named.has_sent) {
+    if (is_last && !changes && !client->named.has_sent) {
         struct slice answers = slice_make(client->out.data + client->named.out_size,
                                           client->out.size - client->named.out_size);
         if (may_be_logged(answers)) {

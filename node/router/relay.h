@@ -65,8 +65,9 @@ bool relay_may_pause(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not
  * understand that. */
 bool relay_tell_locks(struct client *client);
-/* In a block: tells a router of roles, settings and channels that a loss would take along. */
-void relay_tell_session_changes(struct client *client);
+/* Before the answer that ends a statement: tells a router of the roles, settings and channels
+ * that were committed, and warns it if the commit of the open block will change them. */
+void relay_tell_session(struct client *client);
 /* In the middle of a statement, before an answer from which the client may learn of a lock. */
 void relay_warn_of_locks(struct client *client);
 /* Runner, between two statements of a script: true if the script has ended a block here and its
@@ -91,8 +92,8 @@ bool relay_copies_in(const struct client *client);
  * that was failed. */
 void relay_note_message(struct client *client, const struct wire_message *message);
 void relay_note_script(struct client *client, bool failed, unsigned done_count);
-/* Between transactions: passes on what set_config() has set here, to the router of a relayed
- * session or else to a later session on the primary. */
+/* Between units: passes on what set_config() has committed here, to the router of a relayed
+ * session or else to a later session on the primary. It waits while a change is uncommitted. */
 void relay_pass_configured(struct client *client);
 void relay_note_tag(struct client *client, const char *tag);
 /* The first Execute of a portal with this statement has succeeded. */

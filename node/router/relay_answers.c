@@ -45,6 +45,7 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         wire_cstring(&relay->literals, value);
     } else if (message_is(message, "rustydb.roles")) {
         snprintf(relay->roles, sizeof(relay->roles), "%s", value);
+        relay->has_new_roles = true;
     } else if (message_is(message, "rustydb.random")) {
         relay__adopt_series(relay->client, value);
     } else if (message_is(message, "rustydb.channels")) {
@@ -159,7 +160,8 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
     attempt->ends_with_commit = type == 'C' && message_is(message, "COMMIT");
     if (type == 'C') {
         attempt->completed++;
-        attempt->committed |= message_is(message, "COMMIT");
+        attempt->committed |= attempt->ends_with_commit;
+        relay->changes_session &= !attempt->ends_with_commit; /* the changes were reported */
         attempt->rolled_back = message_is(message, "ROLLBACK");
         if (message_is(message, "BEGIN") || message_is(message, "START TRANSACTION")) {
             attempt->last_control = 'B';

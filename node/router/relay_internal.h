@@ -69,6 +69,7 @@ struct relay {
     char part_status; /* the same, if parts of the unit at hand have changed it; else 0 */
     struct parameters parameters;  /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
+    bool has_new_roles;            /* they were told, and are not adopted yet */
     char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
     bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
@@ -381,9 +382,13 @@ const char *relay__bound_text(struct relay *relay, const char *portal);
 bool relay__forget_prepare(struct relay *relay, const char *name);
 /* What the end of the unit will do for an earlier EXECUTE: enum sql_says, or 0. */
 unsigned relay__executed_says(const struct relay *relay);
-/* Keeps a statement of rustydb.configured until relay__apply_configured(). */
+/* On the primary, in the middle of a unit: as relay_pass_configured(). */
+void relay__tell_configured(struct client *client);
+/* Keeps a statement of rustydb.configured until relay__adopt_session(). */
 void relay__note_configured(struct client *client, const char *text);
-void relay__apply_configured(struct client *client);
+/* After the notes of the statements that were answered: the session here takes the roles,
+ * settings and channels that the session there has reported as committed. */
+void relay__adopt_session(struct relay *relay);
 /* The next text that the session there is to run before any other, which counts as told then;
  * NULL: it knows all. The text is lent until the next note. What must be sent before it is
  * appended to `before`. */
@@ -394,10 +399,9 @@ void relay__untell_prepare(struct relay *relay, const char *name);
 void relay__set_literals_of_prepare(struct relay *relay, const char *name,
                                     const char *literals);
 /* Notes miss what set_config() sets, which must not happen to a role.
- * So both sessions compare their roles between transactions. The first function gives the
- * statements that the session there needs, or NULL; the second follows that session. */
+ * So both sessions compare their roles between transactions. This gives the statements that the
+ * session there needs, or NULL. */
 const char *relay__untold_roles(struct relay *relay);
-void relay__adopt_roles(struct relay *relay);
 /* The notes of a transaction are put aside while it moves. When they are resumed, they count as
  * having run where it goes on. */
 void relay__suspend_notes(struct relay *relay);
@@ -434,7 +438,7 @@ void relay__write_listing(const struct relay_statement *statement, struct buf *o
 /* On the primary. False: the record is of another kind. */
 bool relay__take_carried(struct client *client, struct slice record);
 /* The channels of LISTEN: to the primary (false: it has them), and back. What the router has
- * heard is adopted at the end of the unit, after the statements that it runs here again. */
+ * heard is adopted after the statements that it runs here again. */
 bool relay__write_channels(struct relay *relay, struct buf *out);
 void relay__tell_channels(struct client *client);
 void relay__hear_channels(struct relay *relay, const char *value);

@@ -693,22 +693,6 @@ tell_keeps(struct client *client, bool keeps)
     }
 }
 
-/* Roles and computed settings reach the router only outside a block. If a block follows their
- * commit at once, nothing but this session has them until that block has ended. */
-void
-relay_tell_session_changes(struct client *client)
-{
-    if (!client->is_relayed || !block_is_here(client)) {
-        return;
-    }
-    if (client->router_repeats && block_changes_session(client->session)) {
-        wire_parameter(&client->out, "rustydb.changes_session", "on");
-    }
-    if (sql_has_configured(client->session)) {
-        tell_keeps(client, true);
-    }
-}
-
 /* The router may not answer the COMMIT of such a block by itself, though it has not written. */
 static bool
 commit_must_run(struct sql_session *session)
@@ -748,36 +732,87 @@ tell_superuser_settings(struct client *client)
     buf_deinit(&values);
 }
 
+static void
+tell_roles(struct client *client)
+{
+    char roles[SQL_ROLE_TEXT_MAX];
+    if (sql_role_changes(client->session) == client->role_changes_told) {
+        return;
+    }
+    client->role_changes_told = sql_role_changes(client->session);
+    sql_role_statements(client->session, roles);
+    if (client->router_repeats) {
+        sql_append_role_ids(client->session, roles);
+    }
+    wire_parameter(&client->out, "rustydb.roles", roles);
+}
+
+static void
+tell_position(struct client *client)
+{
+    tell_number(client, "rustydb.position", store_applied_index(client->services->store));
+}
+
+/* The present values are the committed ones while the open transaction has changed none, as
+ * right behind a commit. With the position, the router waits for a role that is new. */
+static void
+tell_committed(struct client *client)
+{
+    const size_t size_before = client->out.size;
+    if (sql_setting_changes(client->session) == 0) {
+        relay__tell_configured(client);
+        tell_roles(client);
+    }
+    tell_superuser_settings(client);
+    relay__tell_channels(client);
+    if (client->out.size > size_before) {
+        tell_position(client);
+    }
+}
+
+/* A commit stays unreported in a block for a router of 0.6.0, and if its procedure has gone on
+ * to change a setting. Then the client's session must end with the link. */
+void
+relay_tell_session(struct client *client)
+{
+    if (!client->is_relayed) {
+        return;
+    }
+    if (client->router_repeats) {
+        tell_committed(client);
+    }
+    if (!block_is_here(client)) {
+        return;
+    }
+    if (client->router_repeats && block_changes_session(client->session)) {
+        wire_parameter(&client->out, "rustydb.changes_session", "on");
+    }
+    if (sql_has_configured(client->session)) {
+        tell_keeps(client, true);
+    }
+}
+
 void
 relay_tell_position(struct client *client)
 {
     if (!client->is_relayed) {
         return;
     }
-    tell_number(client, "rustydb.position", store_applied_index(client->services->store));
+    tell_position(client);
     int64_t idle_ns = sql_idle_in_transaction_timeout_ns(client->session);
     if (idle_ns != client->idle_timeout_told_ns && block_is_here(client)) {
         client->idle_timeout_told_ns = idle_ns;
         tell_number(client, "rustydb.idle_timeout_ns", (uint64_t)idle_ns);
     }
-    if (sql_role_changes(client->session) != client->role_changes_told &&
-        !block_is_here(client)) {
-        char roles[SQL_ROLE_TEXT_MAX];
-        client->role_changes_told = sql_role_changes(client->session);
-        sql_role_statements(client->session, roles);
-        if (client->router_repeats) {
-            sql_append_role_ids(client->session, roles);
-        }
-        wire_parameter(&client->out, "rustydb.roles", roles);
+    if (!block_is_here(client)) {
+        tell_roles(client);
     }
     if (client->router_repeats) {
         relay__tell_literals(client);
-        tell_superuser_settings(client);
         relay__tell_series(client);
-        relay__tell_channels(client);
         relay_tell_sequences(client);
     }
-    relay_tell_session_changes(client);
+    relay_tell_session(client);
     if (client->router_repeats && block_is_here(client)) {
         relay__tell_block(client);
     }

@@ -211,7 +211,8 @@ relay__untell(struct relay *relay)
     relay->customs_told = 0;
     relay->client->series_there = (struct sql_series){0};
     relay->client->channels_there = 0;
-    relay->changes_session = false;
+    relay->changes_session = relay->has_new_roles = false;
+    forget_notes(&relay->configured);
     relay->lock_stamp_there = 0;
     if (relay->may_unlock) {
         buf_clear(&relay->lock_list);
@@ -421,9 +422,10 @@ gets_roles_by(struct relay *relay, const char *text)
 }
 
 /* SET ROLE is tried alone first, because the session's user may have been renamed. */
-void
-relay__adopt_roles(struct relay *relay)
+static void
+adopt_roles(struct relay *relay)
 {
+    relay->has_new_roles = false;
     if (relay->roles[0] == '\0' || relay->lacks_role) {
         return;
     }
@@ -803,15 +805,23 @@ relay__note_configured(struct client *client, const char *text)
     note_configured(client, text, true);
 }
 
+/* A primary of 0.6.0 reports only at the end of a unit outside a block. Until then,
+ * relay->roles may be older than the notes. */
 void
-relay__apply_configured(struct client *client)
+relay__adopt_session(struct relay *relay)
 {
-    LIST_EACH(link, &client->relay->configured)
+    LIST_EACH(link, &relay->configured)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        relay__run_quietly(client, note->text);
-        keep(client->relay, note);
+        relay__run_quietly(relay->client, note->text);
+        keep(relay, note);
     }
+    if (relay->has_new_roles ||
+        (relay->there == THERE_NOTHING && relay->txn_status == SQL_TXN_IDLE)) {
+        adopt_roles(relay);
+    }
+    relay__adopt_channels(relay);
+    sql_follow_superuser_settings(relay->client->session);
 }
 
 static void
@@ -825,8 +835,8 @@ pass_configured(void *arg, const char *text)
     }
 }
 
-void
-relay_pass_configured(struct client *client)
+static void
+tell_custom_settings(struct client *client)
 {
     struct buf text = BUF_EMPTY;
     while (client->is_relayed &&
@@ -835,7 +845,25 @@ relay_pass_configured(struct client *client)
         pass_configured(client, (const char *)text.data);
         buf_deinit(&text);
     }
-    sql_each_configured(client->session, pass_configured, client);
+}
+
+void
+relay__tell_configured(struct client *client)
+{
+    tell_custom_settings(client);
+    sql_report_configured(client->session, pass_configured, client);
+}
+
+/* A router of 0.6.0 would run the statements behind those of the open block. */
+void
+relay_pass_configured(struct client *client)
+{
+    const bool is_too_early = client->is_relayed && !client->router_repeats &&
+                              sql_txn_status(client->session) != SQL_TXN_IDLE;
+    if (!is_too_early && sql_setting_changes(client->session) == 0) {
+        tell_custom_settings(client);
+        sql_each_configured(client->session, pass_configured, client);
+    }
 }
 
 /* ---- in a handover ---- */

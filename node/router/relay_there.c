@@ -141,7 +141,8 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
          i++) {
         relay__note_message(relay, &message, true, i < succeeded);
         if (with_texts && message.type == 'Q' && client->query.chars != NULL) {
-            bool is_whole = !attempt->failed && !relay_copies_in(client);
+            bool is_whole = client->relay->there == THERE_NOTHING && !attempt->failed &&
+                            !attempt->not_primary;
             relay_note_there(client, &client->query, failed, 0,
                              is_whole ? UINT_MAX : attempt->completed);
         } else if (with_texts && i < succeeded) {
@@ -181,6 +182,7 @@ note_unit(struct client *client, const struct attempt *attempt)
     note_messages(client, attempt, attempt->succeeded, true);
     if (client->relay->there != THERE_NOTHING) {
         note_part_status(client, attempt);
+        relay__adopt_session(client->relay);
         relay__adopt_locks(client->relay);
         return;
     }
@@ -189,13 +191,10 @@ note_unit(struct client *client, const struct attempt *attempt)
     if (client->relay->txn_status == SQL_TXN_IDLE) {
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
         relay_block_ended(client, (attempt->committed && !attempt->failed) || !undone);
-        relay__apply_configured(client);
-        relay__adopt_roles(client->relay);
     }
+    relay__adopt_session(client->relay);
     relay__adopt_literals(client->relay);
-    relay__adopt_channels(client->relay);
     relay__adopt_sequences(client->relay);
-    sql_follow_superuser_settings(client->session);
     relay__adopt_locks(client->relay);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
         client->relay->changes_session = false;
@@ -209,6 +208,23 @@ note_lost_unit(struct client *client, const struct attempt *attempt, unsigned su
 {
     note_messages(client, attempt, succeeded, false);
     relay__unsend_statements(client->relay);
+}
+
+/* Before the hang-up: the client is about to hear a COMMIT, from the primary or, if the answers
+ * are taken back, from the router. So the session keeps what that has committed. */
+static void
+note_lost_commit(struct client *client, const struct attempt *attempt, bool takes_back)
+{
+    struct relay *relay = client->relay;
+    if (takes_back) {
+        relay->lost_kept |= !relay_block_ended(client, true);
+    } else {
+        relay__resume_notes(relay, true);
+        note_messages(client, attempt, attempt->succeeded, true);
+    }
+    if (attempt->committed) {
+        relay__adopt_session(relay);
+    }
 }
 
 /* A unit that Flush ended has its ReadyForQuery after its Sync only, and what comes before is
@@ -333,14 +349,17 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         !attempt->is_part && one_commit && !attempt->is_looked_up) {
         outcome = relay__outcome(relay, attempt->block);
     }
-    if (outcome == OUTCOME_COMMITTED && attempt->block == SQL_TXN_BLOCK && one_commit) {
-        relay->lost_kept |= !relay_block_ended(client, true); /* before the link's notes go */
+    const bool shows_commit = attempt->committed && !takes_back;
+    if (shows_commit ||
+        (outcome == OUTCOME_COMMITTED && attempt->block == SQL_TXN_BLOCK && one_commit)) {
+        note_lost_commit(client, attempt, !shows_commit);
     }
     relay_hang_up(relay);
     const bool in_doubt = loss.in_doubt && outcome != OUTCOME_ABORTED;
     relay->is_in_doubt |=
         in_doubt && outcome != OUTCOME_COMMITTED && sessions_may_move(client->services);
-    relay->lost_kept |= changes_session && (in_doubt || attempt->is_fresh);
+    relay->lost_kept |= (changes_session && in_doubt) ||
+                        (loss.in_doubt && sql_locks_were_missed(client->session));
     if (outcome == OUTCOME_COMMITTED && relay__answer_commit(client, attempt->unit, said)) {
         note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
@@ -370,7 +389,9 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
             !loss.refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
         relay__describe_loss(relay, in_doubt, alone, diag);
     }
-    note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
+    if (!shows_commit) {
+        note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
+    }
     tell_loss(client, attempt, said, diag);
     return UNIT_TOLD;
 }
@@ -399,7 +420,6 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
         sql_trace_set_second_run(client->session, true);
     }
     enum verdict verdict = weigh(client, attempt, said, status, diag);
-    client->relay->lost_kept |= sql_locks_were_missed(client->session);
     if (!client->relay->lost_kept) {
         return verdict;
     }
@@ -606,6 +626,7 @@ relay__run_there(struct client *client, struct slice unit)
     client->relay->patience_end_ns = client_patience_end(client);
     client->relay->lost_count = 0;
     client->relay->owes_cancel = false;
+    relay_pass_configured(client); /* a block may have left this node before its unit ended */
     show_activity(client, unit);
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {
         struct diag diag = {0};

@@ -320,6 +320,7 @@ sql_session_close(struct sql_session *session)
     buf_deinit(&session->changes.ids);
     buf_deinit(&session->changes.untold);
     buf_deinit(&session->transaction.configured);
+    buf_deinit(&session->transaction.reported);
     arena_deinit(&session->routines.raised);
     zones_close(session->settings.facts.zones);
     settings_deinit(&session->settings);

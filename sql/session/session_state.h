@@ -123,6 +123,8 @@ struct session_transaction {
     struct savepoint *savepoints;                /* innermost first */
     struct large_descriptors *large_descriptors; /* in `arena`; NULL: none was opened */
     struct buf configured;  /* names that set_config() has set, each with a zero byte */
+    struct buf reported;    /* the same, of those that sql_report_configured() keeps */
+    uint64_t reported_at;   /* settings.change_count at its last call */
     bool has_configured;    /* sql_has_configured() */
     bool is_audited;        /* the audit log waits for the end of this transaction */
     uint64_t audited_count; /* statements that succeeded, less those that an exception undid */

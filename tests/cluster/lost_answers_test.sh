@@ -178,7 +178,7 @@ last_words 2
 for n in 1 3 4 5 6; do close_session $n; done
 has_rows 3 || fail "the rows of these blocks"
 
-say "a session that cannot get its committed role or setting back ends"
+say "a session ends if its router has not heard of a committed role or setting"
 round=unheard
 choose_nodes
 must "$replica" "CREATE TABLE demotes (n int);
@@ -194,7 +194,9 @@ for n in 2 3; do send $n COMMIT; done
 wait_for 30 has_rows 3
 kill_node "$primary"
 rm -f "$WORK"/rustydb.*
-for n in 1 2 3; do
+expect 1 "SHOW app.tenant" "app.tenant; b"
+close_session 1
+for n in 2 3; do
     send $n "SELECT 'went on'"
     last_words $n
     [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "session $n without its setting: $GOT"

@@ -113,7 +113,7 @@ def overflow(port):
 
 
 def limits(port):
-    """A transaction with too many notifications fails, and so does a listener that holds back its Sync."""
+    """A transaction with too many notifications fails, and so does a listener whose LISTEN is reported too late."""
     listener, sender = Listener(port), Listener(port)
     flood = "SELECT count(pg_notify('a', lpad(n::text, 7999))) FROM generate_series(1, %d) n"
     assert sender.query(flood % 17000) == "ERROR 54000 I"
@@ -124,14 +124,22 @@ def limits(port):
     listener.send("H")
     while listener.message() != ("C", b"COMMIT\0"):
         pass
+    late, witness = Listener(port), Listener(port)
+    sender.must("SELECT pg_advisory_lock(1)")
+    late.send("Q", b"BEGIN; LISTEN a; COMMIT; SELECT pg_advisory_xact_lock(1)\0")
+    while sender.query("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted") != "1 SELECT 1 I":
+        time.sleep(0.05)
     # A commit is visible before all of its notifications are published, so a read would not wait long enough.
-    witness = Listener(port)
     witness.must("LISTEN b")
     sender.must(flood % 2200 + "; NOTIFY b, 'last'")
     witness.await_payload("last")
     listener.send("S")
     assert listener.until_ready() == "I"
-    assert listener.until_ready() == "FATAL 54000 end" and not listener.heard
+    listener.await_payload("2200".rjust(7999))
+    assert len(listener.heard) == 2200
+    sender.must("SELECT pg_advisory_unlock(1)")
+    assert late.until_ready().endswith("SELECT 1 I")
+    assert late.until_ready() == "FATAL 54000 end" and not late.heard
 
 
 def left_behind(port, pid, primary_port):

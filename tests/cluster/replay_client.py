@@ -42,6 +42,10 @@ HOLDS = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = {
 HELD = (HOLDS, "1 SELECT 1 T")
 KEPT_ONCE = [(UNLOCK, "t SELECT 1 I"), (UNLOCK, "*f SELECT 1 I")]
 STILL_FAILED = [(ADD, "ERROR 25P02 E"), ROLLBACK]
+ROLE = "CREATE ROLE r{k} SUPERUSER"
+BECOME = "SELECT set_config('role', concat('r', {k}), false), set_config('app.t', lower('A'), false)"
+WHO = "SELECT concat(current_user, current_setting('app.t'))"
+HAS_BECOME = [(WHO, "r{k}a SELECT 1 I"), (WHO + " FROM account WHERE k = {k} FOR UPDATE", "r{k}a SELECT 1 I")]
 FAILS = [(ADD, LOST), (ADD, "ERROR 25P02 E"), ROLLBACK, (READ, "0 SELECT 1 I")]
 
 
@@ -126,6 +130,19 @@ CASES = {
                                    *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True),
     "chained in a part": case(["BEGIN", ADD, "P COMMIT AND CHAIN|R|H", f"P {ADD}|R|H"],
                               [(f"P {ADD}|R|S", "*ERROR * E"), *STILL_FAILED]),
+    "role before a block": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT; BEGIN; RESET ROLE; SET app.t = b; {ADD}"],
+                                FAILS + HAS_BECOME),
+    "role before a block that moves": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT AND CHAIN"],
+                                           [(ADD, "UPDATE 1 T"), (WHO, "r{k}a SELECT 1 T"), COMMIT, *HAS_BECOME]),
+    "role before a lost statement": case([ROLE],
+                                         [(f"BEGIN; {BECOME}; COMMIT; INSERT INTO locked VALUES (0)", "*COMMIT *"),
+                                          *HAS_BECOME], waits=True),
+    "role at a flush": case(["BEGIN", ROLE, BECOME, "LISTEN c{k}", "P COMMIT|R|H"],
+                            [("H|S", "I"), *HAS_BECOME, ("SELECT pg_listening_channels()", "c{k} SELECT 1 I")]),
+    "role chained at a flush": case(["BEGIN", ROLE, BECOME, "P COMMIT AND CHAIN|R|H", f"P {ADD}|R|H"],
+                                    [(f"P {ADD}|R|S", "*ERROR * E"), ROLLBACK, *HAS_BECOME]),
+    "set behind a computed value": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT; SET app.t = b; COMMIT; BEGIN; {ADD}"],
+                                        FAILS + [(WHO, "r{k}b SELECT 1 I")]),
     "savepoint is lost": case(["BEGIN", READ, ADD, "SAVEPOINT a"],
                               [(ADD, LOST), (BACK[0], LOST), ROLLBACK, ("BEGIN; " + BACK[0], "BEGIN ERROR 3B001 E")],
                               CHANGE),

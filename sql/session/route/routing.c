@@ -373,25 +373,36 @@ sql_text_is_of_session(struct sql_text *text)
 
 /* ---- set_config() ---- */
 
-bool
-session__is_configured(const struct sql_session *session, const char *name)
+static bool
+has_name(const struct buf *names, const char *name)
 {
-    const char *names = (const char *)session->transaction.configured.data;
-    for (size_t at = 0; at < session->transaction.configured.size;
-         at += strlen(names + at) + 1) {
-        if (strcasecmp(names + at, name) == 0) {
+    struct reader in = reader_make(buf_slice(names));
+    while (reader_left(&in) > 0) {
+        if (strcasecmp(read_cstring(&in), name) == 0) {
             return true;
         }
     }
     return false;
 }
 
+static void
+add_name(struct buf *names, const char *name)
+{
+    if (!has_name(names, name)) {
+        buf_append(names, name, strlen(name) + 1);
+    }
+}
+
+bool
+session__is_configured(const struct sql_session *session, const char *name)
+{
+    return has_name(&session->transaction.configured, name);
+}
+
 void
 session__note_configured(struct sql_session *session, const char *name)
 {
-    if (!session__is_configured(session, name)) {
-        buf_append(&session->transaction.configured, name, strlen(name) + 1);
-    }
+    add_name(&session->transaction.configured, name);
 }
 
 bool
@@ -425,26 +436,48 @@ sql_has_configured(const struct sql_session *session)
     return session->transaction.has_configured;
 }
 
+static void
+report_setting(struct sql_session *session, const char *name,
+               void (*each)(void *arg, const char *text), void *arg)
+{
+    const char *value = sql_setting(session, name);
+    struct buf text = BUF_EMPTY;
+    if (value == NULL) {
+        return;
+    }
+    buf_append_text(&text, "SELECT pg_catalog.set_config(");
+    func_quote_literal(slice_from_text(name), &text);
+    buf_append_text(&text, ", ");
+    func_quote_literal(slice_from_text(value), &text);
+    buf_append(&text, ", false)", sizeof(", false)"));
+    each(arg, (const char *)text.data);
+    buf_deinit(&text);
+}
+
+void
+sql_report_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
+                      void *arg)
+{
+    struct session_transaction *transaction = &session->transaction;
+    struct reader in = reader_make(buf_slice(&transaction->configured));
+    const bool is_due =
+        reader_left(&in) > 0 || transaction->reported_at != session->settings.change_count;
+    while (reader_left(&in) > 0) {
+        add_name(&transaction->reported, read_cstring(&in));
+    }
+    in = reader_make(buf_slice(&transaction->reported));
+    while (is_due && each != NULL && reader_left(&in) > 0) {
+        report_setting(session, read_cstring(&in), each, arg);
+    }
+    buf_clear(&transaction->configured);
+    transaction->reported_at = session->settings.change_count;
+    transaction->has_configured = session->advisory.unit_configures = false;
+}
+
 void
 sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
                     void *arg)
 {
-    const char *names = (const char *)session->transaction.configured.data;
-    for (size_t at = 0; each != NULL && at < session->transaction.configured.size;
-         at += strlen(names + at) + 1) {
-        const char *value = sql_setting(session, names + at);
-        struct buf text = BUF_EMPTY;
-        if (value == NULL) {
-            continue;
-        }
-        buf_append_text(&text, "SELECT pg_catalog.set_config(");
-        func_quote_literal(slice_from_text(names + at), &text);
-        buf_append_text(&text, ", ");
-        func_quote_literal(slice_from_text(value), &text);
-        buf_append(&text, ", false)", sizeof(", false)"));
-        each(arg, (const char *)text.data);
-        buf_deinit(&text);
-    }
-    buf_clear(&session->transaction.configured);
-    session->transaction.has_configured = false;
+    sql_report_configured(session, each, arg);
+    buf_clear(&session->transaction.reported);
 }
