@@ -39,6 +39,10 @@ sql_trace_reads_sequences(const struct sql_session *session); /* by currval() or
  * it is beyond its limit, lacks what was drawn before the block, or the block has failed for
  * good. */
 bool sql_trace_end(struct sql_session *session, struct slice *trace_out);
+/* For a unit that has ended a transaction, and then only opened a block: appends the trace that
+ * a BEGIN must follow to open the same block, with its modes and its now(). False: the unit is
+ * not of that kind. It answers once for each unit. */
+bool sql_trace_opening(struct sql_session *session, struct buf *trace_out);
 /* The term in which that unit has got an advisory lock for its transaction; 0: it has none. */
 uint64_t sql_trace_lock_term(struct slice trace);
 int64_t sql_trace_start_us(struct slice trace); /* of the transaction */

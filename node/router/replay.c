@@ -5,12 +5,9 @@
  * and noted like any others. That covers a client of the former primary, and a router whose own
  * node is the next one.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/router/replay.h"
 #include "base/fault.h"
-#include "base/hash.h"
 #include "base/memory.h"
-#include "node/client/frontend.h"
-#include "node/router/relay_internal.h"
+#include "node/router/replay_internal.h"
 #include "node/router/replay_statements.h"
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
@@ -18,60 +15,6 @@
 #define IDLE_BYTES_MAX ((size_t)16 << 10) /* of each buffer, between two blocks */
 #define TERM_WAIT_NS (INT64_C(1000) * 1000 * 1000)
 #define NO_TRACE slice_make("", 0)
-/* Values of REPLAY_PARAMETER that are no trace. */
-#define TOLD_UNREPEATABLE "-"
-#define TOLD_PARTIAL "+"
-#define TOLD_NEEDED "!" /* sql_trace_is_needed() */
-#define TOLD_UNDONE "=" /* by a cancel; the trace of a block follows */
-
-enum stage { STAGE_BETWEEN, STAGE_RECORDING, STAGE_UNRECORDED, STAGE_COMPARING, STAGE_UNDOING };
-
-/* In `units`, each before its trace. A handover passes these bytes to another release. */
-struct unit_head {
-    size_t message_bytes, trace_bytes;
-    struct hash128 digest; /* of its answers and its trace */
-};
-
-struct replay {
-    enum stage stage;
-    enum replay_fate fate; /* of a loss while it is UNRECORDED; or why it is UNDOING */
-
-    /* the record */
-    struct buf messages, units;
-    size_t answered_bytes;    /* of `messages`: all but the unit at hand */
-    size_t limit_bytes;       /* of both buffers */
-    uint64_t term;            /* that this node led at the block's start; 0: none */
-    struct sql_series series; /* at the block's start */
-    uint64_t lock_term;       /* in which the block has got its first advisory lock; 0: none */
-    int64_t start_us;         /* of the block, if it has one */
-    bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
-    bool has_failed;          /* a unit of it has, within a savepoint */
-    bool is_lost_to_router; /* of a router's session: its block would not outlast a handover */
-    size_t router_bytes;    /* the size of that record, or a little more */
-
-    /* the unit at hand */
-    struct hash128 digest;
-    size_t part_bytes;     /* of its messages: those whose answers are all in `digest` */
-    bool needs_trace;      /* by the primary's word */
-    char last_type;        /* of its messages */
-    bool has_call;         /* its answers have the tag of a CALL or DO */
-    size_t out_at;         /* where its answers begin in client->out that are not digested */
-    bool has_sent;         /* some behind `part_bytes` cannot be taken back */
-    char ready_status;     /* of its ReadyForQuery; 0: that is to come */
-    struct buf told;       /* its trace on the primary; empty: there is none */
-    bool is_unrepeatable;  /* by the primary's word */
-    bool is_undone;        /* it was cancelled, and has left nothing */
-    bool has_query;        /* as its last message */
-    bool has_mishap;       /* an error that would not come again */
-    bool is_due;           /* it is lost, and a replay may begin */
-    enum replay_loss loss; /* how */
-
-    /* a replay */
-    size_t unit_at, message_at, message_no; /* of the unit that it runs */
-    bool ends_in_part;                      /* the last of `units` has no end, and no trace */
-    struct buf skips;                       /* replay_statements__plan() */
-    bool was_unit_over, was_block_failed;   /* behind the error that it has taken back */
-};
 
 void
 replay_delete(struct replay *replay)
@@ -80,6 +23,7 @@ replay_delete(struct replay *replay)
         buf_deinit(&replay->messages);
         buf_deinit(&replay->units);
         buf_deinit(&replay->told);
+        buf_deinit(&replay->opening);
         buf_deinit(&replay->skips);
         memory_free(replay);
     }
@@ -306,6 +250,22 @@ seal_unit(struct client *client, char txn_status, struct slice *trace_out)
     return REPLAY_CARRIED;
 }
 
+/* The messages at hand become a recorded unit, with the digest at hand. */
+static bool
+add_unit(struct client *client, struct slice trace)
+{
+    struct replay *replay = client->replay;
+    if (!make_room(client, &replay->units, sizeof(struct unit_head) + trace.size)) {
+        return false;
+    }
+    const struct unit_head head = {replay->messages.size - replay->answered_bytes, trace.size,
+                                   replay->digest};
+    buf_append(&replay->units, &head, sizeof(head));
+    buf_append(&replay->units, trace.data, trace.size);
+    replay->answered_bytes = replay->messages.size;
+    return true;
+}
+
 /* A block that begins in the session of a replica needs no primary. */
 static void
 record_unit(struct client *client, char txn_status)
@@ -319,12 +279,7 @@ record_unit(struct client *client, char txn_status)
         needs_no_primary ? REPLAY_UNREPEATABLE : seal_unit(client, txn_status, &trace);
     if (fate != REPLAY_CARRIED) {
         drop_record(client, fate);
-    } else if (make_room(client, &replay->units, sizeof(struct unit_head) + trace.size)) {
-        const struct unit_head head = {replay->messages.size - replay->answered_bytes,
-                                       trace.size, replay->digest};
-        buf_append(&replay->units, &head, sizeof(head));
-        buf_append(&replay->units, trace.data, trace.size);
-        replay->answered_bytes = replay->messages.size;
+    } else if (add_unit(client, trace)) {
         replay->has_failed |= txn_status == SQL_TXN_FAILED;
         if (replay->lock_term == 0 && sql_trace_lock_term(trace) != 0) {
             replay->lock_term = sql_trace_lock_term(trace);
@@ -332,6 +287,40 @@ record_unit(struct client *client, char txn_status)
         }
         begin_unit(client, NO_TRACE);
     }
+}
+
+/* The unit has ended a transaction and opened a block, so it must not run again. In the record
+ * of the new block, a BEGIN stands for it. Messages that were put back would be missing. */
+static bool
+record_opening(struct client *client)
+{
+    struct replay *replay = client->replay;
+    if (sql_txn_status(client->session) != SQL_TXN_IDLE) {
+        buf_clear(&replay->opening);
+        UNUSED(role_is_primary(client->services->role) &&
+               sql_trace_opening(client->session, &replay->opening));
+    }
+    if (replay->opening.size == 0 || client->in_decoded > 0) {
+        return false;
+    }
+    drop_record(client, REPLAY_UNREPEATABLE);
+    begin_record(client, true);
+    if (replay->stage == STAGE_RECORDING) {
+        struct buf answers = BUF_EMPTY;
+        struct wire_message message;
+        struct slice whole;
+        replay_statements__write_begin(&replay->messages, &answers);
+        for (struct unit_reader reader = {buf_slice(&answers)};
+             relay__next_message(&reader, &message, &whole);) {
+            replay->digest = digest_with(replay->digest, whole);
+        }
+        buf_deinit(&answers);
+        replay->digest = digest_with(replay->digest, buf_slice(&replay->opening));
+        if (add_unit(client, buf_slice(&replay->opening))) {
+            begin_unit(client, NO_TRACE);
+        }
+    }
+    return true;
 }
 
 /* All messages so far are answered, and the client may wait for that before it ends the
@@ -506,102 +495,6 @@ replay_resume(struct client *client, struct slice description)
     begin_unit(client, NO_TRACE);
 }
 
-/* ---- between a router and its primary ---- */
-
-static void
-tell_trace(struct client *client)
-{
-    struct replay *replay = client->replay;
-    struct slice trace;
-    const bool is_repeatable = sql_trace_is_repeatable(client->session);
-    if (is_repeatable && sql_trace_end(client->session, &trace)) {
-        relay__tell_bytes(client, REPLAY_PARAMETER, trace);
-        replay->router_bytes += sizeof(struct unit_head) + trace.size;
-        replay->is_lost_to_router |= sql_trace_lock_term(trace) != 0;
-    } else {
-        wire_parameter(&client->out, REPLAY_PARAMETER,
-                       is_repeatable ? TOLD_PARTIAL : TOLD_UNREPEATABLE);
-        replay->is_lost_to_router = true;
-    }
-}
-
-void
-replay_note_ready(struct client *client, enum sql_txn_status txn_status)
-{
-    struct replay *replay = client->replay;
-    if (replay == NULL) {
-        return;
-    }
-    if (!client->is_relayed) {
-        replay->ready_status = (char)txn_status;
-        return;
-    }
-    if (txn_status != SQL_TXN_IDLE && replay->limit_bytes > 0) {
-        tell_trace(client);
-    }
-    replay->is_lost_to_router =
-        txn_status != SQL_TXN_IDLE &&
-        (replay->is_lost_to_router || replay->router_bytes > replay->limit_bytes ||
-         sql_trace_is_second_run(client->session));
-    replay->router_bytes = txn_status == SQL_TXN_IDLE ? 0 : replay->router_bytes;
-    sql_trace_set_second_run(client->session, false);
-    replay->stage = STAGE_BETWEEN;
-}
-
-void
-replay_tell_part(struct client *client)
-{
-    if (!client->is_relayed || client->replay == NULL || client->replay->limit_bytes == 0) {
-        return;
-    }
-    if (!sql_trace_is_repeatable(client->session)) {
-        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
-    } else if (sql_trace_is_needed(client->session)) {
-        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_NEEDED);
-    }
-}
-
-bool
-replay_tell_refusal(struct client *client)
-{
-    const bool leaves_nothing = sql_trace_leaves_nothing(client->session);
-    if (!leaves_nothing && client->replay != NULL && client->replay->limit_bytes > 0) {
-        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
-        client->replay->is_lost_to_router = true;
-    }
-    return leaves_nothing;
-}
-
-void
-replay_hear_trace(struct client *client, const char *value)
-{
-    struct replay *replay = client->replay;
-    if (replay->stage == STAGE_RECORDING || replay->stage == STAGE_COMPARING) {
-        replay->is_undone |= strcmp(value, TOLD_UNDONE) == 0;
-        replay->is_unrepeatable |= strcmp(value, TOLD_UNREPEATABLE) == 0;
-        replay->needs_trace |= strcmp(value, TOLD_NEEDED) == 0;
-        relay__hear_bytes(value, &replay->told); /* nothing of a single character */
-    }
-}
-
-static struct unit_head
-head_at_hand(const struct replay *replay)
-{
-    struct unit_head head;
-    memcpy(&head, replay->units.data + replay->unit_at, sizeof(head));
-    return head;
-}
-
-struct slice
-replay_trace_to_follow(const struct client *client)
-{
-    const struct replay *replay = client->replay;
-    return replay == NULL || replay->stage != STAGE_COMPARING
-               ? NO_TRACE
-               : slice_make(replay->units.data + replay->unit_at + sizeof(struct unit_head),
-                            head_at_hand(replay).trace_bytes);
-}
-
 /* ---- a loss ---- */
 
 /* The session here has the currval() that the unit at hand has left, not the one it found. */
@@ -647,6 +540,24 @@ replay_note_repeat(struct client *client)
 }
 
 /* ---- a replay ---- */
+
+static struct unit_head
+head_at_hand(const struct replay *replay)
+{
+    struct unit_head head;
+    memcpy(&head, replay->units.data + replay->unit_at, sizeof(head));
+    return head;
+}
+
+struct slice
+replay_trace_to_follow(const struct client *client)
+{
+    const struct replay *replay = client->replay;
+    return replay == NULL || replay->stage != STAGE_COMPARING
+               ? NO_TRACE
+               : slice_make(replay->units.data + replay->unit_at + sizeof(struct unit_head),
+                            head_at_hand(replay).trace_bytes);
+}
 
 static struct slice
 unit_at_hand(const struct replay *replay)
@@ -940,9 +851,12 @@ end_unit(struct client *client, char txn_status)
     } else if (txn_status == SQL_TXN_IDLE) {
         drop_record(client, REPLAY_UNREPEATABLE);
         replay->stage = STAGE_BETWEEN;
-    } else if (replay->stage == STAGE_RECORDING) {
+    } else if (!(txn_status == SQL_TXN_BLOCK && record_opening(client)) &&
+               replay->stage == STAGE_RECORDING) {
         record_unit(client, txn_status);
     }
+    buf_clear(&replay->opening);
+    replay->awaits_opening = false;
 }
 
 /* What the client sends next is no part of a replayed unit. But that may wait for data, as a

@@ -7,6 +7,7 @@
  * Picture:  RECORDING --loss--> COMPARING --all the same--> UNRECORDED, with the unit at hand
  *               |                   +--else--> UNDOING --> UNRECORDED, with 40001
  *               +--what cannot be replayed--> UNRECORDED       all --block ends--> BETWEEN
+ *           RECORDING, UNRECORDED --the block ends, and its unit opens another--> RECORDING
  * Owns:     client->replay, in the client's memory account.
  * Thread:   the client's runner, or its lane while it has none.
  * See:      docs/adr/0104-replay.md, sql/sql_trace.h.

@@ -223,3 +223,29 @@ replay_statements__end(struct client *client, struct slice messages, struct slic
     buf_deinit(&names);
     replay_statements__close(client, messages, skips);
 }
+
+/* A Query would drop the unnamed statement. The trace gives the block its real modes. */
+void
+replay_statements__write_begin(struct buf *unit_out, struct buf *answers_out)
+{
+    static const char name[] = "rustydb.begin";
+    size_t start = wire_begin(unit_out, 'P');
+    wire_cstring(unit_out, name);
+    wire_cstring(unit_out, "BEGIN READ WRITE");
+    buf_be16(unit_out, 0);
+    wire_end(unit_out, start);
+    start = wire_begin(unit_out, 'B');
+    wire_cstring(unit_out, "");
+    wire_cstring(unit_out, name);
+    buf_append(unit_out, (const uint8_t[6]){0}, 6); /* no formats, no parameters */
+    wire_end(unit_out, start);
+    start = wire_begin(unit_out, 'E');
+    wire_cstring(unit_out, "");
+    buf_be32(unit_out, 0);
+    wire_end(unit_out, start);
+    relay__write_close(unit_out, name, NULL);
+    wire_empty(unit_out, 'S');
+    wire_empty(answers_out, '2');
+    wire_complete(answers_out, "BEGIN");
+    wire_ready(answers_out, SQL_TXN_BLOCK);
+}

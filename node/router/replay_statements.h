@@ -27,3 +27,6 @@ bool replay_statements__plan(struct client *client, const struct replayed_messag
 void replay_statements__close(struct client *client, struct slice messages, struct slice skips);
 /* After a replay that has failed midway: closes what the block had closed or deallocated. */
 void replay_statements__end(struct client *client, struct slice messages, struct slice skips);
+/* Appends a unit that begins a block on the primary and leaves the client's statements as they
+ * are; and its answers, but for ParseComplete and CloseComplete. */
+void replay_statements__write_begin(struct buf *unit_out, struct buf *answers_out);

@@ -10,6 +10,7 @@
  *   'L'  a lock that was taken or released   lock_call(); its key (8 bytes)
  *   'R'  chance      the size of the value; the value
  *   'X'  EXECUTE     0; a hash of the statement's text (8 bytes)
+ *   'B'  the opening of a block   0; its modes, and those that an error leaves (4 bytes each)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/trace.h"
 #include "base/errors.h"
@@ -19,6 +20,7 @@
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 #include "sql/sql_trace.h"
 
 #define LOCK_TERM_AT 8U
@@ -27,6 +29,7 @@
 #define SETVAL_BYTES 9U
 #define ENTRY_HEAD_BYTES 5U
 #define SEEN_BYTES 13U
+#define MODES_BYTES 4U
 #define IDLE_BYTES_MAX ((size_t)4 << 10)
 
 size_t
@@ -57,7 +60,7 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     trace->limit_bytes = limit_bytes;
     trace->is_partial = trace->is_unrepeatable = false;
     trace->reads_sequences = trace->sets_sequences = false;
-    trace->is_needed = trace->has_lasting_effect = false;
+    trace->is_needed = trace->has_lasting_effect = trace->is_behind_end = false;
     trace->lock_term = trace->refusal_count = 0;
 }
 
@@ -347,6 +350,9 @@ trace_statement(struct sql_context *cx, const struct ast_statement *statement)
     if (is_of_names ? is_nested : !is_transactional(cx->session, statement)) {
         trace_unrepeatable(cx);
     }
+    cx->session->trace.is_behind_end &=
+        statement->kind == AST_TRANSACTION && (statement->transaction.kind == AST_TXN_BEGIN ||
+                                               statement->transaction.kind == AST_TXN_START);
     const char *executed = statement__executed_name(statement);
     if (executed != NULL) {
         trace_execute(cx, executed);
@@ -434,6 +440,63 @@ trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *seque
     *sequence_io = get_be32(seen + 1);
     *value_io = (int64_t)get_be64(seen + 5);
     return seen[0] != 0;
+}
+
+/* ---- a block that begins behind the end of another transaction ---- */
+
+void
+trace_transaction_end(struct sql_session *session)
+{
+    session->trace.is_unrepeatable = session->trace.is_behind_end = true;
+    advisory_expect_end(session);
+}
+
+static void
+write_modes(struct buf *out, struct transaction_modes modes)
+{
+    buf_u8(out, modes.repeatable_read);
+    buf_u8(out, modes.serializable);
+    buf_u8(out, modes.says_uncommitted);
+    buf_u8(out, modes.read_only);
+}
+
+static struct transaction_modes
+modes_in(const uint8_t bytes[MODES_BYTES])
+{
+    return (struct transaction_modes){.repeatable_read = bytes[0] != 0,
+                                      .serializable = bytes[1] != 0,
+                                      .says_uncommitted = bytes[2] != 0,
+                                      .read_only = bytes[3] != 0};
+}
+
+/* A Bind, or a procedure behind its last COMMIT, may have used the block, too. */
+bool
+sql_trace_opening(struct sql_session *session, struct buf *trace_out)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    const bool is_opening = session->trace.is_behind_end && !transaction->snapshot_taken &&
+                            sql_block_may_move(session);
+    session->trace.is_behind_end = false;
+    if (is_opening) {
+        buf_be64(trace_out, (uint64_t)session->cx.txn_start_us);
+        buf_append(trace_out, (const uint8_t[HEAD_BYTES]){0}, HEAD_BYTES - LOCK_TERM_AT);
+        buf_u8(trace_out, 'B');
+        buf_be32(trace_out, 0);
+        write_modes(trace_out, session__modes_for_chain(transaction, false));
+        write_modes(trace_out, transaction->first_modes);
+    }
+    return is_opening;
+}
+
+void
+trace_begin_block(struct sql_session *session)
+{
+    uint8_t modes[2 * MODES_BYTES];
+    if (recall(&session->trace, 'B', 0, modes, sizeof(modes))) {
+        session__take_modes(session, modes_in(modes));
+        session->transaction.first_modes = modes_in(modes + MODES_BYTES);
+        note(&session->trace, 'B', 0, modes, sizeof(modes));
+    }
 }
 
 /* ---- what outlasts a rollback ---- */

@@ -7,6 +7,7 @@
 
 struct advisory_request;
 struct ast_statement;
+struct sql_session;
 
 struct trace {
     struct buf bytes, earlier;
@@ -17,6 +18,7 @@ struct trace {
     bool is_needed;          /* sql_trace_is_needed() */
     bool has_lasting_effect; /* that a replay does not have again */
     bool is_second_run;
+    bool is_behind_end;     /* no statement but BEGIN has run since a COMMIT or ROLLBACK */
     uint64_t lock_term;     /* in which it has got a lock for its transaction; 0: none */
     uint32_t refusal_count; /* of calls for advisory locks that have returned false */
     uint64_t commit_count;
@@ -27,6 +29,10 @@ bool trace_follows(const struct trace *trace); /* an earlier one */
 /* The start of a transaction that would begin at `now_us`. */
 int64_t trace_start_us(const struct trace *trace, int64_t now_us);
 void trace_statement(struct sql_context *cx, const struct ast_statement *statement);
+/* A transaction has committed, or ROLLBACK ends it. */
+void trace_transaction_end(struct sql_session *session);
+/* After a BEGIN: gives the block its modes if the earlier trace is of sql_trace_opening(). */
+void trace_begin_block(struct sql_session *session);
 
 /* Of struct func_session_hooks. */
 void trace_unrepeatable(struct sql_context *cx);

@@ -263,10 +263,9 @@ session_snapshot(struct sql_session *session, struct diag *diag)
 static void
 count_transaction(struct sql_session *session, bool committed)
 {
-    session->trace.is_unrepeatable |= committed;
     session->trace.commit_count += committed;
     if (committed) {
-        advisory_expect_end(session);
+        trace_transaction_end(session);
     }
     accounted_transaction_end(session, committed);
     activity_note_transaction_end(&session->activity, committed);
@@ -764,6 +763,8 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
         }
     } else if (opens && session->runs_executed) {
         leave_incomplete(session, statement, NULL);
+    } else if (opens) {
+        trace_begin_block(session);
     }
 }
 
@@ -801,8 +802,7 @@ end_block(struct sql_session *session, bool commits, bool chain, const char *tag
         session->transaction.chain = session->transaction.chain && state != SQL_FAILED;
         return state;
     }
-    session->trace.is_unrepeatable = true;
-    advisory_expect_end(session);
+    trace_transaction_end(session);
     session__abort(session, BLOCK_NONE);
     return start_next_of_chain(session, diag);
 }

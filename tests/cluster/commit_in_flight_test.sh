@@ -2,7 +2,7 @@
 # commit_in_flight_test.sh: a COMMIT through a replica is on its way when the primary is killed. The client
 # hears what became of it, and not that nobody knows: 40001 where it was not taken and replay is off, and COMMIT where
 # there was nothing to commit. Nothing of the former is there. In round 2 the blocks were begun by the end of
-# others, whose outcome is not theirs. In round 3 the block is replayed.
+# others, whose outcome is not theirs. In rounds 2 and 3 the block is replayed.
 source "$(dirname "$0")/lib.sh"
 up 3
 must "$P" "CREATE TABLE t (n int); CREATE TABLE earlier (n int)"
@@ -20,7 +20,7 @@ for round in 1 2 3; do
         expect 2 "INSERT INTO earlier VALUES (2); ROLLBACK AND CHAIN" "INSERT 0 1; ROLLBACK"
     fi
     expect 1 "INSERT INTO t VALUES ($round)" "INSERT 0 1"
-    expect 2 "SELECT count(*) FROM t" "count; 0"
+    expect 2 "SELECT count(*) FROM t WHERE n = $round" "count; 0"
     pause_pids "$(node_pid "$primary")"
     send 1 COMMIT
     send 2 COMMIT
@@ -28,10 +28,10 @@ for round in 1 2 3; do
     kill_node "$primary"
     answer 1
     wanted=("ERROR:  40001: " COMMIT)
-    [[ $GOT == "${wanted[round == 3]}"* ]] || fail "the commit of a change: $GOT"
+    [[ $GOT == "${wanted[round > 1]}"* ]] || fail "the commit of a change: $GOT"
     answer 2
     equal "the commit of a block that only read" COMMIT "$GOT"
-    expect 1 "SELECT count(*) FROM t" "count; $((round == 3))"
+    expect 1 "SELECT count(*) FROM t" "count; $((round - 1))"
     close_session 1
     close_session 2
     cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start $primary"
@@ -54,7 +54,7 @@ commit_and_sleep listener "INSERT INTO earlier VALUES (3); LISTEN jobs"
 wait_for 30 sessions_are "$(port_of "$primary")" 2 "query = 'SELECT pg_sleep(60)'"
 kill_node "$primary"
 wait "${clients[@]}"
-equal "committed rows" 2 "$(must "$replica" "SELECT count(*) FROM t")"
+equal "committed rows" 3 "$(must "$replica" "SELECT count(*) FROM t")"
 grep -qF 'E[08007]' "$WORK/said" || fail "the client heard: $(cat "$WORK/said")"
 # A session that cannot know whether it listens might miss notifications, so it ends.
 grep -qF 'E[57P01]' "$WORK/listener" || fail "the listener heard: $(cat "$WORK/listener")"

@@ -42,6 +42,7 @@ HOLDS = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = {
 HELD = (HOLDS, "1 SELECT 1 T")
 KEPT_ONCE = [(UNLOCK, "t SELECT 1 I"), (UNLOCK, "*f SELECT 1 I")]
 STILL_FAILED = [(ADD, "ERROR 25P02 E"), ROLLBACK]
+REPEATABLE = ("SHOW transaction_isolation", "repeatable read SHOW T")
 ROLE = "CREATE ROLE r{k} SUPERUSER"
 BECOME = "SELECT set_config('role', concat('r', {k}), false), set_config('app.t', lower('A'), false)"
 WHO = "SELECT concat(current_user, current_setting('app.t'))"
@@ -122,7 +123,20 @@ CASES = {
     "copy begins now": case(["BEGIN", ADD, "SAVEPOINT a", "COPY t{k} FROM STDIN" + EXPECTED, BACK[0]], FAILS,
                             "CREATE TABLE t{k} (k int)"),
     "chained": case(["BEGIN; INSERT INTO item (k) VALUES ({k}); COMMIT AND CHAIN", ADD],
-                    FAILS + [(COUNT, "1 SELECT 1 I")]),
+                    [COMMIT, (READ, "1 SELECT 1 I"), (COUNT, "1 SELECT 1 I")]),
+    "chained differs": case(["BEGIN", "COMMIT AND CHAIN", READ, ADD], FAILS[:3] + [CHANGED], CHANGE),
+    "chained modes": case(["BEGIN ISOLATION LEVEL REPEATABLE READ", ADD, "COMMIT AND CHAIN", NEW_ITEM],
+                          [(ITEMS, "{told} SELECT 1 T"), REPEATABLE, ("SELECT 1 / 0", "ERROR 22012 E"),
+                           ("ROLLBACK AND CHAIN", "ROLLBACK T"), REPEATABLE, (READ, "1 SELECT 1 T")]),
+    "chained with a role": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT AND CHAIN", WHO, ADD], [COMMIT, *HAS_BECOME]),
+    "chained with a statement": case(["BEGIN", f"P:c COMMIT AND CHAIN|P {ADD}|R:c|S", "R|S"],
+                                     [("R|S", "UPDATE 1 T"), COMMIT, (READ, "2 SELECT 1 I"),
+                                      ("SELECT name FROM pg_prepared_statements", "c SELECT 1 I")]),
+    "begun behind a commit": case(["BEGIN", "DISCARD SEQUENCES", f"P {ADD}|R|P COMMIT|R|P BEGIN|R|S", ADD],
+                                  [COMMIT, (READ, "2 SELECT 1 I")]),
+    "begun behind a rollback": case(["BEGIN", ADD, "ROLLBACK; BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", READ],
+                                    [(READ, "0 SELECT 1 T"), REPEATABLE, (ADD, "ERROR 25006 E")]),
+    "used in its opening": case(["BEGIN", "COMMIT; BEGIN; SET CONSTRAINTS ALL DEFERRED", ADD], FAILS),
     "block behind a commit": case(["BEGIN", ADD], [("COMMIT; BEGIN; INSERT INTO locked VALUES (0)", "*ERROR * E"),
                                                    *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True),
     "bound behind a commit": case(["BEGIN", ADD],

@@ -1,0 +1,66 @@
+/* replay_internal.h: the state of replay.h, for replay.c and replay_tell.c.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/hash.h"
+#include "node/client/frontend.h"
+#include "node/router/relay_internal.h"
+#include "node/router/replay.h"
+
+/* Values of REPLAY_PARAMETER that are no trace. */
+#define TOLD_UNREPEATABLE "-"
+#define TOLD_PARTIAL "+"
+#define TOLD_NEEDED "!"  /* sql_trace_is_needed() */
+#define TOLD_UNDONE "="  /* by a cancel; the trace of a block follows */
+#define TOLD_OPENING "^" /* the trace of sql_trace_opening() follows */
+
+enum stage { STAGE_BETWEEN, STAGE_RECORDING, STAGE_UNRECORDED, STAGE_COMPARING, STAGE_UNDOING };
+
+/* In `units`, each before its trace. A handover passes these bytes to another release. */
+struct unit_head {
+    size_t message_bytes, trace_bytes;
+    struct hash128 digest; /* of its answers and its trace */
+};
+
+struct replay {
+    enum stage stage;
+    enum replay_fate fate; /* of a loss while it is UNRECORDED; or why it is UNDOING */
+
+    /* the record */
+    struct buf messages, units;
+    size_t answered_bytes;    /* of `messages`: all but the unit at hand */
+    size_t limit_bytes;       /* of both buffers */
+    uint64_t term;            /* that this node led at the block's start; 0: none */
+    struct sql_series series; /* at the block's start */
+    uint64_t lock_term;       /* in which the block has got its first advisory lock; 0: none */
+    int64_t start_us;         /* of the block, if it has one */
+    bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
+    bool has_failed;          /* a unit of it has, within a savepoint */
+    bool is_lost_to_router; /* of a router's session: its block would not outlast a handover */
+    size_t router_bytes;    /* the size of that record, or a little more */
+
+    /* the unit at hand */
+    struct hash128 digest;
+    size_t part_bytes;     /* of its messages: those whose answers are all in `digest` */
+    bool needs_trace;      /* by the primary's word */
+    char last_type;        /* of its messages */
+    bool has_call;         /* its answers have the tag of a CALL or DO */
+    size_t out_at;         /* where its answers begin in client->out that are not digested */
+    bool has_sent;         /* some behind `part_bytes` cannot be taken back */
+    char ready_status;     /* of its ReadyForQuery; 0: that is to come */
+    struct buf told;       /* its trace on the primary; empty: there is none */
+    struct buf opening;    /* the trace of a block that it has opened behind another one */
+    bool awaits_opening;   /* that is the next value that the primary tells */
+    bool is_unrepeatable;  /* by the primary's word */
+    bool is_undone;        /* it was cancelled, and has left nothing */
+    bool has_query;        /* as its last message */
+    bool has_mishap;       /* an error that would not come again */
+    bool is_due;           /* it is lost, and a replay may begin */
+    enum replay_loss loss; /* how */
+
+    /* a replay */
+    size_t unit_at, message_at, message_no; /* of the unit that it runs */
+    bool ends_in_part;                      /* the last of `units` has no end, and no trace */
+    struct buf skips;                       /* replay_statements__plan() */
+    bool was_unit_over, was_block_failed;   /* behind the error that it has taken back */
+};

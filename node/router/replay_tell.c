@@ -1,0 +1,103 @@
+/* replay_tell.c: what a primary tells a router about its units, for the record of replay.c.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/router/replay_internal.h"
+#include "sql/sql_trace.h"
+
+#define OPENING_BYTES 256U /* of a record that has only the opening of its block, at most */
+
+/* The router's record begins anew. */
+static bool
+tell_opening(struct client *client)
+{
+    struct buf trace = BUF_EMPTY;
+    if (!sql_trace_opening(client->session, &trace)) {
+        return false;
+    }
+    wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_OPENING);
+    relay__tell_bytes(client, REPLAY_PARAMETER, buf_slice(&trace));
+    buf_deinit(&trace);
+    client->replay->is_lost_to_router = false;
+    client->replay->router_bytes = OPENING_BYTES;
+    sql_trace_set_second_run(client->session, false);
+    return true;
+}
+
+static void
+tell_trace(struct client *client)
+{
+    struct replay *replay = client->replay;
+    struct slice trace;
+    const bool is_repeatable = sql_trace_is_repeatable(client->session);
+    if (is_repeatable && sql_trace_end(client->session, &trace)) {
+        relay__tell_bytes(client, REPLAY_PARAMETER, trace);
+        replay->router_bytes += sizeof(struct unit_head) + trace.size;
+        replay->is_lost_to_router |= sql_trace_lock_term(trace) != 0;
+    } else {
+        wire_parameter(&client->out, REPLAY_PARAMETER,
+                       is_repeatable ? TOLD_PARTIAL : TOLD_UNREPEATABLE);
+        replay->is_lost_to_router = true;
+    }
+}
+
+void
+replay_note_ready(struct client *client, enum sql_txn_status txn_status)
+{
+    struct replay *replay = client->replay;
+    if (replay == NULL) {
+        return;
+    }
+    if (!client->is_relayed) {
+        replay->ready_status = (char)txn_status;
+        return;
+    }
+    if (txn_status != SQL_TXN_IDLE && replay->limit_bytes > 0 && !tell_opening(client)) {
+        tell_trace(client);
+    }
+    replay->is_lost_to_router =
+        txn_status != SQL_TXN_IDLE &&
+        (replay->is_lost_to_router || replay->router_bytes > replay->limit_bytes ||
+         sql_trace_is_second_run(client->session));
+    replay->router_bytes = txn_status == SQL_TXN_IDLE ? 0 : replay->router_bytes;
+    sql_trace_set_second_run(client->session, false);
+    replay->stage = STAGE_BETWEEN;
+}
+
+void
+replay_tell_part(struct client *client)
+{
+    if (!client->is_relayed || client->replay == NULL || client->replay->limit_bytes == 0) {
+        return;
+    }
+    if (!sql_trace_is_repeatable(client->session)) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+    } else if (sql_trace_is_needed(client->session)) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_NEEDED);
+    }
+}
+
+bool
+replay_tell_refusal(struct client *client)
+{
+    const bool leaves_nothing = sql_trace_leaves_nothing(client->session);
+    if (!leaves_nothing && client->replay != NULL && client->replay->limit_bytes > 0) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+        client->replay->is_lost_to_router = true;
+    }
+    return leaves_nothing;
+}
+
+void
+replay_hear_trace(struct client *client, const char *value)
+{
+    struct replay *replay = client->replay;
+    const bool is_opening = replay->awaits_opening;
+    replay->awaits_opening = strcmp(value, TOLD_OPENING) == 0;
+    relay__hear_bytes(is_opening ? value : "", &replay->opening);
+    if (replay->stage == STAGE_RECORDING || replay->stage == STAGE_COMPARING) {
+        replay->is_unrepeatable |= replay->awaits_opening;
+        replay->is_undone |= strcmp(value, TOLD_UNDONE) == 0;
+        replay->is_unrepeatable |= strcmp(value, TOLD_UNREPEATABLE) == 0;
+        replay->needs_trace |= strcmp(value, TOLD_NEEDED) == 0;
+        relay__hear_bytes(value, &replay->told); /* nothing of a single character */
+    }
+}
