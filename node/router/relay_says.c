@@ -80,6 +80,21 @@ relay__holds_for_all_texts(struct client *client, struct slice unit,
 
 /* sql_part_fn */
 static void
+find_work(void *found, const struct sql_part *part)
+{
+    *(bool *)found |= part->says == SQL_SAYS_OTHER;
+}
+
+bool
+relay__only_begins_or_ends(struct sql_text *text)
+{
+    bool has_work = false;
+    sql_text_each_part(text, find_work, &has_work);
+    return !has_work && sql_text_says(text) != SQL_SAYS_OTHER;
+}
+
+/* sql_part_fn */
+static void
 find_call(void *found, const struct sql_part *part)
 {
     *(bool *)found |= part->is_call;

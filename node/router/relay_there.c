@@ -445,8 +445,10 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
     attempt->is_looked_up = true;
     attempt->outcome = relay__await_receipt(relay, &receipt);
     if (receipt.commit_count == 1 && attempt->block == SQL_TXN_BLOCK &&
-        relay__ends_with_only_commit(client, attempt->unit)) {
-        attempt->outcome = OUTCOME_COMMITTED; /* only its Sync was left */
+        (relay__ends_with_only_commit(client, attempt->unit) ||
+         (!attempt->goes_on &&
+          relay__holds_for_all_texts(client, attempt->unit, relay__only_begins_or_ends)))) {
+        attempt->outcome = OUTCOME_COMMITTED; /* only its Sync or a BEGIN was left */
     }
     if (attempt->outcome == OUTCOME_ABORTED && attempt->follows_commit) {
         attempt->outcome = OUTCOME_UNKNOWN;

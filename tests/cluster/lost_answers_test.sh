@@ -147,16 +147,19 @@ say "what a block has done to its session outlasts a lost COMMIT, or the session
 round=session
 choose_nodes
 must "$replica" "CREATE ROLE lesser"
-for n in 1 2 3 4 5; do open_session $n "$replica"; done
-open_session 6 "$(port_of "$primary")"
+for n in 1 2 3 4 5 8; do open_session $n "$replica"; done
+for n in 6 7; do open_session $n "$(port_of "$primary")"; done
 expect 1 "BEGIN; SET work_mem = '7MB'; PREPARE p AS SELECT 8 AS n; $(insert set)" BEGIN
 expect 2 "BEGIN; $(insert role); SET ROLE lesser" BEGIN
 expect 3 "BEGIN; SET ROLE lesser; SELECT set_config('work_mem', '7MB', false)" BEGIN
 expect 4 "BEGIN; $(insert chain)" BEGIN
 expect 6 "BEGIN; SELECT pg_advisory_xact_lock(6)" BEGIN
+expect 7 "SET rustydb.read_consistency = local" SET
+expect 8 "BEGIN; $(insert reopens)" BEGIN
 touch "$WORK/rustydb.position"
 for n in 1 2; do send $n COMMIT; done
-wait_for 30 has_rows 2
+send 8 'COMMIT\; BEGIN'
+wait_for 30 has_rows 3
 pause_pids "$(node_pid "$primary")"
 rm -f "$WORK"/rustydb.*
 send 3 COMMIT
@@ -167,16 +170,21 @@ for n in 1 3 4; do
 done
 expect 5 "SELECT pg_try_advisory_lock(6) AS got" "got; t"
 send 6 COMMIT
+send 7 "SELECT pg_try_advisory_xact_lock(6) AS got"
 kill -CONT "$(node_pid "$primary")"
 answer 6
 [[ $GOT == *"ERROR:  40001"* ]] || fail "a block without its lock: $GOT"
+answer 7
+[[ $GOT == "got; f"* ]] || fail "a lock outside a block that only a deposed primary has granted: $GOT"
+answer 8
+[[ $GOT == *"08007: the statement was committed"* ]] || fail "a lost COMMIT with a BEGIN behind it: $GOT"
 expect 1 "SHOW work_mem; EXECUTE p" "work_mem; 7MB; (1 row); n; 8"
 expect 3 "SELECT current_user || current_setting('work_mem') AS v" "v; lesser7MB"
 send 2 "SELECT 'went on'"
 last_words 2
 [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "a session without its role: $GOT"
-for n in 1 3 4 5 6; do close_session $n; done
-has_rows 3 || fail "the rows of these blocks"
+for n in 1 3 4 5 6 7 8; do close_session $n; done
+has_rows 4 || fail "the rows of these blocks"
 
 say "a session ends if its router has not heard of a committed role or setting"
 round=unheard
