@@ -35,6 +35,8 @@ bool sql_text_stays_here(struct sql_text *text);
 uint64_t sql_routing_version(const struct sql_session *session);
 /* All of it only reads: nothing of it can be lost, or be done twice. */
 bool sql_text_only_reads(struct sql_text *text);
+/* It is one statement that only releases an advisory lock, and the same one in each run. */
+bool sql_text_only_unlocks(struct sql_text *text);
 /* All its statements change the session and nothing else. */
 bool sql_text_is_of_session(struct sql_text *text);
 /* A set of enum sql_says. */

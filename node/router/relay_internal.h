@@ -81,6 +81,7 @@ struct relay {
     uint64_t lock_stamp_there; /* sql_lock_stamp() of the session there */
     struct buf lock_list;      /* sql_locks_describe() of it, kept after its loss; or empty */
     bool may_unlock;           /* the unit under way was announced to release locks */
+    bool repeats_unlock;       /* the unit at hand is an unlock whose first run was lost */
     bool is_in_doubt;          /* a commit of the lost link may still come, with new locks */
     bool has_changed_locks;    /* that stamp is not adopted yet */
     struct buf block; /* the record that continues the block there; empty: it cannot move */
@@ -457,6 +458,11 @@ void relay__hear_locks(struct relay *relay, const char *value);
 void relay__hear_lock_list(struct relay *relay, const char *value);
 /* Appends the record that goes before a text which may release a lock, or returns false. */
 bool relay__write_unlock(struct relay *relay, const char *text, struct buf *out);
+/* The link is lost under a whole unit outside a block, of which nothing was heard. True: it
+ * only releases locks, so all may be taken again for its second run. */
+bool relay__repeats_unlock(struct relay *relay, struct slice unit);
+/* The unit has ended. If that second run has failed, the client's session must end. */
+void relay__end_unlock(struct relay *relay, bool failed);
 /* The link is lost, and the client's locks may be taken again. */
 bool relay__may_retake_locks(const struct relay *relay);
 /* Before the replay of a block that has got locks in `term`, unless that is 0: waits until the

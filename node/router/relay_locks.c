@@ -109,6 +109,27 @@ relay__write_unlock(struct relay *relay, const char *text, struct buf *out)
     return true;
 }
 
+/* Another session may have had a lock that the first run has released. That is harmless if the
+ * client does nothing under it any more, and is told that it has released it. */
+bool
+relay__repeats_unlock(struct relay *relay, struct slice unit)
+{
+    if (!relay->may_unlock || relay->lost_count > 0 ||
+        !relay__holds_for_all_texts(relay->client, unit, sql_text_only_unlocks)) {
+        return false;
+    }
+    relay->may_unlock = false;
+    relay->repeats_unlock = true;
+    return true;
+}
+
+void
+relay__end_unlock(struct relay *relay, bool failed)
+{
+    relay->lost_kept |= relay->repeats_unlock && failed;
+    relay->repeats_unlock = false;
+}
+
 bool
 relay__may_retake_locks(const struct relay *relay)
 {

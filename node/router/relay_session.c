@@ -542,6 +542,9 @@ relay_unit_ended(struct client *client, bool failed)
 {
     struct relay *relay = client->relay;
     const struct relay_note *note = relay == NULL ? NULL : relay->executed;
+    if (relay != NULL) {
+        relay__end_unlock(relay, failed);
+    }
     if (note == NULL) {
         return;
     }

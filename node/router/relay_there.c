@@ -265,6 +265,7 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
     if (in_block) {
         sql_enter_failed_block(client->session);
     }
+    relay__end_unlock(client->relay, true);
     client_fail(client, "ERROR", diag);
     end_unit(client->relay, attempt->is_part, in_block ? SQL_TXN_FAILED : SQL_TXN_IDLE);
 }
@@ -287,6 +288,7 @@ struct loss {
     bool leaves_nothing; /* but for that, and for answers that the client has got */
     bool is_undone;      /* nor has it got any */
     bool moves_block, in_block;
+    bool only_unlocks;
     enum replay_loss kind;
 };
 
@@ -309,6 +311,10 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     loss.is_undone = loss.leaves_nothing && (!attempt->goes_on || attempt->is_fresh);
     relay__adopt_channels(relay);
     relay__adopt_locks(relay);
+    loss.only_unlocks = attempt->block == SQL_TXN_IDLE && !attempt->is_part &&
+                        !attempt->goes_on && !loss.refused && loss.is_undone &&
+                        !is_suspect(relay, attempt) &&
+                        relay__repeats_unlock(relay, attempt->unit);
     relay->lost_kept |= !loss.refused && sql_lock_stamp(client->session) != 0 &&
                         (loss.cancelled || !relay__may_retake_locks(relay));
     loss.moves_block = attempt->block == SQL_TXN_BLOCK && loss.refused && loss.is_undone &&
@@ -334,7 +340,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     const struct loss loss = assess(client, attempt, said, status);
     const bool changes_session = relay->changes_session,
                is_outside = attempt->block == SQL_TXN_IDLE;
-    bool is_innocent = relay__is_plain(attempt->unit, said) ||
+    bool is_innocent = relay__is_plain(attempt->unit, said) || loss.only_unlocks ||
                        (attempt->outcome == OUTCOME_ABORTED && loss.kind != LOSS_SUSPECT);
     bool repeats = loss.refused || (is_innocent && relay->lost_count++ == 0);
     bool one_commit =

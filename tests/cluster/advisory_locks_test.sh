@@ -29,7 +29,8 @@ wait_for 30 is_free
 
 nodes=$(for name in $(node_names); do echo "$name $(port_of "$name") $(node_pid "$name")"; done)
 PYTHONPATH=$ROOT/tests/cluster python3 -B - "$(primary_name)" "$nodes" <<'PY' || fail "see above"
-import os, signal, sys, time
+import os, pathlib, signal, sys, time
+from conversations_client import encode
 from protocol_client import Client
 NODES = sorted((name != sys.argv[1], int(port), int(pid)) for name, port, pid in map(str.split, sys.argv[2].splitlines()))
 (_, PRIMARY, PID), *REPLICAS = NODES
@@ -92,6 +93,16 @@ streams.send("Q", b"""SELECT pg_try_advisory_lock(6), repeat('x', 100000), pg_sl
                       FROM generate_series(1, 30) i\0""")
 while streams.message()[0] != "D":
     pass
+# These are lost on their way, and run again.
+releases = [(holder(port, k, f"SELECT pg_advisory_lock({k + 1})"), k) for k, (_, port, _) in zip((30, 40), REPLICAS)]
+watchers = [Client(port, options="-c rustydb.read_consistency=local") for _, port, _ in REPLICAS]
+os.kill(PID, signal.SIGSTOP)
+while any(stat.read_text().rpartition(") ")[2][0] != "T" for stat in pathlib.Path(f"/proc/{PID}/task").glob("*/stat")):
+    time.sleep(0.01)
+releases[0][0].socket.sendall(encode("Q SELECT pg_advisory_unlock(30)"))
+releases[1][0].socket.sendall(b"".join(map(encode, ["P SELECT pg_advisory_unlock($1::bigint)", "B 40", "E", "S"])))
+for watcher in watchers:
+    until(watcher, "SELECT count(*) FROM pg_stat_activity WHERE query ~ '^SELECT pg_advisory_unlock.(30|.1::)'", "1 SELECT 1 I")
 os.kill(PID, signal.SIGKILL)
 other = Client(REPLICAS[1][1])
 until(other, takes(0) + " FROM t", "SELECT 0 I")
@@ -107,6 +118,10 @@ for k, idle, overtaken, migrates, calls, unlocks in groups:
         expect(idle, f"SELECT pg_advisory_unlock({k})", YES)
         expect(other, takes(k), is_free)
     expect(other, takes(0), NO)
+for client, k in releases:
+    assert (said := client.until_ready()) == YES, said
+    expect(other, takes(k), YES)
+    expect(other, takes(k + 1), NO)
 expect(silent, "SELECT 1", ENDS)
 expect(silent_block, "SELECT 1", "ERROR 40001 E")
 expect(retries, "SELECT pg_advisory_unlock(4)", "t SELECT 1 T")

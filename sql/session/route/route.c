@@ -171,6 +171,40 @@ statement__config_set(const struct ast_statement *statement)
     return sets ? call->args.items[0]->text : NULL;
 }
 
+/* A cast to any other type may read the clock or a table. */
+static bool
+is_fixed_key(const struct ast_expr *expr)
+{
+    if (expr->kind == AST_CAST &&
+        (strcmp(expr->type.name, "int8") == 0 || strcmp(expr->type.name, "int4") == 0)) {
+        expr = expr->args.items[0];
+    }
+    return expr->kind == AST_INTEGER || expr->kind == AST_NUMBER || expr->kind == AST_STRING ||
+           expr->kind == AST_PARAM;
+}
+
+bool
+statement__only_unlocks(const struct ast_statement *statement)
+{
+    const struct ast_select *select = &statement->select;
+    if (statement->kind != AST_SELECT || select->targets.count != 1 ||
+        select->from.count + select->with.count + select->group_by.count +
+                select->order_by.count + select->distinct_on.count + select->window_count >
+            0 ||
+        select->where != NULL || select->having != NULL || select->limit != NULL ||
+        select->offset != NULL) {
+        return false;
+    }
+    const struct ast_expr *call = select->targets.items[0].expr;
+    bool unlocks =
+        call->kind == AST_FUNC && (strcmp(call->op.name, "pg_advisory_unlock") == 0 ||
+                                   strcmp(call->op.name, "pg_advisory_unlock_shared") == 0);
+    for (unsigned i = 0; unlocks && i < call->args.count; i++) {
+        unlocks = is_fixed_key(call->args.items[i]);
+    }
+    return unlocks;
+}
+
 bool
 route__needs_primary(struct route_walk *walk, const struct ast_statement *statement)
 {

@@ -139,6 +139,13 @@ sql_text_only_reads(struct sql_text *text)
     return reads;
 }
 
+bool
+sql_text_only_unlocks(struct sql_text *text)
+{
+    return sql_text_only_reads(text) && text->parsed->count == 1 &&
+           statement__only_unlocks(text->parsed->statements[0].ast);
+}
+
 static unsigned
 says(const struct ast_statement *ast)
 {
