@@ -32,11 +32,12 @@ declare_arguments(struct pl_parser *p, struct pl_bound_cursor *bound)
     const struct variable_name *outer = p->names;
     do {
         const char *name;
-        struct type_field declared;
+        struct pl_variable read = {0};
         TRY(pl__new_name(p, outer, &name));
-        TRY(pl__type(p, name, &declared));
-        struct pl_variable *variable = pl__add_variable(p, name, declared.type);
-        variable->declared = declared;
+        TRY(pl__type(p, name, &read));
+        struct pl_variable *variable = pl__add_variable(p, name, read.declared.type);
+        variable->declared = read.declared;
+        variable->columns = read.columns;
         bound->arguments = bound->argument_count++ == 0 ? variable : bound->arguments;
         TRY(pl__check_size(p));
     } while (pl__take(p, ","));

@@ -101,28 +101,55 @@ pl__add_parameters(struct pl_parser *p)
 
 /* ---- types ---- */
 
+static struct type_field
+field_of_column(struct arena *arena, const struct column_def *column)
+{
+    return (struct type_field){
+        .name = arena_strdup(arena, column->name),
+        .type = column->type,
+        .typmod = column->typmod,
+        .collation = column->collation != 0 ? column->collation : type_collation(column->type)};
+}
+
+/* System relations and temporary tables have no row type. */
 static enum status
 find_row_type(struct pl_parser *p, const char *const *names, unsigned count,
-              struct type_field *out)
+              struct pl_variable *out)
 {
     struct sql_context *cx = p->cx;
     const struct table_def *table;
     TRY(catalog_get_table(cx, count > 1 ? names[count - 2] : NULL, names[count - 1], &table));
-    out->type = catalog_row_type(cx, table);
-    return out->type != NULL
-               ? STATUS_OK
-               : pl__unsupported(p, "%ROWTYPE of a system relation or a temporary table");
+    out->declared.type = catalog_row_type(cx, table);
+    if (out->declared.type != NULL) {
+        return STATUS_OK;
+    }
+    if (table->kind == RELATION_SEQUENCE) {
+        return pl__fail(p, SQLSTATE_WRONG_OBJECT_TYPE,
+                        "relation \"%s\" does not have a composite type", table->name);
+    }
+    struct row_shape *shape = arena_new(p->arena, struct row_shape);
+    shape->fields = arena_array(p->arena, struct type_field, table->column_count + 1);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (!table->columns[i].dropped) {
+            shape->fields[shape->count++] = field_of_column(p->arena, &table->columns[i]);
+        }
+    }
+    out->declared.type = TYPE_RECORD;
+    out->columns = shape;
+    return STATUS_OK;
 }
 
 static enum status
 find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
-             struct type_field *out)
+             struct pl_variable *out)
 {
     unsigned taken = 0;
     const struct variable_name *variable = variable_find(p->names, names, count, &taken);
     const struct table_def *table;
     if (variable != NULL && taken == count) {
-        *out = pl__variable(p->program, variable->no)->declared;
+        const struct pl_variable *model = pl__variable(p->program, variable->no);
+        out->declared = model->declared;
+        out->columns = model->columns;
         return STATUS_OK;
     }
     if (count == 1) {
@@ -132,9 +159,7 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (!column->dropped && strcmp(column->name, names[count - 1]) == 0) {
-            *out = (struct type_field){.type = column->type, .typmod = column->typmod};
-            out->collation =
-                column->collation != 0 ? column->collation : type_collation(column->type);
+            out->declared = field_of_column(p->arena, column);
             return STATUS_OK;
         }
     }
@@ -144,14 +169,14 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
 }
 
 static enum status
-read_type(struct pl_parser *p, struct type_field *out)
+read_type(struct pl_parser *p, struct pl_variable *out)
 {
     const struct pl_token *first = p->at,
                           *end = pl__find(first, "COLLATE NOT DEFAULT := = % , )");
     const char *names[3];
     unsigned count;
     struct ast_expr *cast;
-    *out = (struct type_field){.typmod = -1};
+    out->declared = (struct type_field){.typmod = -1};
     if (pl__is(end, "%")) {
         TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
         TRY(pl__expect(p, "%"));
@@ -171,19 +196,19 @@ read_type(struct pl_parser *p, struct type_field *out)
     if (cast->kind != AST_CAST) {
         return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "invalid type name \"%s\"", text);
     }
-    return bind_type_name(p->cx, &cast->type, &out->type, &out->typmod);
+    return bind_type_name(p->cx, &cast->type, &out->declared.type, &out->declared.typmod);
 }
 
 enum status
-pl__type(struct pl_parser *p, const char *name, struct type_field *out)
+pl__type(struct pl_parser *p, const char *name, struct pl_variable *out)
 {
     TRY(read_type(p, out));
-    const struct type *type = out->type;
+    const struct type *type = out->declared.type;
     if (type != TYPE_RECORD && (type_named(type)->category == 'P' || type == TYPE_UNKNOWN)) {
         return pl__fail(p, SQLSTATE_FEATURE_NOT_SUPPORTED, "variable \"%s\" has pseudo-type %s",
                         name, type->sql_name);
     }
-    out->name = name;
+    out->declared.name = name;
     return STATUS_OK;
 }
 
@@ -224,7 +249,7 @@ static enum status
 read_variable(struct pl_parser *p, const char *name)
 {
     struct pl_variable read = {.line = p->at[-1].line, .is_constant = pl__take(p, "CONSTANT")};
-    TRY(pl__type(p, name, &read.declared));
+    TRY(pl__type(p, name, &read));
     const struct type *type = read.declared.type;
     TRY(pl__take(p, "COLLATE") ? read_collation(p, &read.declared) : STATUS_OK);
     read.not_null = pl__take(p, "NOT");

@@ -82,7 +82,8 @@ void pl__add_parameters(struct pl_parser *p);
 /* The name in a declaration. It may repeat only those from `outer` on. */
 MUST_CHECK enum status pl__new_name(struct pl_parser *p, const struct variable_name *outer,
                                     const char **name_out);
-MUST_CHECK enum status pl__type(struct pl_parser *p, const char *name, struct type_field *out);
+/* Sets `declared` and `columns`. */
+MUST_CHECK enum status pl__type(struct pl_parser *p, const char *name, struct pl_variable *out);
 /* All up to BEGIN. */
 MUST_CHECK enum status pl__declarations(struct pl_parser *p, struct pl_block *block);
 

@@ -35,6 +35,8 @@ struct pl_variable {
     struct type_field declared;
     bool is_dynamic; /* it takes the type of each value: a record, the operand of CASE */
     bool is_constant, not_null;
+    /* Of a record that is declared as %ROWTYPE of a relation without a row type; else NULL. */
+    const struct row_shape *columns;
     struct pl_sql *initial;              /* NULL: it starts as NULL */
     const struct pl_bound_cursor *bound; /* NULL: it is no bound cursor */
     int line;

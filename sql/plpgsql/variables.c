@@ -211,6 +211,32 @@ find_shape(struct pl_frame *f, const struct typed_value *record,
     return STATUS_OK;
 }
 
+/* Turns a row into a record with these columns, by position. A NULL gives NULL fields. */
+static enum status
+fit_to_columns(struct pl_frame *f, const struct row_shape *columns, struct typed_value *row_io)
+{
+    struct record row = {0};
+    struct record_builder builder;
+    enum status status = STATUS_OK;
+    if (!row_io->value.is_null) {
+        row = record_open(type_without_domain(row_io->type), row_io->value.bytes);
+    }
+    record_begin(&builder, TYPE_RECORD);
+    for (unsigned i = 0; status == STATUS_OK && i < columns->count; i++) {
+        const struct type_field *column = &columns->fields[i];
+        struct typed_value field = next_field(&row);
+        status = pl__cast(f, &field, column);
+        if (status == STATUS_OK) {
+            record_add(&builder, &(struct record_field){.name = slice_from_text(column->name),
+                                                        .type = column->type,
+                                                        .typmod = column->typmod,
+                                                        .value = field.value});
+        }
+    }
+    *row_io = (struct typed_value){.type = TYPE_RECORD, .collated = columns};
+    return record_finish(&builder, status, &f->scratch, &row_io->value.bytes, f->cx->diag);
+}
+
 /* ---- assignments ---- */
 
 static void
@@ -289,11 +315,14 @@ pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_val
         }
         value.type = TYPE_RECORD;
     }
+    const bool is_null = value.value.is_null; /* such a record has its columns all the same */
+    TRY(variable->columns != NULL ? fit_to_columns(f, variable->columns, &value) : STATUS_OK);
     if (value.type == TYPE_RECORD && !value.value.is_null) {
         TRY(find_shape(f, &value, &shape));
     } else {
         shape = NULL;
     }
+    value.value.is_null = is_null;
     TRY(keep_value(f, variable->no, value));
     if (f->shapes[variable->no] != shape) {
         f->shapes[variable->no] = shape;
@@ -310,6 +339,11 @@ set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value
     TRY(pl__renew_variable(f, variable->no));
     struct typed_value new = {.type = type_without_domain(f->types[variable->no]),
                               .collated = f->shapes[variable->no]};
+    struct typed_value nulls = {.value.is_null = true};
+    if (variable->columns != NULL && old->is_null) {
+        TRY(fit_to_columns(f, variable->columns, &nulls));
+        old = &nulls.value;
+    }
     if (new.type == TYPE_RECORD && old->is_null) {
         return variable_report_unassigned(f->cx->diag, variable->declared.name);
     }
