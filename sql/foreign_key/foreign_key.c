@@ -671,9 +671,8 @@ fire_run(struct looker *l, bool all, size_t *at_io)
     return STATUS_OK;
 }
 
-/* `all`: also of constraints that are still deferred. */
 static enum status
-look_at_deferred(struct looker *l, bool all)
+walk_deferred(struct looker *l, bool all)
 {
     struct buf *deferred = &l->keys->events.deferred;
     uint64_t now = session_savepoint_number(l->session) + 1;
@@ -694,6 +693,16 @@ look_at_deferred(struct looker *l, bool all)
         at += sizeof(event);
     }
     return STATUS_OK;
+}
+
+/* `all`: also of constraints that are still deferred. */
+static enum status
+look_at_deferred(struct looker *l, bool all)
+{
+    l->keys->walks_deferred = true;
+    const enum status status = walk_deferred(l, all);
+    l->keys->walks_deferred = false;
+    return status;
 }
 
 static bool
@@ -814,6 +823,11 @@ foreign_keys_check_deferred(struct sql_session *session, struct diag *diag)
 enum status
 foreign_keys__check_due(struct sql_session *session, struct diag *diag)
 {
+    if (session_foreign_keys(session)->walks_deferred) { /* it would fire its caller again */
+        return diag_fail(
+            diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "SET CONSTRAINTS .. IMMEDIATE under a deferred trigger is not supported");
+    }
     return run_looker(session, diag, look_at_due);
 }
 

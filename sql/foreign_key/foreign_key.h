@@ -31,6 +31,7 @@ struct foreign_keys {
     struct key_events events; /* the executor adds to them */
     struct buf timing;        /* struct key_timing of SET CONSTRAINTS; the newest counts */
     bool is_checking;
+    bool walks_deferred; /* also while a trigger of that list runs, unlike is_checking */
     /* The query of a materialized view runs. What it deferred would run as the session's role.
      */
     bool is_restricted;

@@ -1,6 +1,7 @@
 /* set_constraints.c: SET CONSTRAINTS. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/search_path.h"
 #include "sql/foreign_key/foreign_key_internal.h"
+#include "sql/session/routine/saved_context.h"
 
 static void
 say(struct sql_session *session, uint32_t constraint, bool deferred)
@@ -94,7 +95,7 @@ statement_set_constraints(struct sql_session *session, struct run *run, struct s
 {
     const struct ast_set_constraints *set = &run->compiled->ast->set_constraints;
     UNUSED(result);
-    if (!session_in_block(session)) {
+    if (!session_in_block(session) && saved_context_innermost(session) == NULL) {
         session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                        "SET CONSTRAINTS can only be used in transaction blocks");
     }

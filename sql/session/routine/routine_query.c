@@ -236,7 +236,6 @@ refused_name(const struct ast_statement *ast)
     case AST_PREPARE:
     case AST_DEALLOCATE:
     case AST_DISCARD:
-    case AST_SET_CONSTRAINTS:
         return statement_kind(ast->kind)->tag;
     default:
         return NULL;

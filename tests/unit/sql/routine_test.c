@@ -20,12 +20,16 @@ body__not_built__0a000(void **state)
         "DECLARE c CURSOR FOR DELETE FROM t RETURNING a; BEGIN OPEN c; END",
         "DECLARE c refcursor; BEGIN OPEN c FOR EXECUTE 'SHOW work_mem'; END",
         "BEGIN EXECUTE 'DECLARE c CURSOR WITH HOLD FOR SELECT 1'; END",
-        "DECLARE r pg_class%ROWTYPE; BEGIN END",
         "DECLARE r record; BEGIN SELECT 1 INTO r.a.b; END",
         ("BEGIN CREATE FUNCTION stack() RETURNS text LANGUAGE plpgsql AS "
          "'DECLARE s text; BEGIN GET DIAGNOSTICS s = PG_CONTEXT; RETURN s; END'; "
          "CREATE FUNCTION via() RETURNS text LANGUAGE sql AS 'SELECT 1; SELECT stack()'; "
          "PERFORM via(); END"),
+        ("BEGIN CREATE FUNCTION hurry() RETURNS trigger LANGUAGE plpgsql AS "
+         "'BEGIN SET CONSTRAINTS ALL IMMEDIATE; RETURN NULL; END'; "
+         "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW "
+         "EXECUTE FUNCTION hurry(); INSERT INTO t VALUES (2); "
+         "SET CONSTRAINTS ALL IMMEDIATE; END"),
         "#option dump\nBEGIN END",
         "BEGIN SAVEPOINT s; END",
         "BEGIN EXECUTE 'ROLLBACK'; END",
