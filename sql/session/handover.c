@@ -1,8 +1,9 @@
 /* handover.c: what a transaction that has only read consists of, as records that another
  * session applies to continue it.
  *
- *   'T'  start time (8 bytes), snapshot (8 bytes), enum mode_flag (1 byte), and for each
- *        SET CONSTRAINTS its constraint (4 bytes) and whether that is deferred (1 byte)
+ *   'T'  start time (8 bytes), snapshot (8 bytes), enum mode_flag of its modes and of those
+ *        that it began with (1 byte each), and for each SET CONSTRAINTS its constraint
+ *        (4 bytes) and whether that is deferred (1 byte)
  *   'V'  enum value_flag (1 byte), name and value, each with a zero byte, and the id of the
  *        role that the value names, or 0 (4 bytes)
  *   'O'  the role that the login has set: its name with a zero byte, its id (4 bytes), and
@@ -57,6 +58,24 @@ sql_setting_changes(const struct sql_session *session)
     return settings_mark(&session->settings);
 }
 
+static unsigned
+flags_of(struct transaction_modes modes)
+{
+    return (modes.repeatable_read ? MODE_REPEATABLE_READ : 0U) |
+           (modes.serializable ? MODE_SERIALIZABLE : 0U) |
+           (modes.says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0U) |
+           (modes.read_only ? MODE_READ_ONLY : 0U);
+}
+
+static struct transaction_modes
+modes_of(unsigned flags)
+{
+    return (struct transaction_modes){.repeatable_read = (flags & MODE_REPEATABLE_READ) != 0,
+                                      .serializable = (flags & MODE_SERIALIZABLE) != 0,
+                                      .says_uncommitted = (flags & MODE_SAYS_UNCOMMITTED) != 0,
+                                      .read_only = (flags & MODE_READ_ONLY) != 0};
+}
+
 bool
 sql_describe_transaction(struct sql_session *session, struct buf *record)
 {
@@ -68,12 +87,10 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
     buf_u8(record, 'T');
     buf_be64(record, (uint64_t)session->cx.txn_start_us);
     buf_be64(record, keeps_snapshot ? txn_snapshot_csn(transaction->txn).v : 0);
-    buf_u8(record, (transaction->repeatable_read ? MODE_REPEATABLE_READ : 0) |
-                       (txn_is_serializable(transaction->txn) ? MODE_SERIALIZABLE : 0) |
-                       (transaction->says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0) |
-                       (txn_read_only(transaction->txn) ? MODE_READ_ONLY : 0) |
-                       (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0) |
-                       (transaction->block == BLOCK_OPEN ? MODE_IS_BLOCK : 0));
+    buf_u8(record, (uint8_t)(flags_of(session__modes_for_chain(transaction, false)) |
+                             (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0U) |
+                             (transaction->block == BLOCK_OPEN ? MODE_IS_BLOCK : 0U)));
+    buf_u8(record, (uint8_t)flags_of(transaction->first_modes));
     foreign_keys_write_timing(session, record);
     return true;
 }
@@ -220,16 +237,14 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
 {
     int64_t start_us = (int64_t)read_be64(record);
     uint64_t snapshot = read_be64(record);
-    unsigned modes = read_u8(record);
+    unsigned modes = read_u8(record), first_modes = read_u8(record);
     if (record->failed || session->transaction.block != BLOCK_NONE) {
         return refuse_record(diag);
     }
     TRY(session__begin_at(session, (modes & MODE_IS_BLOCK) != 0 ? BLOCK_OPEN : BLOCK_IMPLICIT,
                           start_us, diag));
-    session__set_repeatable_read(session, (modes & MODE_REPEATABLE_READ) != 0);
-    txn_set_serializable(session->transaction.txn, (modes & MODE_SERIALIZABLE) != 0);
-    session->transaction.says_uncommitted = (modes & MODE_SAYS_UNCOMMITTED) != 0;
-    txn_set_read_only(session->transaction.txn, (modes & MODE_READ_ONLY) != 0);
+    session__take_modes(session, modes_of(modes));
+    session->transaction.first_modes = modes_of(first_modes);
     foreign_keys_read_timing(session, record);
     if ((modes & MODE_KEEPS_SNAPSHOT) == 0) {
         return STATUS_OK;
