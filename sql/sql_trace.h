@@ -16,11 +16,20 @@
 
 size_t sql_replay_limit_bytes(const struct sql_session *session); /* the setting */
 
+/* A custom setting outlasts the rollback of its first SET, but a replay must not find it before
+ * that SET. So the record has their count, and those that have come since are forgotten between
+ * two transactions. One that has a value stays, and so do all older ones. */
+size_t sql_custom_setting_count(const struct sql_session *session);
+void sql_forget_custom_settings(struct sql_session *session, size_t kept_count);
+
 uint64_t sql_commit_count(const struct sql_session *session); /* that have succeeded */
 
 /* A unit begins. Its trace may grow to `limit_bytes`. It follows `earlier`, which is copied,
  * unless that is empty. */
 void sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice earlier);
+/* Calls `run`, whose statements are the node's own. They neither follow the trace of the unit
+ * at hand nor change it. */
+void sql_trace_aside(struct sql_session *session, void (*run)(void *arg), void *arg);
 /* While it is set, setval() fails with 40001. It is for a unit that may have run on a lost
  * primary: a second call would take back the values that others have drawn since the first. */
 void sql_trace_set_second_run(struct sql_session *session, bool is_second);

@@ -153,6 +153,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
     char type = (char)message->data[0];
     attempt->has_heard = true;
     attempt->is_submitted = type == 'S' && message_is(message, "rustydb.gtid");
+    attempt->keeps_changes |= type == 'S' && message_is(message, "rustydb.changes_session");
     if (keep_answer(relay, message, attempt)) {
         return;
     }
@@ -163,6 +164,9 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
         attempt->committed |= attempt->ends_with_commit;
         relay->changes_session &= !attempt->ends_with_commit; /* the changes were reported */
         attempt->rolled_back = message_is(message, "ROLLBACK");
+        /* ROLLBACK TO has the same tag, and the primary has told if it leaves a change. */
+        relay->changes_session &= !attempt->rolled_back || attempt->keeps_changes;
+        attempt->keeps_changes = false;
         if (message_is(message, "BEGIN") || message_is(message, "START TRANSACTION")) {
             attempt->last_control = 'B';
         } else if (message_is(message, "COMMIT") || attempt->rolled_back) {

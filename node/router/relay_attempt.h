@@ -29,6 +29,7 @@ struct attempt {
     bool ended;               /* ReadyForQuery, CopyInResponse, or all answers up to a Flush */
     bool not_primary;         /* the other side is a replica by now, or stops */
     bool rolled_back;         /* the newest command tag is ROLLBACK */
+    bool keeps_changes;       /* rustydb.changes_session has come since that tag */
     bool has_heard;           /* any message has come */
     bool is_submitted;        /* the newest message is a gtid, as it is before a commit */
     bool was_warned;          /* of a crash, while the data of a COPY was sent */

@@ -12,6 +12,7 @@
 #include "base/release.h"
 #include "node/router/relay_internal.h"
 #include "sql/sql_move.h"
+#include "sql/sql_trace.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -808,16 +809,30 @@ relay__note_configured(struct client *client, const char *text)
     note_configured(client, text, true);
 }
 
-/* A primary of 0.6.0 reports only at the end of a unit outside a block. Until then,
- * relay->roles may be older than the notes. */
-void
-relay__adopt_session(struct relay *relay)
+/* A note that only makes a custom setting exist is not kept: the session here lists those. */
+static void
+adopt_configured(void *arg)
 {
+    struct relay *relay = arg;
     LIST_EACH(link, &relay->configured)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        relay__run_quietly(relay->client, note->text);
-        keep(relay, note);
+        if (relay__run_quietly(relay->client, note->text) && note->own == SQL_OWN_NOT) {
+            note_delete(note);
+        } else {
+            keep(relay, note);
+        }
+    }
+}
+
+/* A primary of 0.6.0 reports only at the end of a unit outside a block. Until then,
+ * relay->roles may be older than the notes. A later one also reports behind a ROLLBACK TO, and
+ * the commits that this takes here are not those of the client's block. */
+void
+relay__adopt_session(struct relay *relay)
+{
+    if (!list_empty(&relay->configured)) {
+        sql_trace_aside(relay->client->session, adopt_configured, relay);
     }
     if (relay->has_new_roles ||
         (relay->there == THERE_NOTHING && relay->txn_status == SQL_TXN_IDLE)) {

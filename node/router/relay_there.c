@@ -434,7 +434,8 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
 }
 
 /* Asks the log about a named unit whose link is lost. True: it has committed, and the client
- * has its answers. These are rebuilt only for a whole unit outside a block. */
+ * has its answers. These are rebuilt only for a whole unit outside a block. A read is looked
+ * up, too, because it runs again only if the log has no commit of it (rule 15). */
 static bool
 look_up(struct client *client, struct attempt *attempt, unsigned said)
 {
@@ -444,7 +445,8 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
         return false;
     }
     bool opens_record = leaves_failed_block(attempt, said) && replay_is_recording(client);
-    if (!(opens_record || attempt->is_part || relay->commits_part ||
+    bool works_alone = attempt->block == SQL_TXN_IDLE && said == SQL_SAYS_OTHER;
+    if (!(opens_record || works_alone || attempt->is_part || relay->commits_part ||
           may_have_committed(client, attempt, said))) {
         return false;
     }

@@ -80,6 +80,7 @@ begin_record(struct client *client, bool is_at_rest)
     replay->fate = REPLAY_OVER_LIMIT;
     replay->term = role_term(client->services->role);
     replay->series = sql_series(client->session);
+    replay->custom_count = sql_custom_setting_count(client->session);
     replay->has_failed = false;
     replay->lock_term = 0;
     if (client->is_relayed && is_possible) {
@@ -490,6 +491,7 @@ replay_resume(struct client *client, struct slice description)
     buf_append(&replay->messages, messages.data, messages.size);
     buf_append(&replay->units, units.data, units.size);
     replay->answered_bytes = messages.size;
+    replay->custom_count = sql_custom_setting_count(client->session);
     replay->lacks_first_trace = read_u8(&in) != 0;
     replay->stage = STAGE_RECORDING;
     begin_unit(client, NO_TRACE);
@@ -659,6 +661,9 @@ take_error_back(struct client *client)
         replay_statements__close(client, unit_at_hand(replay), NO_TRACE);
     }
     sql_set_series(client->session, replay->series);
+    /* Those that the present session on the primary has been told stay in both. */
+    sql_forget_custom_settings(client->session,
+                               MAX(replay->custom_count, relay_of(client)->customs_told));
     client->at_unit_end = true;
     client->kept_stage = KEPT_NOT;
 }

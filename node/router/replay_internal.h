@@ -32,6 +32,7 @@ struct replay {
     size_t limit_bytes;       /* of both buffers */
     uint64_t term;            /* that this node led at the block's start; 0: none */
     struct sql_series series; /* at the block's start */
+    size_t custom_count;      /* of the session's custom settings at that time */
     uint64_t lock_term;       /* in which the block has got its first advisory lock; 0: none */
     int64_t start_us;         /* of the block, if it has one */
     bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */

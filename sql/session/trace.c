@@ -15,6 +15,7 @@
 #include "sql/session/trace.h"
 #include "base/errors.h"
 #include "base/hash.h"
+#include "base/memory.h"
 #include "sql/func/func_session.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/route/statement_route.h"
@@ -36,6 +37,26 @@ size_t
 sql_replay_limit_bytes(const struct sql_session *session)
 {
     return session->settings.replay_limit_bytes;
+}
+
+size_t
+sql_custom_setting_count(const struct sql_session *session)
+{
+    return session->settings.slot_count - SETTING_COUNT;
+}
+
+void
+sql_forget_custom_settings(struct sql_session *session, size_t kept_count)
+{
+    struct settings *settings = &session->settings;
+    while (settings_mark(settings) == 0 && sql_custom_setting_count(session) > kept_count) {
+        struct setting_slot *newest = &settings->slots[settings->slot_count - 1];
+        if (newest->value != NULL || newest->startup != NULL) {
+            return;
+        }
+        memory_free(newest->name);
+        settings->slot_count--;
+    }
 }
 
 uint64_t
@@ -62,6 +83,17 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     trace->reads_sequences = trace->sets_sequences = false;
     trace->is_needed = trace->has_lasting_effect = trace->is_behind_end = false;
     trace->lock_term = trace->refusal_count = 0;
+}
+
+void
+sql_trace_aside(struct sql_session *session, void (*run)(void *arg), void *arg)
+{
+    struct trace of_unit = session->trace;
+    session->trace = (struct trace){.commit_count = of_unit.commit_count};
+    run(arg);
+    of_unit.commit_count = session->trace.commit_count;
+    trace_deinit(&session->trace);
+    session->trace = of_unit;
 }
 
 void

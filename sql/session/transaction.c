@@ -905,6 +905,7 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
     large_objects__close_since(session, savepoint->number);
     foreign_keys_rollback_to(&session->foreign_keys, savepoint->keys_mark, savepoint->number);
     settings_rollback(&session->settings, savepoint->settings_mark);
+    session->advisory.unit_configures &= sql_block_configures(session);
     session__pass_lock_timeout(session);
     session->transaction.follow_ups.size =
         MIN(session->transaction.follow_ups.size, savepoint->follow_up_mark);

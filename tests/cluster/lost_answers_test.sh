@@ -128,6 +128,7 @@ expect 1 "BEGIN; INSERT INTO locks VALUES (1); $(insert block)" BEGIN
 expect 2 "DELETE FROM locks WHERE false" DELETE
 expect 3 "INSERT INTO locks VALUES (3)" INSERT
 touch "$WORK/rustydb.position" "$WORK/rustydb.gtid"
+send 3 "SELECT 'read' AS v"
 send 1 COMMIT
 send 2 "WITH taken AS (INSERT INTO locks VALUES (2)) $(insert alone)"
 wait_for 30 has_rows 2
@@ -139,6 +140,8 @@ for n in 1 2; do
     last_words $n
     [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "session $n without its lock: $GOT"
 done
+answer 3
+[[ $GOT == "v; read"* ]] || fail "the lost read of a session with a lock: $GOT"
 expect 3 "SELECT pg_advisory_unlock(3) AS held" "held; t"
 close_session 3
 restart_primary
@@ -147,24 +150,25 @@ say "what a block has done to its session outlasts a lost COMMIT, or the session
 round=session
 choose_nodes
 must "$replica" "CREATE ROLE lesser"
-for n in 1 2 3 4 5 8; do open_session $n "$replica"; done
+for n in 1 2 3 4 5 8 9; do open_session $n "$replica"; done
 for n in 6 7; do open_session $n "$(port_of "$primary")"; done
 expect 1 "BEGIN; SET work_mem = '7MB'; PREPARE p AS SELECT 8 AS n; $(insert set)" BEGIN
-expect 2 "BEGIN; $(insert role); SET ROLE lesser" BEGIN
+expect 2 "BEGIN; $(insert role); SET ROLE lesser; SAVEPOINT a; ROLLBACK TO a" BEGIN
 expect 3 "BEGIN; SET ROLE lesser; SELECT set_config('work_mem', '7MB', false)" BEGIN
 expect 4 "BEGIN; $(insert chain)" BEGIN
 expect 6 "BEGIN; SELECT pg_advisory_xact_lock(6)" BEGIN
 expect 7 "SET rustydb.read_consistency = local" SET
 expect 8 "BEGIN; $(insert reopens)" BEGIN
+expect 9 "BEGIN; SET ROLE lesser; ROLLBACK AND CHAIN; $(insert undone)" BEGIN
 touch "$WORK/rustydb.position"
-for n in 1 2; do send $n COMMIT; done
+for n in 1 2 9; do send $n COMMIT; done
 send 8 'COMMIT\; BEGIN'
-wait_for 30 has_rows 3
+wait_for 30 has_rows 4
 pause_pids "$(node_pid "$primary")"
 rm -f "$WORK"/rustydb.*
 send 3 COMMIT
 send 4 "COMMIT AND CHAIN"
-for n in 1 3 4; do
+for n in 1 3 4 9; do
     answer $n
     equal "the COMMIT of session $n" COMMIT "$GOT"
 done
@@ -183,8 +187,9 @@ expect 3 "SELECT current_user || current_setting('work_mem') AS v" "v; lesser7MB
 send 2 "SELECT 'went on'"
 last_words 2
 [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "a session without its role: $GOT"
-for n in 1 3 4 5 6 7 8; do close_session $n; done
-has_rows 4 || fail "the rows of these blocks"
+expect 9 "SELECT current_user = session_user AS v" "v; t"
+for n in 1 3 4 5 6 7 8 9; do close_session $n; done
+has_rows 5 || fail "the rows of these blocks"
 
 say "a session ends if its router has not heard of a committed role or setting"
 round=unheard

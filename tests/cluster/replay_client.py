@@ -47,6 +47,8 @@ ROLE = "CREATE ROLE r{k} SUPERUSER"
 BECOME = "SELECT set_config('role', concat('r', {k}), false), set_config('app.t', lower('A'), false)"
 WHO = "SELECT concat(current_user, current_setting('app.t'))"
 HAS_BECOME = [(WHO, "r{k}a SELECT 1 I"), (WHO + " FROM account WHERE k = {k} FOR UPDATE", "r{k}a SELECT 1 I")]
+TENANT = "SELECT current_setting('app.t', true) IS NULL"
+CONFIGURE = "SELECT set_config('app.t', lower('A'), false), set_config('work_mem', concat(7, 'MB'), false)"
 FAILS = [(ADD, LOST), (ADD, "ERROR 25P02 E"), ROLLBACK, (READ, "0 SELECT 1 I")]
 
 
@@ -82,6 +84,13 @@ CASES = {
                      "SELECT setval('s{k}', 1)"),
     "savepoint": case(["BEGIN", ADD, "SET work_mem = '7MB'", "SAVEPOINT a", ADD],
                       [("ROLLBACK TO a; " + READ, "ROLLBACK 1 SELECT 1 T"), COMMIT, ("SHOW work_mem", "7MB SHOW I")]),
+    "undone setting": case(["BEGIN", TENANT, "SAVEPOINT a", "SET LOCAL app.t = a", BACK[0], TENANT, ADD],
+                           [COMMIT, (READ, "1 SELECT 1 I"), (TENANT, "f SELECT 1 I")]),
+    "undone computed settings": case(["BEGIN", TENANT, ADD, "SAVEPOINT a", CONFIGURE, BACK[0]],
+                                     [COMMIT, (READ, "1 SELECT 1 I"), (TENANT, "f SELECT 1 I")]),
+    "new setting": case(["BEGIN", TENANT, "SET LOCAL app.t = a", ADD], [COMMIT, (TENANT, "f SELECT 1 I")]),
+    "known setting": case(["BEGIN; SET LOCAL app.t = a; COMMIT", "BEGIN", TENANT, "SET LOCAL app.t = b", ADD],
+                          [COMMIT]),
     "statements": case(["P:old " + READ + "|S", f"P BEGIN|R|P:new {ADD}|R:new|S",
                         f"P:brief {ADD}|R:brief|C:brief|R:old|S", f"P {ADD}|S"],
                        [(f"P:last {ADD}|R:last|R|R:new|S", "UPDATE 1 UPDATE 1 UPDATE 1 T"), COMMIT,

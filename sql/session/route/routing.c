@@ -466,6 +466,9 @@ sql_report_configured(struct sql_session *session, void (*each)(void *arg, const
                       void *arg)
 {
     struct session_transaction *transaction = &session->transaction;
+    if (!transaction->has_configured) {
+        buf_clear(&transaction->configured); /* no commit has kept them, so they are undone */
+    }
     struct reader in = reader_make(buf_slice(&transaction->configured));
     const bool is_due =
         reader_left(&in) > 0 || transaction->reported_at != session->settings.change_count;
