@@ -347,9 +347,12 @@ enum sql_txn_status sql_txn_status(const struct sql_session *session);
 /* What the client sent is no statement: an error like any other, an open block is failed now.
  */
 void sql_fail(struct sql_session *session);
+/* The modes that ROLLBACK AND CHAIN is to go on with if the present block is lost, as flags.
+ * 0 is READ COMMITTED, READ WRITE. */
+uint8_t sql_modes_after_loss(const struct sql_session *session);
 /* The block that the client is in died on another node: the idle session takes it over as
- * failed, and waits for ROLLBACK. */
-void sql_enter_failed_block(struct sql_session *session);
+ * failed, and waits for ROLLBACK. A chain keeps those `flags`, and at least the defaults. */
+void sql_enter_failed_block(struct sql_session *session, uint8_t flags);
 /* ---- for the router of a replica: routing.c ---- */
 /* Has it what outlasts a transaction and lives only in this very session: cursors WITH HOLD? */
 bool sql_session_keeps(struct sql_session *session);

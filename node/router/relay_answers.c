@@ -52,6 +52,9 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         relay__hear_channels(relay, value);
     } else if (message_is(message, "rustydb.changes_session")) {
         relay->changes_session = true;
+    } else if (message_is(message, "rustydb.modes")) {
+        relay->heard_modes = (uint8_t)strtoul(value, NULL, 10);
+        relay->block_modes |= relay->heard_modes; /* the unit may be lost before its end */
     } else if (message_is(message, "rustydb.locks")) {
         relay__hear_locks(relay, value);
     } else if (message_is(message, "rustydb.sequences")) {
@@ -156,6 +159,12 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
     attempt->keeps_changes |= type == 'S' && message_is(message, "rustydb.changes_session");
     if (keep_answer(relay, message, attempt)) {
         return;
+    }
+    if (type == 'Z' && !attempt->not_primary) {
+        relay->block_modes = relay->heard_modes;
+    }
+    if (type == 'Z' || type == 'C' || type == 'E') {
+        relay->heard_modes = 0;
     }
     attempt->failed |= type == 'E';
     attempt->ends_with_commit = type == 'C' && message_is(message, "COMMIT");

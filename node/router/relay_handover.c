@@ -103,6 +103,7 @@ describe_there(const struct relay *relay, struct buf *out)
     buf_u8(out, relay->has_heard_image);
     buf_u8(out, relay->has_fetched);
     buf_u8(out, relay->changes_session);
+    buf_u8(out, relay->block_modes);
     buf_u64(out, relay->lock_stamp_there);
     buf_u64(out, client->series_there.words[0]);
     buf_u64(out, client->series_there.words[1]);
@@ -144,6 +145,7 @@ resume_there(struct relay *relay, struct reader *in)
     relay->has_heard_image = read_u8(in) != 0;
     relay->has_fetched = read_u8(in) != 0;
     relay->changes_session = read_u8(in) != 0;
+    relay->block_modes = read_u8(in);
     relay->lock_stamp_there = read_u64(in);
     client->series_there.words[0] = read_u64(in);
     client->series_there.words[1] = read_u64(in);

@@ -84,8 +84,10 @@ struct relay {
     bool repeats_unlock;       /* the unit at hand is an unlock whose first run was lost */
     bool is_in_doubt;          /* a commit of the lost link may still come, with new locks */
     bool has_changed_locks;    /* that stamp is not adopted yet */
-    struct buf block; /* the record that continues the block there; empty: it cannot move */
-    bool moves_block; /* `steps` continue the client's block */
+    struct buf block;    /* the record that continues the block there; empty: it cannot move */
+    uint8_t block_modes; /* sql_modes_after_loss() of the block there */
+    uint8_t heard_modes; /* of rustydb.modes since the end of the last statement; else 0 */
+    bool moves_block;    /* `steps` continue the client's block */
     struct buf early_begin;   /* the text of a BEGIN that only the router has answered so far */
     struct buf sequences;     /* the values of rustydb.sequences, until they are adopted */
     bool changes_session;     /* the commit of the block there will, and no note has that */

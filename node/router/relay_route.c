@@ -341,6 +341,7 @@ move_chained_block(struct client *client)
     if (begin != NULL && client->state == CLIENT_IDLE && !relay_in_block(client) &&
         cluster_leader_id(client->services->cluster) != 0 &&
         relay__begin_there(relay_of(client), begin)) {
+        client->relay->block_modes = sql_modes_after_loss(client->session);
         UNUSED(relay__run_quietly(client, "ROLLBACK"));
     }
 }
@@ -786,6 +787,9 @@ relay_tell_session(struct client *client)
     }
     if (client->router_repeats && block_changes_session(client->session)) {
         wire_parameter(&client->out, "rustydb.changes_session", "on");
+    }
+    if (client->router_repeats && sql_modes_after_loss(client->session) != 0) {
+        tell_number(client, "rustydb.modes", sql_modes_after_loss(client->session));
     }
     if (sql_has_configured(client->session)) {
         tell_keeps(client, true);

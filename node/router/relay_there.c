@@ -263,7 +263,7 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
         leaves_failed_block(attempt, said) || (said & SAYS_REOPENS) != 0 ||
         (said == SQL_SAYS_BEGIN && (client->in.size > client->in_used || client->input_waits));
     if (in_block) {
-        sql_enter_failed_block(client->session);
+        sql_enter_failed_block(client->session, client->relay->block_modes);
     }
     relay__end_unlock(client->relay, true);
     client_fail(client, "ERROR", diag);
@@ -373,7 +373,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     /* What has committed may have taken more locks than the list has. */
     relay->lost_kept |= in_doubt && !loss.refused && sql_lock_stamp(client->session) != 0;
     if (!is_outside && !loss.in_block && gives_up_block(attempt, said)) {
-        sql_enter_failed_block(client->session);
+        sql_enter_failed_block(client->session, client->relay->block_modes);
         return UNIT_HERE;
     }
     if (loss.moves_block || (is_outside && loss.is_undone && !in_doubt && repeats)) {

@@ -648,6 +648,7 @@ take_error_back(struct client *client)
     struct replay *replay = client->replay;
     replay->was_unit_over = replay->ready_status != 0;
     replay->was_block_failed = sql_txn_status(client->session) != SQL_TXN_IDLE;
+    replay->block_modes = sql_modes_after_loss(client->session);
     replay->ready_status = 0;
     digest_answers(client, true);
     if (relay__there_is(client->relay, FROM(THERE_PART_LOST))) {
@@ -773,7 +774,7 @@ report_failure(struct client *client)
     frontend_count_replay(client->frontend, replay->fate);
     drop_record(client, replay->fate);
     if (replay->was_block_failed) {
-        sql_enter_failed_block(client->session);
+        sql_enter_failed_block(client->session, replay->block_modes);
     }
     relay__describe_change(client, &diag);
     diag_detail(&diag, "Its statements could not be run again with the same results.");

@@ -64,4 +64,5 @@ struct replay {
     bool ends_in_part;                      /* the last of `units` has no end, and no trace */
     struct buf skips;                       /* replay_statements__plan() */
     bool was_unit_over, was_block_failed;   /* behind the error that it has taken back */
+    uint8_t block_modes;                    /* sql_modes_after_loss() at that time */
 };

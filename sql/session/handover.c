@@ -76,6 +76,35 @@ modes_of(unsigned flags)
                                       .read_only = (flags & MODE_READ_ONLY) != 0};
 }
 
+/* An error would undo the modes that were set, unless there is a savepoint. But a lost
+ * COMMIT AND CHAIN passes them on, so the stronger isolation level counts. */
+uint8_t
+sql_modes_after_loss(const struct sql_session *session)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    const unsigned present = flags_of(session__modes_for_chain(transaction, true));
+    return (uint8_t)(transaction->savepoints != NULL
+                         ? present
+                         : flags_of(transaction->first_modes) |
+                               (present & (MODE_REPEATABLE_READ | MODE_SERIALIZABLE)));
+}
+
+void
+sql_enter_failed_block(struct sql_session *session, uint8_t flags)
+{
+    struct session_transaction *transaction = &session->transaction;
+    struct transaction_modes modes = modes_of(flags);
+    ASSERT(transaction->block == BLOCK_NONE);
+    ASSERT(transaction->txn == NULL);
+    modes.repeatable_read |= session->settings.repeatable_read;
+    modes.serializable |= session->settings.serializable;
+    modes.says_uncommitted &= !modes.repeatable_read;
+    modes.read_only |= session->settings.read_only;
+    transaction->first_modes = modes;
+    transaction->block = BLOCK_FAILED;
+    transaction->is_lost = true;
+}
+
 bool
 sql_describe_transaction(struct sql_session *session, struct buf *record)
 {

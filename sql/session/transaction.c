@@ -387,15 +387,6 @@ sql_fail(struct sql_session *session)
     session__fail(session);
 }
 
-void
-sql_enter_failed_block(struct sql_session *session)
-{
-    ASSERT(session->transaction.block == BLOCK_NONE);
-    ASSERT(session->transaction.txn == NULL);
-    session->transaction.block = BLOCK_FAILED;
-    session->transaction.is_lost = true;
-}
-
 /* After a rollback to a savepoint, the definitions that were made since are gone. */
 static void
 forget_undone_definitions(struct sql_session *session)

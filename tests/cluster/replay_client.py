@@ -43,6 +43,8 @@ HELD = (HOLDS, "1 SELECT 1 T")
 KEPT_ONCE = [(UNLOCK, "t SELECT 1 I"), (UNLOCK, "*f SELECT 1 I")]
 STILL_FAILED = [(ADD, "ERROR 25P02 E"), ROLLBACK]
 REPEATABLE = ("SHOW transaction_isolation", "repeatable read SHOW T")
+CHAINED = ["BEGIN ISOLATION LEVEL REPEATABLE READ", "COMMIT AND CHAIN"]
+STAYS_REPEATABLE = [("ROLLBACK AND CHAIN", "ROLLBACK T"), REPEATABLE]
 ROLE = "CREATE ROLE r{k} SUPERUSER"
 BECOME = "SELECT set_config('role', concat('r', {k}), false), set_config('app.t', lower('A'), false)"
 WHO = "SELECT concat(current_user, current_setting('app.t'))"
@@ -140,6 +142,11 @@ CASES = {
     "chained modes of a block that moves": case(["BEGIN ISOLATION LEVEL REPEATABLE READ", ADD, "COMMIT AND CHAIN"],
                                                 [REPEATABLE, ("SELECT 1 / 0", "ERROR 22012 E"),
                                                  ("ROLLBACK AND CHAIN", "ROLLBACK T"), REPEATABLE]),
+    "chained modes of a lost block": case([*CHAINED, ADD, "SELECT clock_timestamp()"],
+                                          [(ADD, "ERROR 40001 E"), *STAYS_REPEATABLE,
+                                           ("SELECT 1 / 0", "ERROR 22012 E"), *STAYS_REPEATABLE]),
+    "chained modes of a failed block": case([*CHAINED, ADD, "SELECT 1 / 0" + EXPECTED],
+                                            [(ADD, "ERROR 25P02 E"), *STAYS_REPEATABLE]),
     "chained with a role": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT AND CHAIN", WHO, ADD], [COMMIT, *HAS_BECOME]),
     "chained with a statement": case(["BEGIN", f"P:c COMMIT AND CHAIN|P {ADD}|R:c|S", "R|S"],
                                      [("R|S", "UPDATE 1 T"), COMMIT, (READ, "2 SELECT 1 I"),

@@ -349,9 +349,9 @@ sql_block_begin_statement(const struct sql_session *session)
         return NULL;
     }
     return txn_is_serializable(session->transaction.txn)
-               ? "BEGIN ISOLATION LEVEL SERIALIZABLE, READ WRITE"
+               ? "BEGIN ISOLATION LEVEL SERIALIZABLE, READ WRITE; ROLLBACK AND CHAIN"
            : session->transaction.repeatable_read
-               ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
+               ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE; ROLLBACK AND CHAIN"
            : session->transaction.says_uncommitted
                ? "BEGIN ISOLATION LEVEL READ UNCOMMITTED, READ WRITE"
                : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
