@@ -30,6 +30,7 @@ struct looker {
     struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
     struct buf checked;             /* struct checked_key: see check_key() */
     struct record_reader calls;     /* of key_events.calls */
+    size_t timing_size;             /* how much of keys->timing counts for this round */
     bool is_nested;                 /* in a function that another check has called */
     struct snapshot snapshot;       /* of the statement */
     uint64_t catalog_no;            /* of the definitions that belong to that snapshot */
@@ -369,12 +370,14 @@ find_tables(struct looker *l, const struct key_event *event, bool *found_out)
     return STATUS_OK;
 }
 
-/* SET CONSTRAINTS overrides what the constraint is initially. */
+/* SET CONSTRAINTS overrides what the constraint is initially. What a trigger says counts from
+ * the next round on, because a round asks twice about a call: to defer it, and to skip it. */
 static bool
 is_set_deferred(const struct looker *l, struct object_id constraint, bool deferred)
 {
     const struct buf *timing = &l->keys->timing;
-    for (size_t at = 0; at < timing->size; at += sizeof(struct key_timing)) {
+    for (size_t at = 0; at < MIN(timing->size, l->timing_size);
+         at += sizeof(struct key_timing)) {
         struct key_timing said;
         memcpy(&said, timing->data + at, sizeof(said));
         if (said.constraint == 0 || said.constraint == constraint.v) {
@@ -609,11 +612,13 @@ static enum status
 look_at_pending(struct looker *l)
 {
     struct key_events *events = &l->keys->events;
+    l->timing_size = l->keys->timing.size;
     for (size_t at = 0, round_end = 0;;) {
         struct waiting_call call;
         bool found = false;
         if (at >= round_end && trigger_queue_begin_round(l->cx)) {
             round_end = events->pending.size;
+            l->timing_size = l->keys->timing.size;
             TRY(defer_round(l, at));
         }
         TRY(trigger_queue_peek(l->cx, &call));
@@ -699,6 +704,7 @@ walk_deferred(struct looker *l, bool all)
 static enum status
 look_at_deferred(struct looker *l, bool all)
 {
+    l->timing_size = l->keys->timing.size;
     l->keys->walks_deferred = true;
     const enum status status = walk_deferred(l, all);
     l->keys->walks_deferred = false;
