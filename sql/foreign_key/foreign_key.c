@@ -100,8 +100,10 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
         .acting = {l->t.child->owner,
                    {l->t.child->id.v, l->t.parent->id.v},
                    kind == KEY_TEXT_FIND_PARENT || kind == KEY_TEXT_FIND_AGAIN}};
-    prepared_ref(prepared); /* its place may be taken meanwhile */
+    prepared_ref(prepared);                    /* its place may be taken meanwhile */
+    session_context(session)->trigger_depth++; /* in PostgreSQL a trigger runs it */
     enum status status = nested__run_prepared(session, prepared, &statement, NULL, count_out);
+    session_context(session)->trigger_depth--;
     if (kind >= KEY_TEXT_CASCADE_DELETE) {
         txn_next_command(session_txn(session)); /* the next look sees what it did */
     }
