@@ -26,10 +26,11 @@ case_names() {
 
 # One session: as psql shows it. Several: as steps does.
 play_case() {
+    local limit=240 # seconds; it only ends a hang. The longest case takes 30 under AddressSanitizer.
     if [ -e "cases/$1.steps" ]; then
-        timeout 60 "$STEPS" "cases/$1.steps"
+        timeout $limit "$STEPS" "cases/$1.steps"
     else
-        timeout 60 psql -X -a -v VERBOSITY=default -f "cases/$1.sql"
+        timeout $limit psql -X -a -v VERBOSITY=default -f "cases/$1.sql"
     fi
 }
 
