@@ -1,5 +1,6 @@
 /* unused_join.c: a LEFT JOIN to at most one row or group whose columns nobody reads gives
  * each row of its other side once. Views and ORMs have many. The tables are still locked.
+ * As in PostgreSQL, the volatile functions of such a join are not called.
  *
  *   SELECT sale.id FROM sale LEFT JOIN product ON product.id = sale.product
  *   SELECT sale.id FROM sale
@@ -31,7 +32,8 @@ has_value(const struct scan_request *request, const struct expr *terms,
 {
     const struct expr *value = NULL;
     for (unsigned i = 0; i < terms->arg_count; i++) {
-        if (key_match__equal(request, terms->args[i], key, &value) && value != NULL) {
+        if (key_match__equal(request, terms->args[i], key, &value) && value != NULL &&
+            !expr__is_volatile(value)) {
             return true;
         }
     }
@@ -78,8 +80,7 @@ finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
     const struct scan_request request = {
         .pl = pl, .range_no = range_no, .outer_mask = ~(UINT64_C(1) << range_no)};
     const struct expr *terms = expr__flatten(pl->cx->arena, on, EXPR_AND);
-    bool finds = count > 0 && query->set_operation == SET_NONE && !query->has_set_calls &&
-                 !query_has_effects(query);
+    bool finds = count > 0 && query->set_operation == SET_NONE && !query->has_set_calls;
     for (unsigned i = 0; finds && i < count; i++) {
         const struct target *target = &query->targets[targets[i]];
         const struct index_key key = {.column_no = (uint16_t)targets[i],
@@ -106,7 +107,7 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
     const struct range *range =
         optional->is_join ? NULL : &pl->query->ranges[optional->range_no];
     if (range == NULL || (!is_plain_table(range) && range->kind != RANGE_SUBQUERY) ||
-        join->on == NULL || expr__is_volatile(join->on) || expr__has_query_inside(join->on)) {
+        join->on == NULL || expr__has_query_inside(join->on)) {
         return false;
     }
     struct uses rest = *uses;
