@@ -50,6 +50,7 @@
 #include "storage/page/pages_versions.h"
 #include "storage/page/root_format.h"
 #include "storage/store_workers.h"
+#include "storage/txn/objects/sequences.h"
 
 #include <errno.h>
 #include <stdatomic.h>
@@ -513,6 +514,19 @@ node_open_in(const struct node_world *world, const char *home, struct node **nod
 
 /* ---- down ---- */
 
+/* A primary that depends on other voters leaves the gaps, because they may be stopping, too. */
+static void
+return_sequence_ranges(struct services *services)
+{
+    uint64_t index;
+    struct diag diag = {0};
+    if (!lifecycle_has_reason(services->lifecycle, NODE_DAMAGED) &&
+        cluster_read_index_now(services->cluster, &index) &&
+        sequences_return_ranges(services->store, &diag) != STATUS_OK) {
+        log_warning(&services->log, "node", "sequences may skip values: %s", diag.message);
+    }
+}
+
 /* Everything that runs ends, but for the lanes, and a last checkpoint is written. False: a
  * statement goes on. */
 static bool
@@ -527,6 +541,9 @@ end_work(struct node *node)
     dispatcher_stop(node->dispatcher);
     integrity_stop(node->integrity);
     if (node->cluster_runs) {
+        if (quiet) {
+            return_sequence_ranges(services);
+        }
         cluster_stop(services->cluster);
     }
     backup_sources_stop(node->backup_sources);

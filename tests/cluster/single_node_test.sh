@@ -49,9 +49,13 @@ for ((round = 1; round <= 3; round++)); do
 done
 equal "the index" "row 3000" "$(must "$P" 'SELECT words FROM kept WHERE id = 3000')"
 equal "the unique key" "23505" "$(sqlstate_of "$P" "INSERT INTO kept VALUES (1, '')")"
+must "$P" "CREATE SEQUENCE up; CREATE SEQUENCE down INCREMENT -2; CREATE SEQUENCE cached CACHE 10; CREATE SEQUENCE unused"
+draw="SELECT nextval('up'), nextval('down'), nextval('cached')"
+equal "sequences" "1|-1|1" "$(must "$P" "$draw")"
 cluster local stop n1 --dir "$DIR" || fail "a clean stop"
 cluster local up --dir "$DIR" >/dev/null || fail "start after a clean stop"
 equal "after a clean stop" "$kept" "$(must "$P" "$what")"
+equal "sequences after a clean stop" "2|-3|11|1" "$(must "$P" "$draw, nextval('unused')")"
 
 # ---- mistakes ----
 equal "syntax error" 42601 "$(sqlstate_of "$P" 'SELEC 1')"

@@ -11,6 +11,7 @@
 #include "storage/txn/objects/sequences.h"
 #include "base/errors.h"
 #include "storage/store_shared.h"
+#include "storage/txn/objects/directory.h"
 #include "storage/txn/objects/sequence_cache.h"
 #include "storage/txn/objects/txn_objects.h"
 #include "storage/txn/txn_state.h"
@@ -516,6 +517,64 @@ sequence_read(struct txn *txn, struct object_id sequence, int64_t *last_value_ou
     mutex_unlock(&store->sequences_mu);
     generation_unpin(g);
     return STATUS_OK;
+}
+
+/* ---- stopping ---- */
+
+#define RETURNED_MARKS_MAX 4096 /* in one entry */
+
+struct unused_ranges {
+    uint64_t term;
+    bool takes; /* else they are only counted */
+    unsigned count;
+    struct buf marks;
+};
+
+static void
+note_unused_range(void *arg, struct generation *g)
+{
+    struct unused_ranges *ranges = arg;
+    struct sequence_state *state = g->body->sequence;
+    if (state == NULL || g->dropped_csn.v != 0 || g->id.v == OBJECT_ID_SEQUENCE.v ||
+        state->range_term != ranges->term || state->left == 0 || !state->any_given ||
+        ranges->count == RETURNED_MARKS_MAX) {
+        return;
+    }
+    ranges->count++;
+    if (ranges->takes) {
+        state->left = 0;
+        sequence_mark_encode(
+            &ranges->marks,
+            &(struct sequence_mark){.object = g->id, .value = state->given, .called = true});
+    }
+}
+
+/* The first entry has no marks. It waits for commits that their sessions have left behind,
+ * because a mark must not follow a commit that restarts its sequence. */
+enum status
+sequences_return_ranges(struct store *store, struct diag *diag)
+{
+    struct unused_ranges ranges = {.term = atomic_load(&store->writer_term)};
+    struct waiter waiter;
+    waiter_init(&waiter);
+    enum status status = STATUS_OK;
+    for (bool goes_on = ranges.term != 0; goes_on; ranges.takes = true) {
+        ranges.count = 0;
+        mutex_lock(&store->sequences_mu);
+        mutex_lock(&store->objects.mu);
+        objects_foreach(store, note_unused_range, &ranges);
+        mutex_unlock(&store->objects.mu);
+        mutex_unlock(&store->sequences_mu);
+        if (ranges.count > 0) {
+            status = store->propose(store->propose_arg, ENTRY_SEQUENCE,
+                                    buf_slice(&ranges.marks), &waiter, diag);
+        }
+        buf_deinit(&ranges.marks);
+        ranges.marks = BUF_EMPTY;
+        goes_on = ranges.count > 0 && status == STATUS_OK;
+    }
+    waiter_deinit(&waiter);
+    return status;
 }
 
 /* ---- making ---- */

@@ -1,6 +1,6 @@
-/* sequences.h: what apply and the restore of a named snapshot do to sequences.
+/* sequences.h: what apply, a stop and the restore of a named snapshot do to sequences.
  *
- * Thread:   apply, or the session that restores.
+ * Thread:   apply, the one that stops the node, or the session that restores.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -16,6 +16,9 @@ bool sequence_continues(struct store *store, const struct generation *now,
  * `now` may be NULL. The caller holds ACCESS EXCLUSIVE. */
 MUST_CHECK enum status sequence_restore(struct txn *txn, const struct generation *now,
                                         const struct generation *then, struct diag *diag);
+/* Lowers the marks to the values that were given out, so that the next start skips none. For a
+ * primary that stops, when all its sessions have ended. A failure costs only that gap. */
+MUST_CHECK enum status sequences_return_ranges(struct store *store, struct diag *diag);
 /* An applied mark. Inside the gate. */
 void sequence_raise(struct store *store, const struct sequence_mark *mark);
 /* EFFECT_SEQUENCE_SET at apply. Inside the gate. */
