@@ -1,0 +1,37 @@
+-- Programs name the schema public by 2200, in every database.
+CREATE DATABASE second;
+\c second
+CREATE SCHEMA other;
+CREATE TABLE here (id int PRIMARY KEY);
+CREATE TABLE other.there (id int PRIMARY KEY);
+CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql AS 'SELECT $1 * 2';
+CREATE TYPE mood AS ENUM ('calm');
+SELECT relname FROM pg_class WHERE relnamespace = 2200 ORDER BY 1;
+SELECT relname FROM pg_class WHERE '2200' = relnamespace AND relkind = 'r';
+SELECT relname FROM pg_class WHERE relname = 'here' AND relnamespace = 2200::regnamespace;
+SELECT relname FROM pg_class WHERE relname LIKE '%here' AND relnamespace <> 2200::oid;
+SELECT relname FROM pg_class WHERE relname LIKE '%here' AND relnamespace IN (11, 2200);
+SELECT relname FROM pg_class WHERE relname LIKE '%here' AND relnamespace NOT IN (11, 2200);
+SELECT nspname FROM pg_namespace WHERE oid = 11;
+SELECT nspname FROM pg_namespace WHERE oid = 2200;
+SELECT nspname FROM pg_namespace WHERE oid = 11;
+SELECT c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND n.oid = 2200 ORDER BY 1;
+SELECT conname FROM pg_constraint WHERE connamespace = 2200;
+SELECT proname FROM pg_proc WHERE pronamespace = 2200;
+SELECT typname FROM pg_type WHERE typnamespace = 2200 AND typtype = 'e';
+SELECT name FROM (SELECT DISTINCT relname AS name, relnamespace AS place FROM pg_class) r WHERE place = 2200 ORDER BY 1;
+SELECT relname, relnamespace = 2200 FROM pg_class WHERE relname LIKE '%here' ORDER BY 1;
+PREPARE in_schema(oid) AS SELECT count(*) FROM pg_class WHERE relnamespace = $1 AND relname LIKE '%here';
+SET plan_cache_mode = force_generic_plan;
+EXECUTE in_schema(11);
+EXECUTE in_schema(2200);
+CREATE VIEW other.tables AS SELECT relname FROM pg_class WHERE relnamespace = 2200 AND relkind = 'r';
+TABLE other.tables;
+-- A column of a user holds plain numbers.
+CREATE TABLE other.copied (relnamespace oid);
+INSERT INTO other.copied VALUES (2200);
+SELECT * FROM other.copied WHERE relnamespace = 2200;
+DROP SCHEMA public CASCADE;
+SELECT count(*) FROM pg_class WHERE relnamespace = 2200;
+\c postgres
+DROP DATABASE second WITH (FORCE);
