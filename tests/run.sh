@@ -159,7 +159,7 @@ fuzz_programs() {
     for name in parse_fuzz bind_fuzz crash_key_fuzz; do
         start "$(basename "$1")/$name" timeout 900 "$1/tests/$name" "$2" tests/sql/cases/*.sql tests/unit/sql/bind/bind_cases.sql
     done
-    for name in {entry,segment,peer,backup,json,copy,regex}_fuzz; do
+    for name in {entry,segment,peer,backup,json,copy,regex,pgp}_fuzz; do
         start "$(basename "$1")/$name" timeout 900 "$1/tests/$name" $(($2 * 1000))
     done
 }
