@@ -49,7 +49,8 @@ static enum status
 system_open(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **out,
             struct diag *diag)
 {
-    int mode = (flags & VFS_WRITE) != 0 ? O_RDWR : O_RDONLY;
+    /* A statement may name any file to read. A device then must not make a thread wait. */
+    int mode = (flags & VFS_WRITE) != 0 ? O_RDWR : O_RDONLY | O_NONBLOCK | O_NOCTTY;
     mode |= (flags & VFS_CREATE) != 0 ? O_CREAT : 0;
     mode |= (flags & VFS_EXCLUSIVE) != 0 ? O_EXCL : 0;
     struct stat about;

@@ -32,3 +32,11 @@ struct ast_option_list;
 struct sql_context;
 MUST_CHECK enum status copy_check_options(struct sql_context *cx,
                                           const struct ast_option_list *options);
+
+/* func_session_hooks.open_foreign: reads the table's file as COPY FROM would. */
+struct foreign_rows;
+struct foreign_taker;
+struct table_def;
+MUST_CHECK enum status copy_open_foreign(struct sql_context *cx, const struct table_def *table,
+                                         struct foreign_taker *taker,
+                                         struct foreign_rows **rows_out);

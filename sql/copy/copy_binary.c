@@ -113,16 +113,10 @@ read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *
     const struct binary_source source = {
         type_without_domain(column->type), type_base_typmod(column->type, column->typmod),
         arena_copy(&copy->line_arena, bytes), copy->options.map};
-    enum status status = value_receive(&source, &copy->line_arena, value_out, diag);
-    if (status == STATUS_OK && column->typmod >= 0) {
-        status = value_apply_typmod(column->type, column->typmod, false, value_out,
-                                    &copy->line_arena, diag);
-    }
-    if (status != STATUS_OK) {
-        diag_while(diag, "COPY %s, line %llu, column %s", copy->table->name,
-                   (unsigned long long)copy->line_no, column->name);
-    }
-    return status;
+    TRY(value_receive(&source, &copy->line_arena, value_out, diag));
+    return column->typmod < 0 ? STATUS_OK
+                              : value_apply_typmod(column->type, column->typmod, false,
+                                                   value_out, &copy->line_arena, diag);
 }
 
 static enum status
@@ -132,12 +126,22 @@ read_row(struct copy_in *copy, struct slice row)
     arena_reset(&copy->line_arena);
     for (unsigned i = 0; i < copy->column_count; i++) {
         uint32_t size = get_be32(row.data + at);
-        struct value *value = &copy->values[copy->columns[i]];
+        const unsigned no = copy->columns[i];
+        struct value *value = &copy->values[no];
         at += 4;
         value->is_null = size == UINT32_MAX;
+        enum status status = STATUS_OK;
         if (!value->is_null) {
-            TRY(read_value(copy, copy->columns[i], slice_make(row.data + at, size), value));
+            status = read_value(copy, no, slice_make(row.data + at, size), value);
             at += size;
+        }
+        if (status == STATUS_OK && copy->taker != NULL) {
+            status = copy->taker->check(copy->taker, no, value);
+        }
+        if (status != STATUS_OK) {
+            diag_while(copy->cx->diag, "COPY %s, line %llu, column %s", copy->table->name,
+                       (unsigned long long)copy->line_no, copy->table->columns[no].name);
+            return status;
         }
     }
     return copy__take_row(copy, (struct slice){0}, row.size);
@@ -205,10 +209,9 @@ copy_binary__take(struct copy_in *copy, struct slice data)
     size_t taken;
     if (copy->pending.size == 0) {
         TRY(take_all(copy, data, &taken));
-        buf_append(&copy->pending, data.data + taken, data.size - taken);
-        return STATUS_OK;
+        return copy__keep_part(copy, data.data + taken, data.size - taken);
     }
-    buf_append(&copy->pending, data.data, data.size);
+    TRY(copy__keep_part(copy, data.data, data.size));
     TRY(take_all(copy, buf_slice(&copy->pending), &taken));
     copy->pending.size -= taken;
     memmove(copy->pending.data, copy->pending.data + taken, copy->pending.size);
@@ -232,6 +235,9 @@ copy_binary__finish(struct copy_in *copy)
     }
     diag_fail(diag, STATUS_INVALID, SQLSTATE_BAD_COPY_FILE_FORMAT,
               "unexpected EOF in COPY data");
+    if (copy->column_count == 0) {
+        return STATUS_INVALID;
+    }
     diag_while(diag, "COPY %s, line %llu, column %s", copy->table->name,
                (unsigned long long)copy->line_no + 1,
                copy->table->columns[copy->columns[reached]].name);

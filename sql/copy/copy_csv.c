@@ -59,13 +59,12 @@ copy_csv__take(struct copy_in *copy, struct slice data)
             TRY(copy__take_line(copy, line, true));
             continue;
         }
-        buf_append(&copy->pending, line.data, line.size);
+        TRY(copy__keep_part(copy, line.data, line.size));
         enum status status = copy__take_line(copy, buf_slice(&copy->pending), true);
         buf_clear(&copy->pending);
         TRY(status);
     }
-    buf_append(&copy->pending, at, (size_t)(end - at));
-    return STATUS_OK;
+    return at == end ? STATUS_OK : copy__keep_part(copy, at, (size_t)(end - at));
 }
 
 enum status

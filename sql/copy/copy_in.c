@@ -22,6 +22,16 @@
 #define BATCH_INPUT_BYTES ((size_t)65535)
 
 void
+copy__deinit(struct copy_in *copy)
+{
+    buf_deinit(&copy->pending);
+    buf_deinit(&copy->field);
+    buf_deinit(&copy->converted);
+    buf_deinit(&copy->cut);
+    arena_deinit(&copy->line_arena);
+}
+
+void
 copy_in_close(struct copy_in *copy)
 {
     if (copy == NULL) {
@@ -29,11 +39,7 @@ copy_in_close(struct copy_in *copy)
     }
     activity_note_copy(copy->activity, &(struct copy_report){0});
     row_inserter_close(copy->inserter);
-    buf_deinit(&copy->pending);
-    buf_deinit(&copy->field);
-    buf_deinit(&copy->converted);
-    buf_deinit(&copy->cut);
-    arena_deinit(&copy->line_arena);
+    copy__deinit(copy);
     catalog_unref(copy->catalog);
     free(copy);
 }
@@ -106,6 +112,25 @@ mark_columns(const struct copy_in *copy, const struct copy_columns *named, bool 
     }
 }
 
+void
+copy__init(struct copy_in *copy, struct sql_context *cx, const struct table_def *table,
+           const struct copy_options *options, const unsigned *columns, unsigned count)
+{
+    arena_init(&copy->line_arena);
+    copy->cx = cx;
+    copy->table = table;
+    copy->options = *options;
+    copy->options.null_text = arena_copy(cx->arena, options->null_text);
+    copy->column_count = count;
+    copy->columns = columns;
+    copy->skip_header = options->header || options->format == COPY_BINARY;
+    copy->not_null = arena_array(cx->arena, bool, count + 1);
+    copy->null_if_quoted = arena_array(cx->arena, bool, count + 1);
+    mark_columns(copy, &options->force_not_null, copy->not_null);
+    mark_columns(copy, &options->force_null, copy->null_if_quoted);
+    copy->values = arena_array(cx->arena, struct value, table->column_count + 1);
+}
+
 /* With no columns, INSERT on any column will do. */
 static enum status
 check_privileges(struct sql_context *cx, const struct table_def *table, const unsigned *columns,
@@ -171,22 +196,10 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     }
     struct copy_in *copy = calloc(1, sizeof(*copy));
     ASSERT(copy != NULL);
-    arena_init(&copy->line_arena);
-    copy->cx = cx;
+    copy__init(copy, cx, table, &options, columns, count);
     copy->activity = session_activity(session);
-    copy->table = table;
     copy->progress = (struct copy_report){.direction = COPIES_IN, .table = table->id.v};
     activity_note_copy(copy->activity, &copy->progress);
-    copy->options = options;
-    copy->options.null_text = arena_copy(cx->arena, options.null_text);
-    copy->column_count = count;
-    copy->columns = columns;
-    copy->skip_header = options.header || options.format == COPY_BINARY;
-    copy->not_null = arena_array(cx->arena, bool, count + 1);
-    copy->null_if_quoted = arena_array(cx->arena, bool, count + 1);
-    mark_columns(copy, &options.force_not_null, copy->not_null);
-    mark_columns(copy, &options.force_null, copy->null_if_quoted);
-    copy->values = arena_array(cx->arena, struct value, table->column_count + 1);
     run->copy_in = copy; /* freed with the run from here on */
     run->cx.catalog = copy->catalog = catalog_ref(cx->catalog);
     copy_in_enter(copy);
@@ -325,12 +338,27 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
         status = value_apply_typmod(column->type, column->typmod, false, value_out,
                                     &copy->line_arena, diag);
     }
+    if (status == STATUS_OK && copy->taker != NULL) {
+        status = copy->taker->check(copy->taker, no, value_out);
+    }
     bool is_text = strcmp(diag->sqlstate, SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE) != 0;
     if (status != STATUS_OK && !is_text) { /* what a client may show is the line as it came */
         say_line(copy, line);
     } else if (status != STATUS_OK) {
-        diag_while(diag, "COPY %s, line %llu, column %s: \"%s\"", copy->table->name,
-                   (unsigned long long)copy->line_no, column->name, shown_input(copy, text));
+        say(diag, "COPY %s, line %llu, column %s: \"%s\"", copy->table->name,
+            (unsigned long long)copy->line_no, column->name, shown_input(copy, text));
+    }
+    return status;
+}
+
+/* For a foreign table. In a COPY, the inserter checks the domains. */
+static enum status
+check_null(struct copy_in *copy, unsigned no)
+{
+    const enum status status = copy->taker->check(copy->taker, no, &copy->values[no]);
+    if (status != STATUS_OK) {
+        say(copy->cx->diag, "COPY %s, line %llu, column %s: null input", copy->table->name,
+            (unsigned long long)copy->line_no, copy->table->columns[no].name);
     }
     return status;
 }
@@ -356,7 +384,9 @@ read_row(struct copy_in *copy, struct slice line)
                       ? !copy->not_null[i]
                       : copy->null_if_quoted[i] && slice_equal(text, copy->options.null_text);
         copy->values[no].is_null = is_null;
-        if (!is_null) {
+        if (copy->taker != NULL && (is_null || !copy->taker->is_wanted[no])) {
+            TRY(is_null ? check_null(copy, no) : STATUS_OK);
+        } else if (!is_null) {
             TRY(read_value(copy, line, no, text, &copy->values[no]));
         }
     }
@@ -560,6 +590,10 @@ copy__take_line(struct copy_in *copy, struct slice line, bool whole)
 enum status
 copy__take_row(struct copy_in *copy, struct slice line, size_t size)
 {
+    if (copy->taker != NULL) {
+        copy->taker->take(copy->taker, copy->values);
+        return STATUS_OK;
+    }
     bool taken = false;
     if (copy->first_line == 0) {
         copy->first_line = copy->line_no;
@@ -599,9 +633,8 @@ find_line_end(const struct copy_in *copy, const uint8_t *from, const uint8_t *st
     return NULL;
 }
 
-/* The beginning of a line, whose end is still to come; as with PostgreSQL, 1 GB at most. */
-static enum status
-keep_part(struct copy_in *copy, const uint8_t *at, size_t size)
+enum status
+copy__keep_part(struct copy_in *copy, const uint8_t *at, size_t size)
 {
     struct diag *diag = copy->cx->diag;
     enum status status = value_make_room(&copy->pending, 0, size, diag);
@@ -625,7 +658,7 @@ split_lines(struct copy_in *copy, struct slice data)
         size_t old_size = copy->pending.size;
         const uint8_t *newline = memchr(at, copy__terminator(copy), (size_t)(end - at));
         size_t take = newline == NULL ? (size_t)(end - at) : (size_t)(newline - at) + 1;
-        TRY(keep_part(copy, at, take));
+        TRY(copy__keep_part(copy, at, take));
         at += take;
         const uint8_t *start = copy->pending.data;
         const uint8_t *line_end =
@@ -642,7 +675,7 @@ split_lines(struct copy_in *copy, struct slice data)
         TRY(copy__take_line(copy, slice_make(at, (size_t)(line_end - at)), true));
         at = line_end + 1;
     }
-    return at == end ? STATUS_OK : keep_part(copy, at, (size_t)(end - at));
+    return at == end ? STATUS_OK : copy__keep_part(copy, at, (size_t)(end - at));
 }
 
 /* Returns the first CR or LF of the next piece of input that is not data, or NULL. */
@@ -748,11 +781,8 @@ check_clock(const struct copy_in *copy, struct waiter *waiter)
 }
 
 enum status
-copy_in_take(struct copy_in *copy, struct slice data)
+copy__parse(struct copy_in *copy, struct slice data)
 {
-    copy->progress.bytes += data.size;
-    activity_note_copy(copy->activity, &copy->progress);
-    TRY(check_clock(copy, session_waiter(copy->cx->session)));
     if (copy->options.format == COPY_BINARY) {
         return copy_binary__take(copy, data);
     }
@@ -760,7 +790,16 @@ copy_in_take(struct copy_in *copy, struct slice data)
 }
 
 enum status
-copy_in_finish(struct copy_in *copy)
+copy_in_take(struct copy_in *copy, struct slice data)
+{
+    copy->progress.bytes += data.size;
+    activity_note_copy(copy->activity, &copy->progress);
+    TRY(check_clock(copy, session_waiter(copy->cx->session)));
+    return copy__parse(copy, data);
+}
+
+enum status
+copy__parse_end(struct copy_in *copy)
 {
     TRY(copy->cut.size > 0 ? take_encoded(copy, buf_slice(&copy->cut)) : STATUS_OK);
     if (copy->options.format == COPY_BINARY) {
@@ -774,6 +813,13 @@ copy_in_finish(struct copy_in *copy)
     } else if (copy->pending.size > 0) { /* a last line without its newline */
         TRY(copy__take_line(copy, buf_slice(&copy->pending), false));
     }
+    return STATUS_OK;
+}
+
+enum status
+copy_in_finish(struct copy_in *copy)
+{
+    TRY(copy__parse_end(copy));
     TRY(insert_rows(copy));
     return row_inserter_finish(copy->inserter);
 }

@@ -5,6 +5,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/copy/copy.h"
+#include "sql/exec/foreign_rows.h"
 #include "sql/func/value_text.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/run.h"
@@ -41,7 +42,8 @@ struct copy_in {
     const unsigned *columns;
     bool *not_null, *null_if_quoted; /* by place: FORCE_NOT_NULL, FORCE_NULL */
     struct row_inserter *inserter;
-    struct value *values; /* by column_no */
+    struct foreign_taker *taker; /* takes the rows in place of `inserter`; or NULL */
+    struct value *values;        /* by column_no */
     struct buf pending, field;
     struct buf converted; /* the piece of input at hand, in UTF8 */
     struct buf cut;       /* the start of a character that the last piece ended within */
@@ -68,6 +70,16 @@ copy__terminator(const struct copy_in *copy)
 /* Opens the table, puts the new state into run->copy_in, and asks the client for data. */
 MUST_CHECK enum status copy__start_in(struct sql_session *session, struct run *run,
                                       const struct ast_copy *statement, struct sql_sink *sink);
+/* Prepares a zeroed `copy` for the input of these columns. It borrows from cx->arena. */
+void copy__init(struct copy_in *copy, struct sql_context *cx, const struct table_def *table,
+                const struct copy_options *options, const unsigned *columns, unsigned count);
+void copy__deinit(struct copy_in *copy);
+/* Reads the complete rows of `data`, and keeps the rest for the next call. */
+MUST_CHECK enum status copy__parse(struct copy_in *copy, struct slice data);
+/* Reads what is left at the end of the input. */
+MUST_CHECK enum status copy__parse_end(struct copy_in *copy);
+/* Appends the beginning of a row to copy->pending. As in PostgreSQL, a row has at most 1 GB. */
+MUST_CHECK enum status copy__keep_part(struct copy_in *copy, const uint8_t *at, size_t size);
 /* 22P04 with the line as context. */
 MUST_CHECK enum status copy__fail_line(struct copy_in *copy, struct slice line,
                                        const char *message);

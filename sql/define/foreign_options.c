@@ -88,10 +88,9 @@ validate(struct sql_context *cx, const struct foreign_object *object, enum optio
                                       .check_as_copy = check_as_copy,
                                       .check_boolean = check_boolean};
     for (unsigned i = 0; i < count; i++) {
-        const char *item = arena_strndup(cx->arena, items[i].data, items[i].size);
-        size_t name_size = strcspn(item, "=");
-        options.names[i] = arena_strndup(cx->arena, item, name_size);
-        options.values[i] = item + name_size + 1;
+        const struct foreign_option option = foreign_option_of(cx->arena, items[i]);
+        options.names[i] = option.name;
+        options.values[i] = option.value;
     }
     TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_SERVER_FILES_OID,
                          &options.may_name_files));

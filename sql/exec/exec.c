@@ -86,7 +86,8 @@ open_operator(struct execution *ex, const struct plan_node *plan, bool is_in_pip
         changes && plan->modify.table->kind == RELATION_VIEW ? &exec__instead_ops
         : plan->kind == PLAN_VIEW_SCAN && plan->scan.table->is_transition
             ? &exec__transition_scan_ops
-            : exec__ops_of(plan->kind);
+        : plan_node_is_foreign(plan) ? &exec__foreign_scan_ops
+                                     : exec__ops_of(plan->kind);
     struct node *node = exec__make_node(ex, plan, ops);
     *node_out = node;
     if (plan->left != NULL) {

@@ -525,4 +525,4 @@ extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_o
     exec__tid_scan_ops, exec__window_ops, exec__recursive_ops, exec__working_scan_ops;
 extern const struct node_ops exec__gin_search_ops, exec__gin_fetch_ops, exec__append_ops;
 extern const struct node_ops exec__instead_ops, exec__id_union_ops, exec__segment_ops,
-    exec__incremental_ops, exec__merge_append_ops;
+    exec__incremental_ops, exec__merge_append_ops, exec__foreign_scan_ops;

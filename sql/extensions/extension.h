@@ -108,7 +108,9 @@ struct wrapper_options {
 /* A foreign-data wrapper, which has the name of its extension. */
 struct extension_wrapper {
     enum status (*validate)(const struct wrapper_options *options);
-    const char *scan_hint; /* a scan answers 0A000 with it */
+    /* The option of a table that names its file. The others are those of COPY FROM, and a true
+     * option of a column puts that column into COPY's option of the same name. */
+    const char *file_option;
 };
 
 struct extension {

@@ -11,6 +11,8 @@
 
 struct trigger_call;
 
+struct foreign_rows;
+struct foreign_taker;
 struct func_call;
 struct table_def;
 
@@ -135,6 +137,9 @@ struct func_session_hooks {
     enum status (*cursor_row)(struct sql_context *cx, const char *cursor,
                               const struct table_def *table, struct row_id *row_out,
                               bool *found_out);
+    /* Begins to read a foreign table (sql/exec/foreign_rows.h). It borrows table and taker. */
+    enum status (*open_foreign)(struct sql_context *cx, const struct table_def *table,
+                                struct foreign_taker *taker, struct foreign_rows **rows_out);
 };
 
 static inline void

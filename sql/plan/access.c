@@ -6,6 +6,7 @@
 #include "sql/plan/access.h"
 #include "sql/bind/barrier.h"
 #include "sql/bind/implied.h"
+#include "sql/bind/stored.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/plan/rewrite.h"
@@ -611,8 +612,11 @@ scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
     const struct range *range = &pl->query->ranges[range_no];
     node->scan.columns = arena_array(pl->cx->arena, struct scan_column,
                                      range->column_count + ARRAY_SIZE(row_columns));
+    /* As in PostgreSQL, count(*) of a foreign table checks all values of its file. */
+    const bool reads_all = plan_node_is_foreign(node) &&
+                           memchr(pl->used[range_no], true, range->column_count) == NULL;
     for (unsigned i = 0; i < range->column_count; i++) {
-        if (pl->used[range_no][i]) {
+        if (pl->used[range_no][i] || (reads_all && !range->table->columns[i].dropped)) {
             node->scan.columns[layout->count] =
                 (struct scan_column){.column_no = i, .type = range->columns[i].type};
             layout__add(pl, layout, (struct slot_ref){.range_no = range_no, .column_no = i});
@@ -778,6 +782,28 @@ note_filtered_ctids(const struct scan_request *request, struct plan_node *node)
     return make_side(request, &path, '<', &node->filtered_ctids->high);
 }
 
+/* The values of a foreign table were never stored, so nothing has checked their domains. */
+static enum status
+add_domain_checks(struct planner *pl, struct plan_node *node)
+{
+    const struct table_def *table = node->scan.table;
+    bool *is_read = arena_array(pl->cx->arena, bool, table->column_count + 1);
+    for (unsigned slot = 0; slot < node->column_count; slot++) {
+        struct scan_column *column = &node->scan.columns[slot];
+        struct row_check check;
+        struct layout value = {0};
+        unsigned count = 0;
+        is_read[column->column_no] = true;
+        TRY(stored_bind_domains(pl->cx, table, is_read, &check, &count));
+        is_read[column->column_no] = false;
+        if (count > 0) {
+            layout__add(pl, &value, (struct slot_ref){.column_no = column->column_no});
+            TRY(plan__scalar(pl, check.condition, &value, &column->check));
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 access__scan(const struct scan_request *request, bool *taken, struct rel *rel_out)
 {
@@ -794,6 +820,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
                           : path.index != NULL                 ? PLAN_INDEX_SCAN
                                                                : PLAN_SEQ_SCAN;
     struct plan_node *node = access__begin_scan(request, kind, rel_out);
+    TRY(plan_node_is_foreign(node) ? add_domain_checks(pl, node) : STATUS_OK);
     node->scan.cursor = cursor;
     node->scan.cursor_param_no = pl->query->cursor_param_no;
     node->scan.index = path.index;

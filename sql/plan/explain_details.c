@@ -1,5 +1,6 @@
 /* explain_details.c: the lines below an operator: its columns, keys, conditions and pages.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/plan/explain_internal.h"
 #include "sql/plan/prune.h"
@@ -231,6 +232,18 @@ write_recheck(struct explainer *e, const struct plan_node *node, struct text_lis
     }
 }
 
+/* NULL: its wrapper has no handler, which a scan reports. */
+static const char *
+foreign_file(struct explainer *e, const struct plan_node *node)
+{
+    struct diag ignored = {0};
+    struct sql_context quiet = *e->cx;
+    struct foreign_file file;
+    quiet.diag = &ignored;
+    return catalog_foreign_file(&quiet, node->scan.table, &file) == STATUS_OK ? file.path
+                                                                              : NULL;
+}
+
 static void
 write_buffers(struct explainer *e, const struct page_counts *pages)
 {
@@ -299,6 +312,9 @@ explain__details(struct explainer *e, const struct plan_node *top)
         const struct plan_counts *scan = &counts[node->no];
         uint64_t before = node->kind == PLAN_GIN_FETCH ? scan->rows : scan->rows_read;
         write_removed(e, "Rows Removed by Filter", scan, before - counts[top->no].rows);
+    }
+    if (plan_node_is_foreign(node)) {
+        explain_text(e->out, "Foreign File", foreign_file(e, node));
     }
     unsigned key_count;
     if (counts != NULL && plan_node_is_index_only(node, &key_count)) {

@@ -66,7 +66,8 @@ name_operator(struct arena *arena, const struct plan_node *node, struct operator
                                            [SET_EXCEPT] = "Except",
                                            [SET_EXCEPT_ALL] = "Except All"};
     unsigned key_count;
-    head->title = head->type = scans_transition(node) ? "Named Tuplestore Scan"
+    head->title = head->type = scans_transition(node)       ? "Named Tuplestore Scan"
+                               : plan_node_is_foreign(node) ? "Foreign Scan"
                                : plan_node_is_index_only(node, &key_count)
                                    ? "Index Only Scan"
                                    : node_types[node->kind];

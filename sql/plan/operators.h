@@ -106,7 +106,8 @@ enum plan_kind {
 struct scan_column {
     unsigned column_no; /* or COLUMN_NO_* */
     const struct type *type;
-    bool late; /* long values are given out as references: struct plan_late */
+    bool late;        /* long values are given out as references: struct plan_late */
+    struct px *check; /* of a foreign table: fails if slot 0 breaks a domain; or NULL */
 };
 
 /* One side of a range: values for the columns behind the equal ones, compared as a row. */
@@ -472,3 +473,9 @@ system_column_bit(unsigned column_no)
 
 /* Is it an index scan that needs only the first *key_count_out columns of its keys? */
 bool plan_node_is_index_only(const struct plan_node *node, unsigned *key_count_out);
+
+static inline bool
+plan_node_is_foreign(const struct plan_node *node)
+{
+    return node->kind == PLAN_VIEW_SCAN && node->scan.table->kind == RELATION_FOREIGN;
+}

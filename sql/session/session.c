@@ -5,6 +5,7 @@
 #include "sql/bind/stored_body.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/copy/copy.h"
 #include "sql/cursor/cursor.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/func/func_catalog.h"
@@ -896,6 +897,7 @@ session__hooks(void)
         .queue_usage = notify_queue_usage,
         .end = hook_end,
         .cursor_row = cursor_row_of,
+        .open_foreign = copy_open_foreign,
     };
     return &hooks;
 }

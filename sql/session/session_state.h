@@ -43,9 +43,10 @@ struct sql_engine {
     struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
     struct list sessions;
     uint64_t retired_counters[SQL_COUNTERS]; /* of sessions that have ended */
-    struct list left;              /* pending_commit that a late call may still name */
-    _Atomic(bool) ready;           /* catalogs seen; never unset */
-    _Atomic(uint64_t) ended_terms; /* in which this node was the primary */
+    struct list left;                    /* pending_commit that a late call may still name */
+    _Atomic(bool) ready;                 /* catalogs seen; never unset */
+    _Atomic(uint64_t) ended_terms;       /* in which this node was the primary */
+    _Atomic(unsigned) server_file_count; /* that are open: server_file.h */
 };
 
 struct named_prepared {

@@ -6,6 +6,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/extensions/extension.h"
+#include "sql/types/array.h"
 
 static const char *
 keep_text(struct sql_context *cx, const struct value *value)
@@ -183,12 +184,11 @@ catalog_wrapper_of(struct sql_context *cx, const struct foreign_object *object,
 
 static enum status
 require_handler(struct sql_context *cx, const struct table_def *table,
-                const struct extension_wrapper **code_out)
+                struct foreign_object **object_out, const struct extension_wrapper **code_out)
 {
-    struct foreign_object *object;
     const char *wrapper;
-    TRY(catalog_foreign_by_id(cx, table->id.v, &object));
-    TRY(catalog_wrapper_of(cx, object, &wrapper, code_out));
+    TRY(catalog_foreign_by_id(cx, table->id.v, object_out));
+    TRY(catalog_wrapper_of(cx, *object_out, &wrapper, code_out));
     if (*code_out != NULL) {
         return STATUS_OK;
     }
@@ -201,8 +201,9 @@ enum status
 catalog_refuse_foreign_change(struct sql_context *cx, const struct table_def *table,
                               const char *action)
 {
+    struct foreign_object *object;
     const struct extension_wrapper *code;
-    TRY(require_handler(cx, table, &code));
+    TRY(require_handler(cx, table, &object, &code));
     return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                      "cannot %s foreign table \"%s\"", action, table->name);
 }
@@ -211,12 +212,39 @@ enum status
 catalog_scan_foreign_table(const struct table_def *table, struct sql_context *cx,
                            struct value **values_out, unsigned *row_count_out)
 {
-    const struct extension_wrapper *code;
+    UNUSED(table);
+    UNUSED(cx);
     *values_out = NULL;
     *row_count_out = 0;
-    TRY(require_handler(cx, table, &code));
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "reading foreign table \"%s\" is not supported", table->name);
-    diag_hint(cx->diag, "%s", code->scan_hint);
-    return STATUS_UNSUPPORTED;
+    return STATUS_OK;
+}
+
+struct foreign_option
+foreign_option_of(struct arena *arena, struct slice item)
+{
+    char *value = arena_strndup(arena, item.data, item.size);
+    const char *name = strsep(&value, "=");
+    return (struct foreign_option){name, value};
+}
+
+enum status
+catalog_foreign_file(struct sql_context *cx, const struct table_def *table,
+                     struct foreign_file *file_out)
+{
+    struct foreign_object *object;
+    const struct extension_wrapper *code;
+    TRY(require_handler(cx, table, &object, &code));
+    /* The validator has required the option of the file. */
+    struct array items = array_open(TYPE_TEXT_ARRAY, object->options.bytes);
+    *file_out = (struct foreign_file){
+        .options = arena_array(cx->arena, struct foreign_option, items.count)};
+    for (struct value item; array_next(&items, &item);) {
+        const struct foreign_option option = foreign_option_of(cx->arena, item.bytes);
+        if (strcmp(option.name, code->file_option) == 0) {
+            file_out->path = option.value;
+        } else {
+            file_out->options[file_out->option_count++] = option;
+        }
+    }
+    return STATUS_OK;
 }

@@ -67,6 +67,23 @@ MUST_CHECK enum status catalog_wrapper_of(struct sql_context *cx,
 /* The error for a change of a foreign table's rows. `action` is such as "insert into". */
 enum status catalog_refuse_foreign_change(struct sql_context *cx, const struct table_def *table,
                                           const char *action);
-/* table_def.view_rows of a foreign table. It fails, because no wrapper can read rows. */
+/* table_def.view_rows of a foreign table. Its rows come from sql/exec/foreign_scan.c. */
 enum status catalog_scan_foreign_table(const struct table_def *table, struct sql_context *cx,
                                        struct value **values_out, unsigned *row_count_out);
+
+struct foreign_option {
+    const char *name, *value;
+};
+/* Splits an item of foreign_object.options. */
+struct foreign_option foreign_option_of(struct arena *arena, struct slice item);
+
+/* Where the rows of a foreign table are. */
+struct foreign_file {
+    const char *path;
+    struct foreign_option *options; /* the other options of the table */
+    unsigned option_count;
+};
+/* 55000 if the wrapper has no handler. */
+MUST_CHECK enum status catalog_foreign_file(struct sql_context *cx,
+                                            const struct table_def *table,
+                                            struct foreign_file *file_out);

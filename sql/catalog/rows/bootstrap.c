@@ -89,7 +89,7 @@ catalog__add_predefined_roles(struct sql_context *cx, unsigned *changed_io)
         {ROLE_READ_ALL_SETTINGS_OID, "pg_read_all_settings", ROLE_MONITOR_OID},
         {ROLE_READ_ALL_STATS_OID, "pg_read_all_stats", ROLE_MONITOR_OID},
         {3377, "pg_stat_scan_tables", ROLE_MONITOR_OID},
-        /* No statement reaches the server's files or programs, but dumps may name these. */
+        /* The first lets a role name the file of a foreign table. Dumps may name the others. */
         {ROLE_READ_SERVER_FILES_OID, "pg_read_server_files", 0},
         {4570, "pg_write_server_files", 0},
         {4571, "pg_execute_server_program", 0},

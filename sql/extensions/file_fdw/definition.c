@@ -1,5 +1,4 @@
-/* definition.c: file_fdw. Its tables can be defined, dumped and restored, but not read: no
- * statement reaches the files or programs of the server.
+/* definition.c: file_fdw, whose tables are files of the server in the formats of COPY.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/context.h"
 #include "sql/extensions/extension.h"
@@ -75,9 +74,8 @@ validate(const struct wrapper_options *options)
                           "either filename or program is required for file_fdw foreign tables");
 }
 
-static const struct extension_wrapper wrapper = {
-    .validate = validate,
-    .scan_hint = "No statement reads files of the server. Load the file with COPY FROM STDIN."};
+static const struct extension_wrapper wrapper = {.validate = validate,
+                                                 .file_option = "filename"};
 
 const struct extension extension_file_fdw = {
     .name = "file_fdw",

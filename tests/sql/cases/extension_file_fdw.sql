@@ -1,4 +1,4 @@
--- file_fdw: its wrapper, the options that it takes, and who may name a file. No table is read.
+-- file_fdw: its wrapper, the options that it takes, and who may name a file.
 CREATE ROLE ff_user;
 GRANT CREATE ON SCHEMA public TO ff_user;
 CREATE EXTENSION file_fdw;

@@ -45,8 +45,12 @@ copy__line_without_end__is_refused(void **state)
     memory_budget_init(&budget, (size_t)2 << 20);
     struct memory_account *account = memory_account_open(&budget);
     UNUSED(memory_swap_account(account));
-    bool refused = strstr(lab_copy(&f->a, "COPY lines FROM STDIN", line, 10000),
-                          "ERROR 53200: out of memory\n") != NULL;
+    bool refused = true;
+    for (unsigned is_csv = 0; is_csv < 2; is_csv++) {
+        const char *text = is_csv ? "COPY lines FROM STDIN CSV" : "COPY lines FROM STDIN";
+        refused &=
+            strstr(lab_copy(&f->a, text, line, 10000), "ERROR 53200: out of memory\n") != NULL;
+    }
     UNUSED(memory_swap_account(NULL));
     memory_account_close(account);
     assert_true(refused);
