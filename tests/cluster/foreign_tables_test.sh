@@ -60,6 +60,7 @@ COMMIT;
 SQL
 )
 [[ $said == *40001* ]] || fail "$said"
+equal "the reason" 1 "$(must "$R" "SELECT value::int FROM v\$metrics WHERE name = 'replays_unrepeatable_total'")"
 wait_for 30 stopped "$primary"
 cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
 wait_for 60 all_healthy
