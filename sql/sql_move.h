@@ -149,6 +149,9 @@ MUST_CHECK enum status sql_require_database(const struct sql_session *session, u
                                             struct diag *diag);
 bool sql_is_login_confirmed(const struct sql_session *session);
 void sql_confirm_login(struct sql_session *session); /* a primary has accepted it */
+/* This node is a replica, or a primary that may have been deposed without knowing it. So its
+ * catalogs may lack a change of a role that has been acknowledged. Never blocks. */
+bool sql_may_miss_revokes(const struct sql_engine *engine);
 void
 sql_confirm_roles(struct sql_session *session); /* a primary has those that are in effect */
 

@@ -6,6 +6,7 @@
 #include "node/auth/scram.h"
 #include "node/services/services.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/sql_move.h"
 #include "sql/types/utf8.h"
 #include "storage/page/pages_versions.h"
 
@@ -228,13 +229,10 @@ apply_rules(struct login *login, const struct auth_rules *rules, struct diag *di
     return refuse(login, "no pg_hba.conf entry", diag);
 }
 
-bool
-login_catch_up(const struct login *login)
+static bool
+must_catch_up(const struct login *login)
 {
-    struct services *services = login->logins->services;
-    return !(role_is_primary(services->role) &&
-             log_waits_is_lately_confirmed(services->log_waits)) &&
-           log_waits_catch_up(services->log_waits, login->waiter);
+    return !login->accepts_stale && sql_may_miss_revokes(login->logins->services->engine);
 }
 
 enum status
@@ -247,7 +245,7 @@ login_find_role(struct login *login, struct diag *diag)
 bool
 login_must_wait(const struct login *login)
 {
-    return atomic_load(&login->logins->awaits_rules) ||
+    return atomic_load(&login->logins->awaits_rules) || must_catch_up(login) ||
            store_applied_index(login->logins->services->store) <
                log_waits_seen_index(login->logins->services->log_waits);
 }
@@ -282,6 +280,8 @@ login_begin(struct login *login, struct diag *diag)
                          "a connection from another machine needs TLS");
     }
     struct logins *logins = login->logins;
+    login->has_caught_up = login->may_wait && must_catch_up(login) &&
+                           log_waits_catch_up(logins->services->log_waits, login->waiter);
     TRY(await_rules(login, diag));
     if (login->may_wait) { /* a node that is cut off goes by what it has */
         STATUS_IGNORED(log_waits_await(

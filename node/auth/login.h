@@ -31,7 +31,9 @@ struct login {
     bool encrypted, has_certificate; /* a valid one of `user` */
     bool has_any_certificate;        /* a valid one of any user */
     bool may_wait;                   /* see login_begin() */
+    bool accepts_stale;              /* it waits only for what this node's sessions wrote */
     /* found out here */
+    bool has_caught_up; /* it had to, and has applied all that was acknowledged before it */
     enum auth_method method;
     bool allows_md5;
     struct sql_login role;
@@ -66,15 +68,12 @@ struct login_counts {
 };
 struct login_counts logins_counts(const struct logins *logins);
 
-/* Tries for a short time to apply all that has been acknowledged, so that the login goes by the
- * newest roles and passwords. False: that has failed, or a primary had no need of it. */
-bool login_catch_up(const struct login *login);
 /* Sets `role`. */
 MUST_CHECK enum status login_find_role(struct login *login, struct diag *diag);
-/* True: a session of this replica has written something that is not applied here yet. */
+/* True: this node may lack a change of the role or of the rules that has been acknowledged. */
 bool login_must_wait(const struct login *login);
 /* Applies the first rule that matches, and sets `method` and `role`. With `may_wait` it first
- * waits a short time for such writes, which may have changed the role. Fails: 28000, 57P03. */
+ * tries for a short time to apply such changes. Fails: 28000, 57P03. */
 MUST_CHECK enum status login_begin(struct login *login, struct diag *diag);
 /* The rule allows MD5, and the role has such a password. Else login_verifier() counts. */
 bool login_uses_md5(const struct login *login);

@@ -29,7 +29,6 @@ struct client_login {
     struct login attempt;
     enum login_phase phase;
     bool is_delayed;          /* its proof waits in `in` until login_may_guess() */
-    bool has_caught_up;       /* by login_catch_up() */
     uint32_t relayed_role_id; /* 0: the router did not say */
     struct scram scram;
     uint8_t md5_salt[MD5_SALT_BYTES];

@@ -380,7 +380,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     }
     options.stored_names = startup->router_id != 0 ? names : NULL;
     options.is_admitted = startup->router_id != 0 && startup->is_admitted;
-    options.has_caught_up = client->login->has_caught_up;
+    options.has_caught_up = client->login->attempt.has_caught_up;
     const struct earlier_login earlier =
         startup->router_id != 0 ? startup->earlier : (struct earlier_login){0};
     TRY(sql_session_reopen(client->services->engine, &options, &earlier, &client->session,
@@ -457,10 +457,8 @@ begin_login(struct client *client, uint32_t code, struct slice body, struct diag
         return client_login_begin_relayed(client, startup->earlier.role_id, diag);
     }
     /* A login to another database catches up at any level, because the database may be new. */
-    if (!asks_for_stale_reads(startup) ||
-        strcmp(client->database, DATABASE_POSTGRES_NAME) != 0) {
-        client->login->has_caught_up = login_catch_up(&client->login->attempt);
-    }
+    client->login->attempt.accepts_stale =
+        asks_for_stale_reads(startup) && strcmp(client->database, DATABASE_POSTGRES_NAME) == 0;
     return client_login_begin(client, diag);
 }
 

@@ -348,11 +348,28 @@ resume(struct request *request)
     atomic_fetch_sub(&visitors->running_count, 1);
 }
 
+static enum status
+refuse_without_place(struct request *request)
+{
+    return refuse(request, MHD_HTTP_SERVICE_UNAVAILABLE, SQLSTATE_TOO_MANY_CONNECTIONS,
+                  "the node takes no further call of this caller now",
+                  "Try again when other calls have ended.");
+}
+
+static enum status
+admit_on_thread(struct request *request)
+{
+    TRY(admit(request, true));
+    return visitors_note_login(&request->rest->visitors, request->visitor)
+               ? STATUS_OK
+               : refuse_without_place(request);
+}
+
 static void
 run_and_resume(void *arg)
 {
     struct request *request = arg;
-    if (request->call.code != MHD_HTTP_CONTINUE || admit(request, true) == STATUS_OK) {
+    if (request->call.code != MHD_HTTP_CONTINUE || admit_on_thread(request) == STATUS_OK) {
         run_handler(request);
     } else {
         rest__set_error(&request->call, &request->diag);
@@ -366,9 +383,7 @@ start_thread(struct request *request)
 {
     if (!visitors_begin_call(&request->rest->visitors, request->visitor, &request->call,
                              request->place)) {
-        return refuse(request, MHD_HTTP_SERVICE_UNAVAILABLE, SQLSTATE_TOO_MANY_CONNECTIONS,
-                      "the node takes no further call of this caller now",
-                      "Try again when other calls have ended.");
+        return refuse_without_place(request);
     }
     MHD_suspend_connection(request->connection);
     request->has_thread = thread_start(&request->thread, THREAD_HTTP, "rest call",

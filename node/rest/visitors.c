@@ -115,7 +115,8 @@ visitors_remove(struct visitors *visitors, struct visitor *visitor)
 
 /* ---- places ---- */
 
-/* One role gets half of the places at most, the next one half of the rest. Under mu. */
+/* One role gets half of the places at most, the next one half of the rest. So does a machine,
+ * for its calls that have no role yet. Under mu. */
 static bool
 has_place(struct visitors *visitors, const struct visitor *asking, const struct rest_call *call,
           enum rest_access access)
@@ -125,10 +126,10 @@ has_place(struct visitors *visitors, const struct visitor *asking, const struct 
     LIST_EACH(link, &visitors->list)
     {
         const struct visitor *other = LIST_ITEM(link, struct visitor, link);
-        if (other->place == access) {
+        if (other->place == access && other != asking) {
             free_count--;
-            own_count += call->role_id != 0 ? other->role_id == call->role_id
-                                            : address_equal(other->machine, asking->machine);
+            own_count += other->role_id == call->role_id &&
+                         (call->role_id != 0 || address_equal(other->machine, asking->machine));
         }
     }
     return own_count < free_count;
@@ -149,6 +150,18 @@ visitors_begin_call(struct visitors *visitors, struct visitor *visitor, struct r
     }
     mutex_unlock(&visitors->mu);
     return begins;
+}
+
+bool
+visitors_note_login(struct visitors *visitors, struct visitor *visitor)
+{
+    mutex_lock(&visitors->mu);
+    const struct rest_call *call = visitor->running;
+    const bool goes_on =
+        call->role_id == visitor->role_id || has_place(visitors, visitor, call, visitor->place);
+    visitor->role_id = goes_on ? call->role_id : visitor->role_id;
+    mutex_unlock(&visitors->mu);
+    return goes_on;
 }
 
 void

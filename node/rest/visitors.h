@@ -67,5 +67,8 @@ void visitors_await(struct visitors *visitors, struct visitor *visitor);
  * ended, and the call's thread must lower running_count as the last thing that it does. */
 bool visitors_begin_call(struct visitors *visitors, struct visitor *visitor,
                          struct rest_call *call, enum rest_access place);
+/* The call has logged in on its thread, and its place counts for its role from now on. False:
+ * that role has no further place. */
+bool visitors_note_login(struct visitors *visitors, struct visitor *visitor);
 /* The place is kept until visitors_await(). */
 void visitors_end_call(struct visitors *visitors, struct visitor *visitor);

@@ -10,12 +10,20 @@
 #include "sql/sql_move.h"
 
 bool
-rights_may_miss_revokes(struct sql_session *session)
+sql_may_miss_revokes(const struct sql_engine *engine)
 {
-    struct sql_context *cx = &session->cx;
-    return session__in_recovery(cx) ||
-           (!session->is_of_node && cx->host->is_lately_confirmed != NULL &&
-            !cx->host->is_lately_confirmed(cx->host_arg));
+    const struct sql_host *host = engine->options.host;
+    void *arg = engine->options.host_arg;
+    return (host->is_primary != NULL && !host->is_primary(arg)) ||
+           (host->is_lately_confirmed != NULL && !host->is_lately_confirmed(arg));
+}
+
+/* The node's own sessions have no rights that a primary could lose. */
+static bool
+may_miss_revokes(struct sql_session *session)
+{
+    return session->is_of_node ? session__in_recovery(&session->cx)
+                               : sql_may_miss_revokes(session->engine);
 }
 
 enum status
@@ -23,7 +31,7 @@ rights_vouch(struct sql_context *cx)
 {
     struct sql_session *session = cx->session;
     if (session->activity.router_id == 0 || cx->host->confirm_term == NULL ||
-        !rights_may_miss_revokes(session)) {
+        !may_miss_revokes(session)) {
         return STATUS_OK;
     }
     return cx->host->confirm_term(cx->host_arg, session->waiter,
@@ -36,7 +44,7 @@ rights_are_in_doubt(struct sql_session *session)
 {
     return session->activity.router_id == 0 &&
            (session->is_login_unconfirmed || session->is_role_unconfirmed ||
-            session->transaction.has_unconfirmed_role || rights_may_miss_revokes(session));
+            session->transaction.has_unconfirmed_role || may_miss_revokes(session));
 }
 
 /* A role that has been dropped stays, with the rights of PUBLIC. */
@@ -99,7 +107,7 @@ rights_check_unconfirmed(struct sql_session *session, struct diag *diag)
         session__in_recovery(&session->cx)) {
         return STATUS_OK;
     }
-    const bool is_sure = !rights_may_miss_revokes(session);
+    const bool is_sure = !may_miss_revokes(session);
     bool is_first = false;
     session->cx.diag = diag;
     session->cx.arena = &session->statement;

@@ -15,8 +15,6 @@
 struct role;
 struct role_setting;
 
-/* This node is a replica, or a primary that may have been deposed without knowing it. */
-bool rights_may_miss_revokes(struct sql_session *session);
 /* The present snapshot has allowed a right. For a router's session this asks the voters if it
  * may miss a REVOKE, and fails with STATUS_NOT_LEADER. Other sessions go on. */
 MUST_CHECK enum status rights_vouch(struct sql_context *cx);

@@ -4,8 +4,10 @@ source "$(dirname "$0")/lib.sh"
 up 5
 mapfile -t nodes < <(for name in $(node_names); do echo "$name $(port_of "$name") $(node_pid "$name")"; done)
 python3 -B - "$ROOT/tests/cluster" "$BIN/rusty-db-cluster" "$DIR" "${nodes[@]}" <<'PY' || fail "see above"
+import base64
 import collections
 import contextlib
+import http.client
 import os
 import pathlib
 import signal
@@ -105,6 +107,23 @@ for number in range(20):
 else:
     raise AssertionError("no login waits for the replica to catch up")
 must(admin, "DELETE FROM visits")
+
+
+# A REST call at that replica goes by the newest roles, too.
+def call_behind(name, change):
+    call = http.client.HTTPConnection("127.0.0.1", replica.port + 1000, timeout=60)
+    with hanging(replica):
+        must(admin, "INSERT INTO visits SELECT 'x' FROM generate_series(1, 2000); DELETE FROM visits", change)
+        credentials = base64.b64encode(f"{name}:".encode()).decode()
+        call.request("POST", "/api/v1/auth/login", headers={"Content-Type": "application/json",
+                                                            "Authorization": "Basic " + credentials})
+    return call.getresponse().status
+
+
+# On a busy machine the replica may not catch up in time.
+said = [(call_behind(f"hal{number}", f"CREATE USER hal{number}"),
+         call_behind(f"hal{number}", f"ALTER ROLE hal{number} NOLOGIN")) for number in range(5)]
+assert said.count((200, 403)) >= 4, said
 
 # A primary that was deposed without knowing it takes a login and a SET ROLE.
 ann, watcher = Client(primary.port, user="ann"), Client(replica.port)
