@@ -174,7 +174,14 @@ bool sql_describe_block(struct sql_session *session, struct buf *record);
 bool sql_block_may_move(struct sql_session *session); /* it could be described */
 /* The open transaction is READ ONLY, and keeps one snapshot for all its statements. */
 bool sql_has_read_only_snapshot(const struct sql_session *session);
-/* Ends that block here. */
+/* The modes that COMMIT AND CHAIN would pass on, in the flags of sql_modes_after_loss(). */
+uint8_t sql_block_modes(const struct sql_session *session);
+/* The idle session opens a block with these modes. False: it cannot begin a transaction. */
+bool sql_enter_empty_block(struct sql_session *session, uint8_t modes);
+/* The last error was a change of the primary. If it has failed a block, a chain goes on with
+ * the modes of sql_modes_after_loss() from before it. */
+void sql_fail_by_loss(struct sql_session *session);
+/* Ends the block here. */
 void sql_leave_block(struct sql_session *session);
 /* The transaction is READ ONLY, and may go on here when this node is a replica. */
 bool sql_block_may_stay(const struct sql_session *session);

@@ -41,6 +41,8 @@ bool sql_text_only_unlocks(struct sql_text *text);
 bool sql_text_is_of_session(struct sql_text *text);
 /* A set of enum sql_says. */
 unsigned sql_text_says(struct sql_text *text);
+/* The strongest isolation level that it names, in the flags of sql_modes_after_loss(). */
+uint8_t sql_text_isolation(struct sql_text *text);
 /* Calls `each` for its statements in their order; not at all if it does not parse. */
 void sql_text_each_part(struct sql_text *text, sql_part_fn each, void *arg);
 /* Where the statements begin that the script has not run yet; 0: they cannot become a Query of

@@ -97,6 +97,9 @@ report_failure(struct client *client, const struct diag *diag)
     struct diag refusal;
     const bool is_certain = client->has_committed_part &&
                             sql_commit_count(client->session) != client->commits_before_part;
+    if (diag->status == STATUS_NOT_LEADER) {
+        sql_fail_by_loss(client->session);
+    }
     if ((is_certain && diag->status == STATUS_NOT_LEADER) ||
         (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
         diag_clear(&refusal);

@@ -53,8 +53,9 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
     } else if (message_is(message, "rustydb.changes_session")) {
         relay->changes_session = true;
     } else if (message_is(message, "rustydb.modes")) {
-        relay->heard_modes = (uint8_t)strtoul(value, NULL, 10);
-        relay->block_modes |= relay->heard_modes; /* the unit may be lost before its end */
+        const unsigned long both = strtoul(value, NULL, 10);
+        relay->heard_modes = (struct block_modes){(uint8_t)both, (uint8_t)(both >> 8)};
+        relay->modes.after_loss |= (uint8_t)both; /* the unit may be lost before its end */
     } else if (message_is(message, "rustydb.locks")) {
         relay__hear_locks(relay, value);
     } else if (message_is(message, "rustydb.sequences")) {
@@ -135,6 +136,17 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     return false;
 }
 
+static void
+settle_modes(struct relay *relay, char type, const struct attempt *attempt)
+{
+    if (type == 'Z' && !attempt->not_primary) {
+        relay->modes = relay->heard_modes;
+    }
+    if (type == 'Z' || type == 'C' || type == 'E') {
+        relay->heard_modes = (struct block_modes){0};
+    }
+}
+
 /* These come before the answers of the unit, which has not run if the BEGIN has failed. */
 static void
 take_begin_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
@@ -148,6 +160,7 @@ take_begin_answer(struct relay *relay, const struct buf *message, struct attempt
     } else if (type == 'Z' || type == 'E') {
         attempt->not_primary = attempt->ended = true;
     }
+    settle_modes(relay, type, attempt);
 }
 
 void
@@ -160,12 +173,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
     if (keep_answer(relay, message, attempt)) {
         return;
     }
-    if (type == 'Z' && !attempt->not_primary) {
-        relay->block_modes = relay->heard_modes;
-    }
-    if (type == 'Z' || type == 'C' || type == 'E') {
-        relay->heard_modes = 0;
-    }
+    settle_modes(relay, type, attempt);
     attempt->failed |= type == 'E';
     attempt->ends_with_commit = type == 'C' && message_is(message, "COMMIT");
     if (type == 'C') {

@@ -115,6 +115,7 @@ relay__begins_early(struct client *client, struct slice unit)
     if (tag == NULL) {
         return false;
     }
+    relay->modes.after_loss = sql_text_isolation(text);
     relay__send_unit(relay, unit);
     wire_cstring(&relay->early_begin, text->chars);
     relay->gtid[0] = '\0';
@@ -137,14 +138,12 @@ relay__write_block_check(struct relay *relay, struct buf *out)
 void
 relay__replace_early_begin(struct relay *relay)
 {
-    struct sql_session *session = relay->client->session;
     if (relay->early_begin.size == 0) {
         return;
     }
-    buf_clear(&relay->block);
-    if (relay__run_quietly(relay->client, (const char *)relay->early_begin.data)) {
-        UNUSED(sql_describe_block(session, &relay->block));
-    }
-    sql_leave_block(session);
+    const uint8_t named_level = relay->modes.after_loss;
+    UNUSED(relay__run_quietly(relay->client, (const char *)relay->early_begin.data));
+    relay__leave_block(relay);
+    relay->modes.after_loss |= named_level; /* a replica may have refused it */
     buf_deinit(&relay->early_begin);
 }

@@ -10,7 +10,6 @@
 #include "base/errors.h"
 #include "node/client/frontend.h"
 #include "node/router/relay_internal.h"
-#include "node/router/replay.h"
 #include "proto/ids.h"
 #include "sql/sql_move.h"
 
@@ -148,29 +147,6 @@ relay__was_warned(struct relay *relay)
 
 /* ---- a transaction with a gtid ---- */
 
-/* Messages whose answers are known without having been seen: those of a COMMIT. */
-static bool
-is_plain_commit(struct slice unit, unsigned said)
-{
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
-    unsigned run_count = 0;
-    while (relay__next_message(&reader, &message, &whole)) {
-        if (strchr("QPBDECSH", message.type) == NULL) {
-            return false;
-        }
-        run_count += message.type == 'Q' || message.type == 'E';
-    }
-    return said == SQL_SAYS_COMMIT && run_count == 1;
-}
-
-bool
-relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned said)
-{
-    return is_plain_commit(unit, said) || (block == SQL_TXN_IDLE && said == SQL_SAYS_OTHER);
-}
-
 /* A commit is visible a moment before its messages are heard. */
 static void
 await_messages(struct relay *relay, int64_t deadline_ns)
@@ -236,56 +212,6 @@ relay__end_doubt(struct relay *relay, int64_t deadline_ns, struct diag *diag)
     relay->is_in_doubt = false;
     relay->lost_kept |= sql_locks_were_missed(relay->client->session);
     return relay->lost_kept ? STATUS_CONFLICT : STATUS_OK;
-}
-
-static void
-answer_describe(struct buf *out, const struct wire_message *message)
-{
-    if (message->body.size > 0 && message->body.data[0] == 'S') {
-        wire_parameter_description(out, NULL, 0);
-    }
-    wire_empty(out, 'n');
-}
-
-bool
-relay__answer_commit(struct client *client, struct slice unit, unsigned said)
-{
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
-    struct buf *out = &client->out;
-    if (!is_plain_commit(unit, said)) {
-        return false;
-    }
-    while (relay__next_message(&reader, &message, &whole)) {
-        switch (message.type) {
-        case 'P':
-            wire_empty(out, '1');
-            break;
-        case 'B':
-            wire_empty(out, '2');
-            break;
-        case 'C':
-            wire_empty(out, '3');
-            break;
-        case 'D':
-            answer_describe(out, &message);
-            break;
-        case 'Q':
-        case 'E':
-            wire_complete(out, "COMMIT");
-            break;
-        default:
-            break;
-        }
-    }
-    relay_block_ended(client, true);
-    if (relay__is_part(unit)) {
-        replay_note_commit(client);
-    } else {
-        client_say_ready(client, SQL_TXN_IDLE);
-    }
-    return true;
 }
 
 /* ---- what the client is told ---- */

@@ -32,9 +32,7 @@ relay_give_up_block(struct client *client)
         return;
     }
     struct relay *relay = relay_of(client);
-    buf_clear(&relay->block);
-    UNUSED(sql_describe_block(client->session, &relay->block));
-    sql_leave_block(client->session);
+    relay__leave_block(relay);
     relay_block_ended(client, false);
     relay->txn_status = (char)status;
     relay->idle_timeout_ns = sql_idle_in_transaction_timeout_ns(client->session);
@@ -103,7 +101,8 @@ describe_there(const struct relay *relay, struct buf *out)
     buf_u8(out, relay->has_heard_image);
     buf_u8(out, relay->has_fetched);
     buf_u8(out, relay->changes_session);
-    buf_u8(out, relay->block_modes);
+    buf_u8(out, relay->modes.after_loss);
+    buf_u8(out, relay->modes.chained);
     buf_u64(out, relay->lock_stamp_there);
     buf_u64(out, client->series_there.words[0]);
     buf_u64(out, client->series_there.words[1]);
@@ -145,7 +144,8 @@ resume_there(struct relay *relay, struct reader *in)
     relay->has_heard_image = read_u8(in) != 0;
     relay->has_fetched = read_u8(in) != 0;
     relay->changes_session = read_u8(in) != 0;
-    relay->block_modes = read_u8(in);
+    relay->modes.after_loss = read_u8(in);
+    relay->modes.chained = read_u8(in);
     relay->lock_stamp_there = read_u64(in);
     client->series_there.words[0] = read_u64(in);
     client->series_there.words[1] = read_u64(in);

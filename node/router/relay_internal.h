@@ -33,6 +33,12 @@ struct relay_statement {
     char name[];
 };
 
+/* The modes that the block behind AND CHAIN gets. */
+struct block_modes {
+    uint8_t after_loss; /* sql_modes_after_loss() */
+    uint8_t chained;    /* sql_block_modes() */
+};
+
 struct relay {
     struct client *client;
 
@@ -84,10 +90,10 @@ struct relay {
     bool repeats_unlock;       /* the unit at hand is an unlock whose first run was lost */
     bool is_in_doubt;          /* a commit of the lost link may still come, with new locks */
     bool has_changed_locks;    /* that stamp is not adopted yet */
-    struct buf block;    /* the record that continues the block there; empty: it cannot move */
-    uint8_t block_modes; /* sql_modes_after_loss() of the block there */
-    uint8_t heard_modes; /* of rustydb.modes since the end of the last statement; else 0 */
-    bool moves_block;    /* `steps` continue the client's block */
+    struct buf block; /* the record that continues the block there; empty: it cannot move */
+    struct block_modes modes;       /* of the block there */
+    struct block_modes heard_modes; /* since the end of the last statement; else 0 */
+    bool moves_block;               /* `steps` continue the client's block */
     struct buf early_begin;   /* the text of a BEGIN that only the router has answered so far */
     struct buf sequences;     /* the values of rustydb.sequences, until they are adopted */
     bool changes_session;     /* the commit of the block there will, and no note has that */
@@ -237,6 +243,8 @@ void relay__expand_part(void *arg, const struct sql_part *part);
 #define SAYS_REOPENS (SQL_SAYS_OTHER * 2U)
 /* enum sql_says of all its statements, and SAYS_REOPENS. */
 unsigned relay__unit_says(struct client *client, struct slice unit);
+/* sql_text_isolation() of all its texts. */
+uint8_t relay__unit_isolation(struct client *client, struct slice unit);
 /* False also if a text is not known here. */
 bool relay__holds_for_all_texts(struct client *client, struct slice unit,
                                 bool (*holds)(struct sql_text *));
@@ -294,7 +302,10 @@ void relay__tell_bytes(struct client *client, const char *name, struct slice byt
 void relay__hear_bytes(const char *value, struct buf *bytes_out);
 /* On the primary, before ReadyForQuery: tells a router whether the block could move. */
 void relay__tell_block(struct client *client);
-/* The block of a former primary's own client becomes one whose link is lost, if it can move. */
+struct block_modes relay__modes_here(const struct client *client);
+/* Ends the block of the session here. Its modes stay, and its record if it can move. */
+void relay__leave_block(struct relay *relay);
+/* The block of the session here becomes one whose link is lost, if it can move. */
 void relay__release_block(struct client *client);
 /* Before the hang-up: fills relay->steps with the block there. False: it cannot move. */
 bool relay__take_block(struct relay *relay);
@@ -349,8 +360,6 @@ bool relay__was_warned(struct relay *relay);
 bool relay__is_plain(struct slice unit, unsigned said);
 /* As rustydb.gtid: the block has written nothing, but its COMMIT has to run. */
 #define GTID_UNCHECKED "?"
-/* Only one transaction can have been committed by the unit: the one that relay->gtid names. */
-bool relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned said);
 /* Waits until it is known here what became of the commit that was under way there; UNKNOWN or
  * IN_PROGRESS when that cannot be told, or not soon. */
 enum txn_outcome relay__outcome(struct relay *relay, enum sql_txn_status block);
@@ -364,13 +373,23 @@ void relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone,
                           struct diag *diag);
 void relay__describe_change(const struct client *client, struct diag *diag); /* that 40001 */
 void relay__describe_lost_answer(struct diag *diag); /* 08007 of what was committed */
-/* The commit went through: answers as the primary would have. False: the unit was not a COMMIT
- * alone, and its answer is lost. */
-bool relay__answer_commit(struct client *client, struct slice unit, unsigned said);
+
+/* ---- relay_commit.c ---- */
+enum commit_form {
+    COMMIT_FORM_OTHER,
+    COMMIT_FORM_LONE,    /* the unit's only statement is a COMMIT */
+    COMMIT_FORM_OPENING, /* it has AND CHAIN, or only a BEGIN follows it */
+};
+enum commit_form relay__commit_form(struct client *client, struct slice unit);
+/* After the hang-up. The commit went through: answers as the primary would have. False: an
+ * answer is not known here, or the next block could not move. */
+bool relay__answer_commit(struct client *client, struct slice unit);
 
 /* ---- relay_session.c ---- */
 /* Runs a text here without an answer to the client. False: it failed. */
 bool relay__run_quietly(struct client *client, const char *text);
+void relay__run_for_result(struct client *client, const char *text,
+                           struct sql_result *result_out);
 bool relay_is_session_text(struct client *client, const char *text);
 /* Of a text, `done_count` statements behind the first `noted_count` have succeeded there;
  * `failed`: they began in a block that was failed. */

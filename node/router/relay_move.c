@@ -316,19 +316,32 @@ relay__tell_block(struct client *client)
     client->block_told = record;
 }
 
+struct block_modes
+relay__modes_here(const struct client *client)
+{
+    return (struct block_modes){.after_loss = sql_modes_after_loss(client->session),
+                                .chained = sql_block_modes(client->session)};
+}
+
+void
+relay__leave_block(struct relay *relay)
+{
+    buf_clear(&relay->block);
+    UNUSED(sql_describe_block(relay->client->session, &relay->block));
+    relay->modes = relay__modes_here(relay->client);
+    sql_leave_block(relay->client->session);
+}
+
 void
 relay__release_block(struct client *client)
 {
-    struct buf record = BUF_EMPTY;
-    if (!sql_describe_block(client->session, &record)) {
+    if (!sql_block_may_move(client->session)) {
         return;
     }
     struct relay *relay = relay_of(client);
-    sql_leave_block(client->session);
-    relay_block_ended(client, false);
     relay_hang_up(relay); /* a link from an earlier term has no such block */
-    buf_deinit(&relay->block);
-    relay->block = record;
+    relay__leave_block(relay);
+    relay_block_ended(client, false);
     relay->txn_status = SQL_TXN_BLOCK;
     relay->idle_timeout_ns = sql_idle_in_transaction_timeout_ns(client->session);
 }

@@ -333,15 +333,17 @@ chained_block(struct client *client)
                : NULL;
 }
 
-/* A READ WRITE block that AND CHAIN has just begun on a replica. */
+/* A READ WRITE block that AND CHAIN has just begun on a replica, and that cannot move as a
+ * record. */
 static void
 move_chained_block(struct client *client)
 {
     const char *begin = chained_block(client);
     if (begin != NULL && client->state == CLIENT_IDLE && !relay_in_block(client) &&
         cluster_leader_id(client->services->cluster) != 0 &&
+        !(sessions_may_move(client->services) && sql_block_may_move(client->session)) &&
         relay__begin_there(relay_of(client), begin)) {
-        client->relay->block_modes = sql_modes_after_loss(client->session);
+        client->relay->modes = relay__modes_here(client);
         UNUSED(relay__run_quietly(client, "ROLLBACK"));
     }
 }
@@ -399,6 +401,8 @@ relay_cuts_query(struct client *client)
     }
     struct buf rest = BUF_EMPTY;
     make_rest(text, rest_at, &rest);
+    replay_note_rest(client,
+                     &(struct wire_message){'Q', slice_make(rest.data + 5, rest.size - 5)});
     client_put_back(client, buf_slice(&rest));
     buf_deinit(&rest);
     client->rest_start_us = sql_script_start_us(client->script);
@@ -788,8 +792,9 @@ relay_tell_session(struct client *client)
     if (client->router_repeats && block_changes_session(client->session)) {
         wire_parameter(&client->out, "rustydb.changes_session", "on");
     }
-    if (client->router_repeats && sql_modes_after_loss(client->session) != 0) {
-        tell_number(client, "rustydb.modes", sql_modes_after_loss(client->session));
+    const struct block_modes modes = relay__modes_here(client);
+    if (client->router_repeats && (modes.after_loss | modes.chained) != 0) {
+        tell_number(client, "rustydb.modes", modes.after_loss | (uint64_t)modes.chained << 8);
     }
     if (sql_has_configured(client->session)) {
         tell_keeps(client, true);

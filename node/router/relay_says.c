@@ -62,6 +62,21 @@ relay__unit_says(struct client *client, struct slice unit)
     return said;
 }
 
+uint8_t
+relay__unit_isolation(struct client *client, struct slice unit)
+{
+    struct unit_walk walk;
+    uint8_t modes = 0;
+    waiter_set_current(NULL); /* as in relay__unit_says() */
+    for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
+        struct sql_text *text = text_of(client, &walk.message, walk.text);
+        modes |= text == NULL ? 0 : sql_text_isolation(text);
+    }
+    relay__walk_deinit(&walk);
+    waiter_set_current(&client->waiter);
+    return modes;
+}
+
 bool
 relay__holds_for_all_texts(struct client *client, struct slice unit,
                            bool (*holds)(struct sql_text *))

@@ -358,23 +358,30 @@ no_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
     return STATUS_OK;
 }
 
-bool
-relay__run_quietly(struct client *client, const char *text)
+void
+relay__run_for_result(struct client *client, const char *text, struct sql_result *result_out)
 {
     struct sql_sink quiet = {.columns = no_columns, .rows = no_rows};
-    struct sql_result result = {.state = SQL_FAILED};
     struct sql_script *script = NULL;
     struct diag diag = {0};
+    *result_out = (struct sql_result){.state = SQL_FAILED};
     relay__note_own_query(client->relay, false);
     if (sql_script_open(client->session, text, &script, &diag) == STATUS_OK) {
         unsigned left = sql_script_count(script);
         do {
             sql_read_admitted(client->session, true); /* SELECT set_config() reads no rows */
-            sql_script_run_next(script, &quiet, &result);
-        } while (left-- > 1 && result.state == SQL_DONE);
+            sql_script_run_next(script, &quiet, result_out);
+        } while (left-- > 1 && result_out->state == SQL_DONE);
         sql_script_close(script);
     }
     sql_each_configured(client->session, NULL, NULL); /* the session there has it */
+}
+
+bool
+relay__run_quietly(struct client *client, const char *text)
+{
+    struct sql_result result;
+    relay__run_for_result(client, text, &result);
     return result.state != SQL_FAILED;
 }
 

@@ -6,7 +6,7 @@
  *       +------> judged --> again: nothing of it was done, and nothing said; a block that
  *         lost      |              has only read comes along (relay_move.c)
  *                   |-----> again: once, if the log has no commit of it and it caused no crash
- *                   |-----> told:  the commit of a lost primary went through (relay_doubt.c)
+ *                   |-----> told:  the commit of a lost primary went through (relay_commit.c)
  *                   |-----> here:  it gives up a block that is lost, or that is
  *                   |              failed: the session here takes it over as failed
  *                   +-----> told:  40001, or 08007 where a commit may have gone through;
@@ -63,23 +63,26 @@ may_have_committed(struct client *client, const struct attempt *attempt, unsigne
            !relay__holds_for_all_texts(client, attempt->unit, sql_text_only_reads);
 }
 
-/* It only ends the block that the client is in. */
+/* It only ends the block that the client is in. Behind a failed one it may open the next. */
 static bool
-gives_up_block(const struct attempt *attempt, unsigned said)
+gives_up_block(struct client *client, const struct attempt *attempt, unsigned said)
 {
     if (attempt->pushed || attempt->goes_on) {
         return false;
     }
-    return attempt->block == SQL_TXN_FAILED ? !may_commit(attempt, said)
-                                            : said == SQL_SAYS_ROLLBACK;
+    if (attempt->block != SQL_TXN_FAILED) {
+        return said == SQL_SAYS_ROLLBACK;
+    }
+    return !may_commit(attempt, said) ||
+           relay__holds_for_all_texts(client, attempt->unit, relay__only_begins_or_ends);
 }
 
 /* A failed block that is recorded has a savepoint, to which the unit may go back. */
 static bool
-block_goes_on(const struct client *client, const struct attempt *attempt, unsigned said)
+block_goes_on(struct client *client, const struct attempt *attempt, unsigned said)
 {
     return attempt->block == SQL_TXN_BLOCK
-               ? !gives_up_block(attempt, said)
+               ? !gives_up_block(client, attempt, said)
                : attempt->block == SQL_TXN_FAILED && replay_is_recording(client) &&
                      (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) == 0;
 }
@@ -254,7 +257,8 @@ leaves_failed_block(const struct attempt *attempt, unsigned said)
 
 /* The client hears of it, and of its block that is failed now. So is one whose BEGIN alone has
  * failed, if the client has sent more without waiting: that must not commit by itself. The same
- * holds for the block that "COMMIT; BEGIN" was to begin, whatever became of that COMMIT. */
+ * holds for the block that "COMMIT; BEGIN" was to begin, whatever became of that COMMIT.
+ * A chain behind it gets the strongest isolation level that the client has asked for. */
 static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
@@ -263,7 +267,9 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
         leaves_failed_block(attempt, said) || (said & SAYS_REOPENS) != 0 ||
         (said == SQL_SAYS_BEGIN && (client->in.size > client->in_used || client->input_waits));
     if (in_block) {
-        sql_enter_failed_block(client->session, client->relay->block_modes);
+        sql_enter_failed_block(client->session,
+                               client->relay->modes.after_loss |
+                                   relay__unit_isolation(client, attempt->unit));
     }
     relay__end_unlock(client->relay, true);
     client_fail(client, "ERROR", diag);
@@ -318,7 +324,7 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     relay->lost_kept |= !loss.refused && sql_lock_stamp(client->session) != 0 &&
                         (loss.cancelled || !relay__may_retake_locks(relay));
     loss.moves_block = attempt->block == SQL_TXN_BLOCK && loss.refused && loss.is_undone &&
-                       !loss.in_doubt && !gives_up_block(attempt, said) &&
+                       !loss.in_doubt && !gives_up_block(client, attempt, said) &&
                        relay__take_block(relay);
     loss.in_block = block_goes_on(client, attempt, said);
     bool resumes = attempt->goes_on && attempt->block == SQL_TXN_IDLE &&
@@ -328,6 +334,21 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     bool may_have_crashed = loss.refused ? attempt->was_warned : is_suspect(relay, attempt);
     loss.kind = may_have_crashed ? LOSS_SUSPECT : may_replay ? LOSS_THERE : LOSS_MIDWAY;
     return loss;
+}
+
+/* Only one transaction can have been committed by the unit, and its outcome is all that the
+ * router needs. That is the one of relay->gtid, unless the unit has opened the next block. */
+static bool
+has_one_commit(struct client *client, const struct attempt *attempt, unsigned said)
+{
+    const enum commit_form form = relay__commit_form(client, attempt->unit);
+    if (form == COMMIT_FORM_OPENING) {
+        return attempt->block == SQL_TXN_BLOCK && !attempt->goes_on &&
+               attempt->outcome == OUTCOME_COMMITTED;
+    }
+    return !client->relay->commits_part &&
+           (form == COMMIT_FORM_LONE ||
+            (attempt->block == SQL_TXN_IDLE && said == SQL_SAYS_OTHER));
 }
 
 /* A unit that was not answered to its end, for the reason `status`; or was not sent, and is as
@@ -343,8 +364,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     bool is_innocent = relay__is_plain(attempt->unit, said) || loss.only_unlocks ||
                        (attempt->outcome == OUTCOME_ABORTED && loss.kind != LOSS_SUSPECT);
     bool repeats = loss.refused || (is_innocent && relay->lost_count++ == 0);
-    bool one_commit =
-        !relay->commits_part && relay__has_one_commit(attempt->unit, attempt->block, said);
+    const bool one_commit = has_one_commit(client, attempt, said);
     /* The client must see which part was committed. */
     bool takes_back = !attempt->pushed && (one_commit || !attempt->committed);
     if (takes_back) {
@@ -366,14 +386,15 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         in_doubt && outcome != OUTCOME_COMMITTED && sessions_may_move(client->services);
     relay->lost_kept |= (changes_session && in_doubt) ||
                         (loss.in_doubt && sql_locks_were_missed(client->session));
-    if (outcome == OUTCOME_COMMITTED && relay__answer_commit(client, attempt->unit, said)) {
+    if (outcome == OUTCOME_COMMITTED && one_commit &&
+        relay__answer_commit(client, attempt->unit)) {
         note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
     }
     /* What has committed may have taken more locks than the list has. */
     relay->lost_kept |= in_doubt && !loss.refused && sql_lock_stamp(client->session) != 0;
-    if (!is_outside && !loss.in_block && gives_up_block(attempt, said)) {
-        sql_enter_failed_block(client->session, client->relay->block_modes);
+    if (!is_outside && !loss.in_block && gives_up_block(client, attempt, said)) {
+        sql_enter_failed_block(client->session, relay->modes.after_loss);
         return UNIT_HERE;
     }
     if (loss.moves_block || (is_outside && loss.is_undone && !in_doubt && repeats)) {
@@ -441,6 +462,11 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
 {
     struct relay *relay = client->relay;
     struct receipt receipt;
+    if (attempt->committed &&
+        relay__commit_form(client, attempt->unit) == COMMIT_FORM_OPENING) {
+        attempt->outcome = OUTCOME_COMMITTED; /* the primary has said so */
+        return false;
+    }
     if (relay->named_term == 0 || (attempt->not_primary && !relay->commits_part)) {
         return false;
     }
@@ -558,6 +584,7 @@ try_unit(struct client *client, struct slice unit)
     if (!attempt.goes_on && relay->early_begin.size == 0) {
         relay->commits_part = false;
         relay->part_status = 0;
+        relay->modes = attempt.block == SQL_TXN_IDLE ? (struct block_modes){0} : relay->modes;
         status = relay_ready_link(relay, relay->patience_end_ns, &diag);
     } else if (!relay_is_up(relay)) {
         status = STATUS_CONFLICT; /* and with it what it had begun */
@@ -598,6 +625,7 @@ try_unit(struct client *client, struct slice unit)
     if (relay_copies_in(client)) {
         relay->has_committed_part = relay->commits_part;
         relay->copy_says = relay__unit_says(client, unit);
+        relay->modes.after_loss |= relay__unit_isolation(client, unit);
         relay->copy_done_count = attempt.completed;
         buf_clear(&relay->copy_query);
         if (client->query.chars != NULL && unit.data[0] == 'Q') {
@@ -641,7 +669,8 @@ relay__run_there(struct client *client, struct slice unit)
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {
         struct diag diag = {0};
         if (relay_rest(client->relay, client->relay->patience_end_ns, &diag) != STATUS_OK) {
-            struct attempt attempt = {.block = block_of_client(client->relay),
+            struct attempt attempt = {.unit = unit,
+                                      .block = block_of_client(client->relay),
                                       .is_part = relay__is_part(unit)};
             tell_loss(client, &attempt, relay__unit_says(client, unit), &diag);
             break;

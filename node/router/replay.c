@@ -81,7 +81,7 @@ begin_record(struct client *client, bool is_at_rest)
     replay->term = role_term(client->services->role);
     replay->series = sql_series(client->session);
     replay->custom_count = sql_custom_setting_count(client->session);
-    replay->has_failed = false;
+    replay->has_failed = replay->is_local = false;
     replay->lock_term = 0;
     if (client->is_relayed && is_possible) {
         sql_locks_begin_unit(client->session);
@@ -131,6 +131,27 @@ replay_note_message(struct client *client, const struct wire_message *message)
         drop_record(client, REPLAY_UNREPEATABLE);
     } else if (make_room(client, &replay->messages, message->body.size + 5)) {
         buf_append(&replay->messages, message->body.data - 5, message->body.size + 5);
+    }
+}
+
+/* What follows a block of the session here in the same unit is routed as a unit of its own, and
+ * so it is recorded. Messages that were put back would be missing. */
+static bool
+begin_behind_block(struct client *client)
+{
+    if (replay_runs(client) || relay_idles_in_block(client) || client->in_decoded > 0) {
+        return false;
+    }
+    drop_record(client, REPLAY_UNREPEATABLE);
+    begin_record(client, true);
+    return true;
+}
+
+void
+replay_note_rest(struct client *client, const struct wire_message *message)
+{
+    if (client->replay != NULL && begin_behind_block(client)) {
+        replay_note_message(client, message);
     }
 }
 
@@ -280,6 +301,7 @@ record_unit(struct client *client, char txn_status)
         needs_no_primary ? REPLAY_UNREPEATABLE : seal_unit(client, txn_status, &trace);
     if (fate != REPLAY_CARRIED) {
         drop_record(client, fate);
+        replay->is_local = needs_no_primary;
     } else if (add_unit(client, trace)) {
         replay->has_failed |= txn_status == SQL_TXN_FAILED;
         if (replay->lock_term == 0 && sql_trace_lock_term(trace) != 0) {
@@ -298,8 +320,9 @@ record_opening(struct client *client)
     struct replay *replay = client->replay;
     if (sql_txn_status(client->session) != SQL_TXN_IDLE) {
         buf_clear(&replay->opening);
-        UNUSED(role_is_primary(client->services->role) &&
-               sql_trace_opening(client->session, &replay->opening));
+        UNUSED(
+            (role_is_primary(client->services->role) || !sql_block_may_stay(client->session)) &&
+            sql_trace_opening(client->session, &replay->opening));
     }
     if (replay->opening.size == 0 || client->in_decoded > 0) {
         return false;
@@ -358,8 +381,11 @@ record_part(struct client *client)
 }
 
 void
-replay_note_commit(struct client *client)
+replay_note_commit(struct client *client, bool opens_block)
 {
+    struct replay *replay = client->replay;
+    buf_clear(&replay->opening);
+    UNUSED(opens_block && sql_trace_opening(client->session, &replay->opening));
     drop_record(client, REPLAY_UNREPEATABLE);
 }
 
@@ -893,6 +919,11 @@ replay_after_step(struct client *client)
         char txn_status = replay->ready_status;
         replay->ready_status = 0;
         end_unit(client, txn_status);
+    }
+    if (replay->is_local && replay->stage == STAGE_UNRECORDED &&
+        !relay_idles_in_block(client)) {
+        replay->is_local = false;
+        UNUSED(client->state == CLIENT_IDLE && begin_behind_block(client));
     }
     if (replay->stage == STAGE_RECORDING && !replay->has_sent &&
         client->out.size > replay->out_at && is_behind_part(client)) {

@@ -21,6 +21,8 @@ struct replay;
 
 /* Before a message is handled for the first time. */
 void replay_note_message(struct client *client, const struct wire_message *message);
+/* A Query has ended a block of the session here, and its rest is put back as this message. */
+void replay_note_rest(struct client *client, const struct wire_message *message);
 /* Before a ReadyForQuery is added to `out`. */
 void replay_note_ready(struct client *client, enum sql_txn_status txn_status);
 /* Before `out` is handed over: digests it, and takes out what the client has had before. */
@@ -41,8 +43,9 @@ void replay_note_loss(struct client *client, enum replay_loss loss);
 bool replay_is_recording(const struct client *client);
 /* The first unit of a record is sent to a second primary, which is the replay of its block. */
 void replay_note_repeat(struct client *client);
-/* The router has answered a COMMIT in the middle of a unit. */
-void replay_note_commit(struct client *client);
+/* The router has answered a COMMIT. `opens_block`: the unit ends in the new block that the
+ * session here has opened. */
+void replay_note_commit(struct client *client, bool opens_block);
 /* The router answers a BEGIN before the primary has; and that one's answers have come. */
 void replay_note_early_begin(struct client *client);
 void replay_complete_begin(struct client *client);

@@ -1,4 +1,5 @@
 /* replay_internal.h: the state of replay.h, for replay.c and replay_tell.c.
+ * Thread:   the client's runner, or its lane while it has none; never both, so it has no lock.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -25,6 +26,7 @@ struct unit_head {
 struct replay {
     enum stage stage;
     enum replay_fate fate; /* of a loss while it is UNRECORDED; or why it is UNDOING */
+    bool is_local;         /* it is UNRECORDED because its block runs on this replica */
 
     /* the record */
     struct buf messages, units;

@@ -1,9 +1,9 @@
 /* handover.c: what a transaction that has only read consists of, as records that another
  * session applies to continue it.
  *
- *   'T'  start time (8 bytes), snapshot (8 bytes), enum mode_flag of its modes and of those
- *        that it began with (1 byte each), and for each SET CONSTRAINTS its constraint
- *        (4 bytes) and whether that is deferred (1 byte)
+ *   'T'  start time (8 bytes), snapshot (8 bytes), enum transaction_flag, enum mode_flag of its
+ *        modes and of those that it began with (1 byte each), and for each SET CONSTRAINTS its
+ *        constraint (4 bytes) and whether that is deferred (1 byte)
  *   'V'  enum value_flag (1 byte), name and value, each with a zero byte, and the id of the
  *        role that the value names, or 0 (4 bytes)
  *   'O'  the role that the login has set: its name with a zero byte, its id (4 bytes), and
@@ -16,18 +16,15 @@
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/session/superuser_settings.h"
+#include "sql/session/transaction_modes.h"
 #include "sql/sql_move.h"
 #include "storage/txn/serial/serial.h"
 
 #include <stdio.h>
 
-enum mode_flag {
-    MODE_REPEATABLE_READ = 1,
-    MODE_SAYS_UNCOMMITTED = 2,
-    MODE_READ_ONLY = 4,
-    MODE_KEEPS_SNAPSHOT = 8,
-    MODE_SERIALIZABLE = 16,
-    MODE_IS_BLOCK = 32
+enum transaction_flag {
+    TRANSACTION_IS_BLOCK = 1,
+    TRANSACTION_HAS_SNAPSHOT = 2, /* so its modes are fixed */
 };
 
 enum value_flag {
@@ -58,53 +55,62 @@ sql_setting_changes(const struct sql_session *session)
     return settings_mark(&session->settings);
 }
 
-static unsigned
-flags_of(struct transaction_modes modes)
+uint8_t
+sql_block_modes(const struct sql_session *session)
 {
-    return (modes.repeatable_read ? MODE_REPEATABLE_READ : 0U) |
-           (modes.serializable ? MODE_SERIALIZABLE : 0U) |
-           (modes.says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0U) |
-           (modes.read_only ? MODE_READ_ONLY : 0U);
+    return transaction_modes_pack(session__modes_for_chain(&session->transaction, false));
 }
 
-static struct transaction_modes
-modes_of(unsigned flags)
-{
-    return (struct transaction_modes){.repeatable_read = (flags & MODE_REPEATABLE_READ) != 0,
-                                      .serializable = (flags & MODE_SERIALIZABLE) != 0,
-                                      .says_uncommitted = (flags & MODE_SAYS_UNCOMMITTED) != 0,
-                                      .read_only = (flags & MODE_READ_ONLY) != 0};
-}
-
-/* An error would undo the modes that were set, unless there is a savepoint. But a lost
- * COMMIT AND CHAIN passes them on, so the stronger isolation level counts. */
+/* An error would undo the modes that were set, unless there is a savepoint. But a loss must not
+ * weaken the isolation level, so the stronger one counts. */
 uint8_t
 sql_modes_after_loss(const struct sql_session *session)
 {
     const struct session_transaction *transaction = &session->transaction;
-    const unsigned present = flags_of(session__modes_for_chain(transaction, true));
-    return (uint8_t)(transaction->savepoints != NULL
-                         ? present
-                         : flags_of(transaction->first_modes) |
-                               (present & (MODE_REPEATABLE_READ | MODE_SERIALIZABLE)));
+    const uint8_t present = transaction_modes_pack(session__modes_for_chain(transaction, true));
+    return transaction->savepoints != NULL
+               ? present
+               : transaction_modes_pack(transaction->first_modes) |
+                     (present & (MODE_REPEATABLE_READ | MODE_SERIALIZABLE));
 }
 
 void
 sql_enter_failed_block(struct sql_session *session, uint8_t flags)
 {
     struct session_transaction *transaction = &session->transaction;
-    struct transaction_modes modes = modes_of(flags);
     ASSERT(transaction->block == BLOCK_NONE);
     ASSERT(transaction->txn == NULL);
-    modes.repeatable_read |= session->settings.repeatable_read;
-    modes.serializable |= session->settings.serializable;
-    modes.says_uncommitted &= !modes.repeatable_read;
-    modes.read_only |= session->settings.read_only;
-    transaction->first_modes = modes;
+    transaction->modes_before_error =
+        flags | transaction_modes_pack((struct transaction_modes){
+                    .repeatable_read = session->settings.repeatable_read,
+                    .serializable = session->settings.serializable,
+                    .read_only = session->settings.read_only});
     transaction->block = BLOCK_FAILED;
     transaction->is_lost = true;
+    sql_fail_by_loss(session);
 }
 
+void
+sql_fail_by_loss(struct sql_session *session)
+{
+    struct session_transaction *transaction = &session->transaction;
+    if (transaction->block == BLOCK_FAILED && transaction->txn == NULL) {
+        transaction->first_modes = transaction_modes_unpack(transaction->modes_before_error);
+    }
+}
+
+bool
+sql_enter_empty_block(struct sql_session *session, uint8_t modes)
+{
+    struct diag diag = {0};
+    if (session__begin(session, BLOCK_OPEN, &diag) != STATUS_OK) {
+        return false;
+    }
+    session__take_modes(session, transaction_modes_unpack(modes));
+    return true;
+}
+
+/* A snapshot of REPEATABLE READ that only a Parse has taken may be replaced. */
 bool
 sql_describe_transaction(struct sql_session *session, struct buf *record)
 {
@@ -112,14 +118,16 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
     if (transaction->txn == NULL) {
         return false;
     }
-    bool keeps_snapshot = transaction->repeatable_read && transaction->has_read;
+    const bool keeps_snapshot = transaction->repeatable_read && transaction->has_read;
+    const bool has_snapshot =
+        transaction->repeatable_read ? keeps_snapshot : transaction->snapshot_taken;
     buf_u8(record, 'T');
     buf_be64(record, (uint64_t)session->cx.txn_start_us);
     buf_be64(record, keeps_snapshot ? txn_snapshot_csn(transaction->txn).v : 0);
-    buf_u8(record, (uint8_t)(flags_of(session__modes_for_chain(transaction, false)) |
-                             (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0U) |
-                             (transaction->block == BLOCK_OPEN ? MODE_IS_BLOCK : 0U)));
-    buf_u8(record, (uint8_t)flags_of(transaction->first_modes));
+    buf_u8(record, (has_snapshot ? TRANSACTION_HAS_SNAPSHOT : 0) |
+                       (transaction->block == BLOCK_OPEN ? TRANSACTION_IS_BLOCK : 0));
+    buf_u8(record, sql_block_modes(session));
+    buf_u8(record, transaction_modes_pack(transaction->first_modes));
     foreign_keys_write_timing(session, record);
     return true;
 }
@@ -266,20 +274,23 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
 {
     int64_t start_us = (int64_t)read_be64(record);
     uint64_t snapshot = read_be64(record);
-    unsigned modes = read_u8(record), first_modes = read_u8(record);
+    const uint8_t flags = read_u8(record), modes = read_u8(record),
+                  first_modes = read_u8(record);
     if (record->failed || session->transaction.block != BLOCK_NONE) {
         return refuse_record(diag);
     }
-    TRY(session__begin_at(session, (modes & MODE_IS_BLOCK) != 0 ? BLOCK_OPEN : BLOCK_IMPLICIT,
+    TRY(session__begin_at(session,
+                          (flags & TRANSACTION_IS_BLOCK) != 0 ? BLOCK_OPEN : BLOCK_IMPLICIT,
                           start_us, diag));
-    session__take_modes(session, modes_of(modes));
-    session->transaction.first_modes = modes_of(first_modes);
+    session__take_modes(session, transaction_modes_unpack(modes));
+    session->transaction.first_modes = transaction_modes_unpack(first_modes);
     foreign_keys_read_timing(session, record);
-    if ((modes & MODE_KEEPS_SNAPSHOT) == 0) {
+    if ((flags & TRANSACTION_HAS_SNAPSHOT) == 0) {
         return STATUS_OK;
     }
     TRY(session_snapshot(session, diag));
-    if (txn_snapshot_csn(session->transaction.txn).v == snapshot) {
+    if (!session->transaction.repeatable_read ||
+        txn_snapshot_csn(session->transaction.txn).v == snapshot) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,

@@ -149,6 +149,7 @@ struct session_transaction {
     struct buf follow_ups; /* the work that the commit waits for: maintenance_follow_commit() */
     struct gtid doubt;     /* of a commit whose outcome is unknown; number 0: none */
     struct transaction_modes first_modes; /* before BEGIN or SET TRANSACTION changed any */
+    uint8_t modes_before_error;           /* of a failed block: sql_modes_after_loss() then */
     bool id_was_shown;                    /* by txid_current() or its like */
     bool chain;                           /* COMMIT AND CHAIN */
     struct transaction_modes chain_modes; /* of the transaction that follows */

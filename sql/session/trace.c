@@ -10,7 +10,7 @@
  *   'L'  a lock that was taken or released   lock_call(); its key (8 bytes)
  *   'R'  chance      the size of the value; the value
  *   'X'  EXECUTE     0; a hash of the statement's text (8 bytes)
- *   'B'  the opening of a block   0; its modes, and those that an error leaves (4 bytes each)
+ *   'B'  the opening of a block   0; its modes, and those that an error leaves (1 byte each)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/trace.h"
 #include "base/errors.h"
@@ -21,6 +21,7 @@
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
+#include "sql/session/transaction_modes.h"
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
 
@@ -30,7 +31,6 @@
 #define SETVAL_BYTES 9U
 #define ENTRY_HEAD_BYTES 5U
 #define SEEN_BYTES 13U
-#define MODES_BYTES 4U
 #define IDLE_BYTES_MAX ((size_t)4 << 10)
 
 size_t
@@ -483,24 +483,6 @@ trace_transaction_end(struct sql_session *session)
     advisory_expect_end(session);
 }
 
-static void
-write_modes(struct buf *out, struct transaction_modes modes)
-{
-    buf_u8(out, modes.repeatable_read);
-    buf_u8(out, modes.serializable);
-    buf_u8(out, modes.says_uncommitted);
-    buf_u8(out, modes.read_only);
-}
-
-static struct transaction_modes
-modes_in(const uint8_t bytes[MODES_BYTES])
-{
-    return (struct transaction_modes){.repeatable_read = bytes[0] != 0,
-                                      .serializable = bytes[1] != 0,
-                                      .says_uncommitted = bytes[2] != 0,
-                                      .read_only = bytes[3] != 0};
-}
-
 /* A Bind, or a procedure behind its last COMMIT, may have used the block, too. */
 bool
 sql_trace_opening(struct sql_session *session, struct buf *trace_out)
@@ -514,8 +496,8 @@ sql_trace_opening(struct sql_session *session, struct buf *trace_out)
         buf_append(trace_out, (const uint8_t[HEAD_BYTES]){0}, HEAD_BYTES - LOCK_TERM_AT);
         buf_u8(trace_out, 'B');
         buf_be32(trace_out, 0);
-        write_modes(trace_out, session__modes_for_chain(transaction, false));
-        write_modes(trace_out, transaction->first_modes);
+        buf_u8(trace_out, sql_block_modes(session));
+        buf_u8(trace_out, transaction_modes_pack(transaction->first_modes));
     }
     return is_opening;
 }
@@ -523,10 +505,10 @@ sql_trace_opening(struct sql_session *session, struct buf *trace_out)
 void
 trace_begin_block(struct sql_session *session)
 {
-    uint8_t modes[2 * MODES_BYTES];
+    uint8_t modes[2];
     if (recall(&session->trace, 'B', 0, modes, sizeof(modes))) {
-        session__take_modes(session, modes_in(modes));
-        session->transaction.first_modes = modes_in(modes + MODES_BYTES);
+        session__take_modes(session, transaction_modes_unpack(modes[0]));
+        session->transaction.first_modes = transaction_modes_unpack(modes[1]);
         note(&session->trace, 'B', 0, modes, sizeof(modes));
     }
 }

@@ -305,6 +305,7 @@ void
 session__abort(struct sql_session *session, enum block block_after)
 {
     if (block_after == BLOCK_FAILED) {
+        session->transaction.modes_before_error = sql_modes_after_loss(session);
         portal__fail_since(session, 0);
     } else {
         portal__close_all(session);

@@ -1,15 +1,103 @@
 /* transaction_modes.c: isolation level, READ ONLY and DEFERRABLE, as BEGIN and SET TRANSACTION
  * give them.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/transaction_modes.h"
 #include "base/release.h"
+#include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
-#include "sql/session/session_state.h"
 #include "storage/txn/serial/serial.h"
 
 #include <strings.h>
 
 #define SERIALIZABLE_SINCE RELEASE_NUMBER(0, 6, 1)
+
+uint8_t
+transaction_modes_pack(struct transaction_modes modes)
+{
+    return (uint8_t)((modes.repeatable_read ? MODE_REPEATABLE_READ : 0) |
+                     (modes.serializable ? MODE_SERIALIZABLE : 0) |
+                     (modes.says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0) |
+                     (modes.read_only ? MODE_READ_ONLY : 0) |
+                     (modes.deferrable == AST_CHOICE_YES ? MODE_DEFERRABLE : 0) |
+                     (modes.deferrable == AST_CHOICE_NO ? MODE_NOT_DEFERRABLE : 0));
+}
+
+struct transaction_modes
+transaction_modes_unpack(uint8_t flags)
+{
+    const bool repeatable_read = (flags & MODE_REPEATABLE_READ) != 0;
+    return (struct transaction_modes){
+        .repeatable_read = repeatable_read,
+        .serializable = (flags & MODE_SERIALIZABLE) != 0,
+        .says_uncommitted = (flags & MODE_SAYS_UNCOMMITTED) != 0 && !repeatable_read,
+        .read_only = (flags & MODE_READ_ONLY) != 0,
+        .deferrable = (flags & MODE_DEFERRABLE) != 0       ? AST_CHOICE_YES
+                      : (flags & MODE_NOT_DEFERRABLE) != 0 ? AST_CHOICE_NO
+                                                           : AST_CHOICE_DEFAULT};
+}
+
+static enum ast_isolation
+level_of_setting(const char *name, const char *value)
+{
+    if (strcasecmp(name, "transaction_isolation") != 0 &&
+        strcasecmp(name, "default_transaction_isolation") != 0) {
+        return AST_ISOLATION_DEFAULT;
+    }
+    return transaction_modes_level_named(value);
+}
+
+static enum ast_isolation
+level_in(const struct ast_statement *statement)
+{
+    const struct ast_set *set = &statement->set;
+    const char *configured = NULL;
+    switch (statement->kind) {
+    case AST_TRANSACTION:
+        return statement->transaction.modes.isolation;
+    case AST_SET:
+        if (set->kind == AST_SET_TRANSACTION || set->kind == AST_SET_SESSION_CHARACTERISTICS) {
+            return set->modes.isolation;
+        }
+        return set->kind == AST_SET_VALUE && set->value_count > 0
+                   ? level_of_setting(set->name, set->values[0].text)
+                   : AST_ISOLATION_DEFAULT;
+    case AST_SELECT:
+        configured = statement__config_set(statement);
+        return configured != NULL
+                   ? level_of_setting(configured, statement__config_value(statement))
+                   : AST_ISOLATION_DEFAULT;
+    default:
+        return AST_ISOLATION_DEFAULT;
+    }
+}
+
+uint8_t
+transaction_modes_level_in(const struct ast_statement *statement)
+{
+    const enum ast_isolation level = level_in(statement);
+    return level == AST_ISOLATION_SERIALIZABLE      ? MODE_REPEATABLE_READ | MODE_SERIALIZABLE
+           : level == AST_ISOLATION_REPEATABLE_READ ? MODE_REPEATABLE_READ
+                                                    : 0;
+}
+
+enum ast_isolation
+transaction_modes_level_named(const char *name)
+{
+    static const struct {
+        const char *name;
+        enum ast_isolation isolation;
+    } levels[] = {{"serializable", AST_ISOLATION_SERIALIZABLE},
+                  {"repeatable read", AST_ISOLATION_REPEATABLE_READ},
+                  {"read committed", AST_ISOLATION_READ_COMMITTED},
+                  {"read uncommitted", AST_ISOLATION_READ_UNCOMMITTED}};
+    for (unsigned i = 0; i < ARRAY_SIZE(levels); i++) {
+        if (strcasecmp(name, levels[i].name) == 0) {
+            return levels[i].isolation;
+        }
+    }
+    return AST_ISOLATION_DEFAULT;
+}
 
 static enum status
 refuse_mode(struct diag *diag, const char *message)

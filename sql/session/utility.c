@@ -17,6 +17,7 @@
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
+#include "sql/session/transaction_modes.h"
 #include "sql/settings/extension_list.h"
 #include "sql/settings/options.h"
 #include "sql/types/postgres_names.h"
@@ -110,18 +111,9 @@ static enum status
 read_isolation(struct sql_context *cx, const char *name, const char *value,
                enum ast_isolation *isolation_out)
 {
-    static const struct {
-        const char *text;
-        enum ast_isolation isolation;
-    } levels[] = {{"serializable", AST_ISOLATION_SERIALIZABLE},
-                  {"repeatable read", AST_ISOLATION_REPEATABLE_READ},
-                  {"read committed", AST_ISOLATION_READ_COMMITTED},
-                  {"read uncommitted", AST_ISOLATION_READ_UNCOMMITTED}};
-    for (unsigned i = 0; i < ARRAY_SIZE(levels); i++) {
-        if (strcasecmp(value, levels[i].text) == 0) {
-            *isolation_out = levels[i].isolation;
-            return STATUS_OK;
-        }
+    *isolation_out = transaction_modes_level_named(value);
+    if (*isolation_out != AST_ISOLATION_DEFAULT) {
+        return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
               "invalid value for parameter \"%s\": \"%s\"", name, value);

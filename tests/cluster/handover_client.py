@@ -186,6 +186,9 @@ def rolling():
     begun, outdated, users = sessions(), outdated_logins(), changed_users()
     for session in begun:
         session.expect("BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN T")
+    lost = sessions()
+    for session in lost:  # No replay gives the same time again.
+        assert session.query("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT clock_timestamp()").endswith("T")
     with ThreadPoolExecutor(len(quiet)) as pool:
         writers = [pool.submit(write, session, key, stop) for key, session in enumerate(sessions())]
         try:
@@ -198,6 +201,10 @@ def rolling():
                     commit_blocks(blocks)
                     for session in begun:
                         session.expect("SHOW transaction_isolation; COMMIT", "repeatable read SHOW COMMIT I")
+                    for session in lost:
+                        session.expect("SELECT 1", "ERROR 40001 E")
+                        session.expect("ROLLBACK AND CHAIN", "ROLLBACK T")
+                        session.expect("SHOW transaction_isolation; COMMIT", "serializable SHOW COMMIT I")
                     cancels(holders[0], "SELECT pg_advisory_lock(1)", "I")
         finally:
             stop.set()

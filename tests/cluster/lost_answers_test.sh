@@ -181,7 +181,7 @@ answer 6
 answer 7
 [[ $GOT == "got; f"* ]] || fail "a lock outside a block that only a deposed primary has granted: $GOT"
 answer 8
-[[ $GOT == *"08007: the statement was committed"* ]] || fail "a lost COMMIT with a BEGIN behind it: $GOT"
+equal "a lost COMMIT with a BEGIN behind it" "COMMIT; BEGIN" "$GOT"
 expect 1 "SHOW work_mem; EXECUTE p" "work_mem; 7MB; (1 row); n; 8"
 expect 3 "SELECT current_user || current_setting('work_mem') AS v" "v; lesser7MB"
 send 2 "SELECT 'went on'"
@@ -190,6 +190,69 @@ last_words 2
 expect 9 "SELECT current_user = session_user AS v" "v; t"
 for n in 1 3 4 5 6 7 8 9; do close_session $n; done
 has_rows 5 || fail "the rows of these blocks"
+
+say "a lost COMMIT that opens the next block is answered, and that block outlives another primary"
+choose_nodes
+PYTHONPATH=$ROOT/tests/cluster python3 -B - "$WORK" "$(node_pid "$primary")" "$BIN/rusty-db-cluster" "$DIR" \
+    "$(all_ports | grep -vx "$(port_of "$primary")")" <<'PY' || fail "see above"
+import os, pathlib, signal, subprocess, sys, time
+from conversations_client import encode
+from protocol_client import Client
+WORK, PID, TOOL, DIR, PORTS = pathlib.Path(sys.argv[1]), int(sys.argv[2]), *sys.argv[3:5], list(map(int, sys.argv[5].split()))
+ADD, STRICT = "INSERT INTO t (note) VALUES ('opens')", "BEGIN ISOLATION LEVEL SERIALIZABLE"
+MODES = "SELECT concat_ws(' ', current_setting('transaction_isolation'), current_setting('transaction_read_only'))"
+DEFAULTS = "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ ONLY"
+# The units before, the lost one, its answers, and the modes of the next block. If that has failed, they are those of its chain.
+CASES = [([STRICT, ADD], "Q COMMIT AND CHAIN", "COMMIT T", "serializable off"),
+         (["SELECT pg_advisory_lock(inet_client_port())", STRICT, ADD], "Q COMMIT; BEGIN", "COMMIT BEGIN T", "read committed off"),
+         (["BEGIN", ADD], f"Q END; /* next */ {STRICT}", "COMMIT BEGIN T", "serializable off"),
+         (["BEGIN", ADD], "P COMMIT|R|P:s START TRANSACTION ISOLATION LEVEL REPEATABLE READ|D:s|R:s|S",
+          "COMMIT START TRANSACTION T", "repeatable read off"),
+         ([STRICT, ADD], "P COMMIT AND CHAIN|R|H|S", "COMMIT T", "serializable off"),
+         (["BEGIN", ADD, "SET TRANSACTION READ ONLY"], "Q COMMIT AND CHAIN", "COMMIT T", "read committed on"),
+         ([DEFAULTS, "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE", ADD], "Q COMMIT AND CHAIN", "COMMIT T",
+          "read committed off"),
+         (["BEGIN", ADD], f"Q COMMIT; {STRICT}, DEFERRABLE", "ERROR 08007 E", "serializable off"),
+         (["BEGIN", ADD], f"Q COMMIT; {STRICT}; SELECT 1", "ERROR 08007 E", "serializable off"),
+         (["BEGIN", ADD], "P COMMIT|R|P BEGIN|R|P SET TRANSACTION ISOLATION LEVEL REPEATABLE READ|R|S", "ERROR 08007 E",
+          "repeatable read off")]
+sessions, watcher = [(Client(port), *case) for case in CASES for port in PORTS], Client(PORTS[0])
+def expect(client, text, wanted):
+    assert (said := client.query(text)) == wanted, f"{lost}: {text}: {said}, not {wanted}"
+for client, before, *_ in sessions:
+    for text in [*before, "SET work_mem = '7MB'"]:
+        assert "ERROR" not in client.query(text), client.error
+for word in ("gtid", "position"):
+    (WORK / f"rustydb.{word}").touch()
+for client, _, lost, *_ in sessions:
+    client.socket.sendall(b"".join(map(encode, lost.split("|"))))
+COUNT = "SELECT count(*) FROM t WHERE note = 'opens'"
+while watcher.query(COUNT) != f"{len(sessions)} SELECT 1 I":
+    time.sleep(0.05)
+os.kill(PID, signal.SIGKILL)
+for path in WORK.glob("rustydb.*"):
+    path.unlink()
+replayed = []
+for client, _, lost, wanted, modes in sessions:
+    assert (said := client.until_ready()) == wanted, f"{lost}: {said}"
+    if "ERROR" in wanted:
+        expect(client, "ROLLBACK AND CHAIN", "ROLLBACK T")
+    else:
+        expect(client, "SHOW work_mem", "7MB SHOW T")
+    expect(client, MODES, modes + " SELECT 1 T")
+    if modes.endswith("off") and "|H" not in lost:
+        expect(client, ADD, "INSERT 0 1 T")
+        replayed.append((client, lost, client.query("SELECT now()")))
+    else:
+        expect(client, "COMMIT", "COMMIT I")
+subprocess.run([TOOL, "switchover", "--drain-timeout", "0", "--dir", DIR], check=True, stdout=subprocess.DEVNULL)
+for client, lost, now in replayed:
+    expect(client, "SELECT now()", now)
+    expect(client, "COMMIT", "COMMIT I")
+expect(Client(PORTS[0]), COUNT, f"{len(sessions) + len(replayed)} SELECT 1 I")
+PY
+wait_for 30 stopped "$primary"
+restart_primary
 
 say "a session ends if its router has not heard of a committed role or setting"
 round=unheard
@@ -230,6 +293,11 @@ send 1 COMMIT
 wait_for 30 test ! -e "$WORK/stop-at-open-locks"
 await_pause "$(node_pid "$primary")"
 send 2 COMMIT
+both_commit() {
+    [ "$(PGOPTIONS='-c rustydb.read_consistency=local' sql "$replica" \
+        "SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'COMMIT%'")" = 2 ]
+}
+wait_for 5 both_commit
 kill_node "$primary"
 rm -f "$WORK"/rustydb.*
 for n in 1 2; do

@@ -45,6 +45,10 @@ STILL_FAILED = [(ADD, "ERROR 25P02 E"), ROLLBACK]
 REPEATABLE = ("SHOW transaction_isolation", "repeatable read SHOW T")
 CHAINED = ["BEGIN ISOLATION LEVEL REPEATABLE READ", "COMMIT AND CHAIN"]
 STAYS_REPEATABLE = [("ROLLBACK AND CHAIN", "ROLLBACK T"), REPEATABLE]
+STRICT = "BEGIN ISOLATION LEVEL SERIALIZABLE"
+STAYS_STRICT = [("ROLLBACK AND CHAIN", "ROLLBACK T"), ("SHOW transaction_isolation", "serializable SHOW T")]
+UNREPEATABLE = "DISCARD SEQUENCES"
+TOO_LATE = ("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "ERROR 25001 E")
 ROLE = "CREATE ROLE r{k} SUPERUSER"
 BECOME = "SELECT set_config('role', concat('r', {k}), false), set_config('app.t', lower('A'), false)"
 WHO = "SELECT concat(current_user, current_setting('app.t'))"
@@ -147,6 +151,20 @@ CASES = {
                                            ("SELECT 1 / 0", "ERROR 22012 E"), *STAYS_REPEATABLE]),
     "chained modes of a failed block": case([*CHAINED, ADD, "SELECT 1 / 0" + EXPECTED],
                                             [(ADD, "ERROR 25P02 E"), *STAYS_REPEATABLE]),
+    "chain meets a failed block": case([*CHAINED, ADD, "SELECT 1 / 0" + EXPECTED],
+                                       [*STAYS_REPEATABLE, (ADD, "UPDATE 1 T"), COMMIT, (READ, "1 SELECT 1 I")]),
+    "level of a lost block": case([STRICT, ADD, UNREPEATABLE], [(ADD, LOST), *STAYS_STRICT]),
+    "level of a block that differs": case([STRICT, READ, ADD], [(ADD, LOST), *STAYS_STRICT], CHANGE),
+    "level in a lost query": case(["SET rustydb.replay_limit = 0", "BEGIN", ADD],
+                                  [(f"COMMIT; {STRICT}; INSERT INTO locked VALUES (0)", "*ERROR * E"), *STAYS_STRICT],
+                                  waits=True),
+    "level in a lost pipeline": case(["SET rustydb.replay_limit = 0"],
+                                     [("P BEGIN|R|P SET transaction_isolation = serializable|R|"
+                                       "P SELECT setval('s', 1)|R|P INSERT INTO locked VALUES (0)|R|S", "*ERROR * E"),
+                                      *STAYS_STRICT], waits=True),
+    "level after a read": case(["BEGIN", READ], [TOO_LATE]),
+    "level after a write": case(["BEGIN", ADD], [TOO_LATE]),
+    "level before a read": case(["BEGIN"], [(TOO_LATE[0], "SET T"), STAYS_STRICT[1]]),
     "chained with a role": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT AND CHAIN", WHO, ADD], [COMMIT, *HAS_BECOME]),
     "chained with a statement": case(["BEGIN", f"P:c COMMIT AND CHAIN|P {ADD}|R:c|S", "R|S"],
                                      [("R|S", "UPDATE 1 T"), COMMIT, (READ, "2 SELECT 1 I"),
@@ -155,6 +173,11 @@ CASES = {
                                   [COMMIT, (READ, "2 SELECT 1 I")]),
     "begun behind a rollback": case(["BEGIN", ADD, "ROLLBACK; BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", READ],
                                     [(READ, "0 SELECT 1 T"), REPEATABLE, (ADD, "ERROR 25006 E")]),
+    "begun behind a reader": case(["BEGIN READ ONLY", READ, "COMMIT; BEGIN", ADD], [COMMIT, (READ, "1 SELECT 1 I")]),
+    "bound behind a reader": case(["BEGIN READ ONLY", READ, "P COMMIT|R|P BEGIN|R|S", ADD],
+                                  [COMMIT, (READ, "1 SELECT 1 I")]),
+    "chained behind a reader": case(["BEGIN READ ONLY", "SELECT 1 / 0" + EXPECTED, "ROLLBACK AND CHAIN", ADD],
+                                    [COMMIT, (READ, "1 SELECT 1 I")]),
     "used in its opening": case(["BEGIN", "COMMIT; BEGIN; SET CONSTRAINTS ALL DEFERRED", ADD], FAILS),
     "block behind a commit": case(["BEGIN", ADD], [("COMMIT; BEGIN; INSERT INTO locked VALUES (0)", "*ERROR * E"),
                                                    *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True),

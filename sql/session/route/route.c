@@ -171,6 +171,12 @@ statement__config_set(const struct ast_statement *statement)
     return sets ? call->args.items[0]->text : NULL;
 }
 
+const char *
+statement__config_value(const struct ast_statement *statement)
+{
+    return set_config_call(statement)->args.items[1]->text;
+}
+
 /* A cast to any other type may read the clock or a table. */
 static bool
 is_fixed_key(const struct ast_expr *expr)

@@ -5,6 +5,7 @@
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
+#include "sql/session/transaction_modes.h"
 #include "sql/sql_move.h"
 #include "sql/sql_text.h"
 #include "storage/txn/serial/serial.h"
@@ -183,6 +184,17 @@ sql_text_says(struct sql_text *text)
     return prepared == NULL ? SQL_SAYS_OTHER : all_say(prepared);
 }
 
+uint8_t
+sql_text_isolation(struct sql_text *text)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    uint8_t modes = 0;
+    for (unsigned i = 0; prepared != NULL && i < prepared->count; i++) {
+        modes |= transaction_modes_level_in(prepared->statements[i].ast);
+    }
+    return modes;
+}
+
 unsigned
 sql_script_says(const struct sql_script *script)
 {
@@ -196,22 +208,6 @@ sql_script_says(const struct sql_script *script)
     return said;
 }
 
-static bool
-holds_isolation(const char *setting)
-{
-    return strcasecmp(setting, "transaction_isolation") == 0 ||
-           strcasecmp(setting, "default_transaction_isolation") == 0;
-}
-
-static bool
-sets_isolation(const struct ast_set *set)
-{
-    if (set->kind == AST_SET_TRANSACTION || set->kind == AST_SET_SESSION_CHARACTERISTICS) {
-        return set->modes.isolation >= AST_ISOLATION_REPEATABLE_READ;
-    }
-    return set->kind == AST_SET_VALUE && holds_isolation(set->name);
-}
-
 /* What a statement makes of the session, in `part`. */
 static void
 tell_own(const struct ast_statement *ast, struct sql_part *part)
@@ -219,7 +215,6 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
     const char *name = "";
     switch (ast->kind) {
     case AST_SET:
-        part->sets_isolation = sets_isolation(&ast->set);
         if (ast->set.local || ast->set.kind == AST_SET_TRANSACTION ||
             ast->set.kind == AST_SET_SNAPSHOT) {
             return;
@@ -257,7 +252,6 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
             return;
         }
         part->own = SQL_OWN_SETTING;
-        part->sets_isolation = holds_isolation(name);
         break;
     default:
         return;
@@ -286,6 +280,7 @@ part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
         .says = says(ast),
         .takes_snapshot = (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0,
         .is_call = ast->kind == AST_CALL || ast->kind == AST_DO,
+        .sets_isolation = ast->kind != AST_TRANSACTION && transaction_modes_level_in(ast) != 0,
         .executed = statement__executed_name(ast)};
     tell_own(ast, &part);
     if (ast->kind == AST_TRANSACTION && ast->transaction.kind >= AST_TXN_SAVEPOINT) {

@@ -15,6 +15,7 @@ bool statement__needs_primary(const struct ast_statement *statement);
 bool statement__suits_local_reader(const struct ast_statement *statement);
 /* SELECT set_config('name', 'value', false) and no more is a SET: the name; else NULL. */
 const char *statement__config_set(const struct ast_statement *statement);
+const char *statement__config_value(const struct ast_statement *statement); /* of that call */
 /* SELECT pg_advisory_unlock(key) and no more, where the key is the same each time it runs. */
 bool statement__only_unlocks(const struct ast_statement *statement);
 
