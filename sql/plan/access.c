@@ -195,8 +195,8 @@ take_list(const struct scan_request *request, struct scan_path *path)
     const struct index_key *key = &path->keys->columns[path->equal_count];
     bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
     for (unsigned i = 0; path->list_no < 0 && i < request->count; i++) {
-        const struct expr *expr = request->conjuncts[i].expr;
-        if (key_match__list(request, expr, key) &&
+        const struct expr *expr = key_match__as_list(request, request->conjuncts[i].expr, key);
+        if (expr != NULL &&
             (path->equal_count == 0 || !is_repeated || plan__list_length(expr) < path->rows)) {
             path->list_no = (int)path->equal_count;
             path->equal[path->equal_count++] = (int)i;
@@ -567,6 +567,7 @@ access__list_scalar(const struct scan_request *request, int condition,
 {
     /* the key itself is not looked at: give it a slot that nobody reads */
     const struct expr *expr = request->conjuncts[condition].expr;
+    expr = expr->kind == EXPR_OR ? key_match__as_list(request, expr, key) : expr;
     struct layout layout = {0};
     layout__add(
         request->pl, &layout,

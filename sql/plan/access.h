@@ -65,6 +65,11 @@ bool key_match__equal(const struct scan_request *request, const struct expr *exp
 /* Is it "key IN (..)" or "key = ANY (..)"? */
 bool key_match__list(const struct scan_request *request, const struct expr *expr,
                      const struct index_key *key);
+/* The condition if it is such a list, or the list that "key = a OR key = b" amounts to; else
+ * NULL. An OR on outer rows stays an OR among the conditions, because the other table may have
+ * an index for each arm. */
+const struct expr *key_match__as_list(const struct scan_request *request,
+                                      const struct expr *expr, const struct index_key *key);
 /* Does it bound the key from below or from above? */
 bool key_match__bound(const struct scan_request *request, const struct expr *expr,
                       const struct index_key *key);

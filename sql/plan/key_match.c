@@ -104,6 +104,34 @@ key_match__list(const struct scan_request *request, const struct expr *expr,
     return fits;
 }
 
+const struct expr *
+key_match__as_list(const struct scan_request *request, const struct expr *expr,
+                   const struct index_key *key)
+{
+    if (expr->kind != EXPR_OR) {
+        return key_match__list(request, expr, key) ? expr : NULL;
+    }
+    const struct expr *first = expr->args[0];
+    if (read_comparison(request, first, key).sign != '=') {
+        return NULL;
+    }
+    struct arena *arena = request->pl->cx->arena;
+    struct expr *list = arena_new(arena, struct expr);
+    *list = *first;
+    list->kind = EXPR_IN_LIST;
+    list->arg_count = expr->arg_count + 1;
+    list->args = arena_array(arena, struct expr *, list->arg_count);
+    list->args[0] = first->args[!is_key(request, first->args[0], key)];
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        const struct key_comparison arm = read_comparison(request, expr->args[i], key);
+        list->args[i + 1] = (struct expr *)arm.value;
+        if (arm.sign != '=' || arm.value->type != list->args[1]->type) {
+            return NULL;
+        }
+    }
+    return key_match__list(request, list, key) ? list : NULL;
+}
+
 /* "=" and name LIKE 'abc%' bound the key on both sides. */
 static struct key_comparison
 read_side(const struct scan_request *request, const struct expr *expr,
