@@ -1,11 +1,15 @@
 /* join_loop.c: nested loop: for each row of the left side the right side is run again, with the
  * row's values as parameters; a right side that needs none is run once and its rows are kept.
- * They are also kept for as long as the following rows of the left side have the same values.
+ * They are also kept for as long as the following rows of the left side have the same values,
+ * and for later rows if the planner expects the values to return (loop_memo.h).
  * A merge join is such a loop whose right side is read through a cursor.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/loop_memo.h"
 #include "sql/exec/merge_cursor.h"
 
 #define KEPT_BYTES_MAX ((size_t)64 << 10) /* of the inner rows for one set of parameters */
+#define FEW_INNER_ROWS 64U  /* the pairs of several outer rows then form one batch */
+#define PAIRS_UNCHECKED 64U /* between two looks at the state of the transaction */
 
 struct nest_loop_node {
     struct node node;
@@ -16,6 +20,9 @@ struct nest_loop_node {
     size_t kept_bytes;
     struct rows inner;
     struct merge_cursor merge;
+    struct loop_memo memo;
+    bool is_memoizing;          /* the rows that are being kept go into the memo */
+    struct kept_span span;      /* of `inner`: the rows for this outer row */
     uint32_t inner_next;        /* kept rows: the next to look at */
     struct vector *set_vectors; /* parameters of the outer batch's rows */
     struct scratch outer_scratch;
@@ -23,6 +30,7 @@ struct nest_loop_node {
     struct scratch pair_scratch;
     uint16_t selected[BATCH_ROWS_MAX]; /* of the pair: joined, not given out yet */
     unsigned selected_count, selected_at;
+    unsigned unchecked_count; /* of pairs and outer rows */
 };
 
 static enum status
@@ -47,6 +55,7 @@ nest_loop_close(struct node *node)
         rows__deinit(&loop->inner);
     }
     merge_cursor__deinit(&loop->merge);
+    loop_memo__deinit(&loop->memo);
     scratch__deinit(&loop->outer_scratch);
     scratch__deinit(&loop->pair_scratch);
 }
@@ -61,6 +70,7 @@ nest_loop_restart(struct node *node)
     loop->ended = loop->kept = loop->inner_open = loop->is_keeping = false;
     loop->selected_count = loop->selected_at = 0;
     rows__reset(&loop->inner);
+    loop_memo__restart(&loop->memo);
 }
 
 static enum status
@@ -132,12 +142,40 @@ keep_for_next_row(struct nest_loop_node *loop, const struct vector *columns, uns
 {
     if (count == 0) {
         loop->kept = true;
+        loop->span.end = loop->inner.count;
+        if (loop->is_memoizing) {
+            loop_memo__add(&loop->memo, loop->span);
+        }
         return STATUS_OK;
     }
     loop->kept_bytes += vectors__bytes(columns, loop->inner.column_count, count);
-    loop->is_keeping =
-        loop->inner.count + count <= BATCH_ROWS_MAX && loop->kept_bytes <= KEPT_BYTES_MAX;
+    loop->is_keeping = loop->inner.count - loop->span.first + count <= BATCH_ROWS_MAX &&
+                       loop->kept_bytes <= KEPT_BYTES_MAX;
     return loop->is_keeping ? rows__append(&loop->inner, columns, count) : STATUS_OK;
+}
+
+/* Are the inner rows for this outer row kept already? If not, it decides whether to. */
+static bool
+find_kept(struct nest_loop_node *loop)
+{
+    const struct plan_node *plan = loop->node.plan;
+    if (loop->kept && repeats_params(loop, loop->outer_row)) {
+        return true;
+    }
+    loop->is_memoizing = plan->join.memoizes && !plan_node_merges(plan) &&
+                         loop_memo__serves(&loop->memo, &loop->inner);
+    if (loop->is_memoizing &&
+        loop_memo__find(&loop->memo, loop->set_vectors, plan->join.set_count, loop->outer_row,
+                        &loop->span)) {
+        return true;
+    }
+    loop->is_keeping = loop->is_memoizing || repeats_params(loop, loop->outer_row + 1);
+    if (loop->is_keeping && !loop->is_memoizing) {
+        rows__reset(&loop->inner);
+    }
+    loop->span.first = loop->inner.count;
+    loop->kept_bytes = 0;
+    return false;
 }
 
 static enum status
@@ -147,18 +185,15 @@ open_inner(struct nest_loop_node *loop)
     const struct plan_node *plan = node->plan;
     loop->inner_open = true;
     loop->matched = false;
-    loop->inner_next = 0;
-    if (!plan->join.depends) {
-        return loop->kept ? STATUS_OK : keep_inner(loop);
+    if (plan->join.depends) {
+        loop->kept = find_kept(loop);
+    } else {
+        TRY(loop->kept ? STATUS_OK : keep_inner(loop));
+        loop->span = (struct kept_span){0, loop->inner.count};
     }
-    loop->kept = loop->kept && repeats_params(loop, loop->outer_row);
+    loop->inner_next = loop->span.first;
     if (loop->kept) {
         return STATUS_OK;
-    }
-    loop->is_keeping = repeats_params(loop, loop->outer_row + 1);
-    if (loop->is_keeping) {
-        rows__reset(&loop->inner);
-        loop->kept_bytes = 0;
     }
     if (plan_node_merges(plan)) {
         merge_cursor__move(&loop->merge, &loop->set_vectors[0], loop->outer_row);
@@ -205,7 +240,7 @@ next_inner(struct nest_loop_node *loop)
                                          : read_right(node, columns, count));
         return loop->is_keeping ? keep_for_next_row(loop, columns, *count) : STATUS_OK;
     }
-    unsigned count = MIN(loop->inner.count - loop->inner_next, batch_rows(node));
+    unsigned count = MIN(loop->span.end - loop->inner_next, batch_rows(node));
     for (unsigned i = 0; count > 0 && i < right_count; i++) {
         rows__window(&loop->inner, i, loop->inner_next, &columns[i]);
     }
@@ -232,6 +267,28 @@ set_outer_columns(struct nest_loop_node *loop)
     }
 }
 
+/* False: the values need more than a copy of 4 or 8 bytes. */
+static bool
+give_plain(struct vector *out, unsigned at, const struct vector *from, const uint16_t *rows,
+           unsigned count)
+{
+    const enum physical physical = out->type->physical;
+    const unsigned mask = from->is_constant ? 0 : UINT16_MAX;
+    if (from->nulls != NULL || out->nulls != NULL) {
+        return false;
+    }
+    if (physical == PHYSICAL_I32) {
+        for (unsigned i = 0; i < count; i++) {
+            ((int32_t *)out->data)[at + i] = ((const int32_t *)from->data)[rows[i] & mask];
+        }
+    } else if (physical == PHYSICAL_I64) {
+        for (unsigned i = 0; i < count; i++) {
+            ((int64_t *)out->data)[at + i] = ((const int64_t *)from->data)[rows[i] & mask];
+        }
+    }
+    return physical == PHYSICAL_I32 || physical == PHYSICAL_I64;
+}
+
 /* Copies pairs into the batch that is given out; bytes of the inner side may move on. */
 static void
 give_pairs(struct nest_loop_node *loop, const uint16_t *rows, unsigned count)
@@ -242,6 +299,9 @@ give_pairs(struct nest_loop_node *loop, const uint16_t *rows, unsigned count)
     unsigned left_count = node->plan->left->column_count;
     for (unsigned c = 0; c < node->plan->column_count; c++) {
         struct vector *out = &node->out.columns[c];
+        if (give_plain(out, node->out.row_count, &loop->pair.columns[c], rows, count)) {
+            continue;
+        }
         bool is_bytes = out->type->physical == PHYSICAL_BYTES;
         for (unsigned i = 0; i < count; i++) {
             struct value value;
@@ -292,19 +352,24 @@ join_some(struct nest_loop_node *loop)
         TRY(open_inner(loop));
     }
     TRY(next_inner(loop));
-    scratch__reset(&loop->pair_scratch);
-    set_outer_columns(loop);
     loop->selected_at = loop->selected_count = 0;
-    if (loop->pair.row_count == 0) {
-        if (node->plan->join.kind == JOIN_LEFT && !loop->matched) {
-            give_unmatched(loop);
-        }
+    const bool has_pairs = loop->pair.row_count > 0;
+    const bool may_lack = node->plan->join.kind == JOIN_LEFT && !loop->matched;
+    if (has_pairs || may_lack) {
+        scratch__reset(&loop->pair_scratch);
+        set_outer_columns(loop);
+    }
+    if (has_pairs) {
+        TRY(select_pairs(loop));
+        loop->matched = loop->matched || loop->selected_count > 0;
+    } else if (may_lack) {
+        give_unmatched(loop);
+    }
+    if (!has_pairs ||
+        (loop->kept && loop->inner_next == loop->span.end && (loop->matched || !may_lack))) {
         loop->inner_open = false;
         loop->outer_row++;
-        return STATUS_OK;
     }
-    TRY(select_pairs(loop));
-    loop->matched = loop->matched || loop->selected_count > 0;
     return STATUS_OK;
 }
 
@@ -313,21 +378,20 @@ static bool
 may_join_batch(const struct nest_loop_node *loop)
 {
     const struct node *node = &loop->node;
-    return loop->kept && loop->inner.count == 1 && loop->outer_row == 0 && !loop->inner_open &&
-           !node->plan->join.depends && !node->plan->join.is_paced &&
-           node->plan->join.kind == JOIN_INNER && node->bound == ROWS_UNBOUNDED &&
-           node->expected == 0;
+    return !node->plan->join.depends && loop->kept && loop->inner.count > 0 &&
+           loop->inner.count <= FEW_INNER_ROWS && !loop->inner_open &&
+           !node->plan->join.is_paced && node->plan->join.kind == JOIN_INNER &&
+           node->bound == ROWS_UNBOUNDED && node->expected == 0;
 }
 
-/* Joins all rows of the outer batch to the only inner row at once. */
-static enum status
-join_batch(struct nest_loop_node *loop)
+/* Pairs all rows of the outer batch with the only inner row, without a copy. */
+static void
+pair_with_one(struct nest_loop_node *loop)
 {
-    struct node *node = &loop->node;
-    const unsigned left_count = node->plan->left->column_count;
+    const struct plan_node *plan = loop->node.plan;
+    const unsigned left_count = plan->left->column_count;
     loop->pair.row_count = loop->outer_row = loop->outer->row_count;
-    scratch__reset(&loop->pair_scratch);
-    for (unsigned c = 0; c < node->plan->column_count; c++) {
+    for (unsigned c = 0; c < plan->column_count; c++) {
         if (c < left_count) {
             loop->pair.columns[c] = loop->outer->columns[c];
         } else {
@@ -335,9 +399,56 @@ join_batch(struct nest_loop_node *loop)
             loop->pair.columns[c].is_constant = true;
         }
     }
-    TRY(select_pairs(loop));
+}
+
+/* Pairs as many outer rows with all inner rows as a batch holds. */
+static void
+pair_with_few(struct nest_loop_node *loop)
+{
+    const struct plan_node *plan = loop->node.plan;
+    const unsigned left_count = plan->left->column_count;
+    struct arena *arena = &loop->pair_scratch.arena;
+    uint16_t *outer_rows = loop->selected;
+    uint32_t inner_rows[BATCH_ROWS_MAX];
+    unsigned count = 0;
+    for (; loop->outer_row < loop->outer->row_count &&
+           count + loop->inner.count <= BATCH_ROWS_MAX;
+         loop->outer_row++) {
+        for (uint32_t i = 0; i < loop->inner.count; i++, count++) {
+            outer_rows[count] = (uint16_t)loop->outer_row;
+            inner_rows[count] = i;
+        }
+    }
+    loop->pair.row_count = count;
+    for (unsigned c = 0; c < plan->column_count; c++) {
+        struct vector *column = &loop->pair.columns[c];
+        if (c < left_count) {
+            vector__gather(column, &loop->outer->columns[c], outer_rows, count, arena);
+        } else {
+            rows__gather(&loop->inner, c - left_count, inner_rows, count, column, arena);
+        }
+    }
+}
+
+static enum status
+join_batch(struct nest_loop_node *loop)
+{
+    scratch__reset(&loop->pair_scratch);
+    (loop->inner.count == 1 && loop->outer_row == 0 ? pair_with_one : pair_with_few)(loop);
     loop->selected_at = 0;
-    return STATUS_OK;
+    return select_pairs(loop);
+}
+
+static enum status
+check_now_and_then(struct nest_loop_node *loop)
+{
+    struct sql_context *cx = loop->node.ex->cx;
+    loop->unchecked_count += 1 + loop->pair.row_count;
+    if (loop->unchecked_count < PAIRS_UNCHECKED && !loop->node.plan->join.is_paced) {
+        return STATUS_OK;
+    }
+    loop->unchecked_count = 0;
+    return txn_check(cx->txn, cx->diag);
 }
 
 static void
@@ -374,7 +485,7 @@ nest_loop_next(struct node *node, struct batch **batch_out)
             give_pairs(loop, loop->selected + loop->selected_at, count);
             loop->selected_at += count;
         } else if (loop->outer != NULL && loop->outer_row < loop->outer->row_count) {
-            TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
+            TRY(check_now_and_then(loop));
             TRY(may_join_batch(loop) ? join_batch(loop) : join_some(loop));
         } else if (node->out.row_count > 0) {
             break;

@@ -47,6 +47,20 @@ start_join(const struct join_request *request, enum plan_kind kind, const struct
     return rel;
 }
 
+/* Do the rows of the left side have each combination of these columns twice, on average? */
+static bool
+has_few_values(const struct join_request *request, const struct outer_refs *refs)
+{
+    double count = 1;
+    for (unsigned i = 0; i < refs->count; i++) {
+        struct expr column = {.kind = EXPR_COLUMN, .type = refs->refs[i].type, .typmod = -1};
+        column.column.range_no = refs->refs[i].range_no;
+        column.column.column_no = refs->refs[i].column_no;
+        count *= plan__distinct_values(request->pl, &column);
+    }
+    return count > 0 && 2 * count <= request->left->node->rows;
+}
+
 /* Parameters that the left side knows are set by this join, the others by one around it. */
 static enum status
 set_loop_params(const struct join_request *request, const struct rel *right, struct rel *rel)
@@ -66,6 +80,7 @@ set_loop_params(const struct join_request *request, const struct rel *right, str
     const bool has_effects = is_lateral && query_has_effects(pl->query);
     rel->node->join.depends = here.count > 0 || has_effects;
     rel->node->join.repeats = here.count > 0 && !has_effects;
+    rel->node->join.memoizes = rel->node->join.repeats && has_few_values(request, &here);
     return plan__param_sets(pl, &here, &request->left->layout, &rel->node->join.set_count,
                             &rel->node->join.sets);
 }

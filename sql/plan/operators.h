@@ -317,6 +317,7 @@ struct plan_node {
             struct param_set *sets; /* over left's row, before right is run again */
             bool depends;           /* right depends on parameters: no keeping of its rows */
             bool repeats;           /* the same parameters give the same rows, and no effects */
+            bool memoizes;          /* and they are likely to return: exec/loop_memo.h */
             struct px *on;          /* what the keys do not say */
             bool is_paced;          /* one pair of rows at a time */
             enum join_side waiting; /* it runs only if the other side has a row */
