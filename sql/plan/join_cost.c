@@ -144,6 +144,14 @@ join_rows(const struct join_sides *sides)
     return MAX(sides->kind == JOIN_FULL ? MAX(rows, right) : rows, 1);
 }
 
+/* Of several rows on the right, one nearly always differs from the left row. */
+static bool
+is_inequality(const struct expr *expr)
+{
+    const char *name = expr->kind == EXPR_FUNC ? func_comparison_name(expr->op.func) : NULL;
+    return name != NULL && strcmp(name, "<>") == 0;
+}
+
 /* The part of the left rows for which there is one on the right: all values of the smaller side
  * are taken to be among those of the larger one. */
 static double
@@ -154,7 +162,7 @@ share_that_fits(const struct join_sides *sides)
         const struct expr *expr = sides->conds[i].expr;
         bool flipped;
         if (!path__is_hash_key(sides->left->mask, sides->right->mask, expr, &flipped)) {
-            share *= HALF_FITS;
+            share *= is_inequality(expr) ? 1 : HALF_FITS;
             continue;
         }
         double left = distinct_values(sides->pl, expr->args[flipped ? 1 : 0]);
