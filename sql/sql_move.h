@@ -113,6 +113,8 @@ MUST_CHECK enum status sql_unpack(struct sql_session *session, struct slice imag
 /* The open transaction, or else the last one, has fetched from a held cursor or closed one. No
  * rollback takes that back, so its statements must not run a second time. */
 bool sql_has_used_held_cursor(const struct sql_session *session);
+/* The commit of the open transaction will leave a new cursor WITH HOLD. */
+bool sql_block_holds_cursor(struct sql_session *session);
 
 /* ---- currval() and lastval() ---- */
 /* Appends a text, with its zero byte, of the values that the client's other session lacks.

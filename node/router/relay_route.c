@@ -684,9 +684,10 @@ tell_number(struct client *client, const char *name, uint64_t number)
 
 /* Its commit will change the session in a way that the router hears of only afterwards. */
 static bool
-block_changes_session(const struct sql_session *session)
+block_changes_session(struct sql_session *session)
 {
-    return sql_changes_channels(session) || sql_block_configures(session);
+    return sql_changes_channels(session) || sql_block_configures(session) ||
+           sql_block_holds_cursor(session);
 }
 
 static void

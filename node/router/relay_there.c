@@ -408,7 +408,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
          (is_outside && (attempt->goes_on || leaves_failed_block(attempt, said))))) {
         replay_note_loss(client, loss.kind);
     }
-    if (attempt->outcome == OUTCOME_COMMITTED) {
+    if ((is_outside ? attempt->outcome : outcome) == OUTCOME_COMMITTED) {
         relay__describe_lost_answer(diag);
     } else if (!loss.cancelled || in_doubt) { /* a cancel does not tell the outcome */
         diag_clear(diag);

@@ -34,6 +34,12 @@ sql_must_pack(struct sql_session *session)
 }
 
 bool
+sql_block_holds_cursor(struct sql_session *session)
+{
+    return cursors_next_to_hold(session) != NULL;
+}
+
+bool
 sql_has_used_held_cursor(const struct sql_session *session)
 {
     return session->has_used_held;

@@ -254,28 +254,29 @@ PY
 wait_for 30 stopped "$primary"
 restart_primary
 
-say "a session ends if its router has not heard of a committed role or setting"
+say "a session ends if its router has not heard of a committed role, setting or cursor"
 round=unheard
 choose_nodes
 must "$replica" "CREATE TABLE demotes (n int);
     CREATE FUNCTION demote() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN SET ROLE lesser; RETURN NULL; END';
     CREATE CONSTRAINT TRIGGER demote AFTER INSERT ON demotes INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION demote()"
-for n in 1 2 3; do open_session $n "$replica"; done
+for n in 1 2 3 4; do open_session $n "$replica"; done
 expect 1 "BEGIN; $(insert chained); SELECT set_config('app.tenant', 'b', false); COMMIT AND CHAIN" BEGIN
 expect 2 "BEGIN; $(insert deferred); INSERT INTO demotes VALUES (1)" BEGIN
 expect 3 "SET ROLE lesser" SET
 expect 3 "BEGIN; SET LOCAL ROLE none; $(insert privileged); SET session_replication_role = replica" BEGIN
+expect 4 "BEGIN; $(insert held); DECLARE held CURSOR WITH HOLD FOR SELECT 1" BEGIN
 touch "$WORK/rustydb.position"
-for n in 2 3; do send $n COMMIT; done
-wait_for 30 has_rows 3
+for n in 2 3 4; do send $n COMMIT; done
+wait_for 30 has_rows 4
 kill_node "$primary"
 rm -f "$WORK"/rustydb.*
 expect 1 "SHOW app.tenant" "app.tenant; b"
 close_session 1
-for n in 2 3; do
+for n in 2 3 4; do
     send $n "SELECT 'went on'"
     last_words $n
-    [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "session $n without its setting: $GOT"
+    [[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "session $n without what it has committed: $GOT"
 done
 restart_primary
 
@@ -345,7 +346,8 @@ CASES = [(f"Q {COPY}", "G", f"d {ROUND}|c", "COPY 1 I"),
          (f"P {COPY}|R|S", "G", f"d {ROUND}|c|S", "COPY 1 I"),
          (f"P {ADD}|R|H", "C", "S", "I"),
          ("Q BEGIN; SELECT 1", "Z", f"Q {ADD}; COMMIT", "INSERT 0 1 COMMIT I"),
-         ("Q BEGIN; SELECT 1", "Z", f"P {ADD}|R|P COMMIT|R|S", "INSERT 0 1 COMMIT I")]
+         ("Q BEGIN; SELECT 1", "Z", f"P {ADD}|R|P COMMIT|R|S", "INSERT 0 1 COMMIT I"),
+         (f"Q BEGIN; {ADD}", "Z", "P COMMIT|R|P:s SELECT 1|S", "COMMIT I")]
 clients, watcher = [Client(PORT) for _ in CASES], Client(PRIMARY)
 for client, (first, awaited, _, _) in zip(clients, CASES):
     client.socket.sendall(b"".join(map(encode, first.split("|"))))
@@ -357,7 +359,7 @@ if ROUND == "committed":
 for client, case in zip(clients, CASES):
     client.socket.sendall(b"".join(map(encode, case[2].split("|"))))
 COUNT = "t WHERE note = 'committed'" if ROUND == "committed" else "pg_stat_activity WHERE wait_event = 'PgSleep'"
-while watcher.query("SELECT count(*) FROM " + COUNT) != "5 SELECT 1 I":
+while watcher.query("SELECT count(*) FROM " + COUNT) != f"{len(CASES)} SELECT 1 I":
     time.sleep(0.05)
 os.kill(PID, signal.SIGKILL)
 for path in WORK.glob("rustydb.*"):
@@ -367,7 +369,7 @@ for client, (first, _, last, wanted) in zip(clients, CASES):
     is_told = said.endswith("ERROR 08007 I") and "was committed" in client.error
     assert is_told if ROUND == "committed" else said == wanted, f"{first}|{last}: {said}"
 said = clients[0].query(f"SELECT count(*) FROM t WHERE note = '{ROUND}'")
-assert said == "5 SELECT 1 I", said
+assert said == f"{len(CASES)} SELECT 1 I", said
 PY
     wait_for 30 stopped "$primary"
     restart_primary
