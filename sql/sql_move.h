@@ -96,6 +96,23 @@ bool sql_has_configured(const struct sql_session *session);
 void sql_report_configured(struct sql_session *session,
                            void (*each)(void *arg, const char *text), void *arg);
 
+/* ---- PREPARE, DEALLOCATE and DISCARD in routines ---- */
+/* The letters are part of the protocol between nodes. */
+enum sql_routine_effect {
+    SQL_NAME_IS_CLOSED = 'C',   /* what it stood for is gone */
+    SQL_NAME_IS_PREPARED = 'P', /* follows the former: PREPARE has given it anew */
+    SQL_NAME_IS_PARSED = 'N',   /* it stands for the client's last Parse, and for no PREPARE */
+    SQL_DISCARDED_PLANS = 'L',
+    SQL_DISCARDED_SEQUENCES = 'S',
+};
+typedef void (*sql_routine_effect_fn)(void *arg, enum sql_routine_effect effect,
+                                      const char *name);
+bool sql_has_routine_effects(const struct sql_session *session);
+/* Tells the present state of what routines have touched since the last call. */
+void sql_take_routine_effects(struct sql_session *session, sql_routine_effect_fn each,
+                              void *arg);
+void sql_discard_sequences(struct sql_session *session);
+
 /* ---- temporary objects and held cursors ---- */
 #define SQL_IMAGE_BYTES_MAX ((size_t)128 << 20)
 /* This primary is about to restart: for sql_must_pack() its term is over. */

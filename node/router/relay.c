@@ -304,6 +304,7 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->sent_own);
     buf_deinit(&relay->copy_query);
     buf_deinit(&relay->prepared);
+    buf_deinit(&relay->routine_effects);
     buf_deinit(&relay->literals);
     buf_deinit(&relay->channels);
     buf_deinit(&relay->block);

@@ -39,6 +39,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         wire_cstring(&relay->signatures, value);
     } else if (message_is(message, "rustydb.prepared")) {
         wire_cstring(&relay->prepared, value);
+    } else if (message_is(message, "rustydb.routine")) {
+        wire_cstring(&relay->routine_effects, value);
     } else if (message_is(message, "rustydb.changed")) {
         sql_hear_changed_objects(relay->client->session, value);
     } else if (message_is(message, "rustydb.literals")) {

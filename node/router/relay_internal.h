@@ -94,19 +94,20 @@ struct relay {
     struct block_modes modes;       /* of the block there */
     struct block_modes heard_modes; /* since the end of the last statement; else 0 */
     bool moves_block;               /* `steps` continue the client's block */
-    struct buf early_begin;   /* the text of a BEGIN that only the router has answered so far */
-    struct buf sequences;     /* the values of rustydb.sequences, until they are adopted */
-    bool changes_session;     /* the commit of the block there will, and no note has that */
-    struct buf channels;      /* the value of rustydb.channels, until it is adopted */
-    struct buf literals;      /* the values of rustydb.literals in the answers to the unit */
-    struct buf prepared;      /* the values of rustydb.prepared in the answers to the unit */
-    struct buf copy_query;    /* the text of that unit, if it is a Query */
-    unsigned copy_done_count; /* its statements that have succeeded so far */
-    unsigned copy_says;       /* of the unit that the COPY is of: enum sql_says */
-    unsigned lost_count;      /* links that were lost under the unit under way */
-    uint64_t primary_id;      /* whom the link goes to */
-    uint64_t primary_term;    /* which it led when the link was made */
-    uint64_t named_term;      /* the last in which the unit under way may commit; 0: no name */
+    struct buf early_begin; /* the text of a BEGIN that only the router has answered so far */
+    struct buf sequences;   /* the values of rustydb.sequences, until they are adopted */
+    bool changes_session;   /* the commit of the block there will, and no note has that */
+    struct buf channels;    /* the value of rustydb.channels, until it is adopted */
+    struct buf literals;    /* the values of rustydb.literals in the answers to the unit */
+    struct buf prepared;    /* the values of rustydb.prepared in the answers to the unit */
+    struct buf routine_effects; /* the same of rustydb.routine */
+    struct buf copy_query;      /* the text of that unit, if it is a Query */
+    unsigned copy_done_count;   /* its statements that have succeeded so far */
+    unsigned copy_says;         /* of the unit that the COPY is of: enum sql_says */
+    unsigned lost_count;        /* links that were lost under the unit under way */
+    uint64_t primary_id;        /* whom the link goes to */
+    uint64_t primary_term;      /* which it led when the link was made */
+    uint64_t named_term; /* the last in which the unit under way may commit; 0: no name */
     struct awaited_receipt awaited; /* of that unit */
     uint32_t primary_release;       /* of its binary; 0: unknown */
     int64_t attempt_end_ns;         /* of making a link */
@@ -421,6 +422,10 @@ const char *relay__untold(struct relay *relay, struct buf *before);
 void relay__untell_prepare(struct relay *relay, const char *name);
 void relay__set_literals_of_prepare(struct relay *relay, const char *name,
                                     const char *literals);
+/* Notes a statement of the session that no text of the client shows. */
+void relay__note_statement(struct client *client, const char *text, bool there);
+/* On the primary: tells the signature of what PREPARE has given this name. */
+void relay__tell_prepared(struct client *client, struct slice name);
 /* Notes miss what set_config() sets, which must not happen to a role.
  * So both sessions compare their roles between transactions. This gives the statements that the
  * session there needs, or NULL. */
@@ -512,6 +517,11 @@ void relay__await_image(struct relay *relay);
 MUST_CHECK enum status relay__tell_image(struct relay *relay, struct diag *diag);
 void relay__note_image_taken(struct relay *relay);
 MUST_CHECK enum status relay__unpack_here(struct client *client); /* as sql_unpack() */
+
+/* ---- relay_routines.c ---- */
+void relay__tell_routines(struct client *client); /* on the primary, before ReadyForQuery */
+void relay__adopt_routines(struct relay *relay);  /* when a unit that ran there is noted */
+void relay__note_routines(struct client *client); /* when a unit or a block ends here */
 
 /* ---- relay_literals.c ---- */
 void relay__tell_literals(struct client *client); /* on the primary, before ReadyForQuery */

@@ -818,6 +818,7 @@ relay_tell_position(struct client *client)
         tell_roles(client);
     }
     if (client->router_repeats) {
+        relay__tell_routines(client);
         relay__tell_literals(client);
         relay__tell_series(client);
         relay_tell_sequences(client);
@@ -828,7 +829,8 @@ relay_tell_position(struct client *client)
     }
     sql_locks_expect_release(client->session, false);
     bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session) ||
-                 sql_has_configured(client->session);
+                 sql_has_configured(client->session) ||
+                 sql_has_routine_effects(client->session);
     tell_keeps(client, keeps);
     tell_block_gtid(client);
 }

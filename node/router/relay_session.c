@@ -459,6 +459,7 @@ repeat_here(struct client *client, const struct relay_note *note)
 bool
 relay_block_ended(struct client *client, bool committed)
 {
+    relay__note_routines(client);
     struct relay *relay = client->relay;
     bool has_all = true;
     if (relay == NULL) {
@@ -548,6 +549,7 @@ relay__executed_says(const struct relay *relay)
 void
 relay_unit_ended(struct client *client, bool failed)
 {
+    relay__note_routines(client);
     struct relay *relay = client->relay;
     const struct relay_note *note = relay == NULL ? NULL : relay->executed;
     if (relay != NULL) {
@@ -573,24 +575,29 @@ is_prepare(const struct sql_part *part)
     return part->own == SQL_OWN_PREPARED && !part->undoes;
 }
 
-/* sql_part_fn, on the primary. The router repeats the PREPARE when the block has ended, which
- * may have changed the statement's tables. */
-static void
-tell_prepared(void *arg, const struct sql_part *part)
+/* The router repeats the PREPARE when the block has ended, which may have changed the
+ * statement's tables. */
+void
+relay__tell_prepared(struct client *client, struct slice name)
 {
-    struct client *client = arg;
-    if (!is_prepare(part)) {
-        return;
-    }
-    struct buf name = BUF_EMPTY, value = BUF_EMPTY;
-    buf_append(&name, part->name.data, part->name.size);
-    buf_u8(&name, 0);
-    sql_prepared_signature(client->session, (const char *)name.data, &value);
+    struct buf copy = BUF_EMPTY, value = BUF_EMPTY;
+    buf_append(&copy, name.data, name.size);
+    buf_u8(&copy, 0);
+    sql_prepared_signature(client->session, (const char *)copy.data, &value);
     value.data[value.size - 1] = ':';
-    buf_append(&value, name.data, name.size);
+    buf_append(&value, copy.data, copy.size);
     wire_parameter(&client->out, "rustydb.prepared", (const char *)value.data);
-    buf_deinit(&name);
+    buf_deinit(&copy);
     buf_deinit(&value);
+}
+
+/* sql_part_fn, on the primary */
+static void
+tell_prepared(void *client, const struct sql_part *part)
+{
+    if (is_prepare(part)) {
+        relay__tell_prepared(client, part->name);
+    }
 }
 
 /* A unit may prepare one name several times, so each value is used once, in order. */
@@ -661,6 +668,14 @@ note_part(void *arg, const struct sql_part *part)
         noting->is_executed = part->executed != NULL && expansion.relay != NULL;
         relay__expand_part(&expansion, part);
     }
+}
+
+void
+relay__note_statement(struct client *client, const char *text, bool there)
+{
+    struct sql_text parsed = {.session = client->session, .chars = text};
+    sql_text_each_part(&parsed, note_effect, &(struct noting){client, .there = there});
+    sql_text_deinit(&parsed);
 }
 
 /* A single statement shows by its first word; most are not of the kind, and need not be parsed

@@ -602,6 +602,7 @@ relay__send_unit(struct relay *relay, struct slice unit)
     buf_clear(&relay->sent_own);
     buf_clear(&relay->signatures);
     buf_clear(&relay->prepared);
+    buf_clear(&relay->routine_effects);
     buf_clear(&relay->literals);
     relay->signatures_noted = 0;
     if (relay__write_block_check(relay, &sending.bytes)) {

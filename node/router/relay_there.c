@@ -190,6 +190,7 @@ note_unit(struct client *client, const struct attempt *attempt)
         return;
     }
     client->relay->may_unlock = false;
+    relay__adopt_routines(client->relay);
     relay_unit_ended(client, attempt->failed || attempt->is_skipped);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;

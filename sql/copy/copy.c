@@ -298,10 +298,26 @@ send_all(struct copy_out *copy, const struct query *query, struct execution *exe
     return STATUS_OK;
 }
 
+/* The functions that the query calls may change all other definitions. */
+static struct held_tables
+tables_of(const struct plan *plan, struct arena *arena)
+{
+    unsigned count = 0;
+    while (plan_locked_object(plan, count).v != 0) {
+        count++;
+    }
+    struct object_id *ids = arena_array(arena, struct object_id, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        ids[i] = plan_locked_object(plan, i);
+    }
+    return (struct held_tables){.ids = ids, .count = count, .take_rows = true};
+}
+
 /* Opening locks the tables: what changed while it waited is planned anew. */
 static enum status
 open_query(struct sql_session *session, const struct ast_statement *ast,
-           const struct query **query_out, struct execution **execution_out)
+           const struct query **query_out, struct held_tables *held_out,
+           struct execution **execution_out)
 {
     struct sql_context *cx = session_context(session);
     for (unsigned attempt = 0;; attempt++) {
@@ -318,6 +334,7 @@ open_query(struct sql_session *session, const struct ast_statement *ast,
             TRY(session_forbid_maintenance(session, command));
         }
         *query_out = query;
+        *held_out = tables_of(plan, cx->arena);
         TRY(execution_open(cx, plan, execution_out));
         if (attempt == RESTARTS_MAX || !session_definitions_moved(session)) {
             return STATUS_OK;
@@ -350,12 +367,15 @@ copy_to_client(struct sql_session *session, const struct ast_copy *statement,
     }
     const struct query *query = NULL;
     struct execution *execution = NULL;
-    TRY(open_query(session, ast, &query, &execution));
+    struct held_tables held;
+    TRY(open_query(session, ast, &query, &held, &execution));
     const struct query returned = {.target_count = query->returning_count,
                                    .targets = query->returning};
     enum status status = session_check_changed_tables(session, cx, query);
     if (status == STATUS_OK) {
+        run_hold_tables(session, &held);
         status = send_all(&copy, query->table != NULL ? &returned : query, execution);
+        run_release_tables(session, &held);
     }
     activity_note_copy(session_activity(session), &(struct copy_report){0});
     *row_count_out = copy.progress.rows;

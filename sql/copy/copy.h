@@ -25,6 +25,8 @@ void copy_in_leave(struct copy_in *copy);
 
 /* Adds the table and the number of the next line to the context of an error. */
 void copy_in_add_context(const struct copy_in *copy, struct diag *diag);
+/* For PG_CONTEXT: appends a line about the row that is being inserted, if there is one. */
+void copy_in_append_place(struct copy_in *copy, struct buf *out);
 uint64_t copy_in_row_count(const struct copy_in *copy);
 
 /* Fails as a COPY FROM with these options would. */

@@ -598,7 +598,9 @@ copy__take_row(struct copy_in *copy, struct slice line, size_t size)
     if (copy->first_line == 0) {
         copy->first_line = copy->line_no;
     }
+    copy->inserted_line = &line;
     enum status status = row_inserter_insert(copy->inserter, copy->values, &taken);
+    copy->inserted_line = NULL;
     if (status != STATUS_OK) {
         return say_refused(copy, line, status);
     }
@@ -829,6 +831,19 @@ copy_in_add_context(const struct copy_in *copy, struct diag *diag)
 {
     diag_while(diag, "COPY %s, line %llu", copy->table->name,
                (unsigned long long)copy->line_no + 1);
+}
+
+void
+copy_in_append_place(struct copy_in *copy, struct buf *out)
+{
+    if (copy->inserted_line == NULL) {
+        return;
+    }
+    buf_printf(out, "COPY %s, line %llu", copy->table->name, (unsigned long long)copy->line_no);
+    if (copy->options.format != COPY_BINARY) {
+        buf_printf(out, ": \"%s\"", shown_input(copy, *copy->inserted_line));
+    }
+    buf_u8(out, '\n');
 }
 
 uint64_t

@@ -50,14 +50,15 @@ struct copy_in {
     struct arena line_arena;
     struct copy_report progress;
     uint64_t line_no;
-    uint64_t first_line;      /* of the first row */
-    unsigned batch_rows;      /* not yet inserted */
-    size_t batch_input_bytes; /* their lines */
-    bool skip_header, ended;  /* ended: \. was seen, or the trailer */
-    enum line_end line_end;   /* of the first line; all are to end like it */
-    bool quoted, escaped;     /* where the input stands: CSV, and the first line of text */
-    bool after_return;        /* the first line has come up to a CR, and an LF may follow */
-    unsigned inner_lines;     /* CSV: line ends within quotes, of the line at hand */
+    const struct slice *inserted_line; /* while its row is inserted; else NULL */
+    uint64_t first_line;               /* of the first row */
+    unsigned batch_rows;               /* not yet inserted */
+    size_t batch_input_bytes;          /* their lines */
+    bool skip_header, ended;           /* ended: \. was seen, or the trailer */
+    enum line_end line_end;            /* of the first line; all are to end like it */
+    bool quoted, escaped; /* where the input stands: CSV, and the first line of text */
+    bool after_return;    /* the first line has come up to a CR, and an LF may follow */
+    unsigned inner_lines; /* CSV: line ends within quotes, of the line at hand */
 };
 
 /* Returns the last byte of a line. */

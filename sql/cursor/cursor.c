@@ -6,6 +6,7 @@
 #include "sql/cursor/cursor_internal.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session.h"
 
 #include <stdio.h>
 
@@ -35,8 +36,10 @@ static void
 attach(struct portal *portal, struct cursor *cursor)
 {
     cursor->text = portal->run.prepared->text;
-    cursor->columns = portal->run.unit->columns;
-    cursor->column_count = portal->run.unit->column_count;
+    const struct postponed *postponed = cursor->postponed;
+    cursor->columns = postponed != NULL ? postponed->columns : portal->run.unit->columns;
+    cursor->column_count =
+        postponed != NULL ? postponed->column_count : portal->run.unit->column_count;
     portal->cursor = cursor;
 }
 
@@ -92,13 +95,16 @@ check_query(const struct ast_declare *declare, const struct query *query, struct
 
 static void
 make_cursor(struct sql_session *session, struct portal *portal,
-            const struct ast_declare *declare)
+            const struct ast_declare *declare, struct postponed *postponed)
 {
-    const struct query *query = portal->run.unit->query;
+    const struct query *query = portal->run.unit != NULL ? portal->run.unit->query : NULL;
+    const bool may_scroll = query != NULL && query->table == NULL && query->lock.mode == 0;
     struct cursor *cursor = arena_new(&portal->arena, struct cursor);
     bool is_said = declare->scroll == AST_CHOICE_YES;
     *cursor = (struct cursor){
-        .scrolls = is_said || (declare->scroll == AST_CHOICE_DEFAULT && query->lock.mode == 0),
+        .scrolls = is_said || (declare->scroll == AST_CHOICE_DEFAULT && may_scroll),
+        .postponed = postponed,
+        .is_due = postponed != NULL,
         .has_scroll = is_said,
         .with_hold = declare->with_hold,
         .is_binary = declare->binary,
@@ -114,24 +120,23 @@ make_cursor(struct sql_session *session, struct portal *portal,
     portal->created_us = session_context(session)->statement_start_us;
 }
 
-static enum status
-take_params(struct portal *portal, const struct run *run)
+static void
+take_params(struct portal *portal, const struct value *params, const struct type *const *types,
+            unsigned count)
 {
-    unsigned count = run->cx.param_count;
     portal->param_count = count;
     portal->params = arena_array(&portal->arena, struct value, count + 1);
     portal->param_types = arena_array(&portal->arena, const struct type *, count + 1);
     for (unsigned i = 0; i < count; i++) {
-        portal->param_types[i] = run->cx.param_types[i];
-        portal->params[i] = run->cx.params[i];
-        if (!portal->params[i].is_null && portal->param_types[i]->physical == PHYSICAL_BYTES) {
-            portal->params[i].bytes = arena_copy(&portal->arena, run->cx.params[i].bytes);
+        portal->param_types[i] = types[i];
+        portal->params[i] = params[i];
+        if (!params[i].is_null && types[i]->physical == PHYSICAL_BYTES) {
+            portal->params[i].bytes = arena_copy(&portal->arena, params[i].bytes);
         }
     }
     portal->run.cx.params = portal->params;
     portal->run.cx.param_types = portal->param_types;
     portal->run.cx.param_count = count;
-    return STATUS_OK;
 }
 
 /* `run` has the planned query and its parameters. */
@@ -148,14 +153,12 @@ open_cursor(struct sql_session *session, const struct ast_declare *declare,
     run_init(&portal->run, session, run->prepared, run->compiled, &portal->arena);
     portal->run.keeps_snapshot = run->keeps_snapshot;
     portal->routine = routine_ref_running(session);
-    enum status status = take_params(portal, run);
+    take_params(portal, run->cx.params, run->cx.param_types, run->cx.param_count);
+    portal->is_active = true;
+    enum status status = run_open(session, &portal->run, result);
+    portal->is_active = false;
     if (status == STATUS_OK) {
-        portal->is_active = true;
-        status = run_open(session, &portal->run, result);
-        portal->is_active = false;
-    }
-    if (status == STATUS_OK) {
-        make_cursor(session, portal, declare);
+        make_cursor(session, portal, declare, NULL);
         status = portal_take_bytes(session, portal, &result->diag);
     }
     if (status != STATUS_OK) {
@@ -176,6 +179,11 @@ statement_declare(struct sql_session *session, struct run *run, struct sql_sink 
     if (declare->name[0] == '\0') {
         return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_NAME,
                          "invalid cursor name: must not be empty");
+    }
+    if (declare->with_hold && session_is_restricted(session)) { /* it runs at COMMIT */
+        return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                         "cannot create a cursor WITH HOLD within security-restricted "
+                         "operation");
     }
     TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
     UNUSED(sink);
@@ -261,6 +269,33 @@ leave(struct sql_session *session, struct portal *portal)
     portal->is_active = false;
 }
 
+/* Before the first row of a postponed statement. After an error the cursor cannot be run. */
+static enum status
+run_if_due(struct sql_session *session, struct portal *portal, struct diag *diag)
+{
+    struct cursor *cursor = portal->cursor;
+    struct run *run = &portal->run;
+    if (!cursor->is_due || run->failed) {
+        return STATUS_OK;
+    }
+    struct crash_context scope;
+    crash_scope_of_cursor(session, run, &scope);
+    session_context(session)->diag = diag;
+    cursor->is_due = false;
+    portal->is_active = true;
+    enum status status = crash_scope_admit(session, diag);
+    status = status == STATUS_OK ? postponed_run(session, cursor->postponed, run) : status;
+    portal->is_active = false;
+    crash_context_leave(&scope);
+    if (status != STATUS_OK) {
+        run_stop(run);
+        return status;
+    }
+    cursor->rows.ended = run->spool == NULL;
+    attach(portal, cursor);
+    return STATUS_OK;
+}
+
 /* An error ends the cursor, but for its name: it may have lost rows. */
 static enum status
 fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch *fetch,
@@ -269,7 +304,7 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
     struct run *run = &portal->run;
     struct cursor *cursor = portal->cursor;
     bool reads = run->execution != NULL;
-    if ((!reads && !cursor->rows.ended) || portal->is_active) {
+    if ((!reads && run->spool == NULL && !cursor->rows.ended) || portal->is_active) {
         return refuse_to_run(portal, &result->diag);
     }
     run->cx.diag = &result->diag;
@@ -303,6 +338,7 @@ fetch_by_name(struct sql_session *session, const struct ast_fetch *ast, struct s
     *count_out = 0;
     TRY(cursor_find(session, ast->name, &portal, &result->diag));
     TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
+    TRY(run_if_due(session, portal, &result->diag));
     if (!ast->is_move) {
         sink->binary = portal->cursor->is_binary && !run_replaces_execute(session);
         sink->columns(sink, portal->cursor->columns, portal->cursor->column_count);
@@ -333,6 +369,7 @@ cursor_send_next(struct sql_session *session, struct portal *portal, uint64_t ro
         .direction = AST_FETCH_FORWARD,
         .count = row_limit == 0 ? INT64_MAX : (int64_t)row_limit,
     };
+    TRY(run_if_due(session, portal, &result->diag));
     return fetch(session, portal, &forward, sink, result, count_out);
 }
 
@@ -395,6 +432,30 @@ cursor_open(struct sql_session *session, const struct ast_declare *declare,
     struct sql_result result;
     diag_clear(&result.diag);
     return pass_error(session, open_cursor(session, declare, run, &result), &result, diag);
+}
+
+enum status
+cursor_open_postponed(struct routine_call *call, const struct ast_declare *declare,
+                      struct sql_prepared *text, const struct value *params, bool *is_open_out)
+{
+    struct sql_session *session = call->session;
+    const struct bind_params *described = &text->statements[0].params;
+    struct postponed *postponed;
+    struct portal *portal = portal_new(session, declare->name);
+    portal->routine = routine_ref_running(session);
+    portal->is_active = true;
+    enum status status = postponed_open(call, text, &portal->arena, &portal->run, &postponed);
+    portal->is_active = false;
+    if (status == STATUS_OK && postponed != NULL) {
+        take_params(portal, params, described->types, described->count);
+        make_cursor(session, portal, declare, postponed);
+        status = portal_take_bytes(session, portal, session_context(session)->diag);
+    }
+    *is_open_out = status == STATUS_OK && postponed != NULL;
+    if (!*is_open_out) {
+        portal_close(session, portal);
+    }
+    return status;
 }
 
 enum status
@@ -465,6 +526,9 @@ enum status
 cursors_hold_pinned(struct sql_session *session, struct diag *diag)
 {
     for (struct portal *portal = NULL; (portal = portal_next(session, portal)) != NULL;) {
+        if (portal->is_pinned && portal->cursor->postponed != NULL) {
+            return routine_refuse_loop_commit(diag);
+        }
         if (portal->is_pinned && !portal->cursor->is_held &&
             (portal->run.execution != NULL || portal->cursor->rows.ended)) {
             TRY(hold(session, portal, diag));
@@ -554,6 +618,9 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
     struct cursor *cursor = portal->cursor;
     if (cursor == NULL) {
         return fail_state(cx->diag, "is not a simply updatable scan of", name, table->name);
+    }
+    if (cursor->postponed != NULL) {
+        return fail_state(cx->diag, "is not a SELECT query", name, NULL);
     }
     if (cursor->is_held) {
         return fail_state(cx->diag, "is held from a previous transaction", name, NULL);

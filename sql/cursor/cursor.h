@@ -14,6 +14,7 @@ struct ast_declare;
 struct ast_fetch;
 struct cursor;
 struct portal;
+struct routine_call;
 struct run;
 struct table_def;
 struct view_rows;
@@ -32,9 +33,15 @@ MUST_CHECK enum status cursor_find(struct sql_session *session, const char *name
 MUST_CHECK enum status cursor_close(struct sql_session *session, const char *name,
                                     struct diag *diag);
 /* OPEN of PL/pgSQL. The cursor takes the plan and the parameters of `run`, and the session's
- * snapshot. This function and the next fail in the diag of session_context(). */
+ * snapshot. The functions for PL/pgSQL fail in the diag of session_context(). */
 MUST_CHECK enum status cursor_open(struct sql_session *session,
                                    const struct ast_declare *declare, const struct run *run);
+/* The same for the only statement of `text`, if that is no plain SELECT (postponed.h). It is
+ * not opened if it gives no rows. */
+MUST_CHECK enum status cursor_open_postponed(struct routine_call *call,
+                                             const struct ast_declare *declare,
+                                             struct sql_prepared *text,
+                                             const struct value *params, bool *is_open_out);
 /* FETCH or MOVE of PL/pgSQL. The routine goes on with the snapshot that it had. */
 MUST_CHECK enum status cursor_fetch(struct sql_session *session, const struct ast_fetch *fetch,
                                     struct sql_sink *sink, uint64_t *count_out);

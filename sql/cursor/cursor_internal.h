@@ -4,6 +4,7 @@
 
 #include "sql/cursor/cursor.h"
 #include "sql/session/portal.h"
+#include "sql/session/routine/postponed.h"
 #include "sql/session/statements.h"
 
 /* All kept chunks but for the last one are whole. */
@@ -14,7 +15,7 @@ struct cursor_chunk {
 };
 
 struct cursor_rows {
-    struct run *run;     /* reads them */
+    struct run *run;     /* reads them from its execution, or else from its spool */
     bool keeps;          /* those that were read */
     size_t limit_bytes;  /* of them */
     bool stops_at_limit; /* 53200; else it keeps them no more */
@@ -35,6 +36,8 @@ struct cursor {
     bool is_behind;    /* the last row; `position` is that row's */
     uint64_t position; /* 0: before the first row */
     struct cursor_rows rows;
+    struct postponed *postponed; /* NULL: it reads a SELECT in steps */
+    bool is_due;                 /* that statement has not run yet */
     /* Borrowed from the portal's run, or from its arena if it has come from another node. */
     const char *text;
     const struct sql_column *columns;

@@ -54,7 +54,7 @@ cursor_rows__add(struct cursor_rows *rows, const struct batch *batch, unsigned f
     rows->bytes += arena.used_bytes;
 }
 
-/* The next batch of the execution; none left: rows->ended. */
+/* The next batch of the run; none left: rows->ended. */
 static enum status
 read_more(struct cursor_rows *rows)
 {
@@ -65,11 +65,10 @@ read_more(struct cursor_rows *rows)
     }
     rows->lent = NULL;
     do {
-        TRY(execution_next(run->execution, &batch));
+        TRY(run_next_rows(run, &batch));
     } while (batch != NULL && batch->row_count == 0);
     if (batch == NULL) {
         rows->ended = true;
-        run_keep_execution(run);
         return STATUS_OK;
     }
     uint64_t first_no = rows->read_count + 1;

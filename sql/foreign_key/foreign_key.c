@@ -35,6 +35,10 @@ struct looker {
     struct snapshot snapshot;       /* of the statement */
     uint64_t catalog_no;            /* of the definitions that belong to that snapshot */
     uint64_t definition_count;      /* of the session's routines at that time */
+    /* While it works on the deferred events. A trigger among them may run SET CONSTRAINTS. */
+    const struct looker *outer_walker;
+    size_t round_end; /* the events before it that are due are its own */
+    bool takes_all;   /* also those of constraints that are still deferred */
 };
 
 struct checked_key {
@@ -102,7 +106,9 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
                    kind == KEY_TEXT_FIND_PARENT || kind == KEY_TEXT_FIND_AGAIN}};
     prepared_ref(prepared);                    /* its place may be taken meanwhile */
     session_context(session)->trigger_depth++; /* in PostgreSQL a trigger runs it */
+    l->keys->running_text = prepared->text;
     enum status status = nested__run_prepared(session, prepared, &statement, NULL, count_out);
+    l->keys->running_text = NULL;
     session_context(session)->trigger_depth--;
     if (kind >= KEY_TEXT_CASCADE_DELETE) {
         txn_next_command(session_txn(session)); /* the next look sees what it did */
@@ -641,15 +647,35 @@ look_at_pending(struct looker *l)
 }
 
 static bool
-is_trigger_due(const struct looker *l, const struct key_event *event, bool all)
+takes(const struct looker *l, const struct key_event *event)
 {
-    return event->done == 0 &&
-           (all || !is_set_deferred(l, event->constraint, event->is_initially_deferred));
+    return l->takes_all ||
+           !(event->kind == KEY_TRIGGERED
+                 ? is_set_deferred(l, event->constraint, event->is_initially_deferred)
+                 : is_deferred(l, event));
+}
+
+/* As in PostgreSQL, it leaves out what a walk around it has begun or is about to do. The tables
+ * of a key's event have been found. */
+static bool
+is_due(const struct looker *l, size_t at)
+{
+    const struct key_event *event = event_at(&l->keys->events.deferred, at);
+    for (const struct looker *outer = l->outer_walker; outer != NULL;
+         outer = outer->outer_walker) {
+        struct looker as_outer = *l;
+        as_outer.timing_size = outer->timing_size;
+        as_outer.takes_all = outer->takes_all;
+        if (at < outer->round_end && takes(&as_outer, event)) {
+            return false;
+        }
+    }
+    return event->done == 0 && takes(l, event);
 }
 
 /* Makes the due calls of the run whose events begin at *at_io, and steps over these. */
 static enum status
-fire_run(struct looker *l, bool all, size_t *at_io)
+fire_run(struct looker *l, size_t *at_io)
 {
     struct key_events *events = &l->keys->events;
     const struct buf *deferred = &events->deferred;
@@ -660,15 +686,14 @@ fire_run(struct looker *l, bool all, size_t *at_io)
         if (event->kind != KEY_TRIGGERED || event->keys_at != l->calls.at) {
             break;
         }
-        calls_end =
-            is_trigger_due(l, event, all) ? MAX(calls_end, event->calls_end) : calls_end;
+        calls_end = is_due(l, *at_io) ? MAX(calls_end, event->calls_end) : calls_end;
     }
     while (l->calls.at < calls_end) {
         struct slice record;
         TRY(record_log_read(&events->calls, l->cx, &l->calls, &record));
         size_t at =
             find_in_run(deferred, first, *at_io, trigger_record_describe(record).constraint);
-        if (is_trigger_due(l, event_at(deferred, at), all)) {
+        if (is_due(l, at)) {
             TRY(fire_trigger(l, &record));
             struct key_event *event = event_at(deferred, at); /* the list may have moved */
             event->done =
@@ -679,7 +704,7 @@ fire_run(struct looker *l, bool all, size_t *at_io)
 }
 
 static enum status
-walk_deferred(struct looker *l, bool all)
+walk_deferred(struct looker *l)
 {
     struct buf *deferred = &l->keys->events.deferred;
     uint64_t now = session_savepoint_number(l->session) + 1;
@@ -688,12 +713,13 @@ walk_deferred(struct looker *l, bool all)
     for (size_t at = 0; at < deferred->size;) {
         const struct key_event event = *event_at(deferred, at);
         bool found = false;
+        l->round_end = at < l->round_end ? l->round_end : deferred->size;
         if (event.kind == KEY_TRIGGERED) {
-            TRY(fire_run(l, all, &at));
+            TRY(fire_run(l, &at));
             continue;
         }
         TRY(event.done == 0 ? find_tables(l, &event, &found) : STATUS_OK);
-        if (event.done == 0 && (!found || all || !is_deferred(l, &event))) {
+        if (event.done == 0 && (!found || is_due(l, at))) {
             TRY(found ? look_at(l, &event) : STATUS_OK);
             event_at(deferred, at)->done = now;
         }
@@ -707,9 +733,12 @@ static enum status
 look_at_deferred(struct looker *l, bool all)
 {
     l->timing_size = l->keys->timing.size;
-    l->keys->walks_deferred = true;
-    const enum status status = walk_deferred(l, all);
-    l->keys->walks_deferred = false;
+    l->takes_all = all;
+    l->round_end = 0;
+    l->outer_walker = l->keys->walker;
+    l->keys->walker = l;
+    const enum status status = walk_deferred(l);
+    l->keys->walker = l->outer_walker;
     return status;
 }
 
@@ -831,11 +860,6 @@ foreign_keys_check_deferred(struct sql_session *session, struct diag *diag)
 enum status
 foreign_keys__check_due(struct sql_session *session, struct diag *diag)
 {
-    if (session_foreign_keys(session)->walks_deferred) { /* it would fire its caller again */
-        return diag_fail(
-            diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-            "SET CONSTRAINTS .. IMMEDIATE under a deferred trigger is not supported");
-    }
     return run_looker(session, diag, look_at_due);
 }
 

@@ -17,6 +17,8 @@
 
 struct sql_prepared;
 
+struct looker;
+
 #define KEY_STATEMENTS 64u
 
 /* A query that checks a key or runs its action, cached for the next row. */
@@ -31,7 +33,8 @@ struct foreign_keys {
     struct key_events events; /* the executor adds to them */
     struct buf timing;        /* struct key_timing of SET CONSTRAINTS; the newest counts */
     bool is_checking;
-    bool walks_deferred; /* also while a trigger of that list runs, unlike is_checking */
+    const struct looker *walker; /* the innermost that works on events.deferred; or NULL */
+    const char *running_text;    /* of the query that a key runs, outside of its functions */
     /* The query of a materialized view runs. What it deferred would run as the session's role.
      */
     bool is_restricted;

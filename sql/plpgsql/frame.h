@@ -133,6 +133,8 @@ MUST_CHECK enum status pl__make_row(struct pl_frame *f, struct pl_columns column
 /* typed_value.collated of the rows of a plan, if the target of `s` is a `record` variable. */
 const struct row_shape *pl__collations_of_rows(struct pl_frame *f, const struct pl_statement *s,
                                                const struct plan_unit *unit);
+/* Makes the variables the parameters of a statement that another module plans. */
+MUST_CHECK enum status pl__describe_static(struct pl_frame *f, struct pl_sql *sql);
 /* Opens the query of a static statement, with copies of the variables if `copies`. After a
  * failure there is nothing to close. */
 MUST_CHECK enum status pl__open_static(struct pl_frame *f, struct pl_sql *sql, bool copies,

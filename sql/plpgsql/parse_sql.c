@@ -176,9 +176,13 @@ read_target(struct pl_parser *p, struct pl_target **target_out)
 enum status
 pl__target(struct pl_parser *p, struct pl_target **target_out)
 {
+    const struct pl_token *first = p->at;
     TRY(read_target(p, target_out));
-    return pl__is(p->at, ".") ? pl__unsupported(p, "a field of a field as this target")
-                              : STATUS_OK;
+    /* PostgreSQL reads up to three names, and ignores the last of `variable.field.field`. */
+    if (p->at == first + 3 && pl__is(p->at, ".")) {
+        p->at += 2;
+    }
+    return STATUS_OK;
 }
 
 enum status

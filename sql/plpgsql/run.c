@@ -52,7 +52,7 @@ asked_text(const struct pl_frame *f)
     const struct pl_sql *expression = f->asked.expression;
     for (const struct routine_call *call = f->call->outer; expression != NULL && call != NULL;
          call = call->outer) {
-        if (call->frame->asked.expression == expression) {
+        if (call->frame != NULL && call->frame->asked.expression == expression) {
             return expression->text;
         }
     }
@@ -79,17 +79,15 @@ append_place(const struct pl_frame *f, struct buf *out)
 enum status
 pl__call_stack(struct pl_frame *f, const char **text_out)
 {
-    const char *other = routine_other_caller(f->call->session);
     *text_out = "";
-    if (other != NULL) {
-        return pl__error(f, "feature_not_supported", "PG_CONTEXT under %s is not supported",
-                         other);
-    }
     const size_t limit_bytes = f->cx->memory_limit_bytes;
     struct buf text = BUF_EMPTY;
     for (const struct routine_call *call = f->call; call != NULL; call = call->outer) {
-        append_place(call->frame, &text);
-        buf_u8(&text, '\n');
+        if (call->frame != NULL) {
+            append_place(call->frame, &text);
+            buf_u8(&text, '\n');
+        }
+        routine_append_context(call, &text);
         if (limit_bytes != 0 && text.size > limit_bytes / 4) {
             buf_deinit(&text);
             return sql_out_of_memory(f->cx);

@@ -26,6 +26,24 @@ require_name(struct pl_frame *f, const struct pl_variable *variable, const char 
 
 /* ---- OPEN ---- */
 
+static bool
+is_plain_select(const struct ast_statement *ast)
+{
+    bool is_plain = ast->kind == AST_SELECT;
+    for (unsigned i = 0; is_plain && i < ast->select.with.count; i++) {
+        is_plain = ast->select.with.items[i].statement == NULL;
+    }
+    return is_plain;
+}
+
+static enum status
+refuse_statement(struct pl_frame *f, const struct ast_statement *ast)
+{
+    return pl__error(f, "invalid_cursor_definition", "cannot open %s query as cursor",
+                     routine_command_name(ast));
+}
+
+/* A statement that is not marked is postponed to the first fetch. */
 static enum status
 mark_as_cursor(struct pl_frame *f, struct sql_prepared *prepared)
 {
@@ -34,20 +52,24 @@ mark_as_cursor(struct pl_frame *f, struct sql_prepared *prepared)
                          "cannot open multi-query plan as cursor");
     }
     const struct ast_statement *ast = prepared->statements[0].ast;
-    if (ast->kind == AST_SELECT || ast->kind == AST_UNSUPPORTED) {
-        prepared->statements[0].is_cursor = true;
-        return STATUS_OK;
-    }
-    const char *tag = statement_is_query(ast) ? statement_kind(ast->kind)->tag : ast->tag;
-    bool gives_rows = statement_is_query(ast)
-                          ? ast->returns_rows
-                          : ast->kind == AST_SHOW || ast->kind == AST_EXPLAIN ||
-                                ast->kind == AST_FETCH || ast->kind == AST_EXECUTE ||
-                                ast->kind == AST_CALL;
-    return gives_rows
-               ? pl__error(f, "feature_not_supported", "a cursor over %s is not supported", tag)
-               : pl__error(f, "invalid_cursor_definition", "cannot open %s query as cursor",
-                           tag);
+    prepared->statements[0].is_cursor = is_plain_select(ast) || ast->kind == AST_UNSUPPORTED;
+    bool may_give_rows = statement_is_query(ast)
+                             ? ast->kind == AST_SELECT || ast->returns_rows
+                             : ast->kind == AST_SHOW || ast->kind == AST_EXPLAIN ||
+                                   ast->kind == AST_FETCH || ast->kind == AST_EXECUTE ||
+                                   ast->kind == AST_CALL || ast->kind == AST_UNSUPPORTED;
+    return may_give_rows ? STATUS_OK : refuse_statement(f, ast);
+}
+
+static enum status
+open_postponed(struct pl_frame *f, const struct ast_declare *declare,
+               struct sql_prepared *prepared, const struct value *params)
+{
+    bool is_open;
+    TRY(pl__name_statement(f,
+                           cursor_open_postponed(f->call, declare, prepared, params, &is_open),
+                           "SQL statement", prepared->text));
+    return is_open ? STATUS_OK : refuse_statement(f, prepared->statements[0].ast);
 }
 
 static enum status
@@ -63,6 +85,10 @@ open_static(struct pl_frame *f, const struct pl_statement *s, const struct ast_d
         argument = argument->next;
     }
     TRY(mark_as_cursor(f, s->sql->prepared));
+    if (!s->sql->prepared->statements[0].is_cursor) {
+        TRY(pl__describe_static(f, s->sql));
+        return open_postponed(f, declare, s->sql->prepared, f->values);
+    }
     TRY(pl__name_statement(f, pl__open_static(f, s->sql, true, &query), "SQL statement",
                            s->sql->text));
     enum status status = cursor_open(f->call->session, declare, &query.run);
@@ -78,7 +104,10 @@ open_dynamic(struct pl_frame *f, const struct pl_statement *s,
     struct sql_prepared *prepared;
     TRY(pl__read_dynamic(f, &rows, &prepared));
     enum status status = mark_as_cursor(f, prepared);
-    if (status == STATUS_OK) {
+    if (status == STATUS_OK && !prepared->statements[0].is_cursor) {
+        prepared->statements[0].params = rows.arguments;
+        status = open_postponed(f, declare, prepared, rows.argument_values);
+    } else if (status == STATUS_OK) {
         struct routine_query query;
         prepared->statements[0].params = rows.arguments;
         status = routine_query__open(&query, f->call, prepared, &prepared->statements[0],

@@ -105,6 +105,14 @@ renew_variables(struct pl_frame *f)
     return STATUS_OK;
 }
 
+enum status
+pl__describe_static(struct pl_frame *f, struct pl_sql *sql)
+{
+    TRY(renew_variables(f));
+    describe_variables(f, sql);
+    return STATUS_OK;
+}
+
 /* The plan of a query tells which variables need to be converted, and opening it has no effect.
  * A utility statement has run by then. */
 enum status

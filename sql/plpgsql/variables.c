@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/bind/bind.h"
+#include "sql/func/value_text.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/types/record.h"
 
@@ -237,6 +238,29 @@ fit_to_columns(struct pl_frame *f, const struct row_shape *columns, struct typed
     return record_finish(&builder, status, &f->scratch, &row_io->value.bytes, f->cx->diag);
 }
 
+/* Reads the text of a value as a row of these columns, which have no composite type of their
+ * own. fit_to_columns() then checks their domains. */
+static enum status
+read_as_columns(struct pl_frame *f, const struct row_shape *columns,
+                struct typed_value *value_io)
+{
+    struct type *type = arena_new(&f->scratch, struct type);
+    struct type_field *fields = arena_array(&f->scratch, struct type_field, columns->count + 1);
+    for (unsigned i = 0; i < columns->count; i++) {
+        fields[i] = columns->fields[i];
+        fields[i].type = type_without_domain(fields[i].type);
+        fields[i].attribute_no = (uint16_t)(i + 1);
+    }
+    *type = *TYPE_RECORD;
+    type->category = 'C';
+    type->fields = fields;
+    type->field_count = columns->count;
+    TRY(pl__cast(f, value_io, &(struct type_field){.type = TYPE_TEXT, .typmod = -1}));
+    const struct value_source source = {type, -1, value_io->value.bytes};
+    value_io->type = type;
+    return value_read(f->cx, &source, &f->scratch, &value_io->value, f->cx->diag);
+}
+
 /* ---- assignments ---- */
 
 static void
@@ -309,11 +333,14 @@ pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_val
         TRY(follow_retyping(f, &declared.type));
         TRY(pl__cast(f, &value, &declared));
     } else if (is_record && !type_is_row(type_without_domain(value.type))) {
-        if (!value.value.is_null) {
+        if (value.value.is_null) {
+            value.type = TYPE_RECORD;
+        } else if (variable->columns != NULL) {
+            TRY(read_as_columns(f, variable->columns, &value));
+        } else {
             return pl__error(f, "feature_not_supported",
                              "input of anonymous composite types is not implemented");
         }
-        value.type = TYPE_RECORD;
     }
     const bool is_null = value.value.is_null; /* such a record has its columns all the same */
     TRY(variable->columns != NULL ? fit_to_columns(f, variable->columns, &value) : STATUS_OK);

@@ -146,6 +146,29 @@ session__pass_lock_timeout(struct sql_session *session)
     txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
 }
 
+static bool
+acts_as_owner(const struct sql_context *cx)
+{
+    return cx->acting.role != 0 && cx->acting.role != cx->roles->current &&
+           !cx->acting.is_definer;
+}
+
+bool
+session_is_restricted(const struct sql_session *session)
+{
+    return acts_as_owner(&session->cx) || session->foreign_keys.is_restricted;
+}
+
+enum status
+session__check_may_set(struct sql_context *cx, const char *name)
+{
+    return acts_as_owner(cx)
+               ? access_deny(cx,
+                             "cannot set parameter \"%s\" within security-restricted operation",
+                             name)
+               : STATUS_OK;
+}
+
 enum status
 session__set(struct sql_context *cx, const char *name, const char *value,
              enum setting_scope scope)
@@ -169,22 +192,12 @@ session__set(struct sql_context *cx, const char *name, const char *value,
         cx->session->transaction.has_unconfirmed_setting |=
             scope == SCOPE_LOCAL && cx->acting.role == 0 && rights_are_in_doubt(cx->session);
     }
-    /* Code that the server runs as a table's owner must not prepare a trap, such as a
-     * search_path, for the session. */
-    if (cx->acting.role != 0 && cx->acting.role != cx->roles->current &&
-        !cx->acting.is_definer) {
-        return access_deny(
-            cx, "cannot set parameter \"%s\" within security-restricted operation", name);
-    }
-    if (is_set_by_routine(cx, name)) {
-        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "changing search_path in a routine with SET search_path is not supported");
-        diag_hint(cx->diag, "Write names with their schemas, or leave the SET clause out.");
-        return STATUS_UNSUPPORTED;
-    }
-    return scope == SCOPE_STARTUP
-               ? settings_set_startup(settings, name, value, cx->diag)
-               : settings_set(settings, name, value, scope == SCOPE_LOCAL, true, cx->diag);
+    TRY(session__check_may_set(cx, name));
+    TRY(scope == SCOPE_STARTUP
+            ? settings_set_startup(settings, name, value, cx->diag)
+            : settings_set(settings, name, value, scope == SCOPE_LOCAL, true, cx->diag));
+    routine__follow_search_path(cx->session);
+    return STATUS_OK;
 }
 
 /* A stored value that is not valid any more must not lock the role out. */

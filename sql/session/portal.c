@@ -332,8 +332,9 @@ bind_params(struct sql_session *session, struct portal *portal, const struct sql
         return status;
     }
     diag_clear(diag);
-    prepared_unref(run->prepared); /* its name keeps it */
-    run->prepared = prepared_ref(retyped);
+    prepared_ref(retyped);
+    prepared_unref(run->prepared);
+    run->prepared = retyped;
     run->compiled = &retyped->statements[0];
     return read_params(session, portal, run->compiled, params, count, diag);
 }
@@ -608,7 +609,8 @@ const struct sql_column *
 portal__columns(struct sql_session *session, const struct portal *portal, unsigned *count_out)
 {
     const struct compiled *compiled = portal->run.compiled;
-    if (compiled != NULL && compiled->ast->kind == AST_FETCH && !compiled->ast->fetch.is_move) {
+    if (portal->cursor == NULL && compiled != NULL && compiled->ast->kind == AST_FETCH &&
+        !compiled->ast->fetch.is_move) {
         const struct portal *fetched = portal_find(session, compiled->ast->fetch.name);
         portal = fetched != NULL ? fetched : portal; /* what has the name now */
     }

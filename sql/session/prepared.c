@@ -3,6 +3,7 @@
  * A plan is made anew when a definition that it has read has changed; one that still runs keeps
  * its unit (a reference).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/hash.h"
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
@@ -321,6 +322,16 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     return STATUS_OK;
 }
 
+/* The SET clause of a routine gives a search path without a change of the settings. */
+static uint64_t
+routine_path(const struct sql_session *session)
+{
+    const char *const *path = session->cx.search_path;
+    return path == NULL || path == &session->settings.search_path
+               ? 0
+               : hash64(slice_from_text(*path), 0);
+}
+
 static enum status
 make_unit(struct sql_session *session, struct compiled *compiled, struct sql_prepared *prepared,
           struct plan_unit **unit_out, struct diag *diag)
@@ -336,6 +347,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     unit->directory_version = store_directory_version(session->cx.store);
     unit->meaning_changes = session->settings.meaning_changes;
     unit->style_changes = session->settings.style_changes;
+    unit->routine_path = routine_path(session);
     unit->acting = session->cx.acting;
     unit->acting.role = sql_role(&session->cx);
     struct sql_context cx = session->cx;
@@ -352,11 +364,13 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         memcpy(params.types, compiled->params.types, params.count * sizeof(*params.types));
     }
     params.marks_literals = prepared->is_model;
+    session->cache.planning_count++;
     enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
         status = prepared->is_model ? shapes_plan_model(&cx, prepared, unit)
                                     : plan_query(&cx, unit->query, &unit->plan);
     }
+    session->cache.planning_count--;
     if (status != STATUS_OK) {
         plan_unit_unref(unit);
         return status;
@@ -435,7 +449,8 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
     if (old != NULL) {
         plan_unit_outlive(old, session);
     }
-    if (old != NULL && plan_unit_stands(session, old)) {
+    if (old != NULL && plan_unit_stands(session, old) &&
+        (!prepared->is_named || old->routine_path == routine_path(session))) {
         return STATUS_OK;
     }
     TRY(shapes_detach(session, prepared, diag));

@@ -41,6 +41,7 @@ struct plan_unit {
     uint64_t index_changes;   /* store_index_changes() when it was planned */
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
     uint64_t style_changes;
+    uint64_t routine_path; /* a hash of the search path of a SET clause; 0: the session's */
     struct literal_basis literals;
     struct slice objects;       /* ids of its relations and functions, if `style_was_read` */
     uint64_t directory_version; /* store_directory_version() when the stamp was compared */

@@ -2,6 +2,7 @@
 #include "sql/session/prepared_view.h"
 #include "base/memory.h"
 #include "sql/catalog/columns.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/types/array.h"
@@ -52,6 +53,23 @@ sql_prepared_list(struct sql_session *session, const char *name, const char *tex
     listing->signature = memory_strdup_anyway(signature);
     prepared_view_unlist(session, name);
     names_add(&session->cache.listings, &listing->named);
+}
+
+enum status
+prepared_view_realize(struct sql_session *session, const char *name, struct diag *diag)
+{
+    struct named *named = names_find(&session->cache.listings, name);
+    const struct named_prepared *own = prepared__find(session, name);
+    if (named == NULL || (own != NULL && own->prepared->count > 0)) {
+        return STATUS_OK;
+    }
+    const struct listing *listing = CONTAINER_OF(named, struct listing, named);
+    struct sql_prepared *prepared;
+    TRY(prepared_read(session, listing->text, NULL, 0, &prepared, diag));
+    const char *signature = arena_strdup(&prepared->arena, listing->signature);
+    sql_prepared_close(session, name); /* the router's placeholder */
+    sql_prepared_list(session, name, prepared->text, signature);
+    return prepared__add_repeated(session, name, prepared, NULL, signature, diag);
 }
 
 /* The texts are copied, because the query that reads the view may deallocate a statement. */

@@ -12,3 +12,6 @@
 MUST_CHECK enum status prepared_view_rows(struct sql_context *cx, struct view_rows *rows);
 void prepared_view_unlist(struct sql_session *session, const char *name);
 void prepared_view_unlist_all(struct sql_session *session);
+/* A routine uses the name, which the router could not foresee: a listing gets its statement. */
+MUST_CHECK enum status prepared_view_realize(struct sql_session *session, const char *name,
+                                             struct diag *diag);

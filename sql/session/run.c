@@ -728,7 +728,8 @@ run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink
     const struct ast_statement *ast = run->compiled->ast;
     const char *outer = session->routines.busy_with;
     if (ast->kind != AST_CALL && ast->kind != AST_DO && ast->kind != AST_EXECUTE &&
-        ast->kind != AST_TRANSACTION && ast->kind != AST_SET_CONSTRAINTS) {
+        ast->kind != AST_TRANSACTION && ast->kind != AST_SET_CONSTRAINTS &&
+        ast->kind != AST_FETCH) {
         session->routines.busy_with = ast->tag;
     }
     refresh_context(session, run, result);

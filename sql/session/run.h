@@ -69,6 +69,10 @@ void run_enter(struct sql_session *session, struct run *run, struct sql_result *
 void run_leave(struct sql_session *session);
 /* After the last row: gives the execution to the plan, which keeps it for the next run. */
 void run_keep_execution(struct run *run);
+/* Adds rows to run->spool. */
+MUST_CHECK enum status run_spool_rows(struct run *run, const struct batch *batch);
+/* The next batch of the execution, or else of the spool. At the end the run has neither. */
+MUST_CHECK enum status run_next_rows(struct run *run, struct batch **batch_out);
 /* Ends the execution early. The run returns no more rows. */
 void run_stop(struct run *run);
 
@@ -95,8 +99,9 @@ const struct run *run_next_open(const struct sql_session *session, const struct 
  * a row start anew at their first Execute. Returns false if another run still uses it. */
 bool runs_release_table(struct sql_session *session, struct object_id table);
 bool runs_release_index(struct sql_session *session, struct object_id index);
-/* The tables that a COPY or TRUNCATE works on. While it holds them, the functions that it calls
- * may change all other definitions. The session may then look back (saved_context.h). */
+/* The tables that COPY, TRUNCATE or CREATE TABLE AS works on. While it holds them, its
+ * functions may change all other definitions. The session may then look back
+ * (saved_context.h). */
 struct held_tables {
     const struct object_id *ids;
     unsigned count;

@@ -268,6 +268,7 @@ sql_session_reopen(struct sql_engine *engine, const struct sql_session_options *
     notify_init(session, options->notified);
     names_init(&session->cache.names);
     names_init(&session->cache.listings);
+    routine_effects__init(&session->routines.effects);
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
                                 (uint64_t)clock_wall_us(engine->options.env->clock));
@@ -312,6 +313,7 @@ sql_session_close(struct sql_session *session)
     foreign_keys_deinit(&session->foreign_keys);
     names_deinit(&session->cache.names);
     names_deinit(&session->cache.listings);
+    routine_effects__deinit(&session->routines.effects);
     names_deinit(&session->portals);
     catalog_unref(session->cx.catalog);
     references_withdraw(session->engine->catalogs, &session->temporary);
@@ -523,6 +525,13 @@ sql_adopt_sequences(struct sql_session *session, const char *text)
         seen->is_untold = false;
     }
     session->has_untold_sequences = had_untold;
+}
+
+void
+sql_discard_sequences(struct sql_session *session)
+{
+    session->sequence_count = 0;
+    session->last_sequence = 0;
 }
 
 void

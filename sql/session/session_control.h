@@ -70,6 +70,9 @@ struct sql_prepared *prepared__within(struct sql_session *session, struct sql_pr
 struct slice prepared__statement_text(const struct sql_prepared *prepared,
                                       const struct compiled *compiled);
 struct named_prepared *prepared__find(struct sql_session *session, const char *name);
+/* As in PostgreSQL, the tables that a statement names stay until the transaction ends. */
+MUST_CHECK enum status prepared__hold_tables(struct sql_context *cx, const struct plan *plan);
+enum status prepared__refuse_changed_result(struct diag *diag); /* reports 0A000 */
 /* A router has repeated the statement, and its analysis has failed so far. */
 bool prepared__is_invalid(const struct sql_prepared *prepared);
 /* What an EXECUTE without arguments names, if that has no parameters and is not a query; else

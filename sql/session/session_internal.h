@@ -103,8 +103,6 @@ void utility__run(struct sql_session *session, struct run *run, struct sql_sink 
 MUST_CHECK enum status prepared__declared_types(struct sql_session *session,
                                                 const struct ast_prepare *prepare,
                                                 uint32_t *types_out, struct diag *diag);
-/* As in PostgreSQL, the tables that a statement names stay until the transaction ends. */
-MUST_CHECK enum status prepared__hold_tables(struct sql_context *cx, const struct plan *plan);
 /* Columns of SHOW, EXPLAIN and EXECUTE. */
 MUST_CHECK enum status utility__describe(struct sql_session *session,
                                          struct sql_prepared *prepared,
@@ -162,7 +160,6 @@ MUST_CHECK enum status prepared__renew(struct sql_session *session,
 void prepared__try_renew(struct sql_session *session, struct sql_prepared *prepared);
 bool prepared__is_current(const struct sql_session *session,
                           const struct sql_prepared *prepared);
-enum status prepared__refuse_changed_result(struct diag *diag);          /* reports 0A000 */
 bool statement__ends_transaction(const struct ast_statement *statement); /* or ROLLBACK TO */
 
 /* ---- run.c ---- */

@@ -16,6 +16,7 @@
 #include "sql/session/monitor/accounted.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/notify/notify.h"
+#include "sql/session/routine/routine_effects.h"
 #include "sql/session/run.h"
 #include "sql/session/trace.h"
 #include "sql/session/transaction.h"
@@ -169,6 +170,7 @@ struct session_routines {
     struct trigger_times *trigger_times; /* of the running EXPLAIN ANALYZE; or NULL */
     uint64_t definition_count; /* statements of routines that may have changed the catalog */
     struct arena raised;       /* diag.whole of the last long error that a routine raised */
+    struct routine_effects effects;
 };
 
 /* The parsed texts that the session can find again (prepared.c). */
@@ -177,6 +179,7 @@ struct statement_cache {
     unsigned text_count;
     struct shapes *shapes; /* texts by their shape (shapes.h); NULL: none yet */
     uint64_t last_text_no;
+    unsigned planning_count; /* statements that are being planned, one within the other */
     const char *repeated_signature; /* sql_repeat_prepare() */
     struct names names;             /* struct named_prepared, including the unnamed statement */
     struct names listings;          /* of statements in another session: prepared_view.h */

@@ -7,6 +7,28 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+enum status
+run_spool_rows(struct run *run, const struct batch *batch)
+{
+    if (run->spool == NULL) {
+        run->spool = spool_new(&run->cx, batch);
+    }
+    return spool_add(run->spool, batch);
+}
+
+enum status
+run_next_rows(struct run *run, struct batch **batch_out)
+{
+    TRY(run->execution != NULL ? execution_next(run->execution, batch_out)
+                               : spool_next(run->spool, batch_out));
+    if (*batch_out == NULL && run->execution != NULL) {
+        run_keep_execution(run);
+    } else if (*batch_out == NULL) {
+        run_stop(run);
+    }
+    return STATUS_OK;
+}
+
 struct spooling_sink {
     struct sql_sink sink;
     struct sql_sink *client;
@@ -33,10 +55,7 @@ keep_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
 {
     struct run *run = spooling_of(sink)->run;
     run->cx.diag = diag;
-    if (run->spool == NULL) {
-        run->spool = spool_new(&run->cx, batch);
-    }
-    return spool_add(run->spool, batch);
+    return run_spool_rows(run, batch);
 }
 
 static void

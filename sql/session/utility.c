@@ -20,6 +20,7 @@
 #include "sql/session/transaction_modes.h"
 #include "sql/settings/extension_list.h"
 #include "sql/settings/options.h"
+#include "sql/sql_move.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"
 
@@ -172,6 +173,24 @@ check_one_value(struct sql_context *cx, const struct ast_set *set)
                      "SET %s takes only one argument", name != NULL ? name : set->name);
 }
 
+static enum status
+reset_all(struct sql_session *session)
+{
+    struct settings *settings = &session->settings;
+    const size_t mark = settings_mark(settings);
+    TRY(session__check_may_set(&session->cx, "all"));
+    settings_reset_all(settings, true);
+    if (session->cx.search_path != &settings->search_path) { /* that of a SET clause */
+        TRY(session__set(&session->cx, "search_path", NULL, SCOPE_SESSION));
+    }
+    for (size_t i = mark; session->routines.call != NULL && i < settings_mark(settings); i++) {
+        session__note_configured(session,
+                                 settings_as_change(settings, settings->undo[i].slot).name);
+    }
+    session__pass_lock_timeout(session);
+    return STATUS_OK;
+}
+
 enum status
 statement_set(struct sql_session *session, struct run *run, struct sql_sink *sink,
               struct sql_result *result)
@@ -201,8 +220,7 @@ statement_set(struct sql_session *session, struct run *run, struct sql_sink *sin
         return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "SET FROM CURRENT is not supported");
     case AST_SET_RESET_ALL:
-        settings_reset_all(&session->settings, true);
-        return STATUS_OK;
+        return reset_all(session);
     case AST_SET_TRANSACTION:
     case AST_SET_SNAPSHOT:
         return set_transaction(session, set, sink);
@@ -359,6 +377,22 @@ run_init_with_args(struct sql_session *session, struct sql_prepared *prepared,
     return STATUS_OK;
 }
 
+/* Arguments that do not suit the statement may suit the types that it would get now. */
+static enum status
+run_init_retyped(struct sql_session *session, struct sql_prepared *prepared,
+                 const struct ast_execute *execute, struct run *run_out)
+{
+    uint64_t write_count = txn_write_count(session->transaction.txn);
+    enum status status = run_init_with_args(session, prepared, execute, run_out);
+    struct sql_prepared *retyped =
+        status == STATUS_OK ? NULL : prepared__retyped(prepared, session->cx.diag);
+    if (retyped == NULL || txn_write_count(session->transaction.txn) != write_count) {
+        return status;
+    }
+    diag_clear(session->cx.diag);
+    return run_init_with_args(session, retyped, execute, run_out);
+}
+
 enum status
 run_init_execute(struct sql_session *session, const struct ast_execute *execute,
                  struct run *run_out)
@@ -391,15 +425,10 @@ run_init_execute(struct sql_session *session, const struct ast_execute *execute,
                          "EXPLAIN or CREATE TABLE AS");
     }
     TRY(prepared__check_executed(session, prepared, cx->diag));
-    uint64_t write_count = txn_write_count(session->transaction.txn);
-    enum status status = run_init_with_args(session, prepared, execute, run_out);
-    struct sql_prepared *retyped =
-        status == STATUS_OK ? NULL : prepared__retyped(prepared, cx->diag);
-    if (retyped == NULL || txn_write_count(session->transaction.txn) != write_count) {
-        return status;
-    }
-    diag_clear(cx->diag);
-    return run_init_with_args(session, retyped, execute, run_out);
+    prepared_ref(prepared); /* a function among the arguments may deallocate it */
+    const enum status status = run_init_retyped(session, prepared, execute, run_out);
+    prepared_unref(prepared);
+    return status;
 }
 
 enum status
@@ -464,12 +493,10 @@ statement_discard(struct sql_session *session, struct run *run, struct sql_sink 
         portal_close_others(session, run);
         advisory_release_session(session);
         TRY(notify_unlisten(session, NULL));
-        session->sequence_count = 0;
-        session->last_sequence = 0;
+        sql_discard_sequences(session);
         return ddl_discard_temporary(session);
     case AST_DISCARD_SEQUENCES:
-        session->sequence_count = 0;
-        session->last_sequence = 0;
+        sql_discard_sequences(session);
         return STATUS_OK;
     case AST_DISCARD_PLANS:
         prepared__discard_plans(session);

@@ -103,8 +103,12 @@ fill(struct sql_session *session, const struct ast_create_as *ast,
     bool was_restricted = keys->is_restricted;
     keys->is_restricted |= ast->is_materialized;
     cx->off_path = table_id;
+    struct held_tables held = {.ids = &table_id, .count = 1, .take_rows = true};
+    run_hold_tables(session, &held);
     enum status status =
         nested__run_tree(session, rows->run->prepared, insert, &params, row_count_out);
+    run_release_tables(session, &held);
+    run_leave(session);
     cx->off_path.v = 0;
     keys->is_restricted = was_restricted;
     TRY(status);
@@ -187,6 +191,7 @@ statement_create_as(struct sql_session *session, struct run *run, struct sql_sin
             ? create_from_prepared(session, ast, &named, sink, result)
             : diag_fail(session_context(session)->diag, STATUS_INVALID,
                         SQLSTATE_WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+    run->row_count = named.row_count;
     run_close(&named);
     return status;
 }

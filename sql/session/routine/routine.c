@@ -5,6 +5,7 @@
 #include "base/thread.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/copy/copy.h"
 #include "sql/exec/builtin_trigger.h"
 #include "sql/func/func_session.h"
 #include "sql/func/instance.h"
@@ -174,8 +175,8 @@ routine__forget_all(struct sql_session *session)
     }
 }
 
-static const char *
-search_path_of(const struct sql_context *cx)
+const char *
+routine__search_path(const struct sql_context *cx)
 {
     return cx->search_path != NULL ? *cx->search_path : "public";
 }
@@ -207,7 +208,7 @@ find_kept(struct sql_context *cx, const struct routine_key *key)
     {
         struct routine *one = LIST_ITEM(it, struct routine, link);
         if (!has_key(one, key) || one->caller != sql_role(cx) ||
-            strcmp(one->search_path, search_path_of(cx)) != 0) {
+            strcmp(one->search_path, routine__search_path(cx)) != 0) {
             continue;
         }
         if (one->catalog == catalog_number(cx->catalog) &&
@@ -230,7 +231,7 @@ load(struct sql_context *caller, const struct routine_key *key, struct routine *
     routine->catalog = catalog_number(cx.catalog);
     routine->meaning_changes = cx.session->settings.meaning_changes;
     routine->caller = sql_role(&cx);
-    routine->search_path = arena_strdup(cx.arena, search_path_of(&cx));
+    routine->search_path = arena_strdup(cx.arena, routine__search_path(&cx));
     TRY(user_function_get(&cx, key->oid, &routine->function));
     if (key->instance != NULL) {
         TRY(instance_make_like(routine->function, key->instance, cx.arena, &routine->function,
@@ -315,6 +316,49 @@ look_as_queued(const struct routine_call *call)
     return STATUS_OK;
 }
 
+/* Returns the first change of search_path in the call, or else the number of all changes. */
+static size_t
+find_path_change(const struct settings *settings, const struct routine_call *call)
+{
+    size_t no = call->settings_mark;
+    while (no < settings_mark(settings) && settings->undo[no].slot != SETTING_SEARCH_PATH) {
+        no++;
+    }
+    return no;
+}
+
+void
+routine__follow_search_path(struct sql_session *session)
+{
+    const struct settings *settings = &session->settings;
+    struct routine_call *call = session->routines.call;
+    while (call != NULL && call->search_path == NULL) {
+        call = call->outer;
+    }
+    if (call != NULL) {
+        call->search_path = find_path_change(settings, call) < settings_mark(settings)
+                                ? settings->search_path
+                                : call->routine->function->search_path;
+    }
+}
+
+/* The clause itself changes no setting, so that plans outlive the call. As for other clauses,
+ * a SET LOCAL in the body ends with the call, and a SET does not. */
+static enum status
+run_with_own_path(struct routine_call *call, enum status (*body)(struct routine_call *call))
+{
+    struct settings *settings = &call->session->settings;
+    call->search_path = call->routine->function->search_path;
+    call->settings_mark = settings_mark(settings);
+    call->session->cx.search_path = &call->search_path;
+    const enum status status = body(call);
+    const size_t changed = find_path_change(settings, call);
+    if (changed < settings_mark(settings)) {
+        settings_end_call(settings, &(struct settings_call){.mark = changed, .count = 1});
+    }
+    return status;
+}
+
 /* Runs `body` for `call`, of which routine, arguments and result_arena are set. */
 static enum status
 visit(struct sql_context *caller, struct routine_call *call,
@@ -327,7 +371,10 @@ visit(struct sql_context *caller, struct routine_call *call,
     call->refilled = caller->refilled;
     call->outer = session->routines.call;
     call->outer_cx = session->cx;
+    call->key_statement = session->foreign_keys.running_text;
+    session->foreign_keys.running_text = NULL;
     session->routines.call = call;
+    const uint64_t change_count = session->settings.change_count;
     atomic_store_explicit(&session->only_reads, false, memory_order_relaxed); /* it may write */
     enter(&session->cx, caller, call->routine);
     session->cx.trigger = call->trigger;
@@ -340,7 +387,10 @@ visit(struct sql_context *caller, struct routine_call *call,
     enum status status = take_settings(&session->cx, call->routine, &settings);
     session__pass_lock_timeout(session);
     status = status == STATUS_OK ? look_as_queued(call) : status;
-    status = status == STATUS_OK ? body(call) : status;
+    if (status == STATUS_OK) {
+        status = call->routine->function->search_path != NULL ? run_with_own_path(call, body)
+                                                              : body(call);
+    }
     settings_end_call(&session->settings, &settings);
     if (session->transaction.txn != NULL) {
         session__pass_lock_timeout(session);
@@ -348,6 +398,10 @@ visit(struct sql_context *caller, struct routine_call *call,
     saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
     session->routines.call = call->outer;
+    session->foreign_keys.running_text = call->key_statement;
+    if (session->settings.change_count != change_count) {
+        routine__follow_search_path(session);
+    }
     catalog_unref(first_catalog);
     return status;
 }
@@ -695,18 +749,19 @@ routine_ref_running(const struct sql_session *session)
     return session->routines.call->routine;
 }
 
-const char *
-routine_other_caller(const struct sql_session *session)
+void
+routine_append_context(const struct routine_call *call, struct buf *out)
 {
-    for (const struct routine_call *call = session->routines.call; call != NULL;
-         call = call->outer) {
-        if (call->frame == NULL) {
-            return "a function in SQL";
-        }
+    if (call->statement_no != 0) {
+        buf_printf(out, "SQL function \"%s\" statement %u\n",
+                   call->routine->function->func.name, call->statement_no);
     }
-    return session->copying != NULL            ? "COPY"
-           : session->foreign_keys.is_checking ? "a foreign key"
-                                               : NULL;
+    if (call->key_statement != NULL) {
+        buf_printf(out, "SQL statement \"%s\"\n", call->key_statement);
+    }
+    if (call->outer == NULL && call->session->copying != NULL) {
+        copy_in_append_place(call->session->copying->copy_in, out);
+    }
 }
 
 struct arena *
@@ -729,6 +784,7 @@ routine_run_subtransaction(struct sql_session *session, enum status (*body)(void
     if (status != STATUS_OK) {
         session__rollback_to(session, &savepoint,
                              session->routines.definition_count != saved.definition_count);
+        routine__follow_search_path(session);
     }
     session__release_savepoint(session, &savepoint);
     saved_context__restore(session, &saved);

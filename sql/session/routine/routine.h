@@ -61,6 +61,10 @@ struct routine_call {
     uint64_t writer_term;         /* if so: the term in which the call began */
     struct routine_query *loops;  /* if so: the queries of its FOR loops, the innermost first */
     const struct pl_frame *frame; /* while a body in PL/pgSQL runs; else NULL */
+    unsigned statement_no;     /* from 1, while a body in SQL runs that errors name; else 0 */
+    const char *key_statement; /* of the foreign key that has called it; or NULL */
+    const char *search_path;   /* with a clause SET search_path: the present value */
+    size_t settings_mark;      /* if so: the changes behind it override the clause */
     struct sql_context outer_cx;
     struct saved_context saved;
 };
@@ -99,12 +103,16 @@ void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIK
 /* Returns the columns of the row that a CALL gives; NULL if it gives none. */
 struct sql_column *routine_output_columns(const struct user_function *procedure,
                                           struct arena *arena);
+const char *routine__search_path(const struct sql_context *cx);
 /* Returns whether the running statement belongs to a routine. */
 bool routine_is_running(const struct sql_session *session);
 /* Returns that routine with a reference, or NULL. */
 struct routine *routine_ref_running(const struct sql_session *session);
-/* Names what has led to the running call besides queries and PL/pgSQL; NULL: nothing has. */
-const char *routine_other_caller(const struct sql_session *session);
+/* For PG_CONTEXT: appends the lines that stand for a call in SQL, and for the foreign key or
+ * the COPY that has made a call. */
+void routine_append_context(const struct routine_call *call, struct buf *out);
+/* After a change of the settings: a SET search_path overrides the clause of a routine. */
+void routine__follow_search_path(struct sql_session *session);
 /* Returns the arena for the texts of a raised error, which outlives the call that raises it.
  * The caller resets the arena first, because only the last error is kept. */
 struct arena *routine_error_arena(struct sql_session *session);
@@ -146,6 +154,12 @@ MUST_CHECK enum status routine_query__begin_loop(struct routine_query *query,
 const struct routine_query *routine_query_innermost_loop(const struct sql_session *session);
 /* Before the transaction ends: reads the rows that the loop has not had yet, and keeps them. */
 MUST_CHECK enum status routine_query__keep_rest(struct routine_query *query);
+const char *routine_command_name(const struct ast_statement *ast); /* as errors say it */
+/* 55000: COMMIT or ROLLBACK in a loop over a statement that is no plain SELECT. */
+enum status routine_refuse_loop_commit(struct diag *diag);
+/* Plans the only statement of a text, which may write and does not run now. */
+MUST_CHECK enum status routine_query__plan_for_later(struct routine_call *call,
+                                                     struct sql_prepared *prepared);
 /* `params` have the types of compiled->params, and stay as they are until the query is closed.
  * It must be closed after a failure, too. */
 MUST_CHECK enum status routine_query__open(struct routine_query *query,

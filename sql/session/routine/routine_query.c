@@ -7,6 +7,7 @@
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
+#include "sql/session/prepared_view.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -21,6 +22,14 @@ static bool
 is_volatile(const struct routine_call *call)
 {
     return call->routine->function->func.volatility == VOLATILITY_VOLATILE;
+}
+
+const char *
+routine_command_name(const struct ast_statement *ast)
+{
+    return statement_is_query(ast)    ? statement_kind(ast->kind)->tag
+           : ast->kind == AST_EXECUTE ? "EXECUTE"
+                                      : ast->tag;
 }
 
 static enum status
@@ -78,7 +87,7 @@ check_plan(const struct routine_query *query, struct diag *diag)
         return STATUS_OK;
     }
     if (changes_rows(bound)) {
-        return refuse_in_stable(diag, statement_kind(compiled->ast->kind)->tag);
+        return refuse_in_stable(diag, routine_command_name(compiled->ast));
     }
     bool locks_rows = bound->effect != NULL && strncmp(bound->effect, "SELECT", 6) == 0;
     return locks_rows ? refuse_in_stable(diag, bound->effect) : STATUS_OK;
@@ -214,35 +223,16 @@ pass_notice(struct sql_sink *sink, const char *severity, const struct diag *diag
     }
 }
 
-/* These end the transaction, talk to the client, or make an object of the session that would
- * keep the role and the search path of the routine. */
+/* These end the transaction or talk to the client. */
 static const char *
 refused_name(const struct ast_statement *ast)
 {
-    switch (ast->kind) {
-    case AST_TRANSACTION:
-        return "transaction control";
-    case AST_EXPLAIN:
-        return ast->explain.statement->kind == AST_EXECUTE ? "EXPLAIN EXECUTE" : NULL;
-    case AST_CREATE_AS:
-        return ast->create_as.query->kind == AST_EXECUTE ? "CREATE TABLE AS EXECUTE" : NULL;
-    case AST_SET: /* it would pass the checks of session__set(), and the router */
-        return ast->set.kind == AST_SET_RESET_ALL ? "RESET ALL" : NULL;
-    case AST_EXECUTE:
-        return "EXECUTE of a prepared statement";
-    case AST_DECLARE: /* its query would run at COMMIT, as the session's role */
-        return ast->declare.with_hold ? "DECLARE CURSOR WITH HOLD" : NULL;
-    case AST_COPY:
-    case AST_PREPARE:
-    case AST_DEALLOCATE:
-    case AST_DISCARD:
-        return statement_kind(ast->kind)->tag;
-    default:
-        return NULL;
-    }
+    return ast->kind == AST_TRANSACTION ? "transaction control"
+           : ast->kind == AST_COPY      ? "COPY"
+                                        : NULL;
 }
 
-/* Only queries, COPY FROM and TRUNCATE register their tables (ddl__check_idle()). */
+/* Other statements do not register their tables (struct held_tables). */
 static enum status
 check_may_define(const struct sql_session *session, const char *command, struct diag *diag)
 {
@@ -267,9 +257,50 @@ check_utility(const struct routine_query *query, bool defines, struct diag *diag
                          "%s in a function or procedure is not supported", refused_name(ast));
     }
     if (!is_volatile(query->call)) {
-        return refuse_in_stable(diag, ast->tag);
+        return refuse_in_stable(diag, routine_command_name(ast));
     }
     return defines ? check_may_define(session, ast->tag, diag) : STATUS_OK;
+}
+
+static enum status
+spool_executed(struct routine_query *query, struct routine_query *named,
+               struct sql_result *result)
+{
+    struct run *run = &query->run;
+    TRY(open_query(named, result));
+    if (named->has_result) {
+        keep_columns(&query->sink, named->columns, named->column_count);
+    }
+    run->cx.diag = &result->diag;
+    for (;;) {
+        struct batch *batch;
+        TRY(next_of_query(named, &batch));
+        if (batch == NULL) {
+            return STATUS_OK;
+        }
+        TRY(run_spool_rows(run, batch));
+        query->row_count += batch->row_count;
+    }
+}
+
+/* The prepared query runs whole, as one of the routine. */
+static enum status
+run_execute(struct routine_query *query, struct sql_result *result)
+{
+    struct routine_query named = {.call = query->call};
+    TRY(run_init_execute(query->call->session, &query->run.compiled->ast->execute, &named.run));
+    const enum status status =
+        named.run.compiled != NULL ? spool_executed(query, &named, result) : STATUS_OK;
+    run_close(&named.run);
+    return status;
+}
+
+static bool
+may_define(const struct ast_statement *ast)
+{
+    return (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 ||
+           (ast->kind == AST_EXPLAIN && ast->explain.statement->kind == AST_CREATE_AS) ||
+           (ast->kind == AST_DISCARD && ast->discard.target == AST_DISCARD_TEMP);
 }
 
 static enum status
@@ -278,9 +309,12 @@ run_utility(struct routine_query *query, struct sql_result *result)
     struct sql_session *session = query->call->session;
     struct run *run = &query->run;
     const struct ast_statement *ast = run->compiled->ast;
-    bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 ||
-                   (ast->kind == AST_EXPLAIN && ast->explain.statement->kind == AST_CREATE_AS);
+    const bool defines = may_define(ast);
     TRY(check_utility(query, defines, &result->diag));
+    TRY(routine_effects__expect(session, ast));
+    if (ast->kind == AST_EXECUTE) {
+        return run_execute(query, result);
+    }
     query->sink =
         (struct sql_sink){.columns = keep_columns, .rows = keep_rows, .notice = pass_notice};
     session->routines.definition_count += defines;
@@ -330,6 +364,38 @@ run_early_set(struct routine_query *query, struct sql_result *result)
 /* ---- both ---- */
 
 static enum status
+take_snapshot(const struct routine_call *call, struct diag *diag)
+{
+    struct sql_session *session = call->session;
+    if (call->may_commit && !session->transaction.has_read) {
+        TRY(session__defer_snapshot(session, diag));
+        session->transaction.has_read = true;
+    }
+    if (is_volatile(call)) {
+        TRY(session_snapshot(session, diag));
+        TRY(session__read_maintenance(session, diag));
+    }
+    return STATUS_OK;
+}
+
+enum status
+routine_query__plan_for_later(struct routine_call *call, struct sql_prepared *prepared)
+{
+    struct sql_session *session = call->session;
+    struct diag *diag = session->cx.diag;
+    const struct ast_statement *ast = prepared->statements[0].ast;
+    if (!is_volatile(call)) {
+        return refuse_in_stable(diag, routine_command_name(ast));
+    }
+    TRY(txn_check(session->transaction.txn, diag));
+    TRY(take_snapshot(call, diag));
+    if (ast->kind == AST_EXECUTE) {
+        TRY(prepared_view_realize(session, ast->execute.name, diag));
+    }
+    return prepared_compile(session, prepared, &prepared->statements[0], diag);
+}
+
+static enum status
 open_statement(struct routine_query *query, struct sql_result *result)
 {
     struct sql_session *session = query->call->session;
@@ -339,17 +405,11 @@ open_statement(struct routine_query *query, struct sql_result *result)
         return STATUS_UNSUPPORTED;
     }
     TRY(txn_check(session->transaction.txn, &result->diag));
-    if (query->call->may_commit && !session->transaction.has_read) {
-        if (ast->kind == AST_SET && session->transaction.savepoints == NULL) {
-            return run_early_set(query, result);
-        }
-        TRY(session__defer_snapshot(session, &result->diag));
-        session->transaction.has_read = true;
+    if (query->call->may_commit && !session->transaction.has_read && ast->kind == AST_SET &&
+        session->transaction.savepoints == NULL) {
+        return run_early_set(query, result);
     }
-    if (is_volatile(query->call)) {
-        TRY(session_snapshot(session, &result->diag));
-        TRY(session__read_maintenance(session, &result->diag));
-    }
+    TRY(take_snapshot(query->call, &result->diag));
     return statement_is_query(ast) ? open_query(query, result) : run_utility(query, result);
 }
 
@@ -413,20 +473,25 @@ routine_query_innermost_loop(const struct sql_session *session)
 }
 
 enum status
+routine_refuse_loop_commit(struct diag *diag)
+{
+    return diag_fail(
+        diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot perform transaction commands inside a cursor loop that is not read-only");
+}
+
+enum status
 routine_query__keep_rest(struct routine_query *query)
 {
     struct run *run = &query->run;
     struct diag *diag = query->call->session->cx.diag;
     if (routine_query__changes_rows(query)) {
-        return diag_fail(
-            diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-            "cannot perform transaction commands inside a cursor loop that is not read-only");
+        return routine_refuse_loop_commit(diag);
     }
     for (struct batch *batch; run->execution != NULL;) {
         TRY(next_of_query(query, &batch));
         if (batch != NULL) {
-            run->spool = run->spool != NULL ? run->spool : spool_new(&run->cx, batch);
-            TRY(spool_add(run->spool, batch));
+            TRY(run_spool_rows(run, batch));
         }
     }
     return STATUS_OK;

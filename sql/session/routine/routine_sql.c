@@ -114,6 +114,7 @@ routine_sql__run(struct routine_call *call)
     for (unsigned i = 0; i < body->count; i++) {
         struct compiled *compiled = &body->statements[i];
         struct routine_query query;
+        call->statement_no = is_one_expression(call->routine) ? 0 : i + 1;
         enum status status = routine_query__open(&query, call, body, compiled, call->args);
         if (status == STATUS_OK && compiled->params.gives_result) {
             status = give_rows(call, &query);
@@ -125,7 +126,7 @@ routine_sql__run(struct routine_call *call)
         if (status != STATUS_OK) {
             struct diag *diag = call->session->cx.diag;
             diag->position = 0;
-            if (!is_one_expression(call->routine)) {
+            if (call->statement_no != 0) {
                 routine__add_context(diag, "SQL function \"%s\" statement %u",
                                      call->routine->function->func.name, i + 1);
             }

@@ -17,29 +17,14 @@ static void
 body__not_built__0a000(void **state)
 {
     static const char *const bodies[] = {
-        "DECLARE c CURSOR FOR DELETE FROM t RETURNING a; BEGIN OPEN c; END",
-        "DECLARE c refcursor; BEGIN OPEN c FOR EXECUTE 'SHOW work_mem'; END",
-        "BEGIN EXECUTE 'DECLARE c CURSOR WITH HOLD FOR SELECT 1'; END",
-        "DECLARE r record; BEGIN SELECT 1 INTO r.a.b; END",
-        ("BEGIN CREATE FUNCTION stack() RETURNS text LANGUAGE plpgsql AS "
-         "'DECLARE s text; BEGIN GET DIAGNOSTICS s = PG_CONTEXT; RETURN s; END'; "
-         "CREATE FUNCTION via() RETURNS text LANGUAGE sql AS 'SELECT 1; SELECT stack()'; "
-         "PERFORM via(); END"),
-        ("BEGIN CREATE FUNCTION hurry() RETURNS trigger LANGUAGE plpgsql AS "
-         "'BEGIN SET CONSTRAINTS ALL IMMEDIATE; RETURN NULL; END'; "
-         "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW "
-         "EXECUTE FUNCTION hurry(); INSERT INTO t VALUES (2); "
-         "SET CONSTRAINTS ALL IMMEDIATE; END"),
         "#option dump\nBEGIN END",
         "BEGIN SAVEPOINT s; END",
         "BEGIN EXECUTE 'ROLLBACK'; END",
         "BEGIN COPY t TO STDOUT; END",
-        "BEGIN PREPARE p AS SELECT 1; END",
-        "BEGIN DISCARD PLANS; END",
-        "BEGIN RESET ALL; END",
         "BEGIN RAISE SQLSTATE 'RN001'; END",
         "BEGIN RAISE admin_shutdown; END",
-        "BEGIN CREATE TABLE u AS SELECT dropper() FROM t; END",
+        ("DECLARE c refcursor; BEGIN OPEN c FOR DELETE FROM t RETURNING a; "
+         "CREATE TEMP TABLE t (a int); MOVE c; END"),
         "BEGIN EXPLAIN ANALYZE SELECT dropper() FROM t; END",
     };
     struct fixture *f = *state;
@@ -265,9 +250,9 @@ function__with_set_clause__shows_and_keeps_its_path(void **state)
     expect(&f->a, "SELECT ask('SHOW search_path')", "[ask]\nown\nSELECT 1\n");
     expect(&f->a, "SELECT ask('SELECT current_setting(''search_path'')')",
            "[ask]\nown\nSELECT 1\n");
-    expect_state(&f->a, "SELECT ask('SET LOCAL search_path = other')", "0A000");
-    expect_state(&f->a, "SELECT ask('SELECT set_config(''search_path'', ''x'', true)')",
-                 "0A000");
+    expect(&f->a, "SELECT ask('SET LOCAL search_path = other; SHOW search_path')",
+           "[ask]\nother\nSELECT 1\n");
+    expect(&f->a, "SELECT ask('SHOW search_path')", "[ask]\nown\nSELECT 1\n");
 }
 
 int

@@ -1,0 +1,172 @@
+/* postponed.c: see postponed.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/routine/postponed.h"
+#include "sql/bind/variables.h"
+#include "sql/catalog/objects/trigger.h"
+#include "sql/session/routine/routine.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
+
+static void *
+copy_array(struct arena *arena, const void *items, unsigned count, size_t item_size)
+{
+    void *copy = arena_alloc(arena, (count + 1) * item_size);
+    return count == 0 ? copy : memcpy(copy, items, count * item_size);
+}
+
+/* The routine describes its variables anew for each statement that it runs. */
+static struct bind_params
+copy_description(struct arena *arena, struct bind_params params)
+{
+    const unsigned count = params.capacity = params.count;
+    params.types = copy_array(arena, params.types, count, sizeof(const struct type *));
+    if (params.variables != NULL) {
+        struct bind_variables *own = arena_new(arena, struct bind_variables);
+        *own = *params.variables;
+        own->shapes = copy_array(arena, own->shapes, count, sizeof(const struct row_shape *));
+        own->collations = copy_array(arena, own->collations, count, sizeof(uint32_t));
+        own->used = arena_array(arena, bool, count + 1);
+        own->used_whole = arena_array(arena, bool, count + 1);
+        params.variables = own;
+    }
+    return params;
+}
+
+static void
+keep_columns(struct postponed *postponed, struct arena *arena, const struct sql_column *columns,
+             unsigned count)
+{
+    postponed->columns = copy_array(arena, columns, count, sizeof(*columns));
+    postponed->column_count = count;
+    for (unsigned i = 0; i < count; i++) {
+        postponed->columns[i].name = arena_strdup(arena, columns[i].name);
+    }
+}
+
+enum status
+postponed_open(struct routine_call *call, struct sql_prepared *text, struct arena *arena,
+               struct run *run_out, struct postponed **postponed_out)
+{
+    struct sql_session *session = call->session;
+    struct sql_context *cx = &session->cx;
+    struct sql_prepared *own =
+        prepared__within(session, text, text->statements[0].ast, NULL, 0);
+    struct compiled *compiled = &own->statements[0];
+    *postponed_out = NULL;
+    run_init(run_out, session, own, compiled, arena);
+    prepared_unref(own);
+    run_out->started = true;
+    compiled->params = copy_description(&own->arena, text->statements[0].params);
+    const bool has_transitions =
+        call->trigger != NULL && trigger_has_transitions(call->trigger->trigger);
+    compiled->params.trigger = has_transitions ? call->trigger : NULL;
+    TRY(routine_query__plan_for_later(call, own));
+
+    const struct type *const *types;
+    const struct sql_column *columns;
+    unsigned type_count, column_count;
+    sql_prepared_describe(own, &types, &type_count, &columns, &column_count);
+    if (columns == NULL) {
+        return STATUS_OK;
+    }
+    struct postponed *postponed = *postponed_out = arena_new(arena, struct postponed);
+    postponed->trigger = has_transitions ? call->trigger : NULL;
+    postponed->search_path = arena_strdup(arena, routine__search_path(cx));
+    postponed->types = copy_array(arena, types, type_count, sizeof(const struct type *));
+    keep_columns(postponed, arena, columns, column_count);
+    run_out->unit = statement_is_query(compiled->ast) ? plan_unit_ref(compiled->unit) : NULL;
+    return compiled->unit == NULL ? STATUS_OK : prepared__hold_tables(cx, compiled->unit->plan);
+}
+
+struct postponed_call {
+    struct routine_call call;
+    struct postponed *postponed;
+    struct run *run;
+};
+
+/* Definitions may have changed since the variables were copied and the columns were told. */
+static enum status
+check_types(const struct postponed *postponed, const struct routine_query *query,
+            struct diag *diag)
+{
+    const struct bind_params *params = &query->run.compiled->params;
+    for (unsigned i = 0; i < params->count; i++) {
+        if (params->types[i] != postponed->types[i]) {
+            return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                             "type of parameter %u has changed since the cursor was opened",
+                             i + 1);
+        }
+    }
+    bool is_same = query->column_count == postponed->column_count;
+    for (unsigned i = 0; is_same && i < query->column_count; i++) {
+        is_same = query->columns[i].type->oid == postponed->columns[i].type->oid;
+    }
+    return is_same ? STATUS_OK : prepared__refuse_changed_result(diag);
+}
+
+/* A new plan looks names up as the reader, who may not see the schemas of the routine. */
+static enum status
+check_target(const struct plan_unit *first, const struct plan_unit *now, struct diag *diag)
+{
+    const struct table_def *table = first != NULL ? first->query->table : NULL;
+    return table == NULL || table->id.v == now->query->table->id.v
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a cursor whose target is another table at its first fetch is not "
+                           "supported");
+}
+
+static enum status
+spool_rows(struct postponed_call *later, struct routine_query *query)
+{
+    struct run *run = later->run;
+    TRY(check_types(later->postponed, query, run->cx.diag));
+    TRY(check_target(run->unit, query->run.unit, run->cx.diag));
+    keep_columns(later->postponed, run->cx.arena, query->columns, query->column_count);
+    for (;;) {
+        struct batch *batch;
+        TRY(routine_query__next(query, &batch));
+        if (batch == NULL) {
+            return STATUS_OK;
+        }
+        TRY(run_spool_rows(run, batch));
+    }
+}
+
+/* The statement is bound by the routine's search path, and runs with the reader's. */
+static enum status
+run_whole(struct routine_call *call)
+{
+    struct postponed_call *later = CONTAINER_OF(call, struct postponed_call, call);
+    struct sql_context *cx = &call->session->cx;
+    struct run *run = later->run;
+    const char *const *readers_path = cx->search_path;
+    if (later->postponed->trigger != NULL) {
+        cx->trigger = call->trigger = later->postponed->trigger;
+        if (run->cx.trigger == NULL) {
+            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "a first fetch from this cursor after its trigger has returned is "
+                             "not supported");
+        }
+    }
+    if (statement_planned_query(run->compiled->ast) != NULL) {
+        cx->search_path = &later->postponed->search_path;
+    }
+    struct routine_query query;
+    enum status status =
+        routine_query__open(&query, call, run->prepared, run->compiled, run->cx.params);
+    query.run.cx.search_path = cx->search_path = readers_path;
+    run->cx.diag = cx->diag;
+    status = status == STATUS_OK ? spool_rows(later, &query) : status;
+    routine_query__close(&query);
+    return status;
+}
+
+enum status
+postponed_run(struct sql_session *session, struct postponed *postponed, struct run *run)
+{
+    struct postponed_call later = {.postponed = postponed, .run = run};
+    const enum status status =
+        routine__visit_built_in(&session->cx, "FETCH", &later.call, run_whole);
+    run_leave(session);
+    return status;
+}
