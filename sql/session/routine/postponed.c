@@ -2,6 +2,7 @@
 #include "sql/session/routine/postponed.h"
 #include "sql/bind/variables.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/session/literals.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
@@ -70,6 +71,10 @@ postponed_open(struct routine_call *call, struct sql_prepared *text, struct aren
     }
     struct postponed *postponed = *postponed_out = arena_new(arena, struct postponed);
     postponed->trigger = has_transitions ? call->trigger : NULL;
+    postponed->role = sql_role(cx);
+    if (compiled->unit != NULL) {
+        postponed->objects = plan_unit_objects(compiled->unit, arena);
+    }
     postponed->search_path = arena_strdup(arena, routine__search_path(cx));
     postponed->types = copy_array(arena, types, type_count, sizeof(const struct type *));
     keep_columns(postponed, arena, columns, column_count);
@@ -103,16 +108,37 @@ check_types(const struct postponed *postponed, const struct routine_query *query
     return is_same ? STATUS_OK : prepared__refuse_changed_result(diag);
 }
 
-/* A new plan looks names up as the reader, who may not see the schemas of the routine. */
 static enum status
-check_target(const struct plan_unit *first, const struct plan_unit *now, struct diag *diag)
+refuse_fetch(struct diag *diag, const char *what)
 {
-    const struct table_def *table = first != NULL ? first->query->table : NULL;
-    return table == NULL || table->id.v == now->query->table->id.v
+    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "a first fetch from this cursor %s is not supported", what);
+    diag_hint(diag, "Fetch the first row in the routine that opens the cursor.");
+    return STATUS_UNSUPPORTED;
+}
+
+/* The statement is planned again if definitions or the role have changed, which checks the
+ * reader's privileges. But the names and the policies of the opener are those that count. */
+static enum status
+check_meaning(struct sql_context *cx, const struct postponed *postponed, struct run *run)
+{
+    if (run->compiled->unit == NULL) {
+        return STATUS_OK;
+    }
+    const struct slice ids = plan_unit_objects(run->compiled->unit, run->cx.arena);
+    for (size_t at = 0; sql_role(cx) != postponed->role && at < ids.size;
+         at += sizeof(uint32_t)) {
+        struct object_id id;
+        const struct table_def *table;
+        memcpy(&id.v, ids.data + at, sizeof(id.v));
+        TRY(catalog_find_table_by_id(cx, id, &table));
+        if (table != NULL && table->row_security) {
+            return refuse_fetch(cx->diag, "by another role, under row level security,");
+        }
+    }
+    return slice_equal(ids, postponed->objects)
                ? STATUS_OK
-               : diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "a cursor whose target is another table at its first fetch is not "
-                           "supported");
+               : refuse_fetch(cx->diag, "after its names have come to mean other objects");
 }
 
 static enum status
@@ -120,7 +146,6 @@ spool_rows(struct postponed_call *later, struct routine_query *query)
 {
     struct run *run = later->run;
     TRY(check_types(later->postponed, query, run->cx.diag));
-    TRY(check_target(run->unit, query->run.unit, run->cx.diag));
     keep_columns(later->postponed, run->cx.arena, query->columns, query->column_count);
     for (;;) {
         struct batch *batch;
@@ -143,17 +168,20 @@ run_whole(struct routine_call *call)
     if (later->postponed->trigger != NULL) {
         cx->trigger = call->trigger = later->postponed->trigger;
         if (run->cx.trigger == NULL) {
-            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "a first fetch from this cursor after its trigger has returned is "
-                             "not supported");
+            return refuse_fetch(cx->diag, "after its trigger has returned");
         }
     }
     if (statement_planned_query(run->compiled->ast) != NULL) {
         cx->search_path = &later->postponed->search_path;
     }
+    enum status status = routine_query__plan_for_later(call, run->prepared);
+    status = status == STATUS_OK ? check_meaning(cx, later->postponed, run) : status;
+    if (status != STATUS_OK) {
+        cx->search_path = readers_path;
+        return status;
+    }
     struct routine_query query;
-    enum status status =
-        routine_query__open(&query, call, run->prepared, run->compiled, run->cx.params);
+    status = routine_query__open(&query, call, run->prepared, run->compiled, run->cx.params);
     query.run.cx.search_path = cx->search_path = readers_path;
     run->cx.diag = cx->diag;
     status = status == STATUS_OK ? spool_rows(later, &query) : status;

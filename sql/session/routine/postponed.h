@@ -3,7 +3,7 @@
  *
  * Promises: as in PostgreSQL, it runs whole when its first row is asked for, with the snapshot
  *           and the role of that moment, and never if no row is. Its names and variables mean
- *           what they meant when it was opened.
+ *           what they meant when it was opened, and its policies are the opener's; else 0A000.
  * Owns:     it lies in the arena of its run. Borrows: the routine that has opened it.
  * Thread:   the session's.
  * Fails:    in the diag of session_context().
@@ -16,6 +16,8 @@ struct routine_call;
 struct trigger_call;
 
 struct postponed {
+    uint32_t role;                /* that has opened it */
+    struct slice objects;         /* plan_unit_objects() of the first plan */
     const char *search_path;      /* of the routine */
     const struct type **types;    /* of the parameters, as the first plan reads them */
     struct trigger_call *trigger; /* with transition tables, while the run has it; or NULL */

@@ -25,6 +25,13 @@ body__not_built__0a000(void **state)
         "BEGIN RAISE admin_shutdown; END",
         ("DECLARE c refcursor; BEGIN OPEN c FOR DELETE FROM t RETURNING a; "
          "CREATE TEMP TABLE t (a int); MOVE c; END"),
+        ("DECLARE c refcursor; BEGIN OPEN c FOR WITH i AS (INSERT INTO t VALUES (5) "
+         "RETURNING a) TABLE i; CREATE TEMP TABLE t (a int); MOVE c; END"),
+        ("DECLARE c refcursor; BEGIN CREATE TABLE u (a int); OPEN c FOR EXPLAIN ANALYZE "
+         "INSERT INTO u TABLE t; CREATE TEMP TABLE t (a int); MOVE c; END"),
+        ("DECLARE c refcursor; BEGIN CREATE ROLE opener; GRANT ALL ON t TO opener; "
+         "ALTER TABLE t ENABLE ROW LEVEL SECURITY; SET ROLE opener; "
+         "OPEN c FOR DELETE FROM t RETURNING a; RESET ROLE; MOVE c; END"),
         "BEGIN EXPLAIN ANALYZE SELECT dropper() FROM t; END",
     };
     struct fixture *f = *state;
