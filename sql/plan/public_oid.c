@@ -57,7 +57,7 @@ static bool
 may_be_public(const struct expr *expr)
 {
     const struct expr *value = without_casts(expr);
-    if (expr->type != TYPE_OID) {
+    if (expr->type != TYPE_OID && expr->type != TYPE_INT4) {
         return false;
     }
     return value->kind == EXPR_PARAM ||
@@ -88,23 +88,33 @@ tests_equality(const struct expr *expr)
            (name != NULL && (strcmp(name, "=") == 0 || strcmp(name, "<>") == 0));
 }
 
+static void
+accept_among(struct accepting *a, struct expr **values, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (may_be_public(values[i])) {
+            a->count++;
+            if (a->edits) {
+                values[i] = as_oid_here(a->arena, values[i]);
+            }
+        }
+    }
+}
+
 /* expr_visit_fn */
 static void
 accept_in(void *arg, struct expr *expr, unsigned depth)
 {
     struct accepting *a = arg;
+    if (expr->kind == EXPR_ANY_ARRAY && holds_schemas(a->query, expr->args[0], depth)) {
+        const struct expr *array = without_casts(expr->args[1]);
+        accept_among(a, array->args, array->kind == EXPR_ARRAY ? array->arg_count : 0);
+    }
     if (!tests_equality(expr) || (!holds_schemas(a->query, expr->args[0], depth) &&
                                   !holds_schemas(a->query, expr->args[1], depth))) {
         return;
     }
-    for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (may_be_public(expr->args[i])) {
-            a->count++;
-            if (a->edits) {
-                expr->args[i] = as_oid_here(a->arena, expr->args[i]);
-            }
-        }
-    }
+    accept_among(a, expr->args, expr->arg_count);
 }
 
 void

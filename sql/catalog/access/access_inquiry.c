@@ -5,6 +5,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/value_text.h"
@@ -72,7 +73,7 @@ find_id(struct sql_context *cx, enum acl_kind kind, struct name_or_number given,
 {
     *id_out = given.number;
     if (given.name == NULL) {
-        return STATUS_OK;
+        return kind == ACL_SCHEMA ? catalog_schema_here(cx, id_out) : STATUS_OK;
     }
     if (kind == ACL_ROLE) {
         struct role role;

@@ -28,6 +28,17 @@ static const uint32_t tables[] = {
     PG_LARGEOBJECT_OID,    RUSTYDB_TRIGGER_OID,      FUNCTION_CONFIG_OID,
     RUSTYDB_EXTENSION_OID, RUSTYDB_EVENT_TRIGGER_OID};
 
+enum status
+catalog_schema_here(struct sql_context *cx, uint32_t *id_io)
+{
+    uint32_t here = 0;
+    if (*id_io == SCHEMA_PUBLIC && catalog_is_beside_postgres(cx)) {
+        TRY(catalog_schema_id(cx, "public", &here));
+    }
+    *id_io = here != 0 ? here : *id_io;
+    return STATUS_OK;
+}
+
 const uint32_t *
 catalog_database_tables(unsigned *count_out)
 {

@@ -16,6 +16,10 @@ catalog_is_beside_postgres(const struct sql_context *cx)
     return cx->database_id != DATABASE_POSTGRES_OID && cx->database_id != DATABASE_ALL;
 }
 
+/* For the id of a schema that a client gives: programs name `public` by SCHEMA_PUBLIC in every
+ * database, so that id becomes the one of this database's `public`. */
+MUST_CHECK enum status catalog_schema_here(struct sql_context *cx, uint32_t *id_io);
+
 /* The catalog tables whose rows can have a mark. */
 const uint32_t *catalog_database_tables(unsigned *count_out);
 bool catalog_table_has_databases(struct object_id table);
