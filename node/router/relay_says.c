@@ -139,7 +139,10 @@ relay__may_have_several(struct relay *relay, struct slice unit)
     struct wire_message message;
     struct slice whole;
     unsigned count = 0;
+    bool has_bound = false;
     while (relay__next_message(&reader, &message, &whole)) {
+        has_bound |= message.type == 'B';
+        count += message.type == 'E' && !has_bound; /* its text is not in the unit */
         const struct relay_statement *bound =
             message.type == 'B' ? relay__find_statement(relay, relay__statement_named(&message))
                                 : NULL;

@@ -347,7 +347,8 @@ CASES = [(f"Q {COPY}", "G", f"d {ROUND}|c", "COPY 1 I"),
          (f"P {ADD}|R|H", "C", "S", "I"),
          ("Q BEGIN; SELECT 1", "Z", f"Q {ADD}; COMMIT", "INSERT 0 1 COMMIT I"),
          ("Q BEGIN; SELECT 1", "Z", f"P {ADD}|R|P COMMIT|R|S", "INSERT 0 1 COMMIT I"),
-         (f"Q BEGIN; {ADD}", "Z", "P COMMIT|R|P:s SELECT 1|S", "COMMIT I")]
+         (f"Q BEGIN; {ADD}", "Z", "P COMMIT|R|P:s SELECT 1|S", "COMMIT I"),
+         (f"P BEGIN|R|P {ADD}|R|P:c COMMIT|B:c@p|S", "Z", "E@p|S", "COMMIT I")]
 clients, watcher = [Client(PORT) for _ in CASES], Client(PRIMARY)
 for client, (first, awaited, _, _) in zip(clients, CASES):
     client.socket.sendall(b"".join(map(encode, first.split("|"))))
