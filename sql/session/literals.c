@@ -67,17 +67,6 @@ add_named_by(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
-struct slice
-plan_unit_objects(const struct plan_unit *unit, struct arena *arena)
-{
-    struct buf ids = BUF_EMPTY;
-    add_relations(&ids, unit->query);
-    query_walk(unit->query, 0, add_named_by, &ids);
-    const struct slice copy = arena_copy(arena, buf_slice(&ids));
-    buf_deinit(&ids);
-    return copy;
-}
-
 static enum status
 stamp_exactly(struct sql_context *cx, uint32_t id, uint64_t *stamp_io)
 {
@@ -165,7 +154,11 @@ literals_note_bound(struct sql_context *cx, const struct plan_unit *old, bool ke
     if (!unit->style_was_read) {
         return STATUS_OK;
     }
-    unit->objects = plan_unit_objects(unit, &unit->arena);
+    struct buf ids = BUF_EMPTY;
+    add_relations(&ids, unit->query);
+    query_walk(unit->query, 0, add_named_by, &ids);
+    unit->objects = arena_copy(&unit->arena, buf_slice(&ids));
+    buf_deinit(&ids);
     unit->literals_untold = old != NULL && (old->literals_untold || !keeps);
     cx->session->changes.has_untold_literals |= unit->literals_untold;
     return keeps ? STATUS_OK : stamp_of(cx, unit, &unit->literals.stamp);

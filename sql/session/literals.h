@@ -14,8 +14,6 @@
 
 #include "sql/session/prepared.h"
 
-/* The ids of the relations and functions of users that the unit's query names, as uint32_t. */
-struct slice plan_unit_objects(const struct plan_unit *unit, struct arena *arena);
 /* For the next plan of a statement whose last plan was `old` (NULL: none).
  * *keeps_out: the literals keep their values. */
 MUST_CHECK enum status literals_choose(struct sql_context *cx,

@@ -2,7 +2,6 @@
 #include "sql/session/routine/postponed.h"
 #include "sql/bind/variables.h"
 #include "sql/catalog/objects/trigger.h"
-#include "sql/session/literals.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
@@ -72,9 +71,6 @@ postponed_open(struct routine_call *call, struct sql_prepared *text, struct aren
     struct postponed *postponed = *postponed_out = arena_new(arena, struct postponed);
     postponed->trigger = has_transitions ? call->trigger : NULL;
     postponed->role = sql_role(cx);
-    if (compiled->unit != NULL) {
-        postponed->objects = plan_unit_objects(compiled->unit, arena);
-    }
     postponed->search_path = arena_strdup(arena, routine__search_path(cx));
     postponed->types = copy_array(arena, types, type_count, sizeof(const struct type *));
     keep_columns(postponed, arena, columns, column_count);
@@ -117,28 +113,24 @@ refuse_fetch(struct diag *diag, const char *what)
     return STATUS_UNSUPPORTED;
 }
 
-/* The statement is planned again if definitions or the role have changed, which checks the
- * reader's privileges. But the names and the policies of the opener are those that count. */
+/* PostgreSQL runs the plan of OPEN. Where that plan is void, a new one has the same meaning
+ * only for the same role, and if this transaction has changed no definition. What other
+ * sessions have changed counts as if it had come before OPEN. */
 static enum status
-check_meaning(struct sql_context *cx, const struct postponed *postponed, struct run *run)
+plan_again(struct routine_call *call, const struct postponed *postponed, struct run *run)
 {
-    if (run->compiled->unit == NULL) {
+    struct sql_context *cx = &call->session->cx;
+    const uintptr_t first = (uintptr_t)run->compiled->unit; /* a new plan may free it */
+    TRY(routine_query__plan_for_later(call, run->prepared));
+    if ((uintptr_t)run->compiled->unit == first) {
         return STATUS_OK;
     }
-    const struct slice ids = plan_unit_objects(run->compiled->unit, run->cx.arena);
-    for (size_t at = 0; sql_role(cx) != postponed->role && at < ids.size;
-         at += sizeof(uint32_t)) {
-        struct object_id id;
-        const struct table_def *table;
-        memcpy(&id.v, ids.data + at, sizeof(id.v));
-        TRY(catalog_find_table_by_id(cx, id, &table));
-        if (table != NULL && table->row_security) {
-            return refuse_fetch(cx->diag, "by another role, under row level security,");
-        }
+    if (sql_role(cx) != postponed->role) {
+        return refuse_fetch(cx->diag, "by another role");
     }
-    return slice_equal(ids, postponed->objects)
-               ? STATUS_OK
-               : refuse_fetch(cx->diag, "after its names have come to mean other objects");
+    return catalog_has_changes(cx->catalog)
+               ? refuse_fetch(cx->diag, "after its transaction has changed definitions")
+               : STATUS_OK;
 }
 
 static enum status
@@ -174,8 +166,7 @@ run_whole(struct routine_call *call)
     if (statement_planned_query(run->compiled->ast) != NULL) {
         cx->search_path = &later->postponed->search_path;
     }
-    enum status status = routine_query__plan_for_later(call, run->prepared);
-    status = status == STATUS_OK ? check_meaning(cx, later->postponed, run) : status;
+    enum status status = plan_again(call, later->postponed, run);
     if (status != STATUS_OK) {
         cx->search_path = readers_path;
         return status;

@@ -17,7 +17,6 @@ struct trigger_call;
 
 struct postponed {
     uint32_t role;                /* that has opened it */
-    struct slice objects;         /* plan_unit_objects() of the first plan */
     const char *search_path;      /* of the routine */
     const struct type **types;    /* of the parameters, as the first plan reads them */
     struct trigger_call *trigger; /* with transition tables, while the run has it; or NULL */

@@ -29,6 +29,10 @@ body__not_built__0a000(void **state)
          "RETURNING a) TABLE i; CREATE TEMP TABLE t (a int); MOVE c; END"),
         ("DECLARE c refcursor; BEGIN CREATE TABLE u (a int); OPEN c FOR EXPLAIN ANALYZE "
          "INSERT INTO u TABLE t; CREATE TEMP TABLE t (a int); MOVE c; END"),
+        ("DECLARE c refcursor; BEGIN CREATE SEQUENCE s; OPEN c FOR INSERT INTO t "
+         "VALUES (nextval('s')) RETURNING a; CREATE TEMP SEQUENCE s; MOVE c; END"),
+        ("DECLARE c refcursor; BEGIN OPEN c FOR INSERT INTO t DEFAULT VALUES RETURNING a; "
+         "CREATE DOMAIN unrelated AS int; MOVE c; END"),
         ("DECLARE c refcursor; BEGIN CREATE ROLE opener; GRANT ALL ON t TO opener; "
          "ALTER TABLE t ENABLE ROW LEVEL SECURITY; SET ROLE opener; "
          "OPEN c FOR DELETE FROM t RETURNING a; RESET ROLE; MOVE c; END"),
