@@ -335,6 +335,45 @@ check_all(const struct rollout *rollout, const json_t *nodes)
     return status;
 }
 
+/* Around its restart a node can count as healthy, and yet not answer another node's check,
+ * which then lacks a majority. True: that or a node's absence is all that stands in the way.
+ * Fewer than three nodes never have that majority. */
+static bool
+may_pass_later(const struct rollout *rollout, PGconn *connection)
+{
+    struct rollout trial = *rollout;
+    json_t *nodes = verb_rows(connection, IN_ORDER);
+    const json_t *primary = json_array_get(nodes, json_array_size(nodes) - 1);
+    trial.verb.is_quiet = true;
+    trial.version = trial.version ? trial.version : verb_text(primary, "cluster_version");
+    bool may_pass = json_array_size(nodes) >= 3 && verb_has(primary, "role", "primary") &&
+                    check_all(&trial, nodes) != EXIT_DONE;
+    if (may_pass && wait_until_serving(connection, NULL, NULL, 1)) {
+        trial.accepts_downtime = true;
+        may_pass = check_all(&trial, nodes) == EXIT_DONE;
+    }
+    json_decref(nodes);
+    return may_pass;
+}
+
+/* An interrupted run may have left a node in its restart. The checks judge what remains. */
+static void
+await_rest(const struct rollout *rollout, PGconn *connection)
+{
+    const int64_t end_ns = clock_monotonic_ns(clock_system()) + SETTLE_S * NS_PER_S;
+    bool serves = wait_until_serving(connection, NULL, NULL, 1);
+    while (serves && !rollout->dry_run && clock_monotonic_ns(clock_system()) < end_ns &&
+           may_pass_later(rollout, connection)) {
+        usleep(POLL_US);
+        serves = wait_until_serving(connection, NULL, NULL, 1);
+    }
+    if (!serves && !rollout->dry_run) {
+        fprintf(stderr, "waiting up to %.0f s for all nodes to be healthy\n",
+                rollout->timeout_s);
+        (void)wait_until_serving(connection, NULL, NULL, rollout->timeout_s);
+    }
+}
+
 static void
 report(const struct rollout *rollout, const char *cluster_version)
 {
@@ -418,12 +457,7 @@ upgrade_main(int argc, char **argv)
     if (connection == NULL) {
         return EXIT_NO_CONNECTION;
     }
-    /* An interrupted run may have left a node in its restart. The checks judge what remains. */
-    if (!wait_until_serving(connection, NULL, NULL, 1) && !rollout.dry_run) {
-        fprintf(stderr, "waiting up to %.0f s for all nodes to be healthy\n",
-                rollout.timeout_s);
-        (void)wait_until_serving(connection, NULL, NULL, rollout.timeout_s);
-    }
+    await_rest(&rollout, connection);
     json_t *nodes = verb_rows(connection, IN_ORDER);
     int status = nodes == NULL ? EXIT_FAILED
                  : rolls_back  ? check_way_back(&rollout, connection)

@@ -240,6 +240,9 @@ reach_node(const struct verb *verb, PGconn *known, const char *name, int *port_o
 void
 verb_print(const struct verb *verb, const json_t *answer, FILE *to)
 {
+    if (verb->is_quiet) {
+        return;
+    }
     static const char *const parts[][2] = {
         {"message", ""}, {"details", "DETAIL: "}, {"hint", "HINT: "}};
     if (verb->json) {

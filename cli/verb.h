@@ -28,6 +28,7 @@ struct verb_option {
 struct verb {
     struct connect_options connect;
     bool json;
+    bool is_quiet;   /* verb_print() prints nothing */
     bool is_relayed; /* the node that is connected takes the call, and passes it on */
 };
 
