@@ -71,6 +71,11 @@ postponed_open(struct routine_call *call, struct sql_prepared *text, struct aren
     struct postponed *postponed = *postponed_out = arena_new(arena, struct postponed);
     postponed->trigger = has_transitions ? call->trigger : NULL;
     postponed->role = sql_role(cx);
+    if (compiled->unit != NULL) { /* a new plan reads dates and times as this one has */
+        struct literal_basis *literals = arena_new(&own->arena, struct literal_basis);
+        *literals = compiled->unit->literals;
+        own->first_literals = literals;
+    }
     postponed->search_path = arena_strdup(arena, routine__search_path(cx));
     postponed->types = copy_array(arena, types, type_count, sizeof(const struct type *));
     keep_columns(postponed, arena, columns, column_count);
@@ -109,7 +114,7 @@ refuse_fetch(struct diag *diag, const char *what)
 {
     diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "a first fetch from this cursor %s is not supported", what);
-    diag_hint(diag, "Fetch the first row in the routine that opens the cursor.");
+    diag_hint(diag, "Fetch the first row right after OPEN.");
     return STATUS_UNSUPPORTED;
 }
 
