@@ -61,6 +61,8 @@ alter_during_analyze() {
 in_time alter_during_analyze
 
 say "a new primary goes on"
+# Each replica computes the slow index's keys itself, which takes seconds, and a switchover refuses a target that lags.
+expect_one_hash
 cluster switchover >/dev/null || fail "switchover"
 primary=$(port_of "$(primary_name)")
 must "$replica" "INSERT INTO tiny SELECT generate_series(1, 60)"
