@@ -162,6 +162,7 @@ unsigned store_vacuum_candidates(struct store *store, struct object_id *tables_o
  * are such; fill: builds them all, one after the other; returns early with an error (a full
  * disk: try again later) or 57014 when `waiter` is cancelled. One thread at a time. */
 bool store_fill_wanted(struct store *store);
+bool store_has_unfilled_index(struct store *store); /* also while it is being filled */
 MUST_CHECK enum status store_fill_indexes(struct store *store, struct waiter *waiter,
                                           struct diag *diag);
 /* Builds this node's tree of the index anew from the table's rows, beside readers, writers and

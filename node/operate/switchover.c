@@ -1,6 +1,7 @@
 /* switchover.c: the planned change of the primary.
  *
- *   check the target -> wait until it is hardly late -> hold new transactions
+ *   check the target -> wait until it is hardly late and has its indexes
+ *   -> hold new transactions
  *   -> let running ones finish within the drain timeout (then 40001)
  *   -> give the target the advisory locks -> transfer leadership
  *   -> wait until the target leads -> release the held statements, which go to the new primary
@@ -22,6 +23,7 @@
 #include <stdlib.h>
 
 #define CATCH_UP_MS 10000
+#define INDEXES_MS 10000
 #define TRANSFER_MS 5000 /* an election needs several syncs, one after the other */
 #define LEADER_MS 5000
 #define TRIES 3
@@ -379,6 +381,26 @@ check(struct switchover *switchover, const struct switchover_request *request,
     return status;
 }
 
+/* A target with an older binary may not know the question. */
+static enum status
+wait_for_indexes(struct switchover *switchover, const struct switchover_request *request,
+                 bool *has_indexes_out, struct diag *diag)
+{
+    struct cluster_state state;
+    cluster_state(switchover->services->cluster, &state);
+    const struct member_state *target = cluster_find(&state, request->to);
+    *has_indexes_out = true;
+    if (request->is_urgent || target == NULL || is_older(target)) {
+        return STATUS_OK;
+    }
+    *has_indexes_out = switchover__await_indexes(switchover, target->member.id,
+                                                 request->dry_run ? 0 : INDEXES_MS);
+    if (!*has_indexes_out && request->spares_transactions) {
+        return refuse_for_now(diag, request->to, "is still building an index");
+    }
+    return check(switchover, request, diag); /* the wait may have been long */
+}
+
 /* Has this node won the election that another one was to win? Waits until it serves. */
 static bool
 leads_again(struct switchover *switchover)
@@ -419,11 +441,14 @@ run_and_report(struct switchover *switchover, const struct switchover_request *r
 {
     struct cluster_state state;
     char reason[DIAG_TEXT_MAX];
-    bool drained = false;
+    bool drained = false, has_indexes = false;
     TRY(check(switchover, request, diag));
+    TRY(wait_for_indexes(switchover, request, &has_indexes, diag));
+    const char *caveat =
+        has_indexes ? "" : "; it is still building an index, and plans without it until then";
     if (request->dry_run) {
-        snprintf(report_out, report_size, "\"%s\" can take over; nothing was changed",
-                 request->to);
+        snprintf(report_out, report_size, "\"%s\" can take over%s; nothing was changed",
+                 request->to, caveat);
         return STATUS_OK;
     }
     int64_t start_ms = now_ms(switchover);
@@ -433,8 +458,8 @@ run_and_report(struct switchover *switchover, const struct switchover_request *r
                                : "transactions still running after the drain timeout are "
                                  "replayed, or end with 40001";
     snprintf(report_out, report_size,
-             "\"%s\" is the primary now; new transactions waited %lld ms%s%s", request->to,
-             (long long)pause_ms, drained ? "" : "; ", drained ? "" : cost);
+             "\"%s\" is the primary now; new transactions waited %lld ms%s%s%s", request->to,
+             (long long)pause_ms, drained ? "" : "; ", drained ? "" : cost, caveat);
     snprintf(reason, sizeof(reason), "switchover from %s%s %s", request->from,
              request->reason != NULL ? ":" : " by",
              request->reason != NULL ? request->reason
@@ -527,8 +552,10 @@ switchover__run_until_served(struct switchover *switchover,
 void
 switchover_away(struct switchover *switchover, const char *reason)
 {
-    struct switchover_request request = {
-        .drain_seconds = AWAY_DRAIN_SECONDS, .reason = reason, .allows_older = true};
+    struct switchover_request request = {.drain_seconds = AWAY_DRAIN_SECONDS,
+                                         .reason = reason,
+                                         .is_urgent = true,
+                                         .allows_older = true};
     struct diag diag = {0};
     char report[256];
     if (!role_is_primary(switchover->services->role) ||

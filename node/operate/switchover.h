@@ -24,8 +24,10 @@ struct switchover_request {
     const char *user;   /* who asks; NULL: the node itself */
     const char *reason; /* of the node itself; may be NULL */
     bool dry_run;
-    bool spares_transactions; /* it gives up if some are running after the drain */
-    bool allows_older;        /* the target may run an older binary than the primary */
+    /* It gives up if transactions are running after the drain, or the target lacks an index. */
+    bool spares_transactions;
+    bool is_urgent;    /* it does not wait for the target's indexes */
+    bool allows_older; /* the target may run an older binary than the primary */
 };
 /* On the primary: hands its role over. `report_out` (of `report_size`) gets a sentence in any
  * case. STATUS_NOT_FOUND: the target is no member. STATUS_AGAIN: it is not fit to lead now. */

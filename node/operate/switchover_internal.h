@@ -1,4 +1,4 @@
-/* switchover_internal.h: what switchover.c, switchover_relay.c and preference.c share.
+/* switchover_internal.h: what the files of the switchover and preference.c share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -30,6 +30,11 @@ switchover__rank(const struct switchover *switchover, const struct member_state 
 bool switchover__is_ready_successor(struct switchover *switchover,
                                     const struct cluster_state *state,
                                     const struct member_state *member);
+
+/* Waits up to `wait_ms` until the member has built all indexes that are committed now. False:
+ * it is still building one. */
+bool switchover__await_indexes(struct switchover *switchover, uint64_t member_id,
+                               int64_t wait_ms);
 
 /* switchover_run() for somebody who waits for the answer and may use the new primary at once.
  * It then waits up to 5 s until the target serves as the primary. It fails only as

@@ -76,6 +76,16 @@ match(void *arg, struct generation *g)
     }
 }
 
+bool
+store_has_unfilled_index(struct store *store)
+{
+    struct task task = {0};
+    mutex_lock(&store->objects.mu);
+    objects_foreach(store, match, &task);
+    mutex_unlock(&store->objects.mu);
+    return task.index != NULL;
+}
+
 /* Both in one look: a TRUNCATE replaces them together. */
 static bool
 next_task(struct store *store, struct task *task)
