@@ -335,9 +335,10 @@ check_all(const struct rollout *rollout, const json_t *nodes)
     return status;
 }
 
-/* Around its restart a node can count as healthy, and yet not answer another node's check,
- * which then lacks a majority. True: that or a node's absence is all that stands in the way.
- * Fewer than three nodes never have that majority. */
+/* True: the checks fail now, and may pass after a short wait. Just after its restart, a node
+ * can count as healthy before it answers the roll call of another node, whose check then finds
+ * no majority. A second trial that accepts downtime tells this case from other refusals.
+ * With fewer than three nodes no restart leaves a majority, so waiting would not help. */
 static bool
 may_pass_later(const struct rollout *rollout, PGconn *connection)
 {
