@@ -25,6 +25,7 @@ struct relay_statement {
     struct buf message;     /* its whole Parse message */
     const char *text;       /* in `message` */
     struct buf signature;   /* sql_prepared_signature() of the first Parse; "": not known */
+    uint64_t made_no;       /* relay->made_count with it */
     uint64_t classified_at; /* sql_routing_version() of `needs_primary`; 0: not yet */
     bool needs_primary, known_here, known_there;
     bool listed_there;  /* the session there has got it for pg_prepared_statements */
@@ -44,6 +45,8 @@ struct relay {
 
     /* runner */
     struct names statements;
+    uint64_t made_count;       /* of them, ever */
+    bool lists_anew;           /* the session here may lose their listings at the block's end */
     struct list unlisted;      /* those that the session there has yet to get a listing of */
     struct names portals;      /* bound by the parts here and not executed: relay_move.c */
     struct list bound_portals; /* the same, the newest first */
@@ -264,6 +267,12 @@ struct relay_statement *relay__find_statement(struct relay *relay, const char *n
 void relay__write_close(struct buf *out, const char *name, const struct buf *signature);
 bool relay__may_use_names(const char *text); /* by PREPARE, EXECUTE or DEALLOCATE */
 void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
+/* Frees the name in both sessions, whether Parse or PREPARE has given it. */
+void relay__close_statement(struct relay *relay, const char *name);
+/* Adds the statement of a whole Parse message under a free name. Each session parses it when it
+ * first needs it. */
+struct relay_statement *relay__put_statement(struct relay *relay, struct slice whole,
+                                             struct slice signature);
 /* Adds a message of the client to relay->batch. */
 void relay__add_to_batch(struct relay *relay, const struct wire_message *message,
                          struct slice whole);

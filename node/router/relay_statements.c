@@ -10,6 +10,7 @@
 #include "base/memory.h"
 #include "base/release.h"
 #include "node/router/relay_internal.h"
+#include "node/router/replay_statements.h"
 
 #define UNNAMED_KEPT_BYTES ((size_t)16 << 10)
 
@@ -102,6 +103,9 @@ static void
 close_other_prepare(struct relay *relay, const char *name, bool ran_there)
 {
     bool exists_there = relay__forget_prepare(relay, name);
+    if (name[0] != '\0') {
+        replay_statements__note_deallocate(relay->client, slice_from_text(name));
+    }
     if (ran_there) {
         sql_prepared_close(relay->client->session, name);
     } else if (exists_there) {
@@ -112,10 +116,23 @@ close_other_prepare(struct relay *relay, const char *name, bool ran_there)
 static void
 forget(struct relay *relay, struct relay_statement *statement, bool ran_there)
 {
-    if (statement != NULL) {
-        close_other_copy(relay, statement, ran_there);
-        relay__drop_statement(relay, statement);
+    if (statement == NULL) {
+        return;
     }
+    if (statement->name[0] != '\0') {
+        replay_statements__note_drop(relay->client, statement);
+    }
+    close_other_copy(relay, statement, ran_there);
+    relay__drop_statement(relay, statement);
+}
+
+/* The name may lie in the statement, so that goes last. */
+void
+relay__close_statement(struct relay *relay, const char *name)
+{
+    sql_prepared_close(relay->client->session, name);
+    close_other_prepare(relay, name, false);
+    forget(relay, relay__find_statement(relay, name), false);
 }
 
 bool
@@ -170,9 +187,21 @@ add_statement(struct relay *relay, const struct wire_message *message, struct sl
     buf_append(&statement->message, whole.data, whole.size);
     statement->text = (const char *)statement->message.data + (text - (const char *)whole.data);
     statement->may_use_names = relay__may_use_names(statement->text);
+    statement->made_no = ++relay->made_count;
     statement->named.name = statement->name;
     list_init(&statement->link);
     names_add(&relay->statements, &statement->named);
+    return statement;
+}
+
+struct relay_statement *
+relay__put_statement(struct relay *relay, struct slice whole, struct slice signature)
+{
+    const struct wire_message message = {'P', slice_make(whole.data + 5, whole.size - 5)};
+    struct relay_statement *statement = add_statement(relay, &message, whole);
+    buf_append(&statement->signature, signature.data, signature.size);
+    list_here(relay, statement);
+    unlist_there(relay, statement);
     return statement;
 }
 
@@ -301,10 +330,16 @@ relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ra
         part->own == SQL_OWN_ALL || (part->own == SQL_OWN_PREPARED && part->name.size == 0);
     if (of_all && ran_there) { /* here relay_note_tag() does it */
         forget_named(relay, true);
+        relay->lists_anew = true;
     }
     struct relay_statement *statement = part->undoes ? named_by(relay, part) : NULL;
     bool found = statement != NULL;
     forget(relay, statement, ran_there);
+    if (part->own == SQL_OWN_PREPARED && !of_all && !part->undoes) {
+        replay_statements__note_prepare(relay->client, part);
+    } else if (part->own == SQL_OWN_PREPARED && !found) {
+        replay_statements__note_deallocate(relay->client, part->name);
+    }
     return found;
 }
 
@@ -358,20 +393,18 @@ relay__describe_statements(struct relay *relay, struct buf *out)
 void
 relay__resume_statements(struct relay *relay, struct reader *in)
 {
+    relay->lists_anew = relay->txn_status != SQL_TXN_IDLE;
     for (uint64_t left = read_u64(in); left > 0; left--) {
         struct slice whole = read_bytes(in), signature = read_bytes(in);
         if (in->failed) {
             return;
         }
-        const struct wire_message message = {'P', slice_make(whole.data + 5, whole.size - 5)};
-        struct relay_statement *statement = add_statement(relay, &message, whole);
-        buf_append(&statement->signature, signature.data, signature.size);
+        struct relay_statement *statement = relay__put_statement(relay, whole, signature);
         statement->known_there = read_u8(in) != 0;
         statement->listed_there = read_u8(in) != 0;
         statement->sent_in = read_u64(in);
-        list_here(relay, statement);
-        if (!statement->listed_there) {
-            unlist_there(relay, statement);
+        if (statement->known_there || statement->listed_there) {
+            list_remove(&statement->link);
         }
     }
 }
@@ -440,12 +473,26 @@ before_name_use_here(void *arg, const struct sql_part *part)
     }
 }
 
+/* A DEALLOCATE ALL that ran there is repeated here when its block ends. That also removes the
+ * listings of the statements that the block has made behind it. */
+static void
+list_anew(struct relay *relay)
+{
+    relay->lists_anew = false;
+    for (struct named *named = NULL; (named = names_next(&relay->statements, named)) != NULL;) {
+        list_here(relay, CONTAINER_OF(named, struct relay_statement, named));
+    }
+}
+
 bool
 relay_parse_named(struct client *client, const struct wire_message *message)
 {
     struct relay *relay = client->relay;
     if (relay == NULL || client->state != CLIENT_IDLE || relay_copies_in(client)) {
         return true;
+    }
+    if (UNLIKELY(relay->lists_anew)) {
+        list_anew(relay);
     }
     struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));

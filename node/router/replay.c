@@ -8,7 +8,6 @@
 #include "base/fault.h"
 #include "base/memory.h"
 #include "node/router/replay_internal.h"
-#include "node/router/replay_statements.h"
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
 
@@ -24,7 +23,8 @@ replay_delete(struct replay *replay)
         buf_deinit(&replay->units);
         buf_deinit(&replay->told);
         buf_deinit(&replay->opening);
-        buf_deinit(&replay->skips);
+        buf_deinit(&replay->statements.changes);
+        buf_deinit(&replay->statements.told);
         memory_free(replay);
     }
 }
@@ -49,7 +49,8 @@ drop_record(struct client *client, enum replay_fate fate)
     empty(&replay->messages);
     empty(&replay->units);
     empty(&replay->told);
-    empty(&replay->skips);
+    empty(&replay->statements.changes);
+    buf_deinit(&replay->statements.told);
     sql_trace_begin(client->session, 0, NO_TRACE);
 }
 
@@ -63,6 +64,7 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     replay->has_sent = replay->is_unrepeatable = replay->has_mishap = replay->has_query = false;
     replay->is_undone = replay->has_call = replay->needs_trace = false;
     replay->part_bytes = 0;
+    replay_statements__mark_answered(client);
     buf_clear(&replay->told);
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
 }
@@ -83,18 +85,20 @@ begin_record(struct client *client, bool is_at_rest)
     replay->custom_count = sql_custom_setting_count(client->session);
     replay->has_failed = replay->is_local = false;
     replay->lock_term = 0;
+    replay_statements__begin(client);
     if (client->is_relayed && is_possible) {
         sql_locks_begin_unit(client->session);
     }
     begin_unit(client, NO_TRACE);
 }
 
-static bool
-make_room(struct client *client, struct buf *buf, size_t size)
+bool
+replay__make_room(struct client *client, struct buf *buf, size_t size)
 {
     const struct replay *replay = client->replay;
-    bool has_room = replay->messages.size + replay->units.size + size <= replay->limit_bytes &&
-                    buf_try_reserve(buf, size);
+    const size_t used =
+        replay->messages.size + replay->units.size + replay->statements.changes.size;
+    bool has_room = used + size <= replay->limit_bytes && buf_try_reserve(buf, size);
     if (!has_room) {
         drop_record(client, REPLAY_OVER_LIMIT);
     }
@@ -129,7 +133,7 @@ replay_note_message(struct client *client, const struct wire_message *message)
     replay->last_type = message->type;
     if (follows_query || (!is_of_copy && memchr("PBDECHSQF", message->type, 9) == NULL)) {
         drop_record(client, REPLAY_UNREPEATABLE);
-    } else if (make_room(client, &replay->messages, message->body.size + 5)) {
+    } else if (replay__make_room(client, &replay->messages, message->body.size + 5)) {
         buf_append(&replay->messages, message->body.data - 5, message->body.size + 5);
     }
 }
@@ -151,6 +155,7 @@ void
 replay_note_rest(struct client *client, const struct wire_message *message)
 {
     if (client->replay != NULL && begin_behind_block(client)) {
+        client->replay->begins_with_rest = true;
         replay_note_message(client, message);
     }
 }
@@ -212,7 +217,6 @@ is_call(struct slice message)
     return message.data[0] == 'C' && (strcmp(tag, "CALL") == 0 || strcmp(tag, "DO") == 0);
 }
 
-/* ParseComplete and CloseComplete are not digested, because a replay skips some of those. */
 static void
 digest_answers(struct client *client, bool takes_out)
 {
@@ -223,7 +227,7 @@ digest_answers(struct client *client, bool takes_out)
         struct slice message =
             slice_make(out->data + at, 1 + (size_t)get_be32(out->data + at + 1));
         bool is_answer = !is_news(message);
-        if (is_answer && message.data[0] != '1' && message.data[0] != '3') {
+        if (is_answer) {
             replay->digest = digest_with(replay->digest, message);
         }
         replay->has_call |= is_call(message);
@@ -272,12 +276,19 @@ seal_unit(struct client *client, char txn_status, struct slice *trace_out)
     return REPLAY_CARRIED;
 }
 
+static struct slice
+unit_at_hand(const struct replay *replay)
+{
+    return slice_make(replay->messages.data + replay->answered_bytes,
+                      replay->messages.size - replay->answered_bytes);
+}
+
 /* The messages at hand become a recorded unit, with the digest at hand. */
 static bool
 add_unit(struct client *client, struct slice trace)
 {
     struct replay *replay = client->replay;
-    if (!make_room(client, &replay->units, sizeof(struct unit_head) + trace.size)) {
+    if (!replay__make_room(client, &replay->units, sizeof(struct unit_head) + trace.size)) {
         return false;
     }
     const struct unit_head head = {replay->messages.size - replay->answered_bytes, trace.size,
@@ -297,8 +308,11 @@ record_unit(struct client *client, char txn_status)
     bool needs_no_primary = replay->units.size == 0 && replay->term == 0 &&
                             sql_txn_status(client->session) != SQL_TXN_IDLE &&
                             !role_is_primary(client->services->role);
+    bool may_record = !needs_no_primary &&
+                      (txn_status != SQL_TXN_FAILED ||
+                       replay_statements__may_record_failed(client, unit_at_hand(replay)));
     enum replay_fate fate =
-        needs_no_primary ? REPLAY_UNREPEATABLE : seal_unit(client, txn_status, &trace);
+        may_record ? seal_unit(client, txn_status, &trace) : REPLAY_UNREPEATABLE;
     if (fate != REPLAY_CARRIED) {
         drop_record(client, fate);
         replay->is_local = needs_no_primary;
@@ -378,6 +392,7 @@ record_part(struct client *client)
     client->answers_sent = true;
     replay->has_sent = replay->has_call || replay->has_mishap || needs_trace(client);
     replay->part_bytes = replay->messages.size - replay->answered_bytes - client->in_decoded;
+    replay_statements__mark_answered(client);
 }
 
 void
@@ -405,7 +420,7 @@ replay_complete_begin(struct client *client)
     }
     if (trace.size == 0) {
         drop_record(client, replay->is_unrepeatable ? REPLAY_UNREPEATABLE : REPLAY_OVER_LIMIT);
-    } else if (make_room(client, &replay->units, trace.size)) {
+    } else if (replay__make_room(client, &replay->units, trace.size)) {
         struct unit_head head;
         memcpy(&head, replay->units.data, sizeof(head));
         head.trace_bytes = trace.size;
@@ -495,6 +510,7 @@ replay_describe(const struct client *client, struct buf *out)
     buf_bytes(out, buf_slice(&replay->messages));
     buf_bytes(out, buf_slice(&replay->units));
     buf_u8(out, replay->lacks_first_trace);
+    replay_statements__describe(client, out);
 }
 
 void
@@ -510,6 +526,8 @@ replay_resume(struct client *client, struct slice description)
     replay->series.words[1] = read_u64(&in);
     replay->has_failed = read_u8(&in) != 0;
     struct slice messages = read_bytes(&in), units = read_bytes(&in);
+    const bool lacks_first_trace = read_u8(&in) != 0;
+    replay_statements__resume(client, &in);
     if (in.failed) {
         drop_record(client, REPLAY_UNREPEATABLE);
         return;
@@ -518,7 +536,7 @@ replay_resume(struct client *client, struct slice description)
     buf_append(&replay->units, units.data, units.size);
     replay->answered_bytes = messages.size;
     replay->custom_count = sql_custom_setting_count(client->session);
-    replay->lacks_first_trace = read_u8(&in) != 0;
+    replay->lacks_first_trace = lacks_first_trace;
     replay->stage = STAGE_RECORDING;
     begin_unit(client, NO_TRACE);
 }
@@ -587,13 +605,6 @@ replay_trace_to_follow(const struct client *client)
                             head_at_hand(replay).trace_bytes);
 }
 
-static struct slice
-unit_at_hand(const struct replay *replay)
-{
-    return slice_make(replay->messages.data + replay->answered_bytes,
-                      replay->messages.size - replay->answered_bytes);
-}
-
 static bool
 runs_part(const struct replay *replay)
 {
@@ -625,21 +636,11 @@ run_next_unit(struct client *client)
         drop_record(client, REPLAY_LOST_AGAIN);
         return;
     }
-    struct unit_reader reader = {slice_make(replay->messages.data + replay->message_at,
-                                            head_at_hand(replay).message_bytes)};
-    struct wire_message message;
-    struct slice whole;
-    struct buf unit = BUF_EMPTY;
-    while (relay__next_message(&reader, &message, &whole)) {
-        if (replay->skips.data[replay->message_no++] == 0) {
-            buf_append(&unit, whole.data, whole.size);
-        }
-    }
     if (runs_part(replay)) {
-        wire_empty(&unit, 'H');
+        client_put_back(client, slice_make("H\0\0\0\4", 5)); /* behind the messages */
     }
-    client_put_back(client, buf_slice(&unit));
-    buf_deinit(&unit);
+    client_put_back(client, slice_make(replay->messages.data + replay->message_at,
+                                       head_at_hand(replay).message_bytes));
     begin_unit(client, replay_trace_to_follow(client));
 }
 
@@ -684,25 +685,14 @@ take_error_back(struct client *client)
     sql_leave_block(client->session);
     relay_unit_ended(client, true);
     relay_block_ended(client, false);
-    if (replay->loss == LOSS_HERE) {
-        replay_statements__close(client, unit_at_hand(replay), NO_TRACE);
-    }
+    relay__note_unnamed(client);
+    replay_statements__rewind_block(client);
     sql_set_series(client->session, replay->series);
     /* Those that the present session on the primary has been told stay in both. */
     sql_forget_custom_settings(client->session,
                                MAX(replay->custom_count, relay_of(client)->customs_told));
     client->at_unit_end = true;
     client->kept_stage = KEPT_NOT;
-}
-
-/* `has_run_here`: the unit at hand has left its changes of prepared statements. */
-static bool
-plan(struct client *client, bool has_run_here)
-{
-    struct replay *replay = client->replay;
-    const struct replayed_messages messages = {
-        buf_slice(&replay->messages), replay->answered_bytes, replay->has_failed, has_run_here};
-    return replay_statements__plan(client, &messages, &replay->skips);
 }
 
 /* Messages that were put back, or that the router has at hand, would run twice. */
@@ -715,7 +705,7 @@ begin_replay(struct client *client)
         (!relay_in_block(client) || relay__there_is(client->relay, FROM(THERE_PART_LOST)));
     replay->is_due = false;
     replay->answered_bytes += replay->part_bytes;
-    if (!is_settled || replay->has_sent || !plan(client, replay->loss == LOSS_HERE) ||
+    if (!is_settled || replay->has_sent || !replay_statements__may_rewind(client) ||
         !await_next_term(client) ||
         !relay__await_end_of_locks(client, replay->lock_term, replay->start_us)) {
         frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
@@ -726,7 +716,7 @@ begin_replay(struct client *client)
     take_error_back(client);
     replay->stage = STAGE_COMPARING;
     replay->fate = REPLAY_DIFFERED;
-    replay->unit_at = replay->message_at = replay->message_no = 0;
+    replay->unit_at = replay->message_at = 0;
     run_next_unit(client);
 }
 
@@ -795,8 +785,7 @@ report_failure(struct client *client)
 {
     struct replay *replay = client->replay;
     struct diag diag = {0};
-    replay_statements__end(client, slice_make(replay->messages.data, replay->answered_bytes),
-                           buf_slice(&replay->skips));
+    replay_statements__restore(client);
     frontend_count_replay(client->frontend, replay->fate);
     drop_record(client, replay->fate);
     if (replay->was_block_failed) {
@@ -819,14 +808,12 @@ may_rewind(struct client *client, char txn_status)
 {
     struct replay *replay = client->replay;
     const struct relay *relay = relay_of(client);
-    bool is_possible = !replay->has_sent && replay->part_bytes == 0 && !replay->has_failed &&
-                       client->in_decoded == 0 &&
-                       (txn_status != SQL_TXN_IDLE || replay->answered_bytes == 0) &&
-                       (relay->txn_status == SQL_TXN_IDLE ||
-                        (!relay->keeps && relay->lock_stamp_there == 0)) &&
-                       plan(client, true);
-    empty(&replay->skips);
-    return is_possible;
+    return !replay->has_sent && replay->part_bytes == 0 && !replay->has_failed &&
+           client->in_decoded == 0 &&
+           (txn_status != SQL_TXN_IDLE || replay->answered_bytes == 0) &&
+           (relay->txn_status == SQL_TXN_IDLE ||
+            (!relay->keeps && relay->lock_stamp_there == 0)) &&
+           replay_statements__may_rewind(client);
 }
 
 /* Afterwards the client is as before the unit at hand, which is its next input. */
@@ -845,7 +832,8 @@ rewind_unit(struct client *client)
         relay->txn_status = replay->answered_bytes == 0 ? SQL_TXN_IDLE : SQL_TXN_BLOCK;
         relay->idle_timeout_ns = idle_timeout_ns;
     }
-    replay_statements__close(client, unit, NO_TRACE);
+    relay__note_unnamed(client);
+    replay_statements__rewind_unit(client);
     client_put_back(client, unit);
     client->in_decoded = 0;
     client->in_rewound += unit.size;
@@ -911,6 +899,10 @@ replay_after_step(struct client *client)
     struct replay *replay = client->replay;
     if (replay == NULL || client_is(client, CLIENT_CLOSING)) {
         return;
+    }
+    if (UNLIKELY(replay->begins_with_rest)) {
+        replay->begins_with_rest = false;
+        replay_statements__begin(client);
     }
     if (UNLIKELY(replay->is_due)) {
         begin_replay(client);

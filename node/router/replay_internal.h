@@ -1,4 +1,4 @@
-/* replay_internal.h: the state of replay.h, for replay.c and replay_tell.c.
+/* replay_internal.h: the state of replay.h, for replay*.c.
  * Thread:   the client's runner, or its lane while it has none; never both, so it has no lock.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -7,6 +7,7 @@
 #include "node/client/frontend.h"
 #include "node/router/relay_internal.h"
 #include "node/router/replay.h"
+#include "node/router/replay_statements.h"
 
 /* Values of REPLAY_PARAMETER that are no trace. */
 #define TOLD_UNREPEATABLE "-"
@@ -30,17 +31,19 @@ struct replay {
 
     /* the record */
     struct buf messages, units;
+    struct statement_record statements;
     size_t answered_bytes;    /* of `messages`: all but the unit at hand */
-    size_t limit_bytes;       /* of both buffers */
+    size_t limit_bytes;       /* of both buffers and statements.changes */
     uint64_t term;            /* that this node led at the block's start; 0: none */
     struct sql_series series; /* at the block's start */
     size_t custom_count;      /* of the session's custom settings at that time */
     uint64_t lock_term;       /* in which the block has got its first advisory lock; 0: none */
     int64_t start_us;         /* of the block, if it has one */
     bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
+    bool begins_with_rest;    /* of a Query, whose first statements are yet to be noted */
     bool has_failed;          /* a unit of it has, within a savepoint */
     bool is_lost_to_router; /* of a router's session: its block would not outlast a handover */
-    size_t router_bytes;    /* the size of that record, or a little more */
+    size_t router_bytes;    /* about the size of that record, without dropped statements */
 
     /* the unit at hand */
     struct hash128 digest;
@@ -62,9 +65,11 @@ struct replay {
     enum replay_loss loss; /* how */
 
     /* a replay */
-    size_t unit_at, message_at, message_no; /* of the unit that it runs */
-    bool ends_in_part;                      /* the last of `units` has no end, and no trace */
-    struct buf skips;                       /* replay_statements__plan() */
-    bool was_unit_over, was_block_failed;   /* behind the error that it has taken back */
-    uint8_t block_modes;                    /* sql_modes_after_loss() at that time */
+    size_t unit_at, message_at;           /* of the unit that it runs */
+    bool ends_in_part;                    /* the last of `units` has no end, and no trace */
+    bool was_unit_over, was_block_failed; /* behind the error that it has taken back */
+    uint8_t block_modes;                  /* sql_modes_after_loss() at that time */
 };
+
+/* Reserves `size` bytes in a buffer of the record. False: the record is dropped instead. */
+bool replay__make_room(struct client *client, struct buf *buf, size_t size);

@@ -1,8 +1,11 @@
 /* replay_statements.h: the prepared statements of a block that is replayed.
  *
- * Parse, Close, PREPARE and DEALLOCATE are not rolled back, so a replay finds the statements of
- * the block's end.
- * Promises: in a replay, a name stands for the text that it stood for, or for nothing.
+ * Parse, Close, PREPARE and DEALLOCATE are not rolled back. So the record keeps the statements
+ * that its block drops, and those that the block has made are known by their numbers.
+ * Promises: a replay starts with the named statements of Parse that its block has found. After
+ *           a replay that has failed, the named statements are what the client was told.
+ * Does not: bring back a statement of an earlier PREPARE that the block has dropped. Its name
+ *           stands for the text that it stood for, or for nothing.
  * Thread:   the client's runner.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -10,23 +13,50 @@
 #include "base/slice.h"
 
 struct client;
+struct reader;
+struct relay_statement;
+struct sql_part;
 
-struct replayed_messages {
-    struct slice all;
-    size_t answered_bytes; /* the rest is the unit at hand */
-    bool has_failed;       /* an error may have skipped some */
-    bool has_run_rest;     /* the session has what that unit has done to statements */
+/* A moment in the life of a record. */
+struct statement_mark {
+    uint64_t made_count;  /* relay->made_count */
+    size_t changes_bytes; /* of `changes` */
 };
 
-/* Appends a byte for each message that is answered: 1 if a replay leaves it out. False: the
- * promise cannot be kept. */
-bool replay_statements__plan(struct client *client, const struct replayed_messages *messages,
-                             struct buf *skips_out);
-/* Closes the named statements that the messages parse, but for those with a 1 in `skips`, which
- * may be empty. */
-void replay_statements__close(struct client *client, struct slice messages, struct slice skips);
-/* After a replay that has failed midway: closes what the block had closed or deallocated. */
-void replay_statements__end(struct client *client, struct slice messages, struct slice skips);
+struct statement_record {
+    struct buf changes;             /* in their order; they count towards the record's limit */
+    struct buf told;                /* in a replay: the changes that its failure would apply */
+    uint64_t start_count;           /* relay->made_count at the block's start */
+    struct statement_mark answered; /* the client has had the answers up to here */
+    bool is_restoring;              /* so the changes are not the client's */
+};
+
+/* ---- the record ---- */
+void replay_statements__begin(struct client *client);
+void replay_statements__mark_answered(struct client *client);
+/* Before the router forgets a named statement of Parse. */
+void replay_statements__note_drop(struct client *client,
+                                  const struct relay_statement *statement);
+/* A PREPARE has succeeded. */
+void replay_statements__note_prepare(struct client *client, const struct sql_part *part);
+/* A name that only PREPARE can have given was closed or deallocated; empty: all of them. */
+void replay_statements__note_deallocate(struct client *client, struct slice name);
+/* An error may have skipped some of this unit, which a replay might run. False: that could drop
+ * or replace a statement of PREPARE. */
+bool replay_statements__may_record_failed(struct client *client, struct slice unit);
+/* For a handover between two units. */
+void replay_statements__describe(const struct client *client, struct buf *out);
+void replay_statements__resume(struct client *client, struct reader *in);
+
+/* ---- a replay; the session here is outside a block ---- */
+/* False: the record's messages cannot find the statements again that they have found. */
+bool replay_statements__may_rewind(struct client *client);
+/* Takes back what the client has had no answer to. */
+void replay_statements__rewind_unit(struct client *client);
+/* Takes back what the whole block has done. */
+void replay_statements__rewind_block(struct client *client);
+/* The replay has failed: takes that back again. */
+void replay_statements__restore(struct client *client);
 /* Appends a unit that begins a block on the primary and leaves the client's statements as they
- * are; and its answers, but for ParseComplete and CloseComplete. */
+ * are; and its answers. */
 void replay_statements__write_begin(struct buf *unit_out, struct buf *answers_out);

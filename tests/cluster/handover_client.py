@@ -116,13 +116,15 @@ def sessions(**options):
 
 def open_blocks(blocks):
     for number, block in enumerate(blocks):
-        block.expect(f"BEGIN; SET work_mem = '9MB'; UPDATE account SET n = n + 1 WHERE k = {50 + number}",
-                     "BEGIN SET UPDATE 1 T")
+        block.expect(f"P:s UPDATE account SET n = n + 1 WHERE k = {50 + number}|P:kept SELECT|S", "I")
+        block.expect("BEGIN; SET work_mem = '9MB'", "BEGIN SET T")
+        block.expect("R:s|R:kept|C:s|P:s SELECT 'second'|P:made SELECT|S", "UPDATE 1  SELECT 1 T")
 
 
 def commit_blocks(blocks):
     for number, block in enumerate(blocks):
         block.expect("COMMIT", "COMMIT I")
+        block.expect("R:s|C:s|C:kept|C:made|S", "second SELECT 1 I")
         block.expect(f"SELECT n || current_setting('work_mem') FROM account WHERE k = {50 + number}", "19MB SELECT 1 I")
 
 

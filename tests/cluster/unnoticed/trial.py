@@ -23,7 +23,8 @@ PROGRAM, DIR, CLASSES = sys.argv[1:4]
 PORTS = {node["name"]: node["sql_port"] for node in json.loads(Path(DIR, "cluster.json").read_text())["nodes"]}
 DRIVERS = {
     "psycopg": ([sys.executable, "-B", HERE / "writers.py"],
-                "auto pipeline tenant get_or_create notify read read blind blind locked locked skew skew"),
+                "auto pipeline tenant get_or_create nested chained evicting notify "
+                "read read blind blind locked locked skew skew"),
     "jdbc": (["java", "-XX:TieredStopAtLevel=1", "-cp", f"{CLASSES}:/usr/share/java/postgresql.jar", "Writers"],
              "auto batch autosave"),
     "node": (["node", HERE / "writers.js"], "auto block"),

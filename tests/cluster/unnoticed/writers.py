@@ -47,7 +47,6 @@ def tenant(db, owner, count):
 
 
 def get_or_create(db, owner, count):
-    db.prepare_threshold = None  # as Django has it; else a rollback brings DEALLOCATE ALL
     with db.transaction():
         told = add(db, owner)
         try:
@@ -57,6 +56,31 @@ def get_or_create(db, owner, count):
             with db.cursor("tally") as cursor:
                 assert cursor.execute("SELECT n FROM tally WHERE owner = %s", [owner]).fetchone() == (count + 1,)
     return told
+
+
+def nested(db, owner, count):
+    """psycopg sends DEALLOCATE ALL behind each rollback, and then prepares its texts again."""
+    db.prepare_threshold = 0
+    with db.transaction():
+        told = add(db, owner)
+        with db.transaction(force_rollback=True):
+            add(db, owner)
+        return told + add(db, owner)
+
+
+def chained(db, owner, count):
+    db.prepare_threshold = 0
+    with db.transaction():
+        add(db, owner)
+        db.execute("ROLLBACK AND CHAIN")
+        return add(db, owner)
+
+
+def evicting(db, owner, count):
+    """Each text pushes another one out of the cache, also one that the block has found there and used."""
+    db.prepare_threshold, db.prepared_max = 0, 2
+    with db.transaction():
+        return [one(db, f"{ADD}{TELL} -- {(count + i) % 5}", owner) for i in (-1, 0, 1)]
 
 
 def notify(db, owner, count):
@@ -110,7 +134,7 @@ def skew(db, owner, count):
         return add(db, owner)
 
 
-OWN = {step.__name__: step for step in (auto, pipeline, tenant, get_or_create, notify, held)}
+OWN = {step.__name__: step for step in (auto, pipeline, tenant, get_or_create, nested, chained, evicting, notify, held)}
 COMPETING = {step.__name__: step for step in (read, blind, locked, skew)}
 
 
