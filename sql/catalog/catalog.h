@@ -32,18 +32,8 @@ enum relation_kind { /* pg_class.relkind */
 
 #define SCHEMA_PG_CATALOG 11
 #define SCHEMA_TOAST 99    /* it has no row, so no name finds what lies in it */
-#define SCHEMA_PUBLIC 2200 /* of the database `postgres` */
-#define SCHEMA_PUBLIC_OF_TEMPLATE0 16310
-#define SCHEMA_PUBLIC_OF_TEMPLATE1 16311
+#define SCHEMA_PUBLIC 2200 /* the first one of each database; users change it as their own */
 #define SCHEMA_INFORMATION 13000
-
-/* Is it a schema `public` that came with the cluster? Users may change these as their own. */
-static inline bool
-schema_is_first_public(uint32_t id)
-{
-    return id == SCHEMA_PUBLIC || id == SCHEMA_PUBLIC_OF_TEMPLATE0 ||
-           id == SCHEMA_PUBLIC_OF_TEMPLATE1;
-}
 
 struct column_stats; /* sql/catalog/objects/statistics.h */
 struct partitioning; /* sql/catalog/partition/partition.h */

@@ -245,7 +245,6 @@ name_by_oid(struct sql_context *cx, uint32_t index_id, uint32_t oid, struct buf 
 static enum status
 schema_name(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_out)
 {
-    TRY(catalog_schema_here(cx, &oid));
     return name_by_oid(cx, NAMESPACE_OID_INDEX, oid, out, found_out);
 }
 
@@ -622,7 +621,6 @@ static enum status
 comment(struct sql_context *cx, uint32_t object, uint32_t class_id, unsigned attribute_no,
         struct buf *out, bool *found_out)
 {
-    TRY(class_id == PG_NAMESPACE_OID ? catalog_schema_here(cx, &object) : STATUS_OK);
     struct comment_place place = {object, class_id, attribute_no};
     return catalog_comment(cx, &place, out, found_out);
 }

@@ -8,6 +8,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/inheritance.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
@@ -68,7 +69,7 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
         return STATUS_INVALID;
     }
     TRY(check_creation(cx, *schema_out, relation->position));
-    if (!schema_is_first_public(*schema_out) && *schema_out < CATALOG_OBJECT_ID_END) {
+    if (*schema_out != SCHEMA_PUBLIC && *schema_out < CATALOG_OBJECT_ID_END) {
         struct value id = {.u32 = *schema_out};
         struct buf name = BUF_EMPTY;
         TRY(value_show(cx, TYPE_REGNAMESPACE, &id, &name));
@@ -161,7 +162,8 @@ ddl_lock_object(struct sql_session *session, uint32_t object, enum table_lock_mo
     if (routine_is_running(session) && mode >= TABLE_LOCK_SHARE) {
         TRY(ddl_check_not_being_changed(session, object));
     }
-    TRY(table_lock(cx->txn, (struct object_id){object}, mode, LOCK_WAIT, cx->diag));
+    TRY(table_lock(cx->txn, (struct object_id){catalog_cluster_wide_id(cx, object)}, mode,
+                   LOCK_WAIT, cx->diag));
     TRY(session_refresh_latest(session, cx->diag));
     if (mode != TABLE_LOCK_ROW_EXCLUSIVE) { /* that is COPY, which only writes rows */
         TRY(catalog_refuse_outdated(cx, object));

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/rename.h"
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/inherit/inherit.h"
@@ -162,7 +163,9 @@ rename_schema(struct sql_context *cx, const struct ast_rename *ast)
     }
     TRY(access_require(cx, ACL_SCHEMA, id, RIGHT_OWNER));
     TRY(access_require(cx, ACL_DATABASE, cx->database_id, RIGHT_CREATE));
-    if (id < CATALOG_OBJECT_ID_END) {
+    if (id == SCHEMA_PUBLIC) { /* release 0.6.0 knows its name by its id */
+        TRY(catalog_require_databases(cx, "another name for the schema \"public\""));
+    } else if (id < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "another name for the schema \"%s\" is not supported", ast->name);
     }

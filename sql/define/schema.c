@@ -170,7 +170,8 @@ lock_schema(struct sql_session *session, const char *name, uint32_t *id_out)
         TRY(catalog_schema_id(cx, name, id_out));
         *id_out = schema_is_temporary(*id_out) ? 0 : *id_out;
         TRY(*id_out == 0 ? STATUS_OK : access_require(cx, ACL_SCHEMA, *id_out, RIGHT_OWNER));
-        if (*id_out < CATALOG_OBJECT_ID_END || *id_out == locked) {
+        if ((*id_out < CATALOG_OBJECT_ID_END && *id_out != SCHEMA_PUBLIC) ||
+            *id_out == locked) {
             return STATUS_OK;
         }
         TRY(ddl_lock_object(session, *id_out, TABLE_LOCK_ACCESS_EXCLUSIVE));
@@ -195,7 +196,7 @@ ddl_drop_schemas(struct sql_session *session, const struct ast_drop *statement,
             return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
                              "schema \"%s\" does not exist", name);
         }
-        if (id < CATALOG_OBJECT_ID_END && !schema_is_first_public(id)) {
+        if (id < CATALOG_OBJECT_ID_END && id != SCHEMA_PUBLIC) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                              "cannot drop schema %s because it is required by the database "
                              "system",

@@ -62,7 +62,7 @@ ddl_change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
     TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
     TRY(is_superuser ? STATUS_OK : check_handover(cx, ref, schema, &owner));
     if (ref.id < CATALOG_OBJECT_ID_END && ref.kind != ACL_DATABASE &&
-        ref.kind != ACL_LARGE_OBJECT && !schema_is_first_public(ref.id)) {
+        ref.kind != ACL_LARGE_OBJECT && ref.id != SCHEMA_PUBLIC) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "another owner for a built-in object is not supported");
     }

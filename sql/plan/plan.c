@@ -777,7 +777,6 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
     pl->query = query__measure_below(pl->cx->arena, pl->query);
-    plan__accept_public_oid(pl);
     plan__drop_unused_joins(pl);
     unsigned with_count = pl->query->with_count;
     if (with_count > 0) {

@@ -330,10 +330,6 @@ const struct expr *plan__inline_call(struct planner *pl,
                                      const struct expr *expr); /* at its top */
 const struct query *plan__inline_functions(struct planner *pl, const struct query *query);
 
-/* ---- public_oid.c ---- */
-/* Replaces pl->query by one in which 2200 finds the objects of this database's `public`. */
-void plan__accept_public_oid(struct planner *pl);
-
 /* ---- unused_join.c ---- */
 /* Replaces pl->query by one without the outer joins that change nothing in its result. */
 void plan__drop_unused_joins(struct planner *pl);

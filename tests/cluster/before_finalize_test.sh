@@ -51,6 +51,7 @@ WAITING=(
     "DO 'BEGIN COMMIT; END'"
     "SET client_encoding = latin1"
     "CREATE DATABASE shop"
+    "ALTER SCHEMA public RENAME TO common; ALTER SCHEMA common RENAME TO public"
     "ALTER ROLE postgres SET default_transaction_isolation = serializable; ALTER ROLE postgres RESET ALL"
     "LISTEN news"
     "CREATE TABLE heir () INHERITS (ids)"
@@ -107,6 +108,8 @@ cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "upgrade"
 wait_for 30 all_healthy
 
 say "before finalize"
+public_comment() { must "$P" "SELECT description FROM pg_description WHERE objoid = 2200 AND description = obj_description(2200, 'pg_namespace')"; }
+equal "the implied comment" "standard public schema" "$(public_comment)"
 for statement in "${WAITING[@]}" "INSERT INTO patterns VALUES ('(?b)a')" "ALTER TABLE w DROP a" "ALTER TABLE w ALTER a TYPE text"; do
     waits "$statement"
 done
@@ -159,6 +162,7 @@ cluster finalize >/dev/null || fail "finalize"
 for statement in "${WAITING[@]}"; do
     must "$P" "$statement"
 done
+equal "the stored comment" "standard public schema" "$(public_comment)"
 must "$P" "INSERT INTO repeated SELECT g % 3 FROM generate_series(1, 9000) g"
 equal "repeated keys of both formats" "6000|6000" "$(repeated_keys)"
 equal "keys from before finalize" "7 77|0" "$(own_keys)"

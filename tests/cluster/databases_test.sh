@@ -35,6 +35,16 @@ PGUSER=ann must "$R" "SELECT"
 must "$R" "ALTER DATABASE shop CONNECTION LIMIT -1"
 close_session 1
 
+say "the schema public has one OID in all databases, but a lock in each"
+PGDATABASE=shop open_session 1 "$R"
+ask 1 "BEGIN; CREATE TABLE pending ()"
+drop_public="SET lock_timeout = 100; BEGIN; DROP SCHEMA public CASCADE; ROLLBACK"
+PGDATABASE=shop fails_with 55P03 "$R" "$drop_public"
+must "$R" "$drop_public" 2>/dev/null
+must "$R" "SET lock_timeout = 100; CREATE TABLE pending (); DROP TABLE pending"
+ask 1 ROLLBACK
+close_session 1
+
 say "a type of another database is no type of a parameter"
 mood=$(in_db shop "$R" "CREATE TYPE mood AS ENUM ('secret'); SELECT pg_typeof('secret'::mood)::oid")
 can_declare() {

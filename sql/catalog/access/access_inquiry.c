@@ -73,7 +73,7 @@ find_id(struct sql_context *cx, enum acl_kind kind, struct name_or_number given,
 {
     *id_out = given.number;
     if (given.name == NULL) {
-        return kind == ACL_SCHEMA ? catalog_schema_here(cx, id_out) : STATUS_OK;
+        return STATUS_OK;
     }
     if (kind == ACL_ROLE) {
         struct role role;

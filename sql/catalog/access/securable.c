@@ -79,7 +79,7 @@ has_common_row(struct object_ref ref)
 {
     return ref.id < CATALOG_OBJECT_ID_END &&
            (is_relation(ref) || ref.kind == ACL_COLUMN ||
-            (ref.kind == ACL_SCHEMA && !schema_is_first_public(ref.id)));
+            (ref.kind == ACL_SCHEMA && ref.id != SCHEMA_PUBLIC));
 }
 
 /* The built-in relations with passwords or users' values. Everybody may read the others. */

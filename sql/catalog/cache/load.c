@@ -426,7 +426,7 @@ enum status
 catalog__schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
                      const char **name_out)
 {
-    *name_out = id == SCHEMA_PUBLIC ? "public" : id == SCHEMA_PG_CATALOG ? "pg_catalog" : NULL;
+    *name_out = id == SCHEMA_PG_CATALOG ? "pg_catalog" : NULL;
     if (*name_out != NULL) {
         return STATUS_OK;
     }

@@ -6,6 +6,7 @@
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/conflicts/domain_rules.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/types/array.h"
@@ -71,7 +72,7 @@ static const uint32_t mentioning_tables[] = {
     RUSTYDB_ACL_OID,    RUSTYDB_TRIGGER_OID};
 
 struct reference {
-    uint32_t object; /* 0: none, or one that no other session can drop */
+    uint32_t object; /* catalog_cluster_wide_id(); 0: none, or no other session can drop it */
     uint32_t attribute_no;
     bool is_type;
     bool is_constant;                /* a regclass or regnamespace in a stored text */
@@ -94,12 +95,13 @@ catalog__type_owner_id(struct sql_context *cx, uint32_t oid)
 static struct reference
 reference_to(struct sql_context *cx, uint32_t object, bool is_type)
 {
-    struct reference reference = {.object = object, .is_type = is_type};
+    struct reference reference = {.object = catalog_cluster_wide_id(cx, object),
+                                  .is_type = is_type};
     if (reference.object < CATALOG_OBJECT_ID_END ||
         object_is_temporary((struct object_id){reference.object})) {
         return (struct reference){0};
     }
-    reference.object = is_type ? catalog__type_owner_id(cx, object) : object;
+    reference.object = is_type ? catalog__type_owner_id(cx, object) : reference.object;
     return reference;
 }
 
@@ -125,7 +127,8 @@ read_oid(struct sql_context *cx, struct snapshot snapshot, uint32_t index, struc
          uint32_t *oid_out)
 {
     struct snapshot own = txn_snapshot(cx->txn);
-    const struct value keys[] = {value_oid(key.object), value_i16((int)key.attribute_no)};
+    const struct value keys[] = {value_oid(catalog_id_in_database(cx, key.object)),
+                                 value_i16((int)key.attribute_no)};
     bool of_column = index == ATTRIBUTE_INDEX, found = false;
     struct catalog_scan scan;
     txn_look_through(cx->txn, snapshot);
@@ -152,7 +155,8 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     }
     if (now == 0) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, kind->sqlstate,
-                         "%s %u was concurrently dropped", kind->name, reference.object);
+                         "%s %u was concurrently dropped", kind->name,
+                         catalog_id_in_database(cx, reference.object));
     }
     TRY(catalog_refuse_outdated(cx, reference.object));
     if (reference.attribute_no == 0) {
@@ -461,7 +465,7 @@ digest_users(struct sql_context *cx, struct snapshot snapshot, uint32_t object,
     struct snapshot own = txn_snapshot(cx->txn);
     struct buf rows = BUF_EMPTY;
     txn_look_through(cx->txn, snapshot);
-    enum status status = collect(cx, object, &rows);
+    enum status status = collect(cx, catalog_cluster_wide_id(cx, object), &rows);
     status = status == STATUS_OK ? collect_mentions(cx, object, &rows) : status;
     txn_look_through(cx->txn, own);
     *digest_out = rows.size;
@@ -676,8 +680,8 @@ references_find_lost(struct sql_context *cx, struct lost_constant **lost_out)
         TRY(is_lost(cx, all[i], &is_gone));
         if (is_gone) {
             struct lost_constant *lost = arena_new(cx->arena, struct lost_constant);
-            *lost =
-                (struct lost_constant){*lost_out, all[i].object, all[i].named == &schema_kind};
+            *lost = (struct lost_constant){*lost_out, catalog_id_in_database(cx, all[i].object),
+                                           all[i].named == &schema_kind};
             *lost_out = lost;
         }
     }
@@ -896,8 +900,9 @@ references_check_others(struct sql_context *cx, uint32_t object, unsigned attrib
 enum status
 references_check_constants(struct sql_context *cx, uint32_t object, const char *what)
 {
-    if (!is_published(cx, (struct reference){.object = object, .is_constant = true},
-                      cx->temporary)) {
+    const struct reference constant = {.object = catalog_cluster_wide_id(cx, object),
+                                       .is_constant = true};
+    if (!is_published(cx, constant, cx->temporary)) {
         return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,

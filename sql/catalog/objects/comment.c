@@ -10,6 +10,8 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 
+#define PUBLIC_COMMENT "standard public schema"
+
 /* A large object may have the OID of any other object, also of one in another database. So its
  * row has the database in place of the object, and the OID in place of the attribute. */
 static void
@@ -27,7 +29,7 @@ catalog_set_comment(struct sql_context *cx, const struct comment_place *place, c
     struct value keys[3];
     key_of(cx, place, keys);
     if (place->object < CATALOG_OBJECT_ID_END && !comment_is_shared(place->class_id) &&
-        place->class_id != COMMENT_ON_LARGE_OBJECT && !schema_is_first_public(place->object)) {
+        place->class_id != COMMENT_ON_LARGE_OBJECT && place->object != SCHEMA_PUBLIC) {
         TRY(catalog_require_postgres(cx, "COMMENT on a built-in object"));
     }
     if (cx->ddl_log != NULL) {
@@ -63,6 +65,39 @@ catalog__drop_large_comment(struct sql_context *cx, uint32_t object)
     return catalog__delete_where(cx, COMMENT_INDEX, keys, 3);
 }
 
+static void
+fill_public_comment(struct value *row_out)
+{
+    row_out[COL_RUSTYDB_COMMENT_OBJOID] = value_oid(SCHEMA_PUBLIC);
+    row_out[COL_RUSTYDB_COMMENT_CLASSOID] = value_oid(COMMENT_ON_SCHEMA);
+    row_out[COL_RUSTYDB_COMMENT_OBJSUBID] = value_i32(0);
+    row_out[COL_RUSTYDB_COMMENT_DESCRIPTION] = value_text(PUBLIC_COMMENT);
+}
+
+enum status
+catalog__add_public_comment(struct sql_context *cx)
+{
+    struct catalog_row row;
+    catalog__row_init(cx->catalog->catalogs, &row, RUSTYDB_COMMENT_OID);
+    fill_public_comment(row.values);
+    return catalog__insert_unheld(cx, row.table, row.values);
+}
+
+enum status
+catalog__implies_public_comment(struct sql_context *cx, bool *implies_out)
+{
+    const struct value keys[] = {value_oid(SCHEMA_PUBLIC), value_oid(COMMENT_ON_SCHEMA)};
+    struct value *schema = NULL, *comment = NULL;
+    bool is_finalized;
+    TRY(catalog__has_databases(cx, &is_finalized));
+    if (!is_finalized) {
+        TRY(catalog__read_row(cx, NAMESPACE_OID_INDEX, keys, 1, &schema));
+        TRY(catalog__read_row(cx, COMMENT_INDEX, keys, 2, &comment));
+    }
+    *implies_out = schema != NULL && comment == NULL;
+    return STATUS_OK;
+}
+
 enum status
 catalog_comment(struct sql_context *cx, const struct comment_place *place, struct buf *out,
                 bool *found_out)
@@ -77,6 +112,11 @@ catalog_comment(struct sql_context *cx, const struct comment_place *place, struc
                    scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.size);
     }
     catalog__scan_close(&scan);
+    if (status == STATUS_OK && !*found_out && place->object == SCHEMA_PUBLIC &&
+        place->class_id == COMMENT_ON_SCHEMA) {
+        TRY(catalog__implies_public_comment(cx, found_out));
+        buf_append_text(out, *found_out ? PUBLIC_COMMENT : "");
+    }
     const struct comment_place large = {place->object, COMMENT_ON_LARGE_OBJECT, 0};
     return status == STATUS_OK && !*found_out && place->class_id == 0
                ? catalog_comment(cx, &large, out, found_out)
@@ -120,6 +160,13 @@ enum status
 catalog__add_comment_rows(struct sql_context *cx, bool of_shared, const struct value *object,
                           struct view_rows *rows)
 {
+    bool is_implied = false;
+    TRY(!of_shared && (object == NULL || object->u32 == SCHEMA_PUBLIC)
+            ? catalog__implies_public_comment(cx, &is_implied)
+            : STATUS_OK);
+    if (is_implied) {
+        fill_public_comment(view_rows_add(rows));
+    }
     if (object == NULL) {
         return add_rows(cx, of_shared, NULL, 0, rows);
     }

@@ -1,8 +1,9 @@
 /* database_copy.c: copies the definitions of a template, row by row.
  *
- * Ids are unique in the cluster, so each object of the copy gets a new one. They are drawn in
- * the order of the old ones, because the age of an object matters. An id is replaced wherever a
- * row has it: in a column of type oid, in an array of them, and in a stored text.
+ * Ids are unique in the cluster, so each object of the copy gets a new one; only SCHEMA_PUBLIC
+ * stays. They are drawn in the order of the old ones, because the age of an object matters. An
+ * id is replaced wherever a row has it: in a column of type oid, in an array of them, and in a
+ * stored text.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
@@ -99,7 +100,7 @@ new_id(const struct copying *c, uint32_t id)
 static void
 note_id(struct copying *c, uint32_t id)
 {
-    if (id >= CATALOG_OBJECT_ID_END || schema_is_first_public(id)) {
+    if (id >= CATALOG_OBJECT_ID_END) {
         buf_append(&c->old_ids, &id, sizeof(id));
     }
 }
@@ -308,7 +309,7 @@ is_copied(const struct copying *c, const struct catalog_scan *scan)
     uint32_t id = scan->values[0].u32, table = scan->table->id.v;
     return catalog__scan_database(scan) == c->from->database_id &&
            ((table != RUSTYDB_COMMENT_OID && table != PG_STATISTIC_OID) ||
-            id >= CATALOG_OBJECT_ID_END || schema_is_first_public(id) ||
+            id >= CATALOG_OBJECT_ID_END || id == SCHEMA_PUBLIC ||
             is_large_comment(scan->table, scan->values));
 }
 

@@ -107,6 +107,11 @@ MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx, bool of
                                                  struct view_rows *rows);
 MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t object);
 MUST_CHECK enum status catalog__drop_large_comment(struct sql_context *cx, uint32_t object);
+/* Writes the row with the first comment of the schema `public`. */
+MUST_CHECK enum status catalog__add_public_comment(struct sql_context *cx);
+/* Release 0.6.0 has no such row, so that comment is implied until finalize writes it. */
+MUST_CHECK enum status catalog__implies_public_comment(struct sql_context *cx,
+                                                       bool *implies_out);
 
 /* ---- view.c ---- */
 /* Records what a rule or policy reads. `needs`: struct column_need. */

@@ -6,6 +6,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 
 static enum status
@@ -38,23 +39,20 @@ add_database(struct sql_context *cx, uint32_t id, const char *name, bool is_temp
 }
 
 static enum status
-add_public_schema(const struct sql_context *cx, uint32_t database, uint32_t schema)
+add_public_schema(const struct sql_context *cx, uint32_t database)
 {
     struct sql_context in = *cx;
-    const struct value comment[] = {value_oid(schema), value_oid(COMMENT_ON_SCHEMA),
-                                    value_i32(0), value_text("standard public schema")};
     in.database_id = database;
-    TRY(add_namespace(&in, schema, "public", ROLE_DATABASE_OWNER_OID, PUBLIC_SCHEMA_ACL,
+    TRY(add_namespace(&in, SCHEMA_PUBLIC, "public", ROLE_DATABASE_OWNER_OID, PUBLIC_SCHEMA_ACL,
                       database));
-    return catalog__insert_unheld(
-        &in, catalog__builtin_by_id(cx->catalog->catalogs, RUSTYDB_COMMENT_OID), comment);
+    return catalog__add_public_comment(&in);
 }
 
 enum status
 catalog__add_templates(struct sql_context *cx)
 {
-    TRY(add_public_schema(cx, DATABASE_TEMPLATE0_OID, SCHEMA_PUBLIC_OF_TEMPLATE0));
-    return add_public_schema(cx, DATABASE_TEMPLATE1_OID, SCHEMA_PUBLIC_OF_TEMPLATE1);
+    TRY(add_public_schema(cx, DATABASE_TEMPLATE0_OID));
+    return add_public_schema(cx, DATABASE_TEMPLATE1_OID);
 }
 
 static enum status
@@ -123,8 +121,7 @@ catalog_bootstrap(struct sql_context *cx)
     TRY(catalog__describe_keys(cx, &(unsigned){0}));
     TRY(add_namespace(cx, SCHEMA_PG_CATALOG, "pg_catalog", OWNER_OID, SYSTEM_SCHEMA_ACL,
                       DATABASE_ALL));
-    TRY(add_namespace(cx, SCHEMA_PUBLIC, "public", ROLE_DATABASE_OWNER_OID, PUBLIC_SCHEMA_ACL,
-                      DATABASE_POSTGRES_OID));
+    TRY(add_public_schema(cx, DATABASE_POSTGRES_OID));
     TRY(add_namespace(cx, SCHEMA_INFORMATION, "information_schema", OWNER_OID,
                       SYSTEM_SCHEMA_ACL, DATABASE_ALL));
     TRY(add_role(cx, OWNER_OID, BOOTSTRAP_ROLE_NAME, true));

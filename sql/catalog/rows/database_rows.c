@@ -28,17 +28,6 @@ static const uint32_t tables[] = {
     PG_LARGEOBJECT_OID,    RUSTYDB_TRIGGER_OID,      FUNCTION_CONFIG_OID,
     RUSTYDB_EXTENSION_OID, RUSTYDB_EVENT_TRIGGER_OID};
 
-enum status
-catalog_schema_here(struct sql_context *cx, uint32_t *id_io)
-{
-    uint32_t here = 0;
-    if (*id_io == SCHEMA_PUBLIC && catalog_is_beside_postgres(cx)) {
-        TRY(catalog_schema_id(cx, "public", &here));
-    }
-    *id_io = here != 0 ? here : *id_io;
-    return STATUS_OK;
-}
-
 const uint32_t *
 catalog_database_tables(unsigned *count_out)
 {
@@ -75,7 +64,7 @@ is_common(const struct table_def *table, const struct column_value *columns)
     }
     uint32_t id = get_u32(columns[0].bytes.data);
     return place_of(table->id) < DESCRIBING_COUNT && id < CATALOG_OBJECT_ID_END &&
-           (!schema_is_first_public(id) || table->id.v != PG_NAMESPACE_OID);
+           (id != SCHEMA_PUBLIC || table->id.v != PG_NAMESPACE_OID);
 }
 
 static bool
@@ -242,14 +231,34 @@ catalog_stored_definition(struct arena *arena, const struct table_def *table)
     return definition;
 }
 
+/* These have keys without a unique id: a name, or an id that each database can have, such as
+ * that of a large object, a built-in object or the schema `public`. */
+static bool
+ends_with_mark(struct object_id index)
+{
+    static const uint32_t indexes[] = {ACL_INDEX,
+                                       CLASS_NAME_INDEX,
+                                       COMMENT_INDEX,
+                                       DEFAULT_ACL_KEY_INDEX,
+                                       EVENT_TRIGGER_NAME_INDEX,
+                                       EXTENSION_NAME_INDEX,
+                                       FUNCTION_NAME_INDEX,
+                                       LARGE_OBJECT_INDEX,
+                                       LARGE_PAGE_INDEX,
+                                       NAMESPACE_OID_INDEX,
+                                       TYPE_NAME_INDEX};
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_SIZE(indexes); i++) {
+        found |= indexes[i] == index.v;
+    }
+    return found;
+}
+
 struct index_definition
 catalog_stored_index(const struct index_def *index)
 {
     struct index_definition definition = index->storage;
-    if (index->id.v == LARGE_OBJECT_INDEX || index->id.v == LARGE_PAGE_INDEX ||
-        index->id.v == DEFAULT_ACL_KEY_INDEX || index->id.v == ACL_INDEX ||
-        index->id.v == EXTENSION_NAME_INDEX || index->id.v == EVENT_TRIGGER_NAME_INDEX ||
-        index->id.v == FUNCTION_NAME_INDEX) {
+    if (ends_with_mark(index->id)) {
         definition.columns[definition.column_count++] =
             (struct index_column){.column_no = MARK_NO, .kind = COLUMN_UINT4};
         definition.nulls_not_distinct = true;

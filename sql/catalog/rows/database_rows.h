@@ -16,9 +16,20 @@ catalog_is_beside_postgres(const struct sql_context *cx)
     return cx->database_id != DATABASE_POSTGRES_OID && cx->database_id != DATABASE_ALL;
 }
 
-/* For the id of a schema that a client gives: programs name `public` by SCHEMA_PUBLIC in every
- * database, so that id becomes the one of this database's `public`. */
-MUST_CHECK enum status catalog_schema_here(struct sql_context *cx, uint32_t *id_io);
+/* SCHEMA_PUBLIC is in every database, so locks and what sessions tell each other name it by an
+ * id that no object has: that of the database, with a high bit. Other ids stay as they are. */
+static inline uint32_t
+catalog_cluster_wide_id(const struct sql_context *cx, uint32_t id)
+{
+    return id == SCHEMA_PUBLIC ? cx->database_id | ROW_ARRAY_OID_BIT : id;
+}
+
+/* The reverse. */
+static inline uint32_t
+catalog_id_in_database(const struct sql_context *cx, uint32_t id)
+{
+    return id == catalog_cluster_wide_id(cx, SCHEMA_PUBLIC) ? SCHEMA_PUBLIC : id;
+}
 
 /* The catalog tables whose rows can have a mark. */
 const uint32_t *catalog_database_tables(unsigned *count_out);

@@ -10,6 +10,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "storage/page/pages_versions.h"
@@ -313,6 +314,8 @@ allow_databases(struct sql_context *cx, unsigned *changed_io)
     if (has || pages_versions(store_pages(cx->store)).cluster < DATABASES_SINCE) {
         return STATUS_OK;
     }
+    bool lacks_comment;
+    TRY(catalog__implies_public_comment(cx, &lacks_comment));
     unsigned count;
     const uint32_t *tables = catalog_database_tables(&count);
     for (unsigned i = 0; i < count; i++) {
@@ -320,6 +323,7 @@ allow_databases(struct sql_context *cx, unsigned *changed_io)
     }
     (*changed_io)++;
     txn_next_command(cx->txn);
+    TRY(lacks_comment ? catalog__add_public_comment(cx) : STATUS_OK);
     return catalog__add_templates(cx);
 }
 

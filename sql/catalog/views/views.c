@@ -385,7 +385,7 @@ describe_objects(struct sql_context *cx, bool of_shared, const struct value *obj
         }
         struct comment_place place = {all[i].object, all[i].class_id, 0};
         struct buf ignored = BUF_EMPTY;
-        bool replaced = false; /* by COMMENT ON SCHEMA public */
+        bool replaced = false; /* by COMMENT ON SCHEMA */
         if (all[i].class_id == COMMENT_ON_SCHEMA) {
             TRY(catalog_comment(cx, &place, &ignored, &replaced));
             buf_deinit(&ignored);

@@ -410,25 +410,6 @@ DEFINE_ROWS(to_named_oid, 1)
     }
     return status;
 }
-/* The first argument, or the OID of this database's `public` if both are equal. The planner
- * adds the call: see public_oid.c there. */
-DEFINE_ROWS(schema_oid_here, 2)
-{
-    *out = v[0];
-    if (v[0].u32 != v[1].u32) {
-        return STATUS_OK;
-    }
-    uint32_t oid = 0;
-    enum status status =
-        call->cx->catalog_hooks->schema_by_name(call->cx, slice_from_text("public"), &oid);
-    if (status == STATUS_OK) {
-        out->u32 = oid;
-    } else if (strcmp(call->diag->sqlstate, SQLSTATE_INVALID_SCHEMA_NAME) == 0) {
-        diag_clear(call->diag);
-        status = STATUS_OK;
-    }
-    return status;
-}
 /* What COMMENT ON said of an object, else what initdb says. */
 static enum status
 describe(struct func_call *call, uint32_t object, struct slice class_name, bool shared,

@@ -34,7 +34,42 @@ TABLE other.tables;
 CREATE TABLE other.copied (relnamespace oid);
 INSERT INTO other.copied VALUES (2200);
 SELECT * FROM other.copied WHERE relnamespace = 2200;
-DROP SCHEMA public CASCADE;
-SELECT count(*) FROM pg_class WHERE relnamespace = 2200;
+-- The number is shown, and found in any form.
+SELECT oid, 'public'::regnamespace::oid FROM pg_namespace WHERE nspname = 'public';
+SELECT relname, relnamespace FROM pg_class WHERE relnamespace = ANY ('{2200}') ORDER BY 1;
+SELECT relname FROM pg_class JOIN other.copied USING (relnamespace) ORDER BY 1;
+SELECT description FROM pg_description WHERE objoid = 2200;
+SELECT privtype FROM pg_init_privs WHERE objoid = 2200;
+ALTER SCHEMA public RENAME TO common;
+SELECT 2200::regnamespace, 'common.here'::regclass, 'common.mood'::regtype, 'common.twice'::regproc;
+TABLE other.tables;
+CREATE SCHEMA public;
+SELECT 'public'::regnamespace::oid = 2200;
+-- A copy has the same names under the same number.
 \c postgres
+CREATE DATABASE third TEMPLATE second;
+CREATE TABLE here (id int PRIMARY KEY);
+CREATE TYPE mood AS ENUM ('wild');
+SELECT obj_description(2200, 'pg_namespace');
+\c third
+SELECT 2200::regnamespace, obj_description(2200, 'pg_namespace'), enum_range(NULL::common.mood);
+SELECT relname FROM pg_class WHERE relname = 'here' AND relnamespace = 2200;
+CREATE TABLE common.here ();
+COMMENT ON SCHEMA common IS NULL;
+SELECT obj_description(2200, 'pg_namespace');
+\c second
+SELECT obj_description(2200, 'pg_namespace');
+DROP SCHEMA common CASCADE;
+SELECT count(*) FROM pg_class WHERE relnamespace = 2200;
+SELECT count(*) FROM pg_description WHERE objoid = 2200;
+\c third
+TABLE other.tables;
+\c postgres
+BEGIN;
+ALTER SCHEMA public RENAME TO common;
+SELECT 'common.here'::regclass, pg_get_indexdef('common.here_pkey'::regclass);
+ROLLBACK;
+DROP TABLE here;
+DROP TYPE mood;
+DROP DATABASE third WITH (FORCE);
 DROP DATABASE second WITH (FORCE);
