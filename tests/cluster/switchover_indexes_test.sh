@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # switchover_indexes_test.sh: a switchover waits until its target has built an index that the primary has already.
 # SPDX-License-Identifier: Apache-2.0
-# shellcheck source=tests/cluster/turns_lib.sh
+# shellcheck disable=SC2154 # turns_lib.sh sets the names and ports of the nodes
 source "$(dirname "$0")/turns_lib.sh"
 
 CAVEAT="it is still building an index"
