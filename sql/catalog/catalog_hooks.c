@@ -8,7 +8,6 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/functions.h"
-#include "sql/catalog/objects/main_fork.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/objects/trigger.h"
@@ -673,10 +672,9 @@ serial_sequence(struct sql_context *cx, struct slice table_text, struct slice co
     return STATUS_OK;
 }
 
-/* The main part counts with at least `main_bytes_min`. */
 static enum status
-measure_relation(struct sql_context *cx, uint32_t oid, enum size_part part,
-                 uint64_t main_bytes_min, int64_t *bytes_out, bool *found_out)
+relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t *bytes_out,
+              bool *found_out)
 {
     *bytes_out = 0;
     const char *schema, *name;
@@ -700,20 +698,11 @@ measure_relation(struct sql_context *cx, uint32_t oid, enum size_part part,
         TRY(catalog_find_table_by_id(cx, (struct object_id){oid}, &table));
         own = table != NULL && table->kind == RELATION_SEQUENCE ? TID_PAGE_BYTES : 0;
     }
-    uint64_t bytes = (part & SIZE_MAIN) != 0 ? MAX(own, main_bytes_min) : 0;
+    uint64_t bytes = (part & SIZE_MAIN) != 0 ? own : 0;
     bytes += (part & SIZE_AUXILIARY) != 0 ? size.long_value_bytes : 0;
     bytes += (part & SIZE_INDEXES) != 0 && index == NULL ? size.index_bytes : 0;
     *bytes_out = (int64_t)bytes;
     return STATUS_OK;
-}
-
-/* All sizes of a table go by its length, because programs subtract one from another. */
-static enum status
-relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t *bytes_out,
-              bool *found_out)
-{
-    return measure_relation(cx, oid, part, main_fork_bytes(cx, (struct object_id){oid}),
-                            bytes_out, found_out);
 }
 
 #define EMPTY_DATABASE_BYTES 8192 /* a page for its row and its schema */
@@ -730,7 +719,7 @@ add_size(void *arg, struct sql_context *cx, const struct table_def *table)
     int64_t bytes = 0;
     bool found = false;
     if (relation_stores_rows(table)) {
-        TRY(measure_relation(cx, table->id.v, SIZE_TOTAL, 0, &bytes, &found));
+        TRY(relation_size(cx, table->id.v, SIZE_TOTAL, &bytes, &found));
     }
     const double share = table->id.v >= CATALOG_OBJECT_ID_END ? 1
                          : table->id.v == PG_LARGEOBJECT_OID  ? sum->shares.large_objects

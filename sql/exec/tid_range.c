@@ -5,6 +5,7 @@
 #include "sql/func/func_session.h"
 #include "sql/types/tid.h"
 #include "storage/heap/row_ids.h"
+#include "storage/store.h"
 
 #include <inttypes.h>
 
@@ -30,7 +31,7 @@ tid_range__compute(struct node *node, const struct index_bounds *bounds, struct 
         range_out->last = last.i64 - (high->count > 0 && !high->inclusive);
         range_out->bound = last.i64;
         /* "ctid < another row's ctid" is how duplicates are found. */
-        range_out->may_warn = high->count > 0 && low->count > 0;
+        range_out->may_warn = high->count > 0 && (low->count > 0 || tid_offset(last.i64) == 0);
     }
     return STATUS_OK;
 }
@@ -61,6 +62,59 @@ tid_range__take_block(struct node *node, struct tid_range *range_io,
     *block_out = (struct tid_range){.first = MAX(range_io->first, tid_make(block, 0)),
                                     .last = MIN(range_io->last, tid_make(block, UINT16_MAX))};
     range_io->first = block_out->last + 1;
+    return STATUS_OK;
+}
+
+/* The least that a client can take for the table's number of blocks, from a fresh relpages or
+ * from pg_relation_size(). */
+static uint64_t
+size_in_blocks(struct sql_context *cx, struct object_id table)
+{
+    const uint64_t page_bytes = MAX(pages_page_size(store_pages(cx->store)), TID_PAGE_BYTES);
+    return (table_size(cx->txn, table).heap_bytes + page_bytes - 1) / page_bytes;
+}
+
+/* The last row that the statement sees in `block` or behind it; 0: none. */
+static enum status
+find_last_row(struct sql_context *cx, struct object_id table, uint64_t block,
+              struct row_id *row_out)
+{
+    struct row_span span = {first_row_of(block), UINT64_MAX};
+    struct buf tuple = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    bool is_visible = false;
+    do {
+        status = table_find_row_id(cx->txn, table, span, SPAN_LAST, row_out, cx->diag);
+        if (status == STATUS_OK && row_out->v != 0) {
+            status = table_fetch(cx->txn, table, *row_out, &tuple, &is_visible, cx->diag);
+            span.last = row_out->v - 1;
+        }
+    } while (status == STATUS_OK && row_out->v != 0 && !is_visible);
+    buf_deinit(&tuple);
+    return status;
+}
+
+/* A loop's first range is warned as well as those that reach the size: a loop that updates rows
+ * makes the table grow, so that its last range no longer does. */
+static enum status
+check_size(struct sql_context *cx, const struct table_def *table, struct tid_range range,
+           struct diag *warning)
+{
+    const uint64_t size = size_in_blocks(cx, table->id), end = tid_block(range.last) + 1ULL;
+    struct row_id last = {0};
+    if (end >= size || range.first <= tid_make(0, 1)) {
+        TRY(find_last_row(cx, table->id, MAX(end, size), &last));
+    }
+    if (last.v == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(warning, STATUS_INVALID, SQLSTATE_WARNING,
+              "table \"%s\" has rows whose ctid lies beyond its size", table->name);
+    diag_detail(warning,
+                "Its size is %" PRIu64 " blocks, but its last row is in block %" PRIu32
+                ". Ranges that end at relpages or pg_relation_size() can miss rows.",
+                size, tid_block(tid_of_row(last.v, 0)));
+    diag_hint(warning, "Leave the last range of ctids open, or go on to max(ctid).");
     return STATUS_OK;
 }
 
@@ -113,7 +167,8 @@ tid_range__warn(struct node *node, struct tid_range range, bool *has_warned_out)
     }
     struct diag warning;
     diag_clear(&warning);
-    TRY(check_offset(cx, table, range, &warning));
+    TRY(check_size(cx, table, range, &warning));
+    TRY(warning.status == STATUS_OK ? check_offset(cx, table, range, &warning) : STATUS_OK);
     *has_warned_out = warning.status != STATUS_OK;
     if (*has_warned_out) {
         cx->session_hooks->notice(cx, "WARNING", &warning);

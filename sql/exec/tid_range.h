@@ -1,7 +1,8 @@
 /* tid_range.h: the range of ctids that a scan reads (sql/exec only).
  *
- * Updated rows have higher offsets than PostgreSQL's last one of a block. A client that ends a
- * range at that offset would miss them, and is warned.
+ * Row ids are not used again, so a table can have rows in blocks beyond its size. A client that
+ * reads ranges up to that size would miss them, and is warned. So is one that ends a range at
+ * PostgreSQL's last offset of a block, which updated rows exceed.
  * Thread: the session's.
  * See:    docs/sql/system-columns.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -12,7 +13,7 @@
 struct tid_range {
     int64_t first, last; /* both belong to it; it is empty if first > last */
     int64_t bound;       /* the upper one as it was written */
-    bool may_warn;       /* it has both bounds */
+    bool may_warn;       /* its upper bound may have been computed from the table's size */
 };
 
 MUST_CHECK enum status tid_range__compute(struct node *node, const struct index_bounds *bounds,

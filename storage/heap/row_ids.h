@@ -17,5 +17,3 @@ enum span_end { SPAN_FIRST, SPAN_LAST };
 MUST_CHECK enum status table_find_row_id(struct txn *txn, struct object_id table,
                                          struct row_span span, enum span_end end,
                                          struct row_id *row_out, struct diag *diag);
-/* How many ids the table has given out, which is also the highest; 0 if it is no table. */
-uint64_t table_row_id_count(struct txn *txn, struct object_id table);

@@ -253,15 +253,6 @@ table_find_row_id(struct txn *txn, struct object_id table, struct row_span span,
     return row_map_find(&heap, span, end, row_out, diag);
 }
 
-uint64_t
-table_row_id_count(struct txn *txn, struct object_id table)
-{
-    const struct table_view *view = objects_table_read(txn, table);
-    return view != NULL && view->table->kind == OBJECT_TABLE
-               ? atomic_load(&view->table->body->next_row) - 1
-               : 0;
-}
-
 enum status
 table_note_read(struct txn *txn, struct object_id table, struct diag *diag)
 {

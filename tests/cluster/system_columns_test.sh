@@ -30,10 +30,10 @@ for statement in "SELECT xmax FROM t" "SELECT cmin FROM t" "CREATE INDEX ON t ((
     equal "$statement" 0A000 "$(sqlstate_of "$P" "$statement")"
 done
 
-# Ranges that end at PostgreSQL's last offset are warned if they miss updated rows.
+# A queue has rows in blocks beyond its size. Ranges that would miss them are warned, also on a replica.
 must "$P" "CREATE TABLE queue (n int); CREATE INDEX ON queue (n); INSERT INTO queue SELECT generate_series(1, 50000)"
 warnings() { must "$1" "SELECT count(*) FROM queue WHERE $2" 2>&1 | grep -c 'whose ctid lies beyond' || true; }
-equal "warnings for whole blocks" 0 "$(warnings "$P" "ctid >= '(0,0)' AND ctid < '(9,0)'")"
+equal "warnings before the deletion" 0 "$(warnings "$P" "ctid >= '(0,0)' AND ctid < '(9,0)'")"
 must "$P" "UPDATE queue SET n = n WHERE n IN (100, 200)"
 equal "warnings for a range that cuts updated rows off" 1 "$(warnings "$P" "ctid BETWEEN '(0,0)' AND '(0,291)'")"
 equal "warnings for a range between two rows" 0 "$(warnings "$P" "ctid BETWEEN '(0,0)' AND '(0,356)'")"
@@ -43,21 +43,20 @@ for range in "ctid BETWEEN '(0,1)' AND '(0,291)'" "ctid > '(0,0)' AND ctid < '(0
     equal "warnings for $range" 1 "$(warnings "$P" "$range")"
 done
 equal "warnings for a list of rows" 0 "$(warnings "$P" "ctid = ANY (ARRAY(SELECT ctid FROM queue LIMIT 999))")"
-equal "warnings of an index scan" 1 "$(warnings "$replica" "ctid BETWEEN '(0,0)' AND '(0,291)' AND n = 100")"
 must "$P" "DELETE FROM queue WHERE n <= 49000"
+must "$P" "VACUUM FULL queue" 2>/dev/null
+pages=$(must "$P" "SELECT relpages FROM pg_class WHERE relname = 'queue'")
+for port in "$P" "$replica"; do
+    equal "warnings for the first range" 1 "$(warnings "$port" "ctid < '(1,0)'")"
+    equal "warnings for the last range" 1 "$(warnings "$port" "ctid >= '(1,0)' AND ctid < '($pages,0)' AND n = 49500")"
+    equal "warnings of an index scan" 1 "$(warnings "$port" "ctid < '(1,0)' AND n = 49500")"
+    equal "warnings of a join" 1 "$(warnings "$port" "ctid BETWEEN '(0,0)' AND '($pages,0)' AND n IN (SELECT generate_series(1, 2))")"
+done
+for range in "ctid >= '($pages,0)'" "ctid BETWEEN '(0,0)' AND (SELECT max(ctid) FROM queue)" "ctid < '(194,7)'"; do
+    equal "warnings for $range" 0 "$(warnings "$P" "$range")"
+done
 plan=$(must "$P" "EXPLAIN (ANALYZE, COSTS OFF) SELECT FROM queue WHERE ctid >= '(193,0)' AND ctid < '(194,0)' AND n < 0" 2>/dev/null)
 [[ $plan == *"Tid Range Scan"*"Rows Removed by Filter: 256"* ]] || fail "a range reads other rows: $plan"
-
-# On every node the size covers the ctids. VACUUM FULL shortens the table.
-covered="SELECT count(*), pg_relation_size('queue') < 100000 FROM queue WHERE ctid < format('(%s,0)', pg_relation_size('queue') / 8192)::tid"
-must "$P" "VACUUM queue" 2>/dev/null
-for port in "$P" "$replica"; do
-    equal "rows within the size" "1000|f" "$(must "$port" "$covered")"
-done
-must "$replica" "VACUUM FULL queue" 2>/dev/null
-for port in "$P" "$replica"; do
-    equal "rows within the size after VACUUM FULL" "1000|t" "$(must "$port" "$covered")"
-done
 
 digest="SELECT md5(string_agg(concat(id, ctid, xmin), ' ' ORDER BY id)) FROM t"
 expected=$(must "$P" "$digest")

@@ -1,7 +1,6 @@
 /* vacuum.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/inheritance.h"
-#include "sql/catalog/objects/main_fork.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/define/define.h"
@@ -101,8 +100,7 @@ struct counted {
 static int32_t
 relpages_of(const struct sql_context *cx, struct object_id relation)
 {
-    const uint64_t pages = MAX(pages_of(cx, relation), main_fork_blocks(cx, relation));
-    return (int32_t)MIN(pages, (uint64_t)INT32_MAX);
+    return (int32_t)MIN(pages_of(cx, relation), (uint64_t)INT32_MAX);
 }
 
 /* Returns STATUS_OK in place of the error that a lock was not available. */
@@ -756,9 +754,6 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     TRY(options.analyze || options.full ? STATUS_OK : count_tables(session, tasks));
     TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
-    for (unsigned i = 0; options.full && i < task_count(tasks); i++) {
-        TRY(vacuum_full_renumber(m, task_at(tasks, i).table));
-    }
     const struct analyzing a = {session, options.verbose, options.skips_locked, m, true, NULL};
     if (options.analyze) {
         return analyze_tables(&a, tasks);

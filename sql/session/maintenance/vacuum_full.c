@@ -1,10 +1,6 @@
 /* vacuum_full.c: see vacuum_full.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance/vacuum_full.h"
-#include "base/errors.h"
-#include "sql/catalog/objects/main_fork.h"
 #include "sql/define/define.h"
-#include "sql/exec/rewrite.h"
-#include "sql/session/notice.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "storage/snapshot/named_snapshot.h"
@@ -85,62 +81,4 @@ vacuum_full_add(struct maintenance *m, struct object_id id)
     maintenance_add(m, (struct work){.kind = WORK_COMPACT, .table = id});
     maintenance_add_indexes(m, WORK_REBUILD_INDEX, table);
     return STATUS_OK;
-}
-
-/* ---- new row ids ---- */
-
-/* The functions of the indexes run as the table's owner, as in PostgreSQL. */
-static enum status
-write_anew(struct sql_context *cx, const struct table_def *table)
-{
-    struct expr **unchanged = arena_array(cx->arena, struct expr *, table->column_count + 1);
-    struct rewrite *rewrite = NULL;
-    const struct acting before = cx->acting;
-    cx->acting = (struct acting){.role = table->owner};
-    enum status status = rewrite_begin(cx, table, false, &rewrite);
-    status = status == STATUS_OK ? rewrite_rows(rewrite, table, unchanged) : status;
-    rewrite_end(rewrite);
-    cx->acting = before;
-    return status;
-}
-
-/* VACUUM FULL must run on a full disk, and has freed what it could by now. */
-static enum status
-write_anew_if_room(struct sql_session *session, const struct table_def *table)
-{
-    struct sql_context *cx = &session->cx;
-    const uint64_t savepoint = txn_savepoint(cx->txn);
-    const enum status status = write_anew(cx, table);
-    if (status != STATUS_OK && strcmp(cx->diag->sqlstate, SQLSTATE_DISK_FULL) != 0) {
-        return status;
-    }
-    if (status != STATUS_OK) {
-        txn_rollback_to(cx->txn, savepoint);
-        diag_clear(cx->diag);
-        session_notice(session, session->sink, "WARNING", SQLSTATE_DISK_FULL,
-                       "table \"%s\" keeps its length, because the disk is nearly full",
-                       table->name);
-    }
-    txn_release(cx->txn, savepoint);
-    return STATUS_OK;
-}
-
-enum status
-vacuum_full_renumber(struct maintenance *m, struct object_id id)
-{
-    struct sql_session *session = m->session;
-    struct sql_context *cx = &session->cx;
-    const struct table_def *table;
-    if (id.v < CATALOG_OBJECT_ID_END || store_writer_term(cx->store) == 0 ||
-        txn_read_only(cx->txn) || session->settings.in_maintenance) {
-        return STATUS_OK;
-    }
-    TRY(session_refresh_latest(session, cx->diag));
-    if (!main_fork_is_sparse(cx, id)) {
-        return STATUS_OK;
-    }
-    TRY(ddl_lock_object(session, id.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(catalog_find_table_by_id(cx, id, &table));
-    TRY(table == NULL ? STATUS_OK : write_anew_if_room(session, table));
-    return maintenance_commit(m);
 }

@@ -1,7 +1,6 @@
 /* vacuum_full.h: the work of VACUUM FULL on one table, and the lock that goes with it.
  *
- * Promises: the table is locked while the session's own node compacts or renumbers it, and no
- *           longer.
+ * Promises: the table is locked while the session's own node compacts it, and no longer.
  * Thread:   the session's.
  * See:      docs/adr/0080-one-node-at-a-time.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -12,7 +11,3 @@
 /* Adds the table's work for maintenance_on_each_node(). The lock goes when the next piece of
  * work begins, so the caller adds one more after the last table. */
 MUST_CHECK enum status vacuum_full_add(struct maintenance *m, struct object_id table);
-/* After that work: a table that is still sparse (main_fork.h) gets shorter only by new row ids.
- * All nodes must agree on those, so its rows, which are few for its length, are written anew
- * through the log, in a transaction of their own. */
-MUST_CHECK enum status vacuum_full_renumber(struct maintenance *m, struct object_id table);

@@ -41,34 +41,6 @@ END $$;
 SELECT count(*), count(copy) FROM t;
 DELETE FROM t WHERE ctid >= '(0,0)' AND ctid < '(1000,0)' AND id > 10;
 SELECT count(*) FROM t;
--- The size covers every ctid, also after many deletions. VACUUM FULL still shrinks the table.
-CREATE TABLE queue (n int PRIMARY KEY, note text);
-INSERT INTO queue SELECT generate_series(1, 30000);
-DELETE FROM queue;
-VACUUM queue;
-INSERT INTO queue SELECT generate_series(1, 30000);
-DELETE FROM queue WHERE n % 100 <> 0;
-UPDATE queue SET note = repeat('long', 5000) WHERE n = 30000;
-CREATE INDEX ON queue (length(note));
-VACUUM queue;
-CREATE VIEW covered AS SELECT count(*), sum(n), sum(length(note)) AS letters,
-    max(ctid) < format('(%s,0)', pg_relation_size('queue') / current_setting('block_size')::int)::tid AS by_size,
-    max(ctid) < format('(%s,0)', pg_relation_size('queue') / 8192)::tid AS by_8192,
-    max(ctid) < (SELECT format('(%s,0)', relpages)::tid FROM pg_class WHERE relname = 'queue') AS by_relpages,
-    pg_total_relation_size('queue') - pg_relation_size('queue') >= pg_indexes_size('queue') AS adds_up,
-    pg_relation_size('queue') < 50000 AS is_small FROM queue;
-TABLE covered;
-ANALYZE queue;
-TABLE covered;
-VACUUM FULL queue;
-TABLE covered;
-SELECT n FROM queue WHERE n = 29900 OR length(note) = 20000 ORDER BY n;
-INSERT INTO queue VALUES (100);
-DELETE FROM queue;
-VACUUM FULL queue;
-SELECT pg_relation_size('queue');
-DROP VIEW covered;
-DROP TABLE queue;
 CREATE TABLE p (id int) PARTITION BY HASH (id);
 CREATE TABLE p0 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 0);
 CREATE TABLE p1 PARTITION OF p FOR VALUES WITH (MODULUS 2, REMAINDER 1);
