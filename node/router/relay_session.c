@@ -205,6 +205,35 @@ relay__untold(struct relay *relay, struct buf *before)
     return note->text;
 }
 
+/* A DEALLOCATE may fail: a later Close or Parse has freed its name already. */
+static bool
+repeat_here(struct client *client, struct relay_note *note)
+{
+    sql_repeat_prepare(client->session,
+                       note->signature.size == 0 ? "" : (const char *)note->signature.data);
+    const bool has_run = relay__run_quietly(client, note->text);
+    sql_repeat_prepare(client->session, NULL);
+    note->ran_there = false;
+    return has_run || (note->own == SQL_OWN_PREPARED && note->undoes);
+}
+
+/* The loss of a block is a rollback, which does not undo its PREPARE and DEALLOCATE. */
+static void
+lose_block_notes(void *arg)
+{
+    struct relay *relay = arg;
+    LIST_EACH(link, &relay->block_notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (note->ran_there && outlasts_rollback(note)) {
+            UNUSED(repeat_here(relay->client, note));
+            keep(relay, note);
+        } else if (note->ran_there) {
+            note_delete(note);
+        }
+    }
+}
+
 void
 relay__untell(struct relay *relay)
 {
@@ -228,12 +257,8 @@ relay__untell(struct relay *relay)
     if (relay->executed != NULL && relay->executed->ran_there) {
         forget_executed(relay);
     }
-    LIST_EACH(link, &relay->block_notes)
-    {
-        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (note->ran_there) {
-            note_delete(note);
-        }
+    if (!list_empty(&relay->block_notes)) {
+        sql_trace_aside(relay->client->session, lose_block_notes, relay);
     }
     LIST_EACH(link, &relay->notes)
     {
@@ -446,16 +471,6 @@ adopt_roles(struct relay *relay)
     }
 }
 
-static bool
-repeat_here(struct client *client, const struct relay_note *note)
-{
-    sql_repeat_prepare(client->session,
-                       note->signature.size == 0 ? "" : (const char *)note->signature.data);
-    const bool has_run = relay__run_quietly(client, note->text);
-    sql_repeat_prepare(client->session, NULL);
-    return has_run;
-}
-
 bool
 relay_block_ended(struct client *client, bool committed)
 {
@@ -476,7 +491,6 @@ relay_block_ended(struct client *client, bool committed)
         }
         if (note->ran_there) {
             has_all &= repeat_here(client, note);
-            note->ran_there = false;
         }
         keep(relay, note);
     }
@@ -978,7 +992,7 @@ relay__resume_described_notes(struct relay *relay, struct reader *in)
     resume_list(relay, &relay->bound_texts, in);
     LIST_EACH(link, &relay->notes)
     {
-        const struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
         if (note->own == SQL_OWN_PREPARED) {
             repeat_here(relay->client, note);
         }

@@ -330,11 +330,11 @@ relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ra
         part->own == SQL_OWN_ALL || (part->own == SQL_OWN_PREPARED && part->name.size == 0);
     if (of_all && ran_there) { /* here relay_note_tag() does it */
         forget_named(relay, true);
-        relay->lists_anew = true;
     }
     struct relay_statement *statement = part->undoes ? named_by(relay, part) : NULL;
     bool found = statement != NULL;
     forget(relay, statement, ran_there);
+    relay->lists_anew |= ran_there && (of_all || (part->own == SQL_OWN_PREPARED && !found));
     if (part->own == SQL_OWN_PREPARED && !of_all && !part->undoes) {
         replay_statements__note_prepare(relay->client, part);
     } else if (part->own == SQL_OWN_PREPARED && !found) {
@@ -473,7 +473,7 @@ before_name_use_here(void *arg, const struct sql_part *part)
     }
 }
 
-/* A DEALLOCATE ALL that ran there is repeated here when its block ends. That also removes the
+/* A DEALLOCATE that ran there may be repeated here when its block ends. That also removes the
  * listings of the statements that the block has made behind it. */
 static void
 list_anew(struct relay *relay)

@@ -49,7 +49,7 @@ say "the primary is killed"
 choose_nodes
 client cases 1 "$own" "$others" "kill -9 $(node_pid "$primary")"
 for port in $others; do
-    equal "the counts of port $port" "64 30 13 5" "$(counts "$port" carried differed unrepeatable over_limit)"
+    equal "the counts of port $port" "64 30 14 5" "$(counts "$port" carried differed unrepeatable over_limit)"
 done
 # A busy machine may hold a second election, which has events of its own.
 history_counts() {
