@@ -21,6 +21,14 @@ role_of(const struct authorizer *a, const struct query *query)
     return query->view_owner != 0 ? query->view_owner : sql_role(a->cx);
 }
 
+/* A cursor that runs at its first fetch has the policies of the role that has opened it. */
+static uint32_t
+policy_role_of(const struct authorizer *a, const struct query *query)
+{
+    const uint32_t opener = a->cx->acting.opener;
+    return query->view_owner == 0 && opener != 0 ? opener : role_of(a, query);
+}
+
 static struct relation_need
 new_need(struct authorizer *a, const struct query *query, const struct table_def *table)
 {
@@ -258,7 +266,8 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
         range->table->is_transition || /* REFRESH compares the old rows of its view: */
         (range->table->kind == RELATION_MATERIALIZED &&
          range->table->id.v == a->cx->refilled.v) ||
-        (role_of(a, query) == BOOTSTRAP_ROLE && query->view == NULL)) {
+        (role_of(a, query) == BOOTSTRAP_ROLE && policy_role_of(a, query) == BOOTSTRAP_ROLE &&
+         query->view == NULL)) {
         return STATUS_OK;
     }
 
@@ -274,7 +283,12 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
         query->ranges[no].sample = sample;
         TRY(check_need(a, &need));
     }
-    TRY(bind__add_policies(a, query, no, need.role, need.rights));
+    const struct query *naming = query; /* the table, maybe below views */
+    for (const struct changed_view *view = is_changed ? query->view : NULL; view != NULL;
+         view = view->below) {
+        naming = view->query;
+    }
+    TRY(bind__add_policies(a, query, no, policy_role_of(a, naming), need.rights));
     return waiter_progress(EXPR_STEPS, a->cx->diag);
 }
 

@@ -304,6 +304,10 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     first.style = cx->style != NULL ? &unit->literals.style : NULL;
     first.style_was_read = false;
     first.txn_start_us = unit->literals.now_us;
+    if (cx->acting.opener != 0) { /* postponed.h; EXPLAIN takes its policies when it runs */
+        first.acting.role = cx->acting.opener;
+        cx->acting.opener = compiled->ast->kind == AST_EXPLAIN ? 0 : cx->acting.opener;
+    }
     TRY(bind_query(&first, statement_planned_query(compiled->ast), params, &unit->query));
     cx->now_was_read = first.now_was_read;
     unit->style_was_read = first.style_was_read;

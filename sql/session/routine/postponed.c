@@ -1,5 +1,7 @@
 /* postponed.c: see postponed.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/postponed.h"
+#include "base/hash.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/session/routine/routine.h"
@@ -42,6 +44,86 @@ keep_columns(struct postponed *postponed, struct arena *arena, const struct sql_
     }
 }
 
+/* What the names of a statement stand for, with its views, defaults, checks and policies. */
+struct meaning {
+    uint64_t hash;
+    bool has_temporary, has_transition; /* among its relations */
+};
+
+static void
+note_word(struct meaning *meaning, uint64_t word)
+{
+    meaning->hash = hash_word(meaning->hash + 1) ^ word;
+}
+
+/* expr_visit_fn */
+static void
+note_expr(void *arg, struct expr *expr, unsigned depth)
+{
+    note_word(arg, (uint64_t)expr->kind << 32 | depth);
+    note_word(arg, expr->type != NULL ? expr->type->oid : 0);
+    if (expr->kind == EXPR_CONST && !expr->constant.is_null) {
+        const enum physical physical = expr->type->physical;
+        note_word(arg, hash64(physical == PHYSICAL_BYTES
+                                  ? expr->constant.bytes
+                                  : slice_make(expr->constant.wide, physical_size(physical)),
+                              0));
+    } else if (expr->kind == EXPR_COLUMN) {
+        note_word(arg, (uint64_t)expr->column.range_no << 32 | expr->column.column_no);
+    } else if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
+               expr->op.user_call != NULL) {
+        note_word(arg, expr->op.user_call->function->func.oid);
+    } else if (expr->kind == EXPR_FUNC) {
+        note_word(arg, (uint64_t)expr->op.func->oid ^
+                           hash64(slice_from_text(expr->op.func->name), 0));
+    }
+}
+
+/* query_visit_fn, for what query_walk() leaves out. */
+static void
+note_relations(void *arg, struct query *query)
+{
+    struct meaning *meaning = arg;
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct table_def *table = query->ranges[i].table;
+        if (table != NULL) {
+            note_word(meaning, table->id.v);
+            meaning->has_temporary |= object_is_temporary(table->id);
+            meaning->has_transition |= table->is_transition;
+        }
+    }
+    for (unsigned i = 0; query->defaults != NULL && i < query->table->column_count; i++) {
+        if (query->defaults[i] != NULL) {
+            expr_walk(query->defaults[i], 0, note_expr, meaning);
+        }
+    }
+    for (unsigned i = 0; i < query->check_count; i++) {
+        if (query->checks[i].constraint == NULL && query->checks[i].condition != NULL) {
+            expr_walk(query->checks[i].condition, 0, note_expr, meaning);
+        }
+    }
+    query_each_child(query, note_relations, meaning);
+}
+
+static struct meaning
+meaning_of(const struct plan_unit *unit)
+{
+    struct meaning meaning = {0};
+    if (unit != NULL) {
+        note_relations(&meaning, unit->query);
+        query_walk(unit->query, 0, note_expr, &meaning);
+    }
+    return meaning;
+}
+
+/* A temporary table that is made after OPEN must not hide a table of the statement. */
+static const char *
+path_for_later(struct arena *arena, const char *path, const struct meaning *meaning)
+{
+    return meaning->has_temporary || path[0] == '\0' ? arena_strdup(arena, path)
+                                                     : arena_printf(arena, "%s, pg_temp", path);
+}
+
 enum status
 postponed_open(struct routine_call *call, struct sql_prepared *text, struct arena *arena,
                struct run *run_out, struct postponed **postponed_out)
@@ -69,14 +151,17 @@ postponed_open(struct routine_call *call, struct sql_prepared *text, struct aren
         return STATUS_OK;
     }
     struct postponed *postponed = *postponed_out = arena_new(arena, struct postponed);
-    postponed->trigger = has_transitions ? call->trigger : NULL;
+    const struct meaning meaning = meaning_of(compiled->unit);
+    postponed->meaning = meaning.hash;
+    postponed->trigger = meaning.has_transition ? call->trigger : NULL;
+    compiled->params.trigger = postponed->trigger;
     postponed->role = sql_role(cx);
     if (compiled->unit != NULL) { /* a new plan reads dates and times as this one has */
         struct literal_basis *literals = arena_new(&own->arena, struct literal_basis);
         *literals = compiled->unit->literals;
         own->first_literals = literals;
     }
-    postponed->search_path = arena_strdup(arena, routine__search_path(cx));
+    postponed->search_path = path_for_later(arena, routine__search_path(cx), &meaning);
     postponed->types = copy_array(arena, types, type_count, sizeof(const struct type *));
     keep_columns(postponed, arena, columns, column_count);
     run_out->unit = statement_is_query(compiled->ast) ? plan_unit_ref(compiled->unit) : NULL;
@@ -118,24 +203,23 @@ refuse_fetch(struct diag *diag, const char *what)
     return STATUS_UNSUPPORTED;
 }
 
-/* PostgreSQL runs the plan of OPEN. Where that plan is void, a new one has the same meaning
- * only for the same role, and if this transaction has changed no definition. What other
- * sessions have changed counts as if it had come before OPEN. */
+/* PostgreSQL runs the plan of OPEN. Where that plan is void, the statement is bound again for
+ * the opener, and its privileges are checked for the reader. What other sessions have changed
+ * counts as if it had come before OPEN. */
 static enum status
 plan_again(struct routine_call *call, const struct postponed *postponed, struct run *run)
 {
     struct sql_context *cx = &call->session->cx;
-    const uintptr_t first = (uintptr_t)run->compiled->unit; /* a new plan may free it */
-    TRY(routine_query__plan_for_later(call, run->prepared));
-    if ((uintptr_t)run->compiled->unit == first) {
-        return STATUS_OK;
+    const enum status status = routine_query__plan_for_later(call, run->prepared);
+    const bool differs = status == STATUS_OK
+                             ? meaning_of(run->compiled->unit).hash != postponed->meaning
+                             : strncmp(cx->diag->sqlstate, "42", 2) == 0;
+    if (differs && catalog_has_changes(cx->catalog)) {
+        diag_clear(cx->diag);
+        return refuse_fetch(cx->diag,
+                            "after its transaction has changed what the statement means");
     }
-    if (sql_role(cx) != postponed->role) {
-        return refuse_fetch(cx->diag, "by another role");
-    }
-    return catalog_has_changes(cx->catalog)
-               ? refuse_fetch(cx->diag, "after its transaction has changed definitions")
-               : STATUS_OK;
+    return status;
 }
 
 static enum status
@@ -170,14 +254,19 @@ run_whole(struct routine_call *call)
     }
     if (statement_planned_query(run->compiled->ast) != NULL) {
         cx->search_path = &later->postponed->search_path;
+        cx->acting.opener = later->postponed->role;
     }
     enum status status = plan_again(call, later->postponed, run);
     if (status != STATUS_OK) {
         cx->search_path = readers_path;
         return status;
     }
+    if (!statement_is_query(run->compiled->ast)) { /* opening runs it; a query may be planned */
+        cx->acting.opener = 0;
+    }
     struct routine_query query;
     status = routine_query__open(&query, call, run->prepared, run->compiled, run->cx.params);
+    query.run.cx.acting.opener = cx->acting.opener = 0;
     query.run.cx.search_path = cx->search_path = readers_path;
     run->cx.diag = cx->diag;
     status = status == STATUS_OK ? spool_rows(later, &query) : status;

@@ -4,6 +4,7 @@
  * Promises: as in PostgreSQL, it runs whole when its first row is asked for, with the snapshot
  *           and the role of that moment, and never if no row is. Its names and variables mean
  *           what they meant when it was opened, and its policies are the opener's; else 0A000.
+ *           It is planned again for that moment, so it keeps up all indexes and constraints.
  * Owns:     it lies in the arena of its run. Borrows: the routine that has opened it.
  * Thread:   the session's.
  * Fails:    in the diag of session_context().
@@ -18,8 +19,9 @@ struct trigger_call;
 struct postponed {
     uint32_t role;                /* that has opened it */
     const char *search_path;      /* of the routine */
+    uint64_t meaning;             /* a hash of its query as OPEN has bound it; 0: it has none */
     const struct type **types;    /* of the parameters, as the first plan reads them */
-    struct trigger_call *trigger; /* with transition tables, while the run has it; or NULL */
+    struct trigger_call *trigger; /* whose transition tables it reads; or NULL */
     struct sql_column *columns;
     unsigned column_count;
 };
