@@ -185,21 +185,27 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
         }
     }
     const struct ast_statement fill = {.kind = AST_INSERT, .insert.table = name};
-    cx->refilled = view->id;
+    const struct object_id id = cx->refilled = view->id;
     struct acting before = cx->acting;
     struct foreign_keys *keys = session_foreign_keys(session);
     bool was_restricted = keys->is_restricted;
     cx->acting.role = view->owner;
     keys->is_restricted = true;
     cx->acting.is_definer = false;
+    struct held_tables held = {.ids = &id, .count = 1, .take_rows = true};
+    run_hold_tables(session, &held);
     enum status status = ast->without_data ? STATUS_OK
                          : ast->concurrently
                              ? write_difference(session, run, view)
                              : nested__run_tree(session, run->prepared, &fill, NULL, &count);
+    run_release_tables(session, &held);
+    run_leave(session);
     cx->refilled.v = 0;
     cx->acting = before;
     keys->is_restricted = was_restricted;
-    return status != STATUS_OK || ast->concurrently || view->index_count == 0
-               ? status
+    TRY(status);
+    TRY(catalog_table_by_id(cx, id, &view)); /* a function may have changed definitions */
+    return ast->concurrently || view->index_count == 0
+               ? STATUS_OK
                : maintenance_count_indexed(session, view, (struct object_id){0});
 }

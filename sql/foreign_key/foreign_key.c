@@ -17,6 +17,7 @@
 #include "sql/session/routine/nested.h"
 #include "sql/session/routine/saved_context.h"
 #include "sql/session/routine/trigger_times.h"
+#include "sql/session/session.h"
 
 #include <stdio.h>
 
@@ -31,7 +32,6 @@ struct looker {
     struct buf checked;             /* struct checked_key: see check_key() */
     struct record_reader calls;     /* of key_events.calls */
     size_t timing_size;             /* how much of keys->timing counts for this round */
-    bool is_nested;                 /* in a function that another check has called */
     struct snapshot snapshot;       /* of the statement */
     uint64_t catalog_no;            /* of the definitions that belong to that snapshot */
     uint64_t definition_count;      /* of the session's routines at that time */
@@ -51,6 +51,41 @@ struct key_values {
     const struct type *types[2 * INDEX_COLUMNS_MAX];
     struct value values[2 * INDEX_COLUMNS_MAX];
 };
+
+/* *found_out false: the constraint has been dropped. */
+static enum status
+find_tables(struct looker *l, const struct key_event *event, bool *found_out)
+{
+    struct sql_context *cx = l->cx;
+    const struct table_def *changed;
+    *found_out = false;
+    TRY(catalog_table_by_id(cx, event->table, &changed));
+    for (unsigned i = 0; event->kind == KEY_REPEATED && i < changed->index_count; i++) {
+        if (changed->indexes[i].constraint_id.v == event->constraint.v) {
+            l->t.child = changed;
+            l->unique = &changed->indexes[i];
+            *found_out = true;
+            return STATUS_OK;
+        }
+    }
+    const struct constraint_def *list =
+        event->kind == KEY_ADDED ? changed->constraints : changed->references;
+    unsigned count =
+        event->kind == KEY_ADDED ? changed->constraint_count : changed->reference_count;
+    for (unsigned i = 0; i < count; i++) {
+        if (list[i].id.v != event->constraint.v) {
+            continue;
+        }
+        if (l->t.key == NULL || l->t.key->id.v != list[i].id.v) {
+            buf_clear(&l->last_key);
+        }
+        l->t.key = &list[i];
+        *found_out = true;
+        TRY(catalog_table_by_id(cx, list[i].table, &l->t.child));
+        return catalog_table_by_id(cx, list[i].referenced, &l->t.parent);
+    }
+    return STATUS_OK;
+}
 
 /* ---- statements ---- */
 static enum status
@@ -103,7 +138,9 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
         .newest = kind != KEY_TEXT_FIND_PARENT || l->t.parent->partitioning != NULL,
         .acting = {l->t.child->owner,
                    {l->t.child->id.v, l->t.parent->id.v},
-                   kind == KEY_TEXT_FIND_PARENT || kind == KEY_TEXT_FIND_AGAIN}};
+                   kind == KEY_TEXT_FIND_PARENT || kind == KEY_TEXT_FIND_AGAIN,
+                   .is_definer = !session_is_restricted(session)}};
+    const uint64_t definition_count = saved_context_definition_count(session);
     prepared_ref(prepared);                    /* its place may be taken meanwhile */
     session_context(session)->trigger_depth++; /* in PostgreSQL a trigger runs it */
     l->keys->running_text = prepared->text;
@@ -117,7 +154,10 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
         diag_while(session_context(session)->diag, "SQL statement \"%s\"", prepared->text);
     }
     prepared_unref(prepared);
-    return status;
+    TRY(status);
+    return definition_count != saved_context_definition_count(session)
+               ? session_refresh_latest(session, l->cx->diag)
+               : STATUS_OK;
 }
 
 /* ---- violations ---- */
@@ -327,7 +367,9 @@ check_removed(struct looker *l, const struct key_event *event)
     TRY(run_statement(l, deleted ? KEY_TEXT_SET_DELETED : KEY_TEXT_SET_UPDATED, &old,
                       &ignored));
     /* rows that had the default already do not count as changed */
-    return action == KEY_SET_DEFAULT ? refuse_references(l, &old, false) : STATUS_OK;
+    bool found = false;
+    TRY(action == KEY_SET_DEFAULT ? find_tables(l, event, &found) : STATUS_OK);
+    return found ? refuse_references(l, &old, false) : STATUS_OK;
 }
 
 /* ---- a deferrable unique key ---- */
@@ -343,41 +385,6 @@ check_repeated(struct looker *l, const struct key_event *event)
 }
 
 /* ---- events ---- */
-/* *found_out false: the constraint has been dropped. */
-static enum status
-find_tables(struct looker *l, const struct key_event *event, bool *found_out)
-{
-    struct sql_context *cx = l->cx;
-    const struct table_def *changed;
-    *found_out = false;
-    TRY(catalog_table_by_id(cx, event->table, &changed));
-    for (unsigned i = 0; event->kind == KEY_REPEATED && i < changed->index_count; i++) {
-        if (changed->indexes[i].constraint_id.v == event->constraint.v) {
-            l->t.child = changed;
-            l->unique = &changed->indexes[i];
-            *found_out = true;
-            return STATUS_OK;
-        }
-    }
-    const struct constraint_def *list =
-        event->kind == KEY_ADDED ? changed->constraints : changed->references;
-    unsigned count =
-        event->kind == KEY_ADDED ? changed->constraint_count : changed->reference_count;
-    for (unsigned i = 0; i < count; i++) {
-        if (list[i].id.v != event->constraint.v) {
-            continue;
-        }
-        if (l->t.key == NULL || l->t.key->id.v != list[i].id.v) {
-            buf_clear(&l->last_key);
-        }
-        l->t.key = &list[i];
-        *found_out = true;
-        TRY(catalog_table_by_id(cx, list[i].table, &l->t.child));
-        return catalog_table_by_id(cx, list[i].referenced, &l->t.parent);
-    }
-    return STATUS_OK;
-}
-
 /* SET CONSTRAINTS overrides what the constraint is initially. What a trigger says counts from
  * the next round on, because a round asks twice about a call: to defer it, and to skip it. */
 static bool
@@ -497,8 +504,14 @@ look_at(struct looker *l, const struct key_event *event)
                                : event->kind == KEY_DELETED ? TRIGGER_DELETE
                                                             : TRIGGER_UPDATE,
                                &time));
+    /* A function that an action calls may change definitions, and let these go. */
+    struct catalog *catalog = catalog_ref(l->cx->catalog);
     const enum status status =
         event->kind == KEY_ADDED ? check_added(l, event) : check_removed(l, event);
+    if (catalog != l->cx->catalog) {
+        l->t = (struct key_tables){0};
+    }
+    catalog_unref(catalog);
     trigger_time_stop(l->session, time);
     return status;
 }
@@ -511,7 +524,6 @@ fire_trigger(struct looker *l, const struct slice *record)
     arena_reset(&l->arena);
     l->cx->arena = &l->arena;
     l->t = (struct key_tables){0};
-    l->keys->is_checking = l->is_nested;
     struct txn *txn = session_txn(l->session);
     struct snapshot snapshot = l->snapshot;
     bool has_moved = l->catalog_no != catalog_version(l->cx);
@@ -523,7 +535,6 @@ fire_trigger(struct looker *l, const struct slice *record)
     enum status status = record == NULL
                              ? trigger_queue_fire(l->cx, is_lost ? NULL : &snapshot)
                              : trigger_record_fire(l->cx, *record, is_lost ? NULL : &snapshot);
-    l->keys->is_checking = true;
     txn_next_command(txn); /* the next look sees what it did */
     return status;
 }
@@ -787,7 +798,6 @@ run_looker(struct sql_session *session, struct diag *diag,
     struct looker looker = {.session = session,
                             .cx = cx,
                             .keys = keys,
-                            .is_nested = keys->is_checking,
                             .snapshot = txn_snapshot(session_txn(session)),
                             .catalog_no = catalog_version(cx),
                             .definition_count = saved_context_definition_count(session)};
@@ -795,7 +805,6 @@ run_looker(struct sql_session *session, struct diag *diag,
     cx->diag = diag;
     cx->arena = &looker.arena;
     bool keeps = session_keeps_catalogs(session);
-    keys->is_checking = true;
     session_keep_catalogs(session); /* it holds definitions while its statements run */
     enum status status = session_refresh_latest(session, diag);
     if (status == STATUS_OK) {
@@ -809,7 +818,6 @@ run_looker(struct sql_session *session, struct diag *diag,
         events->keys.size = saved_context_keys_size(session);
         record_log_deinit(&events->calls);
     }
-    keys->is_checking = looker.is_nested;
     cx->arena = outer_arena;
     cx->diag = outer_diag;
     record_reader_deinit(&looker.calls);

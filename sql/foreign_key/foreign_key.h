@@ -30,9 +30,8 @@ struct key_statement {
 
 /* The checks that a session has still to make. All zeros is the empty state. */
 struct foreign_keys {
-    struct key_events events; /* the executor adds to them */
-    struct buf timing;        /* struct key_timing of SET CONSTRAINTS; the newest counts */
-    bool is_checking;
+    struct key_events events;    /* the executor adds to them */
+    struct buf timing;           /* struct key_timing of SET CONSTRAINTS; the newest counts */
     const struct looker *walker; /* the innermost that works on events.deferred; or NULL */
     const char *running_text;    /* of the query that a key runs, outside of its functions */
     /* The query of a materialized view runs. What it deferred would run as the session's role.

@@ -469,7 +469,8 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
 {
     rows->unit = query->run.unit;
     rows->has_result = query->has_result;
-    rows->changes = routine_query__changes_rows(query);
+    rows->changes = /* EXPLAIN has the plan of a change, too */
+        statement_is_query(query->run.compiled->ast) && routine_query__changes_rows(query);
     rows->taken_count = 0;
     rows->is_done = false;
     rows->collated = pl__collations_of_rows(f, rows->statement, query->run.unit);

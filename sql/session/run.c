@@ -37,6 +37,7 @@ run_init(struct run *run, struct sql_session *session, struct sql_prepared *prep
     run->counted_name = NULL;
     run->cx = session->cx;
     run->cx.arena = arena;
+    run->cx.off_path.v = 0; /* only binding passes a new table by */
     run->cx.params = NULL;
     run->cx.param_types = NULL;
     run->cx.param_count = 0;
@@ -729,7 +730,7 @@ run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink
     const char *outer = session->routines.busy_with;
     if (ast->kind != AST_CALL && ast->kind != AST_DO && ast->kind != AST_EXECUTE &&
         ast->kind != AST_TRANSACTION && ast->kind != AST_SET_CONSTRAINTS &&
-        ast->kind != AST_FETCH) {
+        ast->kind != AST_FETCH && ast->kind != AST_EXPLAIN) {
         session->routines.busy_with = ast->tag;
     }
     refresh_context(session, run, result);

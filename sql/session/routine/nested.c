@@ -43,7 +43,7 @@ nested__run_prepared(struct sql_session *session, struct sql_prepared *prepared,
     cx->arena = &arena;
     struct acting outer = cx->acting;
     cx->acting = statement->acting;
-    cx->acting.is_definer = cx->acting.role == 0 && outer.is_definer;
+    cx->acting.is_definer = cx->acting.role == 0 ? outer.is_definer : cx->acting.is_definer;
     cx->acting.role = cx->acting.role != 0 ? cx->acting.role : outer.role;
     run_init(&run, session, prepared, &prepared->statements[0], &arena);
     run.cx.params = statement->params;

@@ -87,6 +87,7 @@ enter(struct sql_context *cx, const struct sql_context *caller, const struct rou
     cx->search_path =
         function->search_path != NULL ? &function->search_path : caller->search_path;
     cx->diag = caller->diag;
+    cx->off_path = caller->off_path;
     cx->refilled = caller->refilled;
     cx->trigger_depth = caller->trigger_depth;
 }

@@ -236,8 +236,7 @@ refused_name(const struct ast_statement *ast)
 static enum status
 check_may_define(const struct sql_session *session, const char *command, struct diag *diag)
 {
-    const char *outer = session->foreign_keys.is_checking ? "the check of a foreign key"
-                                                          : session->routines.busy_with;
+    const char *outer = session->routines.busy_with;
     if (outer != NULL) {
         diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "%s in a function that %s calls is not supported", command, outer);
