@@ -102,7 +102,7 @@ sink_notice(struct sql_sink *sink, const char *severity, const struct diag *diag
     enum status status = push_if_large(client); /* a loop may raise notices without end */
     if (status != STATUS_OK && status != STATUS_CANCELLED) {
         waiter_cancel_for(&client->waiter,
-                          status == STATUS_LIMIT ? CANCEL_MEMORY : CANCEL_USER);
+                          status == STATUS_LIMIT ? CANCEL_MEMORY : CANCEL_SHUTDOWN);
     }
 }
 

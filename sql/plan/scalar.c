@@ -1,6 +1,7 @@
 /* scalar.c: bound expressions to scalars over slots (scalar.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/func/func_catalog.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -454,8 +455,11 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     if (pl->query != NULL && has_hashable_list(px)) {
         px->list_no = ++pl->plan->state_count;
     }
-    pl->plan->has_zoned_constant |= expr->kind == EXPR_CAST && px->kind == EXPR_CONST &&
-                                    px->cast.method == CAST_FUNC && px->type->category == 'D';
+    if (px->kind == EXPR_CONST && (expr->kind == EXPR_CAST || expr->kind == EXPR_FUNC)) {
+        pl->plan->has_zoned_constant |= /* all operators are folded, also the STABLE ones */
+            expr->kind == EXPR_CAST ? px->cast.method == CAST_FUNC && px->type->category == 'D'
+                                    : !expr__operation_is_immutable(expr);
+    }
     *px_out = px;
     return STATUS_OK;
 }

@@ -3,17 +3,18 @@
 #include "base/thread.h"
 #include "sql/plpgsql/parser.h"
 
-#define VARIABLES_MAX 1000u /* each is a parameter of every statement */
+#define VARIABLE_USE_BYTES 24U /* each variable is a parameter of every statement */
 
 enum status
 pl__check_size(struct pl_parser *p)
 {
-    if (p->program->variable_count > VARIABLES_MAX) {
-        return diag_fail(p->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
-                         "a PL/pgSQL routine cannot have more than %u variables",
-                         VARIABLES_MAX);
-    }
-    return arena_is_spent(p->arena) ? sql_out_of_memory(p->cx) : waiter_progress(1000, p->diag);
+    const size_t text_count = p->routine->texts.size / sizeof(struct sql_prepared *);
+    const size_t limit_bytes = p->arena->budget_bytes;
+    return arena_is_spent(p->arena) ||
+                   (limit_bytes != 0 &&
+                    text_count * p->program->variable_count * VARIABLE_USE_BYTES > limit_bytes)
+               ? sql_out_of_memory(p->cx)
+               : waiter_progress(1000, p->diag);
 }
 
 /* ---- branches ---- */
@@ -371,10 +372,10 @@ read_directive(struct pl_parser *p)
         p->program->prints_strict_params = pl__is(p->at, "on");
         return pl__expect(p, "on off");
     }
-    if (!pl__take(p, "variable_conflict")) {
-        return pl__unsupported(
-            p, "a directive other than #variable_conflict and #print_strict_params");
+    if (pl__is(p->at, "option")) {
+        return pl__unsupported(p, "the directive #option");
     }
+    TRY(pl__expect(p, "variable_conflict"));
     p->conflict = pl__is(p->at, "use_variable") ? CONFLICT_USES_VARIABLE
                   : pl__is(p->at, "use_column") ? CONFLICT_USES_COLUMN
                                                 : CONFLICT_IS_ERROR;

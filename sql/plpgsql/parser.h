@@ -103,5 +103,5 @@ MUST_CHECK enum status pl__handlers(struct pl_parser *p, struct pl_block *block)
 MUST_CHECK enum status pl__read(struct pl_parser *p);
 /* Up to the word that ends them: END, ELSE, WHEN .. */
 MUST_CHECK enum status pl__statements(struct pl_parser *p, struct pl_statement **list_out);
-/* After each statement and declaration: 54000, 53200, or a cancel. */
+/* After each statement and declaration: 53200, or a cancel. */
 MUST_CHECK enum status pl__check_size(struct pl_parser *p);

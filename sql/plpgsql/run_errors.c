@@ -138,7 +138,10 @@ raise_again(struct pl_frame *f)
     f->cx->diag->while_chain[0] = '\0'; /* another error may have replaced the long form */
     diag_while(f->cx->diag, "%s", context_of(f->caught));
     f->has_context = true;
-    return f->caught->status;
+    if (f->caught->status == STATUS_CANCELLED) { /* the handler has taken the cancel */
+        f->cx->diag->status = STATUS_INVALID;
+    }
+    return f->cx->diag->status;
 }
 
 enum status
@@ -237,17 +240,24 @@ pl__run_diagnostics(struct pl_frame *f, const struct pl_statement *s)
     return STATUS_OK;
 }
 
-/* A cancel, the loss of the primary and damaged data end the statement in any case. */
+/* The loss of the primary, damaged data and the end of the session end the statement in any
+ * case. */
 static const struct pl_handler *
-find_handler(const struct pl_block *block, const struct diag *diag)
+choose_handler(struct pl_frame *f, const struct pl_block *block)
 {
+    const struct diag *diag = f->cx->diag;
     const struct pl_handler *handler = block->handlers;
-    if (diag->status == STATUS_CANCELLED || diag->status == STATUS_NOT_LEADER ||
-        diag->status == STATUS_CORRUPT || diag->status == STATUS_IO) {
+    if (diag->status == STATUS_NOT_LEADER || diag->status == STATUS_CORRUPT ||
+        diag->status == STATUS_IO) {
         return NULL;
     }
     while (handler != NULL && !pl__condition_matches(handler->conditions, diag->sqlstate)) {
         handler = handler->next;
+    }
+    if (handler != NULL && diag->status == STATUS_CANCELLED &&
+        (strcmp(diag->sqlstate, SQLSTATE_QUERY_CANCELED) != 0 ||
+         !routine_take_cancel(f->call->session))) {
+        return NULL;
     }
     return handler;
 }
@@ -290,6 +300,6 @@ pl__run_guarded(struct pl_frame *f, const struct pl_statement *s)
     enum status status =
         routine_run_subtransaction(f->call->session, run_body, &(struct guarded_body){f, s});
     const struct pl_handler *handler =
-        status == STATUS_OK ? NULL : find_handler(&s->block, f->cx->diag);
+        status == STATUS_OK ? NULL : choose_handler(f, &s->block);
     return handler != NULL ? run_handler(f, &s->block, handler) : status;
 }

@@ -5,6 +5,7 @@
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/user_function.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -251,6 +252,7 @@ prepared__discard_plans(struct sql_session *session)
 {
     static const uint32_t all = CHANGED_ALL;
     prepared__drop_texts(session);
+    routine__forget_all(session);
     apply(session, slice_make(&all, sizeof(all)));
     for (struct named *named = NULL;
          (named = names_next(&session->cache.names, named)) != NULL;) {

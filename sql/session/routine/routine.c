@@ -201,6 +201,15 @@ has_key(const struct routine *routine, const struct routine_key *key)
                 : !routine->is_sample && instance_is_like(function, key->instance));
 }
 
+/* As in PostgreSQL, a body in PL/pgSQL keeps its plans, and so its dates, after SET DateStyle
+ * or TimeZone. The upper half of the counters stands for the SET clauses around the call. */
+static uint64_t
+meaning_for(const struct user_function *function, const struct settings *settings)
+{
+    return settings->meaning_changes -
+           (function->is_plpgsql ? (uint32_t)settings->style_changes : 0);
+}
+
 static struct routine *
 find_kept(struct sql_context *cx, const struct routine_key *key)
 {
@@ -213,7 +222,7 @@ find_kept(struct sql_context *cx, const struct routine_key *key)
             continue;
         }
         if (one->catalog == catalog_number(cx->catalog) &&
-            one->meaning_changes == session->settings.meaning_changes) {
+            one->meaning_changes == meaning_for(one->function, &session->settings)) {
             list_remove(it);
             list_push_front(&session->routines.cached, it);
             return one;
@@ -230,10 +239,10 @@ load(struct sql_context *caller, const struct routine_key *key, struct routine *
     struct sql_context cx = *caller;
     cx.arena = &routine->arena;
     routine->catalog = catalog_number(cx.catalog);
-    routine->meaning_changes = cx.session->settings.meaning_changes;
     routine->caller = sql_role(&cx);
     routine->search_path = arena_strdup(cx.arena, routine__search_path(&cx));
     TRY(user_function_get(&cx, key->oid, &routine->function));
+    routine->meaning_changes = meaning_for(routine->function, &cx.session->settings);
     if (key->instance != NULL) {
         TRY(instance_make_like(routine->function, key->instance, cx.arena, &routine->function,
                                cx.diag));
@@ -769,6 +778,22 @@ struct arena *
 routine_error_arena(struct sql_session *session)
 {
     return &session->routines.raised;
+}
+
+bool
+routine_take_cancel(struct sql_session *session)
+{
+    struct waiter *waiter = session->waiter;
+    const int reason = atomic_load(&waiter->cancelled);
+    if (reason != CANCEL_USER && reason != CANCEL_TIMEOUT) {
+        return false;
+    }
+    if (reason == CANCEL_TIMEOUT) {
+        waiter->limit_ns = WAIT_FOREVER;
+    }
+    waiter_reset_cancel(waiter);
+    trace_unrepeatable(&session->cx); /* a replay would not be cancelled at the same place */
+    return true;
 }
 
 /* The saved context restores a catalog that matches the snapshot, whatever was undone. */

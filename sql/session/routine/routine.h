@@ -116,6 +116,9 @@ void routine__follow_search_path(struct sql_session *session);
 /* Returns the arena for the texts of a raised error, which outlives the call that raises it.
  * The caller resets the arena first, because only the last error is kept. */
 struct arena *routine_error_arena(struct sql_session *session);
+/* Lets the statement go on after a cancel, or after statement_timeout, which then is over.
+ * Returns false if it is to end for another reason. */
+bool routine_take_cancel(struct sql_session *session);
 /* Runs `body` within a savepoint and returns its status. If it fails, its work is undone and
  * the transaction goes on. */
 MUST_CHECK enum status routine_run_subtransaction(struct sql_session *session,
