@@ -9,6 +9,7 @@
 #include "sql/parse/parse.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
@@ -194,10 +195,13 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     cx->acting.is_definer = false;
     struct held_tables held = {.ids = &id, .count = 1, .take_rows = true};
     run_hold_tables(session, &held);
+    const struct object_id readable =
+        routine_let_read(session, ast->concurrently ? id : (struct object_id){0});
     enum status status = ast->without_data ? STATUS_OK
                          : ast->concurrently
                              ? write_difference(session, run, view)
                              : nested__run_tree(session, run->prepared, &fill, NULL, &count);
+    routine_let_read(session, readable);
     run_release_tables(session, &held);
     run_leave(session);
     cx->refilled.v = 0;

@@ -2,6 +2,7 @@
 #include "sql/exec/rewrite.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/spill.h"
+#include "sql/exec/spool.h"
 #include "storage/heap/scan_value.h"
 #include "storage/txn/snapshot.h"
 #include "storage/txn/usage.h"
@@ -17,13 +18,16 @@ struct rewrite {
     const struct px **values; /* by column */
     struct row_writer from, to;
     struct scratch scratch;
+    struct spool *computed;    /* rewrite_compute_first(): the new values, then the old tuple */
+    const struct batch *batch; /* of `computed`, with the row that is being written */
+    unsigned batch_row;
     unsigned key_count; /* rewrite_rows_in_order() */
     const struct px *keys[INDEX_COLUMNS_MAX];
     struct row_sorter sorter; /* of the keys and the tuple */
 };
 
-enum status
-rewrite_begin(struct sql_context *cx, const struct table_def *table, bool is_visible,
+static enum status
+open_old_rows(struct sql_context *cx, const struct table_def *table,
               struct rewrite **rewrite_out)
 {
     struct rewrite *rewrite = *rewrite_out = calloc(1, sizeof(*rewrite));
@@ -36,7 +40,14 @@ rewrite_begin(struct sql_context *cx, const struct table_def *table, bool is_vis
     txn_look_at_newest(cx->txn);
     enum status status = table_scan_open(cx->txn, table->id, &rewrite->scan, cx->diag);
     txn_look_again(cx->txn);
-    TRY(status);
+    return status;
+}
+
+enum status
+rewrite_begin(struct sql_context *cx, const struct table_def *table, bool is_visible,
+              struct rewrite **rewrite_out)
+{
+    TRY(open_old_rows(cx, table, rewrite_out));
     return (is_visible ? table_truncate : table_renew)(cx->txn, table->id, cx->diag);
 }
 
@@ -95,18 +106,28 @@ load_values(struct rewrite *rewrite)
     return STATUS_OK;
 }
 
+/* *row_out lies in rewrite->scratch, until the next call. */
+static enum status
+read_row(struct rewrite *rewrite, struct slice old, struct batch *row_out)
+{
+    scratch__reset(&rewrite->scratch);
+    row_writer__load(&rewrite->from, old);
+    TRY(load_values(rewrite));
+    row_writer__lend(&rewrite->from, &rewrite->scratch.arena, row_out);
+    return STATUS_OK;
+}
+
 static enum status
 write_row(struct rewrite *rewrite, struct slice old)
 {
     struct sql_context *cx = rewrite->cx;
     struct row_writer *from = &rewrite->from, *to = &rewrite->to;
     struct batch row;
-    scratch__reset(&rewrite->scratch);
-    row_writer__load(from, old);
-    TRY(load_values(rewrite));
-    row_writer__lend(from, &rewrite->scratch.arena, &row);
-    for (unsigned i = 0; i < to->table->column_count; i++) {
-        if (rewrite->values[i] != NULL) {
+    TRY(read_row(rewrite, old, &row));
+    for (unsigned i = 0, next = 0; i < to->table->column_count; i++) {
+        if (rewrite->values[i] != NULL && rewrite->batch != NULL) {
+            row_writer__set(to, i, &rewrite->batch->columns[next++], rewrite->batch_row);
+        } else if (rewrite->values[i] != NULL) {
             struct vector value;
             TRY(px__eval(rewrite->ex, rewrite->values[i], &row, &rewrite->scratch.arena,
                          &value));
@@ -140,14 +161,77 @@ each_old_row(struct rewrite *rewrite, enum status (*take)(struct rewrite *, stru
     return STATUS_OK;
 }
 
+static enum status
+compute_row(struct rewrite *rewrite, struct slice old)
+{
+    struct arena *arena = &rewrite->scratch.arena;
+    const unsigned column_count = rewrite->from.table->column_count;
+    struct batch row, kept = {.row_count = 1};
+    TRY(read_row(rewrite, old, &row));
+    kept.columns = arena_array(arena, struct vector, column_count + 1);
+    for (unsigned i = 0; i < column_count; i++) {
+        if (rewrite->values[i] != NULL) {
+            TRY(px__eval(rewrite->ex, rewrite->values[i], &row, arena,
+                         &kept.columns[kept.column_count++]));
+        }
+    }
+    vector_set_constant(&kept.columns[kept.column_count++], TYPE_BYTEA,
+                        &(struct value){.bytes = old}, arena);
+    if (rewrite->computed == NULL) {
+        rewrite->computed = spool_new(rewrite->cx, &kept);
+    }
+    return spool_add(rewrite->computed, &kept);
+}
+
+enum status
+rewrite_compute_first(struct sql_context *cx, const struct table_def *table,
+                      struct expr *const *values, struct rewrite **rewrite_out)
+{
+    TRY(open_old_rows(cx, table, rewrite_out));
+    TRY(plan_values(*rewrite_out, table, values));
+    txn_look_at_newest(cx->txn);
+    const enum status status = each_old_row(*rewrite_out, compute_row);
+    txn_look_again(cx->txn);
+    return status;
+}
+
+enum status
+rewrite_empty(struct rewrite *rewrite)
+{
+    return table_truncate(rewrite->cx->txn, rewrite->from.table->id, rewrite->cx->diag);
+}
+
+static enum status
+write_computed(struct rewrite *rewrite)
+{
+    while (rewrite->computed != NULL) { /* else the table had no row */
+        struct batch *batch;
+        TRY(spool_next(rewrite->computed, &batch));
+        if (batch == NULL) {
+            break;
+        }
+        rewrite->batch = batch;
+        for (rewrite->batch_row = 0; rewrite->batch_row < batch->row_count;
+             rewrite->batch_row++) {
+            struct value old;
+            vector_get(&batch->columns[batch->column_count - 1], rewrite->batch_row, &old);
+            TRY(write_row(rewrite, old.bytes));
+        }
+        TRY(txn_check(rewrite->cx->txn, rewrite->cx->diag));
+    }
+    return STATUS_OK;
+}
+
 enum status
 rewrite_rows(struct rewrite *rewrite, const struct table_def *table, struct expr *const *values)
 {
     struct sql_context *cx = rewrite->cx;
+    const bool is_computed = rewrite->values != NULL;
     row_writer__init(&rewrite->to, table, &rewrite->arena);
-    TRY(plan_values(rewrite, table, values));
+    TRY(is_computed ? STATUS_OK : plan_values(rewrite, table, values));
     txn_look_at_newest(cx->txn);
-    enum status status = each_old_row(rewrite, write_row);
+    enum status status =
+        is_computed ? write_computed(rewrite) : each_old_row(rewrite, write_row);
     txn_look_again(cx->txn);
     txn_next_command(cx->txn); /* what comes next sees the rows */
     return status;
@@ -161,10 +245,7 @@ sort_row(struct rewrite *rewrite, struct slice old)
     struct arena *arena = &rewrite->scratch.arena;
     struct vector columns[INDEX_COLUMNS_MAX + 1];
     struct batch row;
-    scratch__reset(&rewrite->scratch);
-    row_writer__load(&rewrite->from, old);
-    TRY(load_values(rewrite));
-    row_writer__lend(&rewrite->from, arena, &row);
+    TRY(read_row(rewrite, old, &row));
     for (unsigned i = 0; i < rewrite->key_count; i++) {
         TRY(px__eval(rewrite->ex, rewrite->keys[i], &row, arena, &columns[i]));
     }
@@ -232,6 +313,7 @@ rewrite_end(struct rewrite *rewrite)
         return;
     }
     rewrite->cx->refilled = rewrite->refilled_before;
+    spool_delete(rewrite->computed);
     table_scan_close(rewrite->scan);
     row_writer__deinit(&rewrite->from);
     row_writer__deinit(&rewrite->to);

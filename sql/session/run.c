@@ -224,8 +224,7 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
             note_reading(session, false);
         }
         if (session->routines.call != NULL) {
-            TRY(routine_query__check_tables(session->routines.call, &run->cx,
-                                            compiled->unit->plan));
+            TRY(routine_query__check_tables(session->routines.call, &run->cx, compiled->unit));
         }
         TRY(listed == NULL ? run_plan(session, run, result)
                            : plan_with_listed(session, run, listed, result));

@@ -165,6 +165,7 @@ struct session_routines {
     struct saved_context *saved;       /* the innermost; or NULL */
     bool looks_back;                   /* the session uses the catalog of an earlier snapshot */
     struct catalog *set_aside;         /* the newest catalog, while `looks_back` */
+    struct object_id readable;         /* routine_let_read() */
     const char *busy_with; /* the running utility statement, except CALL and its like */
     const struct held_tables *held;      /* the innermost (run.h); or NULL */
     struct trigger_times *trigger_times; /* of the running EXPLAIN ANALYZE; or NULL */

@@ -7,10 +7,12 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/define/alter_sequence.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
@@ -24,6 +26,7 @@
 #include "sql/parse/parse.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 
 /* ---- what is about a column (from 0) ---- */
@@ -382,6 +385,27 @@ set_types(struct sql_context *cx, const struct type_change *changes, unsigned co
     return STATUS_OK;
 }
 
+enum status
+ddl__begin_rewrite(struct sql_session *session, const struct table_def *table,
+                   struct expr *const *values, struct rewrite **rewrite_out)
+{
+    struct sql_context *cx = session_context(session);
+    bool calls = false;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        calls |= values[i] != NULL && expr__is_costly(values[i]);
+    }
+    if (!calls || cx->refilled.v != 0) { /* then the tables around it are half changed */
+        return rewrite_begin(cx, table, true, rewrite_out);
+    }
+    const struct object_id before = routine_let_read(session, table->id);
+    const enum status status = rewrite_compute_first(cx, table, values, rewrite_out);
+    routine_let_read(session, before);
+    TRY(status);
+    TRY(ddl__check_idle(session, table,
+                        "ALTER TABLE")); /* a function may leave a cursor open */
+    return rewrite_empty(*rewrite_out);
+}
+
 /* All columns in one pass, so that each USING reads the row as it was before the statement. */
 static enum status
 rewrite_table(struct sql_context *cx, struct object_id id, const struct type_change *changes,
@@ -400,7 +424,7 @@ rewrite_table(struct sql_context *cx, struct object_id id, const struct type_cha
     }
     TRY(rewrite_event_fire(changes->session, table, true));
     struct rewrite *rewrite = NULL;
-    enum status status = rewrite_begin(cx, table, true, &rewrite);
+    enum status status = ddl__begin_rewrite(changes->session, table, values, &rewrite);
     if (status == STATUS_OK) {
         status = set_types(cx, changes, count);
     }

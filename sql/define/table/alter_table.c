@@ -33,9 +33,10 @@
 #define MISSING_BYTES_MAX 2000U
 
 /* ---- ADD COLUMN, ADD CONSTRAINT ---- */
-/* The new column's value in the rows that are there: its default, evaluated for each. */
+/* The new column's value in the rows that are there: its default, evaluated for each. The
+ * rewrite begins here, unless it has begun. */
 static enum status
-fill_column(struct sql_session *session, struct rewrite *rewrite, struct object_id table_id)
+fill_column(struct sql_session *session, struct rewrite **rewrite_io, struct object_id table_id)
 {
     struct sql_context *cx = session_context(session);
     const struct table_def *table;
@@ -52,10 +53,12 @@ fill_column(struct sql_session *session, struct rewrite *rewrite, struct object_
                 values[no] = generated[i].condition;
             }
         }
-        return rewrite_rows(rewrite, table, values);
+        return rewrite_rows(*rewrite_io, table, values);
     }
     TRY(stored_bind_default(cx, column, &values[no]));
-    return rewrite_rows(rewrite, table, values);
+    TRY(*rewrite_io == NULL ? ddl__begin_rewrite(session, table, values, rewrite_io)
+                            : STATUS_OK);
+    return rewrite_rows(*rewrite_io, table, values);
 }
 
 static enum status
@@ -117,7 +120,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     struct object_id table_id = table->id;
     unsigned attribute_no = table->column_count + 1;
     struct rewrite *rewrite = NULL;
-    bool is_long = false;
+    bool is_long = false, begins_later = false;
     bool is_filled = column->default_sql != NULL || column->type->base != NULL ||
                      column->identity != 0 || generated != NULL;
     is_filled &= relation_stores_rows(table);
@@ -128,10 +131,13 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     }
     if (is_filled && column->identity == 0 && generated == NULL) {
         TRY(compute_missing(cx, table, column, &is_filled, &is_long));
+        begins_later =
+            !is_long; /* a volatile default may read the table, with the new column */
     } else if (column->default_sql != NULL && generated == NULL) {
         TRY(require_calls(cx, column));
     }
-    enum status status = is_filled ? rewrite_begin(cx, table, !is_long, &rewrite) : STATUS_OK;
+    enum status status =
+        is_filled && !begins_later ? rewrite_begin(cx, table, !is_long, &rewrite) : STATUS_OK;
     if (status == STATUS_OK) {
         status = catalog_add_column(cx, table, column);
     }
@@ -147,7 +153,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
         cx->diag->position = 0; /* PostgreSQL shows no place here */
     }
     if (status == STATUS_OK && is_filled) {
-        status = fill_column(session, rewrite, table_id);
+        status = fill_column(session, &rewrite, table_id);
     }
     rewrite_end(rewrite);
     return status;

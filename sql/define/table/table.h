@@ -130,6 +130,13 @@ MUST_CHECK enum status ddl__set_not_null(struct sql_session *session, struct obj
                                          unsigned column_no);
 
 /* ---- alter_column.c ---- */
+/* rewrite_begin() of a visible change, in which the functions of users among `values` may read
+ * the table as it was. The caller ends *rewrite_out, also after a failure. */
+struct rewrite;
+MUST_CHECK enum status ddl__begin_rewrite(struct sql_session *session,
+                                          const struct table_def *table,
+                                          struct expr *const *values,
+                                          struct rewrite **rewrite_out);
 MUST_CHECK enum status ddl__drop_column(struct sql_session *session, struct object_id table,
                                         const struct ast_alter_command *command,
                                         struct sql_sink *sink);

@@ -88,7 +88,7 @@ enter(struct sql_context *cx, const struct sql_context *caller, const struct rou
         function->search_path != NULL ? &function->search_path : caller->search_path;
     cx->diag = caller->diag;
     cx->off_path = caller->off_path;
-    cx->refilled = caller->refilled;
+    cx->refilled.v = 0; /* routine_call.refilling has it */
     cx->trigger_depth = caller->trigger_depth;
 }
 
@@ -378,8 +378,10 @@ visit(struct sql_context *caller, struct routine_call *call,
     TRY(thread_check_stack(caller->diag));
     call->session = session;
     call->result = (struct value){.is_null = true};
-    call->refilled = caller->refilled;
     call->outer = session->routines.call;
+    const struct refilling own = {caller->refilled,
+                                  call->outer != NULL ? call->outer->refilling : NULL};
+    call->refilling = own.table.v != 0 ? &own : own.outer;
     call->outer_cx = session->cx;
     call->key_statement = session->foreign_keys.running_text;
     session->foreign_keys.running_text = NULL;
@@ -408,6 +410,7 @@ visit(struct sql_context *caller, struct routine_call *call,
     saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
     session->routines.call = call->outer;
+    call->refilling = NULL;
     session->foreign_keys.running_text = call->key_statement;
     if (session->settings.change_count != change_count) {
         routine__follow_search_path(session);

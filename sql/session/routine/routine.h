@@ -46,6 +46,12 @@ struct routine {
     uint32_t allowed_role;   /* is known to have the privilege EXECUTE; 0: none is */
 };
 
+/* A table whose rows a statement around a call writes anew: its sql_context.refilled. */
+struct refilling {
+    struct object_id table;
+    const struct refilling *outer;
+};
+
 struct routine_call {
     struct sql_session *session;
     struct routine *routine;
@@ -53,9 +59,9 @@ struct routine_call {
     const struct user_function *callee; /* as the binder has chosen it; may be NULL */
     struct trigger_call *trigger;       /* in place of arguments and result; else NULL */
     struct arena *result_arena;
-    struct value result;       /* NULL until routine__give() */
-    struct row_taker *rows;    /* of a set-returning function */
-    struct object_id refilled; /* the caller's sql_context.refilled */
+    struct value result;               /* NULL until routine__give() */
+    struct row_taker *rows;            /* of a set-returning function */
+    const struct refilling *refilling; /* the innermost; or NULL */
     struct routine_call *outer;
     bool may_commit;              /* routine__may_commit() */
     uint64_t writer_term;         /* if so: the term in which the call began */
@@ -148,7 +154,10 @@ struct routine_query {
  * its partitions. It is asked of each plan that runs in the call, also of a foreign key's. */
 MUST_CHECK enum status routine_query__check_tables(const struct routine_call *call,
                                                    struct sql_context *cx,
-                                                   const struct plan *plan);
+                                                   const struct plan_unit *unit);
+/* While that table still has its old rows, queries that change no rows may use it. Returns
+ * the table for which this was said before, or 0. */
+struct object_id routine_let_read(struct sql_session *session, struct object_id table);
 /* A FOR loop reads the open query. It then locks rows and calls volatile functions only for the
  * rows that are asked for. *is_paced_out is false if it does neither. */
 MUST_CHECK enum status routine_query__begin_loop(struct routine_query *query,

@@ -41,27 +41,6 @@ refuse_in_stable(struct diag *diag, const char *command)
 
 /* ---- queries ---- */
 
-enum status
-routine_query__check_tables(const struct routine_call *call, struct sql_context *cx,
-                            const struct plan *plan)
-{
-    const struct table_def *table;
-    struct partition_tree tree;
-    if (call->refilled.v == 0) {
-        return STATUS_OK;
-    }
-    TRY(catalog_table_by_id(cx, call->refilled, &table));
-    TRY(catalog_tree_below(cx, table, &tree));
-    for (unsigned i = 0; i < tree.count; i++) {
-        if (plan_locks(plan, tree.tables[i]->id)) {
-            return diag_fail(
-                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                "a function that reads the table being rewritten is not supported");
-        }
-    }
-    return STATUS_OK;
-}
-
 static bool
 changes_rows(const struct query *query)
 {
@@ -70,6 +49,44 @@ changes_rows(const struct query *query)
         changes |= query->with[i]->query->table != NULL;
     }
     return changes;
+}
+
+struct object_id
+routine_let_read(struct sql_session *session, struct object_id table)
+{
+    const struct object_id before = session->routines.readable;
+    session->routines.readable = table;
+    return before;
+}
+
+static enum status
+check_unused(struct sql_context *cx, struct object_id refilled, const struct plan *plan)
+{
+    const struct table_def *table;
+    struct partition_tree tree;
+    TRY(catalog_table_by_id(cx, refilled, &table));
+    TRY(catalog_tree_below(cx, table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        if (plan_locks(plan, tree.tables[i]->id)) {
+            return diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "this use of the table being rewritten in a function is not supported");
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+routine_query__check_tables(const struct routine_call *call, struct sql_context *cx,
+                            const struct plan_unit *unit)
+{
+    const struct object_id readable = call->session->routines.readable;
+    for (const struct refilling *one = call->refilling; one != NULL; one = one->outer) {
+        if (one->table.v != readable.v || changes_rows(unit->query)) {
+            TRY(check_unused(cx, one->table, unit->plan));
+        }
+    }
+    return STATUS_OK;
 }
 
 bool

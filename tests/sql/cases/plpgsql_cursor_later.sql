@@ -19,6 +19,14 @@ FETCH ALL c; CLOSE c;
 DROP TABLE job;
 COMMIT;
 
+BEGIN;
+CREATE SEQUENCE turn START 50;
+SELECT open_text('WITH i AS (INSERT INTO job VALUES (nextval(''turn'')) RETURNING id) TABLE i');
+CREATE TEMP SEQUENCE turn;
+CREATE DOMAIN unrelated AS int;
+FETCH ALL c;
+ROLLBACK;
+
 -- Indexes, triggers and constraints are those of the fetch.
 BEGIN;
 SELECT open_text('UPDATE job SET id = id + 1 WHERE id > 2 RETURNING id');

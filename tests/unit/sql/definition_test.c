@@ -138,11 +138,11 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: the phrase operator of tsquery is not supported\n"},
         {"CREATE FUNCTION f() RETURNS SETOF void LANGUAGE sql AS ''",
          "ERROR 0A000: a function over pseudo-type void is not supported\n"},
-        {"CREATE FUNCTION f() RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT a FROM swapped'",
+        {"CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'DELETE FROM swapped RETURNING a'",
          "CREATE FUNCTION\n"},
         {"INSERT INTO swapped VALUES (1, 2)", "INSERT 0 1\n"},
         {"ALTER TABLE swapped ALTER b TYPE int8 USING f()",
-         "ERROR 0A000: a function that reads the table being rewritten is not supported\n"
+         "ERROR 0A000: this use of the table being rewritten in a function is not supported\n"
          "CONTEXT: SQL function \"f\" statement 1\n"},
     };
     struct fixture *f = *state;

@@ -24,19 +24,17 @@ body__not_built__0a000(void **state)
         "BEGIN RAISE SQLSTATE 'RN001'; END",
         "BEGIN RAISE admin_shutdown; END",
         ("DECLARE c refcursor; BEGIN OPEN c FOR DELETE FROM t RETURNING a; "
-         "CREATE TEMP TABLE t (a int); MOVE c; END"),
-        ("DECLARE c refcursor; BEGIN OPEN c FOR WITH i AS (INSERT INTO t VALUES (5) "
-         "RETURNING a) TABLE i; CREATE TEMP TABLE t (a int); MOVE c; END"),
-        ("DECLARE c refcursor; BEGIN CREATE TABLE u (a int); OPEN c FOR EXPLAIN ANALYZE "
-         "INSERT INTO u TABLE t; CREATE TEMP TABLE t (a int); MOVE c; END"),
-        ("DECLARE c refcursor; BEGIN CREATE SEQUENCE s; OPEN c FOR INSERT INTO t "
-         "VALUES (nextval('s')) RETURNING a; CREATE TEMP SEQUENCE s; MOVE c; END"),
+         "ALTER TABLE t RENAME TO u; MOVE c; END"),
+        ("DECLARE c refcursor; BEGIN SET LOCAL search_path = pg_temp, public; "
+         "OPEN c FOR DELETE FROM t RETURNING a; CREATE TEMP TABLE t (a int); MOVE c; END"),
         ("DECLARE c refcursor; BEGIN OPEN c FOR INSERT INTO t DEFAULT VALUES RETURNING a; "
-         "CREATE DOMAIN unrelated AS int; MOVE c; END"),
+         "ALTER TABLE t ALTER a SET DEFAULT 5; MOVE c; END"),
+        ("DECLARE c refcursor; BEGIN CREATE VIEW v AS SELECT 1 AS a; OPEN c FOR INSERT INTO t "
+         "TABLE v RETURNING a; CREATE OR REPLACE VIEW v AS SELECT 2 AS a; MOVE c; END"),
         ("DECLARE c refcursor; BEGIN CREATE ROLE opener; GRANT ALL ON t TO opener; "
-         "ALTER TABLE t ENABLE ROW LEVEL SECURITY; SET ROLE opener; "
-         "OPEN c FOR DELETE FROM t RETURNING a; RESET ROLE; MOVE c; END"),
-        "BEGIN EXPLAIN ANALYZE SELECT dropper() FROM t; END",
+         "SET ROLE opener; OPEN c FOR DELETE FROM t RETURNING a; RESET ROLE; "
+         "ALTER TABLE t ENABLE ROW LEVEL SECURITY; MOVE c; END"),
+        ("BEGIN CREATE TABLE u AS TABLE t; ALTER TABLE u ADD b int DEFAULT dropper(); END"),
     };
     struct fixture *f = *state;
     expect_state(&f->a,
@@ -135,8 +133,8 @@ routine__too_large__is_refused(void **state)
                  "54001");
     expect_block(&f->a,
                  "BEGIN EXECUTE format('DO %L', 'BEGIN ' || "
-                 "repeat('DECLARE a int; BEGIN END;', 1001) || 'END'); END",
-                 "54000");
+                 "repeat('DECLARE a int := 1; BEGIN END;', 4000) || 'END'); END",
+                 "53200");
     expect_state(&f->a, "SET rustydb.statement_memory = '2MB'", NULL);
     expect_state(&f->a, "SET temp_file_limit = '4MB'", NULL);
     expect_state(&f->a, "SELECT endless()", "53400");
@@ -208,7 +206,7 @@ function__uses_a_table_being_altered__0a000(void **state)
     static const char *const statements[] = {
         "ALTER TABLE child ALTER b TYPE text USING run('EXPLAIN ANALYZE DELETE FROM child')",
         "ALTER TABLE child ADD c int DEFAULT run('DELETE FROM parent')",
-        "ALTER TABLE parent ADD c int DEFAULT run('INSERT INTO child VALUES (1)')",
+        "ALTER TABLE parent ADD c int DEFAULT run('INSERT INTO parent VALUES (2)')",
         "ALTER TABLE p ADD c int DEFAULT steady('SELECT p::text FROM p')",
         "ALTER TABLE p ALTER b TYPE text USING run('DELETE FROM p2')",
     };
@@ -226,6 +224,19 @@ function__uses_a_table_being_altered__0a000(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(statements); i++) {
         expect_state(&f->a, statements[i], "0A000");
     }
+    expect_state(
+        &f->a,
+        "CREATE MATERIALIZED VIEW outer_view AS SELECT run('ALTER TABLE child ADD c int "
+        "DEFAULT run(''DELETE FROM child'')') WITH NO DATA",
+        NULL);
+    expect_state(&f->a, "REFRESH MATERIALIZED VIEW outer_view", "0A000");
+    expect_block(&f->a,
+                 "BEGIN ALTER TABLE child ADD c int DEFAULT "
+                 "run('DECLARE left_open CURSOR FOR TABLE child'); END",
+                 "55006");
+    expect_state(&f->a,
+                 "ALTER TABLE parent ADD c int DEFAULT run('INSERT INTO child VALUES (1)')",
+                 NULL);
     expect_block(&f->a,
                  "BEGIN ALTER TABLE p ADD c int DEFAULT run('TABLE child') CHECK (c = 5); "
                  "PERFORM run('TABLE p'); END",
