@@ -180,10 +180,8 @@ statement_declare(struct sql_session *session, struct run *run, struct sql_sink 
         return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_NAME,
                          "invalid cursor name: must not be empty");
     }
-    if (declare->with_hold && session_is_restricted(session)) { /* it runs at COMMIT */
-        return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                         "cannot create a cursor WITH HOLD within security-restricted "
-                         "operation");
+    if (declare->with_hold) { /* it runs at COMMIT */
+        TRY(session_require_unrestricted(session, "create a cursor WITH HOLD"));
     }
     TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
     UNUSED(sink);
@@ -400,6 +398,7 @@ statement_close(struct sql_session *session, struct run *run, struct sql_sink *s
                 struct sql_result *result)
 {
     UNUSED(sink);
+    TRY(session_require_unrestricted(session, "execute CLOSE"));
     const char *name = run->compiled->ast->close.name;
     if (name != NULL) {
         return cursor_close(session, name, &result->diag);

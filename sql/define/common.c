@@ -26,9 +26,13 @@
 #define NAME_BYTES_MAX 63u /* PostgreSQL's NAMEDATALEN - 1 */
 
 static enum status
-check_creation(struct sql_context *cx, uint32_t schema, int position)
+check_creation(struct sql_session *session, uint32_t schema, int position)
 {
+    struct sql_context *cx = session_context(session);
     uint32_t rights;
+    if (schema_is_temporary(schema)) { /* it could hide a table from the session's own role */
+        TRY(session_require_unrestricted(session, "create temporary table"));
+    }
     TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_DATABASE, cx->database_id, 0},
                       &rights));
     enum status status =
@@ -50,7 +54,7 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
     const char *schema = relation->schema;
     if (relation->is_temporary && schema == NULL) {
         *schema_out = temporary_schema(cx);
-        return check_creation(cx, *schema_out, relation->position);
+        return check_creation(session, *schema_out, relation->position);
     }
     TRY(schema == NULL ? search_path_creation(cx, schema_out)
                        : catalog_schema_id(cx, schema, schema_out));
@@ -68,7 +72,7 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
         diag_position(cx->diag, relation->position);
         return STATUS_INVALID;
     }
-    TRY(check_creation(cx, *schema_out, relation->position));
+    TRY(check_creation(session, *schema_out, relation->position));
     if (*schema_out != SCHEMA_PUBLIC && *schema_out < CATALOG_OBJECT_ID_END) {
         struct value id = {.u32 = *schema_out};
         struct buf name = BUF_EMPTY;

@@ -160,6 +160,15 @@ session_is_restricted(const struct sql_session *session)
 }
 
 enum status
+session_require_unrestricted(struct sql_session *session, const char *action)
+{
+    return session_is_restricted(session)
+               ? access_deny(&session->cx, "cannot %s within security-restricted operation",
+                             action)
+               : STATUS_OK;
+}
+
+enum status
 session__check_may_set(struct sql_context *cx, const char *name)
 {
     return acts_as_owner(cx)

@@ -58,5 +58,8 @@ const char *session_standard_text(const struct sql_session *session, const char 
 /* Does the server run code for the owner of a table or materialized view? That code must not
  * leave a trap in the session, such as a prepared statement. */
 bool session_is_restricted(const struct sql_session *session);
+/* 42501 in that code. `action` completes the sentence "cannot ..", as "execute LISTEN" does. */
+MUST_CHECK enum status session_require_unrestricted(struct sql_session *session,
+                                                    const char *action);
 /* 42501 if that code runs as another role than the session's, and would change a setting. */
 MUST_CHECK enum status session__check_may_set(struct sql_context *cx, const char *name);

@@ -199,6 +199,7 @@ statement_listen(struct sql_session *session, struct run *run, struct sql_sink *
 {
     UNUSED(sink);
     UNUSED(result);
+    TRY(session_require_unrestricted(session, "execute LISTEN"));
     TRY(catalog_require_release(&session->cx, NOTIFICATIONS_SINCE, "LISTEN"));
     return add_action(session, VERB_LISTEN, slice_from_text(run->compiled->ast->notify.channel),
                       slice_from_text(""));
@@ -220,6 +221,7 @@ statement_unlisten(struct sql_session *session, struct run *run, struct sql_sink
 {
     UNUSED(sink);
     UNUSED(result);
+    TRY(session_require_unrestricted(session, "execute UNLISTEN"));
     return notify_unlisten(session, run->compiled->ast->notify.channel);
 }
 

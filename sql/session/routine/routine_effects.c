@@ -62,10 +62,8 @@ static enum status
 check_may_change(struct sql_session *session, const struct ast_statement *ast)
 {
     const char *command = statement_kind(ast->kind)->tag;
-    if (session_is_restricted(session)) {
-        return access_deny(&session->cx,
-                           "cannot execute %s within security-restricted operation", command);
-    }
+    TRY(session_require_unrestricted(session,
+                                     arena_printf(session->cx.arena, "execute %s", command)));
     return session->cache.planning_count == 0
                ? STATUS_OK
                : diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

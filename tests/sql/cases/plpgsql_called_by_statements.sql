@@ -41,6 +41,34 @@ REFRESH MATERIALIZED VIEW kept;
 \set VERBOSITY default
 DROP MATERIALIZED VIEW kept;
 
+-- The owner's code leaves nothing in the session that refreshes, where it could hide a table.
+CREATE TABLE command (line text);
+CREATE TEMP TABLE of_session (a int);
+CREATE MATERIALIZED VIEW trap AS SELECT run(line) FROM command;
+\set VERBOSITY terse
+INSERT INTO command VALUES ('CREATE TEMP VIEW target AS SELECT 1');
+REFRESH MATERIALIZED VIEW trap;
+CREATE MATERIALIZED VIEW second_trap AS SELECT run(line) FROM command;
+UPDATE command SET line = 'CREATE TABLE pg_temp.target ()';
+REFRESH MATERIALIZED VIEW trap;
+UPDATE command SET line = 'CREATE TEMP TABLE target AS SELECT 1';
+REFRESH MATERIALIZED VIEW trap;
+UPDATE command SET line = 'CREATE TEMP SEQUENCE target';
+REFRESH MATERIALIZED VIEW trap;
+UPDATE command SET line = 'CREATE VIEW implicitly_temporary AS TABLE of_session';
+SET client_min_messages = warning;
+REFRESH MATERIALIZED VIEW trap;
+RESET client_min_messages;
+UPDATE command SET line = 'LISTEN news';
+REFRESH MATERIALIZED VIEW trap;
+UPDATE command SET line = 'UNLISTEN *';
+REFRESH MATERIALIZED VIEW trap;
+UPDATE command SET line = 'CLOSE ALL';
+REFRESH MATERIALIZED VIEW trap;
+\set VERBOSITY default
+DROP MATERIALIZED VIEW trap;
+DROP TABLE command, of_session;
+
 -- The action runs as the owner of the referring table.
 CREATE ROLE key_owner;
 GRANT CREATE ON SCHEMA public TO key_owner;
