@@ -80,6 +80,8 @@ over_cut_link unsent moved "1 2 D[1] C[SELECT 1] 1 2 C[INSERT 0 1]" "P SELECT 1"
 over_cut_link unsent call "1 2 C[DO]" "P DO /* unsent */ \$\$BEGIN $(add call); COMMIT; END\$\$" R H "W C" S
 over_cut_link "" flushed "C[BEGIN] C[INSERT 0 1] Z[T] 1 2 C[COMMIT]" "Q BEGIN; $(add flushed)" "W Z" \
     "! touch $WORK/cut-rustydb.gtid" "P COMMIT" R H "W C" S
+over_cut_link "" reparsed "C[PREPARE] Z[I] C[BEGIN] C[INSERT 0 1] C[DEALLOCATE] Z[T] 1 Z[T] C[COMMIT]" "Q PREPARE e AS SELECT" "W Z" \
+    "Q BEGIN; $(add reparsed); DEALLOCATE e" "W Z" "P:e SELECT 1" S "W Z" "! touch $WORK/cut-rustydb.gtid" "Q COMMIT"
 touch "$WORK/cut-unsent"
 equal "ALTER SYSTEM" ok "$(sqlstate_of "$replica" "ALTER SYSTEM /* unsent */ SET maintenance.auto_vacuum = off")"
 touch "$WORK/cut-NOTICE"
