@@ -161,19 +161,21 @@ client_push_all(struct client *client)
 {
     enum status status = client_push(client);
     while (status != STATUS_CANCELLED && status != STATUS_IO) {
+        waiter_arm(&client->waiter);
         mutex_lock(&client->mu);
         bool is_over = client->flushing.size == 0 || client->out_broken;
+        client->runner_waits = !is_over;
         mutex_unlock(&client->mu);
         if (is_over) {
             return;
         }
-        waiter_arm(&client->waiter);
         status = waiter_wait(&client->waiter,
                              clock_monotonic_ns(client->services->env.clock) + PUSH_POLL_NS);
     }
 }
 
-/* A router hears what `out` has before the statement goes on. */
+/* The kernel has what `out` holds before the statement goes on. So a router gets the rows of a
+ * statement that commits, even if this process is killed right behind the commit. */
 static void
 send_now(struct client *client)
 {
@@ -181,7 +183,7 @@ send_now(struct client *client)
         send_out(client);
         lane_lend(client->driver);
     } else {
-        STATUS_IGNORED(client_push(client)); /* a lost router hears nothing anyway */
+        client_push_all(client);
     }
 }
 

@@ -443,6 +443,7 @@ relay_receive(struct relay *relay, enum relay_wait wait, struct buf *message_out
 {
     for (;;) {
         waiter_arm(&relay->client->waiter);
+        const bool is_up = link_of(relay) == RELAY_UP; /* first: messages come with the end */
         while (take_message(relay, message_out)) {
             if (message_out->data[0] != MESSAGE_IMAGE) {
                 return STATUS_OK;
@@ -453,7 +454,7 @@ relay_receive(struct relay *relay, enum relay_wait wait, struct buf *message_out
                 return STATUS_OK;
             }
         }
-        if (link_of(relay) != RELAY_UP) {
+        if (!is_up) {
             return STATUS_IO;
         }
         TRY(wait_a_turn(relay, wait, diag));

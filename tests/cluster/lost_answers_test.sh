@@ -3,7 +3,7 @@
 # of one that has committed. One that has not runs again, unless it has crashed the primary. A preloaded library is the
 # fault point: it drops what a primary says to a router while a file names that word, and its cbrt(1) crashes.
 # It also makes a router pause in the middle of a text, before the word "in-pieces". And it breaks a link in place of sending a
-# word, once for each file "cut-WORD".
+# word, once for each file "cut-WORD". The word "late-rows" is sent two seconds late.
 source "$(dirname "$0")/lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
 ulimit -c 0
@@ -22,6 +22,7 @@ ssize_t send(int fd, const void *data, size_t size, int flags) {
         size = sendto(fd, data, size, flags, 0, 0);
         return raise(SIGSTOP), size;
     }
+    if (memmem(data, size, "late-rows", 9) && unlink(WORK "/late-rows") == 0) sleep(2);
     const char *rest = memmem(data, size, "in-pieces", 9);
     if (rest == data) usleep(100000);
     else if (rest) size = rest - (const char *)data;
@@ -118,6 +119,18 @@ for round in position gtid; do
     has_rows 6 || fail "a statement has run twice"
     restart_primary
 done
+
+say "a statement that has slept sends its rows before it commits"
+round=late
+choose_nodes
+talk late-slept "$replica" "Q $(insert slept) RETURNING 'late' || pg_sleep(0.1)::text || '-rows'"
+touch "$WORK/late-rows"
+go
+wait_for 30 has_rows 1
+kill_node "$primary"
+wait "${clients[@]}"
+heard late-slept "T D[late-rows] C[INSERT 0 1] $GOES_ON"
+restart_primary
 
 say "a commit has taken a lock of its session, and the router has not heard of it"
 round=lock
