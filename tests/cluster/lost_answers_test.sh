@@ -121,15 +121,15 @@ for round in position gtid; do
 done
 
 say "a statement that has slept sends its rows before it commits"
-round=late
+round=slept
 choose_nodes
-talk late-slept "$replica" "Q $(insert slept) RETURNING 'late' || pg_sleep(0.1)::text || '-rows'"
+talk slept-rows "$replica" "Q $(insert rows) RETURNING 'late' || pg_sleep(0.1)::text || '-rows'"
 touch "$WORK/late-rows"
 go
 wait_for 30 has_rows 1
 kill_node "$primary"
 wait "${clients[@]}"
-heard late-slept "T D[late-rows] C[INSERT 0 1] $GOES_ON"
+heard slept-rows "T D[late-rows] C[INSERT 0 1] $GOES_ON"
 restart_primary
 
 say "a commit has taken a lock of its session, and the router has not heard of it"
