@@ -102,11 +102,13 @@ read_for(struct pl_parser *p, struct pl_statement *s)
         TRY(pl__expect(p, "IN"));
         return read_integer_range(p, name, s);
     }
+    const struct pl_token *first = p->at;
     if (pl__targets(p, &s->targets) != STATUS_OK) {
         diag_clear(p->diag);
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                        "loop variable of loop over rows must be a record variable or list of "
-                        "scalar variables");
+        return pl__fail_at(
+            p, first, SQLSTATE_SYNTAX_ERROR,
+            "loop variable of loop over rows must be a record variable or list of "
+            "scalar variables");
     }
     TRY(pl__expect(p, "IN"));
     s->kind = pl__is(p->at, "EXECUTE") ? PL_FOR_EXECUTE : PL_FOR_QUERY;
@@ -169,13 +171,14 @@ read_end_label(struct pl_parser *p, const char *label)
     }
     TRY(pl__name(p, &written));
     if (label == NULL) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                        "end label \"%s\" specified for unlabeled block", written);
+        return pl__fail_at(p, p->at - 1, SQLSTATE_SYNTAX_ERROR,
+                           "end label \"%s\" specified for unlabeled block", written);
     }
     return strcmp(written, label) == 0
                ? STATUS_OK
-               : pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                          "end label \"%s\" differs from block's label \"%s\"", written, label);
+               : pl__fail_at(p, p->at - 1, SQLSTATE_SYNTAX_ERROR,
+                             "end label \"%s\" differs from block's label \"%s\"", written,
+                             label);
 }
 
 /* A block or a loop: it may have a label, and its names end with it. */
@@ -214,20 +217,21 @@ read_exit(struct pl_parser *p, struct pl_statement *s)
     }
     s->left = left->statement;
     if (s->left == NULL && label != NULL) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                        "there is no label \"%s\" attached to any block or loop enclosing this "
-                        "statement",
-                        label);
+        return pl__fail_at(
+            p, p->at - 1, SQLSTATE_SYNTAX_ERROR,
+            "there is no label \"%s\" attached to any block or loop enclosing this "
+            "statement",
+            label);
     }
     if (s->left == NULL) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s",
-                        s->kind == PL_EXIT
-                            ? "EXIT cannot be used outside a loop, unless it has a label"
-                            : "CONTINUE cannot be used outside a loop");
+        return pl__fail_at(p, p->at - 1, SQLSTATE_SYNTAX_ERROR, "%s",
+                           s->kind == PL_EXIT
+                               ? "EXIT cannot be used outside a loop, unless it has a label"
+                               : "CONTINUE cannot be used outside a loop");
     }
     if (s->kind == PL_CONTINUE && s->left->kind == PL_BLOCK) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                        "block label \"%s\" cannot be used in CONTINUE", label);
+        return pl__fail_at(p, p->at - 1, SQLSTATE_SYNTAX_ERROR,
+                           "block label \"%s\" cannot be used in CONTINUE", label);
     }
     return pl__take(p, "WHEN") ? pl__expression(p, ";", &s->sql) : STATUS_OK;
 }
@@ -254,9 +258,9 @@ read_return(struct pl_parser *p, struct pl_statement *s)
               : pl__take(p, "QUERY") ? PL_RETURN_QUERY
                                      : PL_RETURN;
     if (s->kind != PL_RETURN && !function->returns_set) {
-        return pl__fail(p, SQLSTATE_DATATYPE_MISMATCH,
-                        "cannot use RETURN %s in a non-SETOF function",
-                        s->kind == PL_RETURN_NEXT ? "NEXT" : "QUERY");
+        return pl__fail_at(p, p->at - 2, SQLSTATE_DATATYPE_MISMATCH,
+                           "cannot use RETURN %s in a non-SETOF function",
+                           s->kind == PL_RETURN_NEXT ? "NEXT" : "QUERY");
     }
     if (s->kind == PL_RETURN_QUERY) {
         return pl__rows(p, ";", s);
@@ -268,12 +272,12 @@ read_return(struct pl_parser *p, struct pl_statement *s)
     if (pl__is(p->at, ";")) {
         return STATUS_OK;
     }
-    pl__fail(p,
-             function->kind == ROUTINE_PROCEDURE && function->output_count == 0
-                 ? SQLSTATE_SYNTAX_ERROR
-                 : SQLSTATE_DATATYPE_MISMATCH,
-             "RETURN%s cannot have a parameter in %s", s->kind == PL_RETURN ? "" : " NEXT",
-             reason);
+    pl__fail_at(p, p->at,
+                function->kind == ROUTINE_PROCEDURE && function->output_count == 0
+                    ? SQLSTATE_SYNTAX_ERROR
+                    : SQLSTATE_DATATYPE_MISMATCH,
+                "RETURN%s cannot have a parameter in %s", s->kind == PL_RETURN ? "" : " NEXT",
+                reason);
     if (s->kind == PL_RETURN && function->returns_set) {
         diag_hint(p->diag, "Use RETURN NEXT or RETURN QUERY.");
     }
@@ -424,7 +428,7 @@ pl__read(struct pl_parser *p)
     if (status == STATUS_OK) {
         status = read_program(p);
     }
-    if (status != STATUS_OK) {
+    if (status != STATUS_OK && !routine__place_error(routine, p->diag)) {
         routine__add_context(p->diag, "compilation of PL/pgSQL function \"%s\" near line %d",
                              function.label, p->at->line);
     }

@@ -91,24 +91,24 @@ variable_at(struct pl_parser *p, const struct pl_token *at, const struct pl_toke
 static enum status
 read_cursor_variable(struct pl_parser *p, struct pl_statement *s)
 {
-    const struct pl_token *end;
+    const struct pl_token *first = p->at, *end;
     const struct pl_variable *variable = s->cursor.variable = variable_at(p, p->at, &end);
     if (variable == NULL) {
-        return end == p->at
-                   ? pl__syntax_error(p, "syntax error")
-                   : pl__fail(p, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable",
-                              parse_name_of(p->at->text, p->arena));
+        return end == p->at ? pl__syntax_error(p, "syntax error")
+                            : pl__fail_at(p, first, SQLSTATE_SYNTAX_ERROR,
+                                          "\"%s\" is not a known variable",
+                                          parse_name_of(p->at->text, p->arena));
     }
     p->at = end;
     if (pl__is(end, ". [") || type_is_row(variable->declared.type)) {
-        return pl__fail(p, SQLSTATE_DATATYPE_MISMATCH,
-                        "cursor variable must be a simple variable");
+        return pl__fail_at(p, first, SQLSTATE_DATATYPE_MISMATCH,
+                           "cursor variable must be a simple variable");
     }
     return variable->declared.type == TYPE_REFCURSOR
                ? STATUS_OK
-               : pl__fail(p, SQLSTATE_DATATYPE_MISMATCH,
-                          "variable \"%s\" must be of type cursor or refcursor",
-                          variable->declared.name);
+               : pl__fail_at(p, first, SQLSTATE_DATATYPE_MISMATCH,
+                             "variable \"%s\" must be of type cursor or refcursor",
+                             variable->declared.name);
 }
 
 /* `no` is the place of the value, unless it has a name. */
@@ -116,20 +116,21 @@ static enum status
 read_argument(struct pl_parser *p, const struct pl_variable *cursor, unsigned no,
               struct pl_sql **values)
 {
+    const struct pl_token *first = p->at;
     const char *name;
     if (pl__is_name(p->at) && pl__is(p->at + 1, ":=")) {
         TRY(pl__name(p, &name));
         p->at++;
         no = argument_no(cursor->bound, name);
         if (no == cursor->bound->argument_count) {
-            return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                            "cursor \"%s\" has no argument named \"%s\"", cursor->declared.name,
-                            name);
+            return pl__fail_at(p, first, SQLSTATE_SYNTAX_ERROR,
+                               "cursor \"%s\" has no argument named \"%s\"",
+                               cursor->declared.name, name);
         }
     }
     if (values[no] != NULL) {
-        return pl__fail(
-            p, SQLSTATE_SYNTAX_ERROR,
+        return pl__fail_at(
+            p, first, SQLSTATE_SYNTAX_ERROR,
             "value for parameter \"%s\" of cursor \"%s\" specified more than once",
             pl__variable(p->program, cursor->bound->arguments->no + no)->declared.name,
             cursor->declared.name);
@@ -145,16 +146,18 @@ read_arguments(struct pl_parser *p, struct pl_statement *s)
     const unsigned count = cursor->bound->argument_count;
     s->sql = cursor->bound->query;
     s->cursor.scroll = cursor->bound->scroll;
+    const struct pl_token *first = p->at;
     if (pl__take(p, "(") != (count > 0)) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "cursor \"%s\" has %sarguments",
-                        cursor->declared.name, count > 0 ? "" : "no ");
+        return pl__fail_at(p, first, SQLSTATE_SYNTAX_ERROR, "cursor \"%s\" has %sarguments",
+                           cursor->declared.name, count > 0 ? "" : "no ");
     }
     struct pl_sql **values = arena_array(p->arena, struct pl_sql *, count + 1);
     for (unsigned no = 0; no < count; no++) {
         TRY(read_argument(p, cursor, no, values));
         if (!pl__take(p, no + 1 < count ? "," : ")")) {
-            return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s arguments for cursor \"%s\"",
-                            no + 1 < count ? "not enough" : "too many", cursor->declared.name);
+            return pl__fail_at(
+                p, p->at, SQLSTATE_SYNTAX_ERROR, "%s arguments for cursor \"%s\"",
+                no + 1 < count ? "not enough" : "too many", cursor->declared.name);
         }
     }
     for (unsigned no = 0; no < count; no++) {
@@ -179,13 +182,14 @@ pl__read_cursor_loop(struct pl_parser *p, struct pl_statement *s)
     s->kind = PL_FOR_CURSOR;
     TRY(pl__name(p, &name));
     if (!pl__take(p, "IN")) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                        "cursor FOR loop must have only one target variable");
+        return pl__fail_at(p, p->at - 1, SQLSTATE_SYNTAX_ERROR,
+                           "cursor FOR loop must have only one target variable");
     }
+    const struct pl_token *cursor = p->at;
     TRY(read_cursor_variable(p, s));
     if (s->cursor.variable->bound == NULL) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                        "cursor FOR loop must use a bound cursor variable");
+        return pl__fail_at(p, cursor, SQLSTATE_SYNTAX_ERROR,
+                           "cursor FOR loop must use a bound cursor variable");
     }
     TRY(read_arguments(p, s));
     s->targets = arena_new(p->arena, struct pl_target);
@@ -255,7 +259,7 @@ read_direction(struct pl_parser *p, struct pl_statement *s, bool *is_many_out)
 enum status
 pl__read_fetch(struct pl_parser *p, struct pl_statement *s)
 {
-    const struct pl_token *end;
+    const struct pl_token *first = p->at, *end;
     bool is_many = false;
     s->kind = pl__is(p->at++, "FETCH") ? PL_FETCH : PL_MOVE;
     s->cursor = (struct pl_cursor_use){.direction = AST_FETCH_FORWARD, .count = 1};
@@ -269,8 +273,8 @@ pl__read_fetch(struct pl_parser *p, struct pl_statement *s)
     }
     TRY(pl__expect(p, "INTO"));
     TRY(pl__targets(p, &s->targets));
-    return is_many ? pl__fail(p, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                              "FETCH statement cannot return multiple rows")
+    return is_many ? pl__fail_at(p, first, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                 "FETCH statement cannot return multiple rows")
                    : STATUS_OK;
 }
 

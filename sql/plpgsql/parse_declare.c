@@ -153,7 +153,8 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
         return STATUS_OK;
     }
     if (count == 1) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable", names[0]);
+        return pl__fail_at(p, p->at - 3, SQLSTATE_SYNTAX_ERROR,
+                           "\"%s\" is not a known variable", names[0]);
     }
     TRY(catalog_get_table(p->cx, count > 2 ? names[0] : NULL, names[count - 2], &table));
     for (unsigned i = 0; i < table->column_count; i++) {
@@ -190,13 +191,20 @@ read_type(struct pl_parser *p, struct pl_variable *out)
         return pl__syntax_error(p, "missing data type declaration");
     }
     p->at = end;
-    const char *text = pl__text(p, first, end);
-    TRY(parse_expression(arena_printf(p->arena, "CAST(NULL AS %s)", text), p->arena, &cast,
-                         p->diag));
-    if (cast->kind != AST_CAST) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "invalid type name \"%s\"", text);
+    const enum status status = pl__parse_expression(p, first, "CAST(NULL AS ", ")", &cast);
+    if (status == STATUS_INVALID) {
+        const int position = p->diag->position;
+        routine__add_context(p->diag, "invalid type name \"%s\"", pl__text(p, first, end));
+        p->diag->position = position;
     }
-    return bind_type_name(p->cx, &cast->type, &out->declared.type, &out->declared.typmod);
+    TRY(status);
+    if (cast->kind != AST_CAST) {
+        return pl__fail_at(p, first, SQLSTATE_SYNTAX_ERROR, "invalid type name \"%s\"",
+                           pl__text(p, first, end));
+    }
+    return pl__point_at(
+        p, first,
+        bind_type_name(p->cx, &cast->type, &out->declared.type, &out->declared.typmod));
 }
 
 enum status
@@ -220,11 +228,12 @@ read_alias(struct pl_parser *p, const char *name)
     const char *names[2];
     unsigned count, taken = 0;
     TRY(pl__expect(p, "FOR"));
+    const struct pl_token *first = p->at;
     TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
     const struct variable_name *found = variable_find(p->names, names, count, &taken);
     if (found == NULL || taken != count) {
-        return pl__fail(p, SQLSTATE_UNDEFINED_OBJECT, "variable \"%s\" does not exist",
-                        names[count - 1]);
+        return pl__fail_at(p, first, SQLSTATE_UNDEFINED_OBJECT,
+                           "variable \"%s\" does not exist", names[count - 1]);
     }
     add_name(p, name, found->no);
     return STATUS_OK;
@@ -235,9 +244,15 @@ read_collation(struct pl_parser *p, struct type_field *variable)
 {
     const char *names[2];
     unsigned count;
+    const struct pl_token *collate = p->at - 1;
     TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
-    TRY(bind_check_collation_of(variable->type, count > 1 ? names[0] : NULL, names[count - 1],
-                                p->diag));
+    const enum status status = bind_check_collation_of(
+        variable->type, count > 1 ? names[0] : NULL, names[count - 1], p->diag);
+    if (status != STATUS_OK) { /* as in PostgreSQL, an unknown name has no position */
+        return strcmp(p->diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) == 0
+                   ? pl__point_at(p, collate, status)
+                   : status;
+    }
     variable->collation = collation_by_name(names[count - 1])->oid;
     return p->routine->is_checked ? catalog_require_release(p->cx, VARIABLE_COLLATION_SINCE,
                                                             "COLLATE of a variable")
@@ -256,8 +271,8 @@ read_variable(struct pl_parser *p, const char *name)
     TRY(read.not_null ? pl__expect(p, "NULL") : STATUS_OK);
     TRY(pl__take(p, "DEFAULT := =") ? pl__expression(p, ";", &read.initial) : STATUS_OK);
     if (read.not_null && read.initial == NULL) {
-        return pl__fail(
-            p, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+        return pl__fail_at(
+            p, p->at - 2, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
             "variable \"%s\" must have a default value, since it's declared NOT NULL", name);
     }
     struct pl_variable *variable = pl__add_variable(p, name, type);
@@ -281,10 +296,13 @@ check_shadowing(struct pl_parser *p, const char *name)
         variable_find(p->names, &name, 1, &taken) == NULL) {
         return STATUS_OK;
     }
-    pl__fail(p, SQLSTATE_DUPLICATE_ALIAS,
-             "variable \"%s\" shadows a previously defined variable", name);
+    pl__fail_at(p, p->at - 1, SQLSTATE_DUPLICATE_ALIAS,
+                "variable \"%s\" shadows a previously defined variable", name);
     if ((errors & EXTRA_SHADOWED_VARIABLES) != 0) {
         return STATUS_INVALID;
+    }
+    if (!routine__place_error(p->routine, p->diag)) {
+        p->diag->position = 0;
     }
     session_send_notice(session, session_sink(session), "WARNING", p->diag);
     diag_clear(p->diag);

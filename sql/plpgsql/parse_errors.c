@@ -105,7 +105,8 @@ pl__read_assert(struct pl_parser *p, struct pl_statement *s)
 /* ---- GET DIAGNOSTICS ---- */
 
 static enum status
-read_item(struct pl_parser *p, bool is_stacked, struct pl_item *item)
+read_item(struct pl_parser *p, const struct pl_token *get, bool is_stacked,
+          struct pl_item *item)
 {
     TRY(pl__target(p, &item->target));
     TRY(pl__expect(p, ":= ="));
@@ -116,22 +117,23 @@ read_item(struct pl_parser *p, bool is_stacked, struct pl_item *item)
     }
     return item->kind == ITEM_CALL_STACK || is_stacked != (item->kind == ITEM_ROW_COUNT)
                ? STATUS_OK
-               : pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                          "diagnostics item %s is not allowed in GET %s DIAGNOSTICS",
-                          pl__item_names[item->kind].item, is_stacked ? "STACKED" : "CURRENT");
+               : pl__fail_at(p, get, SQLSTATE_SYNTAX_ERROR,
+                             "diagnostics item %s is not allowed in GET %s DIAGNOSTICS",
+                             pl__item_names[item->kind].item,
+                             is_stacked ? "STACKED" : "CURRENT");
 }
 
 enum status
 pl__read_diagnostics(struct pl_parser *p, struct pl_statement *s)
 {
-    p->at++;
+    const struct pl_token *get = p->at++;
     bool is_stacked = !pl__take(p, "CURRENT") && pl__take(p, "STACKED");
     s->kind = is_stacked ? PL_GET_STACKED : PL_GET_DIAGNOSTICS;
     TRY(pl__expect(p, "DIAGNOSTICS"));
     struct pl_item **end = &s->items;
     do {
         *end = arena_new(p->arena, struct pl_item);
-        TRY(read_item(p, is_stacked, *end));
+        TRY(read_item(p, get, is_stacked, *end));
         end = &(*end)->next;
     } while (pl__take(p, ","));
     return STATUS_OK;

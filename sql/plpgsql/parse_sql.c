@@ -13,8 +13,8 @@ check_parameters(struct pl_parser *p, const struct pl_token *first, const struct
         const char *text = (const char *)token->text.data;
         if (text[0] == '$' && pl__is_name(token) &&
             strtoul(text + 1, NULL, 10) > p->routine->function->parameter_count) {
-            return pl__fail(p, SQLSTATE_UNDEFINED_PARAMETER, "there is no parameter %s",
-                            pl__text(p, token, token + 1));
+            return pl__fail_at(p, token, SQLSTATE_UNDEFINED_PARAMETER,
+                               "there is no parameter %s", pl__text(p, token, token + 1));
         }
     }
     return STATUS_OK;
@@ -72,19 +72,22 @@ parse_one(struct pl_parser *p, struct pl_sql *sql)
         tree = script.count == 1 ? script.statements[0] : NULL;
     }
     sql->tree = (struct ast_statement *)(uintptr_t)tree;
-    return tree != NULL ? STATUS_OK : pl__syntax_error(p, "syntax error");
+    return STATUS_OK;
 }
 
-/* `text` stands for the tokens from `first` up to the next one. */
+/* Behind `added_size` bytes, `text` stands for the tokens from `first` up to the next one. */
 static enum status
-add_sql(struct pl_parser *p, const struct pl_token *first, const char *text,
+add_sql(struct pl_parser *p, const struct pl_token *first, const char *text, size_t added_size,
         struct pl_sql **sql_out)
 {
     struct pl_sql *sql = *sql_out = arena_new(p->arena, struct pl_sql);
     *sql = (struct pl_sql){.text = text,
                            .noun = "SQL statement",
                            .variables = {.names = p->names, .conflict = p->conflict}};
-    TRY(parse_one(p, sql));
+    TRY(pl__point_into(p, first, text, added_size, parse_one(p, sql)));
+    if (sql->tree == NULL) {
+        return pl__syntax_error(p, "syntax error");
+    }
     TRY(note_fields(p, first, &sql->variables.fields));
     struct ast_statement *tree = sql->tree;
     return statement_planned_query(tree) != NULL ? check_parameters(p, first, p->at)
@@ -98,8 +101,9 @@ skip_to(struct pl_parser *p, const char *ends, const char *noun)
     p->at = pl__find(first, ends);
     if (!pl__is(p->at, ends)) {
         return pl__is(p->at, ";")
-                   ? pl__fail(p, SQLSTATE_SYNTAX_ERROR, "missing \"%.*s\" at end of SQL %s",
-                              (int)strcspn(ends, " "), ends, noun)
+                   ? pl__fail_at(p, p->at, SQLSTATE_SYNTAX_ERROR,
+                                 "missing \"%.*s\" at end of SQL %s", (int)strcspn(ends, " "),
+                                 ends, noun)
                    : pl__syntax_error(p, "unexpected end of function definition");
     }
     return p->at > first ? STATUS_OK
@@ -115,13 +119,14 @@ read_expression(struct pl_parser *p, const char *ends, const char *before, const
     TRY(skip_to(p, ends, "expression"));
     const char *text = pl__text(p, first, p->at);
     TRY(add_sql(p, first, arena_printf(p->arena, "SELECT %s%s%s", before, text, after),
-                sql_out));
+                strlen("SELECT ") + strlen(before), sql_out));
     (*sql_out)->text = text;
     (*sql_out)->noun = "SQL expression";
     enum ast_statement_kind kind = (*sql_out)->tree->kind;
     return kind == AST_SELECT || kind == AST_UNSUPPORTED
                ? STATUS_OK
-               : pl__fail(p, SQLSTATE_SYNTAX_ERROR, "syntax error at or near \"INTO\"");
+               : pl__fail_at(p, pl__find(first, "INTO"), SQLSTATE_SYNTAX_ERROR,
+                             "syntax error at or near \"INTO\"");
 }
 
 enum status
@@ -163,14 +168,14 @@ read_target(struct pl_parser *p, struct pl_target **target_out)
     target->field = count > taken ? names[taken] : NULL;
     if (found == NULL || (target->field != NULL &&
                           !type_is_row(type_without_domain(target->variable->declared.type)))) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable",
-                        pl__text(p, first, p->at));
+        return pl__fail_at(p, first, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable",
+                           pl__text(p, first, p->at));
     }
     if (count > taken + 1) {
         p->at -= 2; /* the dot and the third name */
     }
     TRY(note_fields(p, first, NULL));
-    return pl__check_assignable(p->diag, target->variable);
+    return pl__point_at(p, first, pl__check_assignable(p->diag, target->variable));
 }
 
 enum status
@@ -196,7 +201,7 @@ pl__targets(struct pl_parser *p, struct pl_target **list_out)
 }
 
 /* `a[1] := x` is parsed as "SELECT a[1], x", and `a.b.c := x` as "SELECT (a.b).c, x". The first
- * column becomes the place of the second. */
+ * column becomes the place of the second. Blanks keep their distance, for error positions. */
 static enum status
 read_assignment_to_part(struct pl_parser *p, const struct pl_token *first,
                         struct pl_statement *s)
@@ -204,11 +209,14 @@ read_assignment_to_part(struct pl_parser *p, const struct pl_token *first,
     const struct pl_token *part = p->at;
     p->at = pl__find(part, ":= =");
     const char *place = pl__is(part, ".")
-                            ? arena_printf(p->arena, "(%s)%s, ", pl__text(p, first, part),
+                            ? arena_printf(p->arena, "(%s)%s", pl__text(p, first, part),
                                            pl__text(p, part, p->at))
-                            : arena_printf(p->arena, "%s, ", pl__text(p, first, p->at));
+                            : pl__text(p, first, p->at);
+    const struct slice last = p->at[-1].text;
     TRY(pl__expect(p, ":= ="));
-    TRY(read_expression(p, ";", place, "", &s->sql));
+    const int gap_size = (int)(p->at->text.data - (last.data + last.size));
+    TRY(read_expression(p, ";", arena_printf(p->arena, "%s%-*s", place, gap_size, ","), "",
+                        &s->sql));
     struct ast_target_list *columns = &s->sql->tree->select.targets;
     if (s->sql->tree->kind == AST_UNSUPPORTED) {
         return STATUS_OK;
@@ -287,7 +295,7 @@ pl__read_sql(struct pl_parser *p, struct pl_statement *s)
     for (size_t size = strlen(text); size > 0 && text[size - 1] == ' ';) {
         text[--size] = '\0';
     }
-    TRY(add_sql(p, first, text, &s->sql));
+    TRY(add_sql(p, first, text, 0, &s->sql));
     limit_rows(p, s);
     return STATUS_OK;
 }
@@ -299,7 +307,7 @@ pl__read_perform(struct pl_parser *p, struct pl_statement *s)
     s->kind = PL_PERFORM;
     p->at = pl__find(first, "");
     return add_sql(p, first, arena_printf(p->arena, "SELECT %s", pl__text(p, first, p->at)),
-                   &s->sql);
+                   strlen("SELECT "), &s->sql);
 }
 
 static enum status
@@ -331,7 +339,7 @@ pl__query(struct pl_parser *p, const char *end, struct pl_sql **sql_out)
 {
     const struct pl_token *first = p->at;
     TRY(skip_to(p, end, "statement"));
-    return add_sql(p, first, pl__text(p, first, p->at), sql_out);
+    return add_sql(p, first, pl__text(p, first, p->at), 0, sql_out);
 }
 
 enum status

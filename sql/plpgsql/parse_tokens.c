@@ -1,8 +1,10 @@
 /* parse_tokens.c: the tokens of a body. Quotes and comments are SQL's (sql/parse). Each sign is
  * a token of its own, except for := and ..
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/long_texts.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/plpgsql/parser.h"
+#include "sql/types/utf8.h"
 
 #include <strings.h>
 
@@ -112,13 +114,57 @@ pl__take(struct pl_parser *p, const char *words)
     return fits;
 }
 
+static void
+set_position(struct pl_parser *p, const struct pl_token *token, ptrdiff_t distance)
+{
+    const struct slice body = slice_from_text(p->routine->function->body);
+    const size_t offset = (size_t)MAX(token->text.data - body.data + distance, 0);
+    p->diag->position = (int)utf8_length(slice_make(body.data, MIN(offset, body.size))) + 1;
+}
+
+enum status
+pl__point_at(struct pl_parser *p, const struct pl_token *token, enum status status)
+{
+    if (status != STATUS_OK) {
+        set_position(p, token, 0);
+    }
+    return status;
+}
+
+enum status
+pl__point_into(struct pl_parser *p, const struct pl_token *token, const char *text,
+               size_t added_size, enum status status)
+{
+    if (status == STATUS_OK || p->diag->position == 0) {
+        return pl__point_at(p, token, status);
+    }
+    const size_t offset = utf8_offset(slice_from_text(text), (size_t)p->diag->position - 1);
+    set_position(p, token, (ptrdiff_t)offset - (ptrdiff_t)added_size);
+    return status;
+}
+
+enum status
+pl__fail_at(struct pl_parser *p, const struct pl_token *token, const char *sqlstate,
+            const char *format, ...)
+{
+    if (p->diag->status == STATUS_OK) {
+        va_list args;
+        va_start(args, format);
+        diag_vfail(p->diag, STATUS_INVALID, sqlstate, format, args);
+        va_end(args);
+        set_position(p, token, 0);
+    }
+    return STATUS_INVALID;
+}
+
 enum status
 pl__syntax_error(struct pl_parser *p, const char *message)
 {
     const struct slice text = p->at->text;
-    return text.size == 0 ? pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s at end of input", message)
-                          : pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s at or near \"%.*s\"",
-                                     message, (int)text.size, (const char *)text.data);
+    return text.size == 0
+               ? pl__fail_at(p, p->at, SQLSTATE_SYNTAX_ERROR, "%s at end of input", message)
+               : pl__fail_at(p, p->at, SQLSTATE_SYNTAX_ERROR, "%s at or near \"%.*s\"", message,
+                             (int)text.size, (const char *)text.data);
 }
 
 enum status
@@ -155,6 +201,18 @@ pl__names(struct pl_parser *p, const char **names_out, unsigned count_max, unsig
     return STATUS_OK;
 }
 
+/* The positions of parse_expression() count in a SELECT of its text. */
+enum status
+pl__parse_expression(struct pl_parser *p, const struct pl_token *first, const char *before,
+                     const char *after, struct ast_expr **expr_out)
+{
+    const size_t select_size = strlen("SELECT ");
+    const char *query =
+        arena_printf(p->arena, "SELECT %s%s%s", before, pl__text(p, first, p->at), after);
+    return pl__point_into(p, first, query, select_size + strlen(before),
+                          parse_expression(query + select_size, p->arena, expr_out, p->diag));
+}
+
 enum status
 pl__string(struct pl_parser *p, const char **text_out)
 {
@@ -164,8 +222,7 @@ pl__string(struct pl_parser *p, const char **text_out)
     while (pl__is_string(p->at)) { /* a string may go on in the next line */
         p->at++;
     }
-    TRY(p->at == first ? STATUS_OK
-                       : parse_expression(pl__text(p, first, p->at), p->arena, &expr, p->diag));
+    TRY(p->at == first ? STATUS_OK : pl__parse_expression(p, first, "", "", &expr));
     if (expr == NULL || expr->kind != AST_STRING) {
         return pl__syntax_error(p, "syntax error");
     }

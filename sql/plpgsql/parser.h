@@ -1,5 +1,6 @@
 /* parser.h: what the files of the parser share. It descends recursively over an array of
- * tokens, and hands each expression and SQL statement to sql/parse as text.
+ * tokens, and hands each expression and SQL statement to sql/parse as text. The position of an
+ * error counts in the body, until pl__read() returns.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -53,6 +54,19 @@ char *pl__text(struct pl_parser *p, const struct pl_token *first, const struct p
 /* 42601: "<message> at or near <the next token>". */
 enum status pl__syntax_error(struct pl_parser *p, const char *message);
 #define pl__fail(p, sqlstate, ...) diag_fail((p)->diag, STATUS_INVALID, (sqlstate), __VA_ARGS__)
+/* As pl__fail(), for an error that has the position of `token`. */
+enum status pl__fail_at(struct pl_parser *p, const struct pl_token *token, const char *sqlstate,
+                        const char *format, ...) PRINTF_LIKE(4, 5);
+/* Returns `status`. If that is a failure, its position becomes that of `token`. */
+enum status pl__point_at(struct pl_parser *p, const struct pl_token *token, enum status status);
+/* The same for a failure in `text`, which repeats the body from `token` on behind `added_size`
+ * bytes. The position keeps its distance from the token. */
+enum status pl__point_into(struct pl_parser *p, const struct pl_token *token, const char *text,
+                           size_t added_size, enum status status);
+/* Parses the tokens from `first` up to the next one, with `before` and `after` around them. */
+MUST_CHECK enum status pl__parse_expression(struct pl_parser *p, const struct pl_token *first,
+                                            const char *before, const char *after,
+                                            struct ast_expr **expr_out);
 enum status pl__unsupported(struct pl_parser *p, const char *what);
 
 /* ---- parse_sql.c ---- */

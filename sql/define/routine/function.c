@@ -393,7 +393,7 @@ statement_create_function(struct sql_session *session, struct run *run, struct s
     TRY(ddl__store_with_body(session, ast, &function)); /* a quoted body may call it */
     bool checks =
         strcmp(settings_get(session_settings(session), "check_function_bodies"), "on") == 0;
-    return checks ? routine__check(session, &function) : STATUS_OK;
+    return checks ? routine__check(session, run, &function) : STATUS_OK;
 }
 
 const char *

@@ -617,13 +617,14 @@ routine__call_event_trigger(struct sql_context *cx, uint32_t function,
 
 /* For a routine that the session does not keep. `body` NULL: it is only read. */
 static enum status
-visit_once(struct sql_session *session, struct user_function function, bool may_commit,
-           enum status (*body)(struct routine_call *call))
+visit_once(struct sql_session *session, const struct run *run, struct user_function function,
+           bool may_commit, enum status (*body)(struct routine_call *call))
 {
     struct sql_context *cx = &session->cx;
     struct routine_call call = {
         .routine = routine_new(session), .result_arena = cx->arena, .may_commit = may_commit};
     call.routine->function = &function;
+    call.routine->source = routine_is_running(session) ? NULL : run;
     call.routine->is_checked = body != run_body;
     enum status status = read_body(cx, call.routine);
     if (status == STATUS_OK && body != NULL) {
@@ -648,9 +649,10 @@ routine__visit_built_in(struct sql_context *caller, const char *name, struct rou
 }
 
 enum status
-routine__check(struct sql_session *session, const struct user_function *function)
+routine__check(struct sql_session *session, const struct run *run,
+               const struct user_function *function)
 {
-    return visit_once(session, *function, false,
+    return visit_once(session, run, *function, false,
                       function->is_plpgsql || user_function_is_polymorphic(function)
                           ? NULL
                           : routine_sql__check);
@@ -669,7 +671,7 @@ statement_do(struct sql_session *session, struct run *run, struct sql_sink *sink
                                         .is_plpgsql = true,
                                         .body = run->compiled->ast->create_function.body};
     TRY(access_require(&session->cx, ACL_LANGUAGE, LANGUAGE_PLPGSQL_OID, RIGHT_USAGE));
-    return visit_once(session, block, routine__may_commit(session, run, &block), run_body);
+    return visit_once(session, run, block, routine__may_commit(session, run, &block), run_body);
 }
 
 /* The query of a CALL has one row: the oid of the procedure, then its inputs. */

@@ -34,6 +34,8 @@ struct routine {
     size_t text_bytes;
     struct pl_program *program; /* NULL: the language is SQL, and the body is the only text */
     const struct extension_function *code; /* of a function in C, which has no texts */
+    const struct run
+        *source; /* the client's CREATE FUNCTION or DO that has the body; or NULL */
     /* what it was read for */
     uint64_t catalog, meaning_changes;
     uint64_t detour; /* for settings_begin_call() */
@@ -92,7 +94,7 @@ MUST_CHECK enum status routine__visit_built_in(struct sql_context *caller, const
                                                struct routine_call *call,
                                                enum status (*body)(struct routine_call *call));
 /* CREATE FUNCTION: reads the body, and plans the queries of a body in SQL. */
-MUST_CHECK enum status routine__check(struct sql_session *session,
+MUST_CHECK enum status routine__check(struct sql_session *session, const struct run *run,
                                       const struct user_function *function);
 /* The parsed routine with a reference, as the role and the search path of `cx` see it. */
 MUST_CHECK enum status routine__get(struct sql_context *cx, uint32_t oid,
@@ -129,6 +131,11 @@ bool routine_take_cancel(struct sql_session *session);
  * the transaction goes on. */
 MUST_CHECK enum status routine_run_subtransaction(struct sql_session *session,
                                                   enum status (*body)(void *arg), void *arg);
+
+/* ---- routine_position.c ---- */
+/* Turns the position of an error in the body into its position in routine->source. Returns
+ * false, and changes nothing, if there is none. */
+bool routine__place_error(const struct routine *routine, struct diag *diag);
 
 /* ---- routine_query.c ---- */
 /* One statement that is running. Other statements of the routine may run between its batches.

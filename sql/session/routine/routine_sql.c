@@ -48,7 +48,7 @@ read_statements(struct sql_session *session, struct routine *routine)
 static enum status
 name_function(struct sql_session *session, const struct routine *routine, enum status status)
 {
-    if (status != STATUS_OK) {
+    if (status != STATUS_OK && !routine__place_error(routine, session->cx.diag)) {
         routine__add_context(session->cx.diag, "SQL function \"%s\"",
                              routine->function->func.name);
     }
