@@ -14,16 +14,7 @@
 static bool
 ask(struct services *services, uint64_t member_id, enum peer_call_kind kind, struct slice body)
 {
-    struct waiter waiter;
-    struct buf reply = BUF_EMPTY;
-    struct diag ignored = {0};
-    waiter_init(&waiter);
-    const struct peer_call call = {.kind = kind, .body = body, .waiter = &waiter};
-    bool agrees = peer_call(services, member_id, &call, &reply, &ignored) == STATUS_OK &&
-                  reply.size == 1 && reply.data[0] == 1;
-    buf_deinit(&reply);
-    waiter_deinit(&waiter);
-    return agrees;
+    return peer_call_for_byte(services, member_id, kind, body) == 1;
 }
 
 static void

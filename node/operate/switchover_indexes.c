@@ -13,7 +13,7 @@
 #define POLL_US 5000
 
 enum builds {
-    BUILDS_NONE = 0,
+    BUILDS_NONE = 0, /* or the member has not answered */
     BUILDS_PENDING = 1,
     BUILDS_UNKNOWN = 2, /* the node has not applied the log up to the position yet */
 };
@@ -35,18 +35,9 @@ static enum builds
 ask_member(struct services *services, uint64_t member_id, uint64_t position)
 {
     uint8_t body[sizeof(position)];
-    struct waiter waiter;
-    struct buf reply = BUF_EMPTY;
     put_u64(body, position);
-    waiter_init(&waiter);
-    const struct peer_call call = {
-        .kind = PEER_CALL_BUILDS, .body = slice_make(body, sizeof(body)), .waiter = &waiter};
-    const enum status status = peer_call(services, member_id, &call, &reply, &(struct diag){0});
-    const enum builds builds =
-        status == STATUS_OK && reply.size == 1 ? (enum builds)reply.data[0] : BUILDS_NONE;
-    buf_deinit(&reply);
-    waiter_deinit(&waiter);
-    return builds;
+    return (enum builds)peer_call_for_byte(services, member_id, PEER_CALL_BUILDS,
+                                           slice_make(body, sizeof(body)));
 }
 
 bool

@@ -212,6 +212,22 @@ peer_call(struct services *services, uint64_t member_id, const struct peer_call 
     return finish_single(round_start(services, &member_id, 1, call), reply_out, diag);
 }
 
+uint8_t
+peer_call_for_byte(struct services *services, uint64_t member_id, enum peer_call_kind kind,
+                   struct slice body)
+{
+    struct waiter waiter;
+    struct buf reply = BUF_EMPTY;
+    struct diag ignored = {0};
+    waiter_init(&waiter);
+    const struct peer_call call = {.kind = kind, .body = body, .waiter = &waiter};
+    const enum status status = peer_call(services, member_id, &call, &reply, &ignored);
+    const uint8_t byte = status == STATUS_OK && reply.size == 1 ? reply.data[0] : 0;
+    buf_deinit(&reply);
+    waiter_deinit(&waiter);
+    return byte;
+}
+
 enum status
 peer_call_while_heard(struct services *services, uint64_t member_id,
                       const struct peer_call *call, struct buf *reply_out, struct diag *diag)

@@ -23,6 +23,14 @@ wait_for 30 is "$second" "$(newest "BUILD INDEX" "$second_name" status)" queued
 said=$(switch --to "$second_name" --dry-run)
 [[ $said == *"can take over; $CAVEAT"* ]] || fail "the dry run said $said"
 
+say "a move to a preferred node is put off"
+quietly "$primary" "ALTER SYSTEM SET failback_interval = '1 second'"
+quietly "$primary" "ALTER SYSTEM SET preferred_primaries = '$second_name'"
+wait_for 60 grep -q "is still building an index" "$DIR/$primary_name/logs/rustydb.log"
+quietly "$primary" "ALTER SYSTEM RESET preferred_primaries"
+primary_is "$primary_name" || fail "the primary has moved"
+wait_for 30 switch --to "$second_name" --dry-run # a second try may be under way
+
 say "a build that does not end only delays the switchover"
 began=$SECONDS
 said=$(switch --to "$second_name")
