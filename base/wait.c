@@ -102,7 +102,7 @@ waiter_wake(struct waiter *waiter)
 void
 waiter_cancel(struct waiter *waiter)
 {
-    waiter_cancel_for(waiter, CANCEL_USER);
+    waiter_cancel_for(waiter, CANCEL_NODE);
 }
 
 void
@@ -135,6 +135,26 @@ waiter_reset_cancel(struct waiter *waiter)
         }
         mutex_unlock(&waiter->mu);
     }
+}
+
+enum cancel_reason
+waiter_catch_cancel(struct waiter *waiter)
+{
+    mutex_lock(&waiter->mu);
+    const enum cancel_reason reason = (enum cancel_reason)atomic_load(&waiter->cancelled);
+    const bool is_caught = reason == CANCEL_USER || reason == CANCEL_TIMEOUT;
+    if (is_caught) {
+        atomic_store(&waiter->cancelled, CANCEL_NONE);
+    }
+    mutex_unlock(&waiter->mu);
+    return is_caught ? reason : CANCEL_NONE;
+}
+
+enum cancel_reason
+waiter_requested_cancel(const struct waiter *waiter)
+{
+    const enum cancel_reason reason = (enum cancel_reason)atomic_load(&waiter->cancelled);
+    return reason == CANCEL_USER || reason == CANCEL_NODE ? reason : CANCEL_NONE;
 }
 
 bool

@@ -22,9 +22,10 @@
 
 enum cancel_reason {
     CANCEL_NONE,
-    CANCEL_MEMORY, /* the node's clients hold too much: memory.h */
-    CANCEL_USER,
+    CANCEL_MEMORY,   /* the node's clients hold too much: memory.h */
+    CANCEL_USER,     /* a cancel request, or pg_cancel_backend() */
     CANCEL_TIMEOUT,  /* limit_ns was reached: statement_timeout */
+    CANCEL_NODE,     /* the node needs the statement to end, so no routine can catch this one */
     CANCEL_SHUTDOWN, /* the node stops; outranks the others */
 };
 
@@ -59,13 +60,19 @@ MUST_CHECK enum status waiter_wait(struct waiter *waiter, int64_t deadline_ns);
 /* Sleeps until woken, cancelled or not: for what ends by itself and must be seen to. */
 MUST_CHECK enum status waiter_wait_woken(struct waiter *waiter);
 void waiter_wake(struct waiter *waiter);
-void waiter_cancel(struct waiter *waiter); /* CANCEL_USER */
+void waiter_cancel(struct waiter *waiter); /* CANCEL_NODE */
 void waiter_cancel_for(struct waiter *waiter, enum cancel_reason reason);
 /* The statement that this thread runs, if any. */
 void waiter_cancel_current(enum cancel_reason reason);
 /* For the next statement. A shutdown stays. */
 void waiter_reset_cancel(struct waiter *waiter);
+/* Withdraws a cancel of the user or of statement_timeout, and returns its reason.
+ * CANCEL_NONE: there is none, or the cancel has another reason and stays. */
+enum cancel_reason waiter_catch_cancel(struct waiter *waiter);
 bool waiter_cancelled(const struct waiter *waiter);
+/* CANCEL_USER or CANCEL_NODE: somebody has asked for the end of just this statement.
+ * CANCEL_NONE for all other reasons. */
+enum cancel_reason waiter_requested_cancel(const struct waiter *waiter);
 /* From here on this thread runs statements of the waiter's session; NULL: of none. */
 void waiter_set_current(struct waiter *waiter);
 /* A computation whose outcome must not depend on time or on a cancel, such as the key of an

@@ -509,7 +509,9 @@ startup_packet(struct client *client, struct slice body)
     }
     if (code == WIRE_CANCEL) {
         uint32_t pid = read_be32(&reader), secret = read_be32(&reader);
-        clients_cancel(&client->frontend->clients, pid, secret);
+        const bool is_of_node = reader_left(&reader) == 1;
+        clients_cancel(&client->frontend->clients, pid, secret,
+                       is_of_node ? CANCEL_NODE : CANCEL_USER);
         client_move(client, CLIENT_ON_LEAVE);
         return;
     }

@@ -245,12 +245,13 @@ clients_have_room(struct clients *clients, struct address machine)
 }
 
 void
-clients_cancel(struct clients *clients, uint32_t pid, uint32_t secret)
+clients_cancel(struct clients *clients, uint32_t pid, uint32_t secret,
+               enum cancel_reason reason)
 {
     mutex_lock(&clients->mu);
     unsigned slot = slot_of(clients, pid);
     if (slot < clients->slot_count && clients->slots[slot]->secret == secret) {
-        waiter_cancel(&clients->slots[slot]->waiter);
+        waiter_cancel_for(&clients->slots[slot]->waiter, reason);
     }
     mutex_unlock(&clients->mu);
 }

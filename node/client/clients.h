@@ -8,6 +8,7 @@
 #include "base/lock.h"
 #include "base/rng.h"
 #include "base/status.h"
+#include "base/wait.h"
 
 struct client;
 
@@ -71,4 +72,5 @@ bool clients_crowded(struct clients *clients);
  * connections without a login than there are free slots, so it cannot keep others out. */
 bool clients_have_room(struct clients *clients, struct address machine);
 /* Cancels what the client with this pid and secret runs; nothing if there is none. */
-void clients_cancel(struct clients *clients, uint32_t pid, uint32_t secret);
+void clients_cancel(struct clients *clients, uint32_t pid, uint32_t secret,
+                    enum cancel_reason reason);

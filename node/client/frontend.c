@@ -162,7 +162,7 @@ frontend_adopt(struct frontend *frontend, struct stream *stream, uint32_t role_i
 void
 frontend_cancel(struct frontend *frontend, uint32_t pid, uint32_t secret)
 {
-    clients_cancel(&frontend->clients, pid, secret);
+    clients_cancel(&frontend->clients, pid, secret, CANCEL_NODE);
 }
 
 /* What a large statement has freed stays with malloc, which would keep it for ever. Here it

@@ -102,6 +102,17 @@ wire_key_data(struct buf *out, uint32_t pid, uint32_t secret)
 }
 
 void
+wire_cancel(struct buf *out, struct slice key, bool is_of_node)
+{
+    buf_be32(out, (uint32_t)(8 + key.size) + is_of_node);
+    buf_be32(out, WIRE_CANCEL);
+    buf_append(out, key.data, key.size);
+    if (is_of_node) {
+        buf_u8(out, 1);
+    }
+}
+
+void
 wire_ready(struct buf *out, enum sql_txn_status status)
 {
     size_t start = wire_begin(out, 'Z');

@@ -53,6 +53,8 @@ void wire_authentication_ok(struct buf *out);
 void wire_authentication(struct buf *out, enum wire_authentication kind, struct slice data);
 void wire_parameter(struct buf *out, const char *name, const char *value);
 void wire_key_data(struct buf *out, uint32_t pid, uint32_t secret);
+/* CancelRequest for the body of a BackendKeyData. One more byte says that a node cancels. */
+void wire_cancel(struct buf *out, struct slice key, bool is_of_node);
 void wire_ready(struct buf *out, enum sql_txn_status status);
 void wire_complete(struct buf *out, const char *tag);
 /* ErrorResponse ('E') or NoticeResponse ('N'). */

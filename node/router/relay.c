@@ -864,7 +864,7 @@ relay_ask_primary(void *arg, const char *query, bool may_connect, int64_t *numbe
 }
 
 bool
-relay_send_cancel(struct relay *relay)
+relay_send_cancel(struct relay *relay, enum cancel_reason reason)
 {
     if (relay->cancel_link == NULL) {
         relay->cancel_link = relay_new(relay->client);
@@ -876,9 +876,8 @@ relay_send_cancel(struct relay *relay)
         connect_to(link, &relay->callee, NULL) == STATUS_OK && link_of(link) == RELAY_UP;
     if (sent) {
         struct buf packet = BUF_EMPTY;
-        buf_be32(&packet, 8 + sizeof(relay->cancel_key));
-        buf_be32(&packet, WIRE_CANCEL);
-        buf_append(&packet, relay->cancel_key, sizeof(relay->cancel_key));
+        wire_cancel(&packet, slice_make(relay->cancel_key, sizeof(relay->cancel_key)),
+                    reason == CANCEL_NODE);
         relay_send(link, buf_slice(&packet));
         /* The end of the connection is the only answer. */
         sent = relay_receive(link, RELAY_WAIT_LINK, &packet, NULL) == STATUS_IO &&

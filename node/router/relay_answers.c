@@ -223,9 +223,10 @@ pass_cancel(struct relay *relay, struct diag *diag)
 {
     struct waiter *waiter = &relay->client->waiter;
     diag_clear(diag);
-    if (atomic_load(&waiter->cancelled) == CANCEL_USER) {
+    const enum cancel_reason reason = waiter_requested_cancel(waiter);
+    if (reason != CANCEL_NONE) {
         waiter_reset_cancel(waiter);
-        if (relay_send_cancel(relay)) {
+        if (relay_send_cancel(relay, reason)) {
             return STATUS_OK;
         }
     }
@@ -279,7 +280,7 @@ relay__pass_answers(struct relay *relay, struct attempt *attempt, struct diag *d
             status = STATUS_OK;
         } else if (status == STATUS_CANCELLED ||
                    (status == STATUS_OK && !attempt->ended &&
-                    atomic_load(&relay->client->waiter.cancelled) == CANCEL_USER)) {
+                    waiter_requested_cancel(&relay->client->waiter) != CANCEL_NONE)) {
             status = pass_cancel(relay, diag);
         }
     }

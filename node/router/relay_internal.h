@@ -79,11 +79,11 @@ struct relay {
     struct parameters parameters;  /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
     bool has_new_roles;            /* they were told, and are not adopted yet */
-    char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
-    bool lacks_role;           /* the session here could not take the role that is set there */
-    bool keeps;                /* it has what lives only there: everything goes there */
-    bool lost_kept;            /* that is gone: the client's session ends, too */
-    bool owes_cancel;          /* a cancel request came before the unit at hand was sent */
+    char own_error[6]; /* the SQLSTATE of the last error that the client does not see */
+    bool lacks_role;   /* the session here could not take the role that is set there */
+    bool keeps;        /* it has what lives only there: everything goes there */
+    bool lost_kept;    /* that is gone: the client's session ends, too */
+    enum cancel_reason owed_cancel; /* it came before the unit at hand was sent */
     struct buf image;          /* temporary objects and held cursors that no session has now */
     bool has_heard_image;      /* from the session there, which runs nothing any more */
     bool has_fetched;          /* with that: its last transaction has used a held cursor */
@@ -167,7 +167,7 @@ void relay_hang_up(struct relay *relay);
 /* Runner: asks the primary to cancel what the session runs there. When this returns, the
  * request has had its effect and cannot hit a later statement. False: the primary was not
  * reached. */
-bool relay_send_cancel(struct relay *relay);
+bool relay_send_cancel(struct relay *relay, enum cancel_reason reason);
 void relay_send(struct relay *relay, struct slice bytes);
 /* Runner: until not too much of what was sent lies here. STATUS_IO as relay_receive(). */
 MUST_CHECK enum status relay_wait_for_room(struct relay *relay, struct diag *diag);

@@ -122,9 +122,9 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     relay__move_there(relay, is_query           ? THERE_ON_QUERY
                              : attempt->is_part ? THERE_ON_PART
                                                 : THERE_ON_SYNC);
-    if (relay->owes_cancel) {
-        relay->owes_cancel = false;
-        waiter_cancel(&relay->client->waiter);
+    if (relay->owed_cancel != CANCEL_NONE) {
+        waiter_cancel_for(&relay->client->waiter, relay->owed_cancel);
+        relay->owed_cancel = CANCEL_NONE;
     }
     return relay__pass_answers(relay, attempt, diag);
 }
@@ -664,7 +664,7 @@ relay__run_there(struct client *client, struct slice unit)
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->relay->patience_end_ns = client_patience_end(client);
     client->relay->lost_count = 0;
-    client->relay->owes_cancel = false;
+    client->relay->owed_cancel = CANCEL_NONE;
     relay_pass_configured(client); /* a block may have left this node before its unit ended */
     show_activity(client, unit);
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {

@@ -86,10 +86,11 @@ relay__puts_cancel_off(struct relay *relay, enum relay_wait wait)
     bool is_own = wait != RELAY_WAIT_ANSWER || relay->there == THERE_NOTHING;
     bool has_much = relay != client->relay || relay->keeps || relay->image.size > 0 ||
                     relay->lock_stamp_there != 0;
-    if (!is_own || !has_much || atomic_load(&client->waiter.cancelled) != CANCEL_USER) {
+    const enum cancel_reason reason = waiter_requested_cancel(&client->waiter);
+    if (!is_own || !has_much || reason == CANCEL_NONE) {
         return false;
     }
     waiter_reset_cancel(&client->waiter);
-    relay->owes_cancel = true;
+    relay->owed_cancel = MAX(relay->owed_cancel, reason);
     return true;
 }

@@ -68,7 +68,8 @@ MUST_CHECK enum status peer_call(struct services *services, uint64_t member_id,
 /* The same for a reply of one byte, with a wait that nothing cancels. 0: no such reply came. */
 uint8_t peer_call_for_byte(struct services *services, uint64_t member_id,
                            enum peer_call_kind kind, struct slice body);
-/* As peer_call(), for a long timeout: STATUS_TIMEOUT comes as soon as the member has fallen silent. */
+/* As peer_call(), for a long timeout: STATUS_TIMEOUT comes as soon as the member has fallen
+ * silent. */
 MUST_CHECK enum status peer_call_while_heard(struct services *services, uint64_t member_id,
                                              const struct peer_call *call,
                                              struct buf *reply_out, struct diag *diag);

@@ -88,7 +88,7 @@ sql_pack(struct sql_session *session, struct buf *image, struct diag *diag)
         diag_clear(diag);
         image->size = start;
         status = pack(session, image, diag);
-    } while (status != STATUS_OK && atomic_load(&session->waiter->cancelled) == CANCEL_USER);
+    } while (status != STATUS_OK && waiter_requested_cancel(session->waiter) != CANCEL_NONE);
     portal__close_held(session);
     forget_temporary(session);
     return status;

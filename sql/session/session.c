@@ -708,7 +708,7 @@ static bool
 interrupt(struct sql_session *session, bool terminates)
 {
     if (!terminates) {
-        waiter_cancel(session->waiter);
+        waiter_cancel_for(session->waiter, CANCEL_USER);
         return true;
     }
     if (session->terminate == NULL) {

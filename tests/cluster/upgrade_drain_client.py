@@ -157,10 +157,13 @@ def repeatable(admin, node):
 def unrepeatable(node):
     """Sessions whose statement is lost, each with what it sends afterwards, and its answer."""
     commits = f"BEGIN; INSERT INTO once VALUES ('part_{node}'); COMMIT; SELECT pg_sleep(600)"
+    catches = ("DO $$ BEGIN INSERT INTO mine VALUES (1); COMMIT; BEGIN PERFORM pg_sleep(600); "
+               f"EXCEPTION WHEN query_canceled THEN INSERT INTO once VALUES ('lost_in_handler_{node}'); END; END $$")
     return [(Session(node).begin(LONG_COPY), None, "ERROR 57014 I"),
             (Session(node).begin(f"|P {LONG_COPY}|R|S"), None, "ERROR 57014 I"),
             (Session(node, "CREATE TEMP TABLE mine ()").begin(commits), None,
              "BEGIN INSERT 0 1 COMMIT ERROR 57014 I"),
+            (Session(node, "CREATE TEMP TABLE mine (n int)").begin(catches), None, "ERROR 57014 I"),
             (Session(node).expect("COPY once FROM STDIN", "copy").begin("|d lost"), "|d lost|c", "ERROR 57014 I"),
             (Session(node).expect("|P COPY once FROM STDIN|R|S", "copy"), "|d lost|c|S", "ERROR 57014 I"),
             (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_{node}')|R|H"), "|R|S",
@@ -206,7 +209,7 @@ def interrupts():
         session.expect("SELECT pg_backend_pid()", f"{session.pid} SELECT 1 I")
     admin.expect("SELECT count(*) || '/' || count(*) FILTER (WHERE name ~ 'lost') FROM once", "15/0 SELECT 1 I")
     for node in PORTS:
-        wait_for(node, "SELECT cost ~ '^connections kept: (1[5-9]|2.); .* 4 ran again, 12 cancelled$' "
+        wait_for(node, "SELECT cost ~ '^connections kept: (1[5-9]|2.); .* 4 ran again, 13 cancelled$' "
                        f"FROM v$cluster_history WHERE kind = 'version' AND node_name = '{node}' "
                        "ORDER BY event_time DESC LIMIT 1", "t")
 

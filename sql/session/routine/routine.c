@@ -789,14 +789,13 @@ bool
 routine_take_cancel(struct sql_session *session)
 {
     struct waiter *waiter = session->waiter;
-    const int reason = atomic_load(&waiter->cancelled);
-    if (reason != CANCEL_USER && reason != CANCEL_TIMEOUT) {
+    const enum cancel_reason reason = waiter_catch_cancel(waiter);
+    if (reason == CANCEL_NONE) {
         return false;
     }
     if (reason == CANCEL_TIMEOUT) {
         waiter->limit_ns = WAIT_FOREVER;
     }
-    waiter_reset_cancel(waiter);
     trace_unrepeatable(&session->cx); /* a replay would not be cancelled at the same place */
     return true;
 }
