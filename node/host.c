@@ -328,10 +328,10 @@ allow_statement(void *host_arg, struct waiter *waiter, int64_t id, bool *was_ref
 }
 
 static enum status
-reset_counts(void *host_arg, struct sql_context *cx, bool of_statements)
+reset_counts(void *host_arg, struct sql_context *cx, enum counts_reset what)
 {
     struct node *node = host_arg;
-    return keeper_reset(node->keeper, cx, of_statements);
+    return keeper_reset(node->keeper, cx, what);
 }
 
 static enum status

@@ -84,6 +84,12 @@ struct node_progress {
     int64_t started_us;
 };
 
+enum counts_reset {
+    RESET_ACTIVITY,   /* pg_stat_reset(): those of the context's database, but its statements */
+    RESET_STATEMENTS, /* pg_stat_statements_reset(): those of all databases */
+    RESET_DATABASE,   /* all of the context's database */
+};
+
 struct sql_host {
     /* Proposes a submitted transaction's record (copied). `refused` is called, from the cluster
      * loop, only when it is certain that the log never gets it (not leader, full): sql then
@@ -131,8 +137,8 @@ struct sql_host {
     /* STATUS_NOT_FOUND leaves the diag alone: the name is no such key. NULL: none is. */
     enum status (*alter_node_key)(void *host_arg, struct waiter *waiter,
                                   const struct node_key_change *change, struct diag *diag);
-    /* pg_stat_statements_reset(), or else pg_stat_reset(): on all nodes. May be NULL. */
-    enum status (*reset_counts)(void *host_arg, struct sql_context *cx, bool of_statements);
+    /* On all nodes. May be NULL. */
+    enum status (*reset_counts)(void *host_arg, struct sql_context *cx, enum counts_reset what);
     /* As SIGHUP, on this node. May be NULL. */
     enum status (*reload)(void *host_arg, struct waiter *waiter, struct diag *diag);
     /* Can every node that answers keep a tablespace there? NULL: nobody is asked. */

@@ -187,13 +187,13 @@ keeper_read(struct keeper *keeper, enum book book, struct sql_context *cx,
 /* The question of an exchange carries the time of each reset, so that reaches a member that is
  * away now, too. It is saved at once, so that a crash does not bring the old counts back. */
 enum status
-keeper_reset(struct keeper *keeper, struct sql_context *cx, bool of_statements)
+keeper_reset(struct keeper *keeper, struct sql_context *cx, enum counts_reset what)
 {
-    const bool is_whole =
-        of_statements || pages_versions(store_pages(cx->store)).cluster < DATABASES_SINCE;
+    const bool is_whole = what == RESET_STATEMENTS ||
+                          pages_versions(store_pages(cx->store)).cluster < DATABASES_SINCE;
     TRY(waiter_leave_lane(txn_waiter(cx->txn), cx->diag));
     for (unsigned book = 0; book < BOOK_COUNT; book++) {
-        if ((book == BOOK_STATEMENTS) != of_statements) {
+        if (what != RESET_DATABASE && (book == BOOK_STATEMENTS) != (what == RESET_STATEMENTS)) {
             continue;
         }
         if (is_whole) {

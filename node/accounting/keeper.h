@@ -11,6 +11,7 @@
 #pragma once
 
 #include "sql/accounting/accounting.h"
+#include "sql/host.h"
 
 struct keeper;
 struct services;
@@ -28,4 +29,4 @@ MUST_CHECK enum status keeper_read(struct keeper *keeper, enum book book,
                                    struct sql_context *cx, struct tally_set *set_out);
 /* sql_host.reset_counts */
 MUST_CHECK enum status keeper_reset(struct keeper *keeper, struct sql_context *cx,
-                                    bool of_statements);
+                                    enum counts_reset what);

@@ -7,14 +7,16 @@ static void
 visit(void *arg, const struct table_outline *table)
 {
     const struct listing *listing = arg;
-    listing->put_rows(listing, table);
+    if (*listing->status == STATUS_OK) {
+        listing->put_rows(listing, table);
+    }
 }
 
 enum status
 listing_run(struct keeper *keeper, struct view_writer *out, struct listing_options options)
 {
-    struct listing listing = {.out = out, .put_rows = options.put_rows};
-    enum status status = STATUS_OK;
+    enum status status = STATUS_OK, put_status = STATUS_OK;
+    struct listing listing = {.out = out, .status = &put_status, .put_rows = options.put_rows};
     if (options.scope != COUNTS_OF_TRANSACTION) {
         listing.owner = database_tally_owner(out->cx->database_id);
     }
@@ -33,7 +35,7 @@ listing_run(struct keeper *keeper, struct view_writer *out, struct listing_optio
         status = catalog_outline_tables(out->cx, visit, &listing);
     }
     tally_set_clear(&listing.counts);
-    return status;
+    return put_status != STATUS_OK ? put_status : status;
 }
 
 struct object_size

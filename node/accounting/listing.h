@@ -13,6 +13,7 @@ struct listing {
     struct view_writer *out;
     struct tally_set counts; /* of BOOK_RELATIONS */
     uint32_t owner;          /* for usage_key() */
+    enum status *status;     /* put_rows may leave a failure there, which ends the listing */
     void (*put_rows)(const struct listing *listing, const struct table_outline *table);
 };
 enum listed { LISTED_USERS = 1, LISTED_CATALOGS = 2, LISTED_ALL = 3 };
@@ -33,10 +34,16 @@ MUST_CHECK enum status listing_run(struct keeper *keeper, struct view_writer *ou
     }                                                                                          \
     const struct view_definition name = {.columns = (column_list), .rows = name##_rows};
 
+static inline const struct tally *
+listing_tally(const struct listing *listing, struct object_id relation)
+{
+    return tally_set_get(&listing->counts, usage_key(listing->owner, relation));
+}
+
 static inline const uint64_t *
 listing_counts(const struct listing *listing, struct object_id relation)
 {
-    return tally_set_get(&listing->counts, usage_key(listing->owner, relation))->values;
+    return listing_tally(listing, relation)->values;
 }
 /* Of what is committed; zeros for a relation that is not. */
 struct object_size listing_size(const struct listing *listing, struct object_id relation);

@@ -1,6 +1,7 @@
 /* table_views.c: pg_stat_*_tables, pg_statio_*_tables and _sequences, and v$table_statistics.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/listing.h"
+#include "sql/catalog/objects/database_share.h"
 #include "storage/txn/usage.h"
 
 #include <math.h>
@@ -46,10 +47,11 @@ static void
 put_stat(const struct listing *listing, const struct table_outline *table)
 {
     struct view_writer *out = listing->out;
-    const struct tally *tally = tally_set_get(&listing->counts, table->id.v);
+    const struct tally *tally = listing_tally(listing, table->id);
     const uint64_t *counts = tally->values;
     struct object_size size = listing_size(listing, table->id);
     uint64_t inserted = counts[USAGE_INSERTED];
+    *listing->status = catalog_keep_own_size(out->cx, table->id, &size);
     put_use(listing, table);
     view_put_count(out, size.live_rows);
     view_put_count(out, size.dead_rows);
@@ -139,7 +141,7 @@ static void
 put_statistics(const struct listing *listing, const struct table_outline *table)
 {
     struct view_writer *out = listing->out;
-    const struct tally *tally = tally_set_get(&listing->counts, table->id.v);
+    const struct tally *tally = listing_tally(listing, table->id);
     struct analyze_state analyzed = analyze_state_of(tally);
     struct object_size size = listing_size(listing, table->id);
     uint64_t bytes = size.heap_bytes + size.row_map_bytes + size.long_value_bytes;

@@ -183,6 +183,10 @@ static bool
 is_owned(void *arg, const struct tally *tally)
 {
     const struct ownership *by = arg;
+    if (by->layout == &statement_layout) {
+        return database_tally_owner((uint32_t)tally->values[STATEMENT_DATABASE]) ==
+               database_tally_owner(by->database);
+    }
     if (by->layout->owner_no == 0) {
         return tally->key == database_tally_key(by->database);
     }

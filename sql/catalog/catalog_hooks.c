@@ -7,6 +7,7 @@
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/operator_class.h"
@@ -672,6 +673,15 @@ serial_sequence(struct sql_context *cx, struct slice table_text, struct slice co
     return STATUS_OK;
 }
 
+static uint64_t
+bytes_of(const struct object_size *size, bool is_index, enum size_part part)
+{
+    const uint64_t own = is_index ? size->index_bytes : size->heap_bytes + size->row_map_bytes;
+    return ((part & SIZE_MAIN) != 0 ? own : 0) +
+           ((part & SIZE_AUXILIARY) != 0 ? size->long_value_bytes : 0) +
+           ((part & SIZE_INDEXES) != 0 && !is_index ? size->index_bytes : 0);
+}
+
 static enum status
 relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t *bytes_out,
               bool *found_out)
@@ -693,15 +703,14 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     /* A look-up by name needs USAGE on the schema, and the size does not. */
     TRY(oid >= CATALOG_OBJECT_ID_END ? catalog_index_by_id(cx, oid, &table, &index)
                                      : catalog_find_index(cx, schema, name, &table, &index));
-    uint64_t own = index != NULL ? size.index_bytes : size.heap_bytes + size.row_map_bytes;
-    if (own == 0 && index == NULL) { /* a sequence counts as one page, as in relpages */
+    if (index == NULL && size.heap_bytes + size.row_map_bytes == 0) {
         TRY(catalog_find_table_by_id(cx, (struct object_id){oid}, &table));
-        own = table != NULL && table->kind == RELATION_SEQUENCE ? TID_PAGE_BYTES : 0;
+        if (table != NULL && table->kind == RELATION_SEQUENCE) {
+            size.heap_bytes = TID_PAGE_BYTES; /* one page, as in relpages */
+        }
     }
-    uint64_t bytes = (part & SIZE_MAIN) != 0 ? own : 0;
-    bytes += (part & SIZE_AUXILIARY) != 0 ? size.long_value_bytes : 0;
-    bytes += (part & SIZE_INDEXES) != 0 && index == NULL ? size.index_bytes : 0;
-    *bytes_out = (int64_t)bytes;
+    TRY(catalog_keep_own_size(cx, index != NULL ? table->id : (struct object_id){oid}, &size));
+    *bytes_out = (int64_t)bytes_of(&size, index != NULL, part);
     return STATUS_OK;
 }
 
@@ -716,15 +725,15 @@ static enum status
 add_size(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     struct size_sum *sum = arg;
-    int64_t bytes = 0;
-    bool found = false;
-    if (relation_stores_rows(table)) {
-        TRY(relation_size(cx, table->id.v, SIZE_TOTAL, &bytes, &found));
+    struct object_size size = {0};
+    if (!relation_stores_rows(table) ||
+        object_size_for(cx->txn, table->id, &size, &(struct diag){0}) != STATUS_OK) {
+        return STATUS_OK;
     }
     const double share = table->id.v >= CATALOG_OBJECT_ID_END ? 1
                          : table->id.v == PG_LARGEOBJECT_OID  ? sum->shares.large_objects
                                                               : sum->shares.definitions;
-    sum->bytes += (int64_t)((double)bytes * share);
+    sum->bytes += (int64_t)((double)bytes_of(&size, false, SIZE_TOTAL) * share);
     return STATUS_OK;
 }
 

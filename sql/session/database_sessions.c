@@ -135,6 +135,19 @@ database_end_sessions(struct sql_session *session, uint32_t database)
     return status;
 }
 
+enum status
+database_reset_counts(struct sql_session *session, uint32_t database)
+{
+    const struct sql_context *cx = &session->cx;
+    if (cx->host->reset_counts == NULL) {
+        return STATUS_OK;
+    }
+    struct sql_context in = catalog_context_in(cx, database);
+    const enum status status = cx->host->reset_counts(cx->host_arg, &in, RESET_DATABASE);
+    catalog_unref(in.catalog);
+    return status;
+}
+
 static enum status
 report_gone(const struct sql_session *session, struct diag *diag)
 {

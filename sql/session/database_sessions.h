@@ -17,5 +17,7 @@ MUST_CHECK enum status database_require_unused(struct sql_session *session,
 /* Tells all sessions in the database to end. 42501, and none is told, unless the current role
  * may end all of them. */
 MUST_CHECK enum status database_end_sessions(struct sql_session *session, uint32_t database);
+/* Forgets what its sessions have counted, on all nodes. */
+MUST_CHECK enum status database_reset_counts(struct sql_session *session, uint32_t database);
 /* After the session has taken other definitions: 57P04 if they lack its database. */
 MUST_CHECK enum status database_check_own(struct sql_session *session, struct diag *diag);

@@ -1,10 +1,12 @@
 /* database.c: see database.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/database.h"
+#include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 
@@ -149,37 +151,6 @@ catalog_database_of_relation(struct sql_context *cx, struct object_id relation,
     }
     catalog__scan_close(&scan);
     return status;
-}
-
-/* Common rows count to `postgres`, and so does an empty table. */
-static enum status
-share_of_rows(struct sql_context *cx, uint32_t table, uint32_t database, double *share_out)
-{
-    struct sql_context all = context_of_all_rows(cx);
-    struct catalog_scan scan;
-    uint64_t own = 0, count = 0;
-    bool found;
-    enum status status;
-    TRY(catalog__scan_all(&all, table, &scan));
-    while ((status = catalog__scan_next(&all, &scan, &found)) == STATUS_OK && found) {
-        const uint32_t id = catalog__scan_database(&scan);
-        own += (id != DATABASE_ALL ? id : DATABASE_POSTGRES_OID) == database;
-        count++;
-    }
-    catalog__scan_close(&scan);
-    *share_out = count > 0 ? (double)own / (double)count : database == DATABASE_POSTGRES_OID;
-    return status;
-}
-
-/* The pages of large objects are read only if several databases have some. */
-enum status
-catalog_shares_of(struct sql_context *cx, uint32_t database, struct catalog_shares *shares_out)
-{
-    double *large = &shares_out->large_objects;
-    TRY(share_of_rows(cx, PG_CLASS_OID, database, &shares_out->definitions));
-    TRY(share_of_rows(cx, LARGE_OBJECT_OID, database, large));
-    return *large > 0 && *large < 1 ? share_of_rows(cx, PG_LARGEOBJECT_OID, database, large)
-                                    : STATUS_OK;
 }
 
 struct sql_context
@@ -340,6 +311,33 @@ drop_rows(struct sql_context *cx, uint32_t table)
     return status;
 }
 
+/* catalog_each_fn */
+static enum status
+renew_common_row(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    double rows;
+    int32_t pages;
+    UNUSED(arg);
+    TRY(catalog__mirror_acl(cx, table->id.v, &(unsigned){0}));
+    txn_next_command(cx->txn);
+    TRY(catalog_get_counts(cx, table->id, &rows, &pages));
+    return rows >= 0 ? catalog_set_counts(cx, table->id, -1, 0) : STATUS_OK;
+}
+
+/* The rows about system relations and schemas stay, but their privileges and counts are those
+ * of `postgres`, whose other rows are gone. */
+static enum status
+renew_common_rows(struct sql_context *cx)
+{
+    static const uint32_t schemas[] = {SCHEMA_PG_CATALOG, SCHEMA_INFORMATION};
+    for (size_t i = 0; i < ARRAY_SIZE(schemas); i++) {
+        const struct value key = value_oid(schemas[i]);
+        TRY(catalog__set_field(cx, NAMESPACE_OID_INDEX, &key, 1, COL_PG_NAMESPACE_NSPACL,
+                               catalog__system_schema_acl(cx->arena)));
+    }
+    return catalog_each_builtin(cx, renew_common_row, NULL);
+}
+
 enum status
 catalog_drop_database(struct sql_context *cx, uint32_t id)
 {
@@ -349,6 +347,9 @@ catalog_drop_database(struct sql_context *cx, uint32_t id)
     enum status status = drop_rows(&in, ROLE_SETTING_OID);
     for (unsigned i = 0; status == STATUS_OK && i < count; i++) {
         status = drop_rows(&in, tables[i]);
+    }
+    if (status == STATUS_OK && id == DATABASE_POSTGRES_OID) {
+        status = renew_common_rows(&in);
     }
     catalog_unref(in.catalog);
     TRY(status);

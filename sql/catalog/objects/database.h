@@ -57,13 +57,6 @@ MUST_CHECK enum status catalog_used_databases(struct sql_context *cx,
 MUST_CHECK enum status catalog_database_of_relation(struct sql_context *cx,
                                                     struct object_id relation,
                                                     uint32_t *database_out);
-/* The part of a catalog table's size that counts to the database, from 0 to 1. Large objects
- * go by their pages, and all other tables by the number of relations. */
-struct catalog_shares {
-    double definitions, large_objects;
-};
-MUST_CHECK enum status catalog_shares_of(struct sql_context *cx, uint32_t database,
-                                         struct catalog_shares *shares_out);
 
 /* The same transaction in another database, or in DATABASE_ALL, without the session's temporary
  * objects. It is for reading and writing rows: who plans in it sets `knows_ascii_only`. The

@@ -1,11 +1,14 @@
 /* shown_columns.c: see shown_columns.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/views/shown_columns.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/operator_class.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
+#include "sql/types/tid.h"
 
 struct showing {
     struct sql_context *cx;
@@ -46,15 +49,16 @@ show_missing(const struct showing *s, struct value *value_io)
     return status;
 }
 
-/* The number of brackets in a declaration is not kept. A view declares none. */
+/* An array column without a stored number of brackets has one pair. A view declares none. */
 static enum status
 show_dimensions(const struct showing *s, struct value *value_io)
 {
     const struct type *type = NULL;
     struct catalog_scan scan;
     bool found = false;
-    TRY(s->inputs[2].i16 == -1 ? catalog_type_by_oid(s->cx, s->inputs[0].u32, &type)
-                               : STATUS_OK);
+    TRY(s->inputs[2].i16 == -1 && value_io->i32 == 0
+            ? catalog_type_by_oid(s->cx, s->inputs[0].u32, &type)
+            : STATUS_OK);
     if (type == NULL || type_named(type) == type) {
         return STATUS_OK;
     }
@@ -70,14 +74,27 @@ show_dimensions(const struct showing *s, struct value *value_io)
 
 /* ---- pg_class ---- */
 
-/* A sequence counts as one row on one page. */
+/* A sequence counts as one row on one page. The row about a catalog table has the counts of
+ * `postgres`, so other databases count theirs now, unless that could read all large objects. */
 static enum status
 show_count(const struct showing *s, struct value *value_io)
 {
+    const struct object_id id = {s->inputs[1].u32};
+    int32_t pages = 0;
+    float rows = -1;
     if (s->inputs[0].b == RELATION_SEQUENCE) {
-        *value_io =
-            s->column_no == COL_PG_CLASS_RELPAGES ? value_i32(1) : (struct value){.f32 = 1};
+        pages = 1;
+        rows = 1;
+    } else if (!catalog_is_beside_postgres(s->cx) || !catalog_table_has_databases(id)) {
+        return STATUS_OK;
+    } else if (id.v != PG_LARGEOBJECT_OID) {
+        struct object_size size = table_size(s->cx->txn, id);
+        TRY(catalog_keep_own_size(s->cx, id, &size));
+        pages = (int32_t)((size.heap_bytes + TID_PAGE_BYTES - 1) / TID_PAGE_BYTES);
+        rows = (float)size.live_rows;
     }
+    *value_io =
+        s->column_no == COL_PG_CLASS_RELPAGES ? value_i32(pages) : (struct value){.f32 = rows};
     return STATUS_OK;
 }
 

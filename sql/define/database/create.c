@@ -202,5 +202,9 @@ statement_create_database(struct sql_session *session, struct run *run, struct s
     TRY(database_require_unused(session, &template, "source database"));
     TRY(ddl_lock_object(session, DATABASE_LIST_LOCK_ID, TABLE_LOCK_ACCESS_SHARE));
     TRY(catalog_add_database(cx, &database));
-    return database__copy(cx, template.id, &database);
+    TRY(database__copy(cx, template.id, &database));
+    /* Only `postgres` gets an id that has been counted under. It has no session before the
+     * commit, so a failure of that loses nothing. */
+    return database.id == DATABASE_POSTGRES_OID ? database_reset_counts(session, database.id)
+                                                : STATUS_OK;
 }

@@ -6,33 +6,33 @@
 #include "sql/host.h"
 
 static enum status
-reset_counts(struct func_call *call, bool of_statements, struct value *out)
+reset_counts(struct func_call *call, enum counts_reset what, struct value *out)
 {
     struct sql_context *cx = call->cx;
     out->bytes = slice_make(NULL, 0); /* void */
     if (cx->host == NULL || cx->host->reset_counts == NULL) {
         return func__unsupported(call, "a reset of statistics");
     }
-    return cx->host->reset_counts(cx->host_arg, cx, of_statements);
+    return cx->host->reset_counts(cx->host_arg, cx, what);
 }
 
 DEFINE_ROWS(stat_reset, 0)
 {
     UNUSED(v);
-    return reset_counts(call, false, out);
+    return reset_counts(call, RESET_ACTIVITY, out);
 }
 
 DEFINE_ROWS(stat_statements_reset, 0)
 {
     UNUSED(v);
-    return reset_counts(call, true, out);
+    return reset_counts(call, RESET_STATEMENTS, out);
 }
 
 /* Zeros stand for all roles, databases and statements. */
 DEFINE_ROWS(stat_statements_reset_some, 3)
 {
     return v[0].u32 == 0 && v[1].u32 == 0 && v[2].i64 == 0
-               ? reset_counts(call, true, out)
+               ? reset_counts(call, RESET_STATEMENTS, out)
                : func__unsupported(call, "pg_stat_statements_reset() of single statements");
 }
 

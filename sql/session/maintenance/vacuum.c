@@ -1,5 +1,6 @@
 /* vacuum.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/partition/partition.h"
@@ -40,9 +41,8 @@ struct analyzing {
 };
 
 static uint64_t
-pages_of(const struct sql_context *cx, struct object_id relation)
+pages_of(struct object_size size)
 {
-    const struct object_size size = table_size(cx->txn, relation);
     return (size.heap_bytes + size.index_bytes + TID_PAGE_BYTES - 1) / TID_PAGE_BYTES;
 }
 
@@ -50,8 +50,8 @@ static void
 report(const struct analyzing *a, const struct table_def *table,
        const struct sample_counts *counts)
 {
-    const uint64_t pages = pages_of(&a->session->cx, table->id);
     const struct object_size size = table_size(a->session->cx.txn, table->id);
+    const uint64_t pages = pages_of(size);
     session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
                    "\"%s\": scanned %" PRIu64 " of %" PRIu64 " pages, containing %" PRIu64
                    " live rows and %" PRIu64 " dead rows; %" PRIu64 " rows in sample, %" PRIu64
@@ -98,9 +98,9 @@ struct counted {
 };
 
 static int32_t
-relpages_of(const struct sql_context *cx, struct object_id relation)
+relpages_of(struct object_size size)
 {
-    return (int32_t)MIN(pages_of(cx, relation), (uint64_t)INT32_MAX);
+    return (int32_t)MIN(pages_of(size), (uint64_t)INT32_MAX);
 }
 
 /* Returns STATUS_OK in place of the error that a lock was not available. */
@@ -121,7 +121,9 @@ try_set_counts(struct sql_session *session, const struct counted *c, bool waits,
 {
     struct sql_context *cx = &session->cx;
     int64_t own_ns = session->settings.lock_timeout_ns;
-    int32_t pages = c->table->partitioning != NULL ? -1 : relpages_of(cx, c->table->id);
+    struct object_size size = table_size(cx->txn, c->table->id);
+    TRY(catalog_keep_own_size(cx, c->table->id, &size));
+    int32_t pages = c->table->partitioning != NULL ? -1 : relpages_of(size);
     txn_set_lock_timeout(cx->txn, waits ? own_ns : 1);
     enum status status = catalog_set_counts(cx, c->table->id, (double)c->rows, pages);
     txn_set_lock_timeout(cx->txn, own_ns);
@@ -145,8 +147,9 @@ set_index_counts(struct sql_session *session, const struct counted *c)
         if (is_known && (c->only.v == 0 || c->only.v == index->id.v)) {
             double share = index->condition != NULL ? c->index_shares[i] : 1;
             status = pass_over_lock(
-                cx, catalog_set_index_counts(cx, index->id, round(share * (double)c->rows),
-                                             MAX(relpages_of(cx, index->id), 1)));
+                cx,
+                catalog_set_index_counts(cx, index->id, round(share * (double)c->rows),
+                                         MAX(relpages_of(table_size(cx->txn, index->id)), 1)));
         }
     }
     txn_set_lock_timeout(cx->txn, session->settings.lock_timeout_ns);
