@@ -62,6 +62,7 @@ struct ast_type_name {
     unsigned modifier_count;
     int32_t modifiers[2]; /* varchar(20), numeric(10, 2) */
     bool is_array, is_setof;
+    uint16_t dimensions; /* pairs of brackets, which only the catalog shows */
     int position;
 };
 

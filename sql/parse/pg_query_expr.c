@@ -68,6 +68,7 @@ parse__type(struct reader *reader, const PgQuery__TypeName *node,
     }
     TRY(read_qualified(reader, node->n_names, node->names, &type_out->schema, &type_out->name));
     type_out->is_array = node->n_array_bounds > 0;
+    type_out->dimensions = (uint16_t)MIN(node->n_array_bounds, UINT16_MAX);
     type_out->is_setof = node->setof;
     type_out->position = parse__position(reader, node->location);
     if (node->n_typmods > ARRAY_SIZE(type_out->modifiers)) {

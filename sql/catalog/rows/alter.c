@@ -349,26 +349,19 @@ catalog_drop_column(struct sql_context *cx, const struct table_def *table,
     return catalog__finish_change(cx);
 }
 
-struct new_type {
-    const struct type *type;
-    int32_t typmod;
-    uint32_t collation;
-};
-
 static void
 edit_type(struct value *values, const void *arg)
 {
-    const struct new_type *new_type = arg;
-    catalog__fill_type(values, new_type->type, new_type->typmod, new_type->collation);
+    catalog__fill_type(values, arg);
     values[COL_PG_ATTRIBUTE_ATTCOMPRESSION] = value_char(0);
 }
 
 enum status
 catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned attribute_no,
-                 const struct type *type, int32_t typmod, uint32_t collation)
+                 const struct new_column *as)
 {
     unsigned no = attribute_no - 1;
-    struct new_type new_type = {type, typmod, collation};
+    const struct type *type = as->type;
     enum column_kind kind = type->column_kind;
     TRY(references_check_others(cx, table->id.v, attribute_no, table->columns[no].name));
     TRY(catalog__hold_column_type(cx, table->id.v, type));
@@ -383,13 +376,13 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
     }
     struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};
     TRY(catalog__delete_statistics(cx, keys, 2)); /* of the old type */
-    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_type, &new_type));
+    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_type, as));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_definition *index = &table->indexes[i].storage;
         for (unsigned k = 0; k < index->column_count; k++) {
             struct value column[] = {value_oid(index->index.v), value_i16((int)k + 1)};
             if (index->columns[k].column_no == no) {
-                TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, column, 2, edit_type, &new_type));
+                TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, column, 2, edit_type, as));
             }
         }
     }

@@ -88,17 +88,18 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
 }
 
 void
-catalog__fill_type(struct value *values, const struct type *type, int32_t typmod,
-                   uint32_t collation)
+catalog__fill_type(struct value *values, const struct new_column *column)
 {
+    const struct type *type = column->type;
     values[COL_PG_ATTRIBUTE_ATTTYPID] = value_oid(type->oid);
     values[COL_PG_ATTRIBUTE_ATTLEN] = value_i16(type->length);
-    values[COL_PG_ATTRIBUTE_ATTTYPMOD] = value_i32(typmod);
+    values[COL_PG_ATTRIBUTE_ATTTYPMOD] = value_i32(column->typmod);
+    values[COL_PG_ATTRIBUTE_ATTNDIMS] = value_i32(column->dimensions);
     values[COL_PG_ATTRIBUTE_ATTBYVAL] = value_bool(type_is_by_value(type));
     values[COL_PG_ATTRIBUTE_ATTALIGN] = value_char(type->align);
     values[COL_PG_ATTRIBUTE_ATTSTORAGE] = value_char(type->storage);
     values[COL_PG_ATTRIBUTE_ATTCOLLATION] =
-        value_oid(collation != 0 ? collation : type_collation(type));
+        value_oid(column->collation != 0 ? column->collation : type_collation(type));
 }
 
 /* A column of an index has the `collation` of its key, whatever type the index stores. */
@@ -112,7 +113,7 @@ add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned no,
     struct value *v = row.values;
     v[COL_PG_ATTRIBUTE_ATTRELID] = value_oid(relation);
     v[COL_PG_ATTRIBUTE_ATTNAME] = value_text(column->name);
-    catalog__fill_type(v, column->type, column->typmod, column->collation);
+    catalog__fill_type(v, column);
     if (collation != NULL) {
         v[COL_PG_ATTRIBUTE_ATTCOLLATION] = value_oid(*collation);
     }

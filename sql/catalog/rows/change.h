@@ -171,7 +171,8 @@ struct new_column {
     const char *name;
     const struct type *type;
     int32_t typmod;
-    uint32_t collation; /* its oid; 0: that of the type */
+    uint32_t collation;  /* its oid; 0: that of the type */
+    uint16_t dimensions; /* as declared */
     bool not_null;
     bool generated; /* `default_sql` is computed over the row, always */
     char identity;  /* its sequence becomes its own by catalog_own_sequence() */
@@ -239,8 +240,7 @@ MUST_CHECK enum status catalog_drop_column(struct sql_context *cx,
                                            unsigned attribute_no);
 /* Rows are left as they are: one of another kind needs a table without any (exec/rewrite.h). */
 MUST_CHECK enum status catalog_set_type(struct sql_context *cx, const struct table_def *table,
-                                        unsigned attribute_no, const struct type *type,
-                                        int32_t typmod, uint32_t collation);
+                                        unsigned attribute_no, const struct new_column *as);
 /* pg_attribute.attcompression: 'l' for lz4, 0 for the default. */
 MUST_CHECK enum status catalog_set_compression(struct sql_context *cx, struct object_id table,
                                                unsigned attribute_no, char method);

@@ -222,8 +222,7 @@ MUST_CHECK enum status catalog__add_index_row(struct sql_context *cx,
 /* With its columns and what it depends on. */
 MUST_CHECK enum status catalog__delete_relation_rows(struct sql_context *cx, uint32_t id);
 /* What a column's row says of its type. */
-void catalog__fill_type(struct value *values, const struct type *type, int32_t typmod,
-                        uint32_t collation);
+void catalog__fill_type(struct value *values, const struct new_column *column);
 /* Those of one column; 0: of the whole table. */
 MUST_CHECK enum status catalog__drop_owned_sequences(struct sql_context *cx,
                                                      struct object_id table,

@@ -379,8 +379,11 @@ set_types(struct sql_context *cx, const struct type_change *changes, unsigned co
         struct object_id id = change->old->id;
         TRY(change->keeps_rows ? STATUS_OK : catalog_drop_missing(cx, id, change->no + 1));
         TRY(catalog_table_by_id(cx, id, &table));
-        TRY(catalog_set_type(cx, table, change->no + 1, change->column.type,
-                             change->column.typmod, change->column.collation));
+        const struct new_column as = {.type = change->column.type,
+                                      .typmod = change->column.typmod,
+                                      .collation = change->column.collation,
+                                      .dimensions = change->command->column.type.dimensions};
+        TRY(catalog_set_type(cx, table, change->no + 1, &as));
     }
     return STATUS_OK;
 }

@@ -141,6 +141,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     *out = (struct new_column){.name = column->name,
                                .type = type,
                                .typmod = typmod,
+                               .dimensions = column->type.dimensions,
                                .generated = column->generated != NULL,
                                .not_null = column->not_null || column->serial_bytes != 0};
     if (column->collation != NULL) {

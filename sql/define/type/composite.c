@@ -189,7 +189,7 @@ alter_attribute(struct sql_session *session, struct object_id id,
     TRY(ddl_find_column(session, id, command->name, &relation, &no));
     TRY(ddl__bind_columns(session, &ast, &field));
     TRY(ddl__check_field_unused(cx, relation, no));
-    return catalog_set_type(cx, relation, no + 1, field.type, field.typmod, field.collation);
+    return catalog_set_type(cx, relation, no + 1, &field);
 }
 
 enum status
