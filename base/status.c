@@ -1,5 +1,6 @@
 /* status.c: see status.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/status.h"
+#include "base/crc.h"
 #include "base/errors.h"
 #include "base/long_texts.h"
 
@@ -28,6 +29,7 @@ long_texts_end(struct long_texts *texts)
     free(texts->detail);
     free(texts->hint);
     free(texts->context);
+    free(texts->internal_query);
 }
 
 /* A text that fills the field is also written to *whole_io, unless that is NULL. */
@@ -63,7 +65,7 @@ diag_clear(struct diag *diag)
         diag->status = STATUS_OK;
         memset(diag->sqlstate, 0, sizeof(diag->sqlstate));
         diag->is_stale = false;
-        diag->error_no = diag->position = 0;
+        diag->error_no = diag->position = diag->internal_position = 0;
         diag->message[0] = diag->detail[0] = diag->hint[0] = diag->while_chain[0] = 0;
         diag->schema_name[0] = diag->table_name[0] = diag->column_name[0] = 0;
         diag->constraint_name[0] = diag->data_type_name[0] = 0;
@@ -89,6 +91,28 @@ const char *
 diag_context(const struct diag *diag)
 {
     return completed(diag->while_chain, kept != NULL ? kept->context : NULL);
+}
+
+void
+diag_set_internal_query(struct diag *diag, const char *query, int position)
+{
+    diag->position = 0;
+    diag->internal_position = position;
+    diag->internal_query_crc = crc32c(0, query, strnlen(query, LONG_TEXT_MAX));
+    if (position > 0 && kept != NULL) {
+        char *copy = strndup(query, LONG_TEXT_MAX);
+        free(kept->internal_query); /* not earlier: it may be `query` */
+        kept->internal_query = copy;
+    }
+}
+
+const char *
+diag_internal_query(const struct diag *diag)
+{
+    const char *last =
+        kept != NULL && diag->internal_position > 0 ? kept->internal_query : NULL;
+    return last != NULL && crc32c(0, last, strlen(last)) == diag->internal_query_crc ? last
+                                                                                     : "";
 }
 
 void

@@ -43,6 +43,8 @@ struct diag {
     bool is_stale; /* the operation went by something that has changed, and may begin anew */
     int error_no;  /* of the system call that has failed; 0: it was no system call */
     int position;  /* 1-based character position in the statement's text; 0: none */
+    int internal_position; /* the same in diag_internal_query(), a text that a routine runs */
+    unsigned internal_query_crc; /* tells that text from the one of another error */
     char message[DIAG_TEXT_MAX];
     char detail[DIAG_TEXT_MAX];
     char hint[DIAG_TEXT_MAX];

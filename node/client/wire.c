@@ -157,6 +157,13 @@ wire_report(struct buf *out, char type, const char *severity, const struct diag 
         buf_printf(out, "%d", diag->position);
         buf_u8(out, 0);
     }
+    const char *query = diag_internal_query(diag);
+    if (query[0] != '\0') {
+        buf_u8(out, 'p');
+        buf_printf(out, "%d", diag->internal_position);
+        buf_u8(out, 0);
+        report_field(out, 'q', query);
+    }
     report_field(out, 'W', diag_context(diag));
     report_field(out, 's', diag->schema_name);
     report_field(out, 't', diag->table_name);

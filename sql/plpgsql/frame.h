@@ -142,7 +142,7 @@ MUST_CHECK enum status pl__open_static(struct pl_frame *f, struct pl_sql *sql, b
 /* Parses the text of an EXECUTE, with a reference, and computes its USING into `rows`. */
 MUST_CHECK enum status pl__read_dynamic(struct pl_frame *f, struct pl_rows *rows,
                                         struct sql_prepared **prepared_out);
-/* Adds a line for the statement to the CONTEXT of an error. */
+/* The statement becomes the internal query of an error with a position, or else CONTEXT. */
 enum status pl__name_statement(struct pl_frame *f, enum status status, const char *noun,
                                const char *text);
 

@@ -301,9 +301,7 @@ check_shadowing(struct pl_parser *p, const char *name)
     if ((errors & EXTRA_SHADOWED_VARIABLES) != 0) {
         return STATUS_INVALID;
     }
-    if (!routine__place_error(p->routine, p->diag)) {
-        p->diag->position = 0;
-    }
+    routine__place_error(p->routine, p->diag);
     session_send_notice(session, session_sink(session), "WARNING", p->diag);
     diag_clear(p->diag);
     return STATUS_OK;

@@ -148,8 +148,11 @@ pl__expressions(struct pl_parser *p, const char *ends, struct pl_sql **list_out)
 enum status
 pl__case_test(struct pl_parser *p, const struct pl_variable *operand, struct pl_sql **sql_out)
 {
-    return read_expression(p, "THEN", arena_printf(p->arena, "$%u IN (", operand->no + 1), ")",
-                           sql_out);
+    TRY(read_expression(p, "THEN", arena_printf(p->arena, "$%u IN (", operand->no + 1), ")",
+                        sql_out));
+    (*sql_out)->text = arena_printf(p->arena, "\"__Case__Variable_%u__\" IN (%s)", operand->no,
+                                    (*sql_out)->text);
+    return STATUS_OK;
 }
 
 /* ---- targets ---- */

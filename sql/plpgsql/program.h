@@ -13,7 +13,7 @@ struct pl_sql {
     struct pl_sql *next; /* in a list of expressions */
     struct sql_prepared *prepared;
     struct ast_statement *tree;
-    const char *text;                /* as CONTEXT shows it */
+    const char *text;                /* as errors show it; it ends like the parsed text */
     const char *noun;                /* "SQL statement", "SQL expression" .. */
     struct ast_expr *limit;          /* that INTO has added; NULL: none */
     struct bind_variables variables; /* the arrays are made when it first runs */

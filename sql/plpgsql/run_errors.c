@@ -46,12 +46,19 @@ format_message(struct pl_frame *f, const struct pl_statement *s, const char **me
 struct caught_error {
     struct diag diag;
     const char *context; /* at full length */
+    const char *internal_query;
 };
 
 static const char *
 context_of(const struct diag *caught)
 {
     return ((const struct caught_error *)caught)->context;
+}
+
+static const char *
+internal_query_of(const struct diag *caught)
+{
+    return ((const struct caught_error *)caught)->internal_query;
 }
 
 /* Texts that the diag has cut are copied into the arena, which must outlive its readers. */
@@ -137,6 +144,8 @@ raise_again(struct pl_frame *f)
     lend_error_texts(f, diag_texts(f->caught));
     f->cx->diag->while_chain[0] = '\0'; /* another error may have replaced the long form */
     diag_while(f->cx->diag, "%s", context_of(f->caught));
+    diag_set_internal_query(f->cx->diag, internal_query_of(f->caught),
+                            f->caught->internal_position);
     f->has_context = true;
     if (f->caught->status == STATUS_CANCELLED) { /* the handler has taken the cancel */
         f->cx->diag->status = STATUS_INVALID;
@@ -270,6 +279,7 @@ run_handler(struct pl_frame *f, const struct pl_block *block, const struct pl_ha
     struct diag *caught = &error->diag;
     *caught = *f->cx->diag;
     error->context = arena_strdup(&f->scratch, diag_context(caught));
+    error->internal_query = arena_strdup(&f->scratch, diag_internal_query(caught));
     lend_texts(caught, diag_texts(caught), &f->scratch);
     diag_clear(f->cx->diag);
     f->has_context = false;

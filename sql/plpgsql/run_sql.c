@@ -5,6 +5,7 @@
 #include "sql/plpgsql/frame.h"
 #include "sql/session/session.h"
 #include "sql/types/record.h"
+#include "sql/types/utf8.h"
 
 #define FETCH_FIRST 10U /* rows that a FOR loop reads ahead, as in PostgreSQL */
 #define FETCH_NEXT 50U
@@ -141,7 +142,7 @@ pl__open_static(struct pl_frame *f, struct pl_sql *sql, bool copies,
 enum status
 pl__name_statement(struct pl_frame *f, enum status status, const char *noun, const char *text)
 {
-    if (status != STATUS_OK && f->cx->diag->position == 0) {
+    if (status != STATUS_OK && !routine__quote_query(f->cx->diag, text)) {
         routine__add_context(f->cx->diag, "%s \"%s\"", noun, text);
     }
     return status;
@@ -280,6 +281,18 @@ has_from(const struct pl_sql *sql)
     return ast->kind == AST_SELECT && ast->select.from.count > 0;
 }
 
+/* The position counts in the parsed text, which has another beginning than the shown one. */
+static void
+quote_expression(const struct pl_sql *sql, struct diag *diag)
+{
+    const struct slice parsed = slice_from_text(sql->prepared->text);
+    const struct slice shown = slice_from_text(sql->text);
+    const size_t rest_size = parsed.size - utf8_offset(parsed, (size_t)diag->position - 1);
+    const size_t offset = shown.size - MIN(rest_size, shown.size);
+    diag->position = (int)utf8_length(slice_make(shown.data, offset)) + 1;
+    routine__quote_query(diag, sql->text);
+}
+
 enum status
 pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
 {
@@ -292,6 +305,10 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
     f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
     enum status status = evaluate_by_query(f, sql, value_out);
     f->asked = (struct pl_asked){0};
+    if (status != STATUS_OK && f->cx->diag->position > 0) {
+        quote_expression(sql, f->cx->diag);
+        return status;
+    }
     return reads_rows ? pl__name_statement(f, status, sql->noun, sql->text) : status;
 }
 
@@ -581,7 +598,12 @@ pl__read_dynamic(struct pl_frame *f, struct pl_rows *rows, struct sql_prepared *
     TRY(read_arguments(f, rows->statement->arguments, &rows->arguments,
                        &rows->argument_values));
     text = session_standard_text(f->call->session, text, &f->scratch);
-    return prepared_read(f->call->session, text, NULL, 0, prepared_out, f->cx->diag);
+    enum status status =
+        prepared_read(f->call->session, text, NULL, 0, prepared_out, f->cx->diag);
+    if (status != STATUS_OK) {
+        routine__quote_query(f->cx->diag, text);
+    }
+    return status;
 }
 
 /* The text may hold several statements; the rows are those of the last. */

@@ -14,6 +14,14 @@ for name in "$primary" "$replica"; do
     python3 "$ROOT/tests/cluster/routine_session_client.py" "$(port_of "$name")" || fail "through $name"
 done
 
+say "the internal query of an error reaches the client through any node, and no log"
+command="CREATE ROLE r PASSWORD 'hush-hush' LOGIN LOGIN"
+for name in "$primary" "$replica"; do
+    said=$(sql "$(port_of "$name")" "INSERT INTO added VALUES (run(\$\$$command\$\$))" 2>&1 | sed -n 2,4p)
+    equal "through $name" "$(printf 'LINE 1: %s\n%50s\nQUERY:  %s' "$command" ^ "$command")" "$said"
+done
+! grep -r hush-hush "$DIR"/*/logs || fail "a log has the password"
+
 say "a failover keeps the statements and settings, and replays a block with such a cursor"
 R=$(port_of "$replica")
 for session in 1 2; do open_session $session "$R"; done

@@ -133,9 +133,12 @@ MUST_CHECK enum status routine_run_subtransaction(struct sql_session *session,
                                                   enum status (*body)(void *arg), void *arg);
 
 /* ---- routine_position.c ---- */
-/* Turns the position of an error in the body into its position in routine->source. Returns
- * false, and changes nothing, if there is none. */
+/* Turns the position of an error in the body into its position in routine->source, or else into
+ * an internal one. Returns true if that replaces a line of CONTEXT, as in CREATE and DO. */
 bool routine__place_error(const struct routine *routine, struct diag *diag);
+/* Turns the position of an error in `text`, which a routine runs, into an internal position.
+ * Returns false, and changes nothing, if there is none. */
+bool routine__quote_query(struct diag *diag, const char *text);
 
 /* ---- routine_query.c ---- */
 /* One statement that is running. Other statements of the routine may run between its batches.

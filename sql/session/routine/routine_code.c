@@ -82,7 +82,7 @@ run_query(struct extension_call *outer, const char *text, struct extension_reade
         prepared_unref(prepared);
     }
     if (status != STATUS_OK) {
-        outer->cx->diag->position = 0; /* it is no place in the client's text */
+        routine__quote_query(outer->cx->diag, text);
     }
     return status;
 }

@@ -1,5 +1,6 @@
-/* routine_position.c: where an error in a body is in the statement that has that body.
+/* routine_position.c: where an error in a body is, in the client's text or in an internal one.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/long_texts.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/session/routine/routine.h"
 #include "sql/types/utf8.h"
@@ -32,12 +33,9 @@ find_in_quotes(struct slice token, struct slice body, size_t offset)
     return at == end ? found : NULL;
 }
 
-bool
-routine__place_error(const struct routine *routine, struct diag *diag)
+static bool
+place_in_source(const struct routine *routine, struct diag *diag)
 {
-    if (routine->source == NULL || diag->position == 0) {
-        return false;
-    }
     const uint8_t *text = (const uint8_t *)routine->source->prepared->text, *found = NULL;
     const struct ast_statement *ast = routine->source->compiled->ast;
     const struct slice body = slice_from_text(routine->function->body);
@@ -54,4 +52,25 @@ routine__place_error(const struct routine *routine, struct diag *diag)
         diag->position = (int)utf8_length(slice_make(text, (size_t)(found - text))) + 1;
     }
     return found != NULL;
+}
+
+bool
+routine__place_error(const struct routine *routine, struct diag *diag)
+{
+    if (diag->position > 0 && routine->source != NULL && place_in_source(routine, diag)) {
+        return true;
+    }
+    const bool is_do_block = routine->function->func.oid == 0;
+    return routine__quote_query(diag, routine->function->body) &&
+           (routine->is_checked || is_do_block);
+}
+
+bool
+routine__quote_query(struct diag *diag, const char *text)
+{
+    if (diag->position == 0) {
+        return false;
+    }
+    diag_set_internal_query(diag, text, diag->position);
+    return true;
 }

@@ -45,12 +45,33 @@ read_statements(struct sql_session *session, struct routine *routine)
     return STATUS_OK;
 }
 
+/* PostgreSQL reads and binds a body when it tries to inline the call, or else before it runs
+ * the first statement. */
+static const char *
+phase_of_reading(const struct routine *routine)
+{
+    const struct user_function *function = routine->function;
+    const struct func *func = &function->func;
+    const bool may_inline =
+        function->kind == ROUTINE_FUNCTION && !function->security_definer &&
+        function->setting_count == 0 &&
+        (routine->texts.size == 0 || body_of(routine)->count == 1) &&
+        (function->returns_set ? func->volatility != VOLATILITY_VOLATILE && !func->strict
+                               : func->result != TYPE_RECORD);
+    return may_inline ? " during inlining" : " during startup";
+}
+
 static enum status
 name_function(struct sql_session *session, const struct routine *routine, enum status status)
 {
-    if (status != STATUS_OK && !routine__place_error(routine, session->cx.diag)) {
-        routine__add_context(session->cx.diag, "SQL function \"%s\"",
-                             routine->function->func.name);
+    struct diag *diag = session->cx.diag;
+    if (status == STATUS_OK) {
+        return status;
+    }
+    const char *phase = diag->position > 0 ? phase_of_reading(routine) : "";
+    if (!routine__place_error(routine, diag)) {
+        routine__add_context(diag, "SQL function \"%s\"%s", routine->function->func.name,
+                             phase);
     }
     return status;
 }
@@ -125,7 +146,10 @@ routine_sql__run(struct routine_call *call)
         routine_query__close(&query);
         if (status != STATUS_OK) {
             struct diag *diag = call->session->cx.diag;
-            diag->position = 0;
+            if (diag->position > 0 && statement_is_query(compiled->ast)) {
+                return name_function(call->session, call->routine, status);
+            }
+            routine__quote_query(diag, body->text);
             if (call->statement_no != 0) {
                 routine__add_context(diag, "SQL function \"%s\" statement %u",
                                      call->routine->function->func.name, i + 1);
