@@ -21,6 +21,7 @@
 #include <stdlib.h>
 
 #define PUSH_POLL_NS (INT64_C(1000) * 1000)
+#define SEND_PATIENCE_NS (INT64_C(1000) * 1000 * 1000) /* before a commit */
 #define READ_BYTES ((size_t)16 << 10)
 #define READ_TURN_BYTES (16 * READ_BYTES)      /* then others have their turn */
 #define HELD_BYTES_MAX 8192                    /* of answers that wait for a Sync or Flush */
@@ -133,16 +134,17 @@ send_out(struct client *client)
 
 /* ---- out: the runner's side ---- */
 
-enum status
-client_push(struct client *client)
+/* Gives `out` to the lane. *is_full_out: the waiter is armed, and woken when there is room. */
+static enum status
+queue_out(struct client *client, bool *is_full_out)
 {
     client->answers_sent = client->named.has_sent = true;
     replay_before_sending(client);
     mutex_lock(&client->mu);
     buf_append(&client->flushing, client->out.data, client->out.size);
     buf_clear(&client->out);
-    bool full = client->flushing.size > CLIENT_OUT_BYTES_MAX;
-    if (full) {
+    *is_full_out = client->flushing.size > CLIENT_OUT_BYTES_MAX;
+    if (*is_full_out) {
         waiter_arm(&client->waiter);
         client->runner_waits = true;
     }
@@ -153,29 +155,40 @@ client_push(struct client *client)
         return diag_fail(&client->diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE,
                          "connection to client lost");
     }
-    return full ? waiter_wait(&client->waiter, WAIT_FOREVER) : STATUS_OK;
+    return STATUS_OK;
+}
+
+enum status
+client_push(struct client *client)
+{
+    bool is_full = false;
+    TRY(queue_out(client, &is_full));
+    return is_full ? waiter_wait(&client->waiter, WAIT_FOREVER) : STATUS_OK;
 }
 
 void
-client_push_all(struct client *client)
+client_push_all(struct client *client, int64_t deadline_ns)
 {
-    enum status status = client_push(client);
+    bool is_full = false;
+    enum status status = queue_out(client, &is_full);
     while (status != STATUS_CANCELLED && status != STATUS_IO) {
+        const int64_t now_ns = clock_monotonic_ns(client->services->env.clock);
         waiter_arm(&client->waiter);
         mutex_lock(&client->mu);
-        bool is_over = client->flushing.size == 0 || client->out_broken;
+        bool is_over =
+            client->flushing.size == 0 || client->out_broken || now_ns >= deadline_ns;
         client->runner_waits = !is_over;
         mutex_unlock(&client->mu);
         if (is_over) {
             return;
         }
-        status = waiter_wait(&client->waiter,
-                             clock_monotonic_ns(client->services->env.clock) + PUSH_POLL_NS);
+        status = waiter_wait(&client->waiter, now_ns + PUSH_POLL_NS);
     }
 }
 
 /* The kernel has what `out` holds before the statement goes on. So a router gets the rows of a
- * statement that commits, even if this process is killed right behind the commit. */
+ * statement that commits, even if this process is killed right behind the commit. The wait is
+ * short, because the statement holds its locks and statement_timeout has stopped counting. */
 static void
 send_now(struct client *client)
 {
@@ -183,7 +196,8 @@ send_now(struct client *client)
         send_out(client);
         lane_lend(client->driver);
     } else {
-        client_push_all(client);
+        client_push_all(client,
+                        clock_monotonic_ns(client->services->env.clock) + SEND_PATIENCE_NS);
     }
 }
 
@@ -194,6 +208,7 @@ static enum status
 before_blocking(struct waiter *waiter)
 {
     struct client *client = waiter->owner;
+    hold_pay_cancel(client);
     return lane_give_away(client->driver);
 }
 

@@ -72,6 +72,8 @@ struct client {
     size_t in_used;          /* of `in`: taken in this run */
     size_t in_decoded;       /* of the rest: put back, and so past client_decode_message() */
     size_t in_rewound;       /* of what follows: decoded too, but to be recorded again */
+    bool is_held;            /* hold_admits() has kept its next message back */
+    bool owes_cancel;        /* see hold_pay_cancel() */
     bool was_interrupted;    /* interrupt.h has failed a statement */
     bool skips_to_sync;      /* the unit at hand was ended by interrupt.h */
     bool owes_error;         /* and the client is yet to be told so */
@@ -220,7 +222,8 @@ void client_fail(struct client *client, const char *severity, const struct diag 
 void client_fail_extended(struct client *client, const struct diag *diag);
 /* Runner: `out` has grown: hands it to the lane and waits for room if need be. */
 MUST_CHECK enum status client_push(struct client *client);
-void client_push_all(struct client *client); /* the same, until the kernel has the last byte */
+/* The same, until the kernel has the last byte or the deadline has passed. */
+void client_push_all(struct client *client, int64_t deadline_ns);
 void client_sink_init(struct client *client);
 /* sql_session_options.committed; apply thread. */
 void client_committed(void *arg);

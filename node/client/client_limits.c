@@ -31,6 +31,7 @@ void
 client_breathe(struct waiter *waiter)
 {
     struct client *client = waiter->owner;
+    hold_pay_cancel(client);
     if (clock_monotonic_ns(client->services->env.clock) >= waiter->limit_ns) {
         waiter_cancel_for(waiter, CANCEL_TIMEOUT);
     }

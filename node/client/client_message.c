@@ -828,6 +828,9 @@ step_input(struct client *client)
         }
         return is_over;
     }
+    if (UNLIKELY(client->is_held)) {
+        hold_keep_cancel(client);
+    }
     if (UNLIKELY(relay_must_pack(client))) {
         return relay_pack(client);
     }

@@ -69,8 +69,8 @@ waits_for_router_handover(const struct client *client)
            role_is_primary(client->services->role);
 }
 
-bool
-hold_admits(struct client *client)
+static bool
+admits(struct client *client)
 {
     struct hold *hold = &client->frontend->hold;
     enum unit_state unit_state = atomic_load(&client->unit_state);
@@ -103,6 +103,33 @@ hold_admits(struct client *client)
     return false;
 }
 
+/* A cancel request from before the message is not meant for it. */
+bool
+hold_admits(struct client *client)
+{
+    const bool was_held = client->is_held;
+    client->is_held = !admits(client);
+    if (UNLIKELY(client->is_held && !was_held)) {
+        UNUSED(waiter_catch_cancel(&client->waiter));
+    }
+    return !client->is_held;
+}
+
+void
+hold_keep_cancel(struct client *client)
+{
+    client->owes_cancel |= waiter_catch_cancel(&client->waiter) == CANCEL_USER;
+}
+
+void
+hold_pay_cancel(struct client *client)
+{
+    if (UNLIKELY(client->owes_cancel) && !client->is_held && !replay_runs(client)) {
+        client->owes_cancel = false;
+        waiter_cancel_for(&client->waiter, CANCEL_USER);
+    }
+}
+
 /* A replay would give a READ ONLY block a later snapshot, and its client expects no 40001. A
  * block on another node goes on with its link. */
 static bool
@@ -119,6 +146,7 @@ static void
 note_unit_end(struct client *client)
 {
     int64_t since_ns = atomic_load(&client->work_since_ns);
+    client->owes_cancel = client->owes_cancel && client->is_held;
     client->restart_took_block = client->restart_took_block && !client_is_at_rest(client);
     if (since_ns != 0 && !would_lose_block(client)) {
         if (atomic_load(&client->frontend->hold.stage) != HANDOVER_NONE &&

@@ -48,6 +48,11 @@ enum hold_state {
 
 /* Runner, before a message is taken: false while it must wait, or if the session has ended. */
 bool hold_admits(struct client *client);
+/* Runner, before a client that `is_held` does anything: notes a cancel request for its unit. */
+void hold_keep_cancel(struct client *client);
+/* Runner, when a statement is about to sleep or has run for a while. A cancel request that came
+ * while its unit was held, here or on a former primary, takes effect now. */
+void hold_pay_cancel(struct client *client);
 /* Runner, after each step: the session may have come to rest, or to a pause. */
 void hold_note_step(struct client *client);
 /* Any thread: its temporary tables or held cursors have yet to become an image. */

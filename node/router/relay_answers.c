@@ -219,7 +219,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
  * the block and its savepoints stay. Any other cancel, or one that cannot be delivered, costs
  * the link. */
 static enum status
-pass_cancel(struct relay *relay, struct diag *diag)
+pass_cancel(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
     struct waiter *waiter = &relay->client->waiter;
     diag_clear(diag);
@@ -227,6 +227,7 @@ pass_cancel(struct relay *relay, struct diag *diag)
     if (reason != CANCEL_NONE) {
         waiter_reset_cancel(waiter);
         if (relay_send_cancel(relay, reason)) {
+            attempt->is_cancelled |= reason == CANCEL_USER;
             return STATUS_OK;
         }
     }
@@ -281,7 +282,7 @@ relay__pass_answers(struct relay *relay, struct attempt *attempt, struct diag *d
         } else if (status == STATUS_CANCELLED ||
                    (status == STATUS_OK && !attempt->ended &&
                     waiter_requested_cancel(&relay->client->waiter) != CANCEL_NONE)) {
-            status = pass_cancel(relay, diag);
+            status = pass_cancel(relay, attempt, diag);
         }
     }
     buf_deinit(&message);

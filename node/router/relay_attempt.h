@@ -33,6 +33,7 @@ struct attempt {
     bool has_heard;           /* any message has come */
     bool is_submitted;        /* the newest message is a gtid, as it is before a commit */
     bool was_warned;          /* of a crash, while the data of a COPY was sent */
+    bool is_cancelled;        /* the client's cancel request was passed on */
     bool is_looked_up;        /* it has a name, and the log was asked about it */
     enum txn_outcome outcome; /* what the log has said then */
 };

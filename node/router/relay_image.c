@@ -71,7 +71,7 @@ send_image(struct client *client)
     wire_end(&client->out, start);
     client->has_sent_image = true;
     sql_set_lock_stamp(client->session, sql_lock_stamp(client->session)); /* they are away */
-    client_push_all(client);
+    client_push_all(client, WAIT_FOREVER);
     client->keeps_told = false;
 }
 

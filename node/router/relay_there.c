@@ -256,6 +256,23 @@ leaves_failed_block(const struct attempt *attempt, unsigned said)
     return attempt->block != SQL_TXN_IDLE || said == (SQL_SAYS_BEGIN | SQL_SAYS_OTHER);
 }
 
+/* pg_terminate_backend() or DROP DATABASE has ended the session, and its link with it. */
+static bool
+tells_termination(struct client *client, const struct diag *loss)
+{
+    struct diag end = {0};
+    if (atomic_load(&client->waiter.cancelled) != CANCEL_SHUTDOWN ||
+        atomic_load(&client->lane->stopping)) {
+        return false;
+    }
+    STATUS_IGNORED(waiter_report_cancel(&client->waiter, &end));
+    if (loss->status == STATUS_OUTCOME_UNKNOWN) {
+        diag_detail(&end, "The statement may have been committed before that.");
+    }
+    client_fail(client, "FATAL", &end);
+    return true;
+}
+
 /* The client hears of it, and of its block that is failed now. So is one whose BEGIN alone has
  * failed, if the client has sent more without waiting: that must not commit by itself. The same
  * holds for the block that "COMMIT; BEGIN" was to begin, whatever became of that COMMIT.
@@ -264,6 +281,9 @@ static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
 {
+    if (tells_termination(client, diag)) {
+        return;
+    }
     bool in_block =
         leaves_failed_block(attempt, said) || (said & SAYS_REOPENS) != 0 ||
         (said == SQL_SAYS_BEGIN && (client->in.size > client->in_used || client->input_waits));
@@ -448,7 +468,8 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
         sql_trace_set_second_run(client->session, true);
     }
     enum verdict verdict = weigh(client, attempt, said, status, diag);
-    if (!client->relay->lost_kept) {
+    client->owes_cancel |= attempt->is_cancelled; /* it holds for the next try, too */
+    if (!client->relay->lost_kept || client_is(client, CLIENT_CLOSING)) {
         return verdict;
     }
     relay__end_session(client);
