@@ -46,6 +46,9 @@ waiter_wait(struct waiter *waiter, int64_t deadline_ns)
     mutex_lock(&waiter->mu);
     bool ready = settled(waiter);
     mutex_unlock(&waiter->mu);
+    if (!ready && waiter->about_to_sleep != NULL) {
+        waiter->about_to_sleep(waiter);
+    }
     if (!ready && waiter->about_to_block != NULL) {
         TRY(waiter->about_to_block(waiter));
     }
@@ -109,11 +112,54 @@ void
 waiter_cancel_for(struct waiter *waiter, enum cancel_reason reason)
 {
     mutex_lock(&waiter->mu);
-    if (atomic_load(&waiter->cancelled) < (int)reason) {
+    if (waiter->defers && reason != CANCEL_SHUTDOWN) {
+        waiter->owed = MAX(waiter->owed, reason);
+    } else if (atomic_load(&waiter->cancelled) < (int)reason) {
         atomic_store(&waiter->cancelled, (int)reason);
     }
     cond_signal(&waiter->changed);
     mutex_unlock(&waiter->mu);
+}
+
+bool
+waiter_defer_cancels(struct waiter *waiter, bool defers)
+{
+    mutex_lock(&waiter->mu);
+    const bool deferred = waiter->defers;
+    const enum cancel_reason pending = (enum cancel_reason)atomic_load(&waiter->cancelled);
+    waiter->defers = defers;
+    if (defers && pending != CANCEL_SHUTDOWN) {
+        waiter->owed = MAX(waiter->owed, pending);
+        atomic_store(&waiter->cancelled, CANCEL_NONE);
+    }
+    mutex_unlock(&waiter->mu);
+    return deferred;
+}
+
+void
+waiter_owe_cancel(struct waiter *waiter, enum cancel_reason reason)
+{
+    mutex_lock(&waiter->mu);
+    waiter->owed = MAX(waiter->owed, reason);
+    mutex_unlock(&waiter->mu);
+}
+
+void
+waiter_pay_cancel(struct waiter *waiter)
+{
+    if (!waiter->defers && UNLIKELY(waiter->owed != CANCEL_NONE)) {
+        waiter_cancel_for(waiter, waiter->owed);
+        waiter->owed = CANCEL_NONE;
+    }
+}
+
+enum cancel_reason
+waiter_forgive_cancel(struct waiter *waiter)
+{
+    ASSERT(!waiter->defers);
+    const enum cancel_reason reason = waiter->owed;
+    waiter->owed = CANCEL_NONE;
+    return reason;
 }
 
 void

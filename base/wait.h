@@ -39,16 +39,20 @@ struct waiter {
     bool woken;             /* guarded by mu */
     _Atomic(int) cancelled; /* enum cancel_reason; written under mu, read anywhere */
     _Atomic(bool) sleeps;   /* in waiter_wait(); read anywhere */
+    bool defers;            /* see waiter_defer_cancels(); written under mu by its own thread */
+    enum cancel_reason owed; /* guarded by mu while it defers, else its own thread's */
     /* the waiter's own thread: */
     int64_t limit_ns; /* of the statement, monotonic; WAIT_FOREVER: none */
     unsigned checks;  /* since the last reset */
     uint64_t steps;   /* of work since the last check */
     MUST_CHECK enum status (*about_to_block)(struct waiter *waiter); /* NULL: nothing to do */
     void (*breathe)(struct waiter *waiter); /* NULL, or: a statement has run for a while */
-    void *owner;                            /* for the hooks */
-    struct side_calls *side_calls;          /* NULL: none; see side_call.h */
-    struct core_pool *core_pool;            /* NULL: none; see core_pool.h */
-    struct progress *progress;              /* NULL: nobody watches; see progress.h */
+    void (*about_to_sleep)(
+        struct waiter *waiter);    /* NULL, or: a wait that a cancel would end */
+    void *owner;                   /* for the hooks */
+    struct side_calls *side_calls; /* NULL: none; see side_call.h */
+    struct core_pool *core_pool;   /* NULL: none; see core_pool.h */
+    struct progress *progress;     /* NULL: nobody watches; see progress.h */
 };
 
 void waiter_init(struct waiter *waiter);
@@ -69,6 +73,13 @@ void waiter_reset_cancel(struct waiter *waiter);
 /* Withdraws a cancel of the user or of statement_timeout, and returns its reason.
  * CANCEL_NONE: there is none, or the cancel has another reason and stays. */
 enum cancel_reason waiter_catch_cancel(struct waiter *waiter);
+/* While it defers, every cancel but a shutdown is owed in place of taking effect. So is one
+ * that is pending at the start. It stays owed afterwards, also across waiter_reset_cancel(),
+ * until it is paid or forgiven. Returns what the waiter did before, for a nested use. */
+bool waiter_defer_cancels(struct waiter *waiter, bool defers);
+void waiter_owe_cancel(struct waiter *waiter, enum cancel_reason reason);
+void waiter_pay_cancel(struct waiter *waiter); /* nothing happens while it defers */
+enum cancel_reason waiter_forgive_cancel(struct waiter *waiter); /* returns what was owed */
 bool waiter_cancelled(const struct waiter *waiter);
 /* CANCEL_USER or CANCEL_NODE: somebody has asked for the end of just this statement.
  * CANCEL_NONE for all other reasons. */

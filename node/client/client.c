@@ -208,8 +208,14 @@ static enum status
 before_blocking(struct waiter *waiter)
 {
     struct client *client = waiter->owner;
-    hold_pay_cancel(client);
     return lane_give_away(client->driver);
+}
+
+/* waiter.about_to_sleep */
+static void
+before_sleeping(struct waiter *waiter)
+{
+    hold_pay_cancel(waiter->owner);
 }
 
 static void
@@ -616,6 +622,7 @@ client_new(struct frontend *frontend, struct stream *stream)
     waiter_init(&client->waiter);
     arena_init(&client->message_arena);
     client->waiter.about_to_block = before_blocking;
+    client->waiter.about_to_sleep = before_sleeping;
     client->waiter.breathe = client_breathe;
     client->waiter.owner = client;
     client->waiter.side_calls = frontend->side_calls;

@@ -73,7 +73,6 @@ struct client {
     size_t in_decoded;       /* of the rest: put back, and so past client_decode_message() */
     size_t in_rewound;       /* of what follows: decoded too, but to be recorded again */
     bool is_held;            /* hold_admits() has kept its next message back */
-    bool owes_cancel;        /* see hold_pay_cancel() */
     bool was_interrupted;    /* interrupt.h has failed a statement */
     bool skips_to_sync;      /* the unit at hand was ended by interrupt.h */
     bool owes_error;         /* and the client is yet to be told so */

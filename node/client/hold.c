@@ -118,16 +118,31 @@ hold_admits(struct client *client)
 void
 hold_keep_cancel(struct client *client)
 {
-    client->owes_cancel |= waiter_catch_cancel(&client->waiter) == CANCEL_USER;
+    if (waiter_catch_cancel(&client->waiter) == CANCEL_USER) {
+        waiter_owe_cancel(&client->waiter, CANCEL_USER);
+    }
 }
 
 void
 hold_pay_cancel(struct client *client)
 {
-    if (UNLIKELY(client->owes_cancel) && !client->is_held && !replay_runs(client)) {
-        client->owes_cancel = false;
-        waiter_cancel_for(&client->waiter, CANCEL_USER);
+    if (!client->is_held && !replay_runs(client)) {
+        waiter_pay_cancel(&client->waiter);
     }
+}
+
+bool
+hold_hands_cancel_on(struct client *client)
+{
+    if (replay_runs(client)) {
+        return false;
+    }
+    const enum cancel_reason reason = waiter_forgive_cancel(&client->waiter);
+    const bool is_handed_on = reason == CANCEL_USER && sessions_may_move(client->services);
+    if (UNLIKELY(reason != CANCEL_NONE) && !is_handed_on) {
+        waiter_owe_cancel(&client->waiter, reason);
+    }
+    return is_handed_on;
 }
 
 /* A replay would give a READ ONLY block a later snapshot, and its client expects no 40001. A
@@ -146,7 +161,9 @@ static void
 note_unit_end(struct client *client)
 {
     int64_t since_ns = atomic_load(&client->work_since_ns);
-    client->owes_cancel = client->owes_cancel && client->is_held;
+    if (!client->is_held) {
+        UNUSED(waiter_forgive_cancel(&client->waiter));
+    }
     client->restart_took_block = client->restart_took_block && !client_is_at_rest(client);
     if (since_ns != 0 && !would_lose_block(client)) {
         if (atomic_load(&client->frontend->hold.stage) != HANDOVER_NONE &&

@@ -50,9 +50,13 @@ enum hold_state {
 bool hold_admits(struct client *client);
 /* Runner, before a client that `is_held` does anything: notes a cancel request for its unit. */
 void hold_keep_cancel(struct client *client);
-/* Runner, when a statement is about to sleep or has run for a while. A cancel request that came
- * while its unit was held, here or on a former primary, takes effect now. */
+/* Runner, when a statement is about to sleep or has run for a while. A cancel that is owed
+ * takes effect now. It came while the unit was held or its outcome was open, or it was passed
+ * on to a former primary. The end of the unit forgives it. */
 void hold_pay_cancel(struct client *client);
+/* Runner, before a unit goes to the primary. True: the session there is to owe the client's
+ * cancel from now on. A request on a second connection could overtake the unit. */
+bool hold_hands_cancel_on(struct client *client);
 /* Runner, after each step: the session may have come to rest, or to a pause. */
 void hold_note_step(struct client *client);
 /* Any thread: its temporary tables or held cursors have yet to become an image. */

@@ -429,9 +429,8 @@ now(const struct relay *relay)
 static enum status
 wait_a_turn(struct relay *relay, enum relay_wait wait, struct diag *diag)
 {
-    enum status status = waiter_wait(&relay->client->waiter, now(relay) + LOOK_NS);
-    if (status == STATUS_TIMEOUT ||
-        (status == STATUS_CANCELLED && relay__puts_cancel_off(relay, wait))) {
+    enum status status = relay__wait(relay, wait, now(relay) + LOOK_NS);
+    if (status == STATUS_TIMEOUT) {
         return relay__is_given_up(relay, wait) ? STATUS_IO : STATUS_OK;
     }
     return status == STATUS_OK ? STATUS_OK : patience_ended(relay, status, diag);

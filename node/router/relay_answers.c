@@ -230,6 +230,7 @@ pass_cancel(struct relay *relay, struct attempt *attempt, struct diag *diag)
             attempt->is_cancelled |= reason == CANCEL_USER;
             return STATUS_OK;
         }
+        waiter_cancel_for(waiter, reason);
     }
     return waiter_report_cancel(waiter, diag);
 }

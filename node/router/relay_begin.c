@@ -116,7 +116,7 @@ relay__begins_early(struct client *client, struct slice unit)
         return false;
     }
     relay->modes.after_loss = sql_text_isolation(text);
-    relay__send_unit(relay, unit);
+    relay__send_unit(relay, unit, false);
     wire_cstring(&relay->early_begin, text->chars);
     relay->gtid[0] = '\0';
     relay->txn_status = SQL_TXN_BLOCK;

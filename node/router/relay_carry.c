@@ -167,6 +167,10 @@ relay__take_carried(struct client *client, struct slice record)
         sql_locks_expect_release(client->session, true);
         return reader_done(&reader);
     }
+    if (kind == RECORD_CANCEL) {
+        waiter_owe_cancel(&client->waiter, CANCEL_USER);
+        return reader_done(&reader);
+    }
     if (kind == '2') {
         sql_trace_set_second_run(client->session, true);
         return reader_done(&reader);

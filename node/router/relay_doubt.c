@@ -243,9 +243,12 @@ relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone, struc
         relay__describe_change(relay->client, diag);
         return;
     }
+    const bool has_waited =
+        clock_monotonic_ns(relay->client->services->env.clock) >= relay->patience_end_ns;
     UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
-                     "the connection to the primary was lost: the statement may have been "
-                     "committed"));
+                     "the connection to the primary was lost%s: the statement may have been "
+                     "committed",
+                     has_waited ? ", and no majority has answered" : ""));
     if (relay->gtid[0] != '\0' && strcmp(relay->gtid, GTID_UNCHECKED) != 0) {
         diag_detail(diag, "Transaction %s was submitted; it may be committed later.",
                     relay->gtid);

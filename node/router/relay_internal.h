@@ -15,6 +15,7 @@
 #define RECORD_CLAIM 'A'       /* with a stamp of 8 bytes and a list: relay_locks.c */
 #define RECORD_UNLOCK 'W'      /* the unit may release locks: relay_locks.c */
 #define RECORD_BLOCK_CHECK 'B' /* it fails outside a block: relay_begin.c */
+#define RECORD_CANCEL 'X'      /* the client has cancelled the unit: hold.h */
 #define RECORD_IMAGE 'I'       /* with an image: relay_image.c */
 #define MESSAGE_IMAGE 'k'      /* the same, from a former primary to a router */
 
@@ -79,11 +80,10 @@ struct relay {
     struct parameters parameters;  /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
     bool has_new_roles;            /* they were told, and are not adopted yet */
-    char own_error[6]; /* the SQLSTATE of the last error that the client does not see */
-    bool lacks_role;   /* the session here could not take the role that is set there */
-    bool keeps;        /* it has what lives only there: everything goes there */
-    bool lost_kept;    /* that is gone: the client's session ends, too */
-    enum cancel_reason owed_cancel; /* it came before the unit at hand was sent */
+    char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
+    bool lacks_role;           /* the session here could not take the role that is set there */
+    bool keeps;                /* it has what lives only there: everything goes there */
+    bool lost_kept;            /* that is gone: the client's session ends, too */
     struct buf image;          /* temporary objects and held cursors that no session has now */
     bool has_heard_image;      /* from the session there, which runs nothing any more */
     bool has_fetched;          /* with that: its last transaction has used a held cursor */
@@ -291,7 +291,7 @@ void relay__discard_plans(struct relay *relay);
 /* The session there is gone, and its statements with it. */
 void relay__unsend_statements(struct relay *relay);
 /* Sends a unit with the statements that the session there lacks, and fills relay->sent_own. */
-void relay__send_unit(struct relay *relay, struct slice unit);
+void relay__send_unit(struct relay *relay, struct slice unit, bool is_cancelled);
 /* For relay_handover.c. The session here parses each statement when it first needs it. */
 void relay__describe_statements(struct relay *relay, struct buf *out);
 void relay__resume_statements(struct relay *relay, struct reader *in);
@@ -461,8 +461,8 @@ bool relay__shares_setting(const struct relay *relay, const char *name);
 bool relay__primary_moved(const struct relay *relay);       /* as far as this node knows */
 int64_t relay__primary_heard_ns(const struct relay *relay); /* last; 0: it is no member */
 bool relay__is_given_up(struct relay *relay, enum relay_wait wait);
-/* The waiter is cancelled. True: it is not any more, and the wait goes on. */
-bool relay__puts_cancel_off(struct relay *relay, enum relay_wait wait);
+/* waiter_wait(), which defers a cancel where that would cost the session too much. */
+MUST_CHECK enum status relay__wait(struct relay *relay, enum relay_wait wait, int64_t until_ns);
 
 /* ---- relay_carry.c ---- */
 /* Each appends one message for the session there, or returns false: none is needed. */

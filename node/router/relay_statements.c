@@ -640,7 +640,7 @@ before_execute_there(void *arg, const struct sql_part *part)
 }
 
 void
-relay__send_unit(struct relay *relay, struct slice unit)
+relay__send_unit(struct relay *relay, struct slice unit, bool is_cancelled)
 {
     struct unit_walk walk;
     struct sending sending = {relay, &walk, .bytes = BUF_EMPTY};
@@ -662,6 +662,10 @@ relay__send_unit(struct relay *relay, struct slice unit)
         count_message(&sending, true);
     }
     if (relay__write_second_run(relay, &sending.bytes)) {
+        count_message(&sending, true);
+    }
+    if (is_cancelled) {
+        relay__write_record(&sending.bytes, slice_make(&(uint8_t){RECORD_CANCEL}, 1));
         count_message(&sending, true);
     }
     if (relay__write_series(relay, &sending.bytes)) {

@@ -116,16 +116,13 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     if (!attempt->goes_on) {
         sql_locks_forget_logged(relay->client->session);
     }
-    relay__send_unit(relay, attempt->unit);
+    attempt->is_cancelled = hold_hands_cancel_on(relay->client);
+    relay__send_unit(relay, attempt->unit, attempt->is_cancelled);
     attempt->own = buf_slice(&relay->sent_own);
     bool is_query = attempt->unit.data[0] == 'Q' || attempt->unit.data[0] == 'F';
     relay__move_there(relay, is_query           ? THERE_ON_QUERY
                              : attempt->is_part ? THERE_ON_PART
                                                 : THERE_ON_SYNC);
-    if (relay->owed_cancel != CANCEL_NONE) {
-        waiter_cancel_for(&relay->client->waiter, relay->owed_cancel);
-        relay->owed_cancel = CANCEL_NONE;
-    }
     return relay__pass_answers(relay, attempt, diag);
 }
 
@@ -468,7 +465,9 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
         sql_trace_set_second_run(client->session, true);
     }
     enum verdict verdict = weigh(client, attempt, said, status, diag);
-    client->owes_cancel |= attempt->is_cancelled; /* it holds for the next try, too */
+    if (attempt->is_cancelled) { /* it holds for the next try, too */
+        waiter_owe_cancel(&client->waiter, CANCEL_USER);
+    }
     if (!client->relay->lost_kept || client_is(client, CLIENT_CLOSING)) {
         return verdict;
     }
@@ -533,6 +532,29 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
     note_unit(client, attempt);
     relay_hang_up(relay);
     return true;
+}
+
+/* A unit was sent, and has no end: for the reason `status`, or because it was refused. A cancel
+ * must not leave its outcome open, so it waits for the log. One that has cost the link counts
+ * as a loss of the primary if the unit may have committed, or if its block can be replayed. */
+static enum verdict
+settle(struct client *client, struct attempt *attempt, unsigned said, enum status status,
+       struct diag *diag)
+{
+    struct relay *relay = client->relay;
+    const bool deferred = waiter_defer_cancels(&client->waiter, true);
+    if (status == STATUS_CANCELLED && !waiter_cancelled(&client->waiter) &&
+        (relay->commits_part || may_have_committed(client, attempt, said) ||
+         (attempt->block != SQL_TXN_IDLE && replay_is_recording(client)))) {
+        status = STATUS_IO;
+    }
+    const bool is_answered =
+        (status == STATUS_IO || attempt->not_primary) && look_up(client, attempt, said);
+    relay__forget_name(relay);
+    const enum verdict verdict =
+        is_answered ? UNIT_TOLD : judge(client, attempt, said, status, diag);
+    UNUSED(waiter_defer_cancels(&client->waiter, deferred));
+    return verdict;
 }
 
 /* The primary ends its session if a message of the unit is behind the Execute of a COPY FROM.
@@ -632,16 +654,11 @@ try_unit(struct client *client, struct slice unit)
         return UNIT_TOLD;
     }
     status = exchange(relay, &attempt, &diag);
-    bool is_answered = (status == STATUS_IO || attempt.not_primary) &&
-                       look_up(client, &attempt, relay__unit_says(client, unit));
+    if (status != STATUS_OK || attempt.not_primary) {
+        return settle(client, &attempt, relay__unit_says(client, unit), status, &diag);
+    }
     if (!relay_copies_in(client)) { /* else it goes on behind its data */
         relay__forget_name(relay);
-    }
-    if (is_answered) {
-        return UNIT_TOLD;
-    }
-    if (status != STATUS_OK || attempt.not_primary) {
-        return judge(client, &attempt, relay__unit_says(client, unit), status, &diag);
     }
     relay__resume_notes(relay, true);
     if (relay_copies_in(client)) {
@@ -685,7 +702,6 @@ relay__run_there(struct client *client, struct slice unit)
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->relay->patience_end_ns = client_patience_end(client);
     client->relay->lost_count = 0;
-    client->relay->owed_cancel = CANCEL_NONE;
     relay_pass_configured(client); /* a block may have left this node before its unit ended */
     show_activity(client, unit);
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {
@@ -761,16 +777,15 @@ await_copy(struct client *client, bool checks)
     }
     relay__move_there(relay, THERE_ON_COPY_END);
     enum status status = relay__pass_answers(relay, &attempt, &diag);
-    UNUSED(status == STATUS_IO && look_up(client, &attempt, relay->copy_says));
+    if (status != STATUS_OK || attempt.not_primary) {
+        UNUSED(settle(client, &attempt, relay->copy_says, status, &diag));
+        return;
+    }
     if (!relay_copies_in(client)) {
         relay__forget_name(relay);
     }
-    if (status != STATUS_OK || attempt.not_primary) {
-        UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
-    } else {
-        note_rest_of_query(client, attempt.completed);
-        note_unit(client, &attempt);
-    }
+    note_rest_of_query(client, attempt.completed);
+    note_unit(client, &attempt);
 }
 
 /* The primary answers a router's empty CopyData with CopyInResponse. If the COPY has failed, it

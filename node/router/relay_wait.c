@@ -79,18 +79,24 @@ relay__is_given_up(struct relay *relay, enum relay_wait wait)
 /* An exchange of the router's own that is broken off costs the link, and all that the session
  * there has. A session that is left while it unpacks an image keeps the next one from taking
  * it. So a cancel request waits for the client's unit, or joins the one that is sent. */
-bool
-relay__puts_cancel_off(struct relay *relay, enum relay_wait wait)
+static bool
+defers_cancels(const struct relay *relay, enum relay_wait wait)
 {
-    struct client *client = relay->client;
     bool is_own = wait != RELAY_WAIT_ANSWER || relay->there == THERE_NOTHING;
-    bool has_much = relay != client->relay || relay->keeps || relay->image.size > 0 ||
+    bool has_much = relay != relay->client->relay || relay->keeps || relay->image.size > 0 ||
                     relay->lock_stamp_there != 0;
-    const enum cancel_reason reason = waiter_requested_cancel(&client->waiter);
-    if (!is_own || !has_much || reason == CANCEL_NONE) {
-        return false;
+    return is_own && has_much;
+}
+
+enum status
+relay__wait(struct relay *relay, enum relay_wait wait, int64_t until_ns)
+{
+    struct waiter *waiter = &relay->client->waiter;
+    if (!defers_cancels(relay, wait)) {
+        return waiter_wait(waiter, until_ns);
     }
-    waiter_reset_cancel(&client->waiter);
-    relay->owed_cancel = MAX(relay->owed_cancel, reason);
-    return true;
+    const bool deferred = waiter_defer_cancels(waiter, true);
+    const enum status status = waiter_wait(waiter, until_ns);
+    UNUSED(waiter_defer_cancels(waiter, deferred));
+    return status;
 }

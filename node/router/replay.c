@@ -654,7 +654,7 @@ is_term_over(const struct client *client)
 }
 
 /* The one replay must not be spent on a primary that is about to learn of its end. If the term
- * goes on, only the link has broken. False: the client has cancelled. */
+ * goes on, only the link has broken. False: the session is to end. */
 static bool
 await_next_term(struct client *client)
 {
@@ -666,6 +666,19 @@ await_next_term(struct client *client)
         status = relay_rest(relay_of(client), end_ns, &diag);
     }
     return status != STATUS_CANCELLED;
+}
+
+/* A cancel request is for the unit at hand, and must not cost the block its savepoints. */
+static bool
+await_start(struct client *client)
+{
+    const struct replay *replay = client->replay;
+    const bool deferred = waiter_defer_cancels(&client->waiter, true);
+    const bool may_start =
+        await_next_term(client) &&
+        relay__await_end_of_locks(client, replay->lock_term, replay->start_us);
+    UNUSED(waiter_defer_cancels(&client->waiter, deferred));
+    return may_start;
 }
 
 /* Afterwards the client is outside a block, as before the record's first message. */
@@ -706,8 +719,7 @@ begin_replay(struct client *client)
     replay->is_due = false;
     replay->answered_bytes += replay->part_bytes;
     if (!is_settled || replay->has_sent || !replay_statements__may_rewind(client) ||
-        !await_next_term(client) ||
-        !relay__await_end_of_locks(client, replay->lock_term, replay->start_us)) {
+        !await_start(client)) {
         frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
         drop_record(client, REPLAY_UNREPEATABLE);
         return;

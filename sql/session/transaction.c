@@ -621,8 +621,9 @@ report_doubt(struct sql_session *session, struct sql_result *result)
     gtid_format(session->transaction.doubt, text);
     session->transaction.doubt = (struct gtid){0};
     result->state = SQL_FAILED;
-    diag_fail(&result->diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
-              "the outcome of the transaction is not known yet");
+    diag_fail(
+        &result->diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
+        "the outcome of the transaction is not known yet, because no majority has answered");
     diag_detail(&result->diag, "Transaction %s was submitted; it may be committed later.",
                 text);
     diag_hint(&result->diag, "Ask rustydb_transaction_status('%s') on any node.", text);

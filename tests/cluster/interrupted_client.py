@@ -1,9 +1,14 @@
-"""interrupted_client.py CASE CLUSTER DIR NAME=PORT...: the clients of interrupted_test.sh.
+"""interrupted_client.py CASE CLUSTER DIR NAME=PORT...: the clients of interrupted_test.sh and cancel_in_doubt_test.sh.
 
 terminated  pg_terminate_backend() ends a replica's client whose statement runs on the primary
 stalled     a replica's client does not read the rows of its UPDATE
 held        a client cancels a statement that a switchover holds
+killed      a client cancels a statement whose primary was killed, before the next one is elected
+hung        the same, and the primary hangs, so that it does not take the cancel request
 """
+import os
+import pathlib
+import signal
 import socket
 import subprocess
 import sys
@@ -107,4 +112,47 @@ def held():
     raise AssertionError("the cancel was lost each time")
 
 
-{"terminated": terminated, "stalled": stalled, "held": held}[CASE]()
+def pid_of(node):
+    return int(pathlib.Path(DIR, node, "run/rustydb.pid").read_text().split()[0])
+
+
+def cancelled_after(table, loss):
+    """The third node is paused, so no primary can be elected before the cancel requests."""
+    primary, replica, third = roles()
+    admin = session(primary, f"CREATE TABLE {table} (n int)")
+    alone = begin(session(replica), sleeps(table, 600))
+    several = begin(session(replica), f"BEGIN; {sleeps(table, 600)}; COMMIT")
+    block = begin(session(replica, "BEGIN", sleeps(table, 0), "SAVEPOINT s"), sleeps(table, 600))
+    commit = session(replica, "BEGIN", sleeps(table, 0))
+    wait_for_writers(admin, table, 4)
+    os.kill(pid_of(third), signal.SIGSTOP)
+    os.kill(pid_of(primary), signal.SIGSTOP)
+    begin(commit, "COMMIT")
+    time.sleep(0.2)
+    os.kill(pid_of(primary), loss)
+    time.sleep(0.2)
+    for client in (alone, several, block, commit):
+        client.cancel()
+    time.sleep(1)
+    os.kill(pid_of(third), signal.SIGCONT)
+    for name, client in {"alone": alone, "several": several, "block": block}.items():
+        assert client.speaks(30), f"the cancel of {name} is lost"
+        said = client.until_ready()
+        assert said.startswith("ERROR 57014"), (name, said, client.error)
+    said = commit.until_ready()
+    assert said == "COMMIT I" or said.startswith("ERROR 57014"), (said, commit.error)
+    assert block.query(f"ROLLBACK TO s; SELECT count(*) > 0 FROM {table}; ROLLBACK") == "ROLLBACK t SELECT 1 ROLLBACK I"
+    assert alone.query(sleeps(table, 0.1)) == "INSERT 0 1 I", "the cancel has hit the next statement"
+    assert alone.query(f"SELECT count(*) FROM {table}") == f"{1 + (said == 'COMMIT I')} SELECT 1 I"
+    return primary
+
+
+def killed():
+    subprocess.run([CLUSTER, "local", "start", cancelled_after("killed", signal.SIGKILL), "--dir", DIR], check=True)
+
+
+def hung():
+    os.kill(pid_of(cancelled_after("hung", signal.SIGSTOP)), signal.SIGCONT)
+
+
+{"terminated": terminated, "stalled": stalled, "held": held, "killed": killed, "hung": hung}[CASE]()

@@ -318,7 +318,7 @@ kill_node "$primary"
 rm -f "$WORK"/rustydb.*
 for n in 1 2; do
     answer $n
-    [[ $GOT == *"ERROR:  08007"* ]] || fail "session $n without a majority: $GOT"
+    [[ $GOT == *"ERROR:  08007"*"no majority"* ]] || fail "session $n without a majority: $GOT"
 done
 kill -CONT "$(node_pid "$third")"
 wait_for 30 has_rows 1

@@ -73,6 +73,26 @@ waiter_cancel__shutdown__outranks_and_outlasts_the_others(void **state)
 }
 
 static void
+waiter_defer_cancels__request__is_owed_until_it_is_paid(void **state)
+{
+    struct waiter *waiter = *state;
+    waiter_cancel_for(waiter, CANCEL_USER);
+    assert_false(waiter_defer_cancels(waiter, true));
+    waiter_cancel(waiter);
+    waiter_pay_cancel(waiter);
+    assert_int_equal(waiter_wait(waiter, 0), STATUS_TIMEOUT);
+    assert_true(waiter_defer_cancels(waiter, false));
+    waiter_reset_cancel(waiter);
+    waiter_pay_cancel(waiter);
+    assert_int_equal(waiter_requested_cancel(waiter), CANCEL_NODE);
+    assert_int_equal(waiter_forgive_cancel(waiter), CANCEL_NONE);
+
+    assert_false(waiter_defer_cancels(waiter, true));
+    waiter_cancel_for(waiter, CANCEL_SHUTDOWN);
+    assert_int_equal(waiter_wait(waiter, WAIT_FOREVER), STATUS_CANCELLED);
+}
+
+static void
 count_breath(struct waiter *waiter)
 {
     ++*(unsigned *)waiter->owner;
@@ -104,6 +124,8 @@ main(void)
             waiter_wait__deadline_and_limit__the_earlier_one_tells_why, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             waiter_cancel__shutdown__outranks_and_outlasts_the_others, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(waiter_defer_cancels__request__is_owed_until_it_is_paid,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(waiter_check__short_statement__never_breathes, set_up,
                                         tear_down),
     };
