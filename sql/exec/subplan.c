@@ -72,8 +72,13 @@ set_params(struct execution *ex, const struct subplan *subplan, const struct bat
 {
     uint16_t number = (uint16_t)row;
     for (unsigned i = 0; i < subplan->set_count; i++) {
+        const struct px *px = subplan->sets[i].px;
         struct vector vector;
-        TRY(px__eval_rows(ex, subplan->sets[i].px, in, &number, 1, arena, &vector));
+        if (px->kind == EXPR_COLUMN) { /* a batch of one row would be as wide as `in` */
+            exec__set_param(ex, subplan->sets[i].param_no, &in->columns[px->no], row);
+            continue;
+        }
+        TRY(px__eval_rows(ex, px, in, &number, 1, arena, &vector));
         exec__set_param(ex, subplan->sets[i].param_no, &vector, 0);
     }
     return STATUS_OK;
