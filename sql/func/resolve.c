@@ -486,6 +486,13 @@ joins_search_values(const char *name, const struct type *const args[2])
            (args[1] == known || args[1] == TYPE_UNKNOWN);
 }
 
+/* Most of the names in a table differ in their first byte, and need no call. */
+static inline bool
+is_named(const char *own, const char *name)
+{
+    return own[0] == name[0] && strcmp(own, name) == 0;
+}
+
 static void
 collect_operators(const char *name, unsigned arg_count, struct candidates *all)
 {
@@ -493,7 +500,7 @@ collect_operators(const char *name, unsigned arg_count, struct candidates *all)
     const struct operator_entry *operators = operator_table(&count);
     for (unsigned i = 0; i < count; i++) {
         const struct func *func = &operators[i].func;
-        if (func->arg_count == arg_count && strcmp(operators[i].name, name) == 0) {
+        if (func->arg_count == arg_count && is_named(operators[i].name, name)) {
             add_candidate(all, &(struct candidate){.kind = FUNC_KIND_OPERATOR,
                                                    .result = func->result,
                                                    .args = func->args,
@@ -579,7 +586,7 @@ collect_operator_funcs(const char *name, unsigned arg_count, struct candidates *
     const struct operator_entry *operators = operator_table(&count);
     for (unsigned i = 0; i < count; i++) {
         const struct func *func = &operators[i].func;
-        bool is_new = func->arg_count == arg_count && strcmp(func->name, name) == 0;
+        bool is_new = func->arg_count == arg_count && is_named(func->name, name);
         for (unsigned k = 0; is_new && k < all->count; k++) {
             is_new = all->list[k].func == NULL || all->list[k].func->oid != func->oid;
         }
@@ -598,7 +605,7 @@ static bool
 takes(const struct func *func, const char *name, unsigned arg_count)
 {
     bool fits = func->variadic ? arg_count >= func->arg_count : arg_count == func->arg_count;
-    return fits && strcmp(func->name, name) == 0;
+    return fits && is_named(func->name, name);
 }
 
 static void
@@ -621,7 +628,7 @@ collect_funcs(const char *name, unsigned arg_count, struct candidates *all)
         const struct aggregate *aggregate = &aggregates[i];
         bool fits = aggregate->arg_count == arg_count ||
                     (aggregate->kind == AGGREGATE_HYPOTHETICAL && arg_count > 0);
-        if (fits && strcmp(aggregate->name, name) == 0) {
+        if (fits && is_named(aggregate->name, name)) {
             add_candidate(all, &(struct candidate){.kind = FUNC_KIND_AGGREGATE,
                                                    .result = aggregate->result,
                                                    .args = aggregate->args,
@@ -631,7 +638,7 @@ collect_funcs(const char *name, unsigned arg_count, struct candidates *all)
     }
     const struct window_func *windows = window_func_table(&count);
     for (unsigned i = 0; i < count; i++) {
-        if (windows[i].arg_count == arg_count && strcmp(windows[i].name, name) == 0) {
+        if (windows[i].arg_count == arg_count && is_named(windows[i].name, name)) {
             add_candidate(all, &(struct candidate){.kind = FUNC_KIND_WINDOW,
                                                    .result = windows[i].result,
                                                    .args = windows[i].args,
