@@ -306,9 +306,10 @@ view_types_by_oid(struct sql_context *cx, const struct value *key, struct view_r
 {
     struct user_types types = {rows, cx};
     const struct value relation = value_oid(key->u32 & ~ROW_ARRAY_OID_BIT);
-    TRY(key->u32 == 0 ? STATUS_OK
-                      : add_builtin_types(rows, cx->catalog->catalogs,
-                                          (struct wanted_type){.oid = key->u32}));
+    TRY(key->u32 == 0 || key->u32 >= CATALOG_OBJECT_ID_END
+            ? STATUS_OK
+            : add_builtin_types(rows, cx->catalog->catalogs,
+                                (struct wanted_type){.oid = key->u32}));
     if (rows->count > 0 || key->u32 == 0) {
         return STATUS_OK;
     }
