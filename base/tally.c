@@ -44,10 +44,15 @@ find_place(const struct tally_set *set, uint64_t key)
     return &set->places[at];
 }
 
-static void
-grow(struct tally_set *set)
+void
+tally_set_reserve(struct tally_set *set, unsigned count)
 {
-    set->capacity = MAX(2 * set->capacity, CAPACITY_MIN);
+    if (count <= set->capacity) {
+        return;
+    }
+    while (set->capacity < count) {
+        set->capacity = MAX(2 * set->capacity, CAPACITY_MIN);
+    }
     set->items = realloc(set->items, set->capacity * sizeof(set->items[0]));
     free(set->places);
     set->places = calloc(2 * (size_t)set->capacity, sizeof(set->places[0]));
@@ -69,9 +74,7 @@ static struct tally *
 find_or_add(struct tally_set *set, uint64_t key)
 {
     ASSERT(key != 0);
-    if (set->count == set->capacity) {
-        grow(set);
-    }
+    tally_set_reserve(set, set->count + 1);
     unsigned *place = find_place(set, key);
     if (*place == 0) {
         set->items[set->count] = (struct tally){.key = key};

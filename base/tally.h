@@ -57,6 +57,8 @@ struct tally_set {
 
 /* A set begins as {.layout = ..}; after this it is empty again. */
 void tally_set_clear(struct tally_set *set);
+/* Makes room for `count` tallies in all. */
+void tally_set_reserve(struct tally_set *set, unsigned count);
 /* A tally of zeros if the key is not there. */
 const struct tally *tally_set_get(const struct tally_set *set, uint64_t key);
 /* Adds to a counter that is a TALLY_SUM. */

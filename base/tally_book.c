@@ -33,6 +33,7 @@ merge_slot(struct tally_set *set, const struct tally_slot *slot)
 static void
 read_locked(struct tally_book *book, uint64_t key, struct tally_set *sum)
 {
+    tally_set_reserve(sum, key == 0 ? book->set.count : 0);
     for (unsigned i = 0; key == 0 && i < book->set.count; i++) {
         tally_set_merge(sum, &book->set.items[i]);
     }

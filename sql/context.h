@@ -25,6 +25,7 @@ struct ddl_event;
 struct ddl_log;
 struct listed_table;
 struct access_cache;
+struct index_scan;
 struct tally_writer;
 struct expr;
 struct user_function;
@@ -101,6 +102,7 @@ struct sql_context {
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */
+    struct index_scan **spare_scan;    /* a stopped one for catalog__scan(); or NULL */
     const char *const *search_path;    /* the setting, as it is now; NULL: "public" */
     const struct text_style *style;    /* as it is now; NULL: that of stored texts */
     uint64_t memory_limit_bytes;       /* of one query; 0: none */

@@ -4,19 +4,18 @@
 #include "sql/accounting/counters.h"
 
 static void
-visit(void *arg, const struct table_outline *table)
+put_all(const struct listing *listing, struct outlines all)
 {
-    const struct listing *listing = arg;
-    if (*listing->status == STATUS_OK) {
-        listing->put_rows(listing, table);
+    for (unsigned i = 0; *listing->status == STATUS_OK && i < all.count; i++) {
+        listing->put_rows(listing, &all.tables[i]);
     }
 }
 
 enum status
 listing_run(struct keeper *keeper, struct view_writer *out, struct listing_options options)
 {
-    enum status status = STATUS_OK, put_status = STATUS_OK;
-    struct listing listing = {.out = out, .status = &put_status, .put_rows = options.put_rows};
+    enum status status = STATUS_OK;
+    struct listing listing = {.out = out, .status = &status, .put_rows = options.put_rows};
     if (options.scope != COUNTS_OF_TRANSACTION) {
         listing.owner = database_tally_owner(out->cx->database_id);
     }
@@ -28,14 +27,18 @@ listing_run(struct keeper *keeper, struct view_writer *out, struct listing_optio
     } else {
         listing.counts = usage_of_transaction(out->cx->txn);
     }
+    struct outlines catalogs = {0}, users = {0};
     if ((options.tables & LISTED_CATALOGS) != 0) {
-        catalog_outline_builtins(out->cx, visit, &listing);
+        catalogs = catalog_outline_builtins(out->cx);
     }
     if ((options.tables & LISTED_USERS) != 0) {
-        status = catalog_outline_tables(out->cx, visit, &listing);
+        status = catalog_outline_tables(out->cx, &users);
     }
+    view_rows_reserve(&out->rows, catalogs.count + users.count);
+    put_all(&listing, catalogs);
+    put_all(&listing, users);
     tally_set_clear(&listing.counts);
-    return put_status != STATUS_OK ? put_status : status;
+    return status;
 }
 
 struct object_size

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/listing.h"
 #include "sql/catalog/objects/database_share.h"
+#include "storage/heap/own_size.h"
 #include "storage/txn/usage.h"
 
 #include <math.h>
@@ -49,7 +50,7 @@ put_stat(const struct listing *listing, const struct table_outline *table)
     struct view_writer *out = listing->out;
     const struct tally *tally = listing_tally(listing, table->id);
     const uint64_t *counts = tally->values;
-    struct object_size size = listing_size(listing, table->id);
+    struct object_size size = table_committed_rows(out->cx->store, table->id);
     uint64_t inserted = counts[USAGE_INSERTED];
     *listing->status = catalog_keep_own_size(out->cx, table->id, &size);
     put_use(listing, table);

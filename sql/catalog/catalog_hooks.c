@@ -4,6 +4,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/outlines.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
@@ -449,6 +450,7 @@ find_constraint(struct sql_context *cx, uint32_t oid, struct constraint_place *o
     struct catalog_scan scan;
     *out = (struct constraint_place){0};
     TRY(catalog__scan(cx, CONSTRAINT_ID_INDEX, &key, 1, &scan));
+    scan.column_count = COL_PG_CONSTRAINT_CONINDID + 1;
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {
@@ -698,50 +700,48 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     if (object_size_for(cx->txn, (struct object_id){oid}, &size, &ignored) != STATUS_OK) {
         return STATUS_OK; /* a view has no pages */
     }
-    const struct table_def *table;
-    const struct index_def *index;
-    /* A look-up by name needs USAGE on the schema, and the size does not. */
-    TRY(oid >= CATALOG_OBJECT_ID_END ? catalog_index_by_id(cx, oid, &table, &index)
-                                     : catalog_find_index(cx, schema, name, &table, &index));
-    if (index == NULL && size.heap_bytes + size.row_map_bytes == 0) {
-        TRY(catalog_find_table_by_id(cx, (struct object_id){oid}, &table));
-        if (table != NULL && table->kind == RELATION_SEQUENCE) {
-            size.heap_bytes = TID_PAGE_BYTES; /* one page, as in relpages */
-        }
+    struct relation_brief relation = {0};
+    TRY(size.heap_bytes + size.row_map_bytes == 0 ? catalog__relation_brief(cx, oid, &relation)
+                                                  : STATUS_OK);
+    const bool is_index = relation.kind == RELATION_INDEX;
+    if (relation.kind == RELATION_SEQUENCE) {
+        size.heap_bytes = TID_PAGE_BYTES; /* one page, as in relpages */
     }
+    const struct table_def *table = NULL;
+    const struct index_def *index = NULL;
+    TRY(is_index && oid < CATALOG_OBJECT_ID_END
+            ? catalog_find_index(cx, schema, name, &table, &index)
+            : STATUS_OK);
     TRY(catalog_keep_own_size(cx, index != NULL ? table->id : (struct object_id){oid}, &size));
-    *bytes_out = (int64_t)bytes_of(&size, index != NULL, part);
+    *bytes_out = (int64_t)bytes_of(&size, is_index, part);
     return STATUS_OK;
 }
 
 #define EMPTY_DATABASE_BYTES 8192 /* a page for its row and its schema */
 
-struct size_sum {
-    int64_t bytes;
-    struct catalog_shares shares;
-};
-
-static enum status
-add_size(void *arg, struct sql_context *cx, const struct table_def *table)
+static int64_t
+sum_of_sizes(struct sql_context *cx, struct outlines all, const struct catalog_shares *shares)
 {
-    struct size_sum *sum = arg;
-    struct object_size size = {0};
-    if (!relation_stores_rows(table) ||
-        object_size_for(cx->txn, table->id, &size, &(struct diag){0}) != STATUS_OK) {
-        return STATUS_OK;
+    int64_t bytes = 0;
+    for (unsigned i = 0; i < all.count; i++) {
+        const struct object_id table = all.tables[i].id;
+        const double share = table.v >= CATALOG_OBJECT_ID_END ? 1
+                             : table.v == PG_LARGEOBJECT_OID  ? shares->large_objects
+                                                              : shares->definitions;
+        struct object_size size = {0};
+        if (object_size_for(cx->txn, table, &size, &(struct diag){0}) == STATUS_OK) {
+            bytes += (int64_t)((double)bytes_of(&size, false, SIZE_TOTAL) * share);
+        }
     }
-    const double share = table->id.v >= CATALOG_OBJECT_ID_END ? 1
-                         : table->id.v == PG_LARGEOBJECT_OID  ? sum->shares.large_objects
-                                                              : sum->shares.definitions;
-    sum->bytes += (int64_t)((double)bytes_of(&size, false, SIZE_TOTAL) * share);
-    return STATUS_OK;
+    return bytes;
 }
 
 static enum status
 database_size(struct sql_context *cx, const char *name, uint32_t id, int64_t *bytes_out,
               bool *found_out)
 {
-    struct size_sum sum = {0};
+    struct catalog_shares shares;
+    struct outlines tables;
     struct database database;
     bool is_monitor;
     TRY(name != NULL ? catalog_require_database(cx, name, &database)
@@ -754,12 +754,13 @@ database_size(struct sql_context *cx, const char *name, uint32_t id, int64_t *by
                          &is_monitor));
     TRY(is_monitor ? STATUS_OK : access_require(cx, ACL_DATABASE, database.id, RIGHT_CONNECT));
     /* The catalog tables count once, so that the sizes add up. */
-    TRY(catalog_shares_of(cx, database.id, &sum.shares));
-    TRY(catalog_each_builtin(cx, add_size, &sum));
+    TRY(catalog_shares_of(cx, database.id, &shares));
     struct sql_context in = catalog_context_in(cx, database.id);
-    enum status status = catalog_each_table(&in, add_size, &sum);
+    enum status status = catalog_outline_tables(&in, &tables);
     catalog_unref(in.catalog);
-    *bytes_out = sum.bytes + (database.id != DATABASE_POSTGRES_OID ? EMPTY_DATABASE_BYTES : 0);
+    *bytes_out = sum_of_sizes(cx, catalog_outline_builtins(cx), &shares) +
+                 sum_of_sizes(cx, tables, &shares) +
+                 (database.id != DATABASE_POSTGRES_OID ? EMPTY_DATABASE_BYTES : 0);
     return status;
 }
 

@@ -182,6 +182,7 @@ fill_context(struct sql_session *session)
         .changed = &session->changes.ids,
         .roles = &session->settings.roles,
         .access_cache = &session->access_cache,
+        .spare_scan = &session->spare_scan,
         .advice = &session->accounts.writers[BOOK_ADVICE],
         .database = session->database,
         .database_id = DATABASE_POSTGRES_OID,
@@ -316,6 +317,7 @@ sql_session_close(struct sql_session *session)
     routine_effects__deinit(&session->routines.effects);
     names_deinit(&session->portals);
     catalog_unref(session->cx.catalog);
+    index_scan_close(session->spare_scan);
     references_withdraw(session->engine->catalogs, &session->temporary);
     temporary_close(&session->temporary, session->cx.store);
     accounted_session_close(session);

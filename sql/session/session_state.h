@@ -262,6 +262,7 @@ struct sql_session {
     struct unsent_notice *unsent; /* of that statement; NULL: it cannot fail for a notice */
     struct foreign_keys foreign_keys;
     struct access_cache access_cache;
+    struct index_scan *spare_scan;
     struct session_accounts accounts;
 
     struct names portals;

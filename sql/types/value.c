@@ -347,7 +347,14 @@ value_from_column(const struct type *type, const struct column_value *column, st
         return;
     }
     ASSERT(column->bytes.size == physical_size(type->physical));
-    memcpy(&out->b, column->bytes.data, column->bytes.size); /* all members begin here */
+    /* All members begin at `b`. A copy of a constant size needs no call. */
+    if (column->bytes.size == sizeof(out->b)) {
+        out->b = column->bytes.data[0];
+    } else if (column->bytes.size == sizeof(out->u32)) {
+        memcpy(&out->u32, column->bytes.data, sizeof(out->u32));
+    } else {
+        memcpy(&out->b, column->bytes.data, column->bytes.size);
+    }
 }
 
 void

@@ -330,6 +330,27 @@ add_index_sizes(struct store *store, struct object_id table, struct object_size 
 }
 
 static void
+count_rows(struct body *body, struct object_size *size_out)
+{
+    size_out->live_rows = (uint64_t)MAX(0, atomic_load(&body->live_rows));
+    size_out->dead_rows = (uint64_t)MAX(0, atomic_load(&body->dead_rows));
+}
+
+struct object_size
+table_committed_rows(struct store *store, struct object_id table)
+{
+    struct object_size size = {0};
+    struct generation *generation = objects_pin(store, table);
+    if (generation != NULL) {
+        if (generation->kind == OBJECT_TABLE) {
+            count_rows(generation->body, &size);
+        }
+        generation_unpin(generation);
+    }
+    return size;
+}
+
+static void
 measure_table(struct store *store, struct body *body, struct object_size *size_out)
 {
     size_out->heap_bytes = space_bytes(store->pages, body->heap);
@@ -339,8 +360,7 @@ measure_table(struct store *store, struct body *body, struct object_size *size_o
         size_out->long_value_bytes = space_bytes(store->pages, pieces->heap) +
                                      space_bytes(store->pages, pieces->row_map);
     }
-    size_out->live_rows = (uint64_t)MAX(0, atomic_load(&body->live_rows));
-    size_out->dead_rows = (uint64_t)MAX(0, atomic_load(&body->dead_rows));
+    count_rows(body, size_out);
     size_out->pending_rows = atomic_load(&body->pending_rows);
 }
 

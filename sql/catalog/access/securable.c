@@ -122,11 +122,11 @@ initial_acl(struct sql_context *cx, struct object_ref ref, uint32_t owner)
 static enum status
 load_relation(struct sql_context *cx, struct securable *object)
 {
-    struct value key = value_oid(object->ref.id), *row;
-    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
-    if (row != NULL) {
-        object->owner = row[COL_PG_CLASS_RELOWNER].u32;
-        object->relation_kind = catalog__kind_of(row);
+    struct relation_brief relation;
+    TRY(catalog__relation_brief(cx, object->ref.id, &relation));
+    if (relation.exists) {
+        object->owner = relation.owner;
+        object->relation_kind = relation.kind;
     }
     if (is_relation(object->ref)) {
         object->ref.kind =

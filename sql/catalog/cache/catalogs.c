@@ -7,6 +7,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/facts.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/cache/reads.h"
@@ -15,6 +16,7 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/host.h"
 #include "sql/types/postgres_names.h"
+#include "storage/store.h"
 #include "storage/txn/snapshot.h"
 
 #include <stdlib.h>
@@ -255,6 +257,7 @@ catalog_unref(struct catalog *catalog)
             }
         }
         struct catalog *previous = catalog->previous;
+        catalog__free_facts(catalog);
         catalog_unref(catalog->shared);
         catalog_unref(catalog->behind);
         mutex_deinit(&catalog->mu);
@@ -455,6 +458,31 @@ catalog__find_cached(struct sql_context *cx, uint32_t key, const char *name,
     catalog__note_lookup(cx, key, name, table);
     *table_out = table;
     return STATUS_OK;
+}
+
+struct catalog *
+catalog__settled(const struct sql_context *cx)
+{
+    struct catalog *catalog = cx->catalog->shared != NULL ? cx->catalog->shared : cx->catalog;
+    const bool is_settled = !cx->catalog->is_private && catalog->database == cx->database_id &&
+                            !txn_has_writes(cx->txn) &&
+                            catalog->csn.v <= txn_snapshot_csn(cx->txn).v &&
+                            catalog->csn.v == store_catalog_csn(txn_store(cx->txn));
+    return is_settled ? catalog : NULL;
+}
+
+/* What a plan or a load reads must not depend on what others have loaded. */
+const struct table_def *
+catalog__loaded_table(const struct sql_context *cx, uint32_t id)
+{
+    struct catalog *catalog = cx->reads == NULL ? catalog__settled(cx) : NULL;
+    if (catalog == NULL) {
+        return NULL;
+    }
+    mutex_lock(&catalog->mu);
+    const struct cached_table *table = find_cached_id(catalog, id);
+    mutex_unlock(&catalog->mu);
+    return table == NULL ? NULL : &table->def;
 }
 
 static enum status

@@ -7,6 +7,7 @@
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/change.h"
 
+struct known_fact;
 struct known_type;
 struct mentions;
 
@@ -25,6 +26,7 @@ enum operator_use { OPERATORS_UNKNOWN, OPERATORS_NONE, OPERATORS_SOME };
 
 /* One generation of definitions. */
 #define CATALOG_FOUND_TABLES 31U
+#define CATALOG_FACT_BUCKETS 64U
 
 struct catalog {
     struct catalogs *catalogs;
@@ -50,6 +52,7 @@ struct catalog {
     struct mutex mu;                        /* rank CATALOG; below it: the buckets */
     struct cached_table **by_name, **by_id; /* one allocation; it grows with table_count */
     size_t bucket_count, table_count;
+    struct known_fact *facts[CATALOG_FACT_BUCKETS]; /* facts.c */
 };
 
 /* All of an engine. */
@@ -85,6 +88,11 @@ void catalog__renew(struct sql_context *cx);
 /* Loads it if need be. `key` is a schema, or without a `name` the id of the relation. */
 MUST_CHECK enum status catalog__find_cached(struct sql_context *cx, uint32_t key,
                                             const char *name, struct cached_table **table_out);
+/* The shared generation whose definitions are exactly the catalog rows that the context reads,
+ * apart from temporary objects. NULL: there is none, as after a write or a concurrent DDL. */
+struct catalog *catalog__settled(const struct sql_context *cx);
+/* The definition if that generation has loaded it; else NULL, and the caller reads the rows. */
+const struct table_def *catalog__loaded_table(const struct sql_context *cx, uint32_t id);
 void catalog__cached_free(struct cached_table *table);
 /* The same context with the definitions of the snapshot. They live as long as cx->catalog. */
 struct sql_context catalog__behind(const struct sql_context *cx);
@@ -93,7 +101,10 @@ struct sql_context catalog__behind(const struct sql_context *cx);
 bool catalog__keeps_tables(const struct sql_context *cx);
 
 /* ---- load.c ---- */
-/* "?": there is no such schema. */
+/* NULL: there is no such schema. */
+MUST_CHECK enum status catalog__find_schema_name(struct sql_context *cx, uint32_t id,
+                                                 struct arena *arena, const char **name_out);
+/* The same, with "?" for NULL. */
 MUST_CHECK enum status catalog__schema_name(struct sql_context *cx, uint32_t id,
                                             struct arena *arena, const char **name_out);
 /* NULL in *out: no such relation. The caller frees what it gets with cached_table_free(). */
@@ -103,6 +114,14 @@ MUST_CHECK enum status catalog__load_by_id(struct sql_context *cx, uint32_t id,
                                            struct cached_table **out);
 
 /* ---- names.c ---- */
+/* What pg_class says of a relation. Asking loads no definition. */
+struct relation_brief {
+    bool exists;
+    enum relation_kind kind;
+    uint32_t owner, disabled_keys;
+};
+MUST_CHECK enum status catalog__relation_brief(struct sql_context *cx, uint32_t id,
+                                               struct relation_brief *brief_out);
 /* catalog_schema_id() for looking a name up in the schema: 42501 without USAGE. */
 MUST_CHECK enum status catalog__usable_schema(struct sql_context *cx, const char *name,
                                               uint32_t *id_out);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/facts.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/replaced_rows.h"
 #include "sql/catalog/conflicts/conflicts.h"
@@ -305,12 +306,12 @@ load_indexes(struct sql_context *cx, struct cached_table *table)
         }
         if (table->def.index_count == capacity) {
             struct index_def *more =
-                arena_array(&table->arena, struct index_def, capacity * 2 + 4);
+                arena_array(&table->arena, struct index_def, capacity * 2 + 1);
             if (capacity > 0) {
                 memcpy(more, table->def.indexes, capacity * sizeof(*more));
             }
             table->def.indexes = more;
-            capacity = capacity * 2 + 4;
+            capacity = capacity * 2 + 1;
         }
         read_index_row(table, scan.values, &table->def.indexes[table->def.index_count++]);
     }
@@ -422,23 +423,41 @@ table_from_class_row(const struct value *values)
     return table;
 }
 
-enum status
-catalog__schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
-                     const char **name_out)
+/* The name is empty if there is no such schema. */
+static enum status
+find_schema_name(struct sql_context *cx, uint32_t id, struct buf *out)
 {
-    *name_out = id == SCHEMA_PG_CATALOG ? "pg_catalog" : NULL;
-    if (*name_out != NULL) {
-        return STATUS_OK;
-    }
     struct value key = value_oid(id);
     struct catalog_scan scan;
     TRY(catalog__scan(cx, NAMESPACE_OID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    *name_out = status == STATUS_OK && found
-                    ? keep_text(arena, &scan.values[COL_PG_NAMESPACE_NSPNAME])
-                    : "?";
+    if (status == STATUS_OK && found) {
+        const struct slice name = scan.values[COL_PG_NAMESPACE_NSPNAME].bytes;
+        buf_append(out, name.data, name.size);
+    }
     catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__find_schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
+                          const char **name_out)
+{
+    const char *name = "pg_catalog";
+    *name_out = NULL;
+    TRY(id == SCHEMA_PG_CATALOG ? STATUS_OK
+                                : catalog__fact(cx, find_schema_name, id, arena, &name));
+    *name_out = name[0] == '\0' ? NULL : name;
+    return STATUS_OK;
+}
+
+enum status
+catalog__schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
+                     const char **name_out)
+{
+    const enum status status = catalog__find_schema_name(cx, id, arena, name_out);
+    *name_out = *name_out != NULL ? *name_out : "?";
     return status;
 }
 

@@ -202,16 +202,19 @@ catalog_relation_name(struct sql_context *cx, uint32_t id, const char **schema_o
 {
     *schema_out = NULL;
     *name_out = NULL;
-    const struct table_def *builtin =
-        id < CATALOG_OBJECT_ID_END ? catalog__builtin_by_id(cx->catalog->catalogs, id) : NULL;
-    if (builtin != NULL) {
-        *schema_out = builtin->schema_name;
-        *name_out = builtin->name;
+    const struct table_def *known = id < CATALOG_OBJECT_ID_END
+                                        ? catalog__builtin_by_id(cx->catalog->catalogs, id)
+                                        : catalog__loaded_table(cx, id);
+    if (known != NULL) {
+        const bool lasts = id < CATALOG_OBJECT_ID_END; /* else as long as the generation */
+        *schema_out = lasts ? known->schema_name : arena_strdup(cx->arena, known->schema_name);
+        *name_out = lasts ? known->name : arena_strdup(cx->arena, known->name);
         return STATUS_OK;
     }
     struct value key = value_oid(id);
     struct catalog_scan scan;
     TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    scan.column_count = COL_PG_CLASS_RELNAMESPACE + 1;
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     uint32_t schema = 0;
@@ -225,12 +228,28 @@ catalog_relation_name(struct sql_context *cx, uint32_t id, const char **schema_o
     if (status != STATUS_OK || schema == 0 || schema == SCHEMA_TOAST) {
         return status;
     }
-    key = value_oid(schema);
-    TRY(catalog__scan(cx, NAMESPACE_OID_INDEX, &key, 1, &scan));
-    status = catalog__scan_next(cx, &scan, &found);
-    if (status == STATUS_OK && found) {
-        *schema_out = arena_strndup(cx->arena, scan.values[COL_PG_NAMESPACE_NSPNAME].bytes.data,
-                                    scan.values[COL_PG_NAMESPACE_NSPNAME].bytes.size);
+    return catalog__find_schema_name(cx, schema, cx->arena, schema_out);
+}
+
+enum status
+catalog__relation_brief(struct sql_context *cx, uint32_t id, struct relation_brief *brief_out)
+{
+    const struct table_def *known = catalog__loaded_table(cx, id);
+    if (known != NULL) {
+        *brief_out =
+            (struct relation_brief){true, known->kind, known->owner, known->disabled_keys};
+        return STATUS_OK;
+    }
+    const struct value key = value_oid(id);
+    struct catalog_scan scan;
+    *brief_out = (struct relation_brief){0};
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    const enum status status = catalog__scan_next(cx, &scan, &brief_out->exists);
+    if (brief_out->exists) {
+        const struct value *keys = &scan.values[COL_PG_CLASS_RELDISABLEDKEYS];
+        brief_out->kind = catalog__kind_of(scan.values);
+        brief_out->owner = scan.values[COL_PG_CLASS_RELOWNER].u32;
+        brief_out->disabled_keys = keys->is_null ? 0 : keys->u32;
     }
     catalog__scan_close(&scan);
     return status;

@@ -7,10 +7,12 @@
 
 #include <stdlib.h>
 
-void
-catalog_outline_builtins(struct sql_context *cx, outline_fn each, void *arg)
+struct outlines
+catalog_outline_builtins(struct sql_context *cx)
 {
     const struct catalogs *catalogs = cx->catalog->catalogs;
+    struct outlines all = {
+        .tables = arena_array(cx->arena, struct table_outline, catalogs->builtin_count)};
     for (unsigned i = 0; i < catalogs->builtin_count; i++) {
         const struct table_def *table = &catalogs->builtins[i];
         if (!relation_stores_rows(table)) {
@@ -22,13 +24,14 @@ catalog_outline_builtins(struct sql_context *cx, outline_fn each, void *arg)
             const struct index_def *index = &table->indexes[k];
             indexes[k] = (struct index_outline){index->id, index->name, index->storage.unique};
         }
-        each(arg, &(struct table_outline){.id = table->id,
-                                          .schema_name = table->schema_name,
-                                          .name = table->name,
-                                          .row_count = table->row_count,
-                                          .index_count = table->index_count,
-                                          .indexes = indexes});
+        all.tables[all.count++] = (struct table_outline){.id = table->id,
+                                                         .schema_name = table->schema_name,
+                                                         .name = table->name,
+                                                         .row_count = table->row_count,
+                                                         .index_count = table->index_count,
+                                                         .indexes = indexes};
     }
+    return all;
 }
 
 /* A row of pg_class. The id comes first, for catalog__compare_ids(). */
@@ -74,13 +77,15 @@ keep_link(struct arena *arena, const struct value *row, struct buf *out)
     buf_append(out, &link, sizeof(link));
 }
 
+/* `keep` reads no column behind `last_column`. */
 static enum status
-collect(struct sql_context *cx, uint32_t catalog_id,
+collect(struct sql_context *cx, uint32_t catalog_id, unsigned last_column,
         void (*keep)(struct arena *arena, const struct value *row, struct buf *out),
         struct buf *out)
 {
     struct catalog_scan scan;
     TRY(catalog__scan_all(cx, catalog_id, &scan));
+    scan.column_count = last_column + 1;
     bool found = true;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
@@ -130,10 +135,11 @@ add_indexes(struct lists *lists, struct index_outline *room, struct table_outlin
 }
 
 static enum status
-outline_each(struct sql_context *cx, struct lists *lists, outline_fn each, void *arg)
+outline_each(struct sql_context *cx, struct lists *lists, struct outlines *all_out)
 {
     struct index_outline *room =
         arena_array(cx->arena, struct index_outline, lists->link_count + 1);
+    all_out->tables = arena_array(cx->arena, struct table_outline, lists->relation_count);
     uint32_t schema = 0;
     const char *schema_name = NULL;
     for (size_t i = 0; i < lists->relation_count; i++) {
@@ -150,17 +156,21 @@ outline_each(struct sql_context *cx, struct lists *lists, outline_fn each, void 
                                       .name = relation->name,
                                       .row_count = (double)relation->row_count};
         add_indexes(lists, room, &table);
-        each(arg, &table);
+        all_out->tables[all_out->count++] = table;
     }
     return STATUS_OK;
 }
 
 enum status
-catalog_outline_tables(struct sql_context *cx, outline_fn each, void *arg)
+catalog_outline_tables(struct sql_context *cx, struct outlines *all_out)
 {
     struct buf relations = BUF_EMPTY, links = BUF_EMPTY;
-    enum status status = collect(cx, PG_CLASS_OID, keep_relation, &relations);
-    status = status == STATUS_OK ? collect(cx, PG_INDEX_OID, keep_link, &links) : status;
+    *all_out = (struct outlines){0};
+    enum status status =
+        collect(cx, PG_CLASS_OID, COL_PG_CLASS_RELKIND, keep_relation, &relations);
+    status = status == STATUS_OK
+                 ? collect(cx, PG_INDEX_OID, COL_PG_INDEX_INDIMMEDIATE, keep_link, &links)
+                 : status;
     struct lists lists = {.relations = (void *)relations.data,
                           .links = (void *)links.data,
                           .relation_count = relations.size / sizeof(struct relation),
@@ -171,7 +181,7 @@ catalog_outline_tables(struct sql_context *cx, outline_fn each, void *arg)
         if (lists.link_count > 0) {
             qsort(lists.links, lists.link_count, sizeof(struct index_link), compare_links);
         }
-        status = outline_each(cx, &lists, each, arg);
+        status = outline_each(cx, &lists, all_out);
     }
     buf_deinit(&relations);
     buf_deinit(&links);

@@ -23,7 +23,9 @@ struct table_outline {
     const struct index_outline *indexes;
 };
 
-typedef void (*outline_fn)(void *arg, const struct table_outline *table);
-void catalog_outline_builtins(struct sql_context *cx, outline_fn each, void *arg);
-MUST_CHECK enum status catalog_outline_tables(struct sql_context *cx, outline_fn each,
-                                              void *arg);
+struct outlines {
+    struct table_outline *tables;
+    unsigned count;
+};
+struct outlines catalog_outline_builtins(struct sql_context *cx);
+MUST_CHECK enum status catalog_outline_tables(struct sql_context *cx, struct outlines *all_out);

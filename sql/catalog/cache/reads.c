@@ -110,14 +110,11 @@ catalog__note_scan(const struct sql_context *cx, uint32_t catalog, uint32_t rela
 }
 
 void
-catalog__note_row(const struct sql_context *cx, const struct column_value *columns,
-                  unsigned count)
+catalog__note_bytes(const struct sql_context *cx, struct slice bytes)
 {
     struct catalog_reads *reads = cx->reads;
-    for (unsigned i = 0; reads != NULL && reads->arena == NULL && i < count; i++) {
-        reads->stamp = columns[i].is_null || columns[i].bytes.data == NULL
-                           ? hash_word(reads->stamp + 1)
-                           : hash64(columns[i].bytes, reads->stamp);
+    if (reads != NULL && reads->arena == NULL) {
+        reads->stamp = hash64(bytes, reads->stamp);
     }
 }
 

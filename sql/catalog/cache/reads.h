@@ -42,5 +42,5 @@ void catalog__note_lookup(struct sql_context *cx, uint32_t key, const char *name
                           const struct cached_table *found);
 /* `relation`: the scan finds only the rows of that one in pg_class or pg_attribute; or 0. */
 void catalog__note_scan(const struct sql_context *cx, uint32_t catalog, uint32_t relation);
-void catalog__note_row(const struct sql_context *cx, const struct column_value *columns,
-                       unsigned count);
+/* A row that was read, or one of its long values. */
+void catalog__note_bytes(const struct sql_context *cx, struct slice bytes);

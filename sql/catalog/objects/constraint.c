@@ -225,6 +225,18 @@ catalog__compare_ids(const void *a, const void *b)
     return x < y ? -1 : x > y;
 }
 
+/* A constraint also depends on the columns of its own table. */
+static bool
+is_own_and_no_reference(const struct table_def *def, struct object_id id)
+{
+    for (unsigned i = 0; i < def->constraint_count; i++) {
+        if (def->constraints[i].id.v == id.v) {
+            return def->constraints[i].referenced.v != def->id.v;
+        }
+    }
+    return false;
+}
+
 /* A foreign key depends on each column that it refers to: its id comes once for each. */
 static enum status
 load_references(struct sql_context *cx, struct cached_table *table)
@@ -238,8 +250,10 @@ load_references(struct sql_context *cx, struct cached_table *table)
         qsort(ids.data, count, sizeof(struct object_id), catalog__compare_ids);
     }
     for (size_t i = 0; status == STATUS_OK && i < count; i++) {
-        if (i == 0 || catalog__id_at(&ids, i).v != catalog__id_at(&ids, i - 1).v) {
-            status = load_reference(cx, table, catalog__id_at(&ids, i));
+        const struct object_id id = catalog__id_at(&ids, i);
+        if ((i == 0 || id.v != catalog__id_at(&ids, i - 1).v) &&
+            !is_own_and_no_reference(&table->def, id)) {
+            status = load_reference(cx, table, id);
         }
     }
     buf_deinit(&ids);

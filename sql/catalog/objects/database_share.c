@@ -1,6 +1,7 @@
 /* database_share.c: see database_share.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/facts.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
@@ -65,6 +66,16 @@ catalog_shares_of(struct sql_context *cx, uint32_t database, struct catalog_shar
     return share_of_table(cx, PG_LARGEOBJECT_OID, of, &shares_out->large_objects);
 }
 
+static enum status
+find_own_share(struct sql_context *cx, uint32_t table, struct buf *out)
+{
+    const struct sharing of = {cx->database_id, .has_common_rows = true};
+    double share;
+    TRY(share_of_table(cx, table, of, &share));
+    buf_append(out, &share, sizeof(share));
+    return STATUS_OK;
+}
+
 static uint64_t
 whole_pages(uint64_t bytes, double share)
 {
@@ -75,12 +86,13 @@ enum status
 catalog_keep_own_size(struct sql_context *cx, struct object_id table,
                       struct object_size *size_io)
 {
+    const char *fact;
     double share;
     if (cx->database_id == DATABASE_ALL || !catalog_table_has_databases(table)) {
         return STATUS_OK;
     }
-    const struct sharing of = {cx->database_id, .has_common_rows = true};
-    TRY(share_of_table(cx, table.v, of, &share));
+    TRY(catalog__fact(cx, find_own_share, table.v, cx->arena, &fact));
+    memcpy(&share, fact, sizeof(share));
     size_io->heap_bytes = whole_pages(size_io->heap_bytes, share);
     size_io->row_map_bytes = whole_pages(size_io->row_map_bytes, share);
     size_io->index_bytes = whole_pages(size_io->index_bytes, share);

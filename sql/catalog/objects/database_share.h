@@ -1,6 +1,7 @@
 /* database_share.h: how much of a catalog table, which all databases share, counts to one.
  *
- * Does not: keep anything. Each call reads the table, but counts as no use of it.
+ * Promises: reading a table for this counts as no use of it. A session's own share is read
+ *           once for all sessions of its database, until a catalog changes.
  * Thread:   the session's.
  * See:      docs/adr/0092-databases.md.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -81,6 +81,7 @@ catalog__collect_ids(struct sql_context *cx, uint32_t index_id, struct object_id
     struct value key_value = value_oid(key.v);
     struct catalog_scan scan;
     TRY(catalog__scan(cx, index_id, &key_value, 1, &scan));
+    scan.column_count = column_no + 1;
     bool found = true;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {

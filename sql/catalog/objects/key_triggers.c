@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/key_triggers.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 
@@ -44,6 +45,21 @@ trigger_oid(uint32_t key, enum slot slot)
     return FIRST_OID + key % (1U << KEY_BITS) * SLOT_COUNT + slot;
 }
 
+/* An oid of a trigger always has ten digits. */
+static const char *
+trigger_name(struct arena *arena, const char *prefix, uint32_t oid)
+{
+    enum { DIGITS = 10 };
+    const size_t start = strlen(prefix);
+    char *name = arena_alloc(arena, start + DIGITS + 1);
+    memcpy(name, prefix, start + 1);
+    name[start + DIGITS] = '\0';
+    for (size_t at = start + DIGITS; at > start; oid /= 10) {
+        name[--at] = (char)('0' + oid % 10);
+    }
+    return name;
+}
+
 /* In what follows, `key` is a row of pg_constraint. */
 static struct trigger_def *
 new_trigger(struct arena *arena, const struct value *key, enum slot slot, const char *prefix)
@@ -52,7 +68,7 @@ new_trigger(struct arena *arena, const struct value *key, enum slot slot, const 
     const uint32_t oid = trigger_oid(key[COL_PG_CONSTRAINT_OID].u32, slot);
     *trigger = (struct trigger_def){.id = {oid},
                                     .table = {key[COL_PG_CONSTRAINT_CONRELID].u32},
-                                    .name = arena_printf(arena, "%s%u", prefix, oid),
+                                    .name = trigger_name(arena, prefix, oid),
                                     .mode = TRIGGER_ON_ORIGIN,
                                     .is_constraint = true,
                                     .deferrable = key[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0,
@@ -95,15 +111,9 @@ static enum status
 read_mode(struct sql_context *cx, struct last_table *last, struct trigger_def *trigger)
 {
     if (last->id != trigger->table.v) {
-        const struct value id = value_oid(trigger->table.v);
-        struct catalog_scan scan;
-        bool found;
-        TRY(catalog__scan(cx, CLASS_OID_INDEX, &id, 1, &scan));
-        const enum status status = catalog__scan_next(cx, &scan, &found);
-        const struct value *keys = &scan.values[COL_PG_CLASS_RELDISABLEDKEYS];
-        *last = (struct last_table){id.u32, found && !keys->is_null ? keys->u32 : 0};
-        catalog__scan_close(&scan);
-        TRY(status);
+        struct relation_brief table;
+        TRY(catalog__relation_brief(cx, trigger->table.v, &table));
+        *last = (struct last_table){trigger->table.v, table.disabled_keys};
     }
     if (trigger->constraint.v <= last->disabled_keys) {
         trigger->mode = TRIGGER_DISABLED;
@@ -131,6 +141,13 @@ make_foreign(struct sql_context *cx, struct last_table *last, const struct value
         (*trigger_out)->parent.v = above->mode == (*trigger_out)->mode ? above->id.v : 0;
     }
     return STATUS_OK;
+}
+
+static bool
+has_triggers(const struct value *key)
+{
+    return key[COL_PG_CONSTRAINT_CONTYPE].b == CONSTRAINT_FOREIGN ||
+           key[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0;
 }
 
 /* *trigger_out is NULL if the key has no trigger in that slot. */
@@ -170,7 +187,8 @@ catalog__key_triggers(struct sql_context *cx, struct trigger_def **list_out)
     TRY(catalog__scan_all(cx, PG_CONSTRAINT_OID, &scan));
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        for (unsigned slot = 0; status == STATUS_OK && found && slot < SLOT_COUNT; slot++) {
+        const bool has = status == STATUS_OK && found && has_triggers(scan.values);
+        for (unsigned slot = 0; status == STATUS_OK && has && slot < SLOT_COUNT; slot++) {
             status = make_trigger(cx, &last, scan.values, slot, list_out);
             list_out = *list_out != NULL ? &(*list_out)->next : list_out;
         }
@@ -179,35 +197,86 @@ catalog__key_triggers(struct sql_context *cx, struct trigger_def **list_out)
     return status;
 }
 
+/* The id comes first, for catalog__compare_ids(). */
+struct listed_key {
+    struct object_id id;
+    const struct value *row; /* NULL: it has no triggers */
+};
+
+static enum status
+list_own_keys(struct sql_context *cx, struct object_id table, struct buf *keys)
+{
+    const struct value id = value_oid(table.v);
+    struct catalog_scan scan;
+    enum status status;
+    bool found;
+    TRY(catalog__scan(cx, CONSTRAINT_TABLE_INDEX, &id, 1, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const struct listed_key key = {
+            .id = {scan.values[COL_PG_CONSTRAINT_OID].u32},
+            .row = has_triggers(scan.values) ? catalog__scan_copy(cx, &scan) : NULL};
+        buf_append(keys, &key, sizeof(key));
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static size_t
+sort_keys(struct buf *keys)
+{
+    const size_t count = keys->size / sizeof(struct listed_key);
+    if (count > 1) {
+        qsort(keys->data, count, sizeof(struct listed_key), catalog__compare_ids);
+    }
+    return count;
+}
+
+/* Adds the constraints of other tables that depend on `table`, and maybe one twice. */
+static enum status
+list_referring_keys(struct sql_context *cx, struct object_id table, struct buf *keys)
+{
+    const size_t own_count = sort_keys(keys);
+    struct buf ids = BUF_EMPTY;
+    enum status status = catalog__collect_ids(
+        cx, DEPEND_REFERENCE_INDEX, table, COL_RUSTYDB_DEPEND_OBJID, PG_CONSTRAINT_OID, &ids);
+    for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(table); i++) {
+        const struct object_id id = catalog__id_at(&ids, i);
+        if (own_count == 0 || bsearch(&id, keys->data, own_count, sizeof(struct listed_key),
+                                      catalog__compare_ids) == NULL) {
+            struct value wanted = value_oid(id.v), *row;
+            status = catalog__read_row(cx, CONSTRAINT_ID_INDEX, &wanted, 1, &row);
+            buf_append(keys, &(struct listed_key){id, row}, sizeof(struct listed_key));
+        }
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
 enum status
 catalog__key_triggers_of(struct sql_context *cx, struct object_id table,
                          struct trigger_def **list_out)
 {
-    struct buf ids = BUF_EMPTY;
-    enum status status =
-        catalog__collect_ids(cx, CONSTRAINT_TABLE_INDEX, table, COL_PG_CONSTRAINT_OID, 0, &ids);
-    if (status == STATUS_OK) {
-        status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table,
-                                      COL_RUSTYDB_DEPEND_OBJID, PG_CONSTRAINT_OID, &ids);
-    }
-    const size_t count = ids.size / sizeof(table);
-    if (count > 1) {
-        qsort(ids.data, count, sizeof(table), catalog__compare_ids);
-    }
+    struct buf list = BUF_EMPTY;
+    enum status status = list_own_keys(cx, table, &list);
+    status = status == STATUS_OK ? list_referring_keys(cx, table, &list) : status;
+    const size_t count = sort_keys(&list);
+    const struct listed_key *keys = (const void *)list.data;
     struct last_table last = {0};
     *list_out = NULL;
-    for (size_t i = 0; status == STATUS_OK && i < count; i++) {
-        struct value id = value_oid(catalog__id_at(&ids, i).v), *key = NULL;
-        if (i == 0 || id.u32 != catalog__id_at(&ids, i - 1).v) {
-            status = catalog__read_row(cx, CONSTRAINT_ID_INDEX, &id, 1, &key);
-        }
+    for (size_t i = 0; i < count; i++) {
+        const struct value *key =
+            i > 0 && keys[i].id.v == keys[i - 1].id.v ? NULL : keys[i].row;
         for (unsigned slot = 0; status == STATUS_OK && key != NULL && slot < SLOT_COUNT;
              slot++) {
-            status = make_trigger(cx, &last, key, slot, list_out);
-            list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+            const unsigned table_no =
+                slot < CHECKS_INSERT ? COL_PG_CONSTRAINT_CONFRELID : COL_PG_CONSTRAINT_CONRELID;
+            if (key[table_no].u32 == table.v) {
+                status = make_trigger(cx, &last, key, slot, list_out);
+                list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+            }
         }
     }
-    buf_deinit(&ids);
+    buf_deinit(&list);
     return status;
 }
 

@@ -11,7 +11,7 @@
 /* Those of all keys of the database. */
 MUST_CHECK enum status catalog__key_triggers(struct sql_context *cx,
                                              struct trigger_def **list_out);
-/* At least those on one table. */
+/* Those on one table. */
 MUST_CHECK enum status catalog__key_triggers_of(struct sql_context *cx, struct object_id table,
                                                 struct trigger_def **list_out);
 /* *trigger_out is NULL if no key has a trigger with that oid. */

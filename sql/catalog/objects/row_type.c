@@ -82,6 +82,7 @@ catalog__each_row_type(struct sql_context *cx, uint32_t index, const struct valu
     enum status status = STATUS_OK;
     TRY(index != 0 ? catalog__scan(cx, index, key, 1, &scan)
                    : catalog__scan_all(cx, PG_CLASS_OID, &scan));
+    scan.column_count = COL_PG_CLASS_RELKIND + 1;
     while (status == STATUS_OK && found) {
         const struct value *v = scan.values;
         status = catalog__scan_next(cx, &scan, &found);

@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/facts.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
@@ -95,13 +96,24 @@ catalog_relation_bytes(struct sql_context *cx, struct object_id relation, bool i
                     : size.heap_bytes + size.row_map_bytes + size.long_value_bytes;
 }
 
+static enum status
+find_database_tablespace(struct sql_context *cx, uint32_t id, struct buf *out)
+{
+    struct database database;
+    TRY(catalog_database_by_id(cx, id, &database));
+    buf_u32(out, database.tablespace);
+    return STATUS_OK;
+}
+
 enum status
 catalog_database_tablespace(struct sql_context *cx, uint32_t *tablespace_out)
 {
-    struct database database = {0};
-    TRY(catalog_is_beside_postgres(cx) ? catalog_database_by_id(cx, cx->database_id, &database)
-                                       : STATUS_OK);
-    *tablespace_out = database.tablespace;
+    *tablespace_out = 0;
+    if (catalog_is_beside_postgres(cx)) {
+        const char *fact;
+        TRY(catalog__fact(cx, find_database_tablespace, cx->database_id, cx->arena, &fact));
+        *tablespace_out = get_u32((const uint8_t *)fact);
+    }
     return STATUS_OK;
 }
 

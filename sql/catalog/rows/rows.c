@@ -56,6 +56,7 @@ begin_scan(struct catalog_scan *scan)
     scan->in_copy = false;
     scan->row_count = scan->next_row = 0;
     scan->table = NULL;
+    scan->spare = NULL;
 }
 
 static const struct index_def *
@@ -102,8 +103,14 @@ catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *key
                                 .low_inclusive = true,
                                 .high_inclusive = true};
     const struct snapshot own = look_ahead(cx, scan->table->id.v);
+    scan->column_count = scan->table->column_count;
+    scan->spare = cx->spare_scan;
+    if (scan->spare != NULL) {
+        scan->index = *scan->spare;
+        *scan->spare = NULL;
+    }
     enum status status =
-        index_scan_open(cx->txn, index->storage.index, &range, &scan->index, cx->diag);
+        index_scan_reopen(cx->txn, index->storage.index, &range, &scan->index, cx->diag);
     const struct temporary_copy *copy = temporary__find(cx, scan->table->id);
     if (status == STATUS_OK && copy != NULL) {
         status = index_scan_open(cx->txn, copy->indexes[index - scan->table->indexes], &range,
@@ -122,6 +129,7 @@ catalog__scan_all(struct sql_context *cx, uint32_t table_id, struct catalog_scan
 {
     begin_scan(scan);
     scan->table = builtin_table(cx, table_id);
+    scan->column_count = scan->table->column_count;
     catalog__note_scan(cx, table_id, 0);
     TRY(table_scan_open(cx->txn, scan->table->id, &scan->heap, cx->diag));
     struct object_id copy = temporary_copy_of(cx, scan->table->id);
@@ -164,13 +172,16 @@ fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
 /* `source` has the long values: the table, or the session's copy of it. */
 static enum status
 decode_row(struct sql_context *cx, const struct table_def *table, struct object_id source,
-           struct slice tuple, struct value *values_out)
+           struct slice tuple, unsigned count, struct value *values_out)
 {
     struct column_value columns[CATALOG_COLUMNS_MAX];
-    tuple_decode(tuple, table->storage.kinds, table->column_count, columns);
-    TRY(stored_values_load(cx, source, columns, table->column_count, cx->arena));
-    catalog__note_row(cx, columns, table->column_count);
-    for (unsigned i = 0; i < table->column_count; i++) {
+    tuple_decode(tuple, table->storage.kinds, count, columns);
+    catalog__note_bytes(cx, tuple);
+    for (unsigned i = 0; i < count; i++) {
+        if (UNLIKELY(columns[i].form != COLUMN_PLAIN)) {
+            TRY(stored_value_load(cx, source, &columns[i], cx->arena));
+            catalog__note_bytes(cx, columns[i].bytes);
+        }
         if (columns[i].is_null || columns[i].bytes.data == NULL) {
             values_out[i] = (struct value){.is_null = true};
         } else {
@@ -193,7 +204,7 @@ next_row(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
     const struct row_view *view = &scan->rows[scan->next_row++];
     const struct table_def *table = scan->table;
     struct object_id source = scan->in_copy ? temporary_copy_of(cx, table->id) : table->id;
-    TRY(decode_row(cx, table, source, view->tuple, scan->values));
+    TRY(decode_row(cx, table, source, view->tuple, scan->column_count, scan->values));
     scan->row.v = view->row.v | (scan->in_copy ? ROW_OF_COPY : 0);
     *found_out = true;
     return STATUS_OK;
@@ -211,7 +222,12 @@ catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *foun
 void
 catalog__scan_close(struct catalog_scan *scan)
 {
-    index_scan_close(scan->index);
+    if (scan->index != NULL && scan->spare != NULL && *scan->spare == NULL) {
+        index_scan_stop(scan->index);
+        *scan->spare = scan->index;
+    } else {
+        index_scan_close(scan->index);
+    }
     index_scan_close(scan->copy_index);
     table_scan_close(scan->heap);
     table_scan_close(scan->copy_heap);
@@ -536,7 +552,7 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
     TRY(ddl_log_row(cx, table_id, values, ROW_EDITED));
     TRY(update_row(cx, table, &read, values, &outcome, &newest));
     if (outcome == ROW_CHANGED && table_id == PG_CLASS_OID) { /* the row is locked now */
-        TRY(decode_row(cx, table, table->id, newest, merged));
+        TRY(decode_row(cx, table, table->id, newest, table->column_count, merged));
         TRY(merge_class_rows(table, old, values, merged)
                 ? update_row(cx, table, &read, merged, &outcome, &newest)
                 : STATUS_OK);

@@ -25,6 +25,8 @@ struct catalog_scan {
     const struct table_def *table;
     struct index_scan *index, *copy_index;
     struct table_scan *heap, *copy_heap;
+    struct index_scan **spare; /* where `index` is kept for the next look-up; or NULL */
+    unsigned column_count;     /* of `values`; a caller that needs only the first lowers it */
     bool in_copy;
     struct row_view rows[64];
     unsigned row_count, next_row;

@@ -1,6 +1,7 @@
 /* large_catalog_test.c: a statement reads as many catalog rows among many tables as among few.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/session_state.h"
+#include "storage/page/pages.h"
 #include "storage/txn/usage.h"
 #include "tests/unit/sql/cases.h"
 
@@ -86,6 +87,64 @@ statements__many_tables__read_no_more_rows(void **state)
             fail_msg("%s: %ld rows, then %ld", statements[i], among_few[i], among_many);
         }
     }
+}
+
+/* A whole definition takes more than twenty rows. */
+static void
+sizes__many_tables__load_no_definitions(void **state)
+{
+    enum { TABLES = 100 };
+    static const char *const sizes[] = {
+        "SELECT pg_database_size(current_database())",
+        "SELECT sum(pg_relation_size(indexrelid)) FROM pg_index"};
+    struct fixture *f = *state;
+    long among_none[ARRAY_SIZE(sizes)];
+    for (size_t i = 0; i < ARRAY_SIZE(sizes); i++) {
+        among_none[i] = rows_read(f, sizes[i]);
+    }
+    make_tables(&f->a, 0, TABLES);
+    for (size_t i = 0; i < ARRAY_SIZE(sizes); i++) {
+        assert_in_range(rows_read(f, sizes[i]) - among_none[i], 1, 10 * TABLES);
+    }
+}
+
+static uint64_t
+pages_touched(struct lab_session *session, const char *text)
+{
+    const struct page_counts before = pages_counts_of_thread();
+    struct page_counts touched = {0};
+    run(session, text);
+    page_counts_add_since(&touched, before);
+    return touched.hits + touched.reads;
+}
+
+static void
+catalog_size__asked_again__reads_no_catalog(void **state)
+{
+    const char *size = "SELECT pg_relation_size(1249), pg_relation_size(1259)";
+    struct fixture *f = *state;
+    run(&f->b, size);
+    make_tables(&f->a, 0, 300);
+    const uint64_t first = pages_touched(&f->a, size);
+    assert_true(4 * pages_touched(&f->b, size) < first);
+}
+
+static void
+names__changed_by_another__follow_the_snapshot(void **state)
+{
+    const char *name =
+        "SELECT oid::regclass::text FROM pg_class WHERE relname IN ('i', 't', 'u')"
+        " ORDER BY pg_class.oid";
+    struct fixture *f = *state;
+    f->b.brief = true;
+    run(&f->a, "CREATE SCHEMA s; CREATE TABLE s.t (v int); CREATE INDEX i ON s.t (v)");
+    run(&f->a, "TABLE s.t");
+    expect(&f->a, name, "s.t\ns.i\n");
+    run(&f->b, "BEGIN; ALTER SCHEMA s RENAME TO r; ALTER TABLE r.t RENAME TO u");
+    expect(&f->b, name, "r.u\nr.i\n");
+    expect(&f->a, name, "s.t\ns.i\n");
+    run(&f->b, "COMMIT");
+    expect(&f->a, name, "r.u\nr.i\n");
 }
 
 /* So many that the index of mentions is pruned, and filled anew by the DROP. */
@@ -188,6 +247,9 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(statements__many_tables__read_no_more_rows),
+        TEST(sizes__many_tables__load_no_definitions),
+        TEST(catalog_size__asked_again__reads_no_catalog),
+        TEST(names__changed_by_another__follow_the_snapshot),
         TEST(drop__users_come_and_go__finds_those_that_stay),
         TEST(views__by_key__give_the_rows_of_the_whole),
         TEST(vacuum__hundreds_of_indexes__cleans_each),
