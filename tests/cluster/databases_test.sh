@@ -115,7 +115,13 @@ for statement in "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
 done
 in_db shop "$R" "CREATE TABLE names AS SELECT 't'::regclass" >/dev/null
 fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
-in_db shop "$R" "DROP TABLE names"
+in_db shop "$R" "DROP TABLE names; CREATE TYPE place AS (id oid); CREATE DOMAIN number AS oid"
+for value in "'t'::regclass::oid" "ARRAY[1, 't'::regclass::oid]" "ROW('t'::regclass)::place" "'place'::regtype::oid::number"; do
+    in_db shop "$R" "CREATE TABLE names AS SELECT $value AS id" >/dev/null
+    fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
+    in_db shop "$R" "DROP TABLE names"
+done
+in_db shop "$R" "CREATE TABLE numbers AS SELECT lo_create('t'::regclass) AS id UNION ALL VALUES (1259), (4000000000), (NULL::oid)" >/dev/null
 for statement in "ALTER DATABASE postgres RENAME TO first" "GRANT SELECT ON pg_authid TO ann" "COMMENT ON SCHEMA pg_catalog IS 'x'" "RESTORE SNAPSHOT s"; do
     PGDATABASE=shop fails_with 0A000 "$R" "$statement"
 done
@@ -123,6 +129,7 @@ done
 say "a session that only a replica knows of keeps its database, until FORCE ends it"
 in_db shop "$R" "CREATE DATABASE copy TEMPLATE shop" # its own session does not count
 same_dumps shop copy
+for database in shop copy; do in_db $database "$R" "DROP TABLE numbers"; done
 PGDATABASE=copy open_session 2 "$OTHER"
 expect 2 "SELECT 1" "?column?; 1"
 fails_with 55006 "$R" "DROP DATABASE copy"

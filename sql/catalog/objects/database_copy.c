@@ -14,6 +14,7 @@
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
+#include "sql/types/record.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -60,6 +61,71 @@ catalog_check_copyable(struct sql_context *cx, const struct type *type)
               "a template with values of type %s is not supported", type->sql_name);
     diag_hint(cx->diag, "Copy the database with pg_dump.");
     return STATUS_UNSUPPORTED;
+}
+
+bool
+catalog_type_holds_oids(const struct type *type)
+{
+    type = type_without_domain(type);
+    bool holds = type == TYPE_OID ||
+                 (type_is_array(type) && catalog_type_holds_oids(type->element_type));
+    for (unsigned i = 0; !holds && i < type->field_count; i++) {
+        holds = catalog_type_holds_oids(type->fields[i].type);
+    }
+    return holds;
+}
+
+/* A large object that was restored from a dump may have the number of another object. It keeps
+ * its number in the copy, and is what such a value most likely means. */
+static enum status
+check_oid(struct sql_context *cx, const struct buf *old_ids, uint32_t oid)
+{
+    const struct value key = value_oid(oid);
+    const uint32_t plain = oid & ~ROW_ARRAY_OID_BIT;
+    const size_t count = old_ids->size / sizeof(plain);
+    struct catalog_scan scan;
+    bool is_large = false;
+    if (count == 0 ||
+        bsearch(&plain, old_ids->data, count, sizeof(plain), catalog__compare_ids) == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan(cx, LARGE_OBJECT_INDEX, &key, 1, &scan));
+    const enum status status = catalog__scan_next(cx, &scan, &is_large);
+    catalog__scan_close(&scan);
+    if (status != STATUS_OK || is_large) {
+        return status;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "a template that stores the OID %u of one of its objects is not supported", oid);
+    diag_hint(cx->diag,
+              "The object would have another OID in the copy. Store its name, or copy "
+              "the database with pg_dump.");
+    return STATUS_UNSUPPORTED;
+}
+
+enum status
+catalog_check_oids(struct sql_context *cx, const struct buf *old_ids, const struct type *type,
+                   const struct value *value)
+{
+    type = type_without_domain(type);
+    if (value->is_null || !catalog_type_holds_oids(type)) {
+        return STATUS_OK;
+    }
+    if (type == TYPE_OID) {
+        return check_oid(cx, old_ids, value->u32);
+    }
+    if (type_is_array(type)) {
+        struct array array = array_open(type, value->bytes);
+        for (struct value one; array_next(&array, &one);) {
+            TRY(catalog_check_oids(cx, old_ids, array.element, &one));
+        }
+        return STATUS_OK;
+    }
+    struct record record = record_open(type, value->bytes);
+    for (struct record_field field; record_next(&record, &field);) {
+        TRY(catalog_check_oids(cx, old_ids, field.type, &field.value));
+    }
+    return STATUS_OK;
 }
 
 /* ---- ids ---- */
@@ -411,12 +477,12 @@ copy_rows(struct copying *c, struct buf *relations)
 
 enum status
 catalog_copy_definitions(struct sql_context *from, struct sql_context *to,
-                         struct buf *relations)
+                         struct buf *relations, struct buf *old_ids)
 {
     struct copying c = {.from = from, .to = to};
     TRY(catalog_database_tablespace(to, &c.tablespace));
     enum status status = copy_rows(&c, relations);
     buf_deinit(&c.rows);
-    buf_deinit(&c.old_ids);
+    *old_ids = c.old_ids;
     return status;
 }

@@ -13,8 +13,9 @@
 struct table_copy {
     struct sql_context *from, *to;
     const struct table_def *old, *table;
+    const struct buf *old_ids;
     struct column_value *values;
-    bool *was_checked; /* by column */
+    bool *was_checked, *holds_oids; /* by column */
     struct arena long_values;
     struct buf tuple;
 };
@@ -34,6 +35,20 @@ copy_sequence(struct sql_context *cx, const struct copied_relation *sequence)
 }
 
 static enum status
+check_oids(const struct table_copy *c)
+{
+    for (unsigned i = 0; i < c->old->column_count; i++) {
+        if (c->holds_oids[i] && !c->values[i].is_null) {
+            const struct type *type = c->old->columns[i].type;
+            struct value value = {0};
+            value_from_column(type, &c->values[i], &value);
+            TRY(catalog_check_oids(c->from, c->old_ids, type, &value));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 copy_row(struct table_copy *c, struct slice tuple)
 {
     const unsigned count = c->old->column_count;
@@ -45,10 +60,12 @@ copy_row(struct table_copy *c, struct slice tuple)
         } else if (!c->values[i].is_null && !c->was_checked[i]) {
             TRY(catalog_check_copyable(c->from, c->old->columns[i].type));
             c->was_checked[i] = true;
+            c->holds_oids[i] = catalog_type_holds_oids(c->old->columns[i].type);
         }
     }
     arena_reset(&c->long_values);
     TRY(stored_values_load(c->from, c->old->id, c->values, count, &c->long_values));
+    TRY(check_oids(c));
     buf_clear(&c->tuple);
     tuple_encode(&c->tuple, c->table->storage.kinds, c->values, count);
     return table_insert(c->to->txn, c->table->id, buf_slice(&c->tuple), &result, c->to->diag);
@@ -64,6 +81,7 @@ copy_rows(struct table_copy *c)
     enum status status = STATUS_OK;
     c->values = arena_array(cx->arena, struct column_value, c->old->column_count + 1);
     c->was_checked = arena_array(cx->arena, bool, c->old->column_count + 1);
+    c->holds_oids = arena_array(cx->arena, bool, c->old->column_count + 1);
     TRY(table_scan_open(cx->txn, c->old->id, &scan, cx->diag));
     arena_init(&c->long_values);
     do {
@@ -112,9 +130,9 @@ check_stored_values(struct sql_context *cx, const struct table_def *table)
 
 static enum status
 copy_relation(struct sql_context *from, struct sql_context *to,
-              const struct copied_relation *relation)
+              const struct copied_relation *relation, const struct buf *old_ids)
 {
-    struct table_copy c = {.from = from, .to = to};
+    struct table_copy c = {.from = from, .to = to, .old_ids = old_ids};
     TRY(table_lock(from->txn, relation->from, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, from->diag));
     TRY(catalog_table_by_id(from, relation->from, &c.old));
     if (c.old->kind == RELATION_SEQUENCE) {
@@ -136,17 +154,18 @@ database__copy(struct sql_context *cx, uint32_t from, const struct database *to)
 {
     struct sql_context source = catalog_context_in(cx, from),
                        target = catalog_context_in(cx, to->id);
-    struct buf copied = BUF_EMPTY;
+    struct buf copied = BUF_EMPTY, old_ids = BUF_EMPTY;
     target.knows_ascii_only = database_knows_ascii_only(to);
     source.roles = target.roles = NULL; /* the creator needs no privilege on what is copied */
     struct usage *usage = usage_suspend(cx->txn); /* none of it is this session's database */
-    enum status status = catalog_copy_definitions(&source, &target, &copied);
+    enum status status = catalog_copy_definitions(&source, &target, &copied, &old_ids);
     const struct copied_relation *relations = (const void *)copied.data;
     for (size_t i = 0; status == STATUS_OK && i < copied.size / sizeof(*relations); i++) {
-        status = copy_relation(&source, &target, &relations[i]);
+        status = copy_relation(&source, &target, &relations[i], &old_ids);
     }
     usage_resume(cx->txn, usage);
     buf_deinit(&copied);
+    buf_deinit(&old_ids);
     catalog_unref(source.catalog);
     catalog_unref(target.catalog);
     return status;
