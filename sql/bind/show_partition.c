@@ -30,12 +30,13 @@ partition_show_key(struct sql_context *cx, const struct table_def *table, bool p
     const struct index_def computed = {.expressions = p->expressions};
     for (unsigned i = 0, next = 0; i < p->key_count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
+        uint32_t implied = 0;
         if (p->keys[i].column_no == COLUMN_COMPUTED) {
-            TRY(stored_show_index_key(cx, table, &computed, next++, pretty, out));
+            TRY(stored_show_index_key(cx, table, &computed, next++, pretty, out, &implied));
         } else {
             catalog_quote_identifier(table->columns[p->keys[i].column_no].name, out);
         }
-        if (!pretty) {
+        if (!pretty && p->keys[i].collation != implied) {
             show_collation(table, &p->keys[i], out);
         }
     }

@@ -1,6 +1,7 @@
 /* stored_index.c: see stored_index.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored_index.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/show.h"
 #include "sql/bind/stored.h"
@@ -234,11 +235,13 @@ looks_like_call(const struct expr *expr)
 
 enum status
 stored_show_index_key(struct sql_context *cx, const struct table_def *table,
-                      const struct index_def *index, unsigned no, bool pretty, struct buf *out)
+                      const struct index_def *index, unsigned no, bool pretty, struct buf *out,
+                      uint32_t *collation_out)
 {
     struct index_exprs exprs;
     bool shown = false;
     TRY(stored_bind_index(cx, table, index, &exprs));
+    *collation_out = no < exprs.count ? expr_collation(exprs.exprs[no]) : 0;
     if (no >= exprs.count) {
         return STATUS_OK;
     }

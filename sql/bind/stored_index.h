@@ -63,4 +63,5 @@ enum index_staleness stored_index_staleness(struct sql_context *cx,
 MUST_CHECK enum status stored_show_index_key(struct sql_context *cx,
                                              const struct table_def *table,
                                              const struct index_def *index, unsigned no,
-                                             bool pretty, struct buf *out);
+                                             bool pretty, struct buf *out,
+                                             uint32_t *collation_out);

@@ -52,11 +52,13 @@ typedef enum status (*catalog_expression_fn)(struct sql_context *cx,
                                              const struct table_def *table, const char *text,
                                              bool pretty, struct buf *out);
 void catalogs_set_expressions(struct catalogs *catalogs, catalog_expression_fn show);
-/* Computed column `no` of an index, as pg_get_indexdef() shows it. */
+/* Computed column `no` of an index, as pg_get_indexdef() shows it. *collation_out is the one
+ * that its expression has without a COLLATE of the key; 0: that of its type. */
 typedef enum status (*catalog_index_key_fn)(struct sql_context *cx,
                                             const struct table_def *table,
                                             const struct index_def *index, unsigned no,
-                                            bool pretty, struct buf *out);
+                                            bool pretty, struct buf *out,
+                                            uint32_t *collation_out);
 void catalogs_set_index_keys(struct catalogs *catalogs, catalog_index_key_fn show);
 /* The key of a row, for details of errors: sql/exec/key_text.h. */
 typedef void (*catalog_key_fn)(struct sql_context *cx, const struct table_def *table,

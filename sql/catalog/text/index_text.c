@@ -23,17 +23,26 @@ append_class(struct sql_context *cx, const struct operator_class *class, struct 
     return STATUS_OK;
 }
 
+/* *collation_out: as of catalog_index_key_fn; 0 for a plain column. */
+static enum status
+append_key(struct sql_context *cx, const struct table_def *table, const struct index_def *index,
+           unsigned no, bool pretty, struct buf *out, uint32_t *collation_out)
+{
+    uint16_t column_no = index->storage.columns[no].column_no;
+    *collation_out = 0;
+    if (column_no == COLUMN_COMPUTED) {
+        return cx->catalog->catalogs->show_index_key(
+            cx, table, index, index_computed_no(index, no), pretty, out, collation_out);
+    }
+    catalog_quote_identifier(table->columns[column_no].name, out);
+    return STATUS_OK;
+}
+
 enum status
 catalog_index_column(struct sql_context *cx, const struct table_def *table,
                      const struct index_def *index, unsigned no, bool pretty, struct buf *out)
 {
-    uint16_t column_no = index->storage.columns[no].column_no;
-    if (column_no == COLUMN_COMPUTED) {
-        return cx->catalog->catalogs->show_index_key(cx, table, index,
-                                                     index_computed_no(index, no), pretty, out);
-    }
-    catalog_quote_identifier(table->columns[column_no].name, out);
-    return STATUS_OK;
+    return append_key(cx, table, index, no, pretty, out, &(uint32_t){0});
 }
 
 static void
@@ -98,9 +107,10 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
     buf_printf(out, " USING %s (", index_method_of(index)->name);
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
-        TRY(catalog_index_column(cx, table, index, i, pretty, out));
+        uint32_t implied;
+        TRY(append_key(cx, table, index, i, pretty, out, &implied));
         const char *collation = index_collation_name(table, index, i);
-        if (collation != NULL) {
+        if (collation != NULL && index->collations[i] != implied) {
             buf_append_text(out, " COLLATE ");
             catalog_quote_identifier(collation, out);
         }

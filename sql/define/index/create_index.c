@@ -1,5 +1,6 @@
 /* create_index.c: CREATE INDEX. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
+#include "sql/bind/collate.h"
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/define/common.h"
@@ -142,8 +143,9 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
     struct index_column *column = &m->index.columns[no];
     TRY(bind_index_expr(session_context(m->session), ast, m->table, &expr));
     *type_out = expr->type;
-    m->index.collations[no] =
-        expr->written_collation == NULL ? 0 : collation_by_name(expr->written_collation)->oid;
+    m->index.collations[no] = expr->written_collation == NULL
+                                  ? expr_collation(expr)
+                                  : collation_by_name(expr->written_collation)->oid;
     expr->written_collation = NULL;  /* it is that of the key */
     if (expr->kind == EXPR_COLUMN) { /* in parentheses */
         column->column_no = (uint16_t)expr->column.column_no;

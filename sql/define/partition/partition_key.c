@@ -1,6 +1,7 @@
 /* partition_key.c: PARTITION BY. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/bind_partition.h"
+#include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/define/partition/partition.h"
@@ -97,8 +98,10 @@ take_collation(struct sql_context *cx, const struct table_def *table,
 {
     const char *name = ast->collation != NULL ? ast->collation : expr->written_collation;
     TRY(bind_check_collation_of(expr->type, NULL, ast->collation, cx->diag));
-    key->collation = name != NULL ? collation_by_name(name)->oid
-                                  : index_usual_collation(table, key->column_no, key->type);
+    const uint32_t implied = expr_collation(expr);
+    key->collation = name != NULL   ? collation_by_name(name)->oid
+                     : implied != 0 ? implied
+                                    : index_usual_collation(table, key->column_no, key->type);
     expr->written_collation = NULL;
     return STATUS_OK;
 }
