@@ -172,7 +172,7 @@ list_candidates(struct binder *b, const struct user_function *list, const struct
     struct candidate *all = NULL;
     bool has_exact = false;
     for (struct candidate **end = &all; list != NULL; list = list->next) {
-        *end = list->kind == ROUTINE_AGGREGATE || user_function_is_internal(list)
+        *end = list->kind == ROUTINE_AGGREGATE || user_function_is_io(list)
                    ? NULL
                    : make_candidate(b, list, ast, args);
         if (*end != NULL) {
@@ -616,10 +616,13 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         }
     }
     choices.of_users = list_candidates(b, list, ast, args);
-    if (choices.of_users == NULL && list != NULL && user_function_is_internal(list) &&
+    if (choices.of_users == NULL && list != NULL && user_function_is_io(list) &&
         !builtin_proc_has_name(ast->op.name)) {
-        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "a call of a function in language internal is not supported");
+        return diag_fail(
+            b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            user_function_is_internal(list)
+                ? "a call of a function in language internal is not supported"
+                : "a call of the input or output function of a type is not supported");
     }
     if (ast->op.schema != NULL && !choices.with_builtins) { /* for messages */
         choices.name = arena_printf(b->arena, "%s.%s", ast->op.schema, ast->op.name);

@@ -68,3 +68,10 @@ extension_setting(const char *name)
     }
     return NULL;
 }
+
+const char *
+extension_io_suffix(enum type_io no)
+{
+    static const char *const suffixes[IO_COUNT] = {"in", "out", "recv", "send"};
+    return suffixes[no];
+}

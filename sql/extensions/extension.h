@@ -139,12 +139,16 @@ struct extension {
     bool needs_unicode;
 };
 
+enum type_io { IO_INPUT, IO_OUTPUT, IO_RECEIVE, IO_SEND, IO_COUNT }; /* as in type.io */
+
 /* In the order of their folders, from 0. NULL: there are no more. */
 const struct extension *extension_at(unsigned no);
 /* NULL: it is not built. */
 const struct extension *extension_by_name(const char *name);
 /* NULL: it is not built. */
 const struct extension_function *extension_function(const char *extension, const char *symbol);
+/* The end of the name of the function type.io[no], behind type_extras.io_name. */
+const char *extension_io_suffix(enum type_io no);
 /* Also finds those of base types (func/base_type.h). */
 const struct type *extension_model(const char *name);
 const struct extension_setting *extension_setting(const char *name);

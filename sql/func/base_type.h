@@ -12,6 +12,7 @@
 
 #define BASE_TYPE_PREFIX "like " /* of the name of a model other than the shell */
 #define CSTRING_OID 2275U
+#define INTERNAL_OID 2281U
 
 enum base_function { BASE_INPUT, BASE_OUTPUT, BASE_FUNCTION_COUNT }; /* as in type.io */
 
@@ -22,6 +23,13 @@ const struct type *base_type_by_name(const char *name);
 const struct type *base_type_by_function(enum base_function role, const char *name);
 /* Is it a user's base type, or the shell of one? */
 bool type_is_user_base(const struct type *type);
+
+/* No value has these types, but the input and output functions of types name them. */
+static inline bool
+type_is_of_io(uint32_t oid)
+{
+    return oid == CSTRING_OID || oid == INTERNAL_OID;
+}
 
 static inline bool
 type_is_shell(const struct type *type)

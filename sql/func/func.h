@@ -275,7 +275,9 @@ struct cast_entry {
 struct type_extras {
     const struct cast_entry *casts;
     unsigned cast_count;
-    const char *send_symbol; /* of the function that pg_type.typsend names; NULL: none */
+    /* The names and the symbols of its functions begin so, and end with "in", "out", "recv" and
+     * "send". The extension lists the last one, unless the type has no binary form. */
+    const char *io_name, *io_symbol;
     /* x[key] and its assignment, both over texts: (x, key) and (x, key, value). NULL: none. */
     const struct func *subscript, *assignment;
     /* Appends what to_json() gives. NULL: that is a string. */

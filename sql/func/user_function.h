@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/func/base_type.h"
 #include "sql/func/func.h"
 #include "sql/types/routine_setting.h"
 
@@ -219,4 +220,13 @@ static inline bool
 user_function_is_internal(const struct user_function *function)
 {
     return function->library != NULL && function->library[0] == '\0';
+}
+
+/* Is it that, or the input, output or receive function of an extension's type? */
+static inline bool
+user_function_is_io(const struct user_function *function)
+{
+    const struct func *func = &function->func;
+    return user_function_is_internal(function) || type_is_of_io(type_oid(func->result)) ||
+           (func->arg_count > 0 && type_is_of_io(type_oid(func->args[0])));
 }

@@ -32,7 +32,7 @@ open_or_empty(const struct type *type, const struct value *value)
 static enum status
 find_signature_type(struct sql_context *cx, uint32_t oid, const struct type **type_out)
 {
-    *type_out = oid == CSTRING_OID ? signature_type_by_oid(oid) : NULL;
+    *type_out = type_is_of_io(oid) ? signature_type_by_oid(oid) : NULL;
     return *type_out != NULL ? STATUS_OK : catalog__named_type(cx, oid, type_out);
 }
 

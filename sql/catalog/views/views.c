@@ -10,6 +10,7 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/catalog/views/view_keys.h"
+#include "sql/extensions/extension.h"
 #include "sql/func/base_type.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
@@ -180,6 +181,23 @@ show_default(struct sql_context *cx, const struct table_def *domain, struct valu
     return status;
 }
 
+/* A domain has its own functions for input, and those of its base type for output. */
+static enum status
+show_member_functions(struct sql_context *cx, const struct type *type, struct value *v)
+{
+    struct installed_extension *extension;
+    TRY(catalog_extension_of_member(cx, type_without_domain(type)->oid, &extension));
+    for (enum type_io no = 0; extension != NULL && no < IO_COUNT; no++) {
+        if (type->base != NULL && (no == IO_INPUT || no == IO_RECEIVE)) {
+            continue;
+        }
+        const char *symbol =
+            arena_printf(cx->arena, "%s%s", type->extras->io_symbol, extension_io_suffix(no));
+        TRY(catalog_extension_symbol(cx, extension, symbol, &v[COL_PG_TYPE_TYPINPUT + no].u32));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 add_user_type(void *arg, const struct type *type, uint32_t schema)
 {
@@ -199,13 +217,8 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
     TRY(add_type(types->rows, type->array_type, schema));
     unsigned width = types->rows->column_count;
     struct value *both = &types->rows->values[(size_t)(types->rows->count - 2) * width];
-    if (type->extras != NULL && type->extras->send_symbol != NULL && type->base == NULL) {
-        struct installed_extension *extension;
-        TRY(catalog_extension_of_member(types->cx, type->oid, &extension));
-        TRY(extension == NULL
-                ? STATUS_OK
-                : catalog_extension_symbol(types->cx, extension, type->extras->send_symbol,
-                                           &both[COL_PG_TYPE_TYPSEND].u32));
+    if (type->extras != NULL && type->extras->io_name != NULL) {
+        TRY(show_member_functions(types->cx, type, both));
     }
     TRY(catalog__show_securable(types->cx,
                                 (struct object_ref){ACL_TYPE, type_securable_id(type), 0},

@@ -9,6 +9,7 @@
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/base_type.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/parse/parse.h"
 #include "sql/session/statements.h"
@@ -155,6 +156,29 @@ add_function(const struct installer *in, const struct extension_function *member
     return add_callers(in, member, &function);
 }
 
+/* pg_type names them. They have no code, because no value is a cstring or internal. */
+static enum status
+add_io_functions(const struct installer *in, const struct type *model)
+{
+    struct arena *arena = session_context(in->session)->arena;
+    const struct type_extras *extras = model->extras;
+    const struct type *text = signature_type_by_oid(CSTRING_OID);
+    const struct type *const args[] = {text, model, signature_type_by_oid(INTERNAL_OID)};
+    const char *send =
+        arena_printf(arena, "%s%s", extras->io_symbol, extension_io_suffix(IO_SEND));
+    const enum type_io last =
+        extension_function(in->extension->name, send) != NULL ? IO_RECEIVE : IO_OUTPUT;
+    for (enum type_io no = IO_INPUT; no <= last; no++) {
+        const char *suffix = extension_io_suffix(no);
+        const struct extension_function function = {
+            EXTENSION_FUNCTION(arena_printf(arena, "%s%s", extras->io_name, suffix),
+                               arena_printf(arena, "%s%s", extras->io_symbol, suffix), NULL,
+                               IMMUTABLE, no == IO_OUTPUT ? text : model, args[no])};
+        TRY(add_function(in, &function));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 add_composite(const struct installer *in, const struct type *model,
               const struct type **type_out)
@@ -264,13 +288,18 @@ add_members(struct sql_session *session, const struct extension *extension, uint
     in.types.items = arena_array(cx->arena, const struct type *, extension->type_count + 1);
     const struct acting before = cx->acting;
     size_t most_of_each = 2 + ARRAY_SIZE(extension->functions->signs);
-    installed->members =
-        arena_array(cx->arena, uint32_t,
-                    most_of_each * extension->function_count + extension->type_count + 1);
+    installed->members = arena_array(cx->arena, uint32_t,
+                                     most_of_each * extension->function_count +
+                                         (size_t)IO_COUNT * extension->type_count + 1);
     cx->acting.role = owner;
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < extension->type_count; i++) {
         status = add_type(&in, &extension->types[i]);
+    }
+    for (unsigned i = 0; status == STATUS_OK && i < extension->type_count; i++) {
+        if (extension->types[i].extras != NULL) {
+            status = add_io_functions(&in, &extension->types[i]);
+        }
     }
     for (unsigned i = 0; status == STATUS_OK && i < extension->function_count; i++) {
         status = add_function(&in, &extension->functions[i]);

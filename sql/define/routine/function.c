@@ -35,7 +35,7 @@ read_default(struct sql_context *cx, const struct ast_expr *ast, struct user_par
     if (!parameter_is_input(out->mode)) {
         return invalid(cx, "only input parameters can have default values");
     }
-    TRY(out->type->oid == CSTRING_OID ? ddl__refuse_pseudo_type(cx, out->type) : STATUS_OK);
+    TRY(type_is_of_io(out->type->oid) ? ddl__refuse_pseudo_type(cx, out->type) : STATUS_OK);
     TRY(bind_parameter_default(cx, ast, out->type, &expr));
     TRY(stored_make(cx, expr, NULL, &stored));
     out->default_sql = stored.text;

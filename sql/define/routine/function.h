@@ -81,7 +81,7 @@ MUST_CHECK enum status ddl__apply_options(struct sql_session *session,
                                           struct user_function *function);
 
 /* ---- internal.c ---- */
-/* As bind_type_name(), but it also finds cstring and shells. */
+/* As bind_type_name(), but it also finds cstring, internal and shells. */
 MUST_CHECK enum status ddl__signature_type(struct sql_context *cx,
                                            const struct ast_type_name *name,
                                            const struct type **type_out);

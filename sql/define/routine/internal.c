@@ -16,9 +16,9 @@ ddl__signature_type(struct sql_context *cx, const struct ast_type_name *name,
     if (name->is_array || name->modifier_count > 0) {
         return bind_type_name(cx, name, type_out, &ignored);
     }
-    if (strcmp(name->name, "cstring") == 0 &&
+    *type_out = signature_type_by_name(slice_from_text(name->name));
+    if (type_is_of_io(type_oid(*type_out)) &&
         (name->schema == NULL || strcmp(name->schema, "pg_catalog") == 0)) {
-        *type_out = signature_type_by_oid(CSTRING_OID);
         return STATUS_OK;
     }
     TRY(catalog_find_type(cx, name->schema, name->name, type_out));

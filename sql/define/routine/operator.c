@@ -31,8 +31,8 @@ read_function(struct sql_context *cx, const struct ast_create_function *ast,
         return STATUS_UNSUPPORTED;
     }
     out->func.result = function->func.result;
-    TRY(user_function_is_internal(function) ? ddl__refuse_pseudo_type(cx, out->func.result)
-                                            : STATUS_OK);
+    TRY(user_function_is_io(function) ? ddl__refuse_pseudo_type(cx, out->func.result)
+                                      : STATUS_OK);
     return function->library != NULL ? ddl__refuse_pseudo_parameters(cx, &out->func)
                                      : STATUS_OK;
 }

@@ -100,7 +100,6 @@ static const struct type CITEXT[1] = {{.name = "citext",
                                        .operator_class = DEFAULT_CLASS,
                                        .acts_as = CITEXT,
                                        .ops = &ops,
-                                       .io = {46, 47, 2414}, /* those of text */
                                        .extras = &extras}};
 
 static const struct cast_entry casts[] = {
@@ -114,7 +113,7 @@ static const struct cast_entry casts[] = {
     EXTENSION_CAST(TYPE_INET, CITEXT, ASSIGNMENT, "citext", "network_show", network_show),
 };
 static const struct type_extras extras = {
-    .casts = casts, .cast_count = ARRAY_SIZE(casts), .send_symbol = "textsend"};
+    .casts = casts, .cast_count = ARRAY_SIZE(casts), .io_name = "citext", .io_symbol = "text"};
 
 /* ---- functions ---- */
 

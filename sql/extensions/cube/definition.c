@@ -7,8 +7,8 @@
 
 #define BTREE_CLASS 15090U
 
-static const struct type_extras extras = {.send_symbol = "cube_send",
-                                          .append_form = cube_append_form};
+static const struct type_extras extras = {
+    .io_name = "cube_", .io_symbol = "cube_", .append_form = cube_append_form};
 const struct type TYPE_CUBE[1] = {{.name = "cube",
                                    .sql_name = "cube",
                                    .physical = PHYSICAL_BYTES,

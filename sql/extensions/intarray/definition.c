@@ -93,7 +93,7 @@ static const struct type_ops query_ops = {.read = read_query,
                                           .show = show_query,
                                           .receive = refuse_receiving,
                                           .send = refuse_sending};
-static const struct type_extras extras = {.send_symbol = NULL};
+static const struct type_extras extras = {.io_name = "bqarr_", .io_symbol = "bqarr_"};
 static const struct type QUERY[1] = {{.name = "query_int",
                                       .sql_name = "query_int",
                                       .physical = PHYSICAL_BYTES,

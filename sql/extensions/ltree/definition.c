@@ -15,18 +15,18 @@ static const struct type models[3];
 static const struct type LTREES[1] = {{.element_type = LTREE}};
 static const struct type LQUERIES[1] = {{.element_type = LQUERY}};
 
-#define MODEL(text, self, forms, send, ...)                                                    \
+#define MODEL(text, self, forms, io, ...)                                                      \
     {                                                                                          \
         .name = (text), .sql_name = (text), .physical = PHYSICAL_BYTES, .order = ORDER_BYTES,  \
         .column_kind = COLUMN_BYTES, .length = -1, .align = 'i', .storage = 'x',               \
         .category = 'U', .acts_as = (self), .ops = &(forms),                                   \
-        .extras = &(const struct type_extras){.send_symbol = (send)}, __VA_ARGS__              \
+        .extras = &(const struct type_extras){.io_name = (io), .io_symbol = (io)}, __VA_ARGS__ \
     }
 static const struct type models[3] = {
-    MODEL("ltree", LTREE, labels_path_ops, "ltree_send", .array_type = LTREES,
+    MODEL("ltree", LTREE, labels_path_ops, "ltree_", .array_type = LTREES,
           .operator_class = BTREE_CLASS),
-    MODEL("lquery", LQUERY, labels_pattern_ops, "lquery_send", .array_type = LQUERIES),
-    MODEL("ltxtquery", LTXTQUERY, labels_search_ops, "ltxtq_send", .array_type = NULL),
+    MODEL("lquery", LQUERY, labels_pattern_ops, "lquery_", .array_type = LQUERIES),
+    MODEL("ltxtquery", LTXTQUERY, labels_search_ops, "ltxtq_", .array_type = NULL),
 };
 
 /* ---- one path ---- */
