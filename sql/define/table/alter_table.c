@@ -124,6 +124,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     bool is_filled = column->default_sql != NULL || column->type->base != NULL ||
                      column->identity != 0 || generated != NULL;
     is_filled &= relation_stores_rows(table);
+    TRY(is_filled ? ddl__warn_field_unfilled(cx, table, column->name) : STATUS_OK);
     TRY(table->kind == RELATION_FOREIGN ? STATUS_OK
                                         : rewrite_event_fire(session, table, false));
     if (is_filled) {

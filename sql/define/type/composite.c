@@ -174,6 +174,38 @@ ddl__check_field_unindexed(struct sql_context *cx, const struct table_def *relat
     return type == NULL ? STATUS_OK : mentions_each_holder(cx, type->oid, check_keys, &use);
 }
 
+struct added_field {
+    const struct table_def *relation;
+    const char *name;
+};
+
+static enum status
+warn_of_values(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct added_field *added = arg;
+    for (unsigned i = 0; relation_stores_rows(table) && i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        if (!column->dropped && type_contains(column->type, added->relation->id.v)) {
+            session_notice(cx->session, session_sink(cx->session), "WARNING", SQLSTATE_WARNING,
+                           "values in column \"%s.%s\" get NULL for the new column \"%s\" of "
+                           "their row type \"%s\"",
+                           table->name, column->name, added->name, added->relation->name);
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+ddl__warn_field_unfilled(struct sql_context *cx, const struct table_def *relation,
+                         const char *name)
+{
+    const struct type *type;
+    struct added_field added = {relation, name};
+    TRY(catalog_used_row_type(cx, relation, &type));
+    return type == NULL ? STATUS_OK
+                        : mentions_each_holder(cx, type->oid, warn_of_values, &added);
+}
+
 /* ---- ALTER TYPE ---- */
 
 static enum status

@@ -48,3 +48,8 @@ MUST_CHECK enum status ddl__check_field_unused(struct sql_context *cx,
                                                const struct table_def *relation, unsigned no);
 MUST_CHECK enum status ddl__check_field_unindexed(struct sql_context *cx,
                                                   const struct table_def *relation);
+/* Warns that a column is filled in the table's rows, but not in stored values of its row type.
+ * PostgreSQL refuses such a column; release 0.6.0 has accepted it. */
+MUST_CHECK enum status ddl__warn_field_unfilled(struct sql_context *cx,
+                                                const struct table_def *relation,
+                                                const char *name);

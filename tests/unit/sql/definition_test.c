@@ -358,6 +358,39 @@ create_table__redundant_key_run_again__same_names(void **state)
     expect(&f->a, list, first);
 }
 
+/* Goal: what PostgreSQL refuses and release 0.6.0 has accepted is not done silently. */
+static void
+add_column__default_and_stored_row_type__warns(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE TABLE home (n int); CREATE TABLE past (was home); INSERT INTO past VALUES "
+         "('(1)')",
+         "CREATE TABLE\nCREATE TABLE\nINSERT 0 1\n"},
+        {"ALTER TABLE home ADD plain int", "ALTER TABLE\n"},
+        {"ALTER TABLE home ADD filled int DEFAULT 7",
+         "WARNING 01000: values in column \"past.was\" get NULL for the new column \"filled\" "
+         "of their row type \"home\"\nALTER TABLE\n"},
+        {"SELECT was FROM past", "[was]\n(1,,)\nSELECT 1\n"},
+        {"ALTER TABLE past ADD filled int DEFAULT 7", "ALTER TABLE\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
+static void
+extension_type__input_function_called__0a000(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE EXTENSION hstore", "CREATE EXTENSION\n"},
+        {"SELECT hstore_in('a=>1')",
+         "ERROR 0A000: a call of the input or output function of a type is not supported\n"},
+        {"SELECT hstore_recv('')",
+         "ERROR 0A000: a call of the input or output function of a type is not supported\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
 int
 main(void)
 {
@@ -373,6 +406,8 @@ main(void)
         CASE(key_using_index__column_twice__refused),
         CASE(create_table__redundant_key_run_again__same_names),
         CASE(alter_table__rows_there__are_checked),
+        CASE(add_column__default_and_stored_row_type__warns),
+        CASE(extension_type__input_function_called__0a000),
         CASE(definitions__in_a_transaction__are_its_own),
         CASE(restart__catalogs_and_rows__are_there),
     };
