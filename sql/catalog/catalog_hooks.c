@@ -20,6 +20,7 @@
 #include "sql/catalog/text/constraint_text.h"
 #include "sql/catalog/text/object_identity.h"
 #include "sql/catalog/views/shown_columns.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
@@ -642,6 +643,9 @@ serial_sequence(struct sql_context *cx, struct slice table_text, struct slice co
             slice_equal(slice_from_text(table->columns[i].name), column_name)) {
             no = table->columns[i].attribute_no;
         }
+    }
+    if (no == 0 && system_attribute_number(table->kind, column_name) != 0) {
+        return STATUS_OK;
     }
     if (no == 0) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,

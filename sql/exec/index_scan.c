@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
+#include "sql/exec/attribute_scan.h"
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
 #include "storage/heap/index/row_sieve.h"
@@ -31,6 +32,7 @@ struct index_scan_node {
     struct buf prefix; /* a skip scan's key of the first column; empty before the first one */
     struct node *sieve_scan; /* of plan->scan.sieve; NULL until it is needed */
     struct row_sieve sieve;
+    struct attribute_scan *attributes; /* NULL: all its rows are stored */
 };
 
 static enum status
@@ -41,6 +43,7 @@ index_scan_node_open(struct node *node)
     scan->is_index_only = plan_node_is_index_only(node->plan, &scan->decoded_count);
     scan->view_capacity = node->plan->scan.bounds->is_single ? 1 : INDEX_ROWS_MAX;
     scan->views = arena_array(&node->ex->arena, struct row_view, scan->view_capacity);
+    scan->attributes = attribute_scan__new(node);
     return STATUS_OK;
 }
 
@@ -57,6 +60,7 @@ index_scan_node_close(struct node *node)
 {
     struct index_scan_node *scan = (struct index_scan_node *)node;
     index_scan_close(scan->scan);
+    attribute_scan__stop(scan->attributes);
     buf_deinit(&scan->low);
     buf_deinit(&scan->high);
     buf_deinit(&scan->prefix);
@@ -202,6 +206,9 @@ static enum status
 seek(struct index_scan_node *scan, const struct index_range *range)
 {
     struct execution *ex = scan->node.ex;
+    if (UNLIKELY(scan->attributes != NULL)) {
+        TRY(attribute_scan__seek(scan->attributes, range));
+    }
     if (scan->is_open) {
         return index_scan_restart(scan->scan, range, ex->cx->diag);
     }
@@ -388,6 +395,14 @@ start(struct index_scan_node *scan)
     return scan->node.plan->scan.sieve == NULL || scan->ended ? STATUS_OK : fill_sieve(scan);
 }
 
+/* Their numbers are below those of the stored rows. */
+static bool
+take_system_attributes(struct index_scan_node *scan, unsigned capacity)
+{
+    scan->view_count = attribute_scan__take(scan->attributes, scan->views, capacity);
+    return scan->view_count > 0;
+}
+
 /* Rows of the index to `views`; *any_out false: the next key's turn, or the end. */
 static enum status
 fetch_views(struct index_scan_node *scan, bool *any_out)
@@ -403,6 +418,11 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
         node->bound = (uint64_t)capacity * 4;
     }
     scan->next_view = 0;
+    *any_out = UNLIKELY(scan->attributes != NULL) && !bounds->backward &&
+               take_system_attributes(scan, capacity);
+    if (*any_out) {
+        return STATUS_OK;
+    }
     TRY(index_scan_next(scan->scan, scan->views, capacity, &scan->view_count,
                         node->ex->cx->diag));
     *any_out = scan->view_count > 0;
@@ -414,6 +434,10 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
             *any_out = scan->view_count > 0;
             scan->ended &= *any_out; /* another database may have the same key */
         }
+        return STATUS_OK;
+    }
+    *any_out = UNLIKELY(scan->attributes != NULL) && take_system_attributes(scan, capacity);
+    if (*any_out) {
         return STATUS_OK;
     }
     if (bounds->list_no >= 0 || bounds->skips) {

@@ -1,6 +1,7 @@
 /* lock_rows.c: SELECT .. FOR UPDATE and its kin: rows are locked and given out one at a time,
  * so that neither a LIMIT nor a cursor locks rows which nobody has fetched.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/exec/recheck.h"
 
 struct lock_rows_node {
@@ -62,10 +63,13 @@ lock_row(struct lock_rows_node *lock, const struct batch *in, unsigned row, bool
     for (unsigned i = 0; i < plan->lock.range_count; i++) {
         const struct row_slots *slots = &plan->lock.ranges[i];
         const struct row_lock_request request = plan->lock.requests[i];
+        const struct row_version version = row_slots__version(slots, in, row);
         struct change_result result;
-        TRY(table_lock_row(cx->txn, row_slots__table(slots, in, row),
-                           row_slots__version(slots, in, row), request.mode, request.wait,
-                           &lock->newest, &result, cx->diag));
+        if (system_attribute_is_row(slots->table, version.row)) {
+            continue; /* nothing can change it */
+        }
+        TRY(table_lock_row(cx->txn, row_slots__table(slots, in, row), version, request.mode,
+                           request.wait, &lock->newest, &result, cx->diag));
         if (result.outcome == ROW_CHANGED) {
             has_changed = true;
             TRY(recheck__put_version(&recheck, slots, buf_slice(&lock->newest), &result));

@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/exec/advice.h"
+#include "sql/exec/attribute_scan.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/system_columns.h"
 
@@ -240,9 +241,10 @@ struct seq_scan_node {
     unsigned view_count, next_view;
     unsigned target; /* rows wanted in a batch: few at first, LIMIT may stop us */
     struct advised_scan advised;
-    struct node *gather;         /* above its pipeline; NULL: none */
-    struct seq_scan_node *model; /* of a clone, which gets its counts; else NULL */
-    bool ended;
+    struct node *gather;               /* above its pipeline; NULL: none */
+    struct seq_scan_node *model;       /* of a clone, which gets its counts; else NULL */
+    struct attribute_scan *attributes; /* its rows come last; NULL: there are none */
+    bool ended, is_in_attributes;
 };
 
 static enum status
@@ -251,6 +253,7 @@ seq_scan_open(struct node *node)
     struct seq_scan_node *scan = (struct seq_scan_node *)node;
     decoder__init(&scan->decoder, node->plan, &node->ex->arena);
     scan->views = arena_array(&node->ex->arena, struct row_view, PAGE_ROWS_MAX);
+    scan->attributes = attribute_scan__new(node);
     return STATUS_OK;
 }
 
@@ -265,6 +268,8 @@ seq_scan_stop(struct node *node)
     advice_end_scan(&scan->advised, node->plan->scan.table->id, &node->plan->scan.wanted);
     table_scan_close(scan->scan);
     scan->scan = NULL;
+    attribute_scan__stop(scan->attributes);
+    scan->is_in_attributes = false;
     named_snapshot_end(scan->decoder.past);
     scan->decoder.past = NULL;
     scan->view_count = scan->next_view = 0;
@@ -279,9 +284,10 @@ seq_scan_restart(struct node *node)
     scan->target = 1;
 }
 
-/* Rows that a catalog table has for this session alone come behind the others. */
+/* Rows that a catalog table has for this session alone come behind the others, and then those
+ * that are not stored. */
 static enum status
-open_copy(struct seq_scan_node *scan)
+open_next_source(struct seq_scan_node *scan)
 {
     struct execution *ex = scan->node.ex;
     struct object_id table = scan->node.plan->scan.table->id;
@@ -295,6 +301,9 @@ open_copy(struct seq_scan_node *scan)
         scan->scan = NULL;
         scan->decoder.source = copy;
         TRY(table_scan_open(ex->cx->txn, copy, &scan->scan, ex->cx->diag));
+    } else if (scan->attributes != NULL && !scan->is_in_attributes) {
+        scan->is_in_attributes = true;
+        scan->ended = false;
     }
     return STATUS_OK;
 }
@@ -305,6 +314,11 @@ next_views(struct seq_scan_node *scan)
 {
     struct sql_context *cx = scan->node.ex->cx;
     unsigned count;
+    scan->next_view = 0;
+    if (UNLIKELY(scan->is_in_attributes)) {
+        struct txn *txn = scan->decoder.past != NULL ? scan->decoder.past : cx->txn;
+        return attribute_scan__next(scan->attributes, txn, scan->views, &scan->view_count);
+    }
     do {
         TRY(table_scan_next(scan->scan, scan->views, PAGE_ROWS_MAX, &count, cx->diag));
         scan->view_count =
@@ -312,7 +326,6 @@ next_views(struct seq_scan_node *scan)
                 ? count
                 : catalog_keep_own_rows(cx, scan->node.plan->scan.table, scan->views, count);
     } while (scan->view_count == 0 && count > 0);
-    scan->next_view = 0;
     return STATUS_OK;
 }
 
@@ -333,7 +346,7 @@ seq_scan_fill(struct seq_scan_node *scan)
             TRY(next_views(scan));
         }
         if (scan->view_count == 0) { /* nothing of its last page is in the batch */
-            TRY(open_copy(scan));
+            TRY(open_next_source(scan));
             if (scan->ended) {
                 break;
             }

@@ -518,7 +518,8 @@ best_path(const struct scan_request *request)
             continue;
         }
         struct scan_path path = index_path(request, keys);
-        if ((!is_bounded(&path) && !path.ordered) || !access__is_usable(pl, path.index)) {
+        if ((!is_bounded(&path) && !path.ordered) || !access__is_usable(pl, path.index) ||
+            !attribute_rows__fit_index(request, path.equal_count)) {
             continue;
         }
         if (pl->wants_order == ORDER_NEEDED) {
@@ -825,6 +826,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     node->scan.cursor = cursor;
     node->scan.cursor_param_no = pl->query->cursor_param_no;
     node->scan.index = path.index;
+    node->scan.has_system_attributes = attribute_rows__has_system(request);
     node->scan.may_skip_heap = !access__disabled(pl).index_only_scan;
     if (kind == PLAN_SEQ_SCAN && request->table->id.v >= CATALOG_OBJECT_ID_END &&
         !object_is_temporary(request->table->id)) {

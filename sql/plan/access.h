@@ -73,6 +73,9 @@ const struct expr *key_match__as_list(const struct scan_request *request,
 /* Does it bound the key from below or from above? */
 bool key_match__bound(const struct scan_request *request, const struct expr *expr,
                       const struct index_key *key);
+/* A value that the condition keeps the key from being below; NULL: it gives none. */
+const struct expr *key_match__low_bound(const struct scan_request *request,
+                                        const struct expr *expr, const struct index_key *key);
 struct key_side {
     unsigned count;
     const struct expr *values[INDEX_COLUMNS_MAX];
@@ -82,6 +85,12 @@ struct key_side {
 bool key_match__side(const struct scan_request *request, const struct expr *expr,
                      const struct index_keys *keys, unsigned first, char side,
                      struct key_side *out);
+
+/* ---- attribute_rows.c: the rows of pg_attribute about system columns are not stored ---- */
+/* Is it a scan of pg_attribute whose conditions may admit such rows? */
+bool attribute_rows__has_system(const struct scan_request *request);
+/* Does a scan of an index with so many fixed columns find all rows of the request? */
+bool attribute_rows__fit_index(const struct scan_request *request, unsigned equal_count);
 
 /* ---- index_only.c ---- */
 /* Do the keys of the index have all that the query reads of the table? */

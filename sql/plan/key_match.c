@@ -159,6 +159,13 @@ key_match__bound(const struct scan_request *request, const struct expr *expr,
            read_side(request, expr, key, '<').sign != 0;
 }
 
+const struct expr *
+key_match__low_bound(const struct scan_request *request, const struct expr *expr,
+                     const struct index_key *key)
+{
+    return read_side(request, expr, key, '>').value;
+}
+
 /* A row comparison gives as many values as its fields follow the index in one direction: with
  * an index on (a, c), (a, b) > (1, 2) gives a >= 1. */
 bool

@@ -281,7 +281,8 @@ struct plan_node {
             unsigned cursor_param_no; /* that has its name instead; 0: none */
             const struct index_def *index;
             struct index_bounds *bounds;
-            bool may_skip_heap; /* INDEX_SCAN: see plan_node_is_index_only() */
+            bool has_system_attributes; /* see attribute_rows__has_system() */
+            bool may_skip_heap;         /* INDEX_SCAN: see plan_node_is_index_only() */
             /* INDEX_SCAN: a scan of another index, which has entries for all rows that pass the
              * filter; or NULL. It is no input: only its row ids are read. */
             const struct plan_node *sieve;

@@ -7,6 +7,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/value_text.h"
 
@@ -96,6 +97,22 @@ find_id(struct sql_context *cx, enum acl_kind kind, struct name_or_number given,
     return STATUS_OK;
 }
 
+static enum status
+names_system_column(struct sql_context *cx, struct name_or_number given, uint32_t relation,
+                    bool *names_out)
+{
+    const struct value key = value_oid(relation);
+    const int32_t number =
+        given.name == NULL
+            ? (int32_t)given.number
+            : system_attribute_number(RELATION_TABLE, slice_from_text(given.name));
+    struct value *row = NULL;
+    TRY(number < 0 ? catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row) : STATUS_OK);
+    *names_out =
+        row != NULL && system_attribute_name(row[COL_PG_CLASS_RELKIND].b, number) != NULL;
+    return STATUS_OK;
+}
+
 /* Leaves ref->attribute_no 0 if there is no such column. */
 static enum status
 find_column(struct sql_context *cx, struct name_or_number given, const char *relation,
@@ -148,8 +165,11 @@ rights_on(struct sql_context *cx, const struct privilege_inquiry *inquiry, uint3
         return access_any_column(cx, role, table, &rights_out->u32);
     }
     if (ref.kind == ACL_COLUMN && !inquiry->of_any_column) {
-        TRY(find_column(cx, inquiry->column, name, &ref));
-        rights_out->is_null = ref.attribute_no == 0;
+        bool is_system; /* then it has the privileges of the relation */
+        TRY(names_system_column(cx, inquiry->column, ref.id, &is_system));
+        TRY(is_system ? STATUS_OK : find_column(cx, inquiry->column, name, &ref));
+        rights_out->is_null = !is_system && ref.attribute_no == 0;
+        ref.kind = is_system ? ACL_RELATION : ref.kind;
     }
     if (ref.kind == ACL_TYPE) {
         const struct type *type;

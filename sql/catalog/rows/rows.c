@@ -305,9 +305,9 @@ catalog__has_table(struct sql_context *cx, uint32_t table_id, bool *has_out)
     return status;
 }
 
-static void
-encode_row(const struct table_def *table, const struct value *values, uint32_t database,
-           struct buf *out)
+void
+catalog__encode_values(const struct table_def *table, const struct value *values,
+                       uint32_t database, struct buf *out)
 {
     struct column_value columns[CATALOG_COLUMNS_MAX];
     uint8_t scratch[CATALOG_COLUMNS_MAX][FIXED_BYTES];
@@ -418,7 +418,7 @@ catalog__await_key(struct sql_context *cx, uint32_t index_id, const struct value
     }
     struct buf tuple = BUF_EMPTY;
     struct change_result result;
-    encode_row(table, values, cx->database_id, &tuple);
+    catalog__encode_values(table, values, cx->database_id, &tuple);
     enum status status = table_check_key(cx->txn, index, (struct row_id){0}, buf_slice(&tuple),
                                          true, &result, cx->diag);
     buf_deinit(&tuple);
@@ -442,7 +442,7 @@ catalog__insert_unheld(struct sql_context *cx, const struct table_def *table,
         note_change_for_others(cx);
     }
     struct buf tuple = BUF_EMPTY;
-    encode_row(table, values, database_at(cx, place), &tuple);
+    catalog__encode_values(table, values, database_at(cx, place), &tuple);
     struct change_result result = {0};
     enum status status = table_insert(cx->txn, place, buf_slice(&tuple), &result, cx->diag);
     buf_deinit(&tuple);
@@ -465,7 +465,7 @@ update_row(struct sql_context *cx, const struct table_def *table, struct row_ver
     struct change_result result = {0};
     struct row_version read = *read_io;
     struct object_id place = place_of(cx, table->id, &read.row);
-    encode_row(table, values, database_at(cx, place), &tuple);
+    catalog__encode_values(table, values, database_at(cx, place), &tuple);
     const struct snapshot own = look_ahead(cx, table->id.v);
     enum status status =
         table_update(cx->txn, place, read, buf_slice(&tuple), &newest, &result, cx->diag);
@@ -515,7 +515,7 @@ catalog__hash_definition(const struct table_def *table, const struct value *valu
         defining[i] = values[i];
         defining[i].is_null |= table->id.v == PG_CLASS_OID && is_class_fact(i);
     }
-    encode_row(table, defining, DATABASE_ALL, &tuple);
+    catalog__encode_values(table, defining, DATABASE_ALL, &tuple);
     uint64_t hash = hash64(buf_slice(&tuple), table->id.v);
     buf_deinit(&tuple);
     return hash;

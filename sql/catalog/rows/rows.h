@@ -42,6 +42,10 @@ struct catalog_row {
     struct value values[CATALOG_COLUMNS_MAX];
 };
 
+/* Appends the tuple of a row of that database. */
+void catalog__encode_values(const struct table_def *table, const struct value *values,
+                            uint32_t database, struct buf *out);
+
 static inline struct value
 value_oid(uint32_t v)
 {

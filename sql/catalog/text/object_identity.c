@@ -12,6 +12,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
 
@@ -118,16 +119,6 @@ relation_noun(char kind)
     return "table";
 }
 
-/* NULL: the relation has no system column of that number. */
-static const char *
-system_column_name(const struct value *class_row, int32_t number)
-{
-    static const char *const names[] = {"ctid", "xmin", "cmin", "xmax", "cmax", "tableoid"};
-    const bool has_them = strchr("rpmStf", class_row[COL_PG_CLASS_RELKIND].b) != NULL;
-    return has_them && number < 0 && number >= -(int32_t)ARRAY_SIZE(names) ? names[-number - 1]
-                                                                           : NULL;
-}
-
 static enum status
 identify_relation(struct sql_context *cx, struct object_address at, struct object_identity *out)
 {
@@ -140,7 +131,7 @@ identify_relation(struct sql_context *cx, struct object_address at, struct objec
     }
     const char *noun = relation_noun((char)row[COL_PG_CLASS_RELKIND].b);
     out->type = at.column == 0 ? noun : arena_printf(cx->arena, "%s column", noun);
-    const char *name = system_column_name(row, at.column);
+    const char *name = system_attribute_name(row[COL_PG_CLASS_RELKIND].b, at.column);
     if (at.column != 0 && name == NULL) {
         TRY(at.column != (int16_t)at.column
                 ? STATUS_OK

@@ -4,6 +4,7 @@
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/stamp.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
 #include "sql/define/inherit/inherit.h"
@@ -87,12 +88,9 @@ ddl__find_generated(struct sql_context *cx, const struct table_def *table, unsig
 enum status
 ddl__check_column_name(struct sql_context *cx, const char *name)
 {
-    static const char *const system[] = {"tableoid", "ctid", "cmin", "xmin", "cmax", "xmax"};
-    for (unsigned i = 0; i < ARRAY_SIZE(system); i++) {
-        if (strcmp(name, system[i]) == 0) {
-            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
-                             "column name \"%s\" conflicts with a system column name", name);
-        }
+    if (system_attribute_number(RELATION_TABLE, slice_from_text(name)) != 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
+                         "column name \"%s\" conflicts with a system column name", name);
     }
     return STATUS_OK;
 }
