@@ -558,7 +558,9 @@ load(struct teller *teller)
     static const char *const script[] = {
         "CREATE TABLE account (id int PRIMARY KEY, balance int NOT NULL)",
         "CREATE TABLE history (id int8, source int, target int, amount int, note text)",
-        "CREATE INDEX history_id ON history (id)", "CREATE TABLE bulk (id int, words text)",
+        "CREATE INDEX history_id ON history (id)",
+        "CREATE TABLE bulk (id int, words text)",
+        "CREATE TABLE ticket (n int)",
         "INSERT INTO account SELECT g, 1000 FROM generate_series(0, 23) g"};
     struct simulation *simulation = teller->simulation;
     for (unsigned i = 0; i < ARRAY_SIZE(script) && !simulation->result->violated;) {

@@ -52,7 +52,8 @@ static const char *const canary_names[] = {[CANARY_NONE] = "none",
                                            [CANARY_SHORT_LOG_VOTES] = "short-log-votes",
                                            [CANARY_BLIND_REPLAY] = "blind-replay",
                                            [CANARY_BLIND_RETAKE] = "blind-retake",
-                                           [CANARY_NO_BARRIER] = "no-barrier"};
+                                           [CANARY_NO_BARRIER] = "no-barrier",
+                                           [CANARY_WRITE_SKEW] = "write-skew"};
 static const char *const plan_names[] = {[PLAN_FIXED] = "fixed",
                                          [PLAN_MEMBERS] = "members",
                                          [PLAN_SITES] = "sites",
@@ -76,7 +77,7 @@ usage(const char *name)
             "                 old-checkpoint|wrong-majority|no-rewind|\n"
             "                 early-entry-format|early-page-format|\n"
             "                 cache-trusted|short-log-votes|blind-replay|\n"
-            "                 blind-retake|no-barrier]\n",
+            "                 blind-retake|no-barrier|write-skew]\n",
             name);
     return 2;
 }

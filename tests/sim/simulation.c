@@ -263,6 +263,7 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
         administrator_start(simulation);
     }
     wardens_start(simulation);
+    clerks_start(simulation);
     weather_start(simulation);
     run_until(simulation, NULL,
               sim_world_now_ns(simulation->world) + options->seconds * NS_PER_S);

@@ -7,6 +7,7 @@
  *   - a strong read sees the newest acknowledged transfer of any session;
  *   - a named snapshot shows the same on every node that has it, and at the end, too;
  *   - no two clients that were told of no error have held one advisory lock at the same time;
+ *   - no snapshot shows write skew between SERIALIZABLE transactions;
  *   - statements fail only for reasons that the weather explains;
  *   - no member takes itself for damaged, and none stops unless it was removed or replaced;
  *   - no member refuses to start, unless it has no root from before a forced recovery
@@ -51,6 +52,7 @@ enum canary {
     CANARY_BLIND_REPLAY,    /* a replay does not compare its answers (rule 16) */
     CANARY_BLIND_RETAKE,    /* a lock is taken again though another session has had it */
     CANARY_NO_BARRIER, /* a router does not wait for the commits of a lost link (rule 15) */
+    CANARY_WRITE_SKEW, /* clerks get only snapshot isolation */
 };
 
 /* What the operator does; the weather is the same in all plans. */

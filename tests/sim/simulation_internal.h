@@ -4,6 +4,8 @@
  *   bank.c         clients and what they know of their transfers
  *   administrator.c  a client that keeps snapshots and moves tables
  *   wardens.c      clients that take turns with an advisory lock
+ *   clerks.c       clients that number tickets under SERIALIZABLE
+ *   visitors.c     what these two share
  *   weather.c      faults
  *   disks.c        faults of disks
  *   operator.c     changes of members and sites
@@ -29,6 +31,7 @@
 #define OPERATOR_HOST 21
 #define ADMINISTRATOR_HOST 22
 #define WARDEN_HOST 23
+#define CLERK_HOST 19
 #define SNAPSHOTS_KEPT 2
 #define ACCOUNT_COUNT 24
 #define START_BALANCE 1000
@@ -143,6 +146,15 @@ void administrator_audit(struct simulation *simulation, struct sim_client *clien
 
 /* ---- wardens.c ---- */
 void wardens_start(struct simulation *simulation);
+
+/* ---- clerks.c ---- */
+void clerks_start(struct simulation *simulation);
+void clerks_audit(struct simulation *simulation, struct sim_client *client); /* on a thread */
+
+/* ---- visitors.c ---- */
+bool keep_connected(struct simulation *simulation, struct sim_client *client);
+/* A failure must be one that the weather explains. It closes the connection. */
+bool run_or_close(struct simulation *simulation, struct sim_client *client, const char *sql);
 
 /* ---- weather.c ---- */
 /* May a statement get this error because of the faults so far? */

@@ -262,6 +262,7 @@ audit(struct simulation *simulation, struct sim_client *client, unsigned node)
     } else {
         compare(&books);
         administrator_audit(simulation, client);
+        clerks_audit(simulation, client);
     }
     free(books.seen);
 }

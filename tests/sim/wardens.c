@@ -24,21 +24,6 @@ static const struct way {
     {NULL, "SELECT pg_try_advisory_lock(1)", "SELECT pg_advisory_unlock(1)"},
 };
 
-/* A failure must be one that the weather explains. It closes the connection. */
-static bool
-run(struct simulation *simulation, struct sim_client *client, const char *sql)
-{
-    const enum sim_answer answer = sim_client_query(client, sql);
-    if (answer == SIM_ERROR && !weather_explains(simulation, client->sqlstate)) {
-        violate(simulation, "\"%s\" failed with %s: %s", sql, client->sqlstate,
-                client->message);
-    }
-    if (answer != SIM_DONE) {
-        sim_client_close(client);
-    }
-    return answer == SIM_DONE;
-}
-
 /* After a forced recovery two primaries may commit. */
 static void
 note_tenure(struct simulation *simulation, struct tenure tenure)
@@ -78,12 +63,12 @@ static void
 guard(struct simulation *simulation, struct sim_client *client, const struct way *way,
       bool is_slow)
 {
-    if ((way->begin != NULL && !run(simulation, client, way->begin)) ||
-        !run(simulation, client, way->take)) {
+    if ((way->begin != NULL && !run_or_close(simulation, client, way->begin)) ||
+        !run_or_close(simulation, client, way->take)) {
         return;
     }
     if (strcmp(client->value, "t") != 0) {
-        UNUSED(way->begin != NULL && run(simulation, client, "ROLLBACK"));
+        UNUSED(way->begin != NULL && run_or_close(simulation, client, "ROLLBACK"));
         return;
     }
     struct tenure tenure = {client->node, .from_ns = sim_world_now_ns(simulation->world)};
@@ -92,12 +77,12 @@ guard(struct simulation *simulation, struct sim_client *client, const struct way
         work_long(simulation);
     }
     tenure.to_ns = sim_world_now_ns(simulation->world);
-    if (!run(simulation, client, "NOTIFY wardens") ||
-        (way->begin != NULL && !run(simulation, client, "COMMIT"))) {
+    if (!run_or_close(simulation, client, "NOTIFY wardens") ||
+        (way->begin != NULL && !run_or_close(simulation, client, "COMMIT"))) {
         return;
     }
     note_tenure(simulation, tenure);
-    if (way->release != NULL && run(simulation, client, way->release) &&
+    if (way->release != NULL && run_or_close(simulation, client, way->release) &&
         strcmp(client->value, "t") != 0) {
         violate(simulation, "a client of node %u has outlived its lock", client->node + 1);
     }
@@ -109,9 +94,7 @@ take_turns(struct simulation *simulation, bool is_slow)
     struct sim_client client;
     sim_client_init(&client, simulation->world, WARDEN_HOST);
     while (!simulation->healing) {
-        const unsigned node = (unsigned)rng_below(simulation->rng, simulation->machine_count);
-        if (client.stream != NULL || (roster_find(simulation, node) != NULL &&
-                                      sim_client_connect(&client, node, SIM_SQL_PORT))) {
+        if (keep_connected(simulation, &client)) {
             guard(simulation, &client, &ways[rng_below(simulation->rng, ARRAY_SIZE(ways))],
                   is_slow);
         }
