@@ -112,6 +112,7 @@ void
 waiter_cancel_for(struct waiter *waiter, enum cancel_reason reason)
 {
     mutex_lock(&waiter->mu);
+    atomic_fetch_add(&waiter->request_count, reason == CANCEL_USER);
     if (waiter->defers && reason != CANCEL_SHUTDOWN) {
         waiter->owed = MAX(waiter->owed, reason);
     } else if (atomic_load(&waiter->cancelled) < (int)reason) {

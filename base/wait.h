@@ -36,10 +36,11 @@ enum cancel_reason {
 struct waiter {
     struct mutex mu;
     struct cond changed;
-    bool woken;             /* guarded by mu */
-    _Atomic(int) cancelled; /* enum cancel_reason; written under mu, read anywhere */
-    _Atomic(bool) sleeps;   /* in waiter_wait(); read anywhere */
-    bool defers;            /* see waiter_defer_cancels(); written under mu by its own thread */
+    bool woken;                      /* guarded by mu */
+    _Atomic(int) cancelled;          /* enum cancel_reason; written under mu, read anywhere */
+    _Atomic(bool) sleeps;            /* in waiter_wait(); read anywhere */
+    _Atomic(unsigned) request_count; /* of all cancels with CANCEL_USER; read anywhere */
+    bool defers; /* see waiter_defer_cancels(); written under mu by its own thread */
     enum cancel_reason owed; /* guarded by mu while it defers, else its own thread's */
     /* the waiter's own thread: */
     int64_t limit_ns; /* of the statement, monotonic; WAIT_FOREVER: none */

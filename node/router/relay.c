@@ -22,7 +22,7 @@
 #define MS ((int64_t)1000 * 1000)
 #define RETRY_NS (10 * MS)
 #define ATTEMPT_NS (2000 * MS) /* of one link, until it is ready */
-#define CANCEL_NS (500 * MS)   /* of passing a cancel request on */
+#define CANCEL_NS (5000 * MS)  /* of passing a cancel request on */
 #define LOOK_NS (40 * MS)      /* who waits looks that often who the primary is */
 
 /* ---- lane ---- */

@@ -58,8 +58,10 @@ former_primary_follows(const struct relay *relay)
 bool
 relay__is_given_up(struct relay *relay, enum relay_wait wait)
 {
-    if (wait == RELAY_WAIT_LINK) { /* a cancel request is also for a former primary */
-        return (relay == relay->client->relay && relay__primary_moved(relay)) ||
+    if (wait == RELAY_WAIT_LINK) { /* a cancel request is as patient as its unit */
+        struct relay *own = relay->client->relay;
+        return (relay == own ? relay__primary_moved(relay)
+                             : relay__is_given_up(own, RELAY_WAIT_ANSWER)) ||
                now(relay) >= relay->attempt_end_ns;
     }
     if (wait == RELAY_WAIT_IMAGE && now(relay) >= relay->attempt_end_ns) {

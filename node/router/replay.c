@@ -625,12 +625,22 @@ seal_parts(struct client *client, struct hash128 digest)
     }
 }
 
+/* A cancel request that comes between two units of a replay hits neither. */
+static bool
+was_cancelled(const struct client *client)
+{
+    return atomic_load(&client->waiter.request_count) != client->replay->cancel_count;
+}
+
 /* Puts the next recorded unit into the input, or behind the last one the unit that was lost. */
 static void
 run_next_unit(struct client *client)
 {
     struct replay *replay = client->replay;
     if (replay->unit_at == replay->units.size) {
+        if (was_cancelled(client)) {
+            waiter_owe_cancel(&client->waiter, CANCEL_USER);
+        }
         client_put_back(client, unit_at_hand(replay));
         frontend_count_replay(client->frontend, REPLAY_CARRIED);
         drop_record(client, REPLAY_LOST_AGAIN);
@@ -717,6 +727,7 @@ begin_replay(struct client *client)
         client_is(client, CLIENT_BETWEEN_MESSAGES) && client->in_decoded == 0 &&
         (!relay_in_block(client) || relay__there_is(client->relay, FROM(THERE_PART_LOST)));
     replay->is_due = false;
+    replay->cancel_count = atomic_load(&client->waiter.request_count);
     replay->answered_bytes += replay->part_bytes;
     if (!is_settled || replay->has_sent || !replay_statements__may_rewind(client) ||
         !await_start(client)) {
@@ -803,8 +814,14 @@ report_failure(struct client *client)
     if (replay->was_block_failed) {
         sql_enter_failed_block(client->session, replay->block_modes);
     }
-    relay__describe_change(client, &diag);
-    diag_detail(&diag, "Its statements could not be run again with the same results.");
+    if (was_cancelled(client)) {
+        UNUSED(diag_fail(&diag, STATUS_CANCELLED, SQLSTATE_QUERY_CANCELED,
+                         "canceling statement due to user request"));
+        diag_detail(&diag, "The primary has changed, and the whole transaction is lost.");
+    } else {
+        relay__describe_change(client, &diag);
+        diag_detail(&diag, "Its statements could not be run again with the same results.");
+    }
     client_fail(client, "ERROR", &diag);
     if (replay->was_unit_over) {
         client_say_ready(client, sql_txn_status(client->session));

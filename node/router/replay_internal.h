@@ -68,6 +68,7 @@ struct replay {
     size_t unit_at, message_at;           /* of the unit that it runs */
     bool ends_in_part;                    /* the last of `units` has no end, and no trace */
     bool was_unit_over, was_block_failed; /* behind the error that it has taken back */
+    unsigned cancel_count;                /* the waiter's request_count at its start */
     uint8_t block_modes;                  /* sql_modes_after_loss() at that time */
 };
 

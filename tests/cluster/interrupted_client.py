@@ -5,6 +5,8 @@ stalled     a replica's client does not read the rows of its UPDATE
 held        a client cancels a statement that a switchover holds
 killed      a client cancels a statement whose primary was killed, before the next one is elected
 hung        the same, and the primary hangs, so that it does not take the cancel request
+slow        the primary takes the cancel request after a second, and stays the primary
+replayed    a client cancels while the replay of its block waits for a lock
 """
 import os
 import pathlib
@@ -155,4 +157,31 @@ def hung():
     os.kill(pid_of(cancelled_after("hung", signal.SIGSTOP)), signal.SIGCONT)
 
 
-{"terminated": terminated, "stalled": stalled, "held": held, "killed": killed, "hung": hung}[CASE]()
+def slow():
+    primary, replica, _ = roles()
+    admin = session(primary, "CREATE TABLE slow (n int)")
+    client = begin(session(replica, "CREATE TEMP TABLE mine ()"), sleeps("slow", 600))
+    wait_for_writers(admin, "slow", 1)
+    os.kill(pid_of(primary), signal.SIGSTOP)
+    client.cancel()
+    time.sleep(1)
+    os.kill(pid_of(primary), signal.SIGCONT)
+    assert (said := client.until_ready()) == "ERROR 57014 I", (said, client.error)
+    assert client.query("SELECT count(*) FROM mine") == "0 SELECT 1 I", client.error
+
+
+def replayed():
+    primary, replica, third = roles()
+    session(primary, "CREATE TABLE replayed (n int)")
+    clients = [session(node, "BEGIN", sleeps("replayed", 0)) for node in (replica, third)]
+    subprocess.run([CLUSTER, "switchover", "--dir", DIR, "--to", third, "--drain-timeout", "0"], check=True)
+    holder = session(third, "BEGIN", "LOCK replayed")
+    for client in clients:
+        begin(client, "SELECT 1")
+    wait_for(holder, "SELECT count(*) FROM pg_locks WHERE relation = 'replayed'::regclass AND NOT granted", "2")
+    for client in clients:
+        client.cancel()
+        assert (said := client.until_ready()) == "ERROR 57014 E", (said, client.error)
+
+
+{case.__name__: case for case in (terminated, stalled, held, killed, hung, slow, replayed)}[CASE]()
