@@ -482,6 +482,9 @@ client_describe_part(bool is_certain, struct diag *diag)
     UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
                      "the statement was interrupted, and %s committed a part of its work",
                      is_certain ? "has" : "may have"));
+    if (!is_certain) {
+        diag_detail(diag, "No majority has answered for its first commit.");
+    }
     diag_hint(diag, "Check what it has done before you run it again.");
 }
 

@@ -24,6 +24,15 @@ for mode in extended prepared; do
     equal "the steps in mode $mode" "1 1 2 2" "$(PGOPTIONS="-c rustydb.read_consistency=strong" steps_of "$(replica_port)" "$mode")"
 done
 
+# Such a loop mostly waits for a commit. A cancel lets that end, and leaves no outcome open.
+must "$P" "CREATE TABLE rounds (n int)"
+for port in "$P" "$(replica_port)"; do
+    for _ in 1 2 3 4 5; do
+        equal "a timeout between commits" 57014 "$(PGOPTIONS='-c statement_timeout=100' sqlstate_of "$port" \
+            "DO 'BEGIN LOOP INSERT INTO rounds VALUES (1); COMMIT; END LOOP; END'")"
+    done
+done
+
 # What was committed before an error stays: notifications and settings, too.
 open_session 1 "$(replica_port)"
 ask 1 "LISTEN news"

@@ -15,7 +15,8 @@
 
 #define NOT_AWAITED "the statement is committed; the nodes follow by themselves"
 #define WAY_BACK_LOCK_NS INT64_C(2000000000) /* other statements queue behind its request */
-#define WAY_BACK_NS INT64_C(10000000000)     /* in all, with its commit */
+#define WAY_BACK_NS INT64_C(10000000000)     /* its own statement_timeout */
+#define MAJORITY_NS INT64_C(10000000000) /* a cancelled statement waits so long for a commit */
 
 /* ---- the job ---- */
 
@@ -239,18 +240,41 @@ maintenance_forbid_rerun(struct sql_session *session)
     }
 }
 
-/* A cancel leaves the commit in doubt, as for any other commit. */
-static void
-await_fate(struct sql_session *session, struct commit_wait *wait)
+static bool
+learns_fate(struct sql_session *session, int64_t deadline_ns)
 {
     struct csn csn;
     while (commit_fate(session->transaction.commit, &csn) == COMMIT_PENDING) {
-        if (waiter_wait(wait->waiter, WAIT_FOREVER) != STATUS_OK &&
-            sql_commit_give_up(session)) {
-            return;
+        if (waiter_wait(session->waiter, deadline_ns) != STATUS_OK) {
+            return false;
         }
     }
-    commit_wait_end(wait);
+    return true;
+}
+
+/* A cancel or a timeout takes effect behind the commit, whose outcome it would leave open. */
+static bool
+learns_fate_first(struct sql_session *session)
+{
+    struct waiter *waiter = session->waiter;
+    const int64_t limit_ns = waiter->limit_ns;
+    const bool deferred = waiter_defer_cancels(waiter, true);
+    waiter->limit_ns = WAIT_FOREVER;
+    const bool has_learnt = learns_fate(
+        session, clock_monotonic_ns(session->engine->options.env->clock) + MAJORITY_NS);
+    waiter->limit_ns = limit_ns;
+    UNUSED(waiter_defer_cancels(waiter, deferred));
+    waiter_pay_cancel(waiter);
+    return has_learnt;
+}
+
+static void
+await_fate(struct sql_session *session, struct commit_wait *wait)
+{
+    if (learns_fate(session, WAIT_FOREVER) || learns_fate_first(session) ||
+        !sql_commit_give_up(session)) {
+        commit_wait_end(wait);
+    }
 }
 
 enum status
