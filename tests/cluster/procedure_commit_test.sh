@@ -33,6 +33,15 @@ for port in "$P" "$(replica_port)"; do
     done
 done
 
+ended() {
+    sql "$P" "DO 'BEGIN LOOP INSERT INTO rounds VALUES (2); COMMIT; END LOOP; END' /* endless */" >"$WORK/ended" 2>&1 &
+    wait_for 30 sessions_are "$P" 1 "query LIKE 'DO%endless%'"
+    must "$P" "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE 'DO%endless%'" >/dev/null
+    wait $!
+    ! grep "committed a part" "$WORK/ended"
+}
+for _ in 1 2 3 4 5; do ended || fail "the end of a session has left a commit open"; done
+
 # What was committed before an error stays: notifications and settings, too.
 open_session 1 "$(replica_port)"
 ask 1 "LISTEN news"

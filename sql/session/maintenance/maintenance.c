@@ -1,5 +1,6 @@
 /* maintenance.c: see maintenance.h; and CHECKPOINT. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance/maintenance.h"
+#include "base/thread.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/commit.h"
 #include "sql/session/maintenance/session_checks.h"
@@ -16,7 +17,8 @@
 #define NOT_AWAITED "the statement is committed; the nodes follow by themselves"
 #define WAY_BACK_LOCK_NS INT64_C(2000000000) /* other statements queue behind its request */
 #define WAY_BACK_NS INT64_C(10000000000)     /* its own statement_timeout */
-#define MAJORITY_NS INT64_C(10000000000) /* a cancelled statement waits so long for a commit */
+#define MAJORITY_NS INT64_C(5000000000) /* a cancelled statement waits so long for a commit */
+#define MAJORITY_POLL_US 1000
 
 /* ---- the job ---- */
 
@@ -241,40 +243,39 @@ maintenance_forbid_rerun(struct sql_session *session)
 }
 
 static bool
-learns_fate(struct sql_session *session, int64_t deadline_ns)
+is_pending(const struct sql_session *session)
 {
     struct csn csn;
-    while (commit_fate(session->transaction.commit, &csn) == COMMIT_PENDING) {
-        if (waiter_wait(session->waiter, deadline_ns) != STATUS_OK) {
-            return false;
-        }
-    }
-    return true;
+    return commit_fate(session->transaction.commit, &csn) == COMMIT_PENDING;
 }
 
-/* A cancel or a timeout takes effect behind the commit, whose outcome it would leave open. */
-static bool
-learns_fate_first(struct sql_session *session)
+/* Whatever cancels the statement takes effect behind the commit, whose outcome it would leave
+ * open. This polls, because the waiter stays cancelled. */
+static void
+outwait_cancel(struct sql_session *session)
 {
     struct waiter *waiter = session->waiter;
-    const int64_t limit_ns = waiter->limit_ns;
-    const bool deferred = waiter_defer_cancels(waiter, true);
-    waiter->limit_ns = WAIT_FOREVER;
-    const bool has_learnt = learns_fate(
-        session, clock_monotonic_ns(session->engine->options.env->clock) + MAJORITY_NS);
-    waiter->limit_ns = limit_ns;
-    UNUSED(waiter_defer_cancels(waiter, deferred));
-    waiter_pay_cancel(waiter);
-    return has_learnt;
+    struct clock *clock = session->engine->options.env->clock;
+    const int64_t end_ns = clock_monotonic_ns(clock) + MAJORITY_NS;
+    if (waiter->about_to_block == NULL || waiter->about_to_block(waiter) == STATUS_OK) {
+        while (is_pending(session) && clock_monotonic_ns(clock) < end_ns) {
+            thread_sleep_us(MAJORITY_POLL_US);
+        }
+    }
 }
 
 static void
 await_fate(struct sql_session *session, struct commit_wait *wait)
 {
-    if (learns_fate(session, WAIT_FOREVER) || learns_fate_first(session) ||
-        !sql_commit_give_up(session)) {
-        commit_wait_end(wait);
+    while (is_pending(session)) {
+        if (waiter_wait(wait->waiter, WAIT_FOREVER) != STATUS_OK) {
+            outwait_cancel(session);
+            if (sql_commit_give_up(session)) {
+                return;
+            }
+        }
     }
+    commit_wait_end(wait);
 }
 
 enum status

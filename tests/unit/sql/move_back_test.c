@@ -118,7 +118,7 @@ cancel_way_back(void *arg)
         cond_wait(&lab->changed, &lab->mu);
     }
     mutex_unlock(&lab->mu);
-    waiter_cancel_for(&waiting->f->a.waiter, CANCEL_SHUTDOWN);
+    waiter_cancel(&waiting->f->a.waiter);
 }
 
 /* A client would take the commit of a named transaction for that of its move. */
