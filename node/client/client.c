@@ -748,6 +748,7 @@ client_free(void *arg)
     buf_deinit(&client->inherited);
     buf_deinit(&client->repeated);
     buf_deinit(&client->kept);
+    buf_deinit(&client->call);
     buf_deinit(&client->block_told);
     buf_deinit(&client->unnamed_parse);
     waiter_deinit(&client->waiter);

@@ -99,6 +99,7 @@ struct client {
     bool rolled_back;       /* the newest command tag is ROLLBACK */
     bool began_failed;      /* the script began in a failed block */
     bool calls_function;    /* the script stands for a FunctionCall message */
+    struct buf call;        /* its body, outside a block: it may have to run anew */
     bool answers_sent;      /* something of what the script said has left `out` */
     size_t script_out;      /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */

@@ -98,9 +98,8 @@ client_keep_message(struct client *client, const struct wire_message *message)
 bool
 client_may_run_anew(struct client *client, const struct diag *diag)
 {
-    if (diag->status != STATUS_NOT_LEADER || client->is_relayed || client->calls_function ||
-        client->answers_sent || client->has_committed_part ||
-        sql_trace_sets_sequences(client->session) ||
+    if (diag->status != STATUS_NOT_LEADER || client->is_relayed || client->answers_sent ||
+        client->has_committed_part || sql_trace_sets_sequences(client->session) ||
         sql_has_used_held_cursor(client->session) ||
         sql_lock_stamp(client->session) != client->query_lock_stamp ||
         sql_txn_status(client->session) != SQL_TXN_IDLE ||

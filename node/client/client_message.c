@@ -58,6 +58,7 @@ close_script(struct client *client)
     sql_script_close(client->script);
     client->script = NULL;
     client->calls_function = false;
+    buf_deinit(&client->call);
     client_move(client, CLIENT_ON_QUERY_END);
 }
 
@@ -76,16 +77,22 @@ static void
 run_anew(struct client *client)
 {
     struct diag diag = {0};
-    char *text = strdup(sql_script_text(client->script));
-    ASSERT(text != NULL);
+    struct buf message = BUF_EMPTY;
+    const size_t start = wire_begin(&message, client->calls_function ? 'F' : 'Q');
+    if (client->calls_function) {
+        buf_append(&message, client->call.data, client->call.size);
+    } else {
+        wire_cstring(&message, sql_script_text(client->script));
+    }
+    wire_end(&message, start);
     close_script(client);
     client->out.size = client->script_out;
     client->waiter.limit_ns = WAIT_FOREVER; /* the session there has its own */
-    if (relay_run_refused(client, text, &diag) != STATUS_OK) {
+    if (relay_run_refused(client, buf_slice(&message), &diag) != STATUS_OK) {
         client_fail(client, "ERROR", &diag);
         ready_for_query(client, true);
     }
-    free(text);
+    buf_deinit(&message);
 }
 
 /* What failed because this node does not lead can be tried elsewhere: by a router at once, for
@@ -602,11 +609,15 @@ function_call(struct client *client, struct reader *body)
 {
     struct diag diag = {0};
     struct buf text = BUF_EMPTY;
+    const struct slice call = slice_make(body->next, reader_left(body));
     enum status status = read_function_call(client, body, &text, &diag);
     arena_reset(&client->message_arena);
     if (status == STATUS_OK) {
         open_script(client, (const char *)text.data);
         client->calls_function = client->script != NULL;
+        if (client->calls_function && sql_txn_status(client->session) == SQL_TXN_IDLE) {
+            buf_append(&client->call, call.data, call.size);
+        }
     } else {
         message_failed(client, &diag);
     }

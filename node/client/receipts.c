@@ -135,8 +135,7 @@ ends_unit(const struct client *client, const char *tag)
     if (tag == NULL) {
         return false;
     }
-    return client->script != NULL ? client->script_left == 0 && !client->calls_function
-                                  : tag[0] == '\0';
+    return client->script != NULL ? client->script_left == 0 : tag[0] == '\0';
 }
 
 /* sql_write_receipt_fn */
@@ -148,7 +147,7 @@ write_receipt(void *arg, const char *tag, struct buf *receipt_out)
     buf_u64(receipt_out, client->named.name);
     const bool changes = changes_session(client); /* its answers are not rebuilt then */
     buf_u8(receipt_out, (uint8_t)((is_last ? ENDS_UNIT : 0) | (changes ? CHANGES_SESSION : 0)));
-    wire_cstring(receipt_out, is_last ? tag : "");
+    wire_cstring(receipt_out, is_last && !client->calls_function ? tag : "");
     relay_tell_sequences(client);
     if (is_last && !changes && !client->named.has_sent) {
         struct slice answers = slice_make(client->out.data + client->named.out_size,

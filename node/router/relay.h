@@ -107,10 +107,10 @@ void relay_unit_ended(struct client *client, bool failed);
 bool relay_block_ended(struct client *client, bool committed);
 /* Runner: before a statement that this node has refused runs anew. Fails: 57014. */
 MUST_CHECK enum status relay_before_anew(struct client *client, struct diag *diag);
-/* Runner: a Query that this node refused because it did not lead any more, of which nothing was
- * done or said, runs on the primary: another node, or this one again.
+/* Runner: a Query or FunctionCall that this node refused because it did not lead any more, of
+ * which nothing was done or said, runs on the primary: another node, or this one again.
  * Fails: 57014 when it is cancelled before. */
-MUST_CHECK enum status relay_run_refused(struct client *client, const char *text,
+MUST_CHECK enum status relay_run_refused(struct client *client, struct slice whole,
                                          struct diag *diag);
 /* Runner, within a statement that runs here: sql_session_options.ask_primary, with the client
  * as `arg`. It tries only once to make a new link. */

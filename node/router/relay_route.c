@@ -468,18 +468,16 @@ relay_before_anew(struct client *client, struct diag *diag)
 }
 
 enum status
-relay_run_refused(struct client *client, const char *text, struct diag *diag)
+relay_run_refused(struct client *client, struct slice whole, struct diag *diag)
 {
     TRY(relay_before_anew(client, diag));
-    struct buf query = BUF_EMPTY;
-    make_rest(text, 0, &query);
-    struct wire_message message = {'Q', slice_make(query.data + 5, query.size - 5)};
-    relay__set_text(client, &client->query, text);
-    if (!relay__run_there(client, buf_slice(&query))) {
+    const struct wire_message message = {(char)whole.data[0],
+                                         slice_make(whole.data + 5, whole.size - 5)};
+    relay__set_text(client, &client->query, query_text(&message));
+    if (!relay__run_there(client, whole)) {
         UNUSED(client_step_message(client, &message));
     }
     relay__set_text(client, &client->query, NULL);
-    buf_deinit(&query);
     return STATUS_OK;
 }
 

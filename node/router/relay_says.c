@@ -15,6 +15,13 @@ text_of(struct client *client, const struct wire_message *message, const char *b
                : relay__set_text(client, &client->relay->bound, bound);
 }
 
+/* A FunctionCall runs one, too, which is not known here. */
+static bool
+runs_text(char type)
+{
+    return type == 'Q' || type == 'B' || type == 'F';
+}
+
 /* sql_part_fn */
 static void
 add_block_end(void *said_io, const struct sql_part *part)
@@ -43,7 +50,7 @@ relay__unit_says(struct client *client, struct slice unit)
         char type = walk.message.type;
         struct sql_text *text = text_of(client, &walk.message, walk.text);
         const char *portal = relay__portal_named(&walk.message);
-        if (type == 'B' || type == 'Q') {
+        if (runs_text(type)) {
             said |= text == NULL ? (unsigned)SQL_SAYS_OTHER : sql_text_says(text);
             bound_last = portal;
         } else if (type == 'E' && portal != NULL &&
@@ -84,7 +91,7 @@ relay__holds_for_all_texts(struct client *client, struct slice unit,
     struct unit_walk walk;
     bool all = true;
     for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
-        if (walk.message.type == 'B' || walk.message.type == 'Q') {
+        if (runs_text(walk.message.type)) {
             struct sql_text *text = text_of(client, &walk.message, walk.text);
             all = all && text != NULL && holds(text);
         }

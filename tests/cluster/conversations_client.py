@@ -10,20 +10,24 @@ import sys
 from message_orders_client import message
 from protocol_client import Client, fields
 
+LO_CREATE = 715
+
 
 def encode(step):
     """KIND[:STATEMENT][@PORTAL] [TEXT]. KIND is a message type, or R for Bind and Execute. The TEXT of E and R is the row limit,
-    that of B is a parameter, and that of C is sent behind the name. The KIND b is a Bind whose parameter is binary."""
+    that of B is a parameter, and that of C is sent behind the name. The KIND b is a Bind whose parameter is binary.
+    An F with a TEXT is a FunctionCall of lo_create(TEXT)."""
     head, _, text = step.encode().partition(b" ")
     head, _, portal = head.partition(b"@")
     kind, name = head[:1], head[2:] + b"\0"
     formats, kind = (b"\0\1\0\1", b"B") if kind == b"b" else (bytes(2), kind)
     limit = int(text or 0) if kind in b"ER" else 0
     values = b"\0\1" + len(text).to_bytes(4, "big") + text if kind == b"B" and text else bytes(2)
+    call = LO_CREATE.to_bytes(4, "big") + b"\0\0\0\1" + len(text).to_bytes(4, "big") + text + bytes(2)
     bodies = {b"P": name + text + bytes(3), b"B": portal + b"\0" + name + formats + values + bytes(2),
               b"E": portal + b"\0" + limit.to_bytes(4, "big"),
               b"C": b"S" + name + (text and text + b"\0"), b"D": b"P" + portal + b"\0" if portal else b"S" + name,
-              b"Q": text + b"\0", b"F": bytes(10), b"d": text and text + b"\n", b"f": b"\0"}
+              b"Q": text + b"\0", b"F": call if text else bytes(10), b"d": text and text + b"\n", b"f": b"\0"}
     return b"".join(message(one, bodies.get(one, b"")) for one in ([b"B", b"E"] if kind == b"R" else [kind]))
 
 

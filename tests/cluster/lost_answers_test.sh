@@ -59,6 +59,9 @@ heard() {
 }
 has_rows() { [ "$(sql "$replica" "SELECT count(*) FROM t WHERE note LIKE '$round-%'")" = "$1" ]; }
 insert() { echo "INSERT INTO t (note) VALUES ('$round-$1')"; }
+has_object() { [ "$(sql "$replica" "SELECT count(*) FROM pg_largeobject_metadata WHERE oid = $1")" = 1 ]; }
+began_with() { [[ $(cat "$WORK/$1") == "$2 "* ]] || fail "'$1' heard: $(cat "$WORK/$1")"; }
+object=900
 GOES_ON="Z[I] T D[1] C[SELECT 1] Z[I]"
 
 say "only the link breaks, and the primary goes on"
@@ -99,9 +102,11 @@ for round in position gtid; do
     talk "$round-bound" "$replica" "P:s $(insert bound)" R:s S
     talk "$round-rows" "$replica" "Q $(insert rows) RETURNING 7"
     talk "$round-sets" "$replica" "Q $(insert sets); SET work_mem = '7MB'"
+    talk "$round-function" "$replica" "F $((++object))"
     touch "$WORK/rustydb.position" "$WORK/rustydb.$round"
     go
     wait_for 30 has_rows 6
+    wait_for 30 has_object $object
     pause_pids "$(node_pid "$primary")"
     rm -f "$WORK"/rustydb.*
     kill_node "$primary"
@@ -113,7 +118,9 @@ for round in position gtid; do
     grep -q '^E\[08007\]' "$WORK/$round-sets" || fail "a session whose setting is lost heard: $(cat "$WORK/$round-sets")"
     if [ $round = position ]; then
         heard "$round-rows" "T D[7] C[INSERT 0 1] $GOES_ON"
+        began_with "$round-function" "V Z[I]"
     else
+        began_with "$round-function" "E[08007]"
         grep -q '^E\[08007\]' "$WORK/$round-rows" || fail "a client whose rows are lost heard: $(cat "$WORK/$round-rows")"
     fi
     has_rows 6 || fail "a statement has run twice"
@@ -400,13 +407,15 @@ talk late-relayed "$replica" "Q $(insert relayed)"
 talk late-query "$(port_of "$primary")" "Q $(insert query)"
 talk late-bound "$(port_of "$primary")" "P:s $(insert bound)" R:s S
 talk late-portal "$(port_of "$primary")" "P $(insert portal) RETURNING 7" B@p D@p E@p S
-expect 1 "BEGIN; LOCK t IN SHARE MODE" "BEGIN; LOCK TABLE"
+talk late-function "$(port_of "$primary")" "F $((++object))"
+expect 1 "BEGIN; LOCK t IN SHARE MODE; SELECT lo_create($object)" "BEGIN; LOCK TABLE"
 go
-wait_for 30 sessions_are "$(port_of "$primary")" 4 "wait_event_type = 'Lock'"
+wait_for 30 sessions_are "$(port_of "$primary")" 5 "wait_event_type = 'Lock'"
 cluster switchover --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
 wait "${clients[@]}"
 close_session 1
 heard late-relayed "C[INSERT 0 1] $GOES_ON"
+began_with late-function "V Z[I]"
 heard late-query "C[INSERT 0 1] $GOES_ON"
 heard late-bound "1 2 C[INSERT 0 1] $GOES_ON"
 heard late-portal "1 2 T D[7] C[INSERT 0 1] $GOES_ON"
