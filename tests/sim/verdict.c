@@ -238,6 +238,20 @@ check_notes(struct simulation *simulation, struct sim_client *client, unsigned n
     return read;
 }
 
+/* A node that has just taken a checkpoint refuses logins until it has heard the primary. */
+static bool
+logs_in(struct simulation *simulation, struct sim_client *client, unsigned node)
+{
+    const int64_t end_ns = sim_world_now_ns(simulation->world) + HEAL_NS;
+    while (!sim_client_connect(client, node, SIM_SQL_PORT)) {
+        if (sim_world_now_ns(simulation->world) >= end_ns) {
+            return false;
+        }
+        sleep_ns(50 * NS_PER_MS);
+    }
+    return true;
+}
+
 static void
 audit(struct simulation *simulation, struct sim_client *client, unsigned node)
 {
@@ -248,7 +262,7 @@ audit(struct simulation *simulation, struct sim_client *client, unsigned node)
         books.balance[i] = START_BALANCE;
     }
     client->row_arg = &books;
-    bool read = sim_client_connect(client, node, SIM_SQL_PORT);
+    bool read = logs_in(simulation, client, node);
     client->on_row = take_history;
     read = read && sim_client_query(client, "SELECT id, source, target, amount FROM history") ==
                        SIM_DONE;
