@@ -463,7 +463,7 @@ replay_note_cancel(struct client *client)
 {
     struct sql_session *session = client->session;
     if (client->replay == NULL || client->has_committed_part ||
-        !sql_trace_leaves_nothing(session) || sql_trace_reads_sequences(session) ||
+        !sql_trace_leaves_nothing(session) || sql_trace_reads_changed_currval(session) ||
         sql_has_used_held_cursor(session)) {
         return;
     }
@@ -554,7 +554,7 @@ may_take_back(struct client *client, enum replay_loss loss)
         return false;
     }
     return loss == LOSS_THERE ||
-           (!sql_has_used_held_cursor(session) && !sql_trace_reads_sequences(session) &&
+           (!sql_has_used_held_cursor(session) && !sql_trace_reads_changed_currval(session) &&
             clock_monotonic_ns(client->services->env.clock) < client_patience_end(client));
 }
 

@@ -489,6 +489,7 @@ note_value(struct sql_session *session, uint32_t sequence, int64_t value)
     }
     seen->value = value;
     seen->is_untold = session->has_untold_sequences = true;
+    session->trace.changes_currval = true;
     return seen;
 }
 

@@ -80,7 +80,7 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     trace->earlier_at = trace->seen_at = HEAD_BYTES;
     trace->limit_bytes = limit_bytes;
     trace->is_partial = trace->is_unrepeatable = false;
-    trace->reads_sequences = trace->sets_sequences = false;
+    trace->reads_sequences = trace->sets_sequences = trace->changes_currval = false;
     trace->is_needed = trace->has_lasting_effect = trace->is_behind_end = false;
     trace->lock_term = trace->refusal_count = 0;
 }
@@ -145,9 +145,9 @@ sql_trace_start_us(struct slice trace)
 }
 
 bool
-sql_trace_reads_sequences(const struct sql_session *session)
+sql_trace_reads_changed_currval(const struct sql_session *session)
 {
-    return session->trace.reads_sequences;
+    return session->trace.reads_sequences && session->trace.changes_currval;
 }
 
 bool

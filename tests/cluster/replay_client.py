@@ -37,6 +37,8 @@ SHARE = "SELECT pg_advisory_xact_lock_shared({k})"
 NEXT_JOB = "SELECT i FROM unnest(ARRAY[0, {k}]) i WHERE pg_try_advisory_xact_lock(i) LIMIT 1"
 SPIN = "DO $$BEGIN WHILE NOT pg_try_advisory_xact_lock({k}, (" + READ + ")) LOOP END LOOP; END$$"
 TAKE_AND_WAIT = "DO $$BEGIN PERFORM pg_advisory_xact_lock({k}); INSERT INTO locked VALUES (0); END$$"
+RECALL_AND_WAIT = "DO $$BEGIN UPDATE account SET n = lastval() WHERE k = {k}; INSERT INTO locked VALUES (0); END$$"
+RECALL_DRAW_AND_WAIT = RECALL_AND_WAIT.replace("INSERT", "PERFORM nextval('s{k}'); INSERT")
 KEEP = "SELECT pg_advisory_lock({k})"
 UNLOCK = "SELECT pg_advisory_unlock({k})"
 HOLDS = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = {k} AND pid = pg_backend_pid()"
@@ -85,6 +87,12 @@ CASES = {
     "currval for each row": case(["CREATE TABLE r{k} (id serial)", "BEGIN", "INSERT INTO r{k} DEFAULT VALUES",
                                   "SELECT id FROM r{k} WHERE id = lastval() OR id = currval('r{k}_id_seq')"],
                                  [COMMIT], "INSERT INTO r{k} SELECT FROM generate_series(1, 3)"),
+    "lastval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"],
+                            [(RECALL_AND_WAIT, "DO T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
+    # At the deposed primary this one is lost. Nowhere may lastval() return the 2 that the lost run has drawn.
+    "lastval before nextval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"],
+                                           [(RECALL_DRAW_AND_WAIT, "*"), ("COMMIT", "* I"), (READ, "[01] SELECT 1 I")],
+                                           waits=True),
     "restarted": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"], FAILS,
                       "ALTER SEQUENCE s{k} RESTART; SELECT nextval('s{k}'), nextval('s{k}')"),
     "set back": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}'), nextval('s{k}')"], FAILS,
