@@ -29,6 +29,7 @@ DRIVERS = {
              "auto batch autosave"),
     "node": (["node", HERE / "writers.js"], "auto block"),
 }
+ROUND_SECONDS_MAX = 120
 lines, totals, faults = queue.Queue(), collections.Counter(), []
 
 
@@ -49,18 +50,34 @@ def connect(name):
 class Round:
     def __init__(self, title, ports, other_ports):
         self.title, self.told, self.ended = title, {}, set()
+        self.ports, self.heard_at = {}, {}
+        signal.signal(signal.SIGALRM, self.give_up)
+        signal.alarm(ROUND_SECONDS_MAX)
         for driver, (_, kinds) in DRIVERS.items():
             keeps_locks = driver == "psycopg" and title.startswith(("stop", "switchover"))
             for kind in kinds.split() + ["held"] * 3 * keeps_locks:
                 owner = f"{driver}-{kind}-{title}-{len(self.told)}"
                 self.told[owner] = []
                 # A deposed primary ends the sessions that hold an advisory lock.
-                print(kind, owner, random.choice(other_ports if kind == "locked" else ports),
-                      file=processes[driver].stdin)
+                self.ports[owner] = random.choice(other_ports if kind == "locked" else ports)
+                self.heard_at[owner] = time.monotonic()
+                print(kind, owner, self.ports[owner], file=processes[driver].stdin)
+
+    def give_up(self, *_):
+        """Shows what the sessions wait for, while the cluster is still there. The traceback shows the round's step."""
+        for owner in sorted(self.told.keys() - self.ended, key=self.heard_at.get):
+            print(f"{owner} at port {self.ports[owner]}: silent for {time.monotonic() - self.heard_at[owner]:.0f} s")
+        for name, port in PORTS.items():
+            print(f"{name} at port {port}:", flush=True)
+            subprocess.run(["timeout", "10", "psql", "-X", "-p", str(port),
+                            "-c", "SELECT pid, state, wait_event, now() - state_change, query FROM pg_stat_activity",
+                            "-c", "SELECT * FROM pg_locks WHERE locktype = 'advisory' OR NOT granted"])
+        raise TimeoutError("\n".join([f"{self.title} has not ended after {ROUND_SECONDS_MAX} s", *faults]))
 
     def hear(self):
         verb, owner, *rest = lines.get(timeout=60)
         totals[verb] += 1
+        self.heard_at[owner] = time.monotonic()
         if verb == "ok":
             self.told[owner] += rest
         elif verb == "end":
