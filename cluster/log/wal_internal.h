@@ -123,6 +123,7 @@ struct wal {
     struct buf stream, blocks;
     struct vfs_file *spare;       /* a file to become the next segment */
     uint64_t spare_bytes;         /* prepared so far */
+    bool has_rolled;              /* a segment has filled up since the log was opened */
     struct wal_segment *retiring; /* off the list, but its file could not go yet */
     struct wal_item **group;      /* entries being written */
     bool written;                 /* the group is written, and not yet synced */
@@ -191,7 +192,10 @@ MUST_CHECK enum status wal__scan_tail(struct wal_scan *scan, bool *torn_out, boo
 /* ---- wal_spare.c ---- */
 MUST_CHECK enum status wal__spare_open(struct wal *wal, struct diag *diag);
 bool wal__spare_is_ready(const struct wal *wal);
-/* Prepares a part. True: there is more to do. A failure is left for the next roll to report. */
+/* Is it time to prepare the next part? */
+bool wal__spare_is_due(const struct wal *wal);
+/* Prepares a part, if one is due. True: there is more to do. A failure is left for the next
+ * roll to report. */
 bool wal__spare_prepare(struct wal *wal);
 /* Gives the spare as the file of segment `no`. Its name is not synced. */
 MUST_CHECK enum status wal__spare_take(struct wal *wal, uint64_t no, struct vfs_file **file_out,

@@ -17,6 +17,7 @@
 #include <string.h>
 
 #define STEP_BYTES ((size_t)256 << 10)
+#define ZEROS_PER_LOG_BYTE 8
 
 static void
 spare_path(const struct wal *wal, char path[PATH_MAX])
@@ -35,6 +36,17 @@ bool
 wal__spare_is_ready(const struct wal *wal)
 {
     return wal->spare != NULL && wal->spare_bytes >= wal->segment_bytes;
+}
+
+/* The first spare is prepared at once. Later ones keep step with the log, and are ready when an
+ * eighth of the segment is used. A whole segment of zeros at the speed of the page cache would
+ * fill the device's queue, and the syncs of commits would wait behind it. */
+bool
+wal__spare_is_due(const struct wal *wal)
+{
+    uint64_t due_bytes = wal->next_block * WAL_BLOCK_BYTES * ZEROS_PER_LOG_BYTE;
+    return !wal__spare_is_ready(wal) &&
+           (!wal->has_rolled || wal->spare == NULL || wal->spare_bytes < due_bytes);
 }
 
 /* ---- a file of zeros ---- */
@@ -83,8 +95,8 @@ bool
 wal__spare_prepare(struct wal *wal)
 {
     struct diag ignored = {0};
-    return !wal__spare_is_ready(wal) && prepare_part(wal, &ignored) == STATUS_OK &&
-           !wal__spare_is_ready(wal);
+    return wal__spare_is_due(wal) && prepare_part(wal, &ignored) == STATUS_OK &&
+           wal__spare_is_due(wal);
 }
 
 enum status

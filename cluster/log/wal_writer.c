@@ -105,6 +105,7 @@ write_group(struct wal *wal, const struct wal_group *group, uint64_t *block_out,
     if (ends || wal->next_block + count > growing(wal)->size_bytes / WAL_BLOCK_BYTES) {
         uint64_t first = group->truncate_from != 0 ? group->truncate_from : group->first;
         TRY(wal__segment_create(wal, first, &group->past, diag));
+        wal->has_rolled = true;
         (void)wal__drop_oldest(wal); /* a writer that is never idle must not let the log grow */
     }
     ASSERT(wal->next_block + count <= growing(wal)->size_bytes / WAL_BLOCK_BYTES);
@@ -238,7 +239,7 @@ has_work(struct wal *wal)
     mutex_lock(&wal->mu);
     bool waits = wal->write_next <= wal->last_index || wal->truncate_from != 0;
     mutex_unlock(&wal->mu);
-    return waits || !wal__spare_is_ready(wal);
+    return waits || wal__spare_is_due(wal);
 }
 
 void

@@ -431,6 +431,33 @@ wal_bytes_after__cached_or_on_disk__is_the_distance(void **state)
     fixture_delete(f);
 }
 
+static void
+work_until_idle(struct wal *wal)
+{
+    while (wal__write_step(wal)) {
+    }
+}
+
+static void
+wal_spare__after_a_roll__is_prepared_as_the_log_grows(void **state)
+{
+    UNUSED(state);
+    struct wal_fixture *f = fixture_new(1);
+    work_until_idle(f->wal);
+    assert_true(wal__spare_is_ready(f->wal));
+    while (f->wal->segment_count == 1) {
+        append(f, 1, 10000);
+        work_until_idle(f->wal);
+    }
+    assert_in_range(f->wal->spare_bytes, 1, f->wal->segment_bytes / 8);
+    while (f->wal->next_block * WAL_BLOCK_BYTES < f->wal->segment_bytes / 8) {
+        append(f, 1, 10000);
+        work_until_idle(f->wal);
+    }
+    assert_true(wal__spare_is_ready(f->wal));
+    fixture_delete(f);
+}
+
 int
 main(void)
 {
@@ -445,6 +472,7 @@ main(void)
         cmocka_unit_test(wal_write__sync_fails__latches_damage),
         cmocka_unit_test(wal_reopen__recycled_segments__hold_only_new_entries),
         cmocka_unit_test(wal_reopen__cut_began_in_a_dropped_segment__begins_at_the_cut),
+        cmocka_unit_test(wal_spare__after_a_roll__is_prepared_as_the_log_grows),
         cmocka_unit_test(wal_retain__old_segments__go),
         cmocka_unit_test(wal_bytes_after__cached_or_on_disk__is_the_distance),
     };
