@@ -41,10 +41,12 @@ checkpoint_timer_look(struct checkpoint_timer *timer, struct checkpoint_facts fa
     if (facts.is_asked) {
         bool may_be_cancelled = reason == REASON_NONE || gives_way;
         return (struct checkpoint_plan){.reason =
-                                            may_be_cancelled ? REASON_ASKED : REASON_PRESSING};
+                                            may_be_cancelled ? REASON_ASKED : REASON_PRESSING,
+                                        .rests = may_be_cancelled};
     }
+    bool rests = reason == REASON_SNAPSHOT || (reason == REASON_INTERVAL && gives_way);
     return (struct checkpoint_plan){
-        .reason = reason, .wants_turn = wants_turn, .gives_way = gives_way};
+        .reason = reason, .wants_turn = wants_turn, .gives_way = gives_way, .rests = rests};
 }
 
 void

@@ -37,6 +37,7 @@ struct checkpoint_plan {
     enum checkpoint_reason reason;
     bool wants_turn;
     bool gives_way; /* it waits if it gets no turn, and stops when the primary begins */
+    bool rests;     /* while transactions commit, so that their syncs do not wait behind it */
 };
 
 struct checkpoint_timer {

@@ -178,7 +178,7 @@ checkpoint_if_due(struct checkpointer *checkpointer, struct checkpoint_timer *ti
         struct diag diag = {0}; /* it is logged, and storage latches what is damage */
         const struct checkpoint_manner manner = {.is_for_snapshot =
                                                      plan.reason == REASON_SNAPSHOT,
-                                                 .is_asked = plan.reason == REASON_ASKED,
+                                                 .rests = plan.rests,
                                                  .gives_way = plan.gives_way};
         struct job *job = jobs_start_checkpoint(checkpointer->jobs, manner);
         mutex_lock(&checkpointer->mu);

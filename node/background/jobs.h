@@ -31,8 +31,9 @@ unsigned jobs_count_waiting_sessions(struct jobs *jobs);
 /* For a checkpoint that may wait: turn_take_if_free(), or true if there is little to write. */
 bool jobs_checkpoint_has_turn(struct jobs *jobs);
 struct checkpoint_manner {
-    bool is_for_snapshot, is_asked; /* these rest while transactions commit */
-    bool gives_way;                 /* it stops when the primary begins */
+    bool is_for_snapshot;
+    bool rests;     /* while transactions commit */
+    bool gives_way; /* it stops when the primary begins */
 };
 /* Around a checkpoint, on its thread. They make it a job, so that it can rest and stop. The job
  * is NULL if it does neither, and `failure` is NULL after a success. */

@@ -71,14 +71,13 @@ struct job *
 jobs_start_checkpoint(struct jobs *jobs, struct checkpoint_manner manner)
 {
     struct waiter *waiter = scheduler_waiter(jobs->services->scheduler, TASK_CHECKPOINT);
-    bool rests = manner.is_for_snapshot || manner.is_asked;
-    if (!rests && !manner.gives_way) {
+    if (!manner.rests && !manner.gives_way) {
         return NULL;
     }
     struct job *job =
         job__start_work(jobs, manner.is_for_snapshot ? JOB_OF_NODE : JOB_OF_OTHER, "CHECKPOINT",
                         "for a snapshot", waiter, (struct work){.kind = WORK_CHECKPOINT});
-    job->keeps_up = !rests;
+    job->keeps_up = !manner.rests;
     if (manner.gives_way && !job->is_light) {
         turn__stop_for_primary(job);
     }

@@ -142,6 +142,25 @@ checkpoint_timer__cancels_without_end__overdue_one_is_not_stopped(void **state)
     assert_int_equal(checkpoint_timer_look(&timer, asked_at(2000)).reason, REASON_PRESSING);
 }
 
+static bool
+rests_at(struct checkpoint_facts facts)
+{
+    return checkpoint_timer_look(&(struct checkpoint_timer){0}, facts).rests;
+}
+
+static void
+checkpoint_timer__nothing_presses__rests(void **state)
+{
+    struct checkpoint_facts much_log = at(1000), low_disk = at(1000);
+    UNUSED(state);
+    much_log.log_need = 1;
+    low_disk.disk_is_low = true;
+    assert_true(rests_at(at(1000)));
+    assert_true(rests_at(asked_at(0)));
+    assert_false(rests_at(much_log));
+    assert_false(rests_at(low_disk));
+}
+
 int
 main(void)
 {
@@ -150,6 +169,7 @@ main(void)
         cmocka_unit_test(checkpoint_timer__disk_is_nearly_full__is_due_within_seconds),
         cmocka_unit_test(checkpoint_timer__disk_or_log_needs_it__does_not_wait),
         cmocka_unit_test(checkpoint_timer__much_was_written__waits_longer_than_an_interval),
+        cmocka_unit_test(checkpoint_timer__nothing_presses__rests),
         cmocka_unit_test(checkpoint_timer__stopped__its_own_pages_are_not_pressing),
         cmocka_unit_test(checkpoint_timer__statement_is_cancelled__own_wait_goes_on),
         cmocka_unit_test(checkpoint_timer__cancels_without_end__overdue_one_is_not_stopped),
