@@ -9,6 +9,7 @@
 #include "node/client/client.h"
 #include "base/crash_context.h"
 #include "base/errors.h"
+#include "base/fault.h"
 #include "base/long_texts.h"
 #include "node/client/client_login.h"
 #include "node/client/frontend_internal.h"
@@ -22,6 +23,7 @@
 
 #define PUSH_POLL_NS (INT64_C(1000) * 1000)
 #define SEND_PATIENCE_NS (INT64_C(1000) * 1000 * 1000) /* before a commit */
+#define LATE_RETURN_US 50000                           /* of FAULT_CLIENT_RETURNS_LATE */
 #define READ_BYTES ((size_t)16 << 10)
 #define READ_TURN_BYTES (16 * READ_BYTES)      /* then others have their turn */
 #define HELD_BYTES_MAX 8192                    /* of answers that wait for a Sync or Flush */
@@ -272,8 +274,9 @@ after_run(struct client *client)
         stream_ping(client->stream);
     }
     client_limit(client);
-    client->has_more =
-        client->has_more || client_awaits_notifications(client) || relay_must_pack(client);
+    client->has_more = client->has_more || client_awaits_notifications(client) ||
+                       relay_must_pack(client) || (client->is_held && client->missed_release);
+    client->missed_release = false;
     client->reads_late = client->has_more && unsent_bytes(client) > CLIENT_OUT_BYTES_MAX;
     if (client->answered || (client->has_more && !client->reads_late)) {
         lane_make_ready(client->lane, client);
@@ -317,9 +320,12 @@ client_run(struct client *client, struct driver *driver)
     UNUSED(memory_swap_account(NULL));
     if (lane_hold(driver)) {
         after_run(client);
-    } else {
-        loop_post(client->lane->loop, &client->finished_call);
+        return;
     }
+    if (fault_fires(client->services->env.faults, FAULT_CLIENT_RETURNS_LATE)) {
+        thread_sleep_us(LATE_RETURN_US);
+    }
+    loop_post(client->lane->loop, &client->finished_call);
 }
 
 bool

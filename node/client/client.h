@@ -43,6 +43,7 @@ struct client {
     bool busy;               /* a thread is in client_run, perhaps alone */
     bool disconnected;       /* the other side is gone: delete when not busy */
     bool answered;           /* what CLIENT_WAITING waits for has come */
+    bool missed_release;     /* the hold was released while it was busy */
     atomic_bool input_waits; /* bytes came while busy; the runner may look */
     uint8_t early_byte;      /* of that input: read to see whether the connection has ended */
     bool shut_down;          /* 57P01 is due before it goes */

@@ -206,7 +206,8 @@ hold_close(struct frontend *frontend)
     atomic_store(&frontend->hold.held, true);
 }
 
-/* Posted to each lane: every client that is not busy looks at its input again. */
+/* Posted to each lane: every client looks at its input again. One that is busy on another
+ * thread may have met the hold just before, so it looks when it has returned. */
 static void
 wake_clients(void *arg)
 {
@@ -214,7 +215,9 @@ wake_clients(void *arg)
     LIST_EACH(link, &lane->clients)
     {
         struct client *client = LIST_ITEM(link, struct client, link);
-        if (!client->busy && client->in.size > client->in_used) {
+        if (client->busy) {
+            client->missed_release = true;
+        } else if (client->in.size > client->in_used) {
             lane_make_ready(lane, client);
         }
     }
