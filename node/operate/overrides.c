@@ -20,6 +20,7 @@
 
 #define ALL_KEYS (-1)
 #define FOLLOW_PATIENCE_NS INT64_C(3000000000)
+#define TURN_POLL_NS INT64_C(5000000)
 
 enum override_step { STEP_CHECK = 0, STEP_WRITE = 1, STEP_FOLLOW = 2 };
 
@@ -421,6 +422,20 @@ check_finalized(struct overrides *overrides, const struct override_request *requ
     return STATUS_UNSUPPORTED;
 }
 
+/* Sets `is_asking`, once no other session has it set. */
+static enum status
+await_turn(struct overrides *overrides, struct waiter *waiter, struct diag *diag)
+{
+    while (atomic_exchange(&overrides->is_asking, true)) {
+        const int64_t now_ns = clock_monotonic_ns(overrides->services->env.clock);
+        waiter_arm(waiter);
+        if (waiter_wait(waiter, now_ns + TURN_POLL_NS) == STATUS_CANCELLED) {
+            return waiter_report_cancel(waiter, diag);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 overrides_alter(struct overrides *overrides, struct waiter *waiter,
                 const struct node_key_change *change, struct diag *diag)
@@ -428,12 +443,7 @@ overrides_alter(struct overrides *overrides, struct waiter *waiter,
     struct override_request request;
     TRY(make_request(change, &request, change->arena, diag));
     TRY(check_finalized(overrides, &request, diag));
-    if (atomic_exchange(&overrides->is_asking, true)) {
-        UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
-                         "another ALTER SYSTEM is under way"));
-        diag_hint(diag, "Repeat the statement when the other one has ended.");
-        return STATUS_CONFLICT;
-    }
+    TRY(await_turn(overrides, waiter, diag));
     enum status status = alter_everywhere(overrides, &request, waiter, change, diag);
     atomic_store(&overrides->is_asking, false);
     return status;

@@ -892,6 +892,8 @@ enum statement_flags {
     STATEMENT_WRITES = 4,    /* has no place in a read-only transaction */
     STATEMENT_PRIMARY = 8,   /* runs on the primary, whatever it says; else its text tells */
     STATEMENT_ANY_ROLE = 16, /* checks privileges itself, or needs none; else superusers only */
+    STATEMENT_UNLOCKED =
+        32, /* changes definitions without a lock that keeps others from them */
 };
 struct statement_kind {
     const char *tag;

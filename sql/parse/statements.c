@@ -6,6 +6,7 @@
 #define WRITES STATEMENT_WRITES
 #define PRIMARY STATEMENT_PRIMARY
 #define ANY_ROLE STATEMENT_ANY_ROLE
+#define UNLOCKED STATEMENT_UNLOCKED
 
 const struct statement_kind *
 statement_kind(enum ast_statement_kind kind)

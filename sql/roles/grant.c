@@ -1,5 +1,5 @@
 /* grant.c: GRANT and REVOKE of privileges. As in PostgreSQL, objects are not locked: the second
- * of two concurrent changes of one ACL fails.
+ * of two concurrent changes of one ACL waits for its row, and then begins anew.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/objects/functions.h"

@@ -568,19 +568,39 @@ is_exempt_from_read_only(struct sql_session *session, const struct ast_statement
            txn_read_only(session->transaction.txn) && !session__in_recovery(&session->cx);
 }
 
+/* Leaves no write behind if the statement fails. */
+static enum status
+run_in_savepoint(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                 struct sql_result *result)
+{
+    struct savepoint savepoint;
+    session__set_savepoint(session, &savepoint, "");
+    const enum status status =
+        run_function(run->compiled->ast->kind)(session, run, sink, result);
+    if (status != STATUS_OK) {
+        session__rollback_to(session, &savepoint, true);
+    }
+    session__release_savepoint(session, &savepoint);
+    return status;
+}
+
 /* In READ COMMITTED, a definition that has met an outdated one before its first write begins
- * anew. It keeps its locks, so the same change cannot get in its way again. */
+ * anew. It keeps its locks, so the same change cannot get in its way again. An UNLOCKED one
+ * also does so after writes, and once for each change that has come first. */
 static enum status
 run_until_current(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result)
 {
     const uint64_t write_count = txn_write_count(session->transaction.txn);
+    const enum ast_statement_kind kind = run->compiled->ast->kind;
+    const bool is_undone = (statement_kind(kind)->flags & STATEMENT_UNLOCKED) != 0;
+    statement_fn *const attempt = is_undone ? run_in_savepoint : run_function(kind);
     for (;;) {
         const struct csn since = txn_snapshot_csn(session->transaction.txn);
-        enum status status = run_function(run->compiled->ast->kind)(session, run, sink, result);
+        enum status status = attempt(session, run, sink, result);
         if (status == STATUS_OK || !result->diag.is_stale ||
             session->transaction.repeatable_read ||
-            txn_write_count(session->transaction.txn) != write_count ||
+            (!is_undone && txn_write_count(session->transaction.txn) != write_count) ||
             store_catalog_csn(session->cx.store) <= since.v) {
             return status;
         }

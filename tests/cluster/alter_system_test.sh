@@ -37,6 +37,8 @@ done <<'CASES'
 25001|BEGIN; ALTER SYSTEM SET keep_mb = 100
 CASES
 equal "another role" 42501 "$(PGUSER=owner sqlstate_of "$port" "ALTER SYSTEM SET keep_mb = 100")"
+repeat_setting() { yes "ALTER SYSTEM SET max_connections = 77;" | head -10 | timeout 60 psql -Xq -p "$port" 2>&1; }
+equal "two sessions at once" "" "$({ repeat_setting & repeat_setting; wait $!; } | grep -v ^NOTICE)"
 equal "the files" "[server] [wal] checkpoint_interval_ms = 1000 max_connections = 77" "$(LC_ALL=C overrides)"
 
 # ---- defaults of sessions, and the maintenance mode ----

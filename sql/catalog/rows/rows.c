@@ -5,9 +5,11 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/cache/reads.h"
+#include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/ddl_log.h"
+#include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
@@ -320,6 +322,15 @@ catalog__encode_values(const struct table_def *table, const struct value *values
     catalog_encode_row(table, columns, database, out);
 }
 
+/* A row of these tables is a property of an object: to write one replaces the former. */
+static bool
+holds_properties(const struct table_def *table)
+{
+    const uint32_t id = table->id.v;
+    return id == RUSTYDB_ACL_OID || id == DEFAULT_ACL_OID || id == RUSTYDB_COMMENT_OID ||
+           id == ROLE_SETTING_OID || id == NODE_SETTING_OID;
+}
+
 /* Names the index that a change to a catalog table ran into. */
 static enum status
 report_conflict(struct sql_context *cx, const struct table_def *table,
@@ -329,6 +340,9 @@ report_conflict(struct sql_context *cx, const struct table_def *table,
         if (table->indexes[i].id.v == result->conflicting.v && result->conflicting.v != 0 &&
             status == STATUS_CONFLICT) {
             diag_clear(cx->diag);
+            if (holds_properties(table)) {
+                return catalog__report_outdated(cx);
+            }
             return diag_fail(cx->diag, status, SQLSTATE_UNIQUE_VIOLATION,
                              "duplicate key value violates unique constraint \"%s\"",
                              table->indexes[i].name);
@@ -337,15 +351,11 @@ report_conflict(struct sql_context *cx, const struct table_def *table,
     return status;
 }
 
-/* Another transaction changed the row since our snapshot: PostgreSQL's words for it. */
+/* Another transaction changed the row since our snapshot, unless the outcome is ROW_DONE. */
 static enum status
 check_outcome(struct sql_context *cx, enum row_outcome outcome)
 {
-    if (outcome == ROW_DONE) {
-        return STATUS_OK;
-    }
-    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_INTERNAL_ERROR,
-                     "tuple concurrently updated");
+    return outcome == ROW_DONE ? STATUS_OK : catalog__report_outdated(cx);
 }
 
 /* A row that names a temporary object is the session's own. */

@@ -243,12 +243,66 @@ statement__cancelled_while_it_waits__is_57014(void **state)
     lab_stop_applier(&f->lab);
 }
 
+static void
+change_properties(void *arg)
+{
+    static const char *const forms[] = {"GRANT SELECT ON one, two TO r#",
+                                        "COMMENT ON ROLE r0 IS '#'",
+                                        "ALTER SYSTEM SET work_mem = '1#MB'",
+                                        "ALTER ROLE r0 SET work_mem = '1#MB'",
+                                        "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO r#",
+                                        "ALTER SCHEMA s OWNER TO r#",
+                                        "GRANT USAGE ON SCHEMA s TO r#"};
+    struct worker_of_test *worker = arg;
+    struct lab_session session;
+    lab_connect(worker->lab, &session);
+    for (size_t i = 0; i < 10 * ARRAY_SIZE(forms) && worker->failure[0] == 0; i++) {
+        char text[128];
+        snprintf(text, sizeof(text), "%s", forms[i / 10]);
+        *strchr(text, '#') = (char)('0' + worker->no);
+        const char *answer = lab_run(&session, text);
+        if (strstr(answer, "ERROR") != NULL) {
+            snprintf(worker->failure, sizeof(worker->failure), "%s: %s", text, answer);
+        }
+    }
+    lab_disconnect(&session);
+}
+
+static void
+properties__changed_by_several_at_once__all_succeed(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE one (); CREATE TABLE two (); CREATE SCHEMA s;"
+                 "CREATE ROLE r0; CREATE ROLE r1; CREATE ROLE r2; CREATE ROLE r3",
+                 NULL);
+    lab_start_applier(&f->lab);
+    struct worker_of_test workers[WORKERS] = {0};
+    for (unsigned i = 0; i < WORKERS; i++) {
+        struct diag diag = {0};
+        workers[i] = (struct worker_of_test){.lab = &f->lab, .no = i};
+        assert_int_equal(thread_start(&workers[i].thread, THREAD_LANE, "worker",
+                                      change_properties, &workers[i], &diag),
+                         STATUS_OK);
+    }
+    for (unsigned i = 0; i < WORKERS; i++) {
+        thread_join(&workers[i].thread);
+    }
+    lab_stop_applier(&f->lab);
+    for (unsigned i = 0; i < WORKERS; i++) {
+        assert_string_equal(workers[i].failure, "");
+    }
+    expect(&f->b, "SELECT cardinality(relacl) AS n FROM pg_class WHERE relname = 'two'",
+           "[n]\n5\nSELECT 1\n");
+}
+
 int
 main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
     const struct CMUnitTest tests[] = {
         CASE(transfers__definitions_change__sum_holds),
+        CASE(properties__changed_by_several_at_once__all_succeed),
         CASE(statement__table_changes_while_it_waits__plans_anew),
         CASE(statement__begins_between_the_publications__plans_anew),
         CASE(statement__cancelled_while_it_waits__is_57014),
