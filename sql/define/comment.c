@@ -5,6 +5,7 @@
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/large_object.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
 #include "sql/define/locked_names.h"
@@ -94,6 +95,7 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     place->object = table->id.v;
     if (ast->kind == AST_COMMENT_COLUMN) {
         unsigned no;
+        TRY(system_attribute_refuse(table, ast->name, "comment on", cx->diag));
         TRY(ddl_find_column(session, table->id, ast->name, &table, &no));
         place->attribute_no = no + 1;
     }

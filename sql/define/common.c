@@ -10,6 +10,7 @@
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -509,6 +510,8 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
             return catalog_own_sequence(cx, sequence, table->id, i + 1, false);
         }
     }
+    TRY(system_attribute_refuse(table, statement->owned_by_column, "link a sequence to",
+                                cx->diag));
     return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
                      "column \"%s\" of relation \"%s\" does not exist",
                      statement->owned_by_column, table->name);

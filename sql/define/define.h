@@ -22,7 +22,8 @@ MUST_CHECK enum status ddl_find_type(struct sql_context *cx, const struct ast_re
                                      const struct type **type_out);
 /* Returns the number of a column, from 0, or column_count if there is none. */
 unsigned ddl_column_no(const struct table_def *table, const char *name);
-/* Finds the table and the number of its column; 42703 if there is no such column. */
+/* Finds the table and the number of its column; 42703 if there is no such column, and 0A000
+ * for a system column. */
 MUST_CHECK enum status ddl_find_column(struct sql_session *session, struct object_id table,
                                        const char *name, const struct table_def **table_out,
                                        unsigned *no_out);

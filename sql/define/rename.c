@@ -4,6 +4,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/locked_names.h"
@@ -73,6 +74,7 @@ rename_column(struct sql_session *session, const struct ast_rename *ast,
               const struct table_def *table)
 {
     struct sql_context *cx = session_context(session);
+    TRY(system_attribute_refuse(table, ast->name, "rename", cx->diag));
     unsigned no = ddl_column_no(table, ast->name);
     if (no == table->column_count) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,

@@ -4,6 +4,7 @@
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/routine/function.h"
 #include "sql/roles/roles_internal.h"
 
@@ -119,11 +120,8 @@ grant_on_columns(struct sql_context *cx, const struct granting *g,
         const struct ast_privilege *one = &g->ast->privileges[i];
         for (unsigned k = 0; k < one->columns->count; k++) {
             unsigned no;
-            if (strcmp(one->columns->items[k].name, "tableoid") == 0 &&
-                table->kind != RELATION_VIEW) {
-                return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                 "a privilege on a system column is not supported");
-            }
+            TRY(system_attribute_refuse(table, one->columns->items[k].name,
+                                        "change the privileges of", cx->diag));
             TRY(ddl_find_column(cx->session, table->id, one->columns->items[k].name, &table,
                                 &no));
             TRY(read_privilege(cx, one->name, &wanted[no]));

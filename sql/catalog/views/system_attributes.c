@@ -44,6 +44,21 @@ system_attribute_number(enum relation_kind kind, struct slice name)
     return 0;
 }
 
+enum status
+system_attribute_refuse(const struct table_def *table, const char *name, const char *verb,
+                        struct diag *diag)
+{
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (!table->columns[i].dropped && strcmp(table->columns[i].name, name) == 0) {
+            return STATUS_OK; /* a user's column hides it */
+        }
+    }
+    return system_attribute_number(table->kind, slice_from_text(name)) == 0
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "cannot %s system column \"%s\"", verb, name);
+}
+
 bool
 relation_is_pg_attribute(const struct table_def *table)
 {

@@ -14,6 +14,9 @@
 const char *system_attribute_name(enum relation_kind kind, int32_t number);
 /* 0: it has none with the name. */
 int32_t system_attribute_number(enum relation_kind kind, struct slice name);
+/* 0A000 if `name` is a system column of the table: cannot `verb` system column "name". */
+MUST_CHECK enum status system_attribute_refuse(const struct table_def *table, const char *name,
+                                               const char *verb, struct diag *diag);
 
 bool relation_is_pg_attribute(const struct table_def *table);
 /* True for a row that system_attributes_make() has given. Storage does not know its id. */

@@ -3,6 +3,7 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/index/index.h"
 #include "sql/define/locked_names.h"
@@ -127,6 +128,7 @@ add_name(struct index_maker *m, const char *wanted)
 static enum status
 find_column(struct index_maker *m, const char *name, uint16_t *no_out)
 {
+    TRY(system_attribute_refuse(m->table, name, "index", session_context(m->session)->diag));
     unsigned no = ddl_column_no(m->table, name);
     *no_out = (uint16_t)no;
     return no < m->table->column_count

@@ -11,6 +11,7 @@
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/alter_sequence.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
@@ -190,6 +191,7 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
                        command->name, table->name);
         return STATUS_OK;
     }
+    TRY(system_attribute_refuse(table, command->name, "drop", cx->diag));
     TRY(ddl_find_column(session, table_id, command->name, &table, &no));
     struct dependents dependents = {.session = session, .cascade = command->cascade};
     TRY(partition__check_not_key(cx, table, no, "drop"));

@@ -11,6 +11,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
 #include "sql/define/inherit/inherit.h"
@@ -239,6 +240,7 @@ alter_add_constraint(struct sql_session *session, struct object_id table_id,
         const char *name = constraint->columns.items[i].name;
         if (constraint->kind == AST_CONSTRAINT_PRIMARY &&
             ddl_column_no(table, name) == table->column_count) {
+            TRY(system_attribute_refuse(table, name, "alter", cx->diag));
             return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
                              "column \"%s\" of relation \"%s\" does not exist", name,
                              table->name);
@@ -258,6 +260,7 @@ ddl_find_column(struct sql_session *session, struct object_id table_id, const ch
 {
     struct sql_context *cx = session_context(session);
     TRY(catalog_table_by_id(cx, table_id, table_out));
+    TRY(system_attribute_refuse(*table_out, name, "alter", cx->diag));
     *no_out = ddl_column_no(*table_out, name);
     return *no_out < (*table_out)->column_count
                ? STATUS_OK

@@ -2,6 +2,7 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/partition/partition.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/index/index.h"
@@ -70,6 +71,7 @@ static enum status
 find_key_column(struct sql_context *cx, const struct table_def *table, const char *name,
                 int position, unsigned *no_out)
 {
+    TRY(system_attribute_refuse(table, name, "index", cx->diag));
     *no_out = ddl_column_no(table, name);
     if (*no_out < table->column_count) {
         return STATUS_OK;

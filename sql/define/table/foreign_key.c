@@ -2,6 +2,7 @@
  * at.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
@@ -30,6 +31,8 @@ take_columns(struct sql_context *cx, const struct table_def *table,
                          "cannot have more than %d keys in a foreign key", INDEX_COLUMNS_MAX);
     }
     for (unsigned i = 0; i < names->count; i++) {
+        TRY(system_attribute_refuse(table, names->items[i].name, "make a foreign key of",
+                                    cx->diag));
         unsigned no = ddl_column_no(table, names->items[i].name);
         if (no == table->column_count) {
             return diag_fail(

@@ -20,6 +20,17 @@ CREATE TABLE bad AS SELECT * FROM extent;
 CREATE MATERIALIZED VIEW bad AS SELECT * FROM extent;
 ALTER TABLE doc ADD xmax int;
 ALTER TABLE doc RENAME id TO ctid;
+-- A table's system columns exist, but cannot be changed.
+ALTER TABLE doc RENAME ctid TO place;
+ALTER TABLE doc ALTER xmin SET NOT NULL;
+ALTER TABLE doc DROP cmin;
+ALTER TABLE doc ADD PRIMARY KEY (ctid);
+COMMENT ON COLUMN extent.cmin IS 'none';
+\set VERBOSITY sqlstate
+ALTER TABLE doc ADD UNIQUE (ctid);
+CREATE INDEX ON doc (ctid);
+ALTER TABLE doc ADD FOREIGN KEY (xmin) REFERENCES doc;
+\set VERBOSITY terse
 -- A system column comes before a parameter of its name, as other columns do.
 CREATE FUNCTION unchanged(xmin text) RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM doc WHERE xmin::text = unchanged.xmin';
 SELECT unchanged('1'), unchanged((SELECT xmin::text FROM doc));

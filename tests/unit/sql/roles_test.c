@@ -131,6 +131,24 @@ set__variable_conflict_by_a_plain_role__only_warns(void **state)
     lab_close(&lab);
 }
 
+static void
+system_column__in_grant_or_comment__is_refused_by_name(void **state)
+{
+    (void)state;
+    struct lab lab;
+    struct lab_session s;
+    lab_open(&lab);
+    lab_connect(&lab, &s);
+    expect(&s, "CREATE TABLE t (); CREATE SEQUENCE q", "CREATE SEQUENCE");
+    expect(&s, "GRANT SELECT (ctid) ON t TO PUBLIC", "0A000");
+    expect(&s, "REVOKE SELECT (xmin) ON t FROM PUBLIC", "0A000");
+    expect(&s, "ALTER SEQUENCE q OWNED BY t.cmin", "0A000");
+    expect(&s, "COMMENT ON COLUMN t.xmax IS 'c'",
+           "0A000: cannot comment on system column \"xmax\"");
+    lab_disconnect(&s);
+    lab_close(&lab);
+}
+
 int
 main(void)
 {
@@ -139,6 +157,7 @@ main(void)
         cmocka_unit_test(login__plain_role__is_described_and_needs_connect),
         cmocka_unit_test(set__variable_conflict_by_a_plain_role__only_warns),
         cmocka_unit_test(roles__stale_snapshot_or_missing_feature__is_refused),
+        cmocka_unit_test(system_column__in_grant_or_comment__is_refused_by_name),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
