@@ -9,6 +9,7 @@
 #define TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SEVERAL_LOCKS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define ID_AGE_SINCE RELEASE_NUMBER(0, 6, 1)
+#define AWAITED_ENDS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SAMPLES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -65,6 +66,9 @@ note_function(struct addition *newest, const struct func *func)
     note_name(newest, func->name, false);
     if (strcmp(func->name, "age") == 0 && func->args[0] == TYPE_XID) {
         note(newest, "age(xid)", ID_AGE_SINCE);
+    }
+    if (strcmp(func->name, "pg_terminate_backend") == 0 && func->arg_count == 2) {
+        note(newest, "pg_terminate_backend() with a timeout", AWAITED_ENDS_SINCE);
     }
 }
 

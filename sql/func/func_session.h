@@ -92,6 +92,8 @@ struct func_session_hooks {
     /* pg_cancel_backend(), pg_terminate_backend(): is there such a session, and was it told? */
     enum status (*interrupt)(struct sql_context *cx, uint64_t session_no, bool terminates,
                              bool *found_out);
+    /* Is there such a session on a node that answers? */
+    enum status (*has_session)(struct sql_context *cx, uint64_t session_no, bool *has_out);
     /* pg_blocking_pids(): as sql_list_locks(). */
     void (*list_locks)(struct sql_engine *engine, struct buf *locks_out);
     /* An enum usage_counter of the relation, with what the other nodes have told last. */

@@ -817,6 +817,20 @@ session__interrupt(struct sql_context *cx, uint64_t session_no, bool terminates,
     return STATUS_OK;
 }
 
+static enum status
+hook_has_session(struct sql_context *cx, uint64_t session_no, bool *has_out)
+{
+    struct session_signal question = {.session_no = session_no};
+    mutex_lock(&cx->engine->sessions_mu);
+    *has_out = find_session(cx->engine, session_no) != NULL;
+    mutex_unlock(&cx->engine->sessions_mu);
+    if (!*has_out && cx->host != NULL && cx->host->signal_elsewhere != NULL) {
+        TRY(cx->host->signal_elsewhere(cx->host_arg, cx->session->waiter, &question, cx->diag));
+        *has_out = question.role != 0;
+    }
+    return STATUS_OK;
+}
+
 void
 sql_engine_end_term(struct sql_engine *engine, bool may_move)
 {
@@ -897,6 +911,7 @@ session__hooks(void)
         .set_setting = hook_set_setting,
         .in_recovery = session__in_recovery,
         .interrupt = session__interrupt,
+        .has_session = hook_has_session,
         .audit = audited_call,
         .list_locks = sql_list_locks,
         .table_count = monitored_table_count,

@@ -74,8 +74,8 @@ for port in "$PRIMARY" "$REPLICA"; do
     answer 4
     [[ $GOT == *57014* ]] || fail "the cancelled statement said \"$GOT\""
 done
-equal "pg_terminate_backend" t "$(must "$REPLICA" "SELECT pg_terminate_backend($SLEEPER)")"
-wait_for 30 shows "$OTHER" "SELECT count(*) FROM pg_stat_activity WHERE pid = $SLEEPER" 0
+equal "pg_terminate_backend" t "$(must "$REPLICA" "SELECT pg_terminate_backend($SLEEPER, 30000)")"
+equal "after its wait" 0 "$(must "$OTHER" "SELECT count(*) FROM pg_stat_activity WHERE pid = $SLEEPER")"
 equal "a pid that nobody has" f "$(must "$REPLICA" "SELECT pg_cancel_backend($SLEEPER)")"
 close_session 4
 

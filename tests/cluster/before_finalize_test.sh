@@ -30,6 +30,7 @@ WAITING=(
     "SELECT xmin FROM t"
     "CREATE VIEW sampled AS SELECT s FROM t TABLESAMPLE SYSTEM (1)"
     "CREATE VIEW aged AS SELECT age('5'::xid)"
+    "CREATE VIEW ends AS SELECT pg_terminate_backend(0, 1)"
     "CREATE TABLE marks (s pg_snapshot)"
     "CREATE TYPE pair AS (a int, b int); CREATE TABLE pairs OF pair"
     "SET standard_conforming_strings = off"

@@ -97,6 +97,30 @@ DEFINE_ROWS(point_make, 2)
     return STATUS_OK;
 }
 
+/* A box is its binary form (type_box.c), and both its corners are the point. */
+DEFINE_ROWS(cast_point_box, 1)
+{
+    uint8_t *box = arena_alloc(call->arena, 4 * sizeof(double));
+    for (size_t i = 0; i < 4; i++) {
+        put_be64(box + i * sizeof(double), get_u64(v[0].wide + i % 2 * sizeof(double)));
+    }
+    out->bytes = slice_make(box, 4 * sizeof(double));
+    return STATUS_OK;
+}
+
+/* The center. */
+DEFINE_ROWS(cast_box_point, 1)
+{
+    struct value corners[2] = {0}, sum;
+    for (size_t i = 0; i < 4; i++) {
+        put_u64(corners[i / 2].wide + i % 2 * sizeof(double),
+                get_be64(v[0].bytes.data + i * sizeof(double)));
+    }
+    TRY(point_add_row(call, corners, &sum));
+    *out = (struct value){.point = {sum.point[0] / 2, sum.point[1] / 2}};
+    return STATUS_OK;
+}
+
 /* p[0], p[1] */
 DEFINE_ROWS(point_subscript, 2)
 {

@@ -193,6 +193,31 @@ DEFINE_ROWS(terminate_backend, 1)
 {
     return interrupt_backend(call, v[0].i32, true, out);
 }
+DEFINE_ROWS(terminate_and_wait, 2)
+{
+    const int64_t poll_ms = 100, timeout_ms = v[1].i64;
+    if (timeout_ms < 0) {
+        return diag_fail(call->cx->diag, STATUS_INVALID, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE,
+                         "\"timeout\" must not be negative");
+    }
+    TRY(interrupt_backend(call, v[0].i32, true, out));
+    const struct func_session_hooks *hooks = hooks_of(call);
+    bool remains = out->b && timeout_ms > 0;
+    for (int64_t left_ms = timeout_ms; remains && left_ms > 0; left_ms -= poll_ms) {
+        TRY(hooks->sleep(call->cx, MIN(left_ms, poll_ms) * 1000000));
+        TRY(hooks->has_session(call->cx, (uint64_t)v[0].i32, &remains));
+    }
+    if (remains) {
+        struct diag warning = {0};
+        UNUSED(diag_fail(&warning, STATUS_TIMEOUT, SQLSTATE_WARNING,
+                         "backend with PID %d did not terminate within %" PRId64
+                         " milliseconds",
+                         v[0].i32, timeout_ms));
+        hooks->notice(call->cx, "WARNING", &warning);
+        out->b = false;
+    }
+    return STATUS_OK;
+}
 static bool
 is_blocker_of(const struct lock_report *report, uint64_t pid)
 {

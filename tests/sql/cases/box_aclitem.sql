@@ -12,6 +12,9 @@ SELECT many @> many FROM areas;
 SELECT array_position(many, one) FROM areas;
 SELECT areas = areas FROM areas;
 SELECT cardinality(many || many) FROM areas;
+INSERT INTO areas VALUES (point(1.5, -2));
+SELECT one, one::point, point(one), box(one::point), many::point[], point('(1,2)'), box('(1,2),(3,4)') FROM areas;
+SELECT '(1e308,0),(1e308,0)'::box::point;
 DROP TABLE areas;
 
 SELECT 'postgres=wr*/postgres'::aclitem, '{=U/postgres}'::aclitem[], pg_typeof(ARRAY['=X/postgres']::aclitem[]);
