@@ -46,6 +46,7 @@ struct extension_function {
     const char *sql;                                  /* a body in SQL */
     enum volatility volatility;
     bool is_pure; /* it is STABLE as in PostgreSQL, but `batch` reads its arguments only */
+    bool is_parallel_unsafe;
     const struct type *result;
     const struct type *args[FUNC_ARGS_DECLARED_MAX]; /* up to the first NULL */
     const char *arg_names[FUNC_ARGS_DECLARED_MAX];   /* NULL: it has none */

@@ -131,7 +131,7 @@ add_function(const struct installer *in, const struct extension_function *member
                                      .body = member->sql == NULL ? member->symbol : member->sql,
                                      .returns_set = member->returns_set,
                                      .cost = member->sql == NULL ? 1 : 0,
-                                     .parallel = 's'};
+                                     .parallel = member->is_parallel_unsafe ? 'u' : 's'};
     struct user_parameter *parameters =
         arena_array(cx->arena, struct user_parameter, FUNC_ARGS_DECLARED_MAX);
     unsigned count = 0;
@@ -164,16 +164,19 @@ add_io_functions(const struct installer *in, const struct type *model)
     const struct type_extras *extras = model->extras;
     const struct type *text = signature_type_by_oid(CSTRING_OID);
     const struct type *const args[] = {text, model, signature_type_by_oid(INTERNAL_OID)};
-    const char *send =
-        arena_printf(arena, "%s%s", extras->io_symbol, extension_io_suffix(IO_SEND));
-    const enum type_io last =
-        extension_function(in->extension->name, send) != NULL ? IO_RECEIVE : IO_OUTPUT;
+    const struct extension_function *send =
+        extension_function(in->extension->name, arena_printf(arena, "%s%s", extras->io_symbol,
+                                                             extension_io_suffix(IO_SEND)));
+    const enum type_io last = send != NULL ? IO_RECEIVE : IO_OUTPUT;
     for (enum type_io no = IO_INPUT; no <= last; no++) {
         const char *suffix = extension_io_suffix(no);
-        const struct extension_function function = {
+        struct extension_function function = {
             EXTENSION_FUNCTION(arena_printf(arena, "%s%s", extras->io_name, suffix),
                                arena_printf(arena, "%s%s", extras->io_symbol, suffix), NULL,
                                IMMUTABLE, no == IO_OUTPUT ? text : model, args[no])};
+        if (no == IO_RECEIVE) {
+            function.volatility = send->volatility;
+        }
         TRY(add_function(in, &function));
     }
     return STATUS_OK;

@@ -190,7 +190,8 @@ EXTENSION_ROWS(hash_seeded)
 #define IN_CASE(which, no) "pg_catalog." which "(" TEXT(no) ")"
 
 static const struct extension_function functions[] = {
-    {EXTENSION_BATCH("citextsend", "textsend", as_bytes, TYPE_BYTEA, CITEXT)},
+    {EXTENSION_FUNCTION("citextsend", "textsend", NULL, STABLE, TYPE_BYTEA, CITEXT),
+     .batch = as_bytes, .is_pure = true},
     {EXTENSION_BATCH("citext", "rtrim1", cast_bpchar_text, CITEXT, TYPE_BPCHAR)},
     {EXTENSION_BATCH("citext", "booltext", cast_bool_text, CITEXT, TYPE_BOOL)},
     {EXTENSION_BATCH("citext", "network_show", network_show, CITEXT, TYPE_INET)},

@@ -125,7 +125,8 @@ EXTENSION_ROWS(show_trigrams)
 #define DISTANCE(name, code, sign) OF_TEXTS(name, code, TYPE_FLOAT4), .signs = {sign}
 static const struct extension_function functions[] = {
     {EXTENSION_FUNCTION("set_limit", "", NULL, VOLATILE, TYPE_FLOAT4, TYPE_FLOAT4),
-     .sql = "SELECT pg_catalog.set_config('" THRESHOLD "', $1::pg_catalog.text, false)::real"},
+     .sql = "SELECT pg_catalog.set_config('" THRESHOLD "', $1::pg_catalog.text, false)::real",
+     .is_parallel_unsafe = true},
     {EXTENSION_FUNCTION("show_limit", "show_limit", show_limit, STABLE, TYPE_FLOAT4, NULL)},
     {EXTENSION_BATCH("show_trgm", "show_trgm", show_trigrams, TYPE_TEXT_ARRAY, TYPE_TEXT)},
     {OF_TEXTS("similarity", whole, TYPE_FLOAT4)},

@@ -50,8 +50,8 @@ static const struct type_field fields[] = {FIELD("row_name"), FIELD("category_1"
 static const struct type types[] = {ROW_TYPE(2), ROW_TYPE(3), ROW_TYPE(4)};
 
 #define SET(name, symbol, code, kind, ...)                                                     \
-    EXTENSION_FUNCTION(name, symbol, NULL, kind, __VA_ARGS__), .rows = (code),                 \
-                                                               .returns_set = true
+    EXTENSION_FUNCTION(name, symbol, NULL, kind, __VA_ARGS__),                                 \
+        .rows = (code), .returns_set = true, .is_parallel_unsafe = true
 #define CROSSTAB(name, ...) SET(name, "crosstab", tablefunc__crosstab, STABLE, __VA_ARGS__)
 #define CONNECT(symbol, code, ...)                                                             \
     SET("connectby", symbol, code, STABLE, TYPE_RECORD, TYPE_TEXT, TYPE_TEXT, TYPE_TEXT,       \
