@@ -131,6 +131,12 @@ bind__check_comparable(struct binder *b, const struct expr *expr, bool orders, i
         incomparable_part(expr->type) == NULL) {
         return waiter_report_work(b->cx->diag);
     }
+    if (type == TYPE_TSQUERY) { /* the one type that only PostgreSQL can sort */
+        return bind__fail_at(b, position,
+                             diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
+                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "sorting or grouping by tsquery is not supported"));
+    }
     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
               "could not identify an %s operator for type %s", orders ? "ordering" : "equality",
               bind__type_text(b, expr->type));

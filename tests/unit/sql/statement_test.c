@@ -70,6 +70,8 @@ prepare__executed__runs_with_its_values(void **state)
         {"EXPLAIN (ANALYZE, WAL) SELECT random()",
          "ERROR 0A000: EXPLAIN option \"wal\" is not supported for a statement that may "
          "write\nDETAIL: A transaction is written to the log as a whole, when it commits.\n"},
+        {"SELECT DISTINCT 'a'::tsquery",
+         "ERROR 0A000: sorting or grouping by tsquery is not supported\n"},
         {"DISCARD ALL", "DISCARD ALL\n"},
     };
     struct fixture *f = *state;
