@@ -335,8 +335,8 @@ holder_of(struct catalog *catalog, struct object_id relation_or_schema)
 void
 catalog__cached_free(struct cached_table *table)
 {
-    struct arena arena = table->arena; /* the table lies in it */
-    arena_deinit(&arena);
+    arena_deinit(&table->arena);
+    memory_free(table);
 }
 
 static struct cached_table **

@@ -1,5 +1,6 @@
 /* load.c: definitions read from the rows of catalog tables, with the caller's snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/facts.h"
@@ -390,12 +391,13 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
 static struct cached_table *
 table_from_class_row(const struct value *values)
 {
-    struct arena arena;
-    arena_init(&arena);
-    struct cached_table *table = arena_new(&arena, struct cached_table);
+    /* In the arena, its size would make the next chunk twice as large. */
+    struct cached_table *table = memory_zalloc_anyway(sizeof(*table));
+    struct arena *arena = &table->arena;
+    arena_init(arena);
     struct table_def *def = &table->def;
     def->id.v = values[COL_PG_CLASS_OID].u32;
-    def->name = keep_text(&arena, &values[COL_PG_CLASS_RELNAME]);
+    def->name = keep_text(arena, &values[COL_PG_CLASS_RELNAME]);
     def->schema = values[COL_PG_CLASS_RELNAMESPACE].u32;
     def->owner = values[COL_PG_CLASS_RELOWNER].u32;
     def->storage.tablespace = values[COL_PG_CLASS_RELTABLESPACE].u32;
@@ -404,22 +406,21 @@ table_from_class_row(const struct value *values)
     def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
     def->kind = catalog__kind_of(values);
     def->view_rows = def->kind == RELATION_FOREIGN ? catalog_scan_foreign_table : NULL;
-    def->bound = keep_text(&arena, &values[COL_PG_CLASS_RELPARTBOUND]);
+    def->bound = keep_text(arena, &values[COL_PG_CLASS_RELPARTBOUND]);
     if (values[COL_PG_CLASS_RELKIND].b == RELKIND_PARTITIONED_TABLE) {
-        def->partitioning = arena_new(&arena, struct partitioning);
+        def->partitioning = arena_new(arena, struct partitioning);
     }
     def->column_count = (unsigned)MAX(values[COL_PG_CLASS_RELNATTS].i16, 0);
     if (def->column_count > TUPLE_COLUMNS_MAX) {
         def->column_count = TUPLE_COLUMNS_MAX;
     }
-    def->columns = arena_array(&arena, struct column_def, def->column_count);
+    def->columns = arena_array(arena, struct column_def, def->column_count);
     def->is_unpopulated = values[COL_PG_CLASS_RELISPOPULATED].b == 0;
     def->is_unlogged = values[COL_PG_CLASS_RELPERSISTENCE].b == 'u';
     def->disabled_keys = values[COL_PG_CLASS_RELDISABLEDKEYS].is_null
                              ? 0
                              : values[COL_PG_CLASS_RELDISABLEDKEYS].u32;
     def->row_count = (double)values[COL_PG_CLASS_RELTUPLES].f32;
-    table->arena = arena;
     return table;
 }
 
