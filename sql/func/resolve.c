@@ -584,7 +584,7 @@ collect_operator_funcs(const char *name, unsigned arg_count, struct candidates *
 {
     unsigned count = 0;
     const struct operator_entry *operators = operator_table(&count);
-    for (unsigned i = 0; i < count; i++) {
+    for (unsigned i = 0; (i = func__next_operator_like(name, i)) < count; i++) {
         const struct func *func = &operators[i].func;
         bool is_new = func->arg_count == arg_count && is_named(func->name, name);
         for (unsigned k = 0; is_new && k < all->count; k++) {
@@ -613,7 +613,7 @@ collect_funcs(const char *name, unsigned arg_count, struct candidates *all)
 {
     unsigned count = 0;
     const struct func *funcs = func_table(&count);
-    for (unsigned i = 0; i < count; i++) {
+    for (unsigned i = 0; (i = func__next_function_like(name, i)) < count; i++) {
         if (takes(&funcs[i], name, arg_count)) {
             add_candidate(all, &(struct candidate){.kind = FUNC_KIND_PLAIN,
                                                    .result = funcs[i].result,

@@ -1,6 +1,7 @@
 /* table.c: the tables of functions, operators and casts, and plain look-ups in them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func.h"
+#include "sql/func/func_internal.h"
 #include "sql/func/implement.h"
 
 #define OPERATOR(oid_, sign_, proc_, proc_name_, left_, right_, result_, strict_, run_)        \
@@ -61,6 +62,43 @@ static const struct func functions[] = {
 };
 #undef FUNCTION
 #undef VARIADIC_FUNCTION
+
+/* A search by name reads a byte for each row, and only the rows whose name is as long. */
+#define FUNCTION(oid, name, ...) sizeof(name),
+#define VARIADIC_FUNCTION FUNCTION
+static const uint8_t function_name_sizes[] = {
+#include "sql/func/functions.def"
+};
+#undef FUNCTION
+#undef VARIADIC_FUNCTION
+
+#define OPERATOR(oid, sign, proc, proc_name, ...) sizeof(proc_name),
+#define PREFIX_OPERATOR OPERATOR
+static const uint8_t operator_name_sizes[] = {
+#include "sql/func/operators.def"
+};
+#undef OPERATOR
+#undef PREFIX_OPERATOR
+
+/* The first row from `no` on whose name is as long as `name`; else `count`. */
+static unsigned
+next_of_size(const uint8_t *sizes, unsigned count, unsigned no, const char *name)
+{
+    const uint8_t *found = memchr(sizes + no, (uint8_t)(strlen(name) + 1), count - no);
+    return found == NULL ? count : (unsigned)(found - sizes);
+}
+
+unsigned
+func__next_function_like(const char *name, unsigned no)
+{
+    return next_of_size(function_name_sizes, ARRAY_SIZE(functions), no, name);
+}
+
+unsigned
+func__next_operator_like(const char *name, unsigned no)
+{
+    return next_of_size(operator_name_sizes, ARRAY_SIZE(operators), no, name);
+}
 
 /* The router asks for each call, so the rows that may have flags have a list of their own. */
 #define ROW_IF_IMMUTABLE(name, flags)
