@@ -29,6 +29,32 @@ take_text(struct func_call *call, struct buf *text, bool found, struct value *ou
     buf_deinit(text);
 }
 
+/* A definition is parsed and bound to be shown, which takes far more memory than its text. */
+struct showing {
+    struct sql_context cx;
+    struct arena arena;
+    struct buf text;
+    bool found;
+};
+
+static void
+showing_begin(struct showing *s, const struct func_call *call)
+{
+    *s = (struct showing){.cx = *call->cx, .text = BUF_EMPTY};
+    arena_init(&s->arena);
+    s->arena.budget_bytes = call->cx->arena->budget_bytes;
+    s->cx.arena = &s->arena;
+}
+
+/* Returns `status`, which is that of the hook. */
+static enum status
+showing_end(struct showing *s, struct func_call *call, enum status status, struct value *out)
+{
+    take_text(call, &s->text, s->found, out);
+    arena_deinit(&s->arena);
+    return status;
+}
+
 DEFINE_ROWS(format_type, 2)
 {
     out->is_null = v[0].is_null;
@@ -177,16 +203,15 @@ DEFINE_ROWS(always_true, 1)
 static enum status
 expression_text(struct func_call *call, const struct value *v, bool pretty, struct value *out)
 {
-    struct buf text = BUF_EMPTY;
-    bool found = false;
     const struct func_catalog_hooks *hooks = hooks_of(call);
     if (hooks->expression_text == NULL) {
         return func__unsupported(call, "pg_get_expr()");
     }
-    enum status status =
-        hooks->expression_text(call->cx, v[0].bytes, v[1].u32, pretty, &text, &found);
-    take_text(call, &text, found, out);
-    return status;
+    struct showing s;
+    showing_begin(&s, call);
+    const enum status status =
+        hooks->expression_text(&s.cx, v[0].bytes, v[1].u32, pretty, &s.text, &s.found);
+    return showing_end(&s, call, status, out);
 }
 DEFINE_ROWS(get_expr, 2)
 {
@@ -201,15 +226,15 @@ static enum status
 index_definition(struct func_call *call, uint32_t oid, int column, bool pretty,
                  struct value *out)
 {
-    struct buf text = BUF_EMPTY;
-    bool found = false;
     const struct func_catalog_hooks *hooks = hooks_of(call);
     if (hooks->index_definition == NULL) {
         return func__unsupported(call, "pg_get_indexdef()");
     }
-    TRY(hooks->index_definition(call->cx, oid, column, pretty, &text, &found));
-    take_text(call, &text, found, out);
-    return STATUS_OK;
+    struct showing s;
+    showing_begin(&s, call);
+    const enum status status =
+        hooks->index_definition(&s.cx, oid, column, pretty, &s.text, &s.found);
+    return showing_end(&s, call, status, out);
 }
 DEFINE_ROWS(get_indexdef, 1)
 {
@@ -238,15 +263,15 @@ definition(struct func_call *call, definition_hook hook, const char *what, uint3
 static enum status
 constraint_definition(struct func_call *call, uint32_t oid, bool pretty, struct value *out)
 {
-    struct buf text = BUF_EMPTY;
-    bool found = false;
     const struct func_catalog_hooks *hooks = hooks_of(call);
     if (hooks->constraint_definition == NULL) {
         return func__unsupported(call, "pg_get_constraintdef()");
     }
-    enum status status = hooks->constraint_definition(call->cx, oid, pretty, &text, &found);
-    take_text(call, &text, found, out);
-    return status;
+    struct showing s;
+    showing_begin(&s, call);
+    const enum status status =
+        hooks->constraint_definition(&s.cx, oid, pretty, &s.text, &s.found);
+    return showing_end(&s, call, status, out);
 }
 DEFINE_ROWS(get_constraintdef, 1)
 {
@@ -259,15 +284,14 @@ DEFINE_ROWS(get_constraintdef_pretty, 2)
 static enum status
 view_definition(struct func_call *call, uint32_t oid, bool pretty, struct value *out)
 {
-    struct buf text = BUF_EMPTY;
-    bool found = false;
     const struct func_catalog_hooks *hooks = hooks_of(call);
     if (hooks->view_definition == NULL) {
         return func__unsupported(call, "pg_get_viewdef()");
     }
-    enum status status = hooks->view_definition(call->cx, oid, pretty, &text, &found);
-    take_text(call, &text, found, out);
-    return status;
+    struct showing s;
+    showing_begin(&s, call);
+    const enum status status = hooks->view_definition(&s.cx, oid, pretty, &s.text, &s.found);
+    return showing_end(&s, call, status, out);
 }
 DEFINE_ROWS(get_viewdef, 1)
 {
