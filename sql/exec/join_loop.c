@@ -267,26 +267,35 @@ set_outer_columns(struct nest_loop_node *loop)
     }
 }
 
-/* False: the values need more than a copy of 4 or 8 bytes. */
+/* False: the values need more than a copy of 1, 4 or 8 bytes. */
 static bool
 give_plain(struct vector *out, unsigned at, const struct vector *from, const uint16_t *rows,
-           unsigned count)
+           unsigned count, struct arena *arena)
 {
-    const enum physical physical = out->type->physical;
+    const unsigned size = physical_size(out->type->physical);
     const unsigned mask = from->is_constant ? 0 : UINT16_MAX;
-    if (from->nulls != NULL || out->nulls != NULL) {
-        return false;
-    }
-    if (physical == PHYSICAL_I32) {
+    if (size == sizeof(int32_t)) {
         for (unsigned i = 0; i < count; i++) {
             ((int32_t *)out->data)[at + i] = ((const int32_t *)from->data)[rows[i] & mask];
         }
-    } else if (physical == PHYSICAL_I64) {
+    } else if (size == sizeof(int64_t)) {
         for (unsigned i = 0; i < count; i++) {
             ((int64_t *)out->data)[at + i] = ((const int64_t *)from->data)[rows[i] & mask];
         }
+    } else if (size == sizeof(uint8_t)) {
+        for (unsigned i = 0; i < count; i++) {
+            ((uint8_t *)out->data)[at + i] = ((const uint8_t *)from->data)[rows[i] & mask];
+        }
+    } else {
+        return false;
     }
-    return physical == PHYSICAL_I32 || physical == PHYSICAL_I64;
+    for (unsigned i = 0; from->nulls != NULL && i < count; i++) {
+        if (from->nulls[rows[i] & mask]) {
+            vector_nulls(out, BATCH_ROWS_MAX, arena)[at + i] = true;
+            memset((uint8_t *)out->data + (size_t)(at + i) * size, 0, size);
+        }
+    }
+    return true;
 }
 
 /* Copies pairs into the batch that is given out; bytes of the inner side may move on. */
@@ -299,7 +308,7 @@ give_pairs(struct nest_loop_node *loop, const uint16_t *rows, unsigned count)
     unsigned left_count = node->plan->left->column_count;
     for (unsigned c = 0; c < node->plan->column_count; c++) {
         struct vector *out = &node->out.columns[c];
-        if (give_plain(out, node->out.row_count, &loop->pair.columns[c], rows, count)) {
+        if (give_plain(out, node->out.row_count, &loop->pair.columns[c], rows, count, arena)) {
             continue;
         }
         bool is_bytes = out->type->physical == PHYSICAL_BYTES;
