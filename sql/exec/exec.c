@@ -9,6 +9,7 @@
 #include "sql/exec/gather.h"
 #include "sql/exec/pipeline.h"
 #include "sql/exec/tid_range.h"
+#include "sql/exec/view_look_up.h"
 #include "sql/host.h"
 #include "storage/txn/snapshot.h"
 
@@ -86,6 +87,8 @@ open_operator(struct execution *ex, const struct plan_node *plan, bool is_in_pip
         changes && plan->modify.table->kind == RELATION_VIEW ? &exec__instead_ops
         : plan->kind == PLAN_VIEW_SCAN && plan->scan.table->is_transition
             ? &exec__transition_scan_ops
+        : plan->kind == PLAN_FUNCTION_SCAN && plan->sets.of_view != NULL
+            ? &exec__view_look_up_ops
         : plan_node_is_foreign(plan) ? &exec__foreign_scan_ops
                                      : exec__ops_of(plan->kind);
     struct node *node = exec__make_node(ex, plan, ops);

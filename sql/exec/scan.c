@@ -10,6 +10,7 @@
 #include "sql/exec/attribute_scan.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/system_columns.h"
+#include "sql/exec/view_look_up.h"
 
 #define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
 
@@ -471,22 +472,22 @@ view_scan_restart(struct node *node)
     ((struct view_scan_node *)node)->next_row = 0;
 }
 
-/* Another scan of the same computed catalog that has its rows from this run, or NULL. The
- * definition of pg_depend alone reads pg_trigger nine times. */
-static const struct view_scan_node *
-find_twin(const struct view_scan_node *view)
+/* The definition of pg_depend alone reads pg_trigger nine times. */
+bool
+view_scan__made_rows(const struct execution *ex, const struct table_def *view,
+                     struct value **values_out, unsigned *row_count_out)
 {
-    const struct table_def *table = view->node.plan->scan.table;
-    const struct node *node =
-        relation_is_computed_catalog(table) ? view->node.ex->newest : NULL;
+    const struct node *node = relation_is_computed_catalog(view) ? ex->newest : NULL;
     for (; node != NULL; node = node->older) {
-        const struct view_scan_node *twin = (const struct view_scan_node *)node;
-        if (node->ops == view->node.ops && node->plan->scan.table == table &&
-            twin->run_no == node->ex->run_no) {
-            return twin;
+        const struct view_scan_node *scan = (const struct view_scan_node *)node;
+        if (node->ops == &exec__view_scan_ops && node->plan->scan.table == view &&
+            scan->run_no == ex->run_no) {
+            *values_out = scan->values;
+            *row_count_out = scan->row_count;
+            return true;
         }
     }
-    return NULL;
+    return false;
 }
 
 static enum status
@@ -497,11 +498,7 @@ view_scan_fetch(struct view_scan_node *view)
     if (view->run_no == ex->run_no) {
         return STATUS_OK;
     }
-    const struct view_scan_node *twin = find_twin(view);
-    if (twin != NULL) {
-        view->values = twin->values;
-        view->row_count = twin->row_count;
-    } else {
+    if (!view_scan__made_rows(ex, table, &view->values, &view->row_count)) {
         TRY(catalog_view_rows(ex->cx, table, &view->values, &view->row_count));
     }
     view->run_no = ex->run_no;

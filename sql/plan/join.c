@@ -61,6 +61,14 @@ has_few_values(const struct join_request *request, const struct outer_refs *refs
     return count > 0 && 2 * count <= request->left->node->rows;
 }
 
+/* A computed catalog makes its rows anew for each look-up, so a memo is always worth a try. */
+static bool
+looks_up_view(const struct plan_node *node)
+{
+    node = node->kind == PLAN_FILTER ? node->left : node;
+    return node->kind == PLAN_FUNCTION_SCAN && node->sets.of_view != NULL;
+}
+
 /* Parameters that the left side knows are set by this join, the others by one around it. */
 static enum status
 set_loop_params(const struct join_request *request, const struct rel *right, struct rel *rel)
@@ -80,7 +88,8 @@ set_loop_params(const struct join_request *request, const struct rel *right, str
     const bool has_effects = is_lateral && query_has_effects(pl->query);
     rel->node->join.depends = here.count > 0 || has_effects;
     rel->node->join.repeats = here.count > 0 && !has_effects;
-    rel->node->join.memoizes = rel->node->join.repeats && has_few_values(request, &here);
+    rel->node->join.memoizes = rel->node->join.repeats &&
+                               (looks_up_view(right->node) || has_few_values(request, &here));
     return plan__param_sets(pl, &here, &request->left->layout, &rel->node->join.set_count,
                             &rel->node->join.sets);
 }

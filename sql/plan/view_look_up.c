@@ -1,89 +1,16 @@
 /* view_look_up.c: a computed catalog, such as pg_type, is asked for the rows of some keys.
  *
- * The scan is the call of a function. Its arguments are the number of the key in view_keys(), a
- * bit for each column that is wanted, and then values or an array of them.
+ * The plan is that of a call in FROM, whose arguments are the number of the key in view_keys(),
+ * and then values or an array of them. exec/view_look_up.c runs it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/views/view_keys.h"
 #include "sql/plan/access.h"
 #include "sql/plan/rewrite.h"
-#include "sql/types/array.h"
 
 #define MAKE_ROW_COST 20.0 /* in rows of a sequential scan */
 #define ROWS_OF_FALSE 100.0
 
-enum { ARG_KEY_NO, ARG_COLUMNS, ARG_FIRST_VALUE };
-
-/* ---- the function ---- */
-
-struct found_rows {
-    struct view_rows rows;
-    unsigned next;
-};
-
-static void
-list_values(const struct type *type, const struct value *value, struct buf *list)
-{
-    if (value->is_null) {
-        return;
-    }
-    if (!type_is_array(type)) {
-        buf_append(list, value, sizeof(*value));
-        return;
-    }
-    struct array array = array_open(type, value->bytes);
-    for (struct value one; array_next(&array, &one);) {
-        list_values(type->element_type, &one, list);
-    }
-}
-
-static enum status
-find_rows(struct set_func_call *call, struct view_rows *rows_out)
-{
-    unsigned key_count;
-    const struct view_key *key = &view_keys(&key_count)[call->args[ARG_KEY_NO].i64];
-    struct sql_context cx = *call->call.cx;
-    struct buf list = BUF_EMPTY;
-    cx.arena = call->call.state_arena;
-    for (unsigned i = ARG_FIRST_VALUE; i < call->call.arg_count; i++) {
-        list_values(call->arg_types[i], &call->args[i], &list);
-    }
-    const enum status status =
-        list.size == 0 ? STATUS_OK
-                       : view_keys_look_up(&cx, key, (struct value *)(void *)list.data,
-                                           list.size / sizeof(struct value), rows_out);
-    buf_deinit(&list);
-    return status;
-}
-
-static enum status
-next_rows(struct set_func_call *call, struct vector *result, unsigned *count_out)
-{
-    struct found_rows *found = call->state;
-    if (found == NULL) {
-        call->state = found = arena_new(call->call.state_arena, struct found_rows);
-        TRY(find_rows(call, &found->rows));
-    }
-    const unsigned count = MIN(found->rows.count - found->next, BATCH_ROWS_MAX);
-    for (unsigned no = 0; no < found->rows.column_count; no++) {
-        if (((uint64_t)call->args[ARG_COLUMNS].i64 >> no & 1) == 0) {
-            continue;
-        }
-        for (unsigned i = 0; i < count; i++) {
-            const struct value *value =
-                &found->rows.values[(size_t)(found->next + i) * found->rows.column_count + no];
-            if (value->is_null) {
-                vector_nulls(result, BATCH_ROWS_MAX, call->call.arena);
-            }
-            vector_set(result, i, value);
-        }
-        result++;
-    }
-    found->next += count;
-    *count_out = count;
-    return STATUS_OK;
-}
-
-/* ---- planning ---- */
+enum { ARG_KEY_NO, ARG_FIRST_VALUE };
 
 struct key_condition {
     unsigned key_no, count; /* count 0: the condition names no keys */
@@ -198,19 +125,11 @@ view_look_up__plan(const struct scan_request *request, int condition, struct rel
         read_condition(request, request->conjuncts[condition].expr);
     struct plan_node *node = rel->node;
     const struct scan_column *columns = node->scan.columns;
-    struct set_func *function = arena_new(arena, struct set_func);
     struct plan_set_call *call = arena_new(arena, struct plan_set_call);
-    uint64_t wanted = 0;
-    for (unsigned i = 0; i < node->column_count; i++) {
-        wanted |= UINT64_C(1) << columns[i].column_no;
-    }
-    *function = (struct set_func){.column_count = node->column_count, .next = next_rows};
-    *call = (struct plan_set_call){.function = function,
-                                   .column_count = node->column_count,
+    *call = (struct plan_set_call){.column_count = node->column_count,
                                    .arg_count = ARG_FIRST_VALUE + found.count};
     call->args = arena_array(arena, struct px *, call->arg_count);
     call->args[ARG_KEY_NO] = constant(arena, found.key_no);
-    call->args[ARG_COLUMNS] = constant(arena, wanted);
     for (unsigned i = 0; i < found.count; i++) {
         TRY(plan__scalar(request->pl, found.values[i], &no_columns,
                          &call->args[ARG_FIRST_VALUE + i]));

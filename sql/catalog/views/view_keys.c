@@ -49,15 +49,78 @@ compare_names(const void *a, const void *b)
     return slice_compare(((const struct value *)a)->bytes, ((const struct value *)b)->bytes);
 }
 
-enum status
-view_keys_look_up(struct sql_context *cx, const struct view_key *key, struct value *values,
-                  size_t count, struct view_rows *rows_out)
+const struct table_def *
+view_keys_view(const struct sql_context *cx, const struct view_key *key)
 {
-    const struct table_def *view = catalog__builtin_by_id(cx->catalog->catalogs, key->view);
+    return catalog__builtin_by_id(cx->catalog->catalogs, key->view);
+}
+
+typedef int compare_fn(const void *a, const void *b);
+
+static compare_fn *
+comparison_of(const struct table_def *view, const struct view_key *key)
+{
     const struct type *type = view->columns[key->column_no].type;
-    int (*compare)(const void *, const void *) = type == TYPE_OID    ? compare_oids
-                                                 : type == TYPE_BOOL ? compare_booleans
-                                                                     : compare_names;
+    return type == TYPE_OID    ? compare_oids
+           : type == TYPE_BOOL ? compare_booleans
+                               : compare_names;
+}
+
+/* Rows with the same key keep their order. */
+static int
+compare_rows(const void *a, const void *b, void *compare)
+{
+    const struct value *x = *(const struct value *const *)a,
+                       *y = *(const struct value *const *)b;
+    const int order = (*(compare_fn **)compare)(x, y);
+    return order != 0 ? order : (x > y) - (x < y);
+}
+
+struct sorted_view
+view_keys_sort(const struct sql_context *cx, const struct view_key *key,
+               const struct value *rows, unsigned count, struct arena *arena)
+{
+    const struct table_def *view = view_keys_view(cx, key);
+    const struct value **keys = arena_array(arena, const struct value *, count);
+    compare_fn *compare = comparison_of(view, key);
+    for (size_t i = 0; i < count; i++) {
+        keys[i] = &rows[i * view->column_count + key->column_no];
+    }
+    qsort_r((void *)keys, count, sizeof(*keys), compare_rows, (void *)&compare);
+    return (struct sorted_view){keys, count};
+}
+
+static void
+copy_row(const struct value *row, struct view_rows *rows)
+{
+    memcpy(view_rows_add(rows), row, rows->column_count * sizeof(*row));
+}
+
+static void
+add_sorted_rows(const struct sorted_view *whole, const struct view_key *key,
+                compare_fn *compare, const struct value *value, struct view_rows *rows)
+{
+    unsigned first = 0;
+    for (unsigned end = whole->count; first < end;) {
+        const unsigned middle = first + (end - first) / 2;
+        if (compare(whole->keys[middle], value) < 0) {
+            first = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    for (; first < whole->count && compare(whole->keys[first], value) == 0; first++) {
+        copy_row(whole->keys[first] - key->column_no, rows);
+    }
+}
+
+enum status
+view_keys_look_up(struct sql_context *cx, const struct view_key *key,
+                  const struct sorted_view *whole, struct value *values, size_t count,
+                  struct view_rows *rows_out)
+{
+    const struct table_def *view = view_keys_view(cx, key);
+    compare_fn *compare = comparison_of(view, key);
     /* As catalog_view_rows(), it shows the definitions of the snapshot. */
     struct sql_context reading = cx->catalog->ahead_csn.v != 0 ? catalog__behind(cx) : *cx;
     struct view_rows found;
@@ -68,13 +131,17 @@ view_keys_look_up(struct sql_context *cx, const struct view_key *key, struct val
         if (i > 0 && compare(&values[i - 1], &values[i]) == 0) {
             continue;
         }
-        found.count = 0;
         TRY(txn_check(cx->txn, cx->diag));
+        if (whole != NULL) {
+            add_sorted_rows(whole, key, compare, &values[i], rows_out);
+            continue;
+        }
+        found.count = 0;
         TRY(key->add_rows(&reading, &values[i], &found));
         for (size_t no = 0; no < found.count; no++) {
             const struct value *row = &found.values[no * found.column_count];
             if (compare(&row[key->column_no], &values[i]) == 0) {
-                memcpy(view_rows_add(rows_out), row, found.column_count * sizeof(*row));
+                copy_row(row, rows_out);
             }
         }
     }

@@ -21,7 +21,20 @@ struct view_key {
 const struct view_key *view_keys(unsigned *count_out);
 /* A guess of the rows that users have added to such a view: one for each relation. */
 double view_keys_row_count(struct store *store);
-/* `values` are not NULL, and may repeat. They are sorted in place. */
+const struct table_def *view_keys_view(const struct sql_context *cx,
+                                       const struct view_key *key);
+
+/* The key's value in each row of the whole view. */
+struct sorted_view {
+    const struct value **keys;
+    unsigned count;
+};
+/* `rows` are all that the view has. They are borrowed, and the rest lies in `arena`. */
+struct sorted_view view_keys_sort(const struct sql_context *cx, const struct view_key *key,
+                                  const struct value *rows, unsigned count,
+                                  struct arena *arena);
+/* `values` are not NULL, and may repeat. They are sorted in place. The rows are taken from
+ * `whole`, unless that is NULL. */
 MUST_CHECK enum status view_keys_look_up(struct sql_context *cx, const struct view_key *key,
-                                         struct value *values, size_t count,
-                                         struct view_rows *rows_out);
+                                         const struct sorted_view *whole, struct value *values,
+                                         size_t count, struct view_rows *rows_out);

@@ -184,10 +184,10 @@ drop__users_come_and_go__finds_those_that_stay(void **state)
 static void
 views__by_key__give_the_rows_of_the_whole(void **state)
 {
-    static const char *const keys[][2] = {{"pg_type", "oid"},
-                                          {"pg_type", "typname"},
-                                          {"pg_trigger", "tgrelid"},
-                                          {"pg_description", "objoid"}};
+    static const char *const keys[][3] = {{"pg_type", "oid", "oid"},
+                                          {"pg_type", "typname", "name"},
+                                          {"pg_trigger", "tgrelid", "oid"},
+                                          {"pg_description", "objoid", "oid"}};
     struct fixture *f = *state;
     lab_finalize(&f->lab);
     make_tables(&f->a, 0, 2);
@@ -201,21 +201,69 @@ views__by_key__give_the_rows_of_the_whole(void **state)
         "CREATE TRIGGER g BEFORE UPDATE ON p FOR EACH ROW EXECUTE FUNCTION "
         "suppress_redundant_updates_trigger();"
         "CREATE TEMP TABLE own (id int PRIMARY KEY, up int REFERENCES own)");
+    run(&f->a, "CREATE TABLE whole (r text, k text)");
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-        const char *view = keys[i][0], *key = keys[i][1];
+        const char *view = keys[i][0], *key = keys[i][1], *type = keys[i][2];
         char text[768];
         snprintf(text, sizeof(text),
-                 "WITH whole AS MATERIALIZED (SELECT v::text r, %s k FROM %s v) SELECT "
-                 "ARRAY(SELECT r FROM whole ORDER BY 1) = ARRAY(SELECT unnest(ARRAY("
-                 "SELECT v::text FROM %s v WHERE %s = ANY (ARRAY[k, NULL, k]))) "
-                 "FROM (SELECT DISTINCT k FROM whole) w ORDER BY 1), count(*) > 0 FROM whole",
-                 key, view, view, key);
-        expect(&f->a, text, "t|t\n");
+                 "DELETE FROM whole; INSERT INTO whole SELECT v::text, %s FROM %s v", key,
+                 view);
+        run(&f->a, text);
+        /* Beside a scan of the view, the later look-ups search the rows of that scan. */
+        for (unsigned is_beside = 0; is_beside < 2; is_beside++) {
+            snprintf(
+                text, sizeof(text),
+                "SELECT bool_and(ARRAY(SELECT r FROM whole ORDER BY 1) = ARRAY(SELECT "
+                "unnest(ARRAY(SELECT v::text FROM %s v WHERE %s = ANY (ARRAY[k, NULL, k]))) "
+                "FROM (SELECT DISTINCT k::%s FROM whole WHERE g > 0) w ORDER BY 1)) "
+                "FROM generate_series(1, 20) g WHERE (SELECT count(*) FROM %s) > 0",
+                view, key, type, is_beside ? view : "whole");
+            expect(&f->a, text, "t\n");
+        }
     }
     expect(&f->a,
            "SELECT tgrelid::regclass::text FROM pg_trigger WHERE NOT tgisinternal ORDER BY 1",
            "p\np1\n");
     expect(&f->a, "SELECT count(*) > 2 FROM pg_trigger WHERE tgisinternal", "t\n");
+}
+
+/* Each look-up of a table's type reads at least its row of pg_class. */
+static void
+views__many_look_ups__make_no_row_twice(void **state)
+{
+    enum { TABLES = 200 };
+    static const char *const pairs[][2] = {
+        {"SELECT count(*) FROM pg_type",
+         "SELECT (SELECT typarray FROM pg_type WHERE oid = t.typelem) FROM pg_type t, "
+         "generate_series(1, 5) WHERE typelem >= 16384"},
+        {"SELECT count(atttypid) FROM pg_attribute WHERE attrelid = 'wide'::regclass",
+         "SELECT count(typname) FROM pg_attribute LEFT JOIN pg_type t ON t.oid = atttypid "
+         "WHERE attrelid = 'wide'::regclass"}};
+    struct fixture *f = *state;
+    make_tables(&f->a, 0, TABLES);
+    run(&f->a,
+        "DO $$BEGIN EXECUTE (SELECT 'CREATE TABLE wide (' || string_agg('c' || g || ' t' "
+        "|| g % 2, ',') || ')' FROM generate_series(1, 1000) g); END$$");
+    for (size_t i = 0; i < ARRAY_SIZE(pairs); i++) {
+        assert_in_range(rows_read(f, pairs[i][1]) - rows_read(f, pairs[i][0]), 1, 2 * TABLES);
+    }
+}
+
+static void
+depend__array_types__are_those_of_pg_type(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    run(&f->a, "CREATE TABLE t (id serial PRIMARY KEY); CREATE VIEW v AS TABLE t;"
+               "CREATE TEMP TABLE own (); CREATE TYPE e AS ENUM (); CREATE TYPE c AS (a e[]);"
+               "CREATE DOMAIN d AS e[]; CREATE TYPE r AS RANGE (subtype = e);"
+               "CREATE TYPE shell; CREATE EXTENSION hstore");
+    expect(&f->a,
+           "SELECT ARRAY(SELECT (oid, typelem) FROM pg_type WHERE typelem >= 16384 ORDER BY 1) "
+           "= ARRAY(SELECT (objid, refobjid) FROM pg_depend WHERE deptype = 'i' AND "
+           "classid = 'pg_type'::regclass AND refclassid = classid AND "
+           "objid <> 'r_multirange'::regtype ORDER BY 1)",
+           "t\n");
 }
 
 static void
@@ -252,6 +300,8 @@ main(void)
         TEST(names__changed_by_another__follow_the_snapshot),
         TEST(drop__users_come_and_go__finds_those_that_stay),
         TEST(views__by_key__give_the_rows_of_the_whole),
+        TEST(views__many_look_ups__make_no_row_twice),
+        TEST(depend__array_types__are_those_of_pg_type),
         TEST(vacuum__hundreds_of_indexes__cleans_each),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
