@@ -140,6 +140,12 @@ bool sql_describe_sequences(struct sql_session *session, struct buf *text_out);
 void sql_adopt_sequences(struct sql_session *session, const char *text);
 void sql_untell_sequences(struct sql_session *session); /* the other session is gone */
 
+/* What runs again must find the values that its first run has found, not those that it has
+ * left. So the session can go back to the last mark of either of two points. */
+enum currvals_point { CURRVALS_OF_UNIT, CURRVALS_OF_STATEMENT, CURRVALS_POINT_COUNT };
+void sql_mark_currvals(struct sql_session *session, enum currvals_point point);
+void sql_restore_currvals(struct sql_session *session, enum currvals_point point);
+
 /* ---- roles, whose names may have gone to others ---- */
 /* A login that has taken place on another node or in a former process. */
 struct earlier_login {

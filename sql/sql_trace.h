@@ -42,9 +42,6 @@ bool sql_trace_leaves_nothing(const struct sql_session *session);
 /* The unit has called setval() or asked for an advisory lock. Once it has answered, it may run
  * again only if it follows its trace. */
 bool sql_trace_is_needed(const struct sql_session *session);
-/* The unit has called currval() or lastval(), and has also changed what these return. If it ran
- * anew in this session, it might read the values of its first run. */
-bool sql_trace_reads_changed_currval(const struct sql_session *session);
 /* The trace of a unit that leaves a block open. It is lent until the session runs again. False:
  * it is beyond its limit, lacks what was drawn before the block, or the block has failed for
  * good. */

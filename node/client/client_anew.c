@@ -49,6 +49,7 @@ client_mark_start(struct client *client)
     client->answers_sent = sql_has_written_in_pipeline(client->session);
     client->script_out = client->out.size;
     client->query_series = sql_series(client->session);
+    sql_mark_currvals(client->session, CURRVALS_OF_STATEMENT);
     client->query_lock_stamp = sql_lock_stamp(client->session);
 }
 

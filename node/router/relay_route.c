@@ -459,6 +459,7 @@ relay_before_anew(struct client *client, struct diag *diag)
 {
     struct relay *relay = relay_of(client);
     sql_set_series(client->session, client->query_series); /* it draws the same again */
+    sql_restore_currvals(client->session, CURRVALS_OF_STATEMENT);
     /* If it leads again, it is about to take writes; if it has just stepped down, its role is
      * about to change. Until then the statement would be refused again and again. */
     return cluster_leader_id(client->services->cluster) == client->services->identity.id ||

@@ -67,6 +67,7 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     replay_statements__mark_answered(client);
     buf_clear(&replay->told);
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
+    sql_mark_currvals(client->session, CURRVALS_OF_UNIT);
 }
 
 /* A router's session has a trace for each unit, and no record. */
@@ -463,8 +464,7 @@ replay_note_cancel(struct client *client)
 {
     struct sql_session *session = client->session;
     if (client->replay == NULL || client->has_committed_part ||
-        !sql_trace_leaves_nothing(session) || sql_trace_reads_changed_currval(session) ||
-        sql_has_used_held_cursor(session)) {
+        !sql_trace_leaves_nothing(session) || sql_has_used_held_cursor(session)) {
         return;
     }
     client->replay->is_undone = true;
@@ -543,7 +543,6 @@ replay_resume(struct client *client, struct slice description)
 
 /* ---- a loss ---- */
 
-/* The session here has the currval() that the unit at hand has left, not the one it found. */
 static bool
 may_take_back(struct client *client, enum replay_loss loss)
 {
@@ -554,7 +553,7 @@ may_take_back(struct client *client, enum replay_loss loss)
         return false;
     }
     return loss == LOSS_THERE ||
-           (!sql_has_used_held_cursor(session) && !sql_trace_reads_changed_currval(session) &&
+           (!sql_has_used_held_cursor(session) &&
             clock_monotonic_ns(client->services->env.clock) < client_patience_end(client));
 }
 
@@ -710,6 +709,7 @@ take_error_back(struct client *client)
     relay_block_ended(client, false);
     relay__note_unnamed(client);
     replay_statements__rewind_block(client);
+    sql_restore_currvals(client->session, CURRVALS_OF_UNIT);
     sql_set_series(client->session, replay->series);
     /* Those that the present session on the primary has been told stay in both. */
     sql_forget_custom_settings(client->session,
@@ -863,6 +863,7 @@ rewind_unit(struct client *client)
     }
     relay__note_unnamed(client);
     replay_statements__rewind_unit(client);
+    sql_restore_currvals(client->session, CURRVALS_OF_UNIT);
     client_put_back(client, unit);
     client->in_decoded = 0;
     client->in_rewound += unit.size;

@@ -487,10 +487,38 @@ note_value(struct sql_session *session, uint32_t sequence, int64_t value)
         seen = &session->sequences[session->sequence_count++];
         *seen = (struct sequence_seen){.sequence = sequence};
     }
+    for (unsigned point = 0; point < CURRVALS_POINT_COUNT; point++) {
+        if (seen->before[point].mark_number != session->currvals_marks[point].number) {
+            seen->before[point].mark_number = session->currvals_marks[point].number;
+            seen->before[point].value = seen->value;
+        }
+    }
     seen->value = value;
     seen->is_untold = session->has_untold_sequences = true;
-    session->trace.changes_currval = true;
     return seen;
+}
+
+void
+sql_mark_currvals(struct sql_session *session, enum currvals_point point)
+{
+    struct currvals_mark *mark = &session->currvals_marks[point];
+    *mark = (struct currvals_mark){.number = mark->number + 1,
+                                   .sequence_count = session->sequence_count,
+                                   .last_sequence = session->last_sequence};
+}
+
+void
+sql_restore_currvals(struct sql_session *session, enum currvals_point point)
+{
+    const struct currvals_mark *mark = &session->currvals_marks[point];
+    session->sequence_count = MIN(session->sequence_count, mark->sequence_count);
+    session->last_sequence = mark->last_sequence;
+    for (unsigned i = 0; i < session->sequence_count; i++) {
+        const struct sequence_seen *seen = &session->sequences[i];
+        if (seen->before[point].mark_number == mark->number) {
+            note_value(session, seen->sequence, seen->before[point].value);
+        }
+    }
 }
 
 /* The text has the sequence that was used last, and then pairs of a sequence and its value. */
@@ -535,6 +563,8 @@ sql_discard_sequences(struct sql_session *session)
 {
     session->sequence_count = 0;
     session->last_sequence = 0;
+    sql_mark_currvals(session, CURRVALS_OF_UNIT);
+    sql_mark_currvals(session, CURRVALS_OF_STATEMENT);
 }
 
 void

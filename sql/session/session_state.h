@@ -21,6 +21,7 @@
 #include "sql/session/trace.h"
 #include "sql/session/transaction.h"
 #include "sql/settings/settings.h"
+#include "sql/sql_move.h"
 #include "sql/sql_receipt.h"
 #include "storage/txn/objects/sequence_cache.h"
 
@@ -89,6 +90,17 @@ struct sequence_seen {
     bool is_untold; /* the client's other session lacks the value */
     int64_t value;
     struct sequence_cache cache;
+    struct {
+        uint64_t mark_number; /* `value` has changed since that mark */
+        int64_t value;
+    } before[CURRVALS_POINT_COUNT];
+};
+
+/* Of sql_mark_currvals(). */
+struct currvals_mark {
+    uint64_t number;
+    unsigned sequence_count;
+    uint32_t last_sequence;
 };
 
 /* What the voters said to the strong read that is about to start. */
@@ -278,6 +290,7 @@ struct sql_session {
     struct sequence_seen *sequences;
     unsigned sequence_count, sequence_capacity;
     uint32_t last_sequence;
+    struct currvals_mark currvals_marks[CURRVALS_POINT_COUNT];
     bool has_untold_sequences;
     bool primary_is_silent; /* it has not told a last_value in this transaction */
     struct asked_sequence *asked_sequences; /* the primary's answers, in transaction.arena */

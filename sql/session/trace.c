@@ -80,7 +80,7 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     trace->earlier_at = trace->seen_at = HEAD_BYTES;
     trace->limit_bytes = limit_bytes;
     trace->is_partial = trace->is_unrepeatable = false;
-    trace->reads_sequences = trace->sets_sequences = trace->changes_currval = false;
+    trace->sets_sequences = false;
     trace->is_needed = trace->has_lasting_effect = trace->is_behind_end = false;
     trace->lock_term = trace->refusal_count = 0;
 }
@@ -142,12 +142,6 @@ int64_t
 sql_trace_start_us(struct slice trace)
 {
     return (int64_t)get_be64(trace.data);
-}
-
-bool
-sql_trace_reads_changed_currval(const struct sql_session *session)
-{
-    return session->trace.reads_sequences && session->trace.changes_currval;
 }
 
 bool
@@ -458,7 +452,6 @@ trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *seque
            int64_t *value_io)
 {
     struct trace *trace = open_trace(cx);
-    cx->session->trace.reads_sequences = true;
     if (trace == NULL || trace->is_unrepeatable) {
         return has_value;
     }

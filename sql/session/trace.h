@@ -14,8 +14,7 @@ struct trace {
     size_t earlier_at; /* of its next entry */
     size_t seen_at;    /* in `bytes`: from here on there are only entries of currval() */
     size_t limit_bytes;
-    bool is_partial, is_unrepeatable, reads_sequences, sets_sequences;
-    bool changes_currval;    /* of any sequence, in this session */
+    bool is_partial, is_unrepeatable, sets_sequences;
     bool is_needed;          /* sql_trace_is_needed() */
     bool has_lasting_effect; /* that a replay does not have again */
     bool is_second_run;

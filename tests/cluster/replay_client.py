@@ -89,10 +89,12 @@ CASES = {
                                  [COMMIT], "INSERT INTO r{k} SELECT FROM generate_series(1, 3)"),
     "lastval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"],
                             [(RECALL_AND_WAIT, "DO T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
-    # At the deposed primary this one is lost. Nowhere may lastval() return the 2 that the lost run has drawn.
-    "lastval before nextval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"],
-                                           [(RECALL_DRAW_AND_WAIT, "*"), ("COMMIT", "* I"), (READ, "[01] SELECT 1 I")],
+    # lastval() must not return the 2 that the lost run has drawn.
+    "lastval before nextval at hand": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN", ADD],
+                                           [(RECALL_DRAW_AND_WAIT, "DO T"), COMMIT, (READ, "1 SELECT 1 I")],
                                            waits=True),
+    "lastval before nextval alone": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')"],
+                                         [(RECALL_DRAW_AND_WAIT, "DO I"), (READ, "1 SELECT 1 I")], waits=True),
     "restarted": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"], FAILS,
                       "ALTER SEQUENCE s{k} RESTART; SELECT nextval('s{k}'), nextval('s{k}')"),
     "set back": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}'), nextval('s{k}')"], FAILS,

@@ -138,20 +138,27 @@ def overlaps():
         report.result()
 
 
-def first_run_sleeps(admin, name):
-    admin.expect(f"CREATE SEQUENCE {name}", "CREATE SEQUENCE I")
-    return f"INSERT INTO once SELECT '{name}' FROM pg_sleep(CASE nextval('{name}') WHEN 1 THEN 600 ELSE 0 END)"
+def drawing(admin, node, name, *first):
+    admin.expect(f"CREATE SEQUENCE {name}_{node}", "CREATE SEQUENCE I")
+    return Session(node, f"SELECT nextval('{name}_{node}')", *first)
+
+
+def first_run_sleeps(name):
+    """For a session of drawing(). The second run must not find the lastval() that the first has left."""
+    return (f"INSERT INTO once SELECT CASE drawn WHEN 1 THEN '{name}' ELSE 'lost_{name}' END FROM lastval() drawn, "
+            f"pg_sleep(CASE nextval('{name}') + 0 * drawn WHEN 2 THEN 600 ELSE 0 END)")
 
 
 def repeatable(admin, node):
     """Sessions whose statement runs again, each with its answer."""
     version = Session(node).query("SELECT version()").split()[3]
     read = f"SELECT length('\\\\') FROM pg_sleep(CASE WHEN strpos(version(), '{version}') > 0 THEN 600 ELSE 0 END)"
-    block = Session(node, "BEGIN", f"INSERT INTO once VALUES ('early_{node}')")
+    alone, begun = drawing(admin, node, "alone"), drawing(admin, node, "begun")
+    block = drawing(admin, node, "late", "BEGIN", f"INSERT INTO once VALUES ('early_{node}')")
     return [(Session(node, "SET standard_conforming_strings = off").begin(read), "1 SELECT 1 I"),
-            (Session(node).begin(f"|P:named {first_run_sleeps(admin, 'alone_' + node)}|R:named|S"), "INSERT 0 1 I"),
-            (Session(node).begin("BEGIN; " + first_run_sleeps(admin, "begun_" + node)), "BEGIN INSERT 0 1 T"),
-            (block.begin(first_run_sleeps(admin, "late_" + node) + "; COMMIT"), "INSERT 0 1 COMMIT I")]
+            (alone.begin(f"|P:named {first_run_sleeps('alone_' + node)}|R:named|S"), "INSERT 0 1 I"),
+            (begun.begin("BEGIN; " + first_run_sleeps("begun_" + node)), "BEGIN INSERT 0 1 T"),
+            (block.begin(first_run_sleeps("late_" + node) + "; COMMIT"), "INSERT 0 1 COMMIT I")]
 
 
 def unrepeatable(node):
