@@ -575,6 +575,26 @@ check_genuine(struct sql_context *cx, struct slice text, uint32_t relation)
                : access_deny(cx, "argument to pg_get_expr() must come from system catalogs");
 }
 
+/* The CHECK of a domain belongs to no relation, and names its value as a parameter. *def_io
+ * stays if `text` is no such CHECK. */
+static enum status
+find_domain_of_check(struct sql_context *cx, struct slice text, const struct table_def **def_io)
+{
+    const struct value no_relation = value_oid(0);
+    struct catalog_scan scan;
+    const struct value *check = &scan.values[COL_PG_CONSTRAINT_CONBIN];
+    enum status status;
+    bool found = false;
+    TRY(catalog__scan(cx, CONSTRAINT_TABLE_INDEX, &no_relation, 1, &scan));
+    do {
+        status = catalog__scan_next(cx, &scan, &found);
+    } while (status == STATUS_OK && found &&
+             (check->is_null || !slice_equal(check->bytes, text)));
+    const uint32_t domain = found ? scan.values[COL_PG_CONSTRAINT_CONTYPID].u32 : 0;
+    catalog__scan_close(&scan);
+    return status == STATUS_OK && domain != 0 ? get_domain(cx, domain, def_io) : status;
+}
+
 static enum status
 expression_text(struct sql_context *cx, struct slice stored, uint32_t oid, bool pretty,
                 struct buf *out, bool *found_out)
@@ -593,6 +613,8 @@ expression_text(struct sql_context *cx, struct slice stored, uint32_t oid, bool 
             return STATUS_OK;
         }
         TRY(catalog_table_by_id(cx, (struct object_id){oid}, &table));
+    } else if (strstr(text, "$1") != NULL) {
+        TRY(find_domain_of_check(cx, stored, &table));
     }
     *found_out = true;
     TRY(check_genuine(cx, stored, oid));

@@ -3,6 +3,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/text/constraint_text.h"
+#include "sql/func/value_text.h"
 
 static enum status
 append_class(struct sql_context *cx, const struct operator_class *class, struct buf *out)
@@ -100,10 +101,14 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
 {
     buf_append_text(out, index_is_unique(index) ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
     catalog_quote_identifier(index->name, out);
-    buf_append_text(out, table->partitioning != NULL && !pretty ? " ON ONLY " : " ON ");
-    catalog_quote_identifier(table->schema_name, out);
-    buf_append_text(out, ".");
-    catalog_quote_identifier(table->name, out);
+    buf_append_text(out, table->partitioning != NULL ? " ON ONLY " : " ON ");
+    if (pretty) { /* with a schema only outside the search path */
+        TRY(value_show(cx, TYPE_REGCLASS, &(struct value){.u32 = table->id.v}, out));
+    } else {
+        catalog_quote_identifier(table->schema_name, out);
+        buf_append_text(out, ".");
+        catalog_quote_identifier(table->name, out);
+    }
     buf_printf(out, " USING %s (", index_method_of(index)->name);
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
