@@ -72,7 +72,7 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     if (moved) {
         return find_in_relation(session, ast, place);
     }
-    TRY(catalog_table_by_id(cx, table->id, &table));
+    TRY(ddl__get_owned(cx, &ast->relation, &table));
     if (ast->kind == AST_COMMENT_CONSTRAINT) {
         return find_constraint(cx, ast, table, place);
     }

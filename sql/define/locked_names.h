@@ -10,7 +10,8 @@
 #include "sql/define/define.h"
 
 /* To be asked after locking: does the name no longer lead to that relation or an index of it?
- * The caller then starts over, so that all of its checks apply to the new one. */
+ * The caller then starts over, so that all of its checks apply to the new one. Otherwise it
+ * checks its privileges again, because the owner may have changed during the wait. */
 MUST_CHECK enum status ddl_name_moved(struct sql_context *cx, const struct ast_relation *name,
                                       struct object_id locked, bool *moved_out);
 /* Locks a table that rows are put into, and its partitions that have bounds of their own, as

@@ -173,7 +173,7 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     if (moved) {
         return statement_refresh(session, run, sink, result);
     }
-    TRY(catalog_table_by_id(cx, view->id, &view));
+    TRY(ddl__get_maintained(cx, &ast->view, &view));
     TRY(ddl__check_idle(session, view, "REFRESH MATERIALIZED VIEW"));
     const struct ast_relation name = {
         .schema = view->schema_name, .name = view->name, .is_refreshed = true};

@@ -174,6 +174,7 @@ statement_lock(struct sql_session *session, struct run *run, struct sql_sink *si
         if (moved) {
             return statement_lock(session, run, sink, result);
         }
+        TRY(access_require(cx, ACL_RELATION, locked.v, rights_for_lock(lock->mode)));
         TRY(lock_below(session, lock, locked, relation->only, NULL));
     }
     if (is_first) { /* REPEATABLE READ: what comes next sees the tables as they were locked */

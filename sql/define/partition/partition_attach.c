@@ -366,7 +366,8 @@ partition__lock_named(struct sql_session *session, const struct ast_relation *na
         TRY(ddl_lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(ddl_name_moved(cx, name, id, &moved));
     }
-    TRY(catalog_table_by_id(cx, id, table_out));
+    TRY(must_own ? ddl_find_table(session, name, "ALTER TABLE", table_out)
+                 : catalog_table_by_id(cx, id, table_out));
     return ddl__check_idle(session, *table_out, "ALTER TABLE");
 }
 

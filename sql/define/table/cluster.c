@@ -155,6 +155,7 @@ cluster_named(const struct clustering *c, const struct ast_cluster *ast)
         TRY(ddl__lock_alone(c->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(ddl_name_moved(cx, &ast->table, id, &moved));
     }
+    TRY(ddl__get_maintained(cx, &ast->table, &table));
     TRY(lock_own_partitions(c->session, id));
     TRY(catalog_table_by_id(cx, id, &table));
     const struct index_def *index = marked_index(table);

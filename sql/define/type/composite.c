@@ -243,6 +243,7 @@ statement_alter_composite(struct sql_session *session, struct run *run, struct s
     if (moved) {
         return statement_alter_composite(session, run, sink, result);
     }
+    TRY(ddl__get_owned(cx, &ast->table, &relation));
     for (unsigned i = 0; i < ast->command_count; i++) {
         const struct ast_alter_command *command = &ast->commands[i];
         if (command->column.serial_bytes != 0) {
