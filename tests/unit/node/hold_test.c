@@ -29,6 +29,8 @@ send_pipeline(void *arg)
     wire_end(&client->out, start);
     pipeline->is_sent = true;
     UNUSED(sim_client_query(client, "INSERT INTO t VALUES (1)"));
+    thread_sleep_us(1000000); /* that was the first answer; more input would wake the session */
+    sim_client_deinit(client);
 }
 
 static void
@@ -45,7 +47,7 @@ hold__released_while_its_client_returns_to_the_lane__client_goes_on(void **state
     member->faults.chance[FAULT_CLIENT_RETURNS_LATE] = 1;
     OPERATED_WAIT(cluster, member->faults.fired_count[FAULT_CLIENT_RETURNS_LATE] > 0);
     hold_release(member->node->frontend);
-    operated_run_for(cluster, OPERATED_S);
+    operated_run_for(cluster, 2 * OPERATED_S);
     assert_int_equal(operated_sql(cluster, 0, "SELECT count(*) FROM t"), 1);
 }
 
