@@ -85,21 +85,24 @@ struct savepoint {
     struct foreign_keys_mark keys_mark;
 };
 
+struct marked_currval {
+    uint64_t mark_number; /* the entry has changed since that mark */
+    bool has_value;
+    int64_t value;
+};
+
 struct sequence_seen {
     uint32_t sequence;
+    bool has_value; /* else it is discarded, and stays only for sql_restore_currvals() */
     bool is_untold; /* the client's other session lacks the value */
     int64_t value;
     struct sequence_cache cache;
-    struct {
-        uint64_t mark_number; /* `value` has changed since that mark */
-        int64_t value;
-    } before[CURRVALS_POINT_COUNT];
+    struct marked_currval before[CURRVALS_POINT_COUNT];
 };
 
 /* Of sql_mark_currvals(). */
 struct currvals_mark {
     uint64_t number;
-    unsigned sequence_count;
     uint32_t last_sequence;
 };
 
