@@ -94,15 +94,15 @@ struct client {
         struct applied_wait wait;
         bool admitted; /* what the voters said */
     } read;
-    bool unit_failed;       /* what Sync ends did not end well */
-    bool at_unit_end;       /* ReadyForQuery was the last thing said */
-    bool holds_answers;     /* `out` has only answers that may wait for a Sync or Flush */
-    bool rolled_back;       /* the newest command tag is ROLLBACK */
-    bool began_failed;      /* the script began in a failed block */
-    bool calls_function;    /* the script stands for a FunctionCall message */
-    struct buf call;        /* its body, outside a block: it may have to run anew */
-    bool answers_sent;      /* something of what the script said has left `out` */
-    size_t script_out;      /* of `out`, before its first answer */
+    bool unit_failed;             /* what Sync ends did not end well */
+    bool at_unit_end;             /* ReadyForQuery was the last thing said */
+    bool holds_answers;           /* `out` has only answers that may wait for a Sync or Flush */
+    bool rolled_back;             /* the newest command tag is ROLLBACK */
+    enum sql_txn_status began_in; /* when the script was opened */
+    bool calls_function;          /* the script stands for a FunctionCall message */
+    struct buf call;              /* its body, outside a block: it may have to run anew */
+    bool answers_sent;            /* something of what the script said has left `out` */
+    size_t script_out;            /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
     struct buf repeated;    /* a signature, for a router's next Parse or PREPARE; else empty */
     enum kept_stage kept_stage;

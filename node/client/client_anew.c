@@ -95,6 +95,15 @@ client_keep_message(struct client *client, const struct wire_message *message)
     wire_end(&client->kept, start);
 }
 
+/* A ROLLBACK at its start needs nothing of the block that it has ended. */
+static bool
+is_script_repeatable(const struct client *client)
+{
+    const unsigned said = sql_script_says(client->script);
+    return said == SQL_SAYS_OTHER || (said == (SQL_SAYS_ROLLBACK | SQL_SAYS_OTHER) &&
+                                      relay_script_begins_with_rollback(client->script));
+}
+
 /* False also when it has been refused for as long as one waits for a primary. */
 bool
 client_may_run_anew(struct client *client, const struct diag *diag)
@@ -104,7 +113,7 @@ client_may_run_anew(struct client *client, const struct diag *diag)
         sql_has_used_held_cursor(client->session) ||
         sql_lock_stamp(client->session) != client->query_lock_stamp ||
         sql_txn_status(client->session) != SQL_TXN_IDLE ||
-        (client->script != NULL ? sql_script_says(client->script) != SQL_SAYS_OTHER
+        (client->script != NULL ? !is_script_repeatable(client)
                                 : client->kept_stage < KEPT_BOUND)) {
         return false;
     }

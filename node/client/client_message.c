@@ -67,7 +67,7 @@ script_ended(struct client *client)
 {
     bool failed = client->result.state == SQL_FAILED;
     unsigned begun_count = sql_script_begun_count(client->script);
-    relay_note_script(client, client->began_failed,
+    relay_note_script(client, client->began_in == SQL_TXN_FAILED,
                       failed && begun_count > 0 ? begun_count - 1 : begun_count);
     close_script(client);
     ready_for_query(client, failed);
@@ -278,7 +278,7 @@ static void
 open_script(struct client *client, const char *text)
 {
     struct diag diag = {0};
-    client->began_failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
+    client->began_in = sql_txn_status(client->session);
     client_mark_start(client);
     enum status status = client->query.chars != NULL
                              ? sql_text_open_script(&client->query, &client->script, &diag)
@@ -322,7 +322,8 @@ next_of_script(struct client *client)
         return;
     }
     if (relay_cuts_query(client)) {
-        relay_note_script(client, client->began_failed, sql_script_begun_count(client->script));
+        relay_note_script(client, client->began_in == SQL_TXN_FAILED,
+                          sql_script_begun_count(client->script));
         close_script(client);
         relay_pass_configured(client);
         client->at_unit_end = false;

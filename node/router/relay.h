@@ -107,8 +107,10 @@ void relay_unit_ended(struct client *client, bool failed);
 bool relay_block_ended(struct client *client, bool committed);
 /* Runner: before a statement that this node has refused runs anew. Fails: 57014. */
 MUST_CHECK enum status relay_before_anew(struct client *client, struct diag *diag);
+bool relay_script_begins_with_rollback(const struct sql_script *script); /* no AND CHAIN */
 /* Runner: a Query or FunctionCall that this node refused because it did not lead any more, of
  * which nothing was done or said, runs on the primary: another node, or this one again.
+ * If it began in a block, it first ends a failed one here, which stands for that block.
  * Fails: 57014 when it is cancelled before. */
 MUST_CHECK enum status relay_run_refused(struct client *client, struct slice whole,
                                          struct diag *diag);

@@ -252,7 +252,8 @@ uint8_t relay__unit_isolation(struct client *client, struct slice unit);
 /* False also if a text is not known here. */
 bool relay__holds_for_all_texts(struct client *client, struct slice unit,
                                 bool (*holds)(struct sql_text *));
-bool relay__only_begins_or_ends(struct sql_text *text); /* blocks, also by AND CHAIN */
+bool relay__only_begins_or_ends(struct sql_text *text);  /* blocks, also by AND CHAIN */
+bool relay__begins_with_rollback(struct sql_text *text); /* of a block, without AND CHAIN */
 /* Does it bind a CALL or DO? That may commit without a Sync, and the word of it may be lost. */
 bool relay__unit_binds_call(struct client *client, struct slice unit);
 /* False: it runs one statement at most, and that has no AND CHAIN. This parses nothing. */

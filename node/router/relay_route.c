@@ -475,7 +475,10 @@ relay_run_refused(struct client *client, struct slice whole, struct diag *diag)
     const struct wire_message message = {(char)whole.data[0],
                                          slice_make(whole.data + 5, whole.size - 5)};
     relay__set_text(client, &client->query, query_text(&message));
-    if (!relay__run_there(client, whole)) {
+    if (client->began_in != SQL_TXN_IDLE) {
+        sql_enter_failed_block(client->session, 0);
+        UNUSED(run_query(client, &message, whole));
+    } else if (!relay__run_there(client, whole)) {
         UNUSED(client_step_message(client, &message));
     }
     relay__set_text(client, &client->query, NULL);

@@ -115,6 +115,35 @@ relay__only_begins_or_ends(struct sql_text *text)
     return !has_work && sql_text_says(text) != SQL_SAYS_OTHER;
 }
 
+struct first_part {
+    bool is_seen, is_rollback;
+};
+
+/* sql_part_fn */
+static void
+look_at_first(void *first_io, const struct sql_part *part)
+{
+    struct first_part *first = first_io;
+    first->is_rollback |= !first->is_seen && part->says == SQL_SAYS_ROLLBACK;
+    first->is_seen = true;
+}
+
+bool
+relay__begins_with_rollback(struct sql_text *text)
+{
+    struct first_part first = {0};
+    sql_text_each_part(text, look_at_first, &first);
+    return first.is_rollback;
+}
+
+bool
+relay_script_begins_with_rollback(const struct sql_script *script)
+{
+    struct first_part first = {0};
+    sql_script_each_part(script, look_at_first, &first);
+    return first.is_rollback;
+}
+
 /* sql_part_fn */
 static void
 find_call(void *found, const struct sql_part *part)

@@ -8,7 +8,8 @@
  *                   |-----> again: once, if the log has no commit of it and it caused no crash
  *                   |-----> told:  the commit of a lost primary went through (relay_commit.c)
  *                   |-----> here:  it gives up a block that is lost, or that is
- *                   |              failed: the session here takes it over as failed
+ *                   |              failed: the session here takes it over as failed, and what
+ *                   |              follows the ROLLBACK of a Query is routed anew
  *                   +-----> told:  40001, or 08007 where a commit may have gone through;
  *                                  replay.c may take the 40001 of a block back
  * SPDX-License-Identifier: Apache-2.0 */
@@ -75,6 +76,15 @@ gives_up_block(struct client *client, const struct attempt *attempt, unsigned sa
     }
     return !may_commit(attempt, said) ||
            relay__holds_for_all_texts(client, attempt->unit, relay__only_begins_or_ends);
+}
+
+/* A Query such as "ROLLBACK; RESET ALL" needs nothing of its block. If it ends a failed one
+ * here instead, relay_cuts_query() routes the rest as a Query outside a block. */
+static bool
+works_behind_rollback(struct client *client, const struct attempt *attempt, unsigned said)
+{
+    return !attempt->goes_on && attempt->unit.data[0] == 'Q' && (said & SQL_SAYS_OTHER) != 0 &&
+           relay__holds_for_all_texts(client, attempt->unit, relay__begins_with_rollback);
 }
 
 /* A failed block that is recorded has a savepoint, to which the unit may go back. */
@@ -411,11 +421,14 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     }
     /* What has committed may have taken more locks than the list has. */
     relay->lost_kept |= in_doubt && !loss.refused && sql_lock_stamp(client->session) != 0;
-    if (!is_outside && !loss.in_block && gives_up_block(client, attempt, said)) {
+    const bool may_run_again = loss.is_undone && !in_doubt && repeats;
+    if (!is_outside && !loss.moves_block &&
+        ((!loss.in_block && gives_up_block(client, attempt, said)) ||
+         (may_run_again && works_behind_rollback(client, attempt, said)))) {
         sql_enter_failed_block(client->session, relay->modes.after_loss);
         return UNIT_HERE;
     }
-    if (loss.moves_block || (is_outside && loss.is_undone && !in_doubt && repeats)) {
+    if (loss.moves_block || (is_outside && may_run_again)) {
         if (attempt->is_looked_up && (attempt->is_part || leaves_failed_block(attempt, said))) {
             replay_note_repeat(client);
         }
@@ -701,7 +714,9 @@ relay__run_there(struct client *client, struct slice unit)
     enum verdict verdict;
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->relay->patience_end_ns = client_patience_end(client);
-    client->relay->lost_count = 0;
+    /* The rest of a Query that is cut here may have been lost once with the whole Query. */
+    client->relay->lost_count =
+        client->rest_start_us != 0 && sql_trace_is_second_run(client->session);
     relay_pass_configured(client); /* a block may have left this node before its unit ended */
     show_activity(client, unit);
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {

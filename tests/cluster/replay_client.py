@@ -24,6 +24,7 @@ ROLLBACK = ("ROLLBACK", "ROLLBACK I")
 CHANGED = (READ, "10 SELECT 1 I")
 NEW_ITEM = "INSERT INTO item (k) VALUES ({k}) RETURNING item::text"
 ITEMS = "SELECT item::text FROM item WHERE k = {k}"
+WAIT = "INSERT INTO locked VALUES (0)"
 COPY = "COPY item (k) FROM STDIN"
 COUNT = "SELECT count(*) FROM item WHERE k = {k}"
 NONE_PREPARED = ("SELECT count(*) FROM pg_prepared_statements", "0 SELECT 1 I")
@@ -95,6 +96,24 @@ CASES = {
                                            waits=True),
     "lastval before nextval alone": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')"],
                                          [(RECALL_DRAW_AND_WAIT, "DO I"), (READ, "1 SELECT 1 I")], waits=True),
+    "lastval before a discard": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')"],
+                                     [("UPDATE account SET n = lastval() WHERE k = {k}; DISCARD SEQUENCES; " + WAIT,
+                                       "UPDATE 1 DISCARD SEQUENCES INSERT 0 1 I"), (READ, "1 SELECT 1 I"),
+                                      ("SELECT lastval()", "ERROR 55000 I")], waits=True),
+    "work behind a rollback": case(["BEGIN", ADD, "SET work_mem = '7MB'"],
+                                   [(f"ROLLBACK; {ADD}; {WAIT}", "ROLLBACK UPDATE 1 INSERT 0 1 I"),
+                                    (READ, "1 SELECT 1 I"), ("SHOW work_mem", "64MB SHOW I")], waits=True),
+    "work behind a failed block": case(["BEGIN", ADD, TWICE],
+                                       [(f"ROLLBACK; {ADD}; {WAIT}", "ROLLBACK UPDATE 1 INSERT 0 1 I"),
+                                        (READ, "1 SELECT 1 I")], waits=True),
+    "setval behind a rollback": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD],
+                                     [("ROLLBACK; " + SETVAL, "*ERROR 40001 ?"), ("ROLLBACK", "*ROLLBACK I"),
+                                      (READ, "0 SELECT 1 I")], waits=True),
+    "reset behind a lost block": case(["BEGIN", READ, ADD],
+                                      [("ROLLBACK; SELECT pg_advisory_unlock_all(); CLOSE ALL; RESET ALL",
+                                        "ROLLBACK * CLOSE CURSOR ALL RESET I"), CHANGED], CHANGE),
+    "work behind a lost failed block": case(["BEGIN", ADD, TWICE],
+                                            [(f"ROLLBACK; {ADD}", "ROLLBACK UPDATE 1 I"), (READ, "1 SELECT 1 I")]),
     "restarted": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"], FAILS,
                       "ALTER SEQUENCE s{k} RESTART; SELECT nextval('s{k}'), nextval('s{k}')"),
     "set back": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}'), nextval('s{k}')"], FAILS,
