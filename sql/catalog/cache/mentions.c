@@ -2,7 +2,8 @@
  *
  * The index has two sources. One scan gives what was committed up to `filled_at`, and the
  * sessions add each row that they write. Nothing is taken out when a row goes, so a rollback
- * needs no care. Changes that no session here has written make a new scan necessary.
+ * needs no care. A new scan is necessary after changes that no session here has written, and
+ * when the index has outgrown the catalogs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/mentions.h"
 #include "base/hash.h"
@@ -12,13 +13,15 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
+#include "storage/heap/table.h"
 #include "storage/store.h"
 #include "storage/txn/snapshot.h"
 
 #include <stdlib.h>
 
 #define BUCKETS 16384U
-#define SLACK 4096U /* so many entries may be added, beyond doubling, until old ones go */
+#define SLACK 4096U /* entries, beyond doubling, until the next look at the catalogs' size */
+#define ENTRIES_PER_ROW 2U /* of the catalogs; with more, many are probably of rows that went */
 
 struct mention {
     uint32_t object, user;
@@ -30,7 +33,7 @@ struct mention {
 struct mentions {
     struct mutex mu; /* rank LEAF; below it: all that follows */
     struct buf entries;
-    size_t kept_count; /* after the last pruning or scan */
+    size_t kept_count; /* after the last pruning, scan or look at the catalogs' size */
     uint64_t prunings;
     bool is_filled;
     struct csn filled_at;
@@ -254,6 +257,29 @@ lacks_rows(const struct mentions *mentions, struct sql_context *cx)
 
 /* ---- writing ---- */
 
+static uint64_t
+count_catalog_rows(struct txn *txn)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
+        count += table_size(txn, (struct object_id){places[i].table}).live_rows;
+    }
+    return count;
+}
+
+/* An index that has only grown with the catalogs stays: a scan would find the same again. */
+static void
+prune_if_outgrown(struct sql_context *cx, struct mentions *mentions)
+{
+    const uint64_t row_count = count_catalog_rows(cx->txn);
+    mutex_lock(&mentions->mu);
+    mentions->kept_count = count_of(&mentions->entries);
+    if (mentions->kept_count > ENTRIES_PER_ROW * row_count) {
+        prune(mentions, cx->store, txn_newest_snapshot(cx->txn).csn);
+    }
+    mutex_unlock(&mentions->mu);
+}
+
 void
 mentions_note_row(struct sql_context *cx, const struct table_def *table,
                   const struct value *values)
@@ -269,12 +295,13 @@ mentions_note_row(struct sql_context *cx, const struct table_def *table,
         entry_at(&list, i)->writer = txn_innermost_xid(cx->txn);
     }
     mutex_lock(&mentions->mu);
-    if (count_of(&mentions->entries) > 2 * mentions->kept_count + SLACK) {
-        prune(mentions, cx->store, txn_newest_snapshot(cx->txn).csn);
-    }
     add_entries(mentions, &list);
+    const bool has_doubled = count_of(&mentions->entries) > 2 * mentions->kept_count + SLACK;
     mutex_unlock(&mentions->mu);
     buf_deinit(&list);
+    if (has_doubled) {
+        prune_if_outgrown(cx, mentions);
+    }
 }
 
 /* ---- searching ---- */

@@ -50,11 +50,10 @@ static const char *const statements[] = {
 
 /* In a new session, and with definitions that nobody has loaded. */
 static long
-rows_read(struct fixture *f, const char *statement)
+rows_read_at_once(struct fixture *f, const char *statement)
 {
     struct lab_session session;
     lab_connect(&f->lab, &session);
-    run(&session, "CREATE TABLE warm (id serial); DROP TABLE warm");
     run(&session, "VACUUM pg_class, pg_attribute, pg_constraint");
     run(&session, "BEGIN");
     run(&session, statement);
@@ -67,6 +66,13 @@ rows_read(struct fixture *f, const char *statement)
     run(&session, "ROLLBACK");
     lab_disconnect(&session);
     return rows;
+}
+
+static long
+rows_read(struct fixture *f, const char *statement)
+{
+    run(&f->a, "CREATE TABLE warm (id serial); DROP TABLE warm");
+    return rows_read_at_once(f, statement);
 }
 
 static void
@@ -156,6 +162,21 @@ write_many_mentions(struct lab_session *session)
                  "|| string_agg('NULL::filler c' || g, ',') FROM generate_series(1, 500) g);"
                  "DROP VIEW wide; END LOOP; END$$");
     run(session, "DROP TYPE filler");
+}
+
+static void
+drop__first_after_growth__reads_no_whole_catalog(void **state)
+{
+    enum { COLUMNS = 6000 };
+    const char *drop = "CREATE TABLE z (); DROP TABLE z";
+    struct fixture *f = *state;
+    run(&f->a, "CREATE TYPE e AS ENUM ()");
+    const long before = rows_read(f, drop);
+    run(&f->a, "DO $$BEGIN FOR i IN 1..12 LOOP EXECUTE (SELECT 'CREATE TABLE t' || i || ' (' "
+               "|| string_agg('c' || g || ' e', ',') || ')' FROM generate_series(1, 500) g);"
+               "END LOOP; END$$");
+    assert_true(rows_read_at_once(f, drop) < before + COLUMNS / 2);
+    expect_state(&f->a, "DROP TYPE e", DEPENDENT);
 }
 
 static void
@@ -298,6 +319,7 @@ main(void)
         TEST(sizes__many_tables__load_no_definitions),
         TEST(catalog_size__asked_again__reads_no_catalog),
         TEST(names__changed_by_another__follow_the_snapshot),
+        TEST(drop__first_after_growth__reads_no_whole_catalog),
         TEST(drop__users_come_and_go__finds_those_that_stay),
         TEST(views__by_key__give_the_rows_of_the_whole),
         TEST(views__many_look_ups__make_no_row_twice),
