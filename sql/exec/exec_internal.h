@@ -107,6 +107,8 @@ MUST_CHECK enum status exec__filter_rows(struct node *node, const struct batch *
 MUST_CHECK enum status exec__project_rows(struct node *node, const struct batch *in,
                                           unsigned row_count);
 MUST_CHECK enum status exec__report_failure(struct node *node);
+/* One of the scalars has just failed. True: the caller may clear the error, and go on. */
+bool exec__prepare_repeat(struct execution *ex, struct px *const *exprs, unsigned count);
 
 /* ---- exec.c ---- */
 MUST_CHECK enum status exec__open_node(struct execution *ex, const struct plan_node *plan,
@@ -327,6 +329,9 @@ void row_hash__deinit(struct row_hash *hash);
 MUST_CHECK bool row_hash__add(struct row_hash *hash, uint64_t value);
 /* After the last row: rows with equal keys are found from the oldest to the newest instead. */
 void row_hash__put_oldest_first(struct row_hash *hash);
+/* The rows that have a hash, whatever their keys are; ROW_NONE ends them. */
+uint32_t row_hash__first_alike(const struct row_hash *hash, uint64_t value);
+uint32_t row_hash__next_alike(const struct row_hash *hash, uint32_t number);
 /* The keys of a batch, with their hashes by vector__hash_all(). NULL equals NULL. */
 struct hashed_keys {
     const struct vector *columns;

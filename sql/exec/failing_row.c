@@ -20,9 +20,7 @@ struct computation {
 static bool
 reset_for_repeat(struct execution *ex, const struct px *px)
 {
-    bool can = !px->is_volatile && px->subplan == NULL && px->domain == NULL &&
-               (px->func == NULL || px->func->oid < CATALOG_OBJECT_ID_END) &&
-               thread_check_stack(NULL) == STATUS_OK;
+    bool can = px_is_repeatable(px) && thread_check_stack(NULL) == STATUS_OK;
     if (can && (px->func != NULL || px->kind == EXPR_CAST)) {
         ex->func_states[px->state_no] = NULL;
     }
@@ -35,14 +33,14 @@ reset_for_repeat(struct execution *ex, const struct px *px)
 /* Only a data exception (class 22) belongs to a row. One with a context comes out of a
  * statement of a routine, which may have done half of its work: also a STABLE function may call
  * one that writes. Only a rollback may get rid of that error. */
-static bool
-prepare_repeat(const struct computation *c)
+bool
+exec__prepare_repeat(struct execution *ex, struct px *const *exprs, unsigned count)
 {
-    const struct diag *diag = c->node->ex->cx->diag;
+    const struct diag *diag = ex->cx->diag;
     bool can =
         diag != NULL && strncmp(diag->sqlstate, "22", 2) == 0 && diag->while_chain[0] == '\0';
-    for (unsigned i = 0; can && i < c->count; i++) {
-        can = reset_for_repeat(c->node->ex, c->exprs[i]);
+    for (unsigned i = 0; can && i < count; i++) {
+        can = reset_for_repeat(ex, exprs[i]);
     }
     return can;
 }
@@ -88,7 +86,7 @@ compute_good_rows(struct computation *c, const struct batch *in, unsigned bad,
     for (unsigned tried = bad;;) {
         if (status == STATUS_OK) {
             good = tried;
-        } else if (tried > 1 && prepare_repeat(c)) {
+        } else if (tried > 1 && exec__prepare_repeat(node->ex, c->exprs, c->count)) {
             bad = tried;
             keep_failure(node);
         } else {

@@ -2,8 +2,10 @@
  * row's values as parameters; a right side that needs none is run once and its rows are kept.
  * They are also kept for as long as the following rows of the left side have the same values,
  * and for later rows if the planner expects the values to return (loop_memo.h).
+ * Many rows that are kept once may be found by the keys of an OR (loop_arms.h).
  * A merge join is such a loop whose right side is read through a cursor.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/loop_arms.h"
 #include "sql/exec/loop_memo.h"
 #include "sql/exec/merge_cursor.h"
 
@@ -21,6 +23,8 @@ struct nest_loop_node {
     struct rows inner;
     struct merge_cursor merge;
     struct loop_memo memo;
+    struct loop_arms *arms;     /* NULL: the plan has none */
+    bool goes_by_arms;          /* for this outer row */
     bool is_memoizing;          /* the rows that are being kept go into the memo */
     struct kept_span span;      /* of `inner`: the rows for this outer row */
     uint32_t inner_next;        /* kept rows: the next to look at */
@@ -44,6 +48,10 @@ nest_loop_open(struct node *node)
     loop->pair.columns = arena_array(arena, struct vector, MAX(plan->column_count, 1U));
     loop->merge.join = node;
     rows__init(&loop->inner, node->ex, plan->right->types, plan->right->column_count);
+    if (plan->join.arm_count > 0) {
+        loop->arms = arena_new(arena, struct loop_arms);
+        loop_arms__init(loop->arms, node, &loop->inner);
+    }
     return STATUS_OK;
 }
 
@@ -56,6 +64,9 @@ nest_loop_close(struct node *node)
     }
     merge_cursor__deinit(&loop->merge);
     loop_memo__deinit(&loop->memo);
+    if (loop->arms != NULL) {
+        loop_arms__forget(loop->arms);
+    }
     scratch__deinit(&loop->outer_scratch);
     scratch__deinit(&loop->pair_scratch);
 }
@@ -71,6 +82,9 @@ nest_loop_restart(struct node *node)
     loop->selected_count = loop->selected_at = 0;
     rows__reset(&loop->inner);
     loop_memo__restart(&loop->memo);
+    if (loop->arms != NULL) {
+        loop_arms__forget(loop->arms);
+    }
 }
 
 static enum status
@@ -192,6 +206,10 @@ open_inner(struct nest_loop_node *loop)
         loop->span = (struct kept_span){0, loop->inner.count};
     }
     loop->inner_next = loop->span.first;
+    loop->goes_by_arms = false;
+    if (loop->arms != NULL && loop->inner.count > FEW_INNER_ROWS) {
+        return loop_arms__seek(loop->arms, loop->outer, loop->outer_row, &loop->goes_by_arms);
+    }
     if (loop->kept) {
         return STATUS_OK;
     }
@@ -239,6 +257,11 @@ next_inner(struct nest_loop_node *loop)
         TRY(plan_node_merges(node->plan) ? merge_cursor__next(&loop->merge, columns, count)
                                          : read_right(node, columns, count));
         return loop->is_keeping ? keep_for_next_row(loop, columns, *count) : STATUS_OK;
+    }
+    if (loop->goes_by_arms) {
+        const bool has_more = loop_arms__next(loop->arms, columns, &loop->pair.row_count);
+        loop->inner_next = has_more ? loop->span.first : loop->span.end;
+        return STATUS_OK;
     }
     unsigned count = MIN(loop->span.end - loop->inner_next, batch_rows(node));
     for (unsigned i = 0; count > 0 && i < right_count; i++) {

@@ -110,6 +110,18 @@ skip_to_hash(const struct row_hash *hash, uint32_t number, uint64_t value)
     return number;
 }
 
+uint32_t
+row_hash__first_alike(const struct row_hash *hash, uint64_t value)
+{
+    return skip_to_hash(hash, head_of(hash, value), value);
+}
+
+uint32_t
+row_hash__next_alike(const struct row_hash *hash, uint32_t number)
+{
+    return skip_to_hash(hash, hash->next[number], hash->hashes[number]);
+}
+
 /* The first row with that key, in the same way. */
 static uint32_t
 skip_to_key(const struct row_hash *hash, const struct rows *rows,

@@ -10,9 +10,10 @@ struct segment_node {
     struct rows last; /* the keys of the last row that was read, once there is one */
     struct batch *in; /* its rows from `rest` on are still to give; NULL: there are none */
     unsigned rest;
-    bool has_ended;    /* the segment */
-    bool is_exhausted; /* the input */
-    bool goes_on;      /* the next restart only begins the next segment */
+    uint64_t read_count; /* rows of the input */
+    bool has_ended;      /* the segment */
+    bool is_exhausted;   /* the input */
+    bool goes_on;        /* the next restart only begins the next segment */
 };
 
 static enum status
@@ -42,6 +43,7 @@ segment_restart(struct node *node)
         exec__restart(node->left);
         rows__reset(&segment->last);
         segment->in = NULL;
+        segment->read_count = 0;
         segment->is_exhausted = false;
     }
     segment->has_ended = segment->goes_on = false;
@@ -106,6 +108,7 @@ segment_next(struct node *node, struct batch **batch_out)
         segment->has_ended = segment->is_exhausted = true;
         return STATUS_OK;
     }
+    segment->read_count += in->row_count;
     TRY(find_end(segment, in));
     segment->in = segment->has_ended ? in : NULL;
     const unsigned end = segment->has_ended ? segment->rest : in->row_count;
@@ -155,6 +158,22 @@ bound_segment(struct incremental_node *incremental)
     }
 }
 
+/* Left alone, the input would double its batches, though often only ties of the last row are
+ * missing. It is asked for the missing rows at the rate seen so far, and for a quarter more at
+ * least, which keeps the number of segments small. */
+static void
+expect_rest(const struct incremental_node *incremental)
+{
+    const uint64_t bound = incremental->node.bound, given = incremental->given;
+    const struct segment_node *segment = incremental->segment;
+    if (bound != ROWS_UNBOUNDED && given > 0 && given < bound) {
+        const double read = (double)segment->read_count;
+        const double missing = (double)(bound - given + 1) * read / (double)given;
+        exec__expect_rows(segment->node.left,
+                          (uint64_t)MIN(MAX(missing, read / 4), 2 * read) + 1);
+    }
+}
+
 static enum status
 incremental_next(struct node *node, struct batch **batch_out)
 {
@@ -175,6 +194,7 @@ incremental_next(struct node *node, struct batch **batch_out)
         segment->goes_on = true;
         exec__restart(node->left);
         bound_segment(incremental);
+        expect_rest(incremental);
     }
     return STATUS_OK;
 }

@@ -2,6 +2,7 @@
  * which a may have an index.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
 
 static bool
 is_own_column(const struct expr *expr)
@@ -115,6 +116,32 @@ plan__carry_values(struct planner *pl, const struct conjuncts *left, const struc
             conjuncts__add(pl, right, equal);
         }
     }
+}
+
+void
+plan__limit_distinct_on(struct planner *pl)
+{
+    const struct query *query = pl->query;
+    if (query->distinct_on_count == 0 || query->where == NULL || query->offset != NULL ||
+        (query->limit != NULL && plan__constant_rows(query->limit) < 1) || query->with_ties ||
+        query->has_set_calls || query->grouping_set_count > 0 || query__is_volatile(query) ||
+        query_has_effects(query)) {
+        return;
+    }
+    struct conjuncts conds = {0};
+    conjuncts__add(pl, &conds, query->where);
+    for (unsigned i = 0; i < query->distinct_on_count; i++) {
+        const struct expr *key = query->targets[query->distinct_on[i]].expr;
+        if (!is_own_column(key) || known_value(&conds, key) == NULL) {
+            return;
+        }
+    }
+    struct query *first = arena_new(pl->cx->arena, struct query);
+    *first = *query;
+    first->distinct = false;
+    first->distinct_on_count = 0;
+    first->limit = plan__row_count(pl->cx->arena, 1);
+    pl->query = first;
 }
 
 /* ---- sets of equal columns ---- */

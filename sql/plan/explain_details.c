@@ -54,13 +54,18 @@ add_conditions(struct explainer *e, struct text_list *list, const struct px *px,
     add_text(e, list, text);
 }
 
+static const char *
+joined(struct explainer *e, const char **items, unsigned count, const char *between)
+{
+    const char *text = explain__join(e, items, count, between);
+    return count == 1 ? text : arena_printf(e->cx->arena, "(%s)", text);
+}
+
 static void
 write_conditions(struct explainer *e, const char *name, const struct text_list *list)
 {
     if (list->count > 0) {
-        const char *text = explain__join(e, list->items, list->count, " AND ");
-        explain_text(e->out, name,
-                     list->count == 1 ? text : arena_printf(e->cx->arena, "(%s)", text));
+        explain_text(e->out, name, joined(e, list->items, list->count, " AND "));
     }
 }
 
@@ -148,6 +153,19 @@ write_gin_search(struct explainer *e, const struct plan_node *node)
     write_conditions(e, "Index Cond", &list);
 }
 
+static struct text_list
+as_arms(struct explainer *e, const struct plan_node *node, const struct text_list *keys)
+{
+    const unsigned *starts = node->join.arm_starts;
+    struct text_list arms = {0}, either = {0};
+    for (unsigned i = 0; i < node->join.arm_count; i++) {
+        add_text(e, &arms,
+                 joined(e, keys->items + starts[i], starts[i + 1] - starts[i], " AND "));
+    }
+    add_text(e, &either, joined(e, arms.items, arms.count, " OR "));
+    return either;
+}
+
 static void
 write_join(struct explainer *e, const struct plan_node *node)
 {
@@ -158,6 +176,7 @@ write_join(struct explainer *e, const struct plan_node *node)
         add_comparison(e, &keys, explain__scalar(e, node->join.left_keys[i], &both), "=",
                        explain__scalar(e, node->join.right_keys[i], &right));
     }
+    keys = node->join.arm_count > 0 ? as_arms(e, node, &keys) : keys;
     add_conditions(e, &others, node->join.on, &both, &keys);
     write_conditions(e, plan_node_merges(node) ? "Merge Cond" : "Hash Cond", &keys);
     write_conditions(e, "Join Filter", &others);

@@ -200,7 +200,12 @@ make_loop(const struct join_request *request, struct rel *rel_out)
     *rel_out = start_join(request, PLAN_NEST_LOOP, request->right);
     TRY(set_loop_params(request, request->right, rel_out));
     bool *taken = arena_array(request->pl->cx->arena, bool, MAX(request->count, 1U));
-    return residual(request, taken, rel_out);
+    TRY(residual(request, taken, rel_out));
+    for (unsigned i = 0; i < request->count && rel_out->node->join.arm_count == 0; i++) {
+        TRY(plan__key_arms(request->pl, request->left, request->right, request->conds[i].expr,
+                           rel_out->node));
+    }
+    return STATUS_OK;
 }
 
 static enum status

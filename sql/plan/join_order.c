@@ -120,7 +120,8 @@ link_of(const struct join_search *search, uint64_t joined, unsigned part)
 {
     const struct rel *rel = &search->parts[part];
     const uint64_t absent = mask_of_all(search) & ~(joined | rel->mask);
-    enum link link = (rel->depends & joined) != 0 ? LINK_NOW : LINK_NONE;
+    const uint64_t read = rel->depends | (rel->test != NULL ? rel->test->needs : 0);
+    enum link link = (read & joined) != 0 ? LINK_NOW : LINK_NONE;
     for (unsigned i = 0; link != LINK_NOW && i < search->conds->count; i++) {
         uint64_t mask = search->conds->list[i].mask;
         if ((mask & joined) != 0 && (mask & rel->mask) != 0) {

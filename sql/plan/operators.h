@@ -325,6 +325,10 @@ struct plan_node {
             bool descends;          /* the key of a merge join */
             unsigned key_count;
             struct px **left_keys, **right_keys;
+            /* Of a loop whose `on` has an OR with keys in each arm: exec/loop_arms.h. The keys
+             * of arm i are those from arm_starts[i] to before arm_starts[i + 1]. */
+            unsigned arm_count;
+            unsigned *arm_starts;
         } join;
         struct {
             unsigned group_count;
@@ -404,7 +408,8 @@ plan_node_changes(const struct plan_node *node)
 static inline bool
 plan_node_merges(const struct plan_node *node)
 {
-    return node->kind == PLAN_NEST_LOOP && node->join.key_count > 0;
+    return node->kind == PLAN_NEST_LOOP && node->join.key_count > 0 &&
+           node->join.arm_count == 0;
 }
 
 /* Does a hash join also give the right rows that match nothing? They come last. */

@@ -160,8 +160,8 @@ plan__first_rows(const struct planner *pl)
                : 0;
 }
 
-static struct expr *
-row_count(struct arena *arena, double rows)
+struct expr *
+plan__row_count(struct arena *arena, double rows)
 {
     struct expr *count = arena_new(arena, struct expr);
     *count = (struct expr){.kind = EXPR_CONST, .type = TYPE_INT8, .typmod = -1};
@@ -188,5 +188,6 @@ plan__limit_scan(struct planner *pl, double rows, struct rel *rel)
     limit->limit.ties = ties;
     limit->rows = MIN(limit->rows, rows);
     rel->node = limit;
-    return plan__scalar(pl, row_count(pl->cx->arena, rows), &rel->layout, &limit->limit.limit);
+    return plan__scalar(pl, plan__row_count(pl->cx->arena, rows), &rel->layout,
+                        &limit->limit.limit);
 }

@@ -778,6 +778,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
     pl->query = query__measure_below(pl->cx->arena, pl->query);
     plan__drop_unused_joins(pl);
+    plan__limit_distinct_on(pl);
     unsigned with_count = pl->query->with_count;
     if (with_count > 0) {
         pl->with = arena_array(pl->cx->arena, struct with_plan, with_count);

@@ -297,6 +297,8 @@ bool plan__is_final_order(const struct planner *pl, unsigned ordered);
 double plan__share_read(const struct planner *pl, double rows, unsigned ordered);
 /* How many of the first rows of its only range the query can use; 0: that is not known. */
 double plan__first_rows(const struct planner *pl);
+/* A constant for a LIMIT. */
+struct expr *plan__row_count(struct arena *arena, double rows);
 /* Ends a scan that is ordered by `rel->ordered` keys after `rows` rows and their ties. */
 MUST_CHECK enum status plan__limit_scan(struct planner *pl, double rows, struct rel *rel);
 
@@ -458,9 +460,17 @@ void plan__carry_values(struct planner *pl, const struct conjuncts *left,
                         const struct conjuncts *on, uint64_t right_mask,
                         struct conjuncts *right);
 
+/* A DISTINCT ON becomes a LIMIT 1 if WHERE leaves one value to each of its keys. */
+void plan__limit_distinct_on(struct planner *pl);
+
 /* ---- arms.c ---- */
 /* Adds what an OR over several ranges says about each of them. */
 void plan__split_arms(struct planner *pl, struct conjuncts *conds);
+/* `condition` is a term of a plain loop's ON. If it is an OR whose arms all compare the two
+ * sides by "=", the loop gets their keys. */
+MUST_CHECK enum status plan__key_arms(struct planner *pl, const struct rel *left,
+                                      const struct rel *right, const struct expr *condition,
+                                      struct plan_node *loop);
 
 /* ---- test_part.c ---- */
 /* `part`, planned by itself, is the right side of the semi or anti join `item`. */

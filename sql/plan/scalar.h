@@ -46,6 +46,14 @@ struct px {
     unsigned *slots;
 };
 
+/* Apart from its arguments, it has no effects and runs no query. */
+static inline bool
+px_is_repeatable(const struct px *px)
+{
+    return !px->is_volatile && px->subplan == NULL && px->domain == NULL &&
+           (px->func == NULL || px->func->oid < CATALOG_OBJECT_ID_END);
+}
+
 /* The constraints that CAST_DOMAIN checks. The conditions read the value as slot 0. */
 struct px_domain {
     const struct type *domain;

@@ -127,14 +127,14 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
 static struct from_item *
 without_unused(struct planner *pl, struct from_item *item, struct uses *uses)
 {
-    if (!item->is_join || from__is_test(item)) {
+    if (!item->is_join) {
         return item;
     }
     struct from_item *join = arena_new(pl->cx->arena, struct from_item);
     *join = *item;
     struct from_item **optional = item->join == JOIN_RIGHT ? &join->left : &join->right;
     struct from_item **kept = item->join == JOIN_RIGHT ? &join->right : &join->left;
-    *optional = without_unused(pl, *optional, uses);
+    *optional = from__is_test(item) ? *optional : without_unused(pl, *optional, uses);
     const bool is_dropped = (item->join == JOIN_LEFT || item->join == JOIN_RIGHT) &&
                             is_unused(pl, item, *optional, uses);
     *kept = without_unused(pl, *kept, uses);
