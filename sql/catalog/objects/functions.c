@@ -420,6 +420,31 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
     return catalog__insert(cx, FUNCTION_CONFIG_OID, row);
 }
 
+/* Of two transactions that create one routine, the second is told what PostgreSQL tells it. */
+static enum status
+insert_row(struct sql_context *cx, const struct user_function *function,
+           const struct value *row)
+{
+    const enum status status = catalog__insert(cx, RUSTYDB_FUNCTION_OID, row);
+    if (status != STATUS_CONFLICT || !routine_is_in_pg_proc(function) ||
+        strcmp(cx->diag->sqlstate, SQLSTATE_UNIQUE_VIOLATION) != 0) {
+        return status;
+    }
+    const struct func *func = &function->func;
+    const char *types = "";
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        types = arena_printf(cx->arena, "%s%s%u", types, i == 0 ? "" : " ", func->args[i]->oid);
+    }
+    diag_clear(cx->diag);
+    diag_fail(
+        cx->diag, status, SQLSTATE_UNIQUE_VIOLATION,
+        "duplicate key value violates unique constraint \"pg_proc_proname_args_nsp_index\"");
+    diag_detail(cx->diag,
+                "Key (proname, proargtypes, pronamespace)=(%s, %s, %u) already exists.",
+                func->name, types, function->schema);
+    return status;
+}
+
 enum status
 catalog_put_function(struct sql_context *cx, struct user_function *function)
 {
@@ -471,7 +496,7 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [COL_RUSTYDB_FUNCTION_PROROWS] = {.f32 = function->rows,
                                           .is_null = function->rows == 0},
     };
-    TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
+    TRY(insert_row(cx, function, row));
     TRY(put_later_parts(cx, function));
     for (unsigned i = 0; i < function->parameter_count; i++) {
         TRY(references_hold_type(cx, function->parameters[i].type, 0));
