@@ -6,6 +6,7 @@
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
+#include "sql/session/transaction.h"
 
 /* A role can give an object only to a role that it may become, and that could have created
  * it. */
@@ -65,6 +66,10 @@ ddl_change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
         ref.kind != ACL_LARGE_OBJECT && ref.id != SCHEMA_PUBLIC) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "another owner for a built-in object is not supported");
+    }
+    if (object.relation_kind != 0) { /* its lock does not keep GRANT away */
+        TRY(securable_lock_acls(cx, (struct object_id){ref.id}));
+        TRY(session_refresh_latest(cx->session, cx->diag));
     }
     return securable_set_owner(cx, ref, owner.id);
 }

@@ -1,18 +1,33 @@
 /* grant.c: GRANT and REVOKE of privileges. As in PostgreSQL, objects are not locked: the second
- * of two concurrent changes of one ACL waits for its row, and then begins anew.
+ * of two concurrent changes of one ACL waits for its row, and then begins anew. Only a change
+ * of columns or of the row type locks the relation, and does so before it writes any row.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/mentions.h"
+#include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/routine/function.h"
 #include "sql/roles/roles_internal.h"
 
+struct warning {
+    const char *sqlstate, *message;
+};
+
 struct granting {
     const struct ast_grant *ast;
     struct acl_change change;
     uint32_t schema; /* ALL .. IN SCHEMA */
+    struct buf
+        *warnings; /* of struct warning: they wait, because the statement may begin anew */
 };
+
+static void
+warn(const struct granting *g, const char *sqlstate, const char *message)
+{
+    const struct warning warning = {sqlstate, message};
+    buf_append(g->warnings, &warning, sizeof(warning));
+}
 
 static enum status
 check_valid(struct sql_context *cx, uint32_t privileges, uint32_t valid, const char *noun)
@@ -65,8 +80,8 @@ roles__read_change(struct sql_context *cx, const struct ast_grant *ast, uint32_t
 
 /* A role that has no privilege at all on the object gets an error, and others a warning. */
 static enum status
-report_shortfall(struct sql_context *cx, const struct acl_change *change, struct object_ref ref,
-                 const char *column)
+report_shortfall(struct sql_context *cx, const struct granting *g,
+                 const struct acl_change *change, struct object_ref ref, const char *column)
 {
     uint32_t rights, valid = acl_valid_privileges((int)ref.kind);
     const char *bare;
@@ -82,12 +97,46 @@ report_shortfall(struct sql_context *cx, const struct acl_change *change, struct
                    ? access_deny(cx, "permission denied for table %s", bare)
                    : access_refuse(cx, ref, valid);
     }
-    session_notice(cx->session, session_sink(cx->session), "WARNING",
-                   change->revokes ? SQLSTATE_PRIVILEGE_NOT_REVOKED
-                                   : SQLSTATE_PRIVILEGE_NOT_GRANTED,
-                   "%s privileges %s for %s", change->privileges == 0 ? "no" : "not all",
-                   change->revokes ? "could be revoked" : "were granted", name);
+    warn(g, change->revokes ? SQLSTATE_PRIVILEGE_NOT_REVOKED : SQLSTATE_PRIVILEGE_NOT_GRANTED,
+         arena_printf(cx->arena, "%s privileges %s for %s",
+                      change->privileges == 0 ? "no" : "not all",
+                      change->revokes ? "could be revoked" : "were granted", name));
     return STATUS_OK;
+}
+
+static enum status
+hold_roles_of(struct sql_context *cx, struct object_ref ref)
+{
+    struct securable object;
+    TRY(securable_load(cx, ref, &object));
+    TRY(catalog_hold_role(cx, object.owner));
+    for (unsigned i = 0; i < object.acl.count; i++) {
+        TRY(catalog_hold_role(cx, object.acl.items[i].grantee));
+        TRY(catalog_hold_role(cx, object.acl.items[i].grantor));
+    }
+    return STATUS_OK;
+}
+
+/* `ref` is the relation or its row type. The order is that of REASSIGN OWNED and ALTER TABLE:
+ * roles, then the relation, then catalog rows. What they have changed during the wait, such as
+ * the owner, makes the statement begin anew. */
+static enum status
+hold_relation(struct sql_context *cx, const struct granting *g, struct object_ref ref)
+{
+    const struct object_id id = {ref.id};
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, id, &table));
+    TRY(hold_roles_of(cx, ref));
+    for (unsigned i = 0; i < table->column_count; i++) {
+        TRY(table->columns[i].has_acl
+                ? hold_roles_of(cx, (struct object_ref){ACL_COLUMN, id.v, i + 1})
+                : STATUS_OK);
+    }
+    for (unsigned i = 0; i < g->change.grantees.count; i++) {
+        TRY(catalog_hold_role(cx, g->change.grantees.ids[i]));
+    }
+    TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+    return catalog_refuse_changed(cx, id.v, catalog_seen_csn(cx));
 }
 
 static enum status
@@ -99,17 +148,40 @@ grant_on(struct sql_context *cx, const struct granting *g, struct object_ref ref
     change.privileges = privileges;
     TRY(txn_check(cx->txn, cx->diag));
     TRY(securable_load(cx, ref, &object));
+    TRY(ref.kind == ACL_TYPE && object.relation_kind != 0 ? hold_relation(cx, g, ref)
+                                                          : STATUS_OK);
     TRY(roles__choose_grantor(cx, &object, &change));
     bool is_all = column != NULL ? privileges == acl_valid_privileges(ACL_COLUMN)
                                  : g->ast->privilege_count == 0;
     if (change.privileges == 0 || (change.privileges != privileges && !is_all)) {
-        TRY(report_shortfall(cx, &change, object.ref, column));
+        TRY(report_shortfall(cx, g, &change, object.ref, column));
     }
     TRY(roles__change_acl(cx, &change, &object));
     return change.privileges == 0 ? STATUS_OK : securable_store(cx, &object);
 }
 
 /* Revoking a privilege on a relation revokes it on the columns, too. */
+static uint32_t
+implied_privileges(const struct granting *g, const struct column_def *column)
+{
+    return g->change.revokes && column->has_acl
+               ? g->change.privileges & acl_valid_privileges(ACL_COLUMN)
+               : 0;
+}
+
+static bool
+changes_columns(const struct granting *g, const struct table_def *table)
+{
+    bool changes = false;
+    for (unsigned i = 0; i < g->ast->privilege_count; i++) {
+        changes |= g->ast->privileges[i].columns->count > 0;
+    }
+    for (unsigned i = 0; i < table->column_count; i++) {
+        changes |= implied_privileges(g, &table->columns[i]) != 0;
+    }
+    return changes;
+}
+
 static enum status
 grant_on_columns(struct sql_context *cx, const struct granting *g,
                  const struct table_def *table)
@@ -134,8 +206,7 @@ grant_on_columns(struct sql_context *cx, const struct granting *g,
         }
     }
     for (unsigned i = 0; i < table->column_count; i++) {
-        wanted[i] |=
-            g->change.revokes && table->columns[i].has_acl ? g->change.privileges & valid : 0;
+        wanted[i] |= implied_privileges(g, &table->columns[i]);
         if (wanted[i] != 0) {
             TRY(grant_on(cx, g, (struct object_ref){ACL_COLUMN, table->id.v, i + 1}, wanted[i],
                          table->columns[i].name));
@@ -160,10 +231,12 @@ grant_on_relation(struct sql_context *cx, const struct granting *g,
         TRY(ref.kind == ACL_SEQUENCE
                 ? STATUS_OK
                 : check_valid(cx, g->change.privileges, privileges, "table"));
-        session_notice(
-            cx->session, session_sink(cx->session), "WARNING", SQLSTATE_INVALID_GRANT_OPERATION,
-            "sequence \"%s\" only supports USAGE, SELECT, and UPDATE privileges", table->name);
+        warn(g, SQLSTATE_INVALID_GRANT_OPERATION,
+             arena_printf(cx->arena,
+                          "sequence \"%s\" only supports USAGE, SELECT, and UPDATE privileges",
+                          table->name));
     }
+    TRY(changes_columns(g, table) ? hold_relation(cx, g, ref) : STATUS_OK);
     TRY(privileges == 0 ? STATUS_OK : grant_on(cx, g, ref, privileges, NULL));
     return grant_on_columns(cx, g, table);
 }
@@ -252,6 +325,19 @@ grant_in_schema(struct sql_context *cx, struct granting *g, const char *schema)
     return STATUS_OK;
 }
 
+static enum status
+grant_on_all(struct sql_context *cx, struct granting *g)
+{
+    const struct ast_grant *ast = g->ast;
+    for (unsigned i = 0; i < ast->object_count; i++) {
+        TRY(grant_on_named(cx, g, &ast->objects[i]));
+    }
+    for (unsigned i = 0; ast->schemas != NULL && i < ast->schemas->count; i++) {
+        TRY(grant_in_schema(cx, g, ast->schemas->items[i].name));
+    }
+    return STATUS_OK;
+}
+
 enum status
 statement_grant(struct sql_session *session, struct run *run, struct sql_sink *sink,
                 struct sql_result *result)
@@ -260,7 +346,8 @@ statement_grant(struct sql_session *session, struct run *run, struct sql_sink *s
     UNUSED(result);
     const struct ast_grant *ast = &run->compiled->ast->grant;
     struct sql_context *cx = session_context(session);
-    struct granting g = {.ast = ast};
+    struct buf warnings = BUF_EMPTY;
+    struct granting g = {.ast = ast, .warnings = &warnings};
     struct role grantor;
     TRY(catalog_named_role(cx, ast->grantor, &grantor));
     if (grantor.id != sql_role(cx)) {
@@ -272,11 +359,14 @@ statement_grant(struct sql_session *session, struct run *run, struct sql_sink *s
                            acl_valid_privileges(ast->kind) |
                                (ast->kind == ACL_RELATION ? RIGHT_USAGE : 0),
                            &g.change));
-    for (unsigned i = 0; i < ast->object_count; i++) {
-        TRY(grant_on_named(cx, &g, &ast->objects[i]));
+    const enum status status = grant_on_all(cx, &g);
+    for (size_t at = 0; !cx->diag->is_stale && at < warnings.size;
+         at += sizeof(struct warning)) {
+        struct warning warning;
+        memcpy(&warning, warnings.data + at, sizeof(warning));
+        session_notice(session, session_sink(session), "WARNING", warning.sqlstate, "%s",
+                       warning.message);
     }
-    for (unsigned i = 0; ast->schemas != NULL && i < ast->schemas->count; i++) {
-        TRY(grant_in_schema(cx, &g, ast->schemas->items[i].name));
-    }
-    return STATUS_OK;
+    buf_deinit(&warnings);
+    return status;
 }

@@ -319,17 +319,28 @@ hand_over_parts(struct sql_context *cx, const struct table_def *table, uint32_t 
     TRY(catalog_toast_of(cx, table->id, &toast));
     TRY(toast.v != 0 ? hand_over(cx, (struct object_ref){ACL_RELATION, toast.v, 0}, owner)
                      : STATUS_OK);
-    TRY(hand_over(cx, (struct object_ref){ACL_TYPE, table->id.v, 0}, owner));
-    struct buf sequences = BUF_EMPTY;
-    enum status status =
-        catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table->id, COL_RUSTYDB_DEPEND_OBJID,
-                             PG_CLASS_OID, &sequences);
-    for (size_t i = 0; status == STATUS_OK && i < sequences.size / sizeof(struct object_id);
-         i++) {
-        status = hand_over(
-            cx, (struct object_ref){ACL_SEQUENCE, catalog__id_at(&sequences, i).v, 0}, owner);
+    return hand_over(cx, (struct object_ref){ACL_TYPE, table->id.v, 0}, owner);
+}
+
+/* The relation and then the sequences of its columns, which is the usual order of GRANTs. */
+static enum status
+list_with_sequences(struct sql_context *cx, struct object_id relation, struct buf *ids_out)
+{
+    buf_append(ids_out, &relation, sizeof(relation));
+    return catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, relation, COL_RUSTYDB_DEPEND_OBJID,
+                                PG_CLASS_OID, ids_out);
+}
+
+enum status
+securable_lock_acls(struct sql_context *cx, struct object_id relation)
+{
+    struct buf ids = BUF_EMPTY;
+    enum status status = list_with_sequences(cx, relation, &ids);
+    for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(relation); i++) {
+        const struct value key = value_oid(catalog__id_at(&ids, i).v);
+        status = catalog__lock_row(cx, CLASS_OID_INDEX, &key, 1);
     }
-    buf_deinit(&sequences);
+    buf_deinit(&ids);
     return status;
 }
 
@@ -341,13 +352,21 @@ securable_set_owner(struct sql_context *cx, struct object_ref ref, uint32_t owne
     if (object.owner == owner) {
         return STATUS_OK;
     }
-    if (object.relation_kind != 0 && object.relation_kind != RELATION_INDEX) {
-        const struct table_def *table;
-        TRY(catalog_table_by_id(cx, (struct object_id){ref.id}, &table));
-        TRY(hand_over_parts(cx, table, owner));
-        ref.kind = ACL_RELATION;
+    if (object.relation_kind == 0 || object.relation_kind == RELATION_INDEX) {
+        return hand_over(cx, ref, owner);
     }
-    return hand_over(cx, ref, owner);
+    const struct object_id relation = {ref.id};
+    const struct table_def *table;
+    struct buf ids = BUF_EMPTY;
+    TRY(catalog_table_by_id(cx, relation, &table));
+    TRY(hand_over_parts(cx, table, owner));
+    enum status status = list_with_sequences(cx, relation, &ids);
+    for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(relation); i++) {
+        status = hand_over(cx, (struct object_ref){ACL_RELATION, catalog__id_at(&ids, i).v, 0},
+                           owner);
+    }
+    buf_deinit(&ids);
+    return status;
 }
 
 /* ---- listing ---- */

@@ -53,6 +53,9 @@ bool securable_is_shared(struct object_ref ref);
 MUST_CHECK enum status securable_load(struct sql_context *cx, struct object_ref ref,
                                       struct securable *out);
 MUST_CHECK enum status securable_store(struct sql_context *cx, const struct securable *object);
+/* Waits for open GRANTs on a relation and on the sequences of its columns, and keeps further
+ * ones waiting. Only a new snapshot shows what they have changed. */
+MUST_CHECK enum status securable_lock_acls(struct sql_context *cx, struct object_id relation);
 /* Indexes, the sequences of columns and the row type follow a relation. */
 MUST_CHECK enum status securable_set_owner(struct sql_context *cx, struct object_ref ref,
                                            uint32_t owner);

@@ -531,16 +531,21 @@ catalog__hash_definition(const struct table_def *table, const struct value *valu
     return hash;
 }
 
-/* Adds our change to theirs; false if both change more than facts. */
+/* Adds our change to theirs; false if both change more than facts. Their GRANT counts only
+ * against a change of ours that builds on the ACL. */
 static bool
 merge_class_rows(const struct table_def *table, const struct value *old,
                  const struct value *ours, struct value *theirs_io)
 {
+    const unsigned acl = COL_PG_CLASS_RELACL, owner = COL_PG_CLASS_RELOWNER;
+    const bool keeps_acl = old[owner].u32 == ours[owner].u32 &&
+                           is_same_value(table->columns[acl].type, &old[acl], &ours[acl]);
     bool we_define = false, they_define = false;
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct type *type = table->columns[i].type;
         bool is_fact = is_class_fact(i);
-        they_define |= !is_fact && !is_same_value(type, &old[i], &theirs_io[i]);
+        they_define |= !is_fact && !(i == acl && keeps_acl) &&
+                       !is_same_value(type, &old[i], &theirs_io[i]);
         if (!is_same_value(type, &old[i], &ours[i])) {
             we_define |= !is_fact;
             theirs_io[i] = ours[i];
@@ -568,6 +573,30 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
                 : STATUS_OK);
     }
     return check_outcome(cx, outcome);
+}
+
+enum status
+catalog__lock_row(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+                  unsigned key_count)
+{
+    struct catalog_scan scan;
+    bool found = false;
+    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    const struct object_id table = scan.table->id;
+    const struct row_id row = found ? scan.row : (struct row_id){0};
+    catalog__scan_close(&scan);
+    if (status != STATUS_OK || !found || (row.v & ROW_OF_COPY) != 0) {
+        return status;
+    }
+    struct buf newest = BUF_EMPTY;
+    struct change_result result = {0};
+    const struct snapshot own = look_ahead(cx, table.v);
+    status = table_lock_row(cx->txn, table, row_in_snapshot(row), ROW_LOCK_NO_KEY_UPDATE,
+                            LOCK_WAIT, &newest, &result, cx->diag);
+    look_back(cx, own);
+    buf_deinit(&newest);
+    return status;
 }
 
 enum status
