@@ -97,6 +97,7 @@ must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX
            INSERT INTO keys VALUES ('a'); CREATE TABLE ids (id int PRIMARY KEY);
            CREATE TABLE w (a int, b int); CREATE VIEW whole AS SELECT count(w) FROM w;
            CREATE TABLE elder (n int); CREATE VIEW only_elder AS SELECT n FROM ONLY elder;
+           CREATE DOMAIN old_grid AS int[][]; CREATE TABLE old_arrays (a int[][]);
            CREATE VIEW frozen AS SELECT datfrozenxid FROM pg_database"
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "BEGIN; $statement; ROLLBACK"
@@ -145,6 +146,7 @@ must "$P" "CREATE TABLE repeated (a int); CREATE INDEX filled ON repeated (a);
 repeated_keys() {
     PGOPTIONS="-c enable_seqscan=off" must "$P" "SELECT (SELECT count(*) FROM repeated WHERE a = 1), (SELECT count(*) FROM repeated WHERE -a = -2)"
 }
+must "$P" "CREATE DOMAIN new_grid AS int[][]; CREATE TABLE new_arrays AS TABLE old_arrays"
 
 say "after a rollback"
 cluster upgrade --rollback --accept-downtime >/dev/null || fail "rollback"
@@ -152,6 +154,7 @@ wait_for 30 all_healthy
 pg_dump -p "$P" >/dev/null || fail "pg_dump"
 must "$P" "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relkind = 'r'" >/dev/null
 equal "keys after a rollback" 2 "$(grep -cE '= (7|77)$' "$DIR/n1/conf/rustydb.auto.toml")"
+equal "brackets after a rollback" "0|{1}" "$(must "$P" "SELECT min(attndims), '{1}'::new_grid FROM pg_attribute")"
 equal "a field of a row" 1 "$(must "$P" "TABLE first_field")"
 equal "repeated keys after a rollback" "3000|3000" "$(repeated_keys)"
 equal "rows" 1 "$(must "$P" "SELECT count(*) FROM t")"
@@ -163,6 +166,10 @@ cluster finalize >/dev/null || fail "finalize"
 for statement in "${WAITING[@]}"; do
     must "$P" "$statement"
 done
+must "$P" "CREATE TABLE last_arrays AS TABLE old_arrays"
+equal "brackets of columns" "{1,1,0}" \
+    "$(must "$P" "SELECT array_agg(attndims ORDER BY attrelid) FROM pg_attribute WHERE attrelid::regclass::text LIKE '%_arrays' AND attnum = 1")"
+equal "brackets of domains" "{1,2}" "$(must "$P" "SELECT array_agg(typndims ORDER BY oid) FROM pg_type WHERE typname IN ('old_grid', 'new_grid')")"
 equal "the stored comment" "standard public schema" "$(public_comment)"
 must "$P" "INSERT INTO repeated SELECT g % 3 FROM generate_series(1, 9000) g"
 equal "repeated keys of both formats" "6000|6000" "$(repeated_keys)"

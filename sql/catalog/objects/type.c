@@ -446,8 +446,8 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
     row.values[COL_RUSTYDB_TYPE_TYPNOTNULL] = value_bool(domain->not_null);
     if (domain->collation != 0) {
         row.values[COL_RUSTYDB_TYPE_RNGCOLLATION] = value_oid(domain->collation);
-        row.values[COL_RUSTYDB_TYPE_RNGSUBDIFF] = value_oid(0);
     }
+    row.values[COL_RUSTYDB_TYPE_RNGSUBDIFF] = value_oid(domain->dimensions);
     row.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] =
         catalog__domain_default(domain->type, domain->default_sql);
     *oid_out = row.values[COL_RUSTYDB_TYPE_OID].u32;

@@ -5,6 +5,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/dimensions.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
@@ -349,10 +350,17 @@ catalog_drop_column(struct sql_context *cx, const struct table_def *table,
     return catalog__finish_change(cx);
 }
 
+struct new_type {
+    const struct new_column *as;
+    struct value dimensions;
+};
+
 static void
 edit_type(struct value *values, const void *arg)
 {
-    catalog__fill_type(values, arg);
+    const struct new_type *new_type = arg;
+    catalog__fill_type(values, new_type->as);
+    values[COL_PG_ATTRIBUTE_ATTNDIMS] = new_type->dimensions;
     values[COL_PG_ATTRIBUTE_ATTCOMPRESSION] = value_char(0);
 }
 
@@ -362,6 +370,7 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
 {
     unsigned no = attribute_no - 1;
     const struct type *type = as->type;
+    const struct new_type new_type = {as, dimensions_to_store(cx, table->id.v, as)};
     enum column_kind kind = type->column_kind;
     TRY(references_check_others(cx, table->id.v, attribute_no, table->columns[no].name));
     TRY(catalog__hold_column_type(cx, table->id.v, type));
@@ -376,13 +385,13 @@ catalog_set_type(struct sql_context *cx, const struct table_def *table, unsigned
     }
     struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};
     TRY(catalog__delete_statistics(cx, keys, 2)); /* of the old type */
-    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_type, as));
+    TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, keys, 2, edit_type, &new_type));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_definition *index = &table->indexes[i].storage;
         for (unsigned k = 0; k < index->column_count; k++) {
             struct value column[] = {value_oid(index->index.v), value_i16((int)k + 1)};
             if (index->columns[k].column_no == no) {
-                TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, column, 2, edit_type, as));
+                TRY(catalog__edit_row(cx, ATTRIBUTE_INDEX, column, 2, edit_type, &new_type));
             }
         }
     }

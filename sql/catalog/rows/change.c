@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/toast.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
+#include "sql/catalog/rows/dimensions.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
@@ -94,7 +95,6 @@ catalog__fill_type(struct value *values, const struct new_column *column)
     values[COL_PG_ATTRIBUTE_ATTTYPID] = value_oid(type->oid);
     values[COL_PG_ATTRIBUTE_ATTLEN] = value_i16(type->length);
     values[COL_PG_ATTRIBUTE_ATTTYPMOD] = value_i32(column->typmod);
-    values[COL_PG_ATTRIBUTE_ATTNDIMS] = value_i32(column->dimensions);
     values[COL_PG_ATTRIBUTE_ATTBYVAL] = value_bool(type_is_by_value(type));
     values[COL_PG_ATTRIBUTE_ATTALIGN] = value_char(type->align);
     values[COL_PG_ATTRIBUTE_ATTSTORAGE] = value_char(type->storage);
@@ -114,6 +114,7 @@ add_attribute_row(struct sql_context *cx, uint32_t relation, unsigned no,
     v[COL_PG_ATTRIBUTE_ATTRELID] = value_oid(relation);
     v[COL_PG_ATTRIBUTE_ATTNAME] = value_text(column->name);
     catalog__fill_type(v, column);
+    v[COL_PG_ATTRIBUTE_ATTNDIMS] = dimensions_to_store(cx, relation, column);
     if (collation != NULL) {
         v[COL_PG_ATTRIBUTE_ATTCOLLATION] = value_oid(*collation);
     }
@@ -620,6 +621,7 @@ add_index_attributes(struct sql_context *cx, const struct table_def *table, uint
             const struct column_def *column = &table->columns[no];
             copy = (struct new_column){
                 .name = column->name, .type = column->type, .typmod = column->typmod};
+            TRY(dimensions_of_column(cx, table, no, &copy.dimensions));
         }
         const uint32_t collation =
             i < count ? key_collation(table, index, i, no, copy.type) : 0;

@@ -4,6 +4,7 @@
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/rows/database_rows.h"
+#include "sql/catalog/rows/dimensions.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/func/value_text.h"
@@ -49,17 +50,19 @@ show_missing(const struct showing *s, struct value *value_io)
     return status;
 }
 
-/* An array column without a stored number of brackets has one pair. A view declares none. */
+/* Where the brackets are not stored, a view is known to declare none. */
 static enum status
 show_dimensions(const struct showing *s, struct value *value_io)
 {
     const struct type *type = NULL;
     struct catalog_scan scan;
     bool found = false;
-    TRY(s->inputs[2].i16 == -1 && value_io->i32 == 0
+    const int32_t stored = value_io->i32;
+    TRY(s->inputs[2].i16 == -1 && stored == 0
             ? catalog_type_by_oid(s->cx, s->inputs[0].u32, &type)
             : STATUS_OK);
-    if (type == NULL || type_named(type) == type) {
+    *value_io = value_i32(dimensions_from_stored(stored, type));
+    if (stored != 0 || value_io->i32 == 0) {
         return STATUS_OK;
     }
     TRY(catalog__scan(s->cx, CLASS_OID_INDEX, &s->inputs[1], 1, &scan));

@@ -7,6 +7,7 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/catalog/rows/dimensions.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/catalog/views/view_keys.h"
@@ -159,8 +160,6 @@ add_type(void *arg, const struct type *type, uint32_t schema)
     v[COL_PG_TYPE_TYPSTORAGE] = value_char(type->storage);
     v[COL_PG_TYPE_TYPBASETYPE] = value_oid(type_oid(type->base));
     v[COL_PG_TYPE_TYPTYPMOD] = value_i32(type->base != NULL ? type->base_typmod : -1);
-    v[COL_PG_TYPE_TYPNDIMS] =
-        value_i32(type->base != NULL && type_named(type->base) != type->base);
     v[COL_PG_TYPE_TYPCOLLATION] = value_oid(type_collation(type));
     return STATUS_OK;
 }
@@ -205,9 +204,12 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
     TRY(add_type(types->rows, type, schema));
     if (type->base != NULL) {
         const struct table_def *domain;
+        uint16_t dimensions;
         TRY(catalog_domain(types->cx, type, &domain));
+        TRY(dimensions_of_domain(types->cx, type, &dimensions));
         struct value *v =
             &types->rows->values[(size_t)(types->rows->count - 1) * types->rows->column_count];
+        v[COL_PG_TYPE_TYPNDIMS] = value_i32(dimensions);
         v[COL_PG_TYPE_TYPNOTNULL] = value_bool(domain->columns[0].not_null);
         if (domain->columns[0].default_sql != NULL) {
             v[COL_PG_TYPE_TYPDEFAULTBIN] = value_text(domain->columns[0].default_sql);

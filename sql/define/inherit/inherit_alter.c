@@ -193,7 +193,8 @@ add_column_below(struct sql_session *session, const struct table_def *parent,
 
 /* The children of a serial column use the parent's sequence. */
 static enum status
-pass_column(struct sql_session *session, const struct table_def *before)
+pass_column(struct sql_session *session, const struct table_def *before,
+            const struct ast_column_def *written)
 {
     const struct table_def *table;
     struct ast_create_table all;
@@ -202,8 +203,9 @@ pass_column(struct sql_session *session, const struct table_def *before)
         return STATUS_OK; /* IF NOT EXISTS has found it */
     }
     TRY(partition__columns_of(session, table, &all));
-    const struct ast_alter_command command = {.kind = AST_ALTER_ADD_COLUMN,
-                                              .column = all.columns[all.column_count - 1]};
+    struct ast_alter_command command = {.kind = AST_ALTER_ADD_COLUMN,
+                                        .column = all.columns[all.column_count - 1]};
+    command.column.type.dimensions = written->type.dimensions;
     return add_column_below(session, table, &table->columns[before->column_count], &command);
 }
 
@@ -305,7 +307,7 @@ inherit__alter_below(struct sql_session *session, const struct table_def *before
     }
     switch (command->kind) {
     case AST_ALTER_ADD_COLUMN:
-        return pass_column(session, before);
+        return pass_column(session, before, &command->column);
     case AST_ALTER_ADD_CONSTRAINT:
         return command->constraint.kind == AST_CONSTRAINT_PRIMARY && !only
                    ? pass_primary_key(session, before->id)

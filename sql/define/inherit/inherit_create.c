@@ -219,6 +219,7 @@ merge_own(struct inherited_columns *in, const struct ast_column_def *own, unsign
         TRY(merged->first->generated ? refuse_over_generated(cx, own) : STATUS_OK);
         merged->has_rival_default = false;
         *made = *own;
+        made->type.dimensions = 0; /* the type is the inherited one */
     }
     made->not_null = not_null;
     merged->origin.is_local = true;

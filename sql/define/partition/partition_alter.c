@@ -317,6 +317,7 @@ take_new_column(struct sql_session *session, const struct table_def *parent,
             command->column = all.columns[i];
         }
     }
+    command->column.type.dimensions = written.type.dimensions;
     if (has_other_default) {
         command->column.default_expr = written.default_expr;
     }

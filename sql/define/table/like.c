@@ -181,6 +181,9 @@ copy_elements(struct sql_session *session, const struct ast_like *like,
     buf_deinit(&copier.text);
     TRY(status);
     *copy_out = &statement->create_table;
+    for (unsigned i = 0; i < (*copy_out)->column_count; i++) {
+        (*copy_out)->columns[i].type.dimensions = 0; /* a copy has the type, not its brackets */
+    }
     return like->indexes ? place_keys(cx, copier.from, *copy_out) : STATUS_OK;
 }
 

@@ -295,7 +295,9 @@ statement_create_domain(struct sql_session *session, struct run *run, struct sql
     UNUSED(result);
     const struct ast_create_domain *statement = &run->compiled->ast->create_domain;
     struct sql_context *cx = session_context(session);
-    struct new_column domain = {.name = statement->name.name, .not_null = statement->not_null};
+    struct new_column domain = {.name = statement->name.name,
+                                .dimensions = statement->type.dimensions,
+                                .not_null = statement->not_null};
     uint32_t schema, oid;
     TRY(ddl__schema(session, &statement->name, &schema));
     TRY(ddl__check_free_or_shell(cx, schema, statement->name.name));
