@@ -450,9 +450,11 @@ struct sql_series {
 };
 struct sql_series sql_series(const struct sql_session *session);
 void sql_set_series(struct sql_session *session, struct sql_series series);
-/* The statement_timestamp() of a script, which a script with the rest of its text takes on. */
+/* The statement_timestamp() of a script, which a script with the rest of its text takes on.
+ * Such a rest is an implicit block, even if it has only one statement. */
 int64_t sql_script_start_us(const struct sql_script *script);
-void sql_script_set_start_us(struct sql_script *script, int64_t start_us);
+bool sql_script_is_rest(const struct sql_script *script);
+void sql_script_set_rest_of(struct sql_script *script, int64_t start_us);
 /* ---- */
 /* SHOW's value; NULL: unknown. */
 const char *sql_setting(struct sql_session *session, const char *name);

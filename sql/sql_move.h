@@ -146,6 +146,12 @@ enum currvals_point { CURRVALS_OF_UNIT, CURRVALS_OF_STATEMENT, CURRVALS_POINT_CO
 void sql_mark_currvals(struct sql_session *session, enum currvals_point point);
 void sql_restore_currvals(struct sql_session *session, enum currvals_point point);
 
+/* ---- PREPARE and DEALLOCATE ---- */
+/* No rollback takes them back, but a statement that runs anew must find the names that its
+ * first run has found. The session keeps what they have dropped until the next mark. */
+void sql_mark_prepared(struct sql_session *session);
+MUST_CHECK enum status sql_restore_prepared(struct sql_session *session, struct diag *diag);
+
 /* ---- roles, whose names may have gone to others ---- */
 /* A login that has taken place on another node or in a former process. */
 struct earlier_login {

@@ -35,6 +35,7 @@ ready_for_query(struct client *client, bool failed)
     client->waits_since_ns = 0;
     client->at_unit_end = true;
     client->has_committed_part = false;
+    sql_mark_prepared(client->session); /* frees what the unit has deallocated */
     if (client->repeated.size > 0) {
         sql_repeat_prepare(client->session, NULL);
         buf_clear(&client->repeated);
@@ -85,6 +86,9 @@ run_anew(struct client *client)
         wire_cstring(&message, sql_script_text(client->script));
     }
     wire_end(&message, start);
+    if (sql_script_is_rest(client->script)) {
+        client->rest_start_us = sql_script_start_us(client->script);
+    }
     close_script(client);
     client->out.size = client->script_out;
     client->waiter.limit_ns = WAIT_FOREVER; /* the session there has its own */
@@ -330,7 +334,7 @@ next_of_script(struct client *client)
         return;
     }
     if (client->rest_start_us != 0) {
-        sql_script_set_start_us(client->script, client->rest_start_us);
+        sql_script_set_rest_of(client->script, client->rest_start_us);
         client->rest_start_us = 0;
     }
     client->script_left--;

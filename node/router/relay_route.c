@@ -425,10 +425,10 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     if (goes_there) {
         UNUSED(relay_of(client));
         if (relay__run_there(client, whole)) {
-            client->rest_start_us = 0;
             return true;
         }
     } else if (check_cancel(client, &diag) != STATUS_OK) {
+        client->rest_start_us = 0;
         client_fail(client, "ERROR", &diag);
         if (block_is_here(client)) {
             sql_fail(client->session);
@@ -460,6 +460,7 @@ relay_before_anew(struct client *client, struct diag *diag)
     struct relay *relay = relay_of(client);
     sql_set_series(client->session, client->query_series); /* it draws the same again */
     sql_restore_currvals(client->session, CURRVALS_OF_STATEMENT);
+    TRY(sql_restore_prepared(client->session, diag));
     /* If it leads again, it is about to take writes; if it has just stepped down, its role is
      * about to change. Until then the statement would be refused again and again. */
     return cluster_leader_id(client->services->cluster) == client->services->identity.id ||

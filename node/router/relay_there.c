@@ -283,7 +283,8 @@ tells_termination(struct client *client, const struct diag *loss)
 /* The client hears of it, and of its block that is failed now. So is one whose BEGIN alone has
  * failed, if the client has sent more without waiting: that must not commit by itself. The same
  * holds for the block that "COMMIT; BEGIN" was to begin, whatever became of that COMMIT.
- * A chain behind it gets the strongest isolation level that the client has asked for. */
+ * A chain behind it gets the strongest isolation level that the client has asked for. A unit
+ * that was to end its block, and to begin no other, leaves none. */
 static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
@@ -292,7 +293,8 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
         return;
     }
     bool in_block =
-        leaves_failed_block(attempt, said) || (said & SAYS_REOPENS) != 0 ||
+        (leaves_failed_block(attempt, said) && (said & SQL_SAYS_ROLLBACK) == 0) ||
+        (said & SAYS_REOPENS) != 0 ||
         (said == SQL_SAYS_BEGIN && (client->in.size > client->in_used || client->input_waits));
     if (in_block) {
         sql_enter_failed_block(client->session,
@@ -734,7 +736,7 @@ relay__run_there(struct client *client, struct slice unit)
     if (verdict == UNIT_HERE) {
         client->relay->shows_activity = false; /* ReadyForQuery of this node ends it */
     } else {
-        client->waits_since_ns = 0;
+        client->waits_since_ns = client->rest_start_us = 0;
     }
     return verdict != UNIT_HERE;
 }

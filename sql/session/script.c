@@ -60,9 +60,16 @@ sql_script_start_us(const struct sql_script *script)
     return script->start_us;
 }
 
-void
-sql_script_set_start_us(struct sql_script *script, int64_t start_us)
+bool
+sql_script_is_rest(const struct sql_script *script)
 {
+    return script->is_rest;
+}
+
+void
+sql_script_set_rest_of(struct sql_script *script, int64_t start_us)
+{
+    script->is_rest = true;
     script->start_us = start_us;
 }
 

@@ -270,6 +270,7 @@ sql_session_reopen(struct sql_engine *engine, const struct sql_session_options *
     notify_init(session, options->notified);
     names_init(&session->cache.names);
     names_init(&session->cache.listings);
+    names_init(&session->cache.former_names);
     routine_effects__init(&session->routines.effects);
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
@@ -308,6 +309,7 @@ sql_session_close(struct sql_session *session)
     advisory_release_session(session);
     notify_deinit(session);
     portal__free_spare(session);
+    sql_mark_prepared(session);
     prepared__close_all(session);
     sql_prepared_close(session, "");
     prepared__shelve_texts(session);
@@ -315,6 +317,7 @@ sql_session_close(struct sql_session *session)
     foreign_keys_deinit(&session->foreign_keys);
     names_deinit(&session->cache.names);
     names_deinit(&session->cache.listings);
+    names_deinit(&session->cache.former_names);
     routine_effects__deinit(&session->routines.effects);
     names_deinit(&session->portals);
     catalog_unref(session->cx.catalog);

@@ -66,6 +66,7 @@ struct sql_script {
     unsigned next_no;
     int64_t start_us; /* the statement_timestamp() of all its statements */
     bool open;
+    bool is_rest;   /* of a longer text */
     bool has_begun; /* a statement was tried, though it may have to be tried again */
 };
 
@@ -199,6 +200,7 @@ struct statement_cache {
     const char *repeated_signature; /* sql_repeat_prepare() */
     struct names names;             /* struct named_prepared, including the unnamed statement */
     struct names listings;          /* of statements in another session: prepared_view.h */
+    struct names former_names;      /* prepared_undo.h */
 };
 
 /* What the client's other session has of them: superuser_settings.c. */

@@ -694,7 +694,7 @@ session_client_in_block(const struct sql_session *session)
     return session->transaction.block == BLOCK_OPEN || session->runs_executed ||
            session->transaction.executed.is_pending ||
            (session->transaction.block == BLOCK_IMPLICIT && script->open &&
-            script->prepared->count > 1);
+            (script->prepared->count > 1 || script->is_rest));
 }
 
 bool

@@ -10,6 +10,7 @@
 #include "sql/extensions/extension.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/portal.h"
+#include "sql/session/prepared_undo.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/routine/event_triggers.h"
 #include "sql/session/routine/routine.h"
@@ -327,7 +328,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "utility statements cannot be prepared");
     }
-    if (session->cache.repeated_signature != NULL) {
+    if (session->cache.repeated_signature != NULL) { /* by a router, for an earlier unit */
         return prepared__add_repeated(
             session, prepare->name,
             prepared__within(session, run->prepared, prepare->statement, NULL, 0), prepare,
@@ -350,6 +351,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
     }
     prepared->statements[0].described = true;
     prepared->has_tentative_types = !is_up_to_date;
+    prepared_undo_note(session, prepare->name);
     return prepared__add_name(session, prepare->name, prepared, cx->diag);
 }
 
@@ -460,6 +462,7 @@ statement_deallocate(struct sql_session *session, struct run *run, struct sql_si
     UNUSED(result);
     const char *name = run->compiled->ast->deallocate.name;
     if (name == NULL) {
+        prepared_undo_note(session, NULL);
         prepared__close_all(session);
         return STATUS_OK;
     }
@@ -472,6 +475,7 @@ statement_deallocate(struct sql_session *session, struct run *run, struct sql_si
                          SQLSTATE_INVALID_SQL_STATEMENT_NAME,
                          "prepared statement \"%s\" does not exist", name);
     }
+    prepared_undo_note(session, name);
     prepared__remove_name(session, named);
     return STATUS_OK;
 }

@@ -98,6 +98,20 @@ done
 close_session 1
 equal "transactions that lost two primaries" 1 "$(counts "$own" lost_again)"
 
+say "a Query that runs again in its own session finds the prepared statements of its first run"
+choose_nodes
+open_session 1 "$own"
+expect 1 "PREPARE old AS SELECT 1" PREPARE
+send 1 'EXECUTE old\; DEALLOCATE old\; PREPARE new AS SELECT 2\; SELECT pg_sleep(4)\; INSERT INTO locked VALUES (0)'
+is_asleep() { [ "$(sql "$own" "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")" = 1 ]; }
+wait_for 30 is_asleep
+cluster switchover --drain-timeout 0 --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
+wait_for 60 cluster switchover --drain-timeout 0 --to "$primary" --dir "$DIR"
+answer 1
+[[ $GOT == *"DEALLOCATE; PREPARE;"*"INSERT 0 1" ]] || fail "the Query has answered: $GOT"
+expect 1 "SELECT string_agg(name, ',') AS names FROM pg_prepared_statements" "names; new"
+close_session 1
+
 say "statements that crash the primary stay there, also the second one"
 choose_nodes
 for n in 1 2; do
