@@ -21,7 +21,7 @@
 #define OUT_BYTES_MAX ((size_t)1 << 20) /* of a COPY's data, not taken yet */
 #define MS ((int64_t)1000 * 1000)
 #define RETRY_NS (10 * MS)
-#define ATTEMPT_NS (2000 * MS) /* of one link, until it is ready */
+#define ATTEMPT_NS (2000 * MS) /* of a link that is being made, for each of its answers */
 #define CANCEL_NS (5000 * MS)  /* of passing a cancel request on */
 #define LOOK_NS (40 * MS)      /* who waits looks that often who the primary is */
 
@@ -582,6 +582,7 @@ skip_to_ready(struct relay *relay, struct diag *diag)
     } while (status == STATUS_OK && message.data[0] != 'Z');
     if (status == STATUS_OK && message.size > 5) {
         relay->txn_status = (char)message.data[5];
+        relay__extend_attempt(relay, ATTEMPT_NS);
     }
     buf_deinit(&message);
     return status;

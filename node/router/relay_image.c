@@ -11,6 +11,7 @@
 /* The first byte of a MESSAGE_IMAGE. The image or the reason of the loss follows. */
 enum { IMAGE_LOST, IMAGE_WHOLE, IMAGE_AFTER_FETCH };
 
+/* A large image takes longer than a link that is being made is given. */
 #define IMAGE_PATIENCE_NS (INT64_C(10) * 1000 * 1000 * 1000)
 
 static void
@@ -113,14 +114,6 @@ relay__hear_image(struct relay *relay, struct slice body)
     }
 }
 
-/* A large image takes longer than a link that is being made is given. */
-static void
-extend_attempt(struct relay *relay)
-{
-    relay->attempt_end_ns =
-        clock_monotonic_ns(relay->client->services->env.clock) + IMAGE_PATIENCE_NS;
-}
-
 void
 relay__await_image(struct relay *relay)
 {
@@ -129,7 +122,7 @@ relay__await_image(struct relay *relay)
     if (!relay->keeps || relay->lacks_role || !sessions_may_move(relay->client->services)) {
         return;
     }
-    extend_attempt(relay);
+    relay__extend_attempt(relay, IMAGE_PATIENCE_NS);
     while (!relay->has_heard_image &&
            relay_receive(relay, RELAY_WAIT_IMAGE, &message, &ignored) == STATUS_OK) {
     }
@@ -152,7 +145,7 @@ relay__tell_image(struct relay *relay, struct diag *diag)
     enum status status = relay__run_own_part(relay, buf_slice(&unit), &succeeded, &refusal);
     buf_deinit(&unit);
     if (status == STATUS_OK) {
-        extend_attempt(relay);
+        relay__extend_attempt(relay, IMAGE_PATIENCE_NS);
         return relay__run_own_unit(relay, slice_make("", 0), diag);
     }
     if (status != STATUS_INVALID) {

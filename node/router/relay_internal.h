@@ -461,6 +461,7 @@ bool relay__shares_setting(const struct relay *relay, const char *name);
 /* ---- relay_wait.c ---- */
 bool relay__primary_moved(const struct relay *relay);       /* as far as this node knows */
 int64_t relay__primary_heard_ns(const struct relay *relay); /* last; 0: it is no member */
+void relay__extend_attempt(struct relay *relay, int64_t duration_ns); /* from now, at least */
 bool relay__is_given_up(struct relay *relay, enum relay_wait wait);
 /* waiter_wait(), which defers a cancel where that would cost the session too much. */
 MUST_CHECK enum status relay__wait(struct relay *relay, enum relay_wait wait, int64_t until_ns);

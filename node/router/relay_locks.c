@@ -234,7 +234,8 @@ relay__tell_sequences_and_locks(struct relay *relay, struct diag *diag)
     if (!relay__write_sequences(relay, &unit) && !claims) {
         return STATUS_OK;
     }
-    if (claims) {
+    if (claims) { /* a link that is given up behind its claim takes the locks with it */
+        relay__extend_attempt(relay, PRIMARY_TIMEOUT_NS);
         write_claim(relay, &unit);
     }
     enum status status = relay__run_own_unit(relay, buf_slice(&unit), diag);

@@ -52,6 +52,13 @@ former_primary_follows(const struct relay *relay)
     return false;
 }
 
+void
+relay__extend_attempt(struct relay *relay, int64_t duration_ns)
+{
+    const int64_t end_ns = now(relay) + duration_ns;
+    relay->attempt_end_ns = MAX(relay->attempt_end_ns, end_ns);
+}
+
 /* While a link is made nothing is lost by trying another node. A former primary that is alive
  * says soon what became of a unit: one waits until it is silent, for it hangs or is cut off;
  * but not for long unless it follows the new one, for it may be heard and hear nothing. */

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # slow_link_test.sh: a load whose log entries each take several election timeouts on the links costs the primary nothing.
+# Nor does a session lose anything whose state takes seconds on them.
 # A preloaded library has the kernel pace every connection that a node makes.
 source "$(dirname "$0")/lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer must be the first library"; exit 77; }
@@ -27,3 +28,13 @@ done
 equal "the load" ok "$state"
 equal "its rows" "1200|1200" "$(must "$port" "SELECT count(*), count(DISTINCT n) FROM t WHERE try = $try")"
 expect_one_hash
+
+say "a session whose state takes seconds to reach the next primary keeps its advisory lock"
+wait_for 60 all_healthy
+open_session 1 "$(port_of "$(primary_name)")"
+long=$(printf '%030000d' 0)
+for n in $(seq 40); do expect 1 "PREPARE p$n AS SELECT '$long'" PREPARE; done
+expect 1 "SELECT pg_try_advisory_lock(1) AS locked" "locked; t"
+cluster switchover --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
+expect 1 "SELECT pg_advisory_unlock(1) AS unlocked" "unlocked; t"
+close_session 1
