@@ -36,8 +36,8 @@ bind_check_collation_of(const struct type *type, const char *schema, const char 
     return bind_check_collation(schema, name, diag);
 }
 
-static bool
-is_stored_text(const struct binder *b)
+bool
+bind__is_stored_text(const struct binder *b)
 {
     return b->stored_query || b->stored_over != NULL;
 }
@@ -50,10 +50,10 @@ bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     /* A literal gets its type from where it stands, and takes the collation along. */
     TRY((*expr_out)->kind == EXPR_CONST ? STATUS_OK : bind__resolve_unknown(b, expr_out));
     const struct type *type = (*expr_out)->type == TYPE_UNKNOWN ? TYPE_TEXT : (*expr_out)->type;
-    if (!is_stored_text(b) || ast->op.schema == NULL) {
+    if (!bind__is_stored_text(b) || ast->op.schema == NULL) {
         (*expr_out)->collation = ast->op.name;
     }
-    if (!is_stored_text(b) || ast->op.schema != NULL) {
+    if (!bind__is_stored_text(b) || ast->op.schema != NULL) {
         (*expr_out)->written_collation = ast->op.name;
     }
     enum status status =
@@ -351,13 +351,13 @@ has_ascii_column(const struct expr *expr)
 static void
 apply_collation(struct binder *b, const char *named, struct expr *call)
 {
-    uint32_t oid = named != NULL       ? collation_by_name(named)->oid
-                   : is_stored_text(b) ? 0
-                                       : operands_collation(call);
+    uint32_t oid = named != NULL             ? collation_by_name(named)->oid
+                   : bind__is_stored_text(b) ? 0
+                                             : operands_collation(call);
     if (!knows_ascii_only(oid)) {
         return;
     }
-    bool is_of_0_6_0 = becomes_translate(call) && !is_stored_text(b) &&
+    bool is_of_0_6_0 = becomes_translate(call) && !bind__is_stored_text(b) &&
                        (named != NULL || has_ascii_column(call));
     if (b->collates_as_0_6_0 && !is_of_0_6_0) {
         return;
@@ -381,7 +381,7 @@ bind__collate_aggregate(struct binder *b, struct expr *call)
     }
     for (unsigned i = 0; i < operand_count(call); i++) {
         named = named != NULL ? named : call->args[i]->collation;
-        call->args[i]->collation = is_stored_text(b) ? NULL : call->args[i]->collation;
+        call->args[i]->collation = bind__is_stored_text(b) ? NULL : call->args[i]->collation;
     }
     apply_collation(b, named, call);
 }
@@ -439,9 +439,10 @@ bind__merge_collations(struct binder *b, struct expr *expr)
         apply_collation(b, named, call);
     }
     /* In a stored text, COLLATE is a mark of one call. */
-    for (unsigned i = 0; named != NULL && is_stored_text(b) && i < call->arg_count; i++) {
+    for (unsigned i = 0; named != NULL && bind__is_stored_text(b) && i < call->arg_count; i++) {
         call->args[i]->collation = NULL;
     }
-    expr->collation = !is_stored_text(b) && type_collation(expr->type) != 0 ? named : NULL;
+    expr->collation =
+        !bind__is_stored_text(b) && type_collation(expr->type) != 0 ? named : NULL;
     return STATUS_OK;
 }

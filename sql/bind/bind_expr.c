@@ -604,23 +604,6 @@ bind_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 /* ---- IN, ANY, ALL ---- */
 
 static enum status
-in_as_comparisons(struct binder *b, struct expr **args, unsigned count,
-                  const struct ast_expr *ast, struct expr **expr_out)
-{
-    bool negated = ast->op.negated;
-    struct expr *all = bind__new(b, negated ? EXPR_AND : EXPR_OR, TYPE_BOOL, ast->position);
-    TRY(bind__repeat(b, args[0], count - 2));
-    all->arg_count = count - 1;
-    all->args = arena_array(b->arena, struct expr *, count - 1);
-    for (unsigned i = 1; i < count; i++) {
-        TRY(bind__operator(b, NULL, negated ? "<>" : "=", args[0], args[i], ast->position,
-                           &all->args[i - 1]));
-    }
-    *expr_out = count == 2 ? all->args[0] : all;
-    return STATUS_OK;
-}
-
-static enum status
 bind_in_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct expr **expr_out)
 {
@@ -642,77 +625,12 @@ bind_in_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
-/* The "=" of an IN list. Where the search path does not lead to the operator of an extension's
- * type, the list gets the type of the operator that is found. */
-static enum status
-resolve_list_operator(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
-                      const struct type **common_io, struct func_match *match_out)
-{
-    struct expr common = {.type = *common_io}, *pair[] = {&common, &common};
-    bool is_member = common.type->extras != NULL;
-    TRY(bind__member_operator(b, NULL, ast->op.negated && !is_member ? "<>" : "=",
-                              is_member ? pair : args, ast->position, match_out));
-    if (is_member && match_out->func != NULL) {
-        return STATUS_OK;
-    }
-    enum status status =
-        operator_resolve("=", FUNC_TYPES(common.type, common.type), 2, match_out, b->cx->diag);
-    if (status != STATUS_OK) {
-        return bind__fail_at(b, ast->position, status);
-    }
-    *common_io = is_member ? match_out->arg_types[0] : common.type;
-    return STATUS_OK;
-}
-
 static enum status
 bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct expr **expr_out)
 {
-    unsigned count = ast->args.count;
-    if (ast->args.items[0]->kind == AST_ROW) {
-        return bind_in_rows(b, scope, ast, expr_out);
-    }
-    struct expr **args = arena_array(b->arena, struct expr *, count);
-    const struct type **types = arena_array(b->arena, const struct type *, count);
-    for (unsigned i = 0; i < count; i++) {
-        TRY(bind__expr(b, scope, ast->args.items[i], &args[i]));
-        types[i] = args[i]->type;
-    }
-    const struct type *common = TYPE_INVALID;
-    bool is_plain =
-        count > 2 && type_common(types, count, "IN types", &common, NULL) == STATUS_OK;
-    /* A date may be beyond all timestamps: it can be compared with them, but not cast. */
-    if (!is_plain || common == TYPE_UNKNOWN || (types[0] == TYPE_DATE && common != TYPE_DATE)) {
-        return in_as_comparisons(b, args, count, ast, expr_out);
-    }
-    struct func_match match = {0};
-    /* An integer or a numeric is compared with a float4 as float8, and is not rounded. The
-     * list is rounded by explicit casts, because the text of a view keeps only those. */
-    const struct type *left = type_without_domain(types[0]);
-    bool widens = common == TYPE_FLOAT4 && left != common && left != TYPE_UNKNOWN;
-    for (unsigned i = 1; widens && i < count; i++) {
-        TRY(bind__coerce(b, args[i], common, -1, CAST_EXPLICIT, ast->position, &args[i]));
-    }
-    common = widens ? TYPE_FLOAT8 : common;
-    TRY(resolve_list_operator(b, ast, args, &common, &match));
-    for (unsigned i = 0; i < count; i++) {
-        /* A literal is read as the common type, such as regclass, not as the operator's. */
-        if (i > 0 && args[i]->type == TYPE_UNKNOWN && common->category != 'S') {
-            TRY(bind__coerce(b, args[i], common, -1, CAST_IMPLICIT, ast->position, &args[i]));
-        }
-        TRY(bind__coerce(b, args[i], match.arg_types[i == 0 ? 0 : 1], -1, CAST_IMPLICIT,
-                         ast->position, &args[i]));
-    }
-    TRY(bind__check_inner_comparison(b, match.func->name, args[0]));
-    struct expr *expr =
-        bind__new(b, EXPR_IN_LIST, TYPE_BOOL, bind__leftmost(ast->position, count, args));
-    expr->op.func = match.func;
-    expr->op.negated = ast->op.negated;
-    expr->op.list_type = common;
-    expr->arg_count = count;
-    expr->args = args;
-    *expr_out = expr;
-    return STATUS_OK;
+    return ast->args.items[0]->kind == AST_ROW ? bind_in_rows(b, scope, ast, expr_out)
+                                               : bind__in_values(b, scope, ast, expr_out);
 }
 
 static enum status

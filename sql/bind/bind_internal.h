@@ -328,6 +328,7 @@ MUST_CHECK enum status bind__check_fields(struct binder *b, struct expr **expr_i
 /* The same for a call that fills rows like `row`, whose type may be a domain itself. */
 MUST_CHECK enum status bind__check_filled_row(struct binder *b, struct expr *row,
                                               struct expr **call_io);
+bool bind__is_stored_text(const struct binder *b); /* of an expression or a query */
 /* Types of users in stored texts, and their values: EXPR_TEXT_STORED (show.h). */
 bool bind__is_stored_type(const struct binder *b, const struct ast_type_name *name);
 MUST_CHECK enum status bind__stored_value(struct binder *b, const struct ast_expr *ast,
@@ -375,6 +376,8 @@ MUST_CHECK enum status bind__repeat(struct binder *b, const struct expr *expr,
 MUST_CHECK enum status bind__repeat_window(struct binder *b, const struct window *window);
 struct expr *bind__logic(struct binder *b, enum expr_kind kind, struct expr *first,
                          struct expr *second);
+MUST_CHECK enum status bind__in_values(struct binder *b, struct scope *scope,
+                                       const struct ast_expr *ast, struct expr **expr_out);
 /* An operator over bound operands; `left` NULL: prefix. */
 MUST_CHECK enum status bind__operator(struct binder *b, const char *schema, const char *name,
                                       struct expr *left, struct expr *right, int position,

@@ -1,0 +1,17 @@
+-- A value of an IN list that reads a column is compared by its own "=". Only the others get a common type.
+CREATE TABLE m (v varchar, c char(4), t text, f float4, i int, b bigint, at timestamp, tz timestamptz);
+INSERT INTO m VALUES ('a ', 'a', 'a ', 16777216, 16777217, 16777217, '2020-01-01', '2020-01-01 00:00+00');
+SELECT v IN (c, c), c IN (t, t), f IN (i, i), i IN (b, b), i IN (f, b), at IN (tz, tz) FROM m;
+SELECT v NOT IN (c, c), c NOT IN (t, t), f NOT IN (i, i), f NOT IN (i, NULL), f NOT IN (i, 1, 2) FROM m;
+SELECT f IN (i, 16777217), f IN (i, 16777217, 1), c IN (c || 'x', 'a '::text), t IN (c, 'a ', 'b') FROM m;
+SELECT 'a ' IN (c, t), 'a' IN (t, v), '16777217' IN (f, f), '16777217' IN (i, b) FROM m;
+\echo a column of an outer query counts as a constant
+SELECT (SELECT f IN (m.i, m.i)), (SELECT f IN (i, i) FROM m), f IN ((SELECT m.i), (SELECT m.i)) FROM m;
+\echo definitions keep that meaning
+CREATE VIEW mv AS SELECT v IN (c, c) AS x, f IN (i, 1, 2) AS y FROM m;
+ALTER TABLE m ADD CHECK (c NOT IN (t, t)), ADD g bool GENERATED ALWAYS AS (f IN (i, b)) STORED;
+INSERT INTO m SELECT v, c, t, f, i, b FROM m;
+SELECT * FROM mv;
+SELECT g FROM m;
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'm'::regclass;
+DROP TABLE m CASCADE;
