@@ -30,15 +30,24 @@ reset_for_repeat(struct execution *ex, const struct px *px)
     return can;
 }
 
-/* Only a data exception (class 22) belongs to a row. One with a context comes out of a
- * statement of a routine, which may have done half of its work: also a STABLE function may call
- * one that writes. Only a rollback may get rid of that error. */
+/* A value can cause a data exception, be one that a function does not support, as NaN as an
+ * integer, or exceed a limit, as the length of a text. */
+static bool
+belongs_to_row(const char *sqlstate)
+{
+    return strncmp(sqlstate, "22", 2) == 0 ||
+           strcmp(sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED) == 0 ||
+           strcmp(sqlstate, SQLSTATE_PROGRAM_LIMIT_EXCEEDED) == 0;
+}
+
+/* An error with a context comes out of a statement of a routine, which may have done half of
+ * its work: also a STABLE function may call one that writes. Only a rollback may get rid of
+ * that error. */
 bool
 exec__prepare_repeat(struct execution *ex, struct px *const *exprs, unsigned count)
 {
     const struct diag *diag = ex->cx->diag;
-    bool can =
-        diag != NULL && strncmp(diag->sqlstate, "22", 2) == 0 && diag->while_chain[0] == '\0';
+    bool can = diag != NULL && belongs_to_row(diag->sqlstate) && diag->while_chain[0] == '\0';
     for (unsigned i = 0; can && i < count; i++) {
         can = reset_for_repeat(ex, exprs[i]);
     }

@@ -81,6 +81,17 @@ may_be_tried(const struct px *px)
     return may || px->is_safe;
 }
 
+/* Whether it may make a value that is far longer than those it reads, as repeat() does. */
+static bool
+may_grow(const struct px *px)
+{
+    bool may = !px->is_safe && px->type->length < 0;
+    for (unsigned i = 0; !may && i < px->arg_count; i++) {
+        may = may_grow(px->args[i]);
+    }
+    return may;
+}
+
 struct arm_keys {
     struct planner *pl;
     const struct rel *left, *right;
@@ -88,8 +99,9 @@ struct arm_keys {
     struct px **left_keys, **right_keys;
 };
 
+/* `is_guarded`: other terms of its arm come first. */
 static enum status
-add_key(struct arm_keys *keys, const struct expr *term)
+add_key(struct arm_keys *keys, const struct expr *term, bool is_guarded)
 {
     bool flipped;
     if (!path__is_hash_key(keys->left->mask, keys->right->mask, term, &flipped) ||
@@ -99,7 +111,8 @@ add_key(struct arm_keys *keys, const struct expr *term)
     struct px **left = &keys->left_keys[keys->count], **right = &keys->right_keys[keys->count];
     TRY(plan__scalar(keys->pl, term->args[flipped ? 1 : 0], &keys->left->layout, left));
     TRY(plan__scalar(keys->pl, term->args[flipped ? 0 : 1], &keys->right->layout, right));
-    keys->count += may_be_tried(*left) && may_be_tried(*right);
+    keys->count += may_be_tried(*left) && may_be_tried(*right) &&
+                   !(is_guarded && (may_grow(*left) || may_grow(*right)));
     return STATUS_OK;
 }
 
@@ -154,7 +167,7 @@ plan__key_arms(struct planner *pl, const struct rel *left, const struct rel *rig
     unsigned *starts = arena_array(arena, unsigned, arms.count + 1);
     for (unsigned i = 0; i < arms.count; i++) {
         for (unsigned k = 0; k < arms.list[i]->arg_count; k++) {
-            TRY(add_key(&keys, arms.list[i]->args[k]));
+            TRY(add_key(&keys, arms.list[i]->args[k], k > 0));
         }
         if (keys.count == starts[i]) {
             return STATUS_OK;

@@ -20,7 +20,7 @@ gives_rows_as_they_come(const struct query *query)
 double
 plan__constant_rows(const struct expr *limit)
 {
-    while (limit != NULL && limit->kind == EXPR_CAST) {
+    while (limit != NULL && limit->kind == EXPR_CAST && limit->type == TYPE_INT8) {
         limit = limit->args[0];
     }
     if (limit == NULL || limit->kind != EXPR_CONST || limit->constant.is_null) {

@@ -51,6 +51,13 @@ SELECT pairs('LEFT JOIN b ON b.same = a.x OR b.id = a.id');
 SELECT pairs('LEFT JOIN b ON a.kind = ''number'' AND b.id = a.t::int OR a.kind = ''name'' AND b.t = a.t');
 SELECT pairs('JOIN b ON b.x <> 0 AND a.x = 1000 / b.x OR a.y = b.y');
 SELECT pairs('JOIN b ON a.x = 1000 / b.x OR a.y = b.y');
+CREATE TABLE odd AS SELECT i AS id, CASE i WHEN 150 THEN 'NaN' ELSE i::numeric END AS n FROM generate_series(1, 200) i;
+SELECT count(*) FROM a LEFT JOIN odd ON odd.n <> 'NaN' AND a.x = odd.n::int OR a.id = odd.id;
+DROP TABLE odd;
+SELECT pairs('JOIN b ON b.id = 1 AND a.t = repeat(''1'', b.id * b.id) OR a.y = b.y', false);
+\echo a cast can change a LIMIT
+SELECT DISTINCT ON (id) id FROM a WHERE id = 1 LIMIT 2::bit(1)::int;
+SELECT EXISTS (SELECT FROM b WHERE b.id = a.id LIMIT 2::bit(1)::int) FROM a WHERE id = 1;
 \echo an arm without a key
 SELECT pairs('JOIN b ON b.x = a.x OR b.y IS NULL', false);
 SELECT pairs('JOIN b ON b.x NOT IN (a.x, a.id)', false);
