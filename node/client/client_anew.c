@@ -132,12 +132,12 @@ client_take_unit_back(struct client *client)
     struct diag diag = {0};
     client->kept_stage = KEPT_NOT;
     sql_sync(client->session, true, &client->sink, &client->result);
-    relay_unit_ended(client, true);
-    relay_block_ended(client, false);
     client->out.size = client->script_out;
     client->waiter.limit_ns = WAIT_FOREVER;
     client_put_back(client, buf_slice(&client->kept));
-    if (relay_before_anew(client, &diag) == STATUS_OK) {
+    const enum status status = relay_before_anew(client, &diag);
+    relay_unit_ended(client, true);
+    if (status == STATUS_OK) {
         client->at_unit_end = true;
     } else {
         client_fail_extended(client, &diag); /* and the messages are skipped */

@@ -176,7 +176,6 @@ statement_done(struct client *client)
         wire_empty(&client->out, 'I');
     } else if (!client->calls_function) {
         wire_complete(&client->out, client->result.tag);
-        relay_note_tag(client, client->result.tag);
         client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
     }
 }
@@ -783,13 +782,17 @@ client_is_at_rest(const struct client *client)
            sql_txn_status(client->session) == SQL_TXN_IDLE && !relay_in_block(client);
 }
 
+/* The router does not know a portal that was bound without it. So its Execute runs here, even
+ * if this node has lost its role since the Bind. */
 static bool
 route_message(struct client *client, const struct wire_message *message, bool *comes_again_out)
 {
-    if (!relay_follow_primary(client)) {
+    const bool follows_bind = client->has_bound && memchr("DHE", message->type, 3) != NULL;
+    client->has_bound = follows_bind && message->type != 'E';
+    if (!follows_bind && !relay_follow_primary(client)) {
         return true;
     }
-    if (relay_takes(client, message)) {
+    if (!follows_bind && relay_takes(client, message)) {
         client->kept_stage = KEPT_NOT;
         bool go_on = relay_step(client, message);
         client->at_unit_end = !relay_in_block(client);
@@ -798,6 +801,11 @@ route_message(struct client *client, const struct wire_message *message, bool *c
     client_keep_message(client, message);
     bool go_on = !relay_parse_named(client, message) || client_step_message(client, message);
     *comes_again_out = client->state == CLIENT_PORTAL_READ;
+    if (*comes_again_out) {
+        client->has_bound = follows_bind;
+    } else if (message->type == 'B') {
+        client->has_bound = !client->is_relayed;
+    }
     return go_on;
 }
 

@@ -95,7 +95,6 @@ void relay_note_script(struct client *client, bool failed, unsigned done_count);
 /* Between units: passes on what set_config() has committed here, to the router of a relayed
  * session or else to a later session on the primary. It waits while a change is uncommitted. */
 void relay_pass_configured(struct client *client);
-void relay_note_tag(struct client *client, const char *tag);
 /* The first Execute of a portal with this statement has succeeded. */
 void relay_note_execute(struct client *client, bool failed,
                         const struct sql_prepared *prepared);
@@ -105,7 +104,8 @@ void relay_unit_ended(struct client *client, bool failed);
 /* Runner: the session's transaction is over, and with it what was noted in it counts, or not.
  * False: a statement that had run on the primary has failed here. */
 bool relay_block_ended(struct client *client, bool committed);
-/* Runner: before a statement that this node has refused runs anew. Fails: 57014. */
+/* Runner: before a statement that this node has refused runs anew. It takes back what
+ * no rollback does, and ends the notes of the transaction. Fails: 57014. */
 MUST_CHECK enum status relay_before_anew(struct client *client, struct diag *diag);
 bool relay_script_begins_with_rollback(const struct sql_script *script); /* no AND CHAIN */
 /* Runner: a Query or FunctionCall that this node refused because it did not lead any more, of

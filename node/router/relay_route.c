@@ -460,7 +460,9 @@ relay_before_anew(struct client *client, struct diag *diag)
     struct relay *relay = relay_of(client);
     sql_set_series(client->session, client->query_series); /* it draws the same again */
     sql_restore_currvals(client->session, CURRVALS_OF_STATEMENT);
-    TRY(sql_restore_prepared(client->session, diag));
+    const enum status status = sql_restore_prepared(client->session, diag);
+    relay_block_ended(client, false); /* notes the names of routines as they are now */
+    TRY(status);
     /* If it leads again, it is about to take writes; if it has just stepped down, its role is
      * about to change. Until then the statement would be refused again and again. */
     return cluster_leader_id(client->services->cluster) == client->services->identity.id ||
@@ -569,9 +571,10 @@ run_extended(struct client *client, struct slice unit)
     bool part = relay__is_part(unit);
     sql_start_clock(client->session);
     bool needs =
-        relay__there_is(relay, THERE_IN_PART) || block_is_there(client) ||
-        (client->state != CLIENT_SKIPPING &&
-         (unit_needs_primary(client, unit) || (part && goes_there_early(client, unit))));
+        relay__there_is(relay, THERE_IN_PART) ||
+        (client->state != CLIENT_SKIPPING && /* else the Sync must end the skipping here */
+         (block_is_there(client) || unit_needs_primary(client, unit) ||
+          (part && goes_there_early(client, unit))));
     sql_stop_clock(client->session);
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */

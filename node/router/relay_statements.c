@@ -312,24 +312,13 @@ forget_named(struct relay *relay, bool ran_there)
     }
 }
 
-void
-relay_note_tag(struct client *client, const char *tag)
-{
-    if (client->relay == NULL) {
-        return;
-    }
-    if (strcmp(tag, "DEALLOCATE ALL") == 0 || strcmp(tag, "DISCARD ALL") == 0) {
-        forget_named(client->relay, false);
-    }
-}
-
 bool
 relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ran_there)
 {
     bool of_all =
         part->own == SQL_OWN_ALL || (part->own == SQL_OWN_PREPARED && part->name.size == 0);
-    if (of_all && ran_there) { /* here relay_note_tag() does it */
-        forget_named(relay, true);
+    if (of_all) {
+        forget_named(relay, ran_there);
     }
     struct relay_statement *statement = part->undoes ? named_by(relay, part) : NULL;
     bool found = statement != NULL;

@@ -25,6 +25,7 @@ CHANGED = (READ, "10 SELECT 1 I")
 NEW_ITEM = "INSERT INTO item (k) VALUES ({k}) RETURNING item::text"
 ITEMS = "SELECT item::text FROM item WHERE k = {k}"
 WAIT = "INSERT INTO locked VALUES (0)"
+PREPARE_AND_WAIT = f"DO $$BEGIN EXECUTE 'PREPARE n AS SELECT 3'; {WAIT}; END$$"
 COPY = "COPY item (k) FROM STDIN"
 COUNT = "SELECT count(*) FROM item WHERE k = {k}"
 NONE_PREPARED = ("SELECT count(*) FROM pg_prepared_statements", "0 SELECT 1 I")
@@ -115,6 +116,18 @@ CASES = {
     "one statement behind a reader": case(["CREATE TABLE v{k} ()", "BEGIN READ ONLY", READ],
                                           [("COMMIT; VACUUM v{k}", "COMMIT ERROR 25001 I"),
                                            ("VACUUM v{k}", "VACUUM I")]),
+    "failed pipeline under a lock": case([KEEP, "PREPARE p AS SELECT 1"],
+                                         [(f"P DEALLOCATE p|R|P {WAIT}|R|S", "* I"), (ADD, "UPDATE 1 I")], waits=True),
+    "bound under a lock": case([KEEP, "P:c SELECT count(*) >= 0 FROM locked|S"],
+                               [("R:c|S", "t SELECT 1 I"), *KEPT_ONCE], waits=True),
+    "bound before a write": case(["P:c SELECT count(*) >= 0 FROM locked|S"],
+                                 [(f"R:c|P {ADD}|R|S", "t SELECT 1 UPDATE 1 I"), (READ, "1 SELECT 1 I")], waits=True),
+    "prepared in a routine": case([], [(PREPARE_AND_WAIT, "DO I"), ("EXECUTE n", "3 SELECT 1 I")], waits=True),
+    "prepared in a bound routine": case([], [(f"P {PREPARE_AND_WAIT}|R|S", "DO I"), ("EXECUTE n", "3 SELECT 1 I")],
+                                        waits=True),
+    "all deallocated at hand": case(["P:x SELECT 9|S"],
+                                    [(f"EXECUTE x; DEALLOCATE ALL; {WAIT}", "9 SELECT 1 DEALLOCATE ALL INSERT 0 1 I"),
+                                     NONE_PREPARED, ("R:x|S", "ERROR 26000 I")], waits=True),
     "reset behind a lost block": case(["BEGIN", READ, ADD],
                                       [("ROLLBACK; SELECT pg_advisory_unlock_all(); CLOSE ALL; RESET ALL",
                                         "ROLLBACK * CLOSE CURSOR ALL RESET I"), CHANGED], CHANGE),
