@@ -94,11 +94,11 @@ struct client {
         struct applied_wait wait;
         bool admitted; /* what the voters said */
     } read;
-    bool unit_failed;   /* what Sync ends did not end well */
-    bool at_unit_end;   /* ReadyForQuery was the last thing said */
-    bool holds_answers; /* `out` has only answers that may wait for a Sync or Flush */
-    bool has_bound;     /* without the router, and that portal's Execute is still to come */
-    bool rolled_back;   /* the newest command tag is ROLLBACK */
+    bool unit_failed;             /* what Sync ends did not end well */
+    bool at_unit_end;             /* ReadyForQuery was the last thing said */
+    bool holds_answers;           /* `out` has only answers that may wait for a Sync or Flush */
+    bool has_bound;               /* a Bind of the unit at hand has run without the router */
+    bool rolled_back;             /* the newest command tag is ROLLBACK */
     enum sql_txn_status began_in; /* when the script was opened */
     bool calls_function;          /* the script stands for a FunctionCall message */
     struct buf call;              /* its body, outside a block: it may have to run anew */

@@ -34,7 +34,7 @@ ready_for_query(struct client *client, bool failed)
     }
     client->waits_since_ns = 0;
     client->at_unit_end = true;
-    client->has_committed_part = false;
+    client->has_committed_part = client->has_bound = false;
     sql_mark_prepared(client->session); /* frees what the unit has deallocated */
     if (client->repeated.size > 0) {
         sql_repeat_prepare(client->session, NULL);
@@ -782,17 +782,13 @@ client_is_at_rest(const struct client *client)
            sql_txn_status(client->session) == SQL_TXN_IDLE && !relay_in_block(client);
 }
 
-/* The router does not know a portal that was bound without it. So its Execute runs here, even
- * if this node has lost its role since the Bind. */
 static bool
 route_message(struct client *client, const struct wire_message *message, bool *comes_again_out)
 {
-    const bool follows_bind = client->has_bound && memchr("DHE", message->type, 3) != NULL;
-    client->has_bound = follows_bind && message->type != 'E';
-    if (!follows_bind && !relay_follow_primary(client)) {
+    if (!relay_follow_primary(client)) {
         return true;
     }
-    if (!follows_bind && relay_takes(client, message)) {
+    if (relay_takes(client, message)) {
         client->kept_stage = KEPT_NOT;
         bool go_on = relay_step(client, message);
         client->at_unit_end = !relay_in_block(client);
@@ -801,11 +797,7 @@ route_message(struct client *client, const struct wire_message *message, bool *c
     client_keep_message(client, message);
     bool go_on = !relay_parse_named(client, message) || client_step_message(client, message);
     *comes_again_out = client->state == CLIENT_PORTAL_READ;
-    if (*comes_again_out) {
-        client->has_bound = follows_bind;
-    } else if (message->type == 'B') {
-        client->has_bound = !client->is_relayed;
-    }
+    client->has_bound |= message->type == 'B';
     return go_on;
 }
 

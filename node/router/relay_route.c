@@ -243,6 +243,17 @@ block_is_there(struct client *client)
            relay__state_is_elsewhere(client);
 }
 
+/* The implicit transaction here can go on nowhere else: it has written, or it has a portal that
+ * the router does not know. If this node does not lead any more, it fails here and is replayed.
+ * That also holds if the session's locks have left, or its writes would be lost unnoticed. */
+static bool
+pipeline_stays_here(struct client *client)
+{
+    return !relay_in_block(client) &&
+           (sql_has_written_in_pipeline(client->session) ||
+            (client->has_bound && sql_has_portal_in_pipeline(client->session)));
+}
+
 static const char *
 query_text(const struct wire_message *message)
 {
@@ -280,8 +291,8 @@ relay_takes(struct client *client, const struct wire_message *message)
                refuse_as_replica(client, message);
     }
     bool there = relay_in_block(client) || block_is_there(client);
-    bool stays = primary || sql_has_written_in_pipeline(client->session);
-    if ((stays && !there) || type == 'X' || type == '\0' || client_is(client, CLIENT_COPYING)) {
+    bool stays = (primary && !there) || pipeline_stays_here(client);
+    if (stays || type == 'X' || type == '\0' || client_is(client, CLIENT_COPYING)) {
         return false;
     }
     if (type == 'd' || type == 'c' || type == 'f') {
@@ -363,7 +374,7 @@ relay_follow_primary(struct client *client)
         return true;
     }
     move_chained_block(client);
-    if (relay_in_block(client)) {
+    if (relay_in_block(client) || pipeline_stays_here(client)) {
         return true;
     }
     if (sql_has_read_in_pipeline(client->session)) { /* it began while this node led */
@@ -415,7 +426,8 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     struct diag diag = {0};
     bool follows_part = client->relay != NULL && client->relay->here == HERE_READ;
     sql_start_clock(client->session);
-    bool goes_there = message->type == 'F' ? !follows_part : query_goes_there(client);
+    bool goes_there = (follows_part || !sql_has_written_in_pipeline(client->session)) &&
+                      (message->type == 'F' ? !follows_part : query_goes_there(client));
     sql_stop_clock(client->session);
     if (follows_part && goes_there) {
         relay__leave_here(client->relay);

@@ -499,6 +499,12 @@ sql_has_written_in_pipeline(const struct sql_session *session)
 }
 
 bool
+sql_has_portal_in_pipeline(struct sql_session *session)
+{
+    return session->transaction.block == BLOCK_IMPLICIT && has_live_portal(session, false);
+}
+
+bool
 sql_has_read_in_pipeline(const struct sql_session *session)
 {
     return session->transaction.block == BLOCK_IMPLICIT && has_only_read(session);
