@@ -114,11 +114,14 @@ family_of(const struct type *type)
 static bool
 is_one_family(struct expr *const *args, unsigned count)
 {
-    const struct type *family = TYPE_UNKNOWN;
+    const struct type *family = family_of(args[0]->type);
+    const struct type *of_literal = family == TYPE_UNKNOWN ? TYPE_TEXT : family;
     bool is_one = true;
-    for (unsigned i = 0; is_one && i < count; i++) {
-        family = family == TYPE_UNKNOWN ? family_of(args[i]->type) : family;
-        is_one = args[i]->type == TYPE_UNKNOWN || family_of(args[i]->type) == family;
+    for (unsigned i = 1; is_one && i < count; i++) {
+        const struct type *own =
+            args[i]->type == TYPE_UNKNOWN ? of_literal : family_of(args[i]->type);
+        family = family == TYPE_UNKNOWN ? own : family;
+        is_one = own == family;
     }
     return is_one;
 }

@@ -5,6 +5,7 @@ SELECT v IN (c, c), c IN (t, t), f IN (i, i), i IN (b, b), i IN (f, b), at IN (t
 SELECT v NOT IN (c, c), c NOT IN (t, t), f NOT IN (i, i), f NOT IN (i, NULL), f NOT IN (i, 1, 2) FROM m;
 SELECT f IN (i, 16777217), f IN (i, 16777217, 1), c IN (c || 'x', 'a '::text), t IN (c, 'a ', 'b') FROM m;
 SELECT 'a ' IN (c, t), 'a' IN (t, v), '16777217' IN (f, f), '16777217' IN (i, b) FROM m;
+SELECT 'b ' IN (c, 'b'), '01' IN (i, '1'), '01' IN (i, '1', '2'), '01' IN (i, 1, '2') FROM m;
 \echo a column of an outer query counts as a constant
 SELECT (SELECT f IN (m.i, m.i)), (SELECT f IN (i, i) FROM m), f IN ((SELECT m.i), (SELECT m.i)) FROM m;
 \echo definitions keep that meaning
