@@ -268,6 +268,10 @@ refuse_as_replica(struct client *client, const struct wire_message *message)
     if (text != NULL && !block_is_here(client) && relay_is_session_text(client, text)) {
         return false;
     }
+    if (message->type ==
+        'S') { /* it must not show a block as failed that no error has failed */
+        return client->has_sent_image && sql_txn_status(client->session) == SQL_TXN_FAILED;
+    }
     return strchr("QFPBE", message->type) != NULL;
 }
 
@@ -297,7 +301,8 @@ relay_takes(struct client *client, const struct wire_message *message)
     }
     if (type == 'd' || type == 'c' || type == 'f') {
         /* The Execute of their COPY may still be in the batch. */
-        return relay_copies_in(client) || (there && client->relay->batch.size > 0);
+        return relay_copies_in(client) ||
+               (client->relay != NULL && client->relay->batch.size > 0);
     }
     if (relay_copies_in(client) && type != 'H' && type != 'S') {
         return client->relay->copy_unchecked; /* else it ends the connection */
@@ -314,7 +319,7 @@ step_relayed(struct client *client, const struct wire_message *message)
     struct diag diag = {0};
     UNUSED(diag_fail(&diag, STATUS_NOT_LEADER, SQLSTATE_NOT_PRIMARY,
                      "this node is not the primary any more"));
-    if (message->type == 'Q' || message->type == 'F') {
+    if (message->type == 'Q' || message->type == 'F' || message->type == 'S') {
         client_fail(client, "ERROR", &diag);
         client_say_ready(client, sql_txn_status(client->session));
     } else {
@@ -431,8 +436,8 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     sql_stop_clock(client->session);
     if (follows_part && goes_there) {
         relay__leave_here(client->relay);
-    } else if (follows_part) {
-        relay__move_here(client->relay, HERE_ON_LEAVE); /* the Query ends its transaction */
+    } else if (client->relay != NULL && client->relay->here != HERE_NOTHING) {
+        relay__move_here(client->relay, HERE_ON_SYNC); /* the Query ends its transaction */
     }
     if (goes_there) {
         UNUSED(relay_of(client));

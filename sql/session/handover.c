@@ -501,7 +501,7 @@ sql_has_written_in_pipeline(const struct sql_session *session)
 bool
 sql_has_portal_in_pipeline(struct sql_session *session)
 {
-    return session->transaction.block == BLOCK_IMPLICIT && has_live_portal(session, false);
+    return sql_txn_status(session) == SQL_TXN_IDLE && has_live_portal(session, false);
 }
 
 bool

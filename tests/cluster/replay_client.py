@@ -1,6 +1,7 @@
 """replay_client.py COMMAND ...: blocks of clients that never retry, for replay_test.sh.
 
 cases ROUND PRIMARY PORTS SHELL   opens the blocks of CASES at each port, runs the shell command, and goes on
+silent 0 PRIMARY PORT SHELL       a pipeline at that port outlasts the shell command, and opens a block
 writers ROUND PID PORTS [OWN]     prints what it wrote while the primary PID was killed, or hung with its OWN port
 """
 import fnmatch
@@ -129,6 +130,10 @@ CASES = {
     "written before a sync under a lock": case([KEEP, f"P {ADD}|R|H"],
                                                [(f"P {ADD}|R|S", "UPDATE 1 I"), (READ, "2 SELECT 1 I"), *KEPT_ONCE]),
     "sync under a lock": case([KEEP, f"P {ADD}|R|H"], [("H|S", "I"), (READ, "1 SELECT 1 I"), *KEPT_ONCE]),
+    "bound begin under a lock": case([KEEP, "P BEGIN|B|H"], [("E|S", "BEGIN T"), (ADD, "UPDATE 1 T"), COMMIT]),
+    "stray data under a lock": case([KEEP], [("d 1|c|S", "I"), *KEPT_ONCE]),
+    "query behind a lost part": case(["BEGIN", ADD], [(f"P ROLLBACK|R|Q BEGIN; {ADD}", "ROLLBACK BEGIN UPDATE 1 T"),
+                                                      ("H|S", "T"), COMMIT, (READ, "1 SELECT 1 I")]),
     "prepared in a routine": case([], [(PREPARE_AND_WAIT, "DO I"), ("EXECUTE n", "3 SELECT 1 I")], waits=True),
     "prepared in a bound routine": case([], [(f"P {PREPARE_AND_WAIT}|R|S", "DO I"), ("EXECUTE n", "3 SELECT 1 I")],
                                         waits=True),
@@ -370,7 +375,7 @@ def send(client, unit, k=0):
 def must(client, unit, k=0):
     send(client, unit, k)
     if unit.endswith(("|H", "|d {k}")):
-        while client.message()[0] != ("C" if unit.endswith("|H") else "G"):
+        while client.message()[0] != ("2" if unit.endswith("|B|H") else "C" if unit.endswith("|H") else "G"):
             pass
         return ""
     said = client.until_ready()
@@ -415,6 +420,18 @@ def cases(round_no, primary, ports, shell):
     sys.exit("\n".join(wrong) or 0)
 
 
+def silent(port, shell):
+    client = Client(port)
+    must(client, "CREATE TEMP TABLE kept ()")
+    must(client, f"P {WAIT}|B|H")
+    subprocess.run(shell, shell=True, check=True, stdout=subprocess.DEVNULL, timeout=120)
+    send(client, "E|Q BEGIN|S")
+    said = client.until_ready()
+    if "ERROR" not in said:
+        said += " " + client.until_ready()
+    assert said.endswith("T T") or "ERROR 40001" in said, said
+
+
 def write(k, port, warm, lost):
     """Returns the rows that it was told, as the ledger must have them."""
     client, rows, left = Client(port), [], 5
@@ -450,5 +467,7 @@ def writers(round_no, pid, ports, own_ports):
 arguments = int(sys.argv[2]), int(sys.argv[3]), list(map(int, sys.argv[4].split()))
 if sys.argv[1] == "cases":
     cases(*arguments, sys.argv[5])
+elif sys.argv[1] == "silent":
+    silent(arguments[2][0], sys.argv[5])
 else:
     writers(*arguments, list(map(int, sys.argv[5:])))

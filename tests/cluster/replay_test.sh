@@ -49,14 +49,14 @@ say "the primary is killed"
 choose_nodes
 client cases 1 "$own" "$others" "kill -9 $(node_pid "$primary")"
 for port in $others; do
-    equal "the counts of port $port" "68 30 14 5" "$(counts "$port" carried differed unrepeatable over_limit)"
+    equal "the counts of port $port" "69 30 14 5" "$(counts "$port" carried differed unrepeatable over_limit)"
 done
 # A busy machine may hold a second election, which has events of its own.
 history_counts() {
     [ "$(sql "${others% *}" "SELECT sum(substring(event, 'over (\\d+)')::int), sum(substring(cost, '(\\d+) other answers')::int)
                               FROM v_cluster_history WHERE kind = 'transactions'")" = "$1" ]
 }
-wait_for 30 history_counts "136|60"
+wait_for 30 history_counts "138|60"
 restart_primary
 
 say "the primary is deposed"
@@ -111,6 +111,11 @@ answer 1
 [[ $GOT == *"DEALLOCATE; PREPARE;"*"INSERT 0 1" ]] || fail "the Query has answered: $GOT"
 expect 1 "SELECT string_agg(name, ',') AS names FROM pg_prepared_statements" "names; new"
 close_session 1
+
+say "a block that its primary gives up for the session's temporary tables does not fail without an error"
+choose_nodes
+client silent 0 "$own" "${others% *}" "$BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR 2>&1 &&
+    until $BIN/rusty-db-cluster switchover --drain-timeout 0 --to $primary --dir $DIR 2>&1; do sleep 0.2; done"
 
 say "statements that crash the primary stay there, also the second one"
 choose_nodes
