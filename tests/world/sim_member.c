@@ -37,8 +37,9 @@ print_configuration(const struct sim_member *member, struct buf *out)
     buf_append_text(out, "]\n");
 }
 
-static void
-write_configuration(struct sim_member *member)
+/* A fault of the disk may hit this like any write of the node. The next start tries again. */
+static enum status
+write_configuration(struct sim_member *member, struct diag *diag)
 {
     struct buf text = BUF_EMPTY;
     struct vfs *vfs = member->env.vfs;
@@ -46,11 +47,13 @@ write_configuration(struct sim_member *member)
     /* An operator who finds the disk full makes room for the file. */
     sim_vfs_limit(sim_world_disk(member->world, member->number), UINT64_MAX);
     STATUS_IGNORED(vfs_remove(vfs, HOME "/members.toml", NULL)); /* there may be none */
-    ASSERT(vfs_sync_dir(vfs, HOME, NULL) == STATUS_OK);
-    ASSERT(vfs_write_file(vfs, HOME "/conf", "rustydb.toml", text.data, text.size, NULL) ==
-           STATUS_OK);
+    enum status status = vfs_sync_dir(vfs, HOME, diag);
+    if (status == STATUS_OK) {
+        status = vfs_write_file(vfs, HOME "/conf", "rustydb.toml", text.data, text.size, diag);
+    }
     buf_deinit(&text);
-    member->seeds.count = 0;
+    member->seeds.count = status == STATUS_OK ? 0 : member->seeds.count;
+    return status;
 }
 
 void
@@ -72,7 +75,7 @@ sim_member_init(struct sim_member *member, struct sim_world *world, unsigned num
     ASSERT(vfs_make_dir(vfs, HOME, NULL) == STATUS_OK);
     ASSERT(vfs_sync_dir(vfs, ".", NULL) == STATUS_OK);
     ASSERT(vfs_make_dir(vfs, HOME "/conf", NULL) == STATUS_OK);
-    write_configuration(member);
+    ASSERT(write_configuration(member, NULL) == STATUS_OK);
 }
 
 void
@@ -119,18 +122,19 @@ open_it(void *arg)
     if (member->disk_lost) {
         empty_disk(member);
     }
-    if (member->seeds.count > 0) {
-        write_configuration(member);
-    }
+    member->diag = (struct diag){0};
+    enum status status =
+        member->seeds.count > 0 ? write_configuration(member, &member->diag) : STATUS_OK;
     struct node_world world = {.env = &member->env,
                                .lane_count = member->options.lane_count,
                                .log_fd = member->options.verbose ? 2 : -1,
                                .without_rest = true,
                                .segment_bytes = member->options.segment_bytes,
                                .keep_bytes = member->options.keep_bytes};
-    member->diag = (struct diag){0};
     struct node *node = NULL;
-    enum status status = node_open_in(&world, HOME, &node, &member->diag);
+    if (status == STATUS_OK) {
+        status = node_open_in(&world, HOME, &node, &member->diag);
+    }
     member->node = node;
     member->state = status == STATUS_OK ? SIM_UP : SIM_REFUSED;
 }
