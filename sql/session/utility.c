@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/define/define.h"
@@ -609,6 +610,7 @@ run_until_current(struct sql_session *session, struct run *run, struct sql_sink 
             return status;
         }
         diag_clear(&result->diag);
+        ddl_log_restart(&session->cx);
         TRY(session_snapshot(session, &result->diag));
     }
 }

@@ -32,8 +32,8 @@ ddl_log_init(struct ddl_log *log, bool wants_drops)
     arena_init(&log->arena);
 }
 
-void
-ddl_log_deinit(struct ddl_log *log)
+static void
+release_entries(struct ddl_log *log)
 {
     buf_deinit(&log->written);
     buf_deinit(&log->named);
@@ -41,7 +41,23 @@ ddl_log_deinit(struct ddl_log *log)
     buf_deinit(&log->parts);
     buf_deinit(&log->needs);
     catalog_unref(log->before);
+}
+
+void
+ddl_log_deinit(struct ddl_log *log)
+{
+    release_entries(log);
     arena_deinit(&log->arena);
+}
+
+void
+ddl_log_restart(const struct sql_context *cx)
+{
+    struct ddl_log *log = cx->ddl_log;
+    if (log != NULL) {
+        release_entries(log);
+        *log = (struct ddl_log){.arena = log->arena, .wants_drops = log->wants_drops};
+    }
 }
 
 void

@@ -37,6 +37,9 @@ struct ddl_log {
 void ddl_log_init(struct ddl_log *log, bool wants_drops);
 void ddl_log_deinit(struct ddl_log *log);
 
+/* Empties the log, if there is one, for a command that begins anew. Its arena stays. */
+void ddl_log_restart(const struct sql_context *cx);
+
 /* These four do nothing without a log. The first is called before the row is written. */
 MUST_CHECK enum status ddl_log_row(struct sql_context *cx, uint32_t table_id,
                                    const struct value *values, enum row_change change);
