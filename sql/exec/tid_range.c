@@ -31,7 +31,9 @@ tid_range__compute(struct node *node, const struct index_bounds *bounds, struct 
         range_out->last = last.i64 - (high->count > 0 && !high->inclusive);
         range_out->bound = last.i64;
         /* "ctid < another row's ctid" is how duplicates are found. */
-        range_out->may_warn = high->count > 0 && (low->count > 0 || tid_offset(last.i64) == 0);
+        const unsigned offset = tid_offset(last.i64);
+        const bool may_be_of_row = offset > 0 && offset < TID_UNUSED_BIT;
+        range_out->may_warn = high->count > 0 && (low->count > 0 || !may_be_of_row);
     }
     return STATUS_OK;
 }

@@ -48,6 +48,7 @@ must "$P" "VACUUM FULL queue" 2>/dev/null
 pages=$(must "$P" "SELECT relpages FROM pg_class WHERE relname = 'queue'")
 for port in "$P" "$replica"; do
     equal "warnings for the first range" 1 "$(warnings "$port" "ctid < '(1,0)'")"
+    equal "warnings up to the end of a block" 1 "$(warnings "$port" "ctid <= '($pages,65535)'")"
     equal "warnings for the last range" 1 "$(warnings "$port" "ctid >= '(1,0)' AND ctid < '($pages,0)' AND n = 49500")"
     equal "warnings of an index scan" 1 "$(warnings "$port" "ctid < '(1,0)' AND n = 49500")"
     equal "warnings of a join" 1 "$(warnings "$port" "ctid BETWEEN '(0,0)' AND '($pages,0)' AND n IN (SELECT generate_series(1, 2))")"
