@@ -14,6 +14,13 @@
 struct bind_variables;
 struct user_function;
 
+/* The type that release 0.6.0 inferred for $no, where PostgreSQL infers another. */
+struct former_param {
+    const struct former_param *next;
+    unsigned no;
+    const struct type *type;
+};
+
 /* Types of $1 ..: given ones (TYPE_INVALID: not given) are kept, the others inferred; all are
  * known afterwards, or 42P18. */
 struct bind_params {
@@ -28,6 +35,7 @@ struct bind_params {
     bool marks_literals; /* the constants of this text get expr.is_written */
     struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
+    const struct former_param *former;  /* in cx->arena; the binder adds to it */
 };
 
 /* For a statement of a body in SQL. */

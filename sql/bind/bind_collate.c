@@ -359,7 +359,7 @@ apply_collation(struct binder *b, const char *named, struct expr *call)
     }
     bool is_of_0_6_0 = becomes_translate(call) && !bind__is_stored_text(b) &&
                        (named != NULL || has_ascii_column(call));
-    if (b->collates_as_0_6_0 && !is_of_0_6_0) {
+    if (b->seeks_0_6_0_index && !is_of_0_6_0) {
         return;
     }
     if (is_of_0_6_0 || (becomes_translate(call) && call->arg_count == 1)) {

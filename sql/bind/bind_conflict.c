@@ -171,17 +171,17 @@ conflict_lacks_arbiter(struct diag *diag)
                      "CONFLICT specification");
 }
 
-/* Release 0.6.0 applied collations to fewer calls. An index that it has made keeps that
- * meaning, and is still found by the text that made it. */
+/* Release 0.6.0 applied collations to fewer calls, and gave one type to all values of IN. An
+ * index that it has made keeps that meaning, and is still found by the text that made it. */
 static enum status
 infer_any_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict *ast,
                    struct conflict_clause *clause)
 {
     TRY(infer_arbiters(b, scope, ast, clause));
     if (clause->arbiter_count == 0) {
-        b->collates_as_0_6_0 = true;
+        b->seeks_0_6_0_index = true;
         enum status status = infer_arbiters(b, scope, ast, clause);
-        b->collates_as_0_6_0 = false;
+        b->seeks_0_6_0_index = false;
         TRY(status);
     }
     return clause->arbiter_count > 0 || (b->params != NULL && b->params->is_only_shown)

@@ -42,10 +42,9 @@ resolve_list_operator(struct binder *b, const struct ast_expr *ast, struct expr 
     return STATUS_OK;
 }
 
-/* args[0] IN (args[1] ..), compared in their common type if they have one. */
-static enum status
-in_common_type(struct binder *b, struct expr **args, unsigned count, const struct ast_expr *ast,
-               struct expr **expr_out)
+/* Returns TYPE_INVALID if there is none, or if the list has one value. */
+static const struct type *
+common_type_of(struct binder *b, struct expr *const *args, unsigned count)
 {
     const struct type **types = arena_array(b->arena, const struct type *, count);
     for (unsigned i = 0; i < count; i++) {
@@ -54,14 +53,29 @@ in_common_type(struct binder *b, struct expr **args, unsigned count, const struc
     const struct type *common = TYPE_INVALID;
     bool is_plain =
         count > 2 && type_common(types, count, "IN types", &common, NULL) == STATUS_OK;
-    /* A date may be beyond all timestamps: it can be compared with them, but not cast. */
-    if (!is_plain || common == TYPE_UNKNOWN || (types[0] == TYPE_DATE && common != TYPE_DATE)) {
+    return is_plain && common != TYPE_UNKNOWN ? common : TYPE_INVALID;
+}
+
+/* A date may be beyond all timestamps: it can be compared with them, but not cast. */
+static bool
+is_date_among_timestamps(const struct expr *left, const struct type *common)
+{
+    return left->type == TYPE_DATE && common != TYPE_DATE && common != TYPE_INVALID;
+}
+
+/* args[0] IN (args[1] ..), compared in their common type if they have one. */
+static enum status
+in_common_type(struct binder *b, struct expr **args, unsigned count, const struct ast_expr *ast,
+               struct expr **expr_out)
+{
+    const struct type *common = common_type_of(b, args, count);
+    if (common == TYPE_INVALID || is_date_among_timestamps(args[0], common)) {
         return in_as_comparisons(b, args, count, ast, expr_out);
     }
     struct func_match match = {0};
     /* An integer or a numeric is compared with a float4 as float8, and is not rounded. The
      * list is rounded by explicit casts, because the text of a view keeps only those. */
-    const struct type *left = type_without_domain(types[0]);
+    const struct type *left = type_without_domain(args[0]->type);
     bool widens = common == TYPE_FLOAT4 && left != common && left != TYPE_UNKNOWN;
     for (unsigned i = 1; widens && i < count; i++) {
         TRY(bind__coerce(b, args[i], common, -1, CAST_EXPLICIT, ast->position, &args[i]));
@@ -126,37 +140,187 @@ is_one_family(struct expr *const *args, unsigned count)
     return is_one;
 }
 
-/* As in PostgreSQL, a value that reads a column has a comparison of its own, and only the
- * others get a common type. */
-static enum status
-in_with_columns(struct binder *b, struct expr **args, unsigned count,
-                const struct ast_expr *ast, struct expr **expr_out)
+static struct expr *
+copy_of(struct binder *b, const struct expr *expr)
 {
-    struct expr **others = arena_array(b->arena, struct expr *, count);
-    struct expr **columns = arena_array(b->arena, struct expr *, count);
-    unsigned other_count = 1, column_count = 1;
-    others[0] = columns[0] = args[0];
+    struct expr *copy = arena_new(b->arena, struct expr);
+    *copy = *expr;
+    return copy;
+}
+
+/* Both parts begin with args[0]. As in PostgreSQL, a value that reads a column has a comparison
+ * of its own. The others are a list with a common type, if they are at least two. */
+struct in_parts {
+    struct expr **listed, **compared;
+    unsigned listed_count, compared_count;
+};
+
+static struct in_parts
+split_values(struct binder *b, struct expr *const *args, unsigned count)
+{
+    struct in_parts parts = {arena_array(b->arena, struct expr *, count),
+                             arena_array(b->arena, struct expr *, count), 1, 1};
+    parts.listed[0] = parts.compared[0] = args[0];
     for (unsigned i = 1; i < count; i++) {
         if (reads_own_column(args[i])) {
-            columns[column_count++] = args[i];
+            parts.compared[parts.compared_count++] = args[i];
         } else {
-            others[other_count++] = args[i];
+            parts.listed[parts.listed_count++] = args[i];
         }
     }
-    if (column_count == 1 || other_count <= 2) {
-        return column_count == 1 ? in_common_type(b, args, count, ast, expr_out)
-                                 : in_as_comparisons(b, args, count, ast, expr_out);
+    if (parts.listed_count <= 2) {
+        memcpy(parts.compared, args, count * sizeof(*args));
+        parts.compared_count = count;
+        parts.listed_count = 1;
+    }
+    return parts;
+}
+
+/* As in PostgreSQL's array, a value without a type gets the common one, not the operator's. */
+static enum status
+in_listed(struct binder *b, const struct in_parts *parts, const struct ast_expr *ast,
+          struct expr **expr_out)
+{
+    struct expr **args = parts->listed;
+    const struct type *common = common_type_of(b, args, parts->listed_count);
+    const bool types_literals = is_date_among_timestamps(args[0], common);
+    for (unsigned i = 1; common != TYPE_INVALID && i < parts->listed_count; i++) {
+        if (args[i]->type == TYPE_UNKNOWN && (types_literals || args[i]->kind == EXPR_PARAM)) {
+            TRY(bind__coerce(b, args[i], common, -1, CAST_IMPLICIT, ast->position, &args[i]));
+        }
+    }
+    return in_common_type(b, args, parts->listed_count, ast, expr_out);
+}
+
+static enum status
+in_two_parts(struct binder *b, struct expr *const *args, unsigned count,
+             const struct ast_expr *ast, struct expr **expr_out)
+{
+    const struct in_parts parts = split_values(b, args, count);
+    if (parts.listed_count == 1) {
+        return in_as_comparisons(b, parts.compared, count, ast, expr_out);
+    }
+    if (parts.compared_count == 1) {
+        return in_listed(b, &parts, ast, expr_out);
     }
     struct expr *list = NULL, *comparisons = NULL;
     TRY(bind__repeat(b, args[0], 1));
-    TRY(in_as_comparisons(b, columns, column_count, ast, &comparisons));
-    TRY(in_common_type(b, others, other_count, ast, &list));
+    TRY(in_listed(b, &parts, ast, &list));
+    TRY(in_as_comparisons(b, parts.compared, parts.compared_count, ast, &comparisons));
     *expr_out = bind__logic(b, ast->op.negated ? EXPR_AND : EXPR_OR, list, comparisons);
     return STATUS_OK;
 }
 
+/* Gives the parameters PostgreSQL's types, and leaves `args` as they are. There the list types
+ * args[0] for all comparisons. Without one, each of them must deduce the same type. */
+static enum status
+deduce_params(const struct binder *b, struct expr *const *args, unsigned count,
+              const struct ast_expr *ast)
+{
+    struct binder trial = *b;
+    struct expr **copies = arena_array(b->arena, struct expr *, count), *ignored;
+    for (unsigned i = 0; i < count; i++) {
+        copies[i] = copy_of(&trial, args[i]);
+    }
+    const struct in_parts parts = split_values(&trial, copies, count);
+    TRY(parts.listed_count == 1 ? STATUS_OK : in_listed(&trial, &parts, ast, &ignored));
+    for (unsigned i = 1; i < parts.compared_count; i++) {
+        TRY(bind__operator(&trial, NULL, ast->op.negated ? "<>" : "=",
+                           copy_of(&trial, copies[0]), parts.compared[i], ast->position,
+                           &ignored));
+    }
+    return STATUS_OK;
+}
+
+static bool
+is_open_param(const struct binder *b, const struct expr *expr)
+{
+    const struct type *type = expr->kind == EXPR_PARAM && expr->type == TYPE_UNKNOWN
+                                  ? b->params->types[expr->param_no - 1]
+                                  : TYPE_TEXT;
+    return type == TYPE_INVALID || type == TYPE_UNKNOWN;
+}
+
+static bool
+is_about_types_or_values(const struct diag *diag)
+{
+    return diag != NULL &&
+           (strncmp(diag->sqlstate, "42", 2) == 0 || strncmp(diag->sqlstate, "22", 2) == 0);
+}
+
+/* Returns TYPE_INVALID if release 0.6.0 had no one type for all parameters of the list. */
+static const struct type *
+param_type_of_0_6_0(struct binder *b, struct expr *const *args, unsigned count)
+{
+    const struct type *common = common_type_of(b, args, count);
+    return is_date_among_timestamps(args[0], common) ? TYPE_DATE
+           : common == TYPE_VARCHAR                  ? TYPE_TEXT
+                                                     : common;
+}
+
+/* A parameter keeps the type of release 0.6.0 if the statement is invalid with PostgreSQL's.
+ * Otherwise that type is noted for the values that suit only it. */
+static enum status
+type_params(struct binder *b, struct expr **args, unsigned count, const struct ast_expr *ast)
+{
+    struct expr ***open = arena_array(b->arena, struct expr **, count);
+    unsigned open_count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        if (is_open_param(b, args[i])) {
+            open[open_count++] = &args[i];
+        }
+    }
+    const struct type *former =
+        open_count == 0 ? TYPE_INVALID : param_type_of_0_6_0(b, args, count);
+    if (former == TYPE_INVALID) {
+        return STATUS_OK;
+    }
+    const enum status status =
+        b->reading == READING_AS_0_6_0 ? STATUS_OK : deduce_params(b, args, count, ast);
+    if (status != STATUS_OK) {
+        TRY(is_about_types_or_values(b->cx->diag) ? STATUS_OK : status);
+        diag_clear(b->cx->diag);
+    }
+    for (unsigned i = 0; i < open_count; i++) {
+        const unsigned no = (*open[i])->param_no;
+        const struct type **type = &b->params->types[no - 1];
+        *type = status == STATUS_OK && b->reading != READING_AS_0_6_0 ? *type : former;
+        if (*type != former) {
+            struct former_param *note = arena_new(b->arena, struct former_param);
+            *note = (struct former_param){b->params->former, no, former};
+            b->params->former = note;
+            b->reading = READING_AS_POSTGRES;
+        }
+        TRY(bind__coerce(b, *open[i], *type, -1, CAST_IMPLICIT, ast->position, open[i]));
+    }
+    return STATUS_OK;
+}
+
+/* What PostgreSQL refuses may be valid in the common type, as it was in release 0.6.0. */
+static enum status
+in_as_postgres(struct binder *b, struct expr **args, unsigned count, const struct ast_expr *ast,
+               struct expr **expr_out)
+{
+    TRY(type_params(b, args, count, ast));
+    if (is_one_family(args, count)) {
+        return in_common_type(b, args, count, ast, expr_out);
+    }
+    const enum status status = in_two_parts(b, args, count, ast, expr_out);
+    if (status == STATUS_OK || !is_about_types_or_values(b->cx->diag)) {
+        return status;
+    }
+    struct diag *first = arena_new(b->arena, struct diag);
+    *first = *b->cx->diag;
+    diag_clear(b->cx->diag);
+    if (in_common_type(b, args, count, ast, expr_out) == STATUS_OK) {
+        return STATUS_OK;
+    }
+    *b->cx->diag = *first;
+    return status;
+}
+
 /* A stored text has IN only where the list had a common type when the definition was made, and
- * an index may depend on that. A parameter without a type gets the common one, as in 0.6.0. */
+ * an index may depend on that. */
 enum status
 bind__in_values(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 struct expr **expr_out)
@@ -166,8 +330,7 @@ bind__in_values(struct binder *b, struct scope *scope, const struct ast_expr *as
     for (unsigned i = 0; i < count; i++) {
         TRY(bind__expr(b, scope, ast->args.items[i], &args[i]));
     }
-    const bool lacks_type = args[0]->type == TYPE_UNKNOWN && args[0]->kind != EXPR_CONST;
-    return bind__is_stored_text(b) || lacks_type || is_one_family(args, count)
+    return bind__is_stored_text(b) || b->seeks_0_6_0_index
                ? in_common_type(b, args, count, ast, expr_out)
-               : in_with_columns(b, args, count, ast, expr_out);
+               : in_as_postgres(b, args, count, ast, expr_out);
 }

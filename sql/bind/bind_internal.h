@@ -162,7 +162,7 @@ struct binder {
     uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
     enum reading reading;                 /* see bind_reading.c */
-    bool collates_as_0_6_0;               /* see infer_any_arbiters() */
+    bool seeks_0_6_0_index;               /* see infer_any_arbiters() */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
 

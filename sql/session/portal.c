@@ -315,8 +315,21 @@ read_params(struct sql_session *session, struct portal *portal, const struct com
     return STATUS_OK;
 }
 
-/* A value that does not suit the type which the client knows may suit the one that a repeated
- * statement would get now. The portal then runs that variant. */
+/* A binary value can be read only as the type for which it was written. */
+static bool
+keeps_binary_types(const struct compiled *known, const struct compiled *other,
+                   const struct sql_param *params)
+{
+    bool keeps = true;
+    for (unsigned i = 0; keeps && i < known->params.count; i++) {
+        keeps = !params[i].binary || params[i].is_null ||
+                type_oid(known->params.types[i]) == type_oid(other->params.types[i]);
+    }
+    return keeps;
+}
+
+/* A value that does not suit the type which the client knows may suit a variant of the
+ * statement. The portal then runs that variant. */
 static enum status
 bind_params(struct sql_session *session, struct portal *portal, const struct sql_param *params,
             unsigned count, struct diag *diag)
@@ -327,12 +340,12 @@ bind_params(struct sql_session *session, struct portal *portal, const struct sql
     }
     enum status status = read_params(session, portal, run->compiled, params, count, diag);
     struct sql_prepared *retyped =
-        status == STATUS_OK ? NULL : prepared__retyped(run->prepared, diag);
-    if (retyped == NULL || !prepared__takes_params(retyped, params, count)) {
+        status == STATUS_OK ? NULL : prepared__retyped(session, run->prepared, diag);
+    if (retyped == NULL || !keeps_binary_types(run->compiled, retyped->statements, params)) {
+        prepared_unref(retyped);
         return status;
     }
     diag_clear(diag);
-    prepared_ref(retyped);
     prepared_unref(run->prepared);
     run->prepared = retyped;
     run->compiled = &retyped->statements[0];

@@ -336,6 +336,30 @@ routine_path(const struct sql_session *session)
                : hash64(slice_from_text(*path), 0);
 }
 
+static void
+keep_param_types(struct compiled *compiled, const struct bind_params *params,
+                 struct arena *arena)
+{
+    if (params->count > compiled->params.capacity) {
+        compiled->params.types = arena_array(arena, const struct type *, params->count);
+        compiled->params.capacity = params->count;
+    }
+    if (params->count > 0) {
+        memcpy(compiled->params.types, params->types, params->count * sizeof(*params->types));
+    }
+    compiled->params.count = params->count;
+    if (params->former == NULL) {
+        return;
+    }
+    compiled->former_types = arena_array(arena, uint32_t, params->count);
+    for (unsigned i = 0; i < params->count; i++) {
+        compiled->former_types[i] = type_oid(params->types[i]);
+    }
+    for (const struct former_param *one = params->former; one != NULL; one = one->next) {
+        compiled->former_types[one->no - 1] = type_oid(one->type);
+    }
+}
+
 static enum status
 make_unit(struct sql_session *session, struct compiled *compiled, struct sql_prepared *prepared,
           struct plan_unit **unit_out, struct diag *diag)
@@ -385,15 +409,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     unit->inherits_params = compiled->unit != NULL && params.count > 0;
     /* A text that is sent again is checked, but not after a SET within the text. */
     unit->keeps_literals = prepared->count == 1 && !plan_has_zoned_constant(unit->plan);
-    if (params.count > compiled->params.capacity) {
-        compiled->params.types =
-            arena_array(&prepared->arena, const struct type *, params.count);
-        compiled->params.capacity = params.count;
-    }
-    if (params.count > 0) {
-        memcpy(compiled->params.types, params.types, params.count * sizeof(*params.types));
-    }
-    compiled->params.count = params.count;
+    keep_param_types(compiled, &params, &prepared->arena);
     *unit_out = unit;
     return STATUS_OK;
 }

@@ -66,6 +66,7 @@ struct plan_unit {
 struct compiled {
     const struct ast_statement *ast;
     struct bind_params params; /* types in the owner's arena, once bound */
+    uint32_t *former_types;    /* their oids with bind_params.former applied; or NULL */
     uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
     bool is_cursor;            /* OPEN of PL/pgSQL reads the query */
     bool described;            /* columns of a utility statement are known */

@@ -243,9 +243,9 @@ bool prepared__fits_description(const struct sql_prepared *prepared,
 bool prepared__takes_params(const struct sql_prepared *prepared, const struct sql_param *params,
                             unsigned count);
 /* After reading the parameters has failed with `diag`: the same statement with the types that
- * its text gives them now, or NULL. */
-struct sql_prepared *prepared__retyped(const struct sql_prepared *prepared,
-                                       const struct diag *diag);
+ * its text gives them now, or gave them in release 0.6.0. Returns a reference, or NULL. */
+struct sql_prepared *prepared__retyped(struct sql_session *session,
+                                       struct sql_prepared *prepared, const struct diag *diag);
 /* Before SQL's EXECUTE. 0.6.0 repeated a Parse only for a Bind or Describe, so until then other
  * columns are refused as in PostgreSQL. */
 MUST_CHECK enum status prepared__check_executed(struct sql_session *session,

@@ -374,17 +374,44 @@ prepared__takes_params(const struct sql_prepared *prepared, const struct sql_par
     return true;
 }
 
-struct sql_prepared *
-prepared__retyped(const struct sql_prepared *prepared, const struct diag *diag)
+/* Returns NULL unless the client can read the rows of that copy by its description. */
+static struct sql_prepared *
+copy_with_former_types(struct sql_session *session, struct sql_prepared *prepared)
 {
+    const struct compiled *compiled = &prepared->statements[0];
+    struct diag ignored, *outer = session->cx.diag;
+    struct arena *outer_arena = session->cx.arena;
+    struct sql_prepared *copy = NULL;
+    struct aside aside;
+    diag_clear(&ignored);
+    session__step_aside(session, &aside);
+    STATUS_IGNORED(prepared__copy_with_types(session, prepared, compiled->former_types,
+                                             compiled->params.count, &copy, &ignored));
+    session__step_back(session, &aside);
+    session->cx.diag = outer;
+    session->cx.arena = outer_arena;
+    if (copy != NULL && hash_result(copy).exact != hash_result(prepared).exact) {
+        prepared_unref(copy);
+        return NULL;
+    }
+    return copy;
+}
+
+struct sql_prepared *
+prepared__retyped(struct sql_session *session, struct sql_prepared *prepared,
+                  const struct diag *diag)
+{
+    if (strncmp(diag->sqlstate, "22", 2) != 0 &&
+        strcmp(diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) != 0) {
+        return NULL;
+    }
+    const struct compiled *compiled = &prepared->statements[0];
     struct sql_prepared *retyped =
         prepared->repetition == NULL ? NULL : prepared->repetition->retyped;
-    bool is_of_type = strncmp(diag->sqlstate, "22", 2) == 0 ||
-                      strcmp(diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) == 0;
-    return is_of_type && retyped != NULL &&
-                   retyped->statements[0].params.count == prepared->statements[0].params.count
-               ? retyped
-               : NULL;
+    if (retyped != NULL && retyped->statements[0].params.count == compiled->params.count) {
+        return prepared_ref(retyped);
+    }
+    return compiled->former_types == NULL ? NULL : copy_with_former_types(session, prepared);
 }
 
 enum status

@@ -380,7 +380,7 @@ run_init_with_args(struct sql_session *session, struct sql_prepared *prepared,
     return STATUS_OK;
 }
 
-/* Arguments that do not suit the statement may suit the types that it would get now. */
+/* Arguments that do not suit the statement may suit its variant with other types. */
 static enum status
 run_init_retyped(struct sql_session *session, struct sql_prepared *prepared,
                  const struct ast_execute *execute, struct run *run_out)
@@ -388,12 +388,15 @@ run_init_retyped(struct sql_session *session, struct sql_prepared *prepared,
     uint64_t write_count = txn_write_count(session->transaction.txn);
     enum status status = run_init_with_args(session, prepared, execute, run_out);
     struct sql_prepared *retyped =
-        status == STATUS_OK ? NULL : prepared__retyped(prepared, session->cx.diag);
-    if (retyped == NULL || txn_write_count(session->transaction.txn) != write_count) {
-        return status;
+        status == STATUS_OK || txn_write_count(session->transaction.txn) != write_count
+            ? NULL
+            : prepared__retyped(session, prepared, session->cx.diag);
+    if (retyped != NULL) {
+        diag_clear(session->cx.diag);
+        status = run_init_with_args(session, retyped, execute, run_out);
+        prepared_unref(retyped);
     }
-    diag_clear(session->cx.diag);
-    return run_init_with_args(session, retyped, execute, run_out);
+    return status;
 }
 
 enum status

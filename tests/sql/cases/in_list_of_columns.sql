@@ -8,6 +8,20 @@ SELECT 'a ' IN (c, t), 'a' IN (t, v), '16777217' IN (f, f), '16777217' IN (i, b)
 SELECT 'b ' IN (c, 'b'), '01' IN (i, '1'), '01' IN (i, '1', '2'), '01' IN (i, 1, '2') FROM m;
 \echo a column of an outer query counts as a constant
 SELECT (SELECT f IN (m.i, m.i)), (SELECT f IN (i, i) FROM m), f IN ((SELECT m.i), (SELECT m.i)) FROM m;
+\echo parameters get their types from the same comparisons
+ALTER TABLE m ADD s int2 DEFAULT 2, ADD n numeric DEFAULT 1.5, ADD d date DEFAULT '2020-01-01';
+PREPARE p1 AS SELECT s IN (n, 1, $1) FROM m;
+PREPARE p2 AS SELECT $1 IN (b, 1, 2), $2 IN (f, 1, 2) FROM m;
+PREPARE p3 AS SELECT $1 IN (c, t, 'x', 'y'), $2 NOT IN (v, t), $3 IN (at, tz::timestamp) FROM m;
+PREPARE p4 AS SELECT v IN ($1, $2), v IN (c, $3), s IN (b, $4) FROM m;
+PREPARE p5 AS SELECT d IN (timestamp '2021-01-01', $1), d IN (timestamp '2021-01-01', '2020-01-01 10:00') FROM m;
+SELECT name, parameter_types FROM pg_prepared_statements ORDER BY name;
+EXECUTE p1 (1.6);
+EXECUTE p2 (16777217, 16777217);
+EXECUTE p3 ('a  ', 'a', '2020-01-01');
+EXECUTE p4 ('a', 'b', 'b', 1.6);
+EXECUTE p5 ('2020-01-01 10:00');
+DEALLOCATE ALL;
 \echo definitions keep that meaning
 CREATE VIEW mv AS SELECT v IN (c, c) AS x, f IN (i, 1, 2) AS y FROM m;
 ALTER TABLE m ADD CHECK (c NOT IN (t, t)), ADD g bool GENERATED ALWAYS AS (f IN (i, b)) STORED;
