@@ -150,6 +150,7 @@ void sql_restore_currvals(struct sql_session *session, enum currvals_point point
 /* No rollback takes them back, but a statement that runs anew must find the names that its
  * first run has found. The session keeps what they have dropped until the next mark. */
 void sql_mark_prepared(struct sql_session *session);
+/* Goes back to the mark. Fails with 53200 if the node has no memory for a name. */
 MUST_CHECK enum status sql_restore_prepared(struct sql_session *session, struct diag *diag);
 
 /* ---- roles, whose names may have gone to others ---- */

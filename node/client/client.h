@@ -96,6 +96,7 @@ struct client {
     } read;
     bool unit_failed;             /* what Sync ends did not end well */
     bool at_unit_end;             /* ReadyForQuery was the last thing said */
+    bool at_flush;                /* Flush was the last message that has run here */
     bool holds_answers;           /* `out` has only answers that may wait for a Sync or Flush */
     bool has_bound;               /* a Bind of the unit at hand has run without the router */
     bool rolled_back;             /* the newest command tag is ROLLBACK */
@@ -218,6 +219,8 @@ bool client_step_message(struct client *client, const struct wire_message *messa
 void client_step_refused(struct client *client);
 /* Runner: the answer to what just ended (a statement, a commit, a COPY). */
 void client_statement_ended(struct client *client);
+/* Runner: ends the COPY FROM under way with that error, without waiting for more data. */
+void client_fail_copy(struct client *client, const struct diag *diag);
 /* 57P01 is FATAL whoever reports it. */
 void client_fail(struct client *client, const char *severity, const struct diag *diag);
 /* An ERROR of the extended protocol: all before the next Sync is skipped. */

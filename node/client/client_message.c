@@ -655,6 +655,15 @@ copy_message(struct client *client, char type, struct reader *body)
     client_statement_ended(client);
 }
 
+void
+client_fail_copy(struct client *client, const struct diag *diag)
+{
+    diag_clear(&client->result.diag);
+    client_move(client, CLIENT_ON_COPY_END);
+    sql_copy_end(client->session, "", &client->sink, &client->result);
+    statement_failed(client, diag);
+}
+
 /* During COPY FROM STDIN only its own messages make sense: where the data ends is lost. */
 static void
 stray_message(struct client *client, char type)
@@ -713,6 +722,7 @@ client_step_message(struct client *client, const struct wire_message *message)
     struct reader body = reader_make(message->body);
     char type = message->type;
     client->at_unit_end = false;
+    client->at_flush = type == 'H';
     if (client_is(client, CLIENT_CLOSING)) {
         return true; /* a Parse that the router put before the message ended with FATAL */
     }

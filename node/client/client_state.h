@@ -32,7 +32,7 @@ enum client_event {
     CLIENT_ON_SYNC,        /* sync() */
     CLIENT_ON_SYNC_COMMIT, /* sync() */
     CLIENT_ON_COPY,        /* client_statement_ended() */
-    CLIENT_ON_COPY_END,    /* copy_message() */
+    CLIENT_ON_COPY_END,    /* copy_message(), client_fail_copy() */
     CLIENT_ON_READ,        /* ask_read() */
     CLIENT_ON_COMMIT,      /* client_statement_ended() */
     CLIENT_ON_ANSWER,      /* take_answer() */

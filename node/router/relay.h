@@ -105,7 +105,7 @@ void relay_unit_ended(struct client *client, bool failed);
  * False: a statement that had run on the primary has failed here. */
 bool relay_block_ended(struct client *client, bool committed);
 /* Runner: before a statement that this node has refused runs anew. It takes back what
- * no rollback does, and ends the notes of the transaction. Fails: 57014. */
+ * no rollback does, and ends the notes of the transaction. Fails: 57014, 53200. */
 MUST_CHECK enum status relay_before_anew(struct client *client, struct diag *diag);
 bool relay_script_begins_with_rollback(const struct sql_script *script); /* no AND CHAIN */
 /* Runner: a Query or FunctionCall that this node refused because it did not lead any more, of

@@ -170,6 +170,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
 {
     char type = (char)message->data[0];
     attempt->has_heard = true;
+    attempt->has_run |= !relay->has_heard_image;
     attempt->is_submitted = type == 'S' && message_is(message, "rustydb.gtid");
     attempt->keeps_changes |= type == 'S' && message_is(message, "rustydb.changes_session");
     if (keep_answer(relay, message, attempt)) {

@@ -31,6 +31,7 @@ struct attempt {
     bool rolled_back;         /* the newest command tag is ROLLBACK */
     bool keeps_changes;       /* rustydb.changes_session has come since that tag */
     bool has_heard;           /* any message has come */
+    bool has_run;             /* one has come before the session there sent its image */
     bool is_submitted;        /* the newest message is a gtid, as it is before a commit */
     bool was_warned;          /* of a crash, while the data of a COPY was sent */
     bool is_cancelled;        /* the client's cancel request was passed on */

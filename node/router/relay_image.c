@@ -2,7 +2,8 @@
  *
  * When its term has ended, the session that has them packs them into an image (sql/sql_move.h).
  * A session that serves a router sends the image unasked, so that its node may stop, and
- * refuses all statements from then on. The router keeps the image until the client's next
+ * refuses all statements from then on. It does so wherever it may wait for the client: between
+ * two units, behind a Flush and in a COPY. The router keeps the image until the client's next
  * statement, and gives it to the session on the present primary first.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/router/relay_internal.h"
@@ -40,9 +41,12 @@ relay_must_pack(const struct client *client)
         !sessions_may_move(client->services)) {
         return false;
     }
-    return client->is_relayed ? (client->state == CLIENT_IDLE && client->at_unit_end) ||
-                                    client->state == CLIENT_SKIPPING
-                              : client_is_at_rest(client) || hold_ends_block(client);
+    if (!client->is_relayed) {
+        return client_is_at_rest(client) || hold_ends_block(client);
+    }
+    return client->state == CLIENT_IDLE
+               ? client->at_unit_end || client->at_flush
+               : client->state == CLIENT_SKIPPING || client_is(client, CLIENT_COPYING);
 }
 
 void
@@ -79,6 +83,12 @@ send_image(struct client *client)
 bool
 relay_pack(struct client *client)
 {
+    if (client_is(client, CLIENT_COPYING) && client->is_relayed) {
+        struct diag diag = {0};
+        relay__describe_change(client, &diag);
+        client_fail_copy(client, &diag);
+        return true; /* the next step packs */
+    }
     if (client->is_relayed) {
         send_image(client);
         return true;
@@ -96,6 +106,12 @@ relay_pack(struct client *client)
 }
 
 /* ---- on the client's node ---- */
+
+bool
+relay__lacks_kept(const struct client *client)
+{
+    return client->relay != NULL && (client->relay->image.size > 0 || client->relay->lost_kept);
+}
 
 void
 relay__hear_image(struct relay *relay, struct slice body)

@@ -518,6 +518,9 @@ MUST_CHECK enum status relay__take_claim(struct client *client, struct reader *r
 MUST_CHECK enum status relay__claim_here(struct client *client);
 
 /* ---- relay_image.c ---- */
+/* No session has the client's temporary objects and held cursors: they lie in the image, or
+ * are lost. */
+bool relay__lacks_kept(const struct client *client);
 /* Packs what the session here must, unless it is in a block. Sets lost_kept if that fails. */
 void relay__pack_here(struct client *client);
 void relay__hear_image(struct relay *relay, struct slice body); /* of a MESSAGE_IMAGE */

@@ -199,8 +199,7 @@ bool
 relay__state_is_elsewhere(const struct client *client)
 {
     const struct relay *relay = client->relay;
-    return ((relay != NULL &&
-             (relay->image.size > 0 || relay->lost_kept || must_end_doubt(client))) ||
+    return (relay__lacks_kept(client) || (relay != NULL && must_end_doubt(client)) ||
             (sql_lock_stamp(client->session) != 0 &&
              (sql_locks_are_away(client->session) ||
               !role_is_primary(client->services->role)))) &&

@@ -268,10 +268,6 @@ refuse_as_replica(struct client *client, const struct wire_message *message)
     if (text != NULL && !block_is_here(client) && relay_is_session_text(client, text)) {
         return false;
     }
-    if (message->type ==
-        'S') { /* it must not show a block as failed that no error has failed */
-        return client->has_sent_image && sql_txn_status(client->session) == SQL_TXN_FAILED;
-    }
     return strchr("QFPBE", message->type) != NULL;
 }
 
@@ -291,11 +287,15 @@ relay_takes(struct client *client, const struct wire_message *message)
     bool primary = role_is_primary(client->services->role);
     char type = message->type;
     if (client->is_relayed) {
-        return (!primary || client->has_sent_image) && client->state == CLIENT_IDLE &&
-               refuse_as_replica(client, message);
+        /* Packing the image has ended the transaction and closed the portals without an error.
+         * So no later message may succeed that would rely on them, least of all a Sync. */
+        return client->state == CLIENT_IDLE &&
+               (client->has_sent_image ? type != '\0' && strchr("QFPBDES", type) != NULL
+                                       : !primary && refuse_as_replica(client, message));
     }
     bool there = relay_in_block(client) || block_is_there(client);
-    bool stays = (primary && !there) || pipeline_stays_here(client);
+    bool stays =
+        (primary && !there && !relay__lacks_kept(client)) || pipeline_stays_here(client);
     if (stays || type == 'X' || type == '\0' || client_is(client, CLIENT_COPYING)) {
         return false;
     }
@@ -338,15 +338,14 @@ make_rest(const char *text, size_t rest_at, struct buf *rest)
     memset(rest->data + text_at, ' ', rest_at);
 }
 
-/* The BEGIN of the block that AND CHAIN has just opened behind a failed one; else NULL. Such a
- * block is READ WRITE even if the failed one was not. */
+/* The BEGIN of the block that AND CHAIN has just opened behind a failed one, if it cannot go on
+ * here; else NULL. Such a block is READ WRITE even if the failed one was not. */
 static const char *
 chained_block(struct client *client)
 {
     const char *begin = client->rolled_back ? sql_block_begin_statement(client->session) : NULL;
-    return begin != NULL && !client->is_relayed && !role_is_primary(client->services->role)
-               ? begin
-               : NULL;
+    const bool may_stay = role_is_primary(client->services->role) && !relay__lacks_kept(client);
+    return client->is_relayed || may_stay ? NULL : begin;
 }
 
 /* A READ WRITE block that AND CHAIN has just begun on a replica, and that cannot move as a
@@ -369,6 +368,14 @@ relay_follow_primary(struct client *client)
 {
     if (client->is_relayed || client->state != CLIENT_IDLE) {
         return true;
+    }
+    /* An image is unpacked only outside a block. One that AND CHAIN has opened must move. */
+    if (relay__lacks_kept(client) && sql_txn_status(client->session) == SQL_TXN_BLOCK) {
+        relay__release_block(client);
+        if (block_is_here(client)) {
+            relay__end_session(client);
+            return false;
+        }
     }
     if (role_is_primary(client->services->role)) {
         if (sql_locks_are_away(client->session) &&
@@ -599,7 +606,15 @@ run_extended(struct client *client, struct slice unit)
     if (needs && relay->here == HERE_READ) {
         relay__leave_here(client->relay);
     }
-    if (relay->here == HERE_WROTE || !needs || !relay__run_there(client, unit)) {
+    const bool tries_there = needs && relay->here != HERE_WROTE;
+    if (tries_there && relay__run_there(client, unit)) {
+        return;
+    }
+    if (tries_there && sql_txn_status(client->session) == SQL_TXN_FAILED) {
+        /* The session here has taken over a lost block, to end it. What follows that end needs
+         * the session's state again, so each message is routed anew. */
+        client_put_back(client, unit);
+    } else {
         relay__move_here(relay, !part   ? HERE_ON_SYNC
                                 : needs ? HERE_ON_WRITE_PART
                                         : HERE_ON_READ_PART);

@@ -337,13 +337,12 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     loss.in_doubt = relay->commits_part || relay->has_committed_part ||
                     attempt->outcome == OUTCOME_COMMITTED ||
                     (!loss.refused && may_have_committed(client, attempt, said));
-    /* A session that has sent its image first has not begun the unit. */
-    bool may_have_run = attempt->has_heard && !relay->has_heard_image;
-    if (loss.refused && (attempt->has_heard || relay->there == THERE_NOTHING)) {
+    if (loss.refused) {
         relay__await_image(relay);
     }
     loss.leaves_nothing = !attempt->pushed && !loss.cancelled && !attempt->committed &&
-                          !relay->has_changed_locks && !(may_have_run && relay->has_fetched);
+                          !relay->has_changed_locks &&
+                          !(attempt->has_run && relay->has_fetched);
     loss.is_undone = loss.leaves_nothing && (!attempt->goes_on || attempt->is_fresh);
     relay__adopt_channels(relay);
     relay__adopt_locks(relay);

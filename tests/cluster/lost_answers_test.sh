@@ -86,6 +86,12 @@ over_cut_link "" flushed "C[BEGIN] C[INSERT 0 1] Z[T] 1 2 C[COMMIT]" "Q BEGIN; $
     "! touch $WORK/cut-rustydb.gtid" "P COMMIT" R H "W C" S
 over_cut_link "" reparsed "C[PREPARE] Z[I] C[BEGIN] C[INSERT 0 1] C[DEALLOCATE] Z[T] 1 Z[T] C[COMMIT]" "Q PREPARE e AS SELECT" "W Z" \
     "Q BEGIN; $(add reparsed); DEALLOCATE e" "W Z" "P:e SELECT 1" S "W Z" "! touch $WORK/cut-rustydb.gtid" "Q COMMIT"
+# The rest behind a ROLLBACK runs again, but only once. The second word in its text cuts the next link, too.
+over_cut_link unsent rest "C[BEGIN] C[DELETE 0] Z[T] C[ROLLBACK] C[INSERT 0 1]" "Q BEGIN; DELETE FROM t WHERE false" "W Z" \
+    "Q ROLLBACK; /* unsent */ $(add rest)"
+touch "$WORK/cut-NOTICE"
+over_cut_link unsent rest-twice "C[BEGIN] C[DELETE 0] Z[T] C[ROLLBACK] E[40001] Z[I] C[INSERT 0 1]" \
+    "Q BEGIN; DELETE FROM t WHERE false" "W Z" "Q ROLLBACK; /* unsent NOTICE */ $(add rest-twice)" "W Z" "Q $(add rest-twice)"
 touch "$WORK/cut-unsent"
 equal "ALTER SYSTEM" ok "$(sqlstate_of "$replica" "ALTER SYSTEM /* unsent */ SET maintenance.auto_vacuum = off")"
 touch "$WORK/cut-NOTICE"

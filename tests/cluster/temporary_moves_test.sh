@@ -80,6 +80,18 @@ for n in 1 2 3; do
     expect $n "ROLLBACK; SELECT sum(n) FROM parts; FETCH c" "ROLLBACK; sum; 18; (1 row); i|x|odd|row|row|d|point; 1504|"
 done
 
+say "what follows a failed block finds the objects again"
+# Before the bar is a statement that meets the loss first, if any. Behind it the block ends, and the next one begins.
+for texts in "|ROLLBACK AND CHAIN" "SELECT|ROLLBACK AND CHAIN\; TABLE parts" "SELECT|ROLLBACK\; BEGIN"; do
+    for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (9); SELECT 1 / 0" "BEGIN; INSERT 0 1; ERROR:  22012"; done
+    move_to "$(name_of_next)" --drain-timeout 0
+    for n in 1 2 3; do
+        ask $n "${texts%|*}"
+        expect $n "${texts#*|}" ROLLBACK
+        expect $n "SELECT sum(n) FROM parts; COMMIT" "sum; 18; (1 row); COMMIT"
+    done
+done
+
 say "cancel requests, also for a query on the former primary"
 # shellcheck disable=SC2046
 PYTHONPATH=$ROOT/tests/cluster python3 -B - "$BIN/rusty-db-cluster" $(all_ports) <<'PYTHON' || fail "cancel requests"
