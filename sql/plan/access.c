@@ -479,7 +479,8 @@ cost_with_order(const struct scan_request *request, const struct scan_path *path
     }
     rows = MAX(MIN(rows, path->rows), 1);
     const double sort = plan__is_final_order(pl, path->ordered) ? 0 : sort_cost(pl, rows);
-    return MAX(stops_early, (path->cost + sort) * plan__share_read(pl, rows, path->ordered));
+    return MAX(stops_early,
+               (path->cost + sort) * plan__share_read(pl, rows, rows, path->ordered));
 }
 
 /* Replaces *path_io if several indexes together are better. The other path would ask each of

@@ -268,6 +268,7 @@ make_join(const struct join_request *request, const struct path *path, struct re
     rel_out->node->rows = path->rows;
     rel_out->node->cost = path->cost;
     rel_out->ordered = path->ordered;
+    rel_out->start = path->start;
     return STATUS_OK;
 }
 

@@ -9,6 +9,7 @@
 #define PAIR_COST 0.1
 #define TURNED_ROWS_LEAST 10000.0 /* of the right side of a LEFT JOIN that is not hashed */
 #define HALF_FITS 0.5
+#define SINGLE_ROWS_MAX 1.5 /* an estimate below this stands for one row */
 /* A guess that no row lacks a partner makes all later joins look free, and is often wrong. */
 #define UNMATCHED_SHARE_LEAST 0.05
 #define SHARE_LEAST 0.001 /* of the rows of a semi or anti join: all of this is a guess */
@@ -21,6 +22,8 @@ path__of_rel(const struct rel *rel)
         .rows = rel->node->rows,
         .cost = rel->node->cost,
         .ordered = rel->ordered,
+        .leaders = rel->node->rows,
+        .single = rel->mask,
         .right = rel,
     };
 }
@@ -288,6 +291,23 @@ may_turn_right(const struct join_sides *sides)
            sides->pl->query->kind == QUERY_SELECT && !query_has_effects(sides->pl->query);
 }
 
+/* A join whose conditions read only what the first part determines drops rows of that part with
+ * all that other joins make of them, whichever join comes first. */
+static void
+count_leaders(const struct join_sides *sides, struct path *path)
+{
+    const struct path *left = sides->left;
+    uint64_t read = sides->right->depends;
+    for (unsigned i = 0; i < sides->count; i++) {
+        read |= sides->conds[i].mask;
+    }
+    const bool is_determined = (read & left->mask & ~left->single) == 0;
+    const double factor = path->rows / MAX(left->rows, 1);
+    path->leaders = MIN(left->leaders * (is_determined ? MIN(factor, 1) : 1), path->rows);
+    path->single =
+        left->single | (is_determined && factor < SINGLE_ROWS_MAX ? sides->right->mask : 0);
+}
+
 /* Semi and anti joins. */
 static unsigned
 join_test(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
@@ -302,6 +322,7 @@ join_test(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
         .right = sides->right,
         .method = JOIN_BY_HASH,
     };
+    count_leaders(sides, &path);
     price_hash(sides, &path);
     ways_out[0] = path;
     if (!test->can_ask) {
@@ -330,6 +351,7 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
         .right = sides->right,
         .method = JOIN_BY_LOOP,
     };
+    count_leaders(sides, &path);
     if ((sides->right->depends & sides->left->mask) != 0) {
         price_loop(sides, true, &path);
         ways_out[count++] = path;
@@ -383,7 +405,7 @@ path__price_in(const struct planner *pl, const struct path *path, double result_
         first = first->left;
     }
     /* A sort waits at least for all that the joins make of one row of the first part. */
-    const double share = MAX(plan__share_read(pl, result_rows, path->ordered),
+    const double share = MAX(plan__share_read(pl, result_rows, path->leaders, path->ordered),
                              sorts ? 1 / MAX(first->rows, 1) : 0);
     return path->start + MAX(whole - path->start, 0) * share;
 }

@@ -187,9 +187,10 @@ may_pay(const struct join_sides *sides)
     const struct planner *pl = sides->pl;
     const struct path *left = sides->left;
     const bool ends_early = left->ordered > 0 && pl->rows_wanted != 0;
-    const double loops = path__has_hash_key(sides) && !ends_early
-                             ? left->rows * plan__share_read(pl, left->rows, left->ordered)
-                             : 0;
+    const double loops =
+        path__has_hash_key(sides) && !ends_early
+            ? left->rows * plan__share_read(pl, left->rows, left->leaders, left->ordered)
+            : 0;
     return sides->right->node->cost > (loops + 2) * 2 * LOOP_LOOK_UP_COST;
 }
 

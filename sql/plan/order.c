@@ -6,6 +6,7 @@
 
 #define LIMIT_UNKNOWN 0.1  /* the share of the rows that a LIMIT $1 or a cursor reads */
 #define VALUES_UNKNOWN 200 /* of a key without statistics */
+#define LEADERS_LEAST 4.0  /* a lower estimate is often too low */
 #define FIRST_ROWS_MAX 1e9 /* a double holds this exactly */
 
 /* Each row of FROM is one of the result, in the same order. */
@@ -121,7 +122,7 @@ plan__is_final_order(const struct planner *pl, unsigned ordered)
 }
 
 double
-plan__share_read(const struct planner *pl, double rows, unsigned ordered)
+plan__share_read(const struct planner *pl, double rows, double leaders, unsigned ordered)
 {
     const struct query *query = pl->query;
     if (pl->rows_wanted == 0 || (ordered == 0 && !plan__is_final_order(pl, 0))) {
@@ -131,18 +132,19 @@ plan__share_read(const struct planner *pl, double rows, unsigned ordered)
         return pl->rows_wanted < 0 ? LIMIT_UNKNOWN : MIN(pl->rows_wanted / rows, 1);
     }
     double values = 1;
+    leaders = MIN(MAX(leaders, LEADERS_LEAST), rows);
     for (unsigned i = 0; i < ordered; i++) {
         const double known = plan__distinct_values(pl, sort_key(query, i));
-        values = MIN(values * (known > 0 ? known : VALUES_UNKNOWN), rows);
+        values = MIN(values * (known > 0 ? known : VALUES_UNKNOWN), leaders);
     }
     double results = query->group_count > 0 || query->distinct ? values : rows;
     if (query->distinct && query->distinct_on_count == 0 && query->target_count > ordered) {
         results = MAX(results, rows / 2); /* other columns tell the rows of a value apart */
     }
     results *= query->having != NULL ? HAVING_SHARE : 1;
-    /* The rows of the last value are read to their end. */
-    return MIN((pl->rows_wanted < 0 ? LIMIT_UNKNOWN : pl->rows_wanted / results) + 1 / values,
-               1);
+    /* One leader must be found, and the rows of the last value are read to their end. */
+    const double wanted = pl->rows_wanted < 0 ? LIMIT_UNKNOWN : pl->rows_wanted / results;
+    return MIN(MAX(wanted, 1 / leaders) + 1 / values, 1);
 }
 
 /* ---- partitions that stop early ---- */

@@ -27,6 +27,8 @@ struct path {
     double rows;        /* a guess that depends on `mask` only */
     double start, cost; /* until the first row; until the last */
     unsigned ordered;   /* as of a rel */
+    double leaders;     /* how many rows of the first part are still among its rows */
+    uint64_t single; /* ranges of which a row of the first part finds at most about one row */
     enum join_method method;
     const struct path *left; /* NULL: `right` by itself */
     const struct rel *right;

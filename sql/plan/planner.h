@@ -83,6 +83,7 @@ struct rel {
     unsigned range_no;
     struct conjuncts own;             /* leaf: conditions on it alone */
     unsigned ordered;                 /* by how many leading keys of ORDER BY its rows come */
+    double start;                     /* of a join: its cost until the first row */
     const struct part_test *test;     /* NULL: its rows are part of the result */
     const struct part_option *option; /* NULL: a row that finds none of it is dropped */
     struct part_source *source;       /* to plan it again for a loop (loop_part.c); or NULL */
@@ -293,8 +294,10 @@ void plan__want_order_of(struct planner *pl, struct expr *column, bool descends)
 void plan__want_order_as(struct planner *pl, const struct planner *before);
 /* Are rows of FROM with this rel.ordered the result's, in its order? */
 bool plan__is_final_order(const struct planner *pl, unsigned ordered);
-/* The share of these rows of FROM that is read, if they need no sort as a whole. */
-double plan__share_read(const struct planner *pl, double rows, unsigned ordered);
+/* The share of these rows of FROM that is read, if they need no sort as a whole. They are
+ * made of `leaders` rows of the part that gives the order. */
+double plan__share_read(const struct planner *pl, double rows, double leaders,
+                        unsigned ordered);
 /* How many of the first rows of its only range the query can use; 0: that is not known. */
 double plan__first_rows(const struct planner *pl);
 /* A constant for a LIMIT. */

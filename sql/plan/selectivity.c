@@ -14,6 +14,7 @@
 #define BETWEEN_SELECTIVITY 0.05
 #define GROUP_ROWS_UNKNOWN 10
 #define QUERY_DEPTH_MAX 6 /* of the sub-queries through which statistics are looked for */
+#define ORIGINS_MAX 16
 #define ARRAY_LENGTH_UNKNOWN 5
 #define SMALLEST 1e-7
 #define SCATTER_COST 15.0   /* in rows of a sequential scan: measured, see ADR 0041 */
@@ -269,42 +270,84 @@ range_share(const struct planner *pl, const struct expr *column, const struct ex
     return clamp(is_time ? MAX(fits, EQUAL_SELECTIVITY) : fits);
 }
 
-/* The statistics of the table's column from which a column of the query has its values. */
-static const struct column_stats *
-stats_of_origin(const struct query *query, const struct expr *expr)
+/* The columns of tables from which a column of a query has its values. */
+struct origins {
+    const struct type *type; /* of all of them */
+    unsigned count;
+    const struct column_stats *stats[ORIGINS_MAX];
+    double rows[ORIGINS_MAX];
+};
+
+static bool add_origins(const struct query *query, const struct expr *expr, unsigned depth,
+                        struct origins *origins);
+
+static bool
+add_origins_of_result(const struct query *query, unsigned column_no, unsigned depth,
+                      struct origins *origins)
 {
-    for (unsigned depth = 0;
-         depth < QUERY_DEPTH_MAX && expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
-         expr->column.column_no < COLUMN_NO_ROW_ID;
-         depth++) {
-        const struct range *range = &query->ranges[expr->column.range_no];
-        if (range->kind == RANGE_TABLE) {
-            const struct column_def *column = &range->table->columns[expr->column.column_no];
-            return column->type == expr->type ? column->stats : NULL;
-        }
-        query = range->kind == RANGE_SUBQUERY ? range->subquery : NULL;
-        if (query == NULL || query->kind != QUERY_SELECT || query->set_operation != SET_NONE) {
-            return NULL;
-        }
-        const struct expr *target =
-            query->targets[query__target_of_column(query, expr->column.column_no)].expr;
-        if (target->type != expr->type) {
-            return NULL;
-        }
-        expr = target;
+    if (depth == QUERY_DEPTH_MAX || query->kind != QUERY_SELECT || query->recursion != NULL) {
+        return false;
     }
-    return NULL;
+    if (query->set_operation == SET_NONE) {
+        return add_origins(query,
+                           query->targets[query__target_of_column(query, column_no)].expr,
+                           depth + 1, origins);
+    }
+    return (query->set_operation == SET_UNION || query->set_operation == SET_UNION_ALL) &&
+           add_origins_of_result(query->left, column_no, depth + 1, origins) &&
+           add_origins_of_result(query->right, column_no, depth + 1, origins);
+}
+
+/* False: some values are computed, or have no statistics. */
+static bool
+add_origins(const struct query *query, const struct expr *expr, unsigned depth,
+            struct origins *origins)
+{
+    if (expr->kind != EXPR_COLUMN || expr->column.level != 0 ||
+        expr->column.column_no >= COLUMN_NO_ROW_ID || expr->type != origins->type) {
+        return false;
+    }
+    const struct range *range = &query->ranges[expr->column.range_no];
+    if (range->kind != RANGE_TABLE) {
+        return range->kind == RANGE_SUBQUERY &&
+               add_origins_of_result(range->subquery, expr->column.column_no, depth, origins);
+    }
+    const struct column_def *column = &range->table->columns[expr->column.column_no];
+    if (column->type != expr->type || column->stats == NULL || origins->count == ORIGINS_MAX) {
+        return false;
+    }
+    origins->stats[origins->count] = column->stats;
+    origins->rows[origins->count++] = MAX(range->table->row_count, 1);
+    return true;
+}
+
+/* There are none unless all are known. */
+static struct origins
+origins_of(const struct planner *pl, const struct expr *column)
+{
+    struct origins origins = {.type = column->type};
+    return add_origins(pl->query, column, 0, &origins) ? origins : (struct origins){0};
+}
+
+static const struct value *
+earlier(const struct type *type, const struct value *a, const struct value *b, bool descends)
+{
+    return a == NULL || (value_compare(type, b, a) > 0) == descends ? b : a;
 }
 
 /* The least or greatest value that ANALYZE has seen; NULL: there is none. */
 static const struct value *
-first_value(const struct column_stats *stats, const struct type *type, bool descends)
+first_value(const struct origins *origins, bool descends)
 {
-    const struct value *first =
-        stats->bound_count > 0 ? &stats->bounds[descends ? stats->bound_count - 1 : 0] : NULL;
-    for (unsigned i = 0; i < stats->common_count; i++) {
-        if (first == NULL || (value_compare(type, &stats->common[i], first) > 0) == descends) {
-            first = &stats->common[i];
+    const struct value *first = NULL;
+    for (unsigned no = 0; no < origins->count; no++) {
+        const struct column_stats *stats = origins->stats[no];
+        if (stats->bound_count > 0) {
+            first = earlier(origins->type, first,
+                            &stats->bounds[descends ? stats->bound_count - 1 : 0], descends);
+        }
+        for (unsigned i = 0; i < stats->common_count; i++) {
+            first = earlier(origins->type, first, &stats->common[i], descends);
         }
     }
     return first;
@@ -314,22 +357,23 @@ double
 plan__share_before(const struct planner *pl, const struct expr *column,
                    const struct expr *other, const struct sort_key *order)
 {
-    const struct column_stats *own = stats_of_origin(pl->query, column);
-    const struct column_stats *others = stats_of_origin(pl->query, other);
-    if (own == NULL) {
-        return 0;
+    const struct origins own = origins_of(pl, column), others = origins_of(pl, other);
+    const struct value *first = first_value(&others, order->descending);
+    struct value placed;
+    if (first != NULL && column->type != other->type) {
+        placed = cross_type_place(other->type, first, column->type, plan_zone(pl->cx)).low;
+        first = &placed;
     }
-    const struct value *first =
-        others != NULL ? first_value(others, other->type, order->descending) : NULL;
-    double share = order->nulls_first ? own->null_share : 0;
-    if (first != NULL) {
-        const struct value value =
-            column->type == other->type
-                ? *first
-                : cross_type_place(other->type, first, column->type, plan_zone(pl->cx)).low;
-        share += share_beside(own, column->type, &value, !order->descending, false);
+    double before = 0, all = 0;
+    for (unsigned i = 0; i < own.count; i++) {
+        double share = order->nulls_first ? own.stats[i]->null_share : 0;
+        if (first != NULL) {
+            share += share_beside(own.stats[i], column->type, first, !order->descending, false);
+        }
+        before += share * own.rows[i];
+        all += own.rows[i];
     }
-    return share;
+    return before / MAX(all, 1);
 }
 
 /* "column sign value", whichever way round it was written. */

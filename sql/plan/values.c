@@ -284,12 +284,16 @@ plan__note_blind_cost(struct planner *pl, const struct rel *rel)
 {
     if (pl->has_params) {
         struct planner usual = *pl;
-        const struct path path = path__of_rel(rel);
+        struct path path = path__of_rel(rel);
+        path.start = rel->start;
         usual.rows_wanted = pl->rows_wanted < 0 ? USUAL_LIMIT : pl->rows_wanted;
         pl->plan->blind_cost += path__price(&usual, &path);
-        if (rel->ordered > 0 && filters_by_param(rel->node)) {
-            pl->plan->blind_cost += unbounded_rows(pl, rel->node);
-        }
+        const double unbounded =
+            rel->ordered > 0 && filters_by_param(rel->node) ? unbounded_rows(pl, rel->node) : 0;
+        const bool is_join = (rel->mask & (rel->mask - 1)) != 0;
+        /* All of these rows may be read, and joined in vain. */
+        pl->plan->blind_cost +=
+            unbounded > 0 && is_join ? MAX(unbounded, rel->node->cost) : unbounded;
         for (unsigned i = 0; pl->has_switch && i < pl->query->range_count; i++) {
             pl->plan->blind_cost += pl->total_rows[i];
         }

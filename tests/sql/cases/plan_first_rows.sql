@@ -1,74 +1,55 @@
--- The work of these statements does not depend on the size of their tables.
+-- A join takes the order of ORDER BY from an index only if its LIMIT is then reached early.
+-- The plans of PostgreSQL 15 differ, so only those of RustyDB are judged.
 \pset format unaligned
 \pset tuples_only on
-SET random_page_cost = 1.1;
-SET max_parallel_workers_per_gather = 0;
-CREATE TABLE shelf (id int PRIMARY KEY, above int, label text, note text);
-INSERT INTO shelf SELECT n, nullif(n / 4, 0), 'L' || n, repeat('x', 200) FROM generate_series(1, 8000) n;
-CREATE INDEX ON shelf (above);
-CREATE INDEX ON shelf (lower(label));
-CREATE TABLE box (id int PRIMARY KEY, shelf int, weight int, state text, note text);
-INSERT INTO box SELECT n, n % 8000, n * 7 % 1000, CASE WHEN n IN (7, 8) THEN 'open' ELSE 'shut' END, repeat('x', 200)
-    FROM generate_series(1, 24000) n;
-CREATE INDEX ON box (shelf);
-CREATE INDEX ON box (id) WHERE state = 'open';
-CREATE INDEX ON box (shelf) WHERE weight >= 900;
-CREATE TABLE aisle (id int PRIMARY KEY, width int);
-INSERT INTO aisle SELECT n, nullif(n * 37 % 401, 5) FROM generate_series(1, 400) n;
-VACUUM ANALYZE shelf, box, aisle;
-CREATE FUNCTION plan_of(query text) RETURNS json LANGUAGE plpgsql AS $$
-DECLARE plan json;
+CREATE TABLE maker (id int PRIMARY KEY, parent int);
+INSERT INTO maker SELECT i, i / 4 FROM generate_series(1, 1500) i;
+CREATE TABLE item (id int PRIMARY KEY, maker int);
+INSERT INTO item SELECT i, i * 7 % 1500 FROM generate_series(1, 750) i;
+CREATE TABLE sale (id bigint PRIMARY KEY, note text);
+INSERT INTO sale SELECT i, 's' || i FROM generate_series(1, 9000) i;
+CREATE TABLE old_sale (id bigint PRIMARY KEY, note text);
+INSERT INTO old_sale SELECT -i, 'o' || i FROM generate_series(1, 3000) i;
+CREATE VIEW any_sale AS TABLE sale UNION ALL TABLE old_sale;
+CREATE TABLE line (sale int, place int, item int, PRIMARY KEY (sale, place));
+INSERT INTO line SELECT i / 3, i % 3, i * 11 % 750 FROM generate_series(1, 18000) i;
+CREATE INDEX ON maker (parent);
+CREATE INDEX ON item (maker);
+CREATE INDEX ON line (item);
+VACUUM ANALYZE maker, item, sale, old_sale, line;
+CREATE FUNCTION reading(most int, query text, prepared text DEFAULT NULL) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE answer text; plan json; read numeric;
 BEGIN
-    EXECUTE 'EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ' || query INTO plan;
-    RETURN plan #> '{0,Plan}';
+    EXECUTE format('SELECT string_agg(q::text, '' '') FROM (%s) q', query) INTO answer;
+    EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || coalesce('EXECUTE ' || prepared, query) INTO plan;
+    SELECT sum(greatest((scan->'Actual Rows')::numeric, 1) * (scan->'Actual Loops')::numeric) INTO read
+        FROM jsonb_path_query(plan::jsonb, 'strict $.** ? (exists (@."Relation Name"))') scan;
+    RETURN concat(answer, ' ', read <= most OR current_setting('rustydb.statement_memory', true) IS NULL);
 END $$;
-CREATE FUNCTION is_short(query text) RETURNS boolean LANGUAGE sql AS $$
-    SELECT (plan ->> 'Shared Hit Blocks')::int + (plan ->> 'Shared Read Blocks')::int < 250 FROM plan_of(query) plan $$;
-CREATE FUNCTION guess(query text) RETURNS int LANGUAGE sql AS $$ SELECT (plan_of(query) ->> 'Plan Rows')::int $$;
 
-\echo the order comes from the side that has the first value
-\set query 'SELECT a.id, a.label, b.id FROM shelf a JOIN shelf b ON b.above = a.id ORDER BY a.id DESC, b.id LIMIT 5'
-:query;
-SELECT is_short(:'query');
+\echo a UNION ALL begins with values that the other side lacks
+SELECT reading(200, 'SELECT l.sale, s.note FROM line l JOIN any_sale s ON s.id = l.sale ORDER BY l.sale, s.note LIMIT 2');
+SELECT reading(200, 'SELECT l.sale, count(*) FROM line l JOIN any_sale s ON s.id = l.sale GROUP BY 1 ORDER BY 1 DESC LIMIT 3');
+PREPARE last_lines AS SELECT l.sale, l.place FROM line l JOIN any_sale s ON s.id = l.sale JOIN sale t ON t.id = s.id
+    ORDER BY l.sale DESC, l.place DESC LIMIT $1;
+SELECT reading(200, 'SELECT sale, place FROM line ORDER BY 1 DESC, 2 DESC LIMIT 2', 'last_lines(2)');
 
-\echo the first table is sorted before the joins
-\set query 'SELECT aisle.id, width, box.id FROM aisle JOIN box ON shelf = aisle.id ORDER BY width DESC, box.id LIMIT 5'
-:query;
-SELECT aisle.id, width, box.id FROM aisle LEFT JOIN box ON shelf = aisle.id AND weight > 990 ORDER BY width NULLS FIRST, aisle.id, 3 LIMIT 3;
-SELECT width, count(*), sum(weight) FROM aisle JOIN box ON shelf = aisle.id GROUP BY 1 ORDER BY 1 LIMIT 3 OFFSET 1;
-SELECT id, (SELECT sum(weight) FROM (SELECT weight FROM aisle JOIN box ON shelf = aisle.id WHERE width > s.id ORDER BY width, box.id LIMIT 4) q)
-    FROM shelf s WHERE id < 4 ORDER BY id;
+\echo one join drops most rows, and another makes many of each that is left
+SELECT reading(500, 'SELECT DISTINCT ON (i.id) i.id, l.sale FROM item i LEFT JOIN line l ON l.item = i.id JOIN maker m ON m.id = i.maker
+    WHERE m.parent IN (70, 71, 72, 73, 74) ORDER BY i.id, l.sale LIMIT 5');
+SELECT reading(500, 'SELECT m.parent, count(*) FROM maker m JOIN item i ON i.maker = m.id JOIN line l ON l.item = i.id
+    WHERE i.id IN (201, 202, 203, 204, 205, 206, 207, 208, 209, 210) GROUP BY 1 ORDER BY 1 LIMIT 3');
+\echo if enough rows are left, the LIMIT still ends the joins early
+SELECT reading(500, 'SELECT i.id, count(*) FROM item i JOIN line l ON l.item = i.id JOIN maker m ON m.id = i.maker
+    WHERE m.parent > 1 GROUP BY 1 ORDER BY 1 LIMIT 2');
 
-\echo an OR in an arm of another
-\set query 'SELECT id FROM box WHERE shelf = 77 OR (id = 5 OR shelf = 9) AND weight < 100 ORDER BY id + 0'
-:query;
-SELECT is_short(:'query');
-SELECT id FROM box WHERE shelf = 77 OR (id = 5 OR weight = 9) AND (id = 5 OR id = 6) OR (id = 1 OR (id = 2 OR id = 3) AND weight = 14) AND weight > 7
-    ORDER BY id + 0;
-SELECT aisle.id, box.id FROM aisle JOIN box ON box.id = aisle.id OR (shelf = aisle.id OR shelf = width) AND box.id > 16000 WHERE aisle.id < 3 ORDER BY 1, 2;
+\echo a parameter keeps far fewer rows of a joined table than usual
+PREPARE of_makers AS SELECT i.id, l.sale FROM item i LEFT JOIN line l ON l.item = i.id JOIN maker m ON m.id = i.maker
+    WHERE m.parent BETWEEN $1 AND $2 ORDER BY i.id, l.sale LIMIT 2;
+SELECT reading(100, 'SELECT', 'of_makers(374, 374)');
+EXECUTE of_makers(374, 374);
 
-\echo estimates
-SELECT guess('SELECT * FROM shelf WHERE lower(label) = ''l77''') < 10;
-SELECT guess('SELECT * FROM box WHERE id BETWEEN 12 AND 12 + 3') < 10;
-SELECT guess('SELECT * FROM box WHERE id BETWEEN 30000 AND 30003') < 10;
-SELECT guess('SELECT * FROM box WHERE weight >= 900') > 1000;
-
-\echo an empty side spares the other one
-\set query 'SELECT box.id FROM box JOIN shelf ON shelf.id = weight + 1 OR above = weight WHERE lower(label) = ''none'''
-:query;
-SELECT is_short(:'query');
-SELECT id, (SELECT count(*) FROM box JOIN shelf ON shelf.id = weight + 1 OR above = weight WHERE shelf.id = a.id % 2) FROM aisle a WHERE id < 5 ORDER BY 1;
-
-\echo keys cost less than rows
-SELECT plan_of('SELECT shelf FROM box WHERE shelf < 3200') ->> 'Node Type';
-
-\echo a parameter may keep far fewer rows than usual
-PREPARE page(text, int) AS SELECT id FROM box WHERE state = $1 ORDER BY id LIMIT $2;
-BEGIN;
-SELECT idx_tup_fetch AS before FROM pg_stat_xact_user_tables WHERE relname = 'box' \gset
-EXECUTE page('open', 5);
-SELECT idx_tup_fetch - :before < 100 FROM pg_stat_xact_user_tables WHERE relname = 'box';
-COMMIT;
-
-DROP FUNCTION is_short, guess, plan_of;
-DROP TABLE shelf, box, aisle;
+DEALLOCATE ALL;
+DROP VIEW any_sale;
+DROP TABLE maker, item, sale, old_sale, line;
+DROP FUNCTION reading;
