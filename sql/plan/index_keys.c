@@ -14,7 +14,38 @@ struct key_source {
     const struct table_def *table;
     const uint16_t *map;
     unsigned range_no;
+    bool is_partition;
 };
+
+/* To bind the text of an index costs as much as to plan a scan. So it is done once for all
+ * ranges of a statement, and for the plans that are made later for its values. */
+struct bound_index {
+    const struct index_def *index;
+    struct index_exprs exprs;
+    const struct bound_index *next;
+};
+
+/* Partitions are not listed, because there may be thousands. */
+static bool
+bind_once(struct sql_context *cx, struct plan *plan, const struct key_source *source,
+          const struct index_def *index, struct index_exprs *exprs_out)
+{
+    for (const struct bound_index *at = plan->bound_indexes; at != NULL; at = at->next) {
+        if (at->index == index) {
+            *exprs_out = at->exprs;
+            return true;
+        }
+    }
+    if (stored_bind_index(cx, source->table, index, exprs_out) != STATUS_OK) {
+        return false;
+    }
+    if (!source->is_partition) {
+        struct bound_index *bound = arena_new(cx->arena, struct bound_index);
+        *bound = (struct bound_index){index, *exprs_out, plan->bound_indexes};
+        plan->bound_indexes = bound;
+    }
+    return true;
+}
 
 /* False: its text cannot be bound or means other keys than it has, and no query uses it. */
 static bool
@@ -27,7 +58,7 @@ load_computed(struct planner *pl, const struct key_source *source, struct index_
     struct sql_context quiet = *pl->cx;
     diag_clear(&ignored);
     quiet.diag = &ignored;
-    if (stored_bind_index(&quiet, source->table, index, &exprs) != STATUS_OK ||
+    if (!bind_once(&quiet, pl->plan, source, index, &exprs) ||
         stored_index_staleness(&quiet, source->table, index, &exprs) != STALE_NOT ||
         exprs.untrue != NULL) {
         return false;
@@ -72,7 +103,7 @@ make_keys(struct planner *pl, const struct key_source *source, unsigned index_no
 const struct index_keys *
 plan__index_keys(struct planner *pl, unsigned range_no, unsigned index_no)
 {
-    const struct key_source source = {pl->query->ranges[range_no].table, NULL, range_no};
+    const struct key_source source = {pl->query->ranges[range_no].table, NULL, range_no, false};
     if (pl->index_keys[range_no] == NULL) {
         pl->index_keys[range_no] =
             arena_array(pl->cx->arena, struct index_keys *, source.table->index_count);
@@ -86,7 +117,7 @@ void
 plan__take_index_keys(struct planner *pl, unsigned range_no, const struct table_def *partition,
                       const uint16_t *map)
 {
-    const struct key_source source = {partition, map, range_no};
+    const struct key_source source = {partition, map, range_no, true};
     pl->index_keys[range_no] =
         arena_array(pl->cx->arena, struct index_keys *, partition->index_count + 1);
     for (unsigned i = 0; i < partition->index_count; i++) {

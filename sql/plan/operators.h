@@ -463,9 +463,10 @@ struct plan {
     unsigned lock_count;
     struct plan_lock *locks;
     const struct scanned_index *indexes;
-    bool changes;                 /* INSERT, UPDATE, DELETE */
-    bool sets_seed, ignores_seed; /* it calls setseed(); see plan_ignores_seed() */
-    bool has_zoned_constant;      /* see plan_has_zoned_constant() */
+    const struct bound_index *bound_indexes; /* index_keys.c */
+    bool changes;                            /* INSERT, UPDATE, DELETE */
+    bool sets_seed, ignores_seed;            /* it calls setseed(); see plan_ignores_seed() */
+    bool has_zoned_constant;                 /* see plan_has_zoned_constant() */
     bool has_values;   /* its conditions have the values of the parameters: values.c */
     bool guesses;      /* other values in those conditions may call for other scans or joins */
     double blind_cost; /* of the queries whose conditions have parameters instead */

@@ -799,13 +799,15 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     return STATUS_OK;
 }
 
+/* `general`: as for plan_query_for_values(); NULL: the values are not known. */
 static enum status
-plan_statement(struct sql_context *cx, const struct query *query, bool has_values,
+plan_statement(struct sql_context *cx, const struct query *query, const struct plan *general,
                struct plan **plan_out)
 {
     *plan_out = NULL;
     struct plan *plan = arena_new(cx->arena, struct plan);
-    plan->has_values = has_values;
+    plan->has_values = general != NULL;
+    plan->bound_indexes = general != NULL ? general->bound_indexes : NULL;
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     ASSERT(query->is_authorized || cx->roles == NULL);
     if (query->refusal != NULL) {
@@ -831,13 +833,14 @@ plan_statement(struct sql_context *cx, const struct query *query, bool has_value
 enum status
 plan_query(struct sql_context *cx, const struct query *query, struct plan **plan_out)
 {
-    return plan_statement(cx, query, false, plan_out);
+    return plan_statement(cx, query, NULL, plan_out);
 }
 
 enum status
-plan_query_for_values(struct sql_context *cx, const struct query *query, struct plan **plan_out)
+plan_query_for_values(struct sql_context *cx, const struct query *query,
+                      const struct plan *general, struct plan **plan_out)
 {
-    return plan_statement(cx, query, true, plan_out);
+    return plan_statement(cx, query, general, plan_out);
 }
 
 bool

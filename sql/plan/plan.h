@@ -17,8 +17,10 @@ struct plan; /* operators.h defines it, for sql/plan and sql/exec */
 MUST_CHECK enum status plan_query(struct sql_context *cx, const struct query *query,
                                   struct plan **plan_out);
 
-/* A plan for one run, whose conditions have the values of cx->params. */
+/* A plan for one run, whose conditions have the values of cx->params. It borrows from
+ * `general`, which plan_query() has made of the same query and which must outlive it. */
 MUST_CHECK enum status plan_query_for_values(struct sql_context *cx, const struct query *query,
+                                             const struct plan *general,
                                              struct plan **plan_out);
 /* The estimated cost of what those values may improve, in multiples of that of planning. */
 double plan_worth_of_values(const struct plan *plan);

@@ -107,7 +107,8 @@ plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
     struct sql_context planning = *cx;
     planning.arena = &custom->arena;
     planning.acting = unit->acting;
-    const enum status status = plan_query_for_values(&planning, unit->query, &custom->plan);
+    const enum status status =
+        plan_query_for_values(&planning, unit->query, unit->plan, &custom->plan);
     if (status != STATUS_OK) {
         plan_unit_unref(custom);
         return status;
