@@ -26,6 +26,7 @@ MUST_CHECK enum status catalog__drop_securable(struct sql_context *cx, uint32_t 
 MUST_CHECK enum status catalog__show_securable(struct sql_context *cx, struct object_ref ref,
                                                struct value *owner_out, struct value *acl_out);
 /* The first ACL of a built-in table or view. */
+const char *catalog__system_relation_acl_text(uint32_t relation);
 struct value catalog__system_relation_acl(struct arena *arena, uint32_t relation);
 /* Copies the ACL of a built-in relation into its relacl; counts it if that was another. */
 MUST_CHECK enum status catalog__mirror_acl(struct sql_context *cx, uint32_t relation,

@@ -92,11 +92,16 @@ is_confidential(uint32_t relation)
            relation == NODE_SETTING_OID;
 }
 
+const char *
+catalog__system_relation_acl_text(uint32_t relation)
+{
+    return is_confidential(relation) ? CONFIDENTIAL_ACL : SYSTEM_RELATION_ACL;
+}
+
 struct value
 catalog__system_relation_acl(struct arena *arena, uint32_t relation)
 {
-    return value_array(arena, TYPE_TEXT_ARRAY,
-                       is_confidential(relation) ? CONFIDENTIAL_ACL : SYSTEM_RELATION_ACL);
+    return value_array(arena, TYPE_TEXT_ARRAY, catalog__system_relation_acl_text(relation));
 }
 
 static bool

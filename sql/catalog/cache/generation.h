@@ -45,7 +45,7 @@ struct catalog {
     struct catalog *shared;
     struct catalog
         *behind; /* of one that is ahead: that of the snapshot; a reference, or NULL */
-    _Atomic(bool) has_no_functions; /* false: it has some, or nobody has looked */
+    _Atomic(bool) has_no_functions, has_functions; /* both false: nobody has looked */
     _Atomic(enum operator_use) operator_use, cast_use;
     _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
     _Atomic(uint32_t) found_tables[CATALOG_FOUND_TABLES]; /* of catalog__has_table(), by id */

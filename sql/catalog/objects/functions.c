@@ -201,7 +201,7 @@ has_row(struct sql_context *cx, bool *found_out)
     return status;
 }
 
-/* Every call of a built-in function asks, so a generation remembers that it has none. The table
+/* Every call of a built-in function asks, so a generation remembers the answer. The table
  * itself is missing while the primary runs an earlier version. */
 static enum status
 has_functions(struct sql_context *cx, bool *any_out)
@@ -211,7 +211,11 @@ has_functions(struct sql_context *cx, bool *any_out)
         return STATUS_OK;
     }
     TRY(catalog__has_table(cx, RUSTYDB_FUNCTION_OID, any_out));
+    if (*any_out && atomic_load(&cx->catalog->has_functions)) {
+        return STATUS_OK;
+    }
     TRY(*any_out ? has_row(cx, any_out) : STATUS_OK);
+    atomic_store(&cx->catalog->has_functions, *any_out);
     atomic_store(&cx->catalog->has_no_functions, !*any_out);
     return STATUS_OK;
 }

@@ -135,9 +135,27 @@ keep_shown(struct catalogs *catalogs, struct slice tuple)
     return row->tuple;
 }
 
+/* The ACL that was read last. Nearly all rows of a batch have the same. */
+struct read_acl {
+    struct arena arena;
+    const char *text;
+    struct slice bytes;
+};
+
+static struct slice
+read_acl(struct read_acl *last, const char *text)
+{
+    if (last->text != text) {
+        last->text = text;
+        last->bytes = value_array(&last->arena, TYPE_TEXT_ARRAY, text).bytes;
+    }
+    return last->bytes;
+}
+
 /* The ACL in a common row of pg_class or pg_namespace is that of the database `postgres`. */
 static struct slice
-with_first_acl(const struct sql_context *cx, const struct table_def *table, struct slice tuple)
+with_first_acl(const struct sql_context *cx, const struct table_def *table, struct slice tuple,
+               struct read_acl *last)
 {
     struct column_value columns[CATALOG_COLUMNS_MAX];
     const bool is_schema = table->id.v == PG_NAMESPACE_OID;
@@ -147,12 +165,10 @@ with_first_acl(const struct sql_context *cx, const struct table_def *table, stru
     if (acl->is_null) {
         return tuple;
     }
-    struct arena arena;
     struct buf shown = BUF_EMPTY;
-    arena_init(&arena);
     const uint32_t id = get_u32(columns[0].bytes.data);
-    const struct slice first = is_schema ? catalog__system_schema_acl(&arena).bytes
-                                         : catalog__system_relation_acl(&arena, id).bytes;
+    const struct slice first =
+        read_acl(last, is_schema ? SYSTEM_SCHEMA_ACL : catalog__system_relation_acl_text(id));
     if (acl->form != COLUMN_PLAIN || !slice_equal(acl->bytes, first)) {
         *acl = (struct column_value){.bytes = first};
         for (unsigned i = 0; i < table->column_count; i++) {
@@ -162,7 +178,6 @@ with_first_acl(const struct sql_context *cx, const struct table_def *table, stru
         tuple = keep_shown(cx->catalog->catalogs, buf_slice(&shown));
     }
     buf_deinit(&shown);
-    arena_deinit(&arena);
     return tuple;
 }
 
@@ -179,11 +194,14 @@ catalog_keep_own_rows(const struct sql_context *cx, const struct table_def *tabl
     count = catalog__keep_own_rows(cx, table, rows, count);
     if (catalog_is_beside_postgres(cx) &&
         (table->id.v == PG_CLASS_OID || table->id.v == PG_NAMESPACE_OID)) {
+        struct read_acl last = {0};
+        arena_init(&last.arena);
         for (unsigned i = 0; i < count; i++) {
             if (!has_mark(rows[i].tuple)) {
-                rows[i].tuple = with_first_acl(cx, table, rows[i].tuple);
+                rows[i].tuple = with_first_acl(cx, table, rows[i].tuple, &last);
             }
         }
+        arena_deinit(&last.arena);
     }
     return count;
 }
