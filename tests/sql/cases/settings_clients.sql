@@ -65,3 +65,5 @@ SET nothing_known = 1;
 SELECT current_setting('nothing_known');
 SELECT current_setting('nothing_known', true);
 SELECT set_config('application_name', 'b', false);
+SELECT name, setting FROM pg_settings WHERE name IN ('track_activities', 'track_counts') ORDER BY name;
+SET track_counts = on;
