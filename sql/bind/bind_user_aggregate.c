@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/instance.h"
 
 bool
 bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast)
@@ -38,6 +39,9 @@ list_candidates(struct binder *b, const struct user_function *list,
         for (unsigned i = 0; i < count; i++) {
             is_exact &= list->func.args[i] == types[i];
             seen[i] = type_without_domain(list->func.args[i]);
+        }
+        if (user_function_is_polymorphic(list)) {
+            one->seen.func.result = TYPE_ANY; /* the instance tells it */
         }
         one->seen.next = is_exact ? NULL : first;
         first = &one->seen;
@@ -77,6 +81,11 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     }
     const struct user_function *function =
         CONTAINER_OF(match_out->func, const struct aggregate_candidate, seen.func)->function;
+    if (user_function_is_polymorphic(function)) {
+        struct user_function *instance;
+        TRY(instance_make(function, types, b->arena, &instance, b->cx->diag));
+        function = instance;
+    }
     for (unsigned i = 0; i < count; i++) {
         TRY(bind__coerce(b, args[i], function->func.args[i], -1, CAST_IMPLICIT, ast->position,
                          &args[i]));

@@ -47,6 +47,9 @@ substitute(const struct user_function *function, const struct unified *unified,
     instance->declared = function;
     instance->default_count = instance->output_count = 0;
     instance->func.result = polymorphic_meant(function->func.result, unified);
+    if (function->kind == ROUTINE_AGGREGATE) {
+        instance->steps.state_type = polymorphic_meant(function->steps.state_type, unified);
+    }
     user_function_set_parameters(instance, all, count, arena);
     if (arg_count > instance->func.arg_count) {
         user_function_pass_outputs(instance, arena);
@@ -93,6 +96,9 @@ instance_make(const struct user_function *function, const struct type *const *gi
         TRY(check_meaning(function->parameters[i].type, &unified, diag));
     }
     TRY(check_meaning(func->result, &unified, diag));
+    if (function->kind == ROUTINE_AGGREGATE) {
+        TRY(check_meaning(function->steps.state_type, &unified, diag));
+    }
     *instance_out = substitute(function, &unified, given, arena);
     return STATUS_OK;
 }

@@ -3,28 +3,12 @@
 #include "sql/bind/added.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/polymorphic.h"
 #include "sql/func/value_text.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
-
-/* Keeps the error of the look-up, unless the step may be a polymorphic function of a user. */
-static enum status
-refuse_step(struct sql_context *cx, const struct ast_relation *name, unsigned arg_count)
-{
-    const struct diag failure = *cx->diag;
-    struct user_function *one;
-    diag_clear(cx->diag);
-    TRY(user_functions_find(
-        cx, &(struct function_search){.schema = name->schema, .name = name->name}, &one));
-    for (; one != NULL; one = one->next) {
-        TRY(one->func.arg_count == arg_count ? ddl__refuse_pseudo_parameters(cx, &one->func)
-                                             : STATUS_OK);
-    }
-    *cx->diag = failure;
-    return failure.status;
-}
 
 static enum status
 find_step(struct sql_context *cx, const struct user_function *function,
@@ -32,12 +16,10 @@ find_step(struct sql_context *cx, const struct user_function *function,
 {
     struct func wanted = user_aggregate_step_signature(cx->arena, function, is_final);
     wanted.name = name->name;
-    if (user_aggregate_find_step(cx, name->schema, &wanted, step_out) != STATUS_OK) {
-        return refuse_step(cx, name, wanted.arg_count);
-    }
+    TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
     TRY(added_check_function(cx, step_out));
     TRY(access_require(cx, ACL_FUNCTION, step_out->oid, RIGHT_EXECUTE));
-    return ddl__refuse_pseudo_type(cx, step_out->result);
+    return ddl__check_aggregate_type(cx, &function->func, step_out->result, "result");
 }
 
 static enum status
@@ -48,7 +30,7 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     struct func step;
     int32_t ignored;
     TRY(bind_type_name(cx, &ast->state_type, &steps->state_type, &ignored));
-    TRY(ddl__refuse_pseudo_type(cx, steps->state_type));
+    TRY(ddl__check_aggregate_type(cx, &function->func, steps->state_type, "transition"));
     TRY(access_require_type(cx, steps->state_type, RIGHT_USAGE));
     TRY(added_check_type(cx, steps->state_type));
     TRY(find_step(cx, function, &ast->transition, false, &step));
@@ -59,6 +41,7 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     }
     steps->transition = step.oid;
     steps->initial = ast->initial;
+    TRY(user_aggregate_check_start(function, &step, cx->diag));
     if (ast->final.name != NULL) {
         TRY(find_step(cx, function, &ast->final, true, &step));
         steps->final = step.oid;
@@ -71,7 +54,14 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
 static enum status
 check_initial_state(struct sql_session *session, const struct aggregate_steps *steps)
 {
-    if (steps->initial == NULL || steps->state_type->oid < CATALOG_OBJECT_ID_END) {
+    if (steps->initial == NULL || type_is_polymorphic(steps->state_type)) {
+        return STATUS_OK;
+    }
+    struct sql_context *cx = session_context(session);
+    const struct value_source source = {steps->state_type, -1, slice_from_text(steps->initial)};
+    struct value ignored;
+    TRY(value_read(cx, &source, cx->arena, &ignored, cx->diag));
+    if (steps->state_type->oid < CATALOG_OBJECT_ID_END) {
         return STATUS_OK;
     }
     struct buf text = BUF_EMPTY;
@@ -79,7 +69,7 @@ check_initial_state(struct sql_session *session, const struct aggregate_steps *s
     buf_append_text(&text, "SELECT ");
     func_quote_literal(slice_from_text(steps->initial), &text);
     buf_append_text(&text, "::");
-    enum status status = type_show(session_context(session), steps->state_type, -1, &text);
+    enum status status = type_show(cx, steps->state_type, -1, &text);
     buf_u8(&text, 0);
     if (status == STATUS_OK) {
         status =
@@ -99,9 +89,10 @@ statement_create_aggregate(struct sql_session *session, struct run *run, struct 
     const struct ast_create_function *ast = &run->compiled->ast->create_function;
     struct sql_context *cx = session_context(session);
     struct user_function function;
-    const struct aggregate *checked;
     TRY(ddl__begin_routine(session, ast, &function));
-    TRY(ddl__refuse_pseudo_parameters(cx, &function.func));
+    for (unsigned i = 0; i < function.func.arg_count; i++) {
+        TRY(ddl__check_aggregate_type(cx, &function.func, function.func.args[i], "input"));
+    }
     if (function.variadic_element != NULL ||
         function.func.arg_count >= FUNC_ARGS_DECLARED_MAX) {
         return diag_fail(
@@ -111,7 +102,6 @@ statement_create_aggregate(struct sql_session *session, struct run *run, struct 
     }
     function.body = "aggregate_dummy"; /* as pg_proc has it in PostgreSQL */
     TRY(read_steps(cx, &ast->aggregate, &function));
-    TRY(user_aggregate_prepare(cx, &function, &checked));
     TRY(check_initial_state(session, &function.steps));
     return ddl__store_routine(session, ast->or_replace, &function);
 }

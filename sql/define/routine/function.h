@@ -42,6 +42,11 @@ MUST_CHECK enum status ddl__refuse_pseudo_parameters(struct sql_context *cx,
 MUST_CHECK enum status ddl__store_with_body(struct sql_session *session,
                                             const struct ast_create_function *ast,
                                             struct user_function *function);
+/* For a parameter, the state or the result of an aggregate: 42P13 for a polymorphic type that
+ * no parameter tells, 0A000 for another pseudo-type. */
+MUST_CHECK enum status ddl__check_aggregate_type(struct sql_context *cx,
+                                                 const struct func *aggregate,
+                                                 const struct type *type, const char *what);
 /* For a function or procedure whose language and result are set. */
 MUST_CHECK enum status ddl__check_pseudo_types(struct sql_context *cx,
                                                const struct user_function *function);

@@ -36,7 +36,8 @@ has_bounds(const struct type *type)
 
 /* An input must tell what a polymorphic result is. Elements do not tell their range. */
 static enum status
-check_determined(struct sql_context *cx, const struct func *func, const struct type *result)
+check_determined(struct sql_context *cx, const struct func *func, const struct type *result,
+                 const char *what)
 {
     bool is_told = !type_is_polymorphic(result);
     for (unsigned i = 0; i < func->arg_count; i++) {
@@ -56,10 +57,18 @@ check_determined(struct sql_context *cx, const struct func *func, const struct t
                              : "anycompatible, anycompatiblearray, anycompatiblenonarray, "
                                "anycompatiblerange, or anycompatiblemultirange";
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
-              "cannot determine result data type");
+              "cannot determine %s data type", what);
     diag_detail(cx->diag, "A result of type %s requires at least one input of type %s.",
                 result->name, inputs);
     return STATUS_INVALID;
+}
+
+enum status
+ddl__check_aggregate_type(struct sql_context *cx, const struct func *aggregate,
+                          const struct type *type, const char *what)
+{
+    return type_is_polymorphic(type) ? check_determined(cx, aggregate, type, what)
+                                     : ddl__refuse_pseudo_type(cx, type);
 }
 
 static enum status
@@ -79,9 +88,9 @@ enum status
 ddl__check_pseudo_types(struct sql_context *cx, const struct user_function *function)
 {
     const struct type *result = function->func.result;
-    TRY(check_determined(cx, &function->func, result));
+    TRY(check_determined(cx, &function->func, result, "result"));
     for (unsigned i = 0; i < function->output_count; i++) {
-        TRY(check_determined(cx, &function->func, function->outputs[i].type));
+        TRY(check_determined(cx, &function->func, function->outputs[i].type, "result"));
     }
     if (result == TYPE_VOID || result == TYPE_TRIGGER || result == TYPE_EVENT_TRIGGER) {
         TRY(function->returns_set ? ddl__refuse_pseudo_type(cx, result) : STATUS_OK);

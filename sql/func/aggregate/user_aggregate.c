@@ -4,12 +4,15 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
+#include "sql/func/instance.h"
+#include "sql/func/polymorphic.h"
 #include "sql/func/value_text.h"
 
 /* A step without `run` is a function of a user. */
 struct user_aggregate {
     struct aggregate aggregate;
     struct func transition, final; /* final.oid 0: the state is the result */
+    const struct user_function *transition_instance, *final_instance; /* if polymorphic */
     struct value initial;
     bool is_ascii; /* for struct func_call */
 };
@@ -63,6 +66,7 @@ call_step(const struct func_call *outer, const struct func *step, void **state,
     enum status status;
     if (step->run == NULL) {
         call.aggregate = outer->aggregate; /* so the caller needs no EXECUTE on the step */
+        call.callee = step == &own->final ? own->final_instance : own->transition_instance;
         status = call.cx->session_hooks->call_function(&call, step->oid, values, result_out);
     } else {
         struct vector args[FUNC_ARGS_DECLARED_MAX], result;
@@ -170,14 +174,91 @@ init(void *state)
 
 /* A value of a domain is one of its base type, too. */
 static bool
+is_value_of(const struct type *given, const struct type *type)
+{
+    return type != NULL &&
+           (type->oid == given->oid || type->oid == type_without_domain(given)->oid);
+}
+
+static bool
 takes_as_is(const struct type *const *parameters, const struct func *wanted)
 {
     bool takes = true;
     for (unsigned i = 0; i < wanted->arg_count; i++) {
-        takes &= parameters[i]->oid == wanted->args[i]->oid ||
-                 parameters[i]->oid == type_without_domain(wanted->args[i])->oid;
+        takes &= is_value_of(wanted->args[i], parameters[i]);
     }
     return takes;
+}
+
+/* The result of a polymorphic function for these arguments; NULL: it does not take them as they
+ * are. An argument of the very pseudo-type of its parameter tells nothing about its family. */
+static const struct type *
+polymorphic_result(const struct func *step, const struct func *wanted)
+{
+    const struct type *declared[FUNC_ARGS_DECLARED_MAX], *given[FUNC_ARGS_DECLARED_MAX];
+    unsigned count = 0;
+    bool fits = step->arg_count == wanted->arg_count;
+    for (unsigned i = 0; fits && i < wanted->arg_count; i++) {
+        const struct type *parameter = step->args[i], *arg = wanted->args[i];
+        if (!type_is_polymorphic(parameter)) {
+            fits = parameter == TYPE_ANY || is_value_of(arg, parameter);
+        } else if (parameter != arg) {
+            fits = polymorphic_takes(parameter, type_without_domain(arg));
+            declared[count] = parameter;
+            given[count++] = arg;
+        }
+    }
+    struct unified unified;
+    fits = fits && polymorphic_unify(declared, count, given, count, &unified);
+    for (unsigned i = 0; fits && i < count; i++) {
+        fits = is_value_of(given[i], polymorphic_meant(declared[i], &unified));
+    }
+    return !fits ? NULL
+           : unified_family(&unified, step->result)->element == NULL
+               ? step->result
+               : polymorphic_meant(step->result, &unified);
+}
+
+static enum status
+refuse_volatile(struct sql_context *cx, const struct func *builtin)
+{
+    return builtin->volatility == VOLATILITY_VOLATILE
+               ? diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a volatile built-in function in an aggregate is not supported")
+               : STATUS_OK;
+}
+
+struct declared_search {
+    const struct func *wanted;
+    struct func found;
+};
+
+/* builtin_proc_visit */
+static void
+take_if_declared(void *search_io, const struct builtin_proc *proc)
+{
+    struct declared_search *search = search_io;
+    if (search->found.oid != 0 || proc->kind != ROUTINE_FUNCTION || proc->set != NULL ||
+        strcmp(proc->func.name, search->wanted->name) != 0) {
+        return;
+    }
+    const struct type *result = polymorphic_result(&proc->func, search->wanted);
+    if (result != NULL) {
+        search->found = proc->func;
+        search->found.args = search->wanted->args;
+        search->found.result = result;
+    }
+}
+
+/* For polymorphic arguments, which the resolver of calls does not take. */
+static enum status
+find_declared_builtin(struct sql_context *cx, const struct func *wanted, struct func *step_out)
+{
+    struct declared_search search = {.wanted = wanted};
+    builtin_procs_each(take_if_declared, &search);
+    TRY(refuse_volatile(cx, &search.found));
+    *step_out = search.found;
+    return STATUS_OK;
 }
 
 /* Leaves step_out->oid 0 if no built-in function has the name and fits the types. */
@@ -186,6 +267,11 @@ find_builtin(struct sql_context *cx, const struct func *wanted, struct func *ste
 {
     struct func_match match;
     *step_out = (struct func){0};
+    for (unsigned i = 0; i < wanted->arg_count; i++) {
+        if (type_is_polymorphic(wanted->args[i])) {
+            return find_declared_builtin(cx, wanted, step_out);
+        }
+    }
     if (func_resolve(wanted->name, wanted->args, wanted->arg_count, &match, NULL) !=
             STATUS_OK ||
         match.kind != FUNC_KIND_PLAIN || match.func->oid == 0) {
@@ -195,16 +281,30 @@ find_builtin(struct sql_context *cx, const struct func *wanted, struct func *ste
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "function %s requires run-time type coercion", wanted->name);
     }
-    if (match.func->volatility == VOLATILITY_VOLATILE) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "a volatile built-in function in an aggregate is not supported");
-    }
+    TRY(refuse_volatile(cx, match.func));
     *step_out = *match.func;
     step_out->result = match.result;
     step_out->arg_count = wanted->arg_count;
     step_out->args = memcpy(arena_array(cx->arena, const struct type *, wanted->arg_count),
                             match.arg_types, wanted->arg_count * sizeof(*match.arg_types));
     return STATUS_OK;
+}
+
+/* The exact types come first, then the base types of domains, then polymorphic parameters. */
+static struct user_function *
+choose_of_user(struct user_function *list, const struct func *wanted)
+{
+    struct user_function *own = user_function_like(list, wanted);
+    for (struct user_function *one = list; own == NULL && one != NULL; one = one->next) {
+        bool fits =
+            one->func.arg_count == wanted->arg_count && takes_as_is(one->func.args, wanted);
+        own = fits ? one : NULL;
+    }
+    for (struct user_function *one = list; own == NULL && one != NULL; one = one->next) {
+        bool fits = one->library == NULL && polymorphic_result(&one->func, wanted) != NULL;
+        own = fits ? one : NULL;
+    }
+    return own != NULL && own->kind == ROUTINE_FUNCTION && !own->returns_set ? own : NULL;
 }
 
 enum status
@@ -214,13 +314,7 @@ user_aggregate_find_step(struct sql_context *cx, const char *schema, const struc
     struct user_function *list, *own;
     TRY(user_functions_find(
         cx, &(struct function_search){.schema = schema, .name = wanted->name}, &list));
-    own = user_function_like(list, wanted);
-    for (; own == NULL && list != NULL; list = list->next) {
-        bool fits =
-            list->func.arg_count == wanted->arg_count && takes_as_is(list->func.args, wanted);
-        own = fits ? list : NULL;
-    }
-    own = own != NULL && own->kind == ROUTINE_FUNCTION && !own->returns_set ? own : NULL;
+    own = choose_of_user(list, wanted);
     *step_out = (struct func){0};
     if (schema == NULL ? own == NULL || !own->hides_builtin
                        : strcmp(schema, "pg_catalog") == 0) {
@@ -235,7 +329,10 @@ user_aggregate_find_step(struct sql_context *cx, const char *schema, const struc
         cx->diag->hint[0] = '\0'; /* casts do not help here */
         return status;
     }
-    *step_out = step_out->oid != 0 ? *step_out : own->func;
+    if (step_out->oid == 0) {
+        *step_out = own->func;
+        step_out->result = polymorphic_result(&own->func, wanted);
+    }
     return STATUS_OK;
 }
 
@@ -255,8 +352,9 @@ user_aggregate_step_signature(struct arena *arena, const struct user_function *f
 /* A built-in function is resolved again, which gives a polymorphic one its types. */
 static enum status
 load_step(struct sql_context *cx, const struct user_function *function, bool is_final,
-          struct func *step_out)
+          struct user_aggregate *aggregate)
 {
+    struct func *step_out = is_final ? &aggregate->final : &aggregate->transition;
     uint32_t oid = is_final ? function->steps.final : function->steps.transition;
     struct func wanted = user_aggregate_step_signature(cx->arena, function, is_final);
     struct builtin_proc builtin;
@@ -266,8 +364,46 @@ load_step(struct sql_context *cx, const struct user_function *function, bool is_
         return user_aggregate_find_step(cx, "pg_catalog", &wanted, step_out);
     }
     TRY(user_function_get(cx, oid, &own));
+    if (user_function_is_generic(own)) {
+        TRY(instance_make(own, wanted.args, cx->arena, &own, cx->diag));
+        *(is_final ? &aggregate->final_instance : &aggregate->transition_instance) = own;
+    }
     *step_out = own->func;
     return STATUS_OK;
+}
+
+/* The declarations of polymorphic steps fit together, but a call may give them other types. */
+static enum status
+check_instance(const struct user_function *function, const struct user_aggregate *own,
+               struct diag *diag)
+{
+    const struct type *state = function->steps.state_type;
+    const struct type *result = own->final.oid != 0 ? own->final.result : state;
+    if (type_without_domain(own->transition.result)->oid != type_without_domain(state)->oid ||
+        type_without_domain(result)->oid != type_without_domain(function->func.result)->oid) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                         "the functions of aggregate %s do not return its types",
+                         function->func.name);
+    }
+    return function->steps.initial != NULL && state->base != NULL &&
+                   type_is_polymorphic(function->declared->steps.state_type)
+               ? diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "INITCOND for a polymorphic state of a domain is not supported")
+               : STATUS_OK;
+}
+
+enum status
+user_aggregate_check_start(const struct user_function *function, const struct func *transition,
+                           struct diag *diag)
+{
+    const struct func *func = &function->func;
+    bool takes_first =
+        func->arg_count > 0 && is_value_of(func->args[0], function->steps.state_type);
+    return takes_first || !transition->strict || function->steps.initial != NULL
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                           "must not omit initial value when transition function is strict "
+                           "and transition type is not compatible with input type");
 }
 
 enum status
@@ -288,8 +424,9 @@ user_aggregate_prepare(struct sql_context *cx, const struct user_function *funct
                                         .update = update,
                                         .finish = finish};
     *aggregate_out = &own->aggregate;
-    TRY(load_step(cx, function, false, &own->transition));
-    TRY(steps->final == 0 ? STATUS_OK : load_step(cx, function, true, &own->final));
+    TRY(load_step(cx, function, false, own));
+    TRY(steps->final == 0 ? STATUS_OK : load_step(cx, function, true, own));
+    TRY(function->declared != NULL ? check_instance(function, own, cx->diag) : STATUS_OK);
     own->initial.is_null = steps->initial == NULL;
     if (steps->initial != NULL) {
         const struct value_source source = {steps->state_type, -1,
@@ -297,14 +434,7 @@ user_aggregate_prepare(struct sql_context *cx, const struct user_function *funct
         return value_read(cx, &source, cx->arena, &own->initial, cx->diag);
     }
     /* CREATE OR REPLACE FUNCTION can make the transition function strict at any time. */
-    bool takes_first = func->arg_count > 0 &&
-                       (func->args[0]->oid == steps->state_type->oid ||
-                        type_without_domain(func->args[0])->oid == steps->state_type->oid);
-    return takes_first || !own->transition.strict
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
-                           "must not omit initial value when transition function is strict "
-                           "and transition type is not compatible with input type");
+    return user_aggregate_check_start(function, &own->transition, cx->diag);
 }
 
 const struct aggregate *

@@ -11,14 +11,20 @@
 #include "sql/context.h"
 #include "sql/func/user_function.h"
 
-/* Finds the transition or final function that takes exactly these types. 42883 if there is
- * none, 42804 if an argument would need a conversion. `schema` NULL: along the search path. */
+/* Finds the transition or final function that takes these types, which may be polymorphic, and
+ * gives it the result that it has for them. 42883 if there is none, 42804 if an argument would
+ * need a conversion. `schema` NULL: along the search path. */
 MUST_CHECK enum status user_aggregate_find_step(struct sql_context *cx, const char *schema,
                                                 const struct func *wanted,
                                                 struct func *step_out);
 /* The parameters of the aggregate's transition function, or of its final function. */
 struct func user_aggregate_step_signature(struct arena *arena,
                                           const struct user_function *function, bool is_final);
+/* 42P13 if a strict transition function has no first state. */
+MUST_CHECK enum status user_aggregate_check_start(const struct user_function *function,
+                                                  const struct func *transition,
+                                                  struct diag *diag);
+/* Of a polymorphic aggregate, it takes an instance (instance.h). */
 MUST_CHECK enum status user_aggregate_prepare(struct sql_context *cx,
                                               const struct user_function *function,
                                               const struct aggregate **aggregate_out);

@@ -104,8 +104,8 @@ definitions__not_built__0a000(void **state)
         {"CREATE TABLE swapped (a int, b int)", "CREATE TABLE\n"},
         {"CREATE FUNCTION f() RETURNS int LANGUAGE plperl AS ''",
          "ERROR 0A000: CREATE FUNCTION in language \"plperl\" is not supported\n"},
-        {"CREATE AGGREGATE g(anyelement) (SFUNC = array_append, STYPE = anyarray)",
-         "ERROR 0A000: a function over pseudo-type anyelement is not supported\n"},
+        {"CREATE AGGREGATE g(record) (SFUNC = array_append, STYPE = anyarray)",
+         "ERROR 0A000: a function over pseudo-type record is not supported\n"},
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a function whose default uses a relation, a field or a user-defined "
          "cast is not supported\n"},
