@@ -49,9 +49,9 @@ void sql_text_each_part(struct sql_text *text, sql_part_fn each, void *arg);
  * their own, or there are none. */
 size_t sql_script_rest_offset(const struct sql_script *script);
 /* A text that opens a block like the session's, which is a chained one: an error does not
- * weaken its isolation level. NULL unless that block is READ WRITE and has neither a snapshot
- * nor a savepoint. */
-const char *sql_block_begin_statement(const struct sql_session *session);
+ * weaken its isolation level. It lasts as long as the block. NULL if that has a snapshot or a
+ * savepoint. */
+const char *sql_block_begin_statement(struct sql_session *session);
 /* As sql_script_open(). The script does not borrow the text. */
 MUST_CHECK enum status sql_text_open_script(struct sql_text *text,
                                             struct sql_script **script_out, struct diag *diag);

@@ -638,6 +638,7 @@ copy_message(struct client *client, char type, struct reader *body)
         wire_empty(&client->out, 'G'); /* the router asks whether the COPY goes on */
         return;
     }
+    client->answers_sent = true; /* its data is not kept, so the COPY cannot run anew */
     if (type == 'd') {
         sql_copy_data(client->session, slice_make(body->next, reader_left(body)), &client->sink,
                       &client->result);

@@ -976,12 +976,12 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
     }
 }
 
-bool
-relay__begin_there(struct relay *relay, const char *begin)
+void
+relay__query_there(struct relay *relay, const char *text)
 {
     struct diag diag = {0};
     if (relay_ready_link(relay, client_patience_end(relay->client), &diag) != STATUS_OK) {
-        return false;
+        return;
     }
     relay->gtid[0] = '\0';
     relay__note_own_query(relay, true);
@@ -990,9 +990,8 @@ relay__begin_there(struct relay *relay, const char *begin)
         relay_send(relay, buf_slice(&start));
     }
     buf_deinit(&start);
-    send_query(relay, begin);
+    send_query(relay, text);
     if (skip_to_ready(relay, &diag) != STATUS_OK) {
         relay_hang_up(relay);
     }
-    return relay->txn_status == SQL_TXN_BLOCK;
 }

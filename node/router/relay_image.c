@@ -110,7 +110,14 @@ relay_pack(struct client *client)
 bool
 relay__lacks_kept(const struct client *client)
 {
-    return client->relay != NULL && (client->relay->image.size > 0 || client->relay->lost_kept);
+    const struct relay *relay = client->relay;
+    return relay != NULL && (relay->keeps || relay->image.size > 0 || relay->lost_kept);
+}
+
+bool
+relay__needs_link(struct relay *relay)
+{
+    return (relay->keeps || relay->lock_stamp_there != 0) && relay_is_up(relay);
 }
 
 void

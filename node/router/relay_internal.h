@@ -150,9 +150,9 @@ bool relay_is_down(struct relay *relay); /* there is no session there, nor will 
  * 57P03 when no primary can be had by `deadline_ns`. */
 MUST_CHECK enum status relay_ready_link(struct relay *relay, int64_t deadline_ns,
                                         struct diag *diag);
-/* Runner: opens a block there with the statement `begin`, which the client does not see. False:
- * no other node is the primary and can be reached. */
-bool relay__begin_there(struct relay *relay, const char *begin);
+/* Runner: opens or ends a block there with a text that the client does not see, if another node
+ * is the primary and can be reached. relay->txn_status shows the result. */
+void relay__query_there(struct relay *relay, const char *text);
 /* Runner: runs extended messages of the router there, outside a block. Their transaction stays
  * open. STATUS_INVALID: one of them has failed with that error, which ends the transaction. */
 MUST_CHECK enum status relay__run_own_part(struct relay *relay, struct slice messages,
@@ -506,8 +506,8 @@ bool relay__may_retake_locks(const struct relay *relay);
  * log has all forfeits of that term. False: another session may have had such a lock then. */
 bool relay__await_end_of_locks(struct client *client, uint64_t term, int64_t start_us);
 void relay__adopt_locks(struct relay *relay); /* after the statements that run here again */
-/* The session is outside a block here, and has advisory locks or an image that it cannot use
- * here. */
+/* The session is outside a block here, and has advisory locks or other state that it cannot use
+ * here. A failed block here goes first, because the session there knows nothing of it. */
 bool relay__state_is_elsewhere(const struct client *client);
 /* Gives the session there the values of currval() and the locks. This comes last on a new link,
  * because the locks end with the link from then on. STATUS_CONFLICT: they are lost. */
@@ -518,9 +518,11 @@ MUST_CHECK enum status relay__take_claim(struct client *client, struct reader *r
 MUST_CHECK enum status relay__claim_here(struct client *client);
 
 /* ---- relay_image.c ---- */
-/* No session has the client's temporary objects and held cursors: they lie in the image, or
- * are lost. */
+/* The client has temporary objects or held cursors that the session here has not. The session
+ * there has them, or they lie in the image, or they are lost. */
 bool relay__lacks_kept(const struct client *client);
+/* The session on the present primary has such objects or advisory locks, which end with it. */
+bool relay__needs_link(struct relay *relay);
 /* Packs what the session here must, unless it is in a block. Sets lost_kept if that fails. */
 void relay__pack_here(struct client *client);
 void relay__hear_image(struct relay *relay, struct slice body); /* of a MESSAGE_IMAGE */

@@ -339,6 +339,9 @@ relay__release_block(struct client *client)
         return;
     }
     struct relay *relay = relay_of(client);
+    if (!relay_is_up(relay)) {
+        relay__await_image(relay);
+    }
     relay_hang_up(relay); /* a link from an earlier term has no such block */
     relay__leave_block(relay);
     relay_block_ended(client, false);

@@ -239,7 +239,7 @@ static bool
 block_is_there(struct client *client)
 {
     const struct relay *relay = client->relay;
-    return (relay != NULL && (relay->txn_status != SQL_TXN_IDLE || relay->keeps)) ||
+    return (relay != NULL && relay->txn_status != SQL_TXN_IDLE) ||
            relay__state_is_elsewhere(client);
 }
 
@@ -339,27 +339,64 @@ make_rest(const char *text, size_t rest_at, struct buf *rest)
 }
 
 /* The BEGIN of the block that AND CHAIN has just opened behind a failed one, if it cannot go on
- * here; else NULL. Such a block is READ WRITE even if the failed one was not. */
+ * here; else NULL. Such a block may be READ WRITE even if the failed one was not. */
 static const char *
 chained_block(struct client *client)
 {
-    const char *begin = client->rolled_back ? sql_block_begin_statement(client->session) : NULL;
-    const bool may_stay = role_is_primary(client->services->role) && !relay__lacks_kept(client);
-    return client->is_relayed || may_stay ? NULL : begin;
+    if (!client->rolled_back || client->is_relayed ||
+        sql_txn_status(client->session) != SQL_TXN_BLOCK) {
+        return NULL;
+    }
+    const bool may_stay =
+        role_is_primary(client->services->role) || sql_block_may_stay(client->session);
+    return may_stay && !relay__lacks_kept(client) ? NULL
+                                                  : sql_block_begin_statement(client->session);
 }
 
-/* A READ WRITE block that AND CHAIN has just begun on a replica, and that cannot move as a
- * record. */
+/* Ends the empty block here and begins it again on the primary. In between, the session's
+ * temporary objects and locks can move. If that fails, the next statement finds it lost. */
+static void
+reopen_block(struct client *client, const char *begin)
+{
+    struct relay *relay = relay_of(client);
+    const struct block_modes modes = relay__modes_here(client);
+    struct buf copy = BUF_EMPTY;
+    wire_cstring(&copy, begin);
+    const char *text = (const char *)copy.data;
+    UNUSED(relay__run_quietly(client, "ROLLBACK"));
+    if (!role_is_primary(client->services->role)) {
+        relay__query_there(relay, text);
+    } else if (!relay->keeps && relay__unpack_here(client) == STATUS_OK) {
+        UNUSED(relay__run_quietly(client, text));
+    }
+    buf_deinit(&copy);
+    if (block_is_here(client)) {
+        return;
+    }
+    relay->modes = modes;
+    if (relay->txn_status != SQL_TXN_BLOCK) {
+        buf_clear(&relay->block);
+        relay->txn_status = SQL_TXN_BLOCK;
+        relay->primary_id = relay_is_up(relay) ? 0 : relay->primary_id; /* it has no block */
+    }
+}
+
+/* Such a block moves as a record if it can. That takes a new link, so it must not cost the
+ * session there its temporary objects or locks. */
 static void
 move_chained_block(struct client *client)
 {
     const char *begin = chained_block(client);
-    if (begin != NULL && client->state == CLIENT_IDLE && !relay_in_block(client) &&
-        cluster_leader_id(client->services->cluster) != 0 &&
-        !(sessions_may_move(client->services) && sql_block_may_move(client->session)) &&
-        relay__begin_there(relay_of(client), begin)) {
-        client->relay->modes = relay__modes_here(client);
-        UNUSED(relay__run_quietly(client, "ROLLBACK"));
+    if (begin == NULL || relay_in_block(client) ||
+        !(relay__lacks_kept(client) || cluster_leader_id(client->services->cluster) != 0)) {
+        return;
+    }
+    struct relay *relay = relay_of(client);
+    if (relay__needs_link(relay) || !sessions_may_move(client->services) ||
+        !sql_block_may_move(client->session)) {
+        reopen_block(client, begin);
+    } else if (relay__lacks_kept(client)) {
+        relay__release_block(client);
     }
 }
 
@@ -369,14 +406,7 @@ relay_follow_primary(struct client *client)
     if (client->is_relayed || client->state != CLIENT_IDLE) {
         return true;
     }
-    /* An image is unpacked only outside a block. One that AND CHAIN has opened must move. */
-    if (relay__lacks_kept(client) && sql_txn_status(client->session) == SQL_TXN_BLOCK) {
-        relay__release_block(client);
-        if (block_is_here(client)) {
-            relay__end_session(client);
-            return false;
-        }
-    }
+    move_chained_block(client);
     if (role_is_primary(client->services->role)) {
         if (sql_locks_are_away(client->session) &&
             relay__claim_here(client) == STATUS_CONFLICT) {
@@ -385,7 +415,6 @@ relay_follow_primary(struct client *client)
         }
         return true;
     }
-    move_chained_block(client);
     if (relay_in_block(client) || pipeline_stays_here(client)) {
         return true;
     }

@@ -284,7 +284,8 @@ tells_termination(struct client *client, const struct diag *loss)
  * failed, if the client has sent more without waiting: that must not commit by itself. The same
  * holds for the block that "COMMIT; BEGIN" was to begin, whatever became of that COMMIT.
  * A chain behind it gets the strongest isolation level that the client has asked for. A unit
- * that was to end its block, and to begin no other, leaves none. */
+ * that was to end its block, and to begin no other, leaves none. A unit that was being skipped
+ * has had its one error. */
 static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
@@ -292,6 +293,7 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
     if (tells_termination(client, diag)) {
         return;
     }
+    said = attempt->is_skipped ? SQL_SAYS_OTHER : said;
     bool in_block =
         (leaves_failed_block(attempt, said) && (said & SQL_SAYS_ROLLBACK) == 0) ||
         (said & SAYS_REOPENS) != 0 ||
@@ -302,7 +304,9 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
                                    relay__unit_isolation(client, attempt->unit));
     }
     relay__end_unlock(client->relay, true);
-    client_fail(client, "ERROR", diag);
+    if (!attempt->is_skipped) {
+        client_fail(client, "ERROR", diag);
+    }
     end_unit(client->relay, attempt->is_part, in_block ? SQL_TXN_FAILED : SQL_TXN_IDLE);
 }
 
@@ -610,6 +614,7 @@ come_here(struct client *client, const struct attempt *attempt)
     } else if (relay__resume_here(client->relay, &diag) == STATUS_OK) {
         return UNIT_HERE;
     } else {
+        sql_leave_block(client->session); /* which the refused record may have opened */
         tell_loss(client, attempt, relay__unit_says(client, attempt->unit), &diag);
     }
     return UNIT_TOLD;
@@ -648,9 +653,15 @@ try_unit(struct client *client, struct slice unit)
         status = STATUS_CONFLICT; /* and with it what it had begun */
     }
     if (status == STATUS_OK && (status = relay__resume_there(relay, &diag)) != STATUS_OK) {
-        relay_hang_up(relay);
-        if (status == STATUS_IO) {
+        if (status == STATUS_IO || strcmp(diag.sqlstate, SQLSTATE_NOT_PRIMARY) == 0) {
+            relay__await_image(relay);
+            relay_hang_up(relay);
             return UNIT_AGAIN; /* it was not sent yet */
+        }
+        if (status != STATUS_INVALID || !relay__needs_link(relay)) {
+            relay_hang_up(relay);
+        } else if (relay->txn_status != SQL_TXN_IDLE) {
+            relay__query_there(relay, "ROLLBACK");
         }
     }
     if (status == STATUS_AGAIN) {

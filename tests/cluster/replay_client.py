@@ -2,6 +2,7 @@
 
 cases ROUND PRIMARY PORTS SHELL   opens the blocks of CASES at each port, runs the shell command, and goes on
 silent 0 PRIMARY PORT SHELL       a pipeline at that port outlasts the shell command, and opens a block
+copy 0 PRIMARY PORT SHELL         a COPY at that port meets the shell command twice, with data in between
 writers ROUND PID PORTS [OWN]     prints what it wrote while the primary PID was killed, or hung with its OWN port
 """
 import fnmatch
@@ -432,6 +433,23 @@ def silent(port, shell):
     assert said.endswith("T T") or "ERROR 40001" in said, said
 
 
+def copy(port, shell):
+    client, rows = Client(port), 10000
+    client.send("Q", b"COPY locked FROM STDIN\0")
+    assert client.until_ready() == "copy"
+    for _ in range(2):
+        client.send("d", b"-2\n")
+        subprocess.run(shell, shell=True, check=True, stdout=subprocess.DEVNULL, timeout=120)
+        for _ in range(10):
+            client.send("d", b"-2\n" * (rows // 10))
+        time.sleep(1)
+    client.send("c", b"")
+    said = client.until_ready()
+    assert said != "copy", "the COPY has begun anew"
+    stored = must(client, "SELECT count(*) FROM locked WHERE k = -2").split()[0]
+    assert stored == ("0" if "ERROR 40001" in said else str(2 * rows + 2)), (said, stored)
+
+
 def write(k, port, warm, lost):
     """Returns the rows that it was told, as the ledger must have them."""
     client, rows, left = Client(port), [], 5
@@ -469,5 +487,7 @@ if sys.argv[1] == "cases":
     cases(*arguments, sys.argv[5])
 elif sys.argv[1] == "silent":
     silent(arguments[2][0], sys.argv[5])
+elif sys.argv[1] == "copy":
+    copy(arguments[2][0], sys.argv[5])
 else:
     writers(*arguments, list(map(int, sys.argv[5:])))

@@ -114,8 +114,12 @@ close_session 1
 
 say "a block that its primary gives up for the session's temporary tables does not fail without an error"
 choose_nodes
-client silent 0 "$own" "${others% *}" "$BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR 2>&1 &&
+away_and_back="until $BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR 2>&1; do sleep 0.2; done &&
     until $BIN/rusty-db-cluster switchover --drain-timeout 0 --to $primary --dir $DIR 2>&1; do sleep 0.2; done"
+client silent 0 "$own" "${others% *}" "$away_and_back"
+
+say "a COPY that was replayed does not begin anew without its data"
+client copy 0 "$own" "$own" "$away_and_back"
 
 say "statements that crash the primary stay there, also the second one"
 choose_nodes

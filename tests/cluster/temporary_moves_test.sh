@@ -92,6 +92,20 @@ for texts in "|ROLLBACK AND CHAIN" "SELECT|ROLLBACK AND CHAIN\; TABLE parts" "SE
     done
 done
 
+say "a block that is lost stays failed, and the session keeps its objects"
+# The first cannot be replayed, and the second cannot move behind a commit that it has not seen.
+for begin in "BEGIN; INSERT INTO kept VALUES (0); SELECT clock_timestamp()" "BEGIN ISOLATION LEVEL REPEATABLE READ; MOVE 0 IN c; MOVE c" \
+    "BEGIN READ ONLY, DEFERRABLE; SELECT 1 / 0"; do
+    for n in 1 2 3; do expect $n "$begin" BEGIN; done
+    move_to "$(name_of_next)" --drain-timeout 0
+    must "$P" "INSERT INTO kept VALUES (1); DELETE FROM kept" >/dev/null
+    for n in 1 2 3; do
+        ask $n "SELECT 1 / count(*) FROM kept WHERE n = 2"
+        expect $n "INSERT INTO kept VALUES (2)" "ERROR:  25P02"
+        expect $n "ROLLBACK AND CHAIN\; SELECT sum(n) FROM parts; COMMIT" "ROLLBACK; sum; 18; (1 row); COMMIT"
+    done
+done
+
 say "cancel requests, also for a query on the former primary"
 # shellcheck disable=SC2046
 PYTHONPATH=$ROOT/tests/cluster python3 -B - "$BIN/rusty-db-cluster" $(all_ports) <<'PYTHON' || fail "cancel requests"

@@ -26,6 +26,9 @@ GRANT ALL ON entry, gate TO pg_monitor;
 """
 CLOSE_GATE = "BEGIN; LOCK gate"
 PASS_GATE = "INSERT INTO gate DEFAULT VALUES"  # It is still running when the primary changes.
+BEGINS = ["BEGIN", "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN DEFERRABLE"]
+ERROR = "INSERT INTO entry SELECT 0, 1 / g FROM generate_series(0, 0) g"
+UNREPEATABLE = "SELECT 'varies', clock_timestamp()"  # The replay of its block fails.
 COPY = "COPY entry FROM STDIN"
 
 
@@ -71,6 +74,8 @@ class _Writer:
     def work(self) -> str:
         if self.may_wait and self.random.random() < 0.2:
             return PASS_GATE
+        if self.in_block and not self.is_plain and self.random.random() < 0.15:
+            return UNREPEATABLE
         if "cursor" in self.possessions and not self.is_plain and self.random.random() < 0.2:
             return "FETCH held"
         if "table" in self.possessions and self.random.random() < 0.3:
@@ -82,12 +87,12 @@ class _Writer:
                                    "SELECT generate_series(1, 3)"])
 
     def statement(self) -> str:
-        return self.work() if self.is_plain or self.random.random() < 0.72 else self.control()
+        return self.work() if self.is_plain or self.random.random() < 0.72 else self.control(["BEGIN"])
 
-    def control(self) -> str:
+    def control(self, begins: list[str]) -> str:
         if not self.in_block and self.random.random() < 0.9:
             self.in_block = True
-            return "BEGIN"
+            return "BEGIN" if self.is_plain else self.random.choice(begins)
         self.in_block = self.in_block and not self.is_plain and self.random.random() < 0.2
         self.has_failed = False
         self.portals.clear()
@@ -125,6 +130,9 @@ class _Writer:
         steps.append(self.execute(portal, self.random.choice([0, 0, 1]) if is_read else 0))
         return steps + self.copy_data() if sql == COPY else steps
 
+    def failing_portal(self) -> list[Step]:
+        return [Step(f"Parse '' {ERROR}", wire.parse("", ERROR)), self.bind("", ""), self.execute("")]
+
     def old_portal(self) -> Step:
         portal = self.random.choice(sorted(self.portals))
         if self.random.random() < 0.8:
@@ -161,8 +169,8 @@ class _Writer:
     def unit(self) -> list[Step]:
         if self.in_block and self.random.random() < 0.25:
             self.has_failed = True
-            return [query("SELECT 1 / 0")]
-        first = [self.control()] if self.has_failed or self.random.random() < 0.35 else []
+            return [query(ERROR)] if self.random.random() < 0.5 else [*self.failing_portal(), FLUSH, SYNC]
+        first = [self.control(BEGINS)] if self.has_failed or self.random.random() < 0.35 else []
         is_extended = self.random.random() < 0.7
         self.portals.pop("", None)  # A Query would close it.
         if first and self.random.random() < (0.5 if self.in_block or not self.is_plain else 1):

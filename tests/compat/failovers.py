@@ -43,7 +43,7 @@ def read_unit(connection: wire.Connection, outcome: Outcome) -> list[str]:
                 outcome.error = answer.fields()["M"]
                 answers.append(f"ERROR {answer.fields()['C']}")
             elif answer.kind == "D":
-                answers.append(str(answer.row()))
+                answers.append("varies" if answer.row()[0] == "varies" else str(answer.row()))
             elif answer.kind not in "NS":
                 answers.append(answer.tag() if answer.kind == "C" else answer.kind)
     except ConnectionError:
@@ -75,9 +75,13 @@ def play(session: Session, connection: wire.Connection, outcome: Outcome) -> Ite
         yield False
         if any(map(is_failure, outcome.answers[-1])):
             break
-    ask(wire.query("ROLLBACK"))
-    outcome.probes = [ask(wire.query(POSSESSIONS[name].probe.format(owner=session.seed)))
-                      for name in session.possessions]
+    if connection.status == "E":
+        ask(wire.query(f"INSERT INTO entry VALUES ({session.seed}, 0)"))  # This must fail, or judge() finds its row.
+    if connection.status != "I":
+        ask(wire.query("ROLLBACK AND CHAIN" if session.seed % 2 else "ROLLBACK"))
+    for name in session.possessions:
+        answers = ask(wire.query(POSSESSIONS[name].probe.format(owner=session.seed)))
+        outcome.probes.append([answer for answer in answers if not answer.startswith("ready")])
     connection.close()
 
 
@@ -123,7 +127,7 @@ def judge(session: Session, reference: Reference, outcome: Outcome, rows: list[i
             lengths = lengths[:told.count("COMMIT") + 1]
     if all(rows != rows_of(earlier + reference.commits[unit][:length]) for length in lengths):
         return f"other rows ({verdict})", False
-    if last[-1] == ENDED or any(probe[-1] == ENDED for probe in outcome.probes):
+    if last[-1] == ENDED or any(ENDED in probe for probe in outcome.probes):
         # Temporary tables and held cursors end with their process, and an 08007 ends a session that has locks.
         return "session ended", change == "kill" and not {"table", "cursor", "lock"}.isdisjoint(session.possessions)
     if outcome.probes != wanted.probes:

@@ -337,19 +337,25 @@ sql_script_rest_offset(const struct sql_script *script)
 }
 
 const char *
-sql_block_begin_statement(const struct sql_session *session)
+sql_block_begin_statement(struct sql_session *session)
 {
-    if (session->transaction.block != BLOCK_OPEN || session->transaction.snapshot_taken ||
-        session->transaction.savepoints != NULL || txn_read_only(session->transaction.txn)) {
+    struct session_transaction *transaction = &session->transaction;
+    if (transaction->block != BLOCK_OPEN || transaction->snapshot_taken ||
+        transaction->savepoints != NULL) {
         return NULL;
     }
-    return txn_is_serializable(session->transaction.txn)
-               ? "BEGIN ISOLATION LEVEL SERIALIZABLE, READ WRITE; ROLLBACK AND CHAIN"
-           : session->transaction.repeatable_read
-               ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE; ROLLBACK AND CHAIN"
-           : session->transaction.says_uncommitted
-               ? "BEGIN ISOLATION LEVEL READ UNCOMMITTED, READ WRITE"
-               : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
+    const bool is_serializable = txn_is_serializable(transaction->txn);
+    return arena_printf(&transaction->arena, "BEGIN ISOLATION LEVEL %s, READ %s%s%s",
+                        is_serializable                 ? "SERIALIZABLE"
+                        : transaction->repeatable_read  ? "REPEATABLE READ"
+                        : transaction->says_uncommitted ? "READ UNCOMMITTED"
+                                                        : "READ COMMITTED",
+                        txn_read_only(transaction->txn) ? "ONLY" : "WRITE",
+                        transaction->deferrable == AST_CHOICE_YES  ? ", DEFERRABLE"
+                        : transaction->deferrable == AST_CHOICE_NO ? ", NOT DEFERRABLE"
+                                                                   : "",
+                        is_serializable || transaction->repeatable_read ? "; ROLLBACK AND CHAIN"
+                                                                        : "");
 }
 
 struct part_counts {
