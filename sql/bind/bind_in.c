@@ -301,6 +301,12 @@ static enum status
 in_as_postgres(struct binder *b, struct expr **args, unsigned count, const struct ast_expr *ast,
                struct expr **expr_out)
 {
+    /* PostgreSQL has no array of arrays, so each comparison types a literal by itself. */
+    const struct type *common = common_type_of(b, args, count);
+    if (args[0]->type == TYPE_UNKNOWN && args[0]->kind != EXPR_PARAM &&
+        common != TYPE_INVALID && type_is_array(common)) {
+        return in_as_comparisons(b, args, count, ast, expr_out);
+    }
     TRY(type_params(b, args, count, ast));
     if (is_one_family(args, count)) {
         return in_common_type(b, args, count, ast, expr_out);

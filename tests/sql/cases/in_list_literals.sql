@@ -9,3 +9,9 @@ EXECUTE named('listed', 'pg_class');
 DEALLOCATE named;
 DROP VIEW chosen;
 DROP TABLE listed;
+-- Beside arrays, two values without a type are compared as texts.
+PREPARE arrays AS SELECT '{1}' IN (ARRAY[2], $1), '{1}' IN (ARRAY[2], '{01}'), '{01}' NOT IN (ARRAY[1], '{2}');
+EXECUTE arrays('{01}');
+EXECUTE arrays('{1}');
+EXECUTE arrays('{5000000000}');
+DEALLOCATE arrays;
