@@ -44,6 +44,7 @@ struct client {
     bool disconnected;       /* the other side is gone: delete when not busy */
     bool answered;           /* what CLIENT_WAITING waits for has come */
     bool missed_release;     /* the hold was released while it was busy */
+    bool is_due_to_claim;    /* its next step without input claims its advisory locks */
     atomic_bool input_waits; /* bytes came while busy; the runner may look */
     uint8_t early_byte;      /* of that input: read to see whether the connection has ended */
     bool shut_down;          /* 57P01 is due before it goes */
@@ -103,7 +104,7 @@ struct client {
     enum sql_txn_status began_in; /* when the script was opened */
     bool calls_function;          /* the script stands for a FunctionCall message */
     struct buf call;              /* its body, outside a block: it may have to run anew */
-    bool answers_sent;            /* something of what the script said has left `out` */
+    bool answers_sent;            /* answers have left `out`, or COPY data was consumed */
     size_t script_out;            /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
     struct buf repeated;    /* a signature, for a router's next Parse or PREPARE; else empty */

@@ -867,6 +867,11 @@ step_input(struct client *client)
     struct slice bytes =
         slice_make(client->in.data + client->in_used, client->in.size - client->in_used);
     enum status status = wire_read(bytes, false, &message, &size, &diag);
+    if (UNLIKELY(client->is_due_to_claim) && status == STATUS_AGAIN) {
+        client->is_due_to_claim = false;
+        return !relay_has_unclaimed_locks(client) || !hold_admits_own_work(client) ||
+               relay_claim_locks(client);
+    }
     if (status == STATUS_AGAIN) {
         return interrupt_completes_unit(client);
     }

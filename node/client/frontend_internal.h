@@ -53,7 +53,8 @@ unsigned lanes_wanted(const struct settings *settings);
 /* Asks the other members to keep the locks and temporary tables of this node's clients while it
  * restarts. */
 void relayed_announce_restart(struct frontend *frontend);
+void lock_moves_lane_init(struct lane *lane);
 /* The watch task: frees the locks that are reserved for clients which have left, or whose nodes
- * are `gone`. */
+ * are `gone`. It also makes this node's idle clients claim theirs. */
 void lock_moves_watch(struct frontend *frontend, const struct cluster_state *state,
                       const struct silent_members *gone);

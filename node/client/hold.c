@@ -115,6 +115,12 @@ hold_admits(struct client *client)
     return !client->is_held;
 }
 
+bool
+hold_admits_own_work(struct client *client)
+{
+    return !atomic_load(&client->frontend->hold.stops) && admits(client);
+}
+
 void
 hold_keep_cancel(struct client *client)
 {

@@ -48,6 +48,8 @@ enum hold_state {
 
 /* Runner, before a message is taken: false while it must wait, or if the session has ended. */
 bool hold_admits(struct client *client);
+/* Runner: the same for work that no message has asked for. Such work does not wait. */
+bool hold_admits_own_work(struct client *client);
 /* Runner, before a client that `is_held` does anything: notes a cancel request for its unit. */
 void hold_keep_cancel(struct client *client);
 /* Runner, when a statement is about to sleep or has run for a while. A cancel that is owed

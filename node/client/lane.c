@@ -341,6 +341,7 @@ lane_open(struct frontend *frontend, unsigned number, struct diag *diag)
     loop_call_init(&lane->stop_call, lane_stop, lane);
     hold_lane_init(lane);
     restart_lane_init(lane);
+    lock_moves_lane_init(lane);
     TRY(loops_create(frontend->services->env.loops, &lane->loop, diag));
     lane->loop->poll.limit_ns = frontend->services->settings.server_busy_poll_us * 1000;
     client_limits_open(lane);

@@ -44,6 +44,7 @@ struct lane {
     struct loop_call shut_call;      /* tells clients to go */
     struct loop_call stop_call;      /* ends the driving */
     struct loop_call wake_call;      /* after a hold: clients look at their input again */
+    struct loop_call claim_call;     /* idle clients claim their advisory locks */
     struct loop_call interrupt_call; /* a restart waits no longer for their units */
     _Atomic(bool) stopping;          /* clients are told to go, new ones refused */
     bool ending;           /* lane thread: the driving ends when no client is in work */

@@ -5,6 +5,7 @@
 #include "base/hash.h"
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
+#include "node/router/relay.h"
 #include "node/rpc/peer_calls.h"
 #include "sql/sql_move.h"
 
@@ -105,6 +106,41 @@ lock_moves_take_confirmation(struct frontend *frontend, struct peer_caller calle
     answer(frontend->services, caller, true);
 }
 
+/* ---- locks of idle clients ---- */
+
+/* A primary vouches only for the locks of the term before its own. An idle client would lose
+ * them at the second change of the primary, and others could take them after a failover. */
+static void
+wake_idle_holders(void *arg)
+{
+    struct lane *lane = arg;
+    LIST_EACH(link, &lane->clients)
+    {
+        struct client *client = LIST_ITEM(link, struct client, link);
+        if (!client->busy && !client->reads_late && relay_has_unclaimed_locks(client)) {
+            client->is_due_to_claim = true;
+            lane_make_ready(lane, client);
+        }
+    }
+}
+
+void
+lock_moves_lane_init(struct lane *lane)
+{
+    loop_call_init(&lane->claim_call, wake_idle_holders, lane);
+}
+
+static void
+watch_idle_holders(struct frontend *frontend)
+{
+    struct buf stamps = BUF_EMPTY;
+    sql_locks_list_stamps(frontend->services->engine, &stamps);
+    for (unsigned i = 0; stamps.size > 0 && i < frontend->lane_count; i++) {
+        loop_post(frontend->lanes[i].loop, &frontend->lanes[i].claim_call);
+    }
+    buf_deinit(&stamps);
+}
+
 /* ---- locks of clients that have left without claiming them ---- */
 
 static bool
@@ -140,6 +176,7 @@ lock_moves_watch(struct frontend *frontend, const struct cluster_state *state,
         buf_deinit(&bytes);
     }
     buf_deinit(&ids);
+    watch_idle_holders(frontend);
 }
 
 void

@@ -59,6 +59,12 @@ void relay_tell_signature(struct client *client, const char *name);
  * moves there; it stays here if there is no primary. On the primary, the session claims its
  * advisory locks. False: they are lost, and the session has ended. */
 bool relay_follow_primary(struct client *client);
+/* Lane or runner: the client is at rest, and the present primary has no session with its
+ * advisory locks. */
+bool relay_has_unclaimed_locks(const struct client *client);
+/* Runner: claims them, as the client's next statement would. False: they are lost, and the
+ * session has ended. */
+bool relay_claim_locks(struct client *client);
 /* Runner, between two messages: the open transaction would not be harmed if this node ceased
  * to be the primary. */
 bool relay_may_pause(struct client *client);

@@ -3,6 +3,7 @@
  * The session on the primary tells its stamp (sql/sql_move.h) as rustydb.locks, and the session
  * here keeps it. Nothing more runs for the client until a session on the next primary, or the
  * one here, has claimed the locks with that stamp. If they are lost, the client's session ends.
+ * For a client that is at rest, the node's watch task asks for the claim (lock_moves.c).
  *
  * After a switchover the locks are reserved there. For a failover the router also keeps their
  * list, which the claim brings along (sql/session/advisory_retake.c).
@@ -260,4 +261,38 @@ relay__claim_here(struct client *client)
         buf_deinit(&client->relay->lock_list);
     }
     return STATUS_OK;
+}
+
+/* Temporary objects and held cursors do not outlast a failover. After a switchover, the locks
+ * of their session stay reserved until its next statement brings the image. */
+bool
+relay_has_unclaimed_locks(const struct client *client)
+{
+    if (client->session == NULL || client->is_relayed || !client_is_at_rest(client) ||
+        sql_lock_stamp(client->session) == 0 || client->keeps_here ||
+        relay__lacks_kept(client) || cluster_leader_id(client->services->cluster) == 0) {
+        return false;
+    }
+    if (role_is_primary(client->services->role)) {
+        return sql_locks_are_away(client->session);
+    }
+    return client->relay == NULL || !relay__needs_link(client->relay);
+}
+
+bool
+relay_claim_locks(struct client *client)
+{
+    struct diag ignored = {0};
+    enum status status = STATUS_AGAIN;
+    waiter_reset_cancel(&client->waiter);
+    if (!role_is_primary(client->services->role)) {
+        status = relay_ready_link(relay_of(client), client_patience_end(client), &ignored);
+    }
+    if (status == STATUS_AGAIN) {
+        status = relay__claim_here(client);
+    }
+    if (status == STATUS_CONFLICT) {
+        relay__end_session(client);
+    }
+    return status != STATUS_CONFLICT;
 }

@@ -75,6 +75,7 @@ blocker.query("BEGIN; LOCK locked")
 for k, (_, port, _) in zip((10, 20), REPLICAS):
     idle = holder(port, k, f"SELECT pg_advisory_lock({k}), pg_advisory_lock_shared(0)")
     overtaken, migrates, calls, unlocks = (holder(port, k + i) for i in range(1, 5))
+    overtaken.query("BEGIN; INSERT INTO t SELECT 1 WHERE false")  # Else its node would claim its lock at once.
     migrates.query(f"BEGIN; CREATE TABLE t{k} ()")
     for client, text in ((migrates, "LOCK locked IN SHARE MODE"), (calls, f"CALL leaves({k + 3})"),
                          (unlocks, f"SELECT pg_advisory_unlock({k + 4}); LOCK locked")):

@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# idle_holders_test.sh: a client that sends nothing keeps its advisory lock through any number of changes of the primary,
+# because its node claims the lock after each. A client whose lock is lost hears of that without asking.
+source "$(dirname "$0")/lib.sh"
+
+lock_count() { sql "$1" "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = $2"; }
+is_locked() { [ "$(lock_count "$(port_of "$(primary_name)")" "$1")" = 1 ]; }
+has_session() { sessions_are "$(port_of "$(primary_name)")" 1 "application_name = 'holder'"; }
+switch_to() { cluster switchover --dir "$DIR" --to "$1" >/dev/null || fail "switchover to $1"; }
+kill_primary() {
+    local former
+    former=$(primary_name)
+    kill_node "$former"
+    wait_for 60 a_primary_that_is_not "$former"
+    wait_for 30 is_locked 1
+    cluster local start "$former" --dir "$DIR" >/dev/null || fail "local start"
+    wait_for 60 all_healthy
+}
+another_node() { node_names | grep -vx -e "$home" -e "$(primary_name)" | head -n 1; }
+
+up 3
+home=$(node_names | grep -vx "$(primary_name)" | head -n 1)
+PGAPPNAME=holder open_session 1 "$(port_of "$home")"
+ask 1 "SELECT pg_advisory_lock(1)"
+for _ in 1 2; do
+    kill_primary
+    primary_is "$home" || switch_to "$home"
+    switch_to "$(another_node)"
+    wait_for 30 has_session
+    wait_for 30 is_locked 1
+done
+equal "another session" f "$(must "$(port_of "$home")" "SELECT pg_try_advisory_lock(1)")"
+expect 1 "SELECT 'held' AS lock WHERE pg_advisory_unlock(1)" "lock; held"
+
+# The primary frees the lock of a node that is silent.
+ask 1 "SELECT pg_advisory_lock(2)"
+is_free() { [ "$(sql "$1" "SELECT pg_try_advisory_xact_lock(2)")" = t ]; }
+primary_port=$(port_of "$(primary_name)")
+pause_pids "$(node_pid "$home")"
+wait_for 60 is_free "$primary_port"
+kill -CONT "$(node_pid "$home")"
+wait_for 30 sessions_are "$(port_of "$home")" 0 "application_name = 'holder'"
+send 1 "SELECT 1"
+last_words 1
+[[ $GOT == *57P01* ]] || fail "the holder has heard: $GOT"
