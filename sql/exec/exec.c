@@ -259,7 +259,7 @@ execution_next(struct execution *ex, struct batch **batch_out)
     TRY(txn_check(ex->cx->txn, ex->cx->diag));
     if (ex->begun_run_no != ex->run_no) {
         ex->begun_run_no = ex->run_no;
-        TRY(tid_range__warn_of_filters(ex));
+        TRY(tid_range__warn_of_filters(ex, NULL));
     }
     TRY(ex->plan->late_count == 0 ? exec__next(ex->root, batch_out)
                                   : late__next(ex, batch_out));

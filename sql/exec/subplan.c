@@ -2,6 +2,7 @@
  * kept; the others run again for each row, with the row's values as parameters.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/row_set.h"
+#include "sql/exec/tid_range.h"
 #include "sql/types/array.h"
 #include "sql/types/cross_type.h"
 
@@ -59,7 +60,9 @@ state_of(struct execution *ex, const struct subplan *subplan, struct subplan_sta
         }
         *state = arena_new(&ex->arena, struct subplan_state);
         (*state)->is_constant = subplan->is_constant;
+        const struct node *checked = ex->newest;
         TRY(exec__open_node(ex, subplan->root, &(*state)->root));
+        TRY(ex->is_clone ? STATUS_OK : tid_range__warn_of_filters(ex, checked));
     }
     *state_out = *state;
     return STATUS_OK;

@@ -32,8 +32,8 @@ tid_range__compute(struct node *node, const struct index_bounds *bounds, struct 
         range_out->bound = last.i64;
         /* "ctid < another row's ctid" is how duplicates are found. */
         const unsigned offset = tid_offset(last.i64);
-        const bool may_be_of_row = offset > 0 && offset < TID_UNUSED_BIT;
-        range_out->may_warn = high->count > 0 && (low->count > 0 || !may_be_of_row);
+        range_out->may_be_of_row = low->count == 0 && offset > 0 && offset < TID_UNUSED_BIT;
+        range_out->may_warn = high->count > 0;
     }
     return STATUS_OK;
 }
@@ -104,7 +104,8 @@ check_size(struct sql_context *cx, const struct table_def *table, struct tid_ran
 {
     const uint64_t size = size_in_blocks(cx, table->id), end = tid_block(range.last) + 1ULL;
     struct row_id last = {0};
-    if (end >= size || range.first <= tid_make(0, 1)) {
+    if (range.may_be_of_row ? end == size || end == size + 1
+                            : end >= size || range.first <= tid_make(0, 1)) {
         TRY(find_last_row(cx, table->id, MAX(end, size), &last));
     }
     if (last.v == 0) {
@@ -130,7 +131,7 @@ check_offset(struct sql_context *cx, const struct table_def *table, struct tid_r
 {
     const int64_t last = range.last;
     const unsigned offset = tid_offset(range.bound);
-    if (tid_offset(range.first) > 1 || offset < POSTGRES_OFFSET_MAX ||
+    if (range.may_be_of_row || tid_offset(range.first) > 1 || offset < POSTGRES_OFFSET_MAX ||
         offset >= TID_UNUSED_BIT) {
         return STATUS_OK;
     }
@@ -188,7 +189,7 @@ tid_range__warn_of_list(struct node *node, const int64_t *tids, unsigned count,
         while (last + 1 < count && tids[last + 1] - tids[last] <= 1) {
             last++;
         }
-        const struct tid_range run = {tids[first], tids[last], tids[last], true};
+        const struct tid_range run = {tids[first], tids[last], tids[last], .may_warn = true};
         if (tid_offset(run.first) <= 1 && tid_offset(run.last) >= POSTGRES_OFFSET_MAX) {
             TRY(tid_range__warn(node, run, has_warned_out));
         }
@@ -197,13 +198,16 @@ tid_range__warn_of_list(struct node *node, const int64_t *tids, unsigned count,
 }
 
 enum status
-tid_range__warn_of_filters(struct execution *ex)
+tid_range__warn_of_filters(struct execution *ex, const struct node *checked)
 {
     bool has_warned = false;
-    for (struct node *node = ex->newest; node != NULL && !has_warned; node = node->older) {
-        if (node->plan->filtered_ctids != NULL) {
-            struct tid_range range;
-            TRY(tid_range__compute(node, node->plan->filtered_ctids, &ex->run_arena, &range));
+    for (struct node *node = ex->newest; node != checked && !has_warned; node = node->older) {
+        const struct index_bounds *bounds = node->plan->filtered_ctids;
+        if (bounds != NULL) {
+            struct tid_range range = {.may_warn = true}; /* like the first range of a loop */
+            if (bounds->high.count > 0) {
+                TRY(tid_range__compute(node, bounds, &ex->run_arena, &range));
+            }
             TRY(tid_range__warn(node, range, &has_warned));
         }
     }

@@ -14,6 +14,7 @@ struct tid_range {
     int64_t first, last; /* both belong to it; it is empty if first > last */
     int64_t bound;       /* the upper one as it was written */
     bool may_warn;       /* its upper bound may have been computed from the table's size */
+    bool may_be_of_row;  /* that bound is the only one, and a row may have it */
 };
 
 MUST_CHECK enum status tid_range__compute(struct node *node, const struct index_bounds *bounds,
@@ -28,5 +29,7 @@ MUST_CHECK enum status tid_range__warn(struct node *node, struct tid_range range
 /* The same for a sorted list, which may count off the offsets of whole blocks. */
 MUST_CHECK enum status tid_range__warn_of_list(struct node *node, const int64_t *tids,
                                                unsigned count, bool *has_warned_out);
-/* The same for the ranges that other scans have in their filters, at the start of a run. */
-MUST_CHECK enum status tid_range__warn_of_filters(struct execution *ex);
+/* The same for the ranges that other scans have in their filters, at the start of a run and
+ * when a sub-query is opened. Only the nodes that are newer than `checked` count; NULL: all. */
+MUST_CHECK enum status tid_range__warn_of_filters(struct execution *ex,
+                                                  const struct node *checked);

@@ -766,21 +766,27 @@ access__search(const struct scan_request *request, bool *taken, struct rel *rel_
     return plan_search(request, &path, taken, rel_io);
 }
 
-/* Another scan has a range of ctids in its filter. Bounds that are known at the start of the
+/* The scan does not check a range of ctids itself. Bounds that are known at the start of the
  * statement are kept, so that the statement gets the same warnings. */
 static enum status
 note_filtered_ctids(const struct scan_request *request, struct plan_node *node)
 {
     struct scan_path path;
-    if (!request->pl->runs_once || !begin_tid_path(request, &path)) {
+    if (!begin_tid_path(request, &path)) {
         return STATUS_OK;
     }
     path.low = find_side(request, &path, '>');
     path.high = find_side(request, &path, '<');
-    if (path.high < 0 || reads_outer(request, path.low) || reads_outer(request, path.high)) {
+    const bool is_fixed =
+        path.high >= 0 && !reads_outer(request, path.high) &&
+        (request->pl->runs_once || expr__outer_mask(request->conjuncts[path.high].expr) == 0);
+    if (!is_fixed && !query__computes_with_tids(request->pl->query)) {
         return STATUS_OK;
     }
     node->filtered_ctids = arena_new(request->pl->cx->arena, struct index_bounds);
+    if (!is_fixed || !request->pl->runs_once || reads_outer(request, path.low)) {
+        return STATUS_OK;
+    }
     TRY(make_side(request, &path, '>', &node->filtered_ctids->low));
     return make_side(request, &path, '<', &node->filtered_ctids->high);
 }
@@ -842,7 +848,9 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     if (rel_out->loop.count > 0) {
         rel_out->depends = request->outer_mask;
     }
-    TRY(path.is_tid || kind == PLAN_VIEW_SCAN ? STATUS_OK : note_filtered_ctids(request, node));
+    const bool checks_ctids = path.is_tid && (path.high >= 0 || rel_out->loop.count == 0);
+    TRY(checks_ctids || kind == PLAN_VIEW_SCAN ? STATUS_OK
+                                               : note_filtered_ctids(request, node));
     TRY(index_sieve__plan(request, taken, rel_out));
     struct px *filter = NULL;
     TRY(scan_filter(request, &path, taken, &rel_out->layout, &node->rows, &filter));

@@ -154,6 +154,8 @@ uint64_t expr__mask(const struct expr *expr);       /* ranges at its own level *
 uint64_t expr__outer_mask(const struct expr *expr); /* ranges of the query around its own */
 uint64_t query__mask(const struct query *query);    /* ranges of the query around it */
 bool expr__has_set_call(const struct expr *expr);
+/* Does it build a tid from its block and offset, or take one apart? */
+bool query__computes_with_tids(const struct query *query);
 /* Is it CASE WHEN a = c THEN .. ELSE a < c END, the bound form of (a, ..) < (c, ..)? Or ">". */
 bool expr__is_row_order(const struct expr *expr);
 /* Reads x, NOT x, x IS TRUE and x IS FALSE as "x = *constant_out", and returns x. */

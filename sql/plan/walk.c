@@ -35,6 +35,32 @@ query__mask(const struct query *query)
     return mask;
 }
 
+static bool
+converts_tid(const struct expr *expr)
+{
+    return expr->kind == EXPR_CAST && expr->args[0]->type == TYPE_TID;
+}
+
+/* A tid that is only shown or compared as text names a row, and not a position. */
+static void
+visit_tid_conversion(void *arg, struct expr *expr, unsigned depth)
+{
+    bool *found = arg;
+    UNUSED(depth);
+    *found |= expr->kind == EXPR_CAST && expr->type == TYPE_TID;
+    if (expr->kind == EXPR_CAST || (expr->kind == EXPR_FUNC && expr->type != TYPE_BOOL)) {
+        *found |= expr->arg_count > 0 && converts_tid(expr->args[0]);
+    }
+}
+
+bool
+query__computes_with_tids(const struct query *query)
+{
+    bool found = false;
+    query_walk(query, 0, visit_tid_conversion, &found);
+    return found;
+}
+
 static void
 visit_set_call(void *arg, struct expr *expr, unsigned depth)
 {

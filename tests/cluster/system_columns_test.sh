@@ -53,6 +53,16 @@ for port in "$P" "$replica"; do
     equal "warnings of an index scan" 1 "$(warnings "$port" "ctid < '(1,0)' AND n = 49500")"
     equal "warnings of a join" 1 "$(warnings "$port" "ctid BETWEEN '(0,0)' AND '($pages,0)' AND n IN (SELECT generate_series(1, 2))")"
 done
+for range in "ctid <= '($pages,291)'" "(ctid::text::point)[0] < $pages" "split_part(ctid::text, ',', 1) = '(0'" \
+    "ctid IN (SELECT format('(%s,%s)', b, o)::tid FROM generate_series(0, $pages) b, generate_series(1, 291) o)" \
+    "ctid IN (SELECT format('(0,%s)', o)::tid FROM generate_series(1, 2) o)" \
+    "(SELECT count(*) FROM queue q WHERE q.n = queue.n AND q.ctid < '($pages,0)') > 0"; do
+    equal "warnings for $range" 1 "$(warnings "$P" "$range")"
+done
+for range in "ctid::text = '(194,7)'" "EXISTS (SELECT FROM queue q WHERE q.n = queue.n AND q.ctid < queue.ctid)" \
+    "ctid = (SELECT '(194,7)'::text)::tid" "(SELECT count(*) FROM queue q WHERE q.n = queue.n AND q.ctid < queue.ctid) > 0"; do
+    equal "warnings for $range" 0 "$(warnings "$P" "$range")"
+done
 for range in "ctid >= '($pages,0)'" "ctid BETWEEN '(0,0)' AND (SELECT max(ctid) FROM queue)" "ctid < '(194,7)'"; do
     equal "warnings for $range" 0 "$(warnings "$P" "$range")"
 done
