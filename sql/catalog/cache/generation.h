@@ -21,8 +21,8 @@ struct cached_table {
     struct table_def def;
 };
 
-/* Have users made operators? */
-enum operator_use { OPERATORS_UNKNOWN, OPERATORS_NONE, OPERATORS_SOME };
+/* Have users made objects of some kind? */
+enum presence { PRESENCE_UNKNOWN, PRESENCE_NONE, PRESENCE_SOME };
 
 /* One generation of definitions. */
 #define CATALOG_FOUND_TABLES 31U
@@ -45,8 +45,7 @@ struct catalog {
     struct catalog *shared;
     struct catalog
         *behind; /* of one that is ahead: that of the snapshot; a reference, or NULL */
-    _Atomic(bool) has_no_functions, has_functions; /* both false: nobody has looked */
-    _Atomic(enum operator_use) operator_use, cast_use;
+    _Atomic(enum presence) functions, operators, casts;
     _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
     _Atomic(uint32_t) found_tables[CATALOG_FOUND_TABLES]; /* of catalog__has_table(), by id */
     struct mutex mu;                        /* rank CATALOG; below it: the buckets */

@@ -207,16 +207,15 @@ static enum status
 has_functions(struct sql_context *cx, bool *any_out)
 {
     *any_out = false;
-    if (cx->txn == NULL || cx->catalog == NULL || atomic_load(&cx->catalog->has_no_functions)) {
-        return STATUS_OK;
+    const enum presence known = cx->txn == NULL || cx->catalog == NULL
+                                    ? PRESENCE_NONE
+                                    : atomic_load(&cx->catalog->functions);
+    TRY(known == PRESENCE_NONE ? STATUS_OK
+                               : catalog__has_table(cx, RUSTYDB_FUNCTION_OID, any_out));
+    if (known == PRESENCE_UNKNOWN) {
+        TRY(*any_out ? has_row(cx, any_out) : STATUS_OK);
+        atomic_store(&cx->catalog->functions, *any_out ? PRESENCE_SOME : PRESENCE_NONE);
     }
-    TRY(catalog__has_table(cx, RUSTYDB_FUNCTION_OID, any_out));
-    if (*any_out && atomic_load(&cx->catalog->has_functions)) {
-        return STATUS_OK;
-    }
-    TRY(*any_out ? has_row(cx, any_out) : STATUS_OK);
-    atomic_store(&cx->catalog->has_functions, *any_out);
-    atomic_store(&cx->catalog->has_no_functions, !*any_out);
     return STATUS_OK;
 }
 
@@ -224,11 +223,11 @@ has_functions(struct sql_context *cx, bool *any_out)
 static enum status
 has_kind(struct sql_context *cx, enum routine_kind wanted, bool *any_out)
 {
-    _Atomic(enum operator_use) *known =
-        wanted == ROUTINE_CAST ? &cx->catalog->cast_use : &cx->catalog->operator_use;
-    enum operator_use use = atomic_load(known);
-    *any_out = use == OPERATORS_SOME;
-    if (use != OPERATORS_UNKNOWN) {
+    _Atomic(enum presence) *known =
+        wanted == ROUTINE_CAST ? &cx->catalog->casts : &cx->catalog->operators;
+    enum presence use = atomic_load(known);
+    *any_out = use == PRESENCE_SOME;
+    if (use != PRESENCE_UNKNOWN) {
         return STATUS_OK;
     }
     struct catalog_scan scan;
@@ -241,7 +240,7 @@ has_kind(struct sql_context *cx, enum routine_kind wanted, bool *any_out)
     }
     catalog__scan_close(&scan);
     TRY(status);
-    atomic_store(known, *any_out ? OPERATORS_SOME : OPERATORS_NONE);
+    atomic_store(known, *any_out ? PRESENCE_SOME : PRESENCE_NONE);
     return STATUS_OK;
 }
 
