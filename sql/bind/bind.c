@@ -146,7 +146,10 @@ bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
                        .arena = cx->arena,
                        .params = params,
                        .function = params != NULL ? params->routine : NULL};
-    enum status status = bind__either_reading(&b, bind_whole, statement, query_out);
+    b.reading = params != NULL && params->reads_as_0_6_0 ? READING_AS_0_6_0 : b.reading;
+    enum status status = b.reading == READING_AS_0_6_0
+                             ? bind_whole(&b, statement, query_out)
+                             : bind__either_reading(&b, bind_whole, statement, query_out);
     if (status != STATUS_OK) {
         return wait_for_definitions(&b, status);
     }

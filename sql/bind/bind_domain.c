@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
+#include "sql/func/polymorphic.h"
 
 /* expr_visit_fn; `arg` is the binder. */
 static void
@@ -73,6 +74,57 @@ bind__to_domain(struct binder *b, struct expr *expr, const struct type *type,
                               context == CAST_EXPLICIT);
     (*expr_out)->op.domain = check;
     return STATUS_OK;
+}
+
+static struct func
+signature_of(const struct func_match *match)
+{
+    const struct aggregate *aggregate = match->aggregate;
+    const struct window_func *window = match->window;
+    if (aggregate != NULL) {
+        return (struct func){.result = aggregate->result,
+                             .arg_count = aggregate->arg_count,
+                             .args = aggregate->args};
+    }
+    if (window != NULL) {
+        return (struct func){
+            .result = window->result, .arg_count = window->arg_count, .args = window->args};
+    }
+    return match->set_func != NULL ? match->set_func->func : *match->func;
+}
+
+/* Beside a literal the result has the base type: release 0.6.0 takes array_remove(a, '') also
+ * if the domain refuses that value. */
+void
+bind__keep_domains(struct binder *b, const struct type *const *types, unsigned count,
+                   struct func_match *match)
+{
+    const struct func declared = signature_of(match);
+    if (!type_is_polymorphic(declared.result) || declared.arg_count != count ||
+        b->reading == READING_AS_0_6_0) {
+        return;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (type_is_polymorphic(declared.args[i]) &&
+            (types[i] == TYPE_UNKNOWN ||
+             !polymorphic_takes(declared.args[i], type_without_domain(types[i])))) {
+            return;
+        }
+    }
+    struct unified unified;
+    const struct type *result = polymorphic_unify(declared.args, count, types, count, &unified)
+                                    ? polymorphic_meant(declared.result, &unified)
+                                    : NULL;
+    if (result == match->result || type_without_domain(result) != match->result) {
+        return;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (type_is_polymorphic(declared.args[i])) {
+            match->arg_types[i] = types[i];
+        }
+    }
+    match->result = result;
+    b->reading = READING_AS_POSTGRES;
 }
 
 /* Checks all domains of a value that was only read as its type. */

@@ -318,6 +318,11 @@ MUST_CHECK enum status bind__type_name(struct binder *b, const struct ast_type_n
 /* A cast that is known to be right. */
 struct expr *bind__convert(struct binder *b, struct expr *arg, const struct type *type,
                            int32_t typmod, struct cast cast, bool is_explicit);
+/* The resolver sees no domains. A polymorphic result gets that of its arguments, which then
+ * need no cast. Definitions of release 0.6.0 have that cast in their text, and so keep their
+ * types. */
+void bind__keep_domains(struct binder *b, const struct type *const *types, unsigned count,
+                        struct func_match *match);
 /* bind_domain.c: as bind__try_coerce(), to a domain or an array of one. */
 MUST_CHECK enum status bind__to_domain(struct binder *b, struct expr *expr,
                                        const struct type *type, enum cast_context context,

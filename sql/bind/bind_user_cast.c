@@ -20,7 +20,9 @@ bind__choose(struct binder *b, struct func_choices choices, const struct type *c
     struct user_function *casts;
     TRY(list_casts(b, &casts));
     choices.casts = casts;
-    return func_resolve_among(&choices, types, count, match_out, diag);
+    TRY(func_resolve_among(&choices, types, count, match_out, diag));
+    bind__keep_domains(b, types, count, match_out);
+    return STATUS_OK;
 }
 
 enum status

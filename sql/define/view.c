@@ -186,17 +186,15 @@ add_view(struct sql_session *session, const struct ast_create_view *ast, struct 
     return catalog_add_view(cx, schema, view, old);
 }
 
-enum status
-statement_create_view(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+static enum status
+create_view(struct sql_session *session, const struct ast_create_view *ast,
+            struct bind_params *params, struct sql_sink *sink)
 {
-    UNUSED(result);
-    const struct ast_create_view *ast = &run->compiled->ast->create_view;
     struct sql_context *cx = session_context(session);
     struct new_view view = {.name = ast->view.name};
     struct query *query = NULL;
     struct buf needs = BUF_EMPTY;
-    TRY(ddl_bind_source(session, ast->query, NULL, &query));
+    TRY(ddl_bind_source(session, ast->query, params, &query));
     TRY(refuse_changes(cx, query));
     TRY(view_options(cx, &ast->options, &view.options));
     TRY(ddl__check_view_options(cx, query, view.options));
@@ -208,6 +206,25 @@ statement_create_view(struct sql_session *session, struct run *run, struct sql_s
     }
     buf_deinit(&needs);
     return status;
+}
+
+/* The statement with which release 0.6.0 made a view still replaces it, also if its columns
+ * would get other types today. */
+enum status
+statement_create_view(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_create_view *ast = &run->compiled->ast->create_view;
+    struct sql_context *cx = session_context(session);
+    const enum status status = create_view(session, ast, NULL, sink);
+    if (status == STATUS_OK || !ast->or_replace ||
+        strcmp(cx->diag->sqlstate, SQLSTATE_INVALID_TABLE_DEFINITION) != 0) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    return create_view(session, ast,
+                       &(struct bind_params){.is_closed = true, .reads_as_0_6_0 = true}, sink);
 }
 
 enum status

@@ -61,10 +61,9 @@ without_outer_domain(const struct type *type)
     return type;
 }
 
-static bool
-unify(const struct type *const *declared, unsigned declared_count,
-      const struct type *const *given, unsigned count,
-      const struct type *(*plain)(const struct type *), struct unified *out)
+bool
+polymorphic_unify(const struct type *const *declared, unsigned declared_count,
+                  const struct type *const *given, unsigned count, struct unified *out)
 {
     const struct type *compatible[FUNC_ARGS_MAX];
     unsigned compatible_count = 0;
@@ -79,7 +78,7 @@ unify(const struct type *const *declared, unsigned declared_count,
         }
         enum polymorphic_form form = polymorphic_form(wanted);
         struct family_types *family = type_is_any(wanted) ? &out->any : &out->compatible;
-        const struct type *whole = plain(given[a]);
+        const struct type *whole = without_outer_domain(given[a]);
         const struct type *element = form == FORM_ARRAY ? whole->element_type : given[a];
         if (form == FORM_RANGE || form == FORM_MULTIRANGE) {
             if (!agree(&family->range, form == FORM_RANGE ? whole : whole->element_type)) {
@@ -101,16 +100,6 @@ unify(const struct type *const *declared, unsigned declared_count,
         fits = allows_elements(declared[a], out);
     }
     return fits;
-}
-
-/* Built-in functions such as unnest() give the base type for an array of a domain, so elements
- * of that type fit the array, too. */
-bool
-polymorphic_unify(const struct type *const *declared, unsigned declared_count,
-                  const struct type *const *given, unsigned count, struct unified *out)
-{
-    return unify(declared, declared_count, given, count, without_outer_domain, out) ||
-           unify(declared, declared_count, given, count, type_without_domain, out);
 }
 
 const struct type *

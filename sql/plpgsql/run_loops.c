@@ -143,7 +143,7 @@ check_foreach(struct pl_frame *f, const struct pl_statement *s, struct typed_val
     }
     const struct type *type = TYPE_RECORD;
     TRY(target->next == NULL ? find_target_type(f, target, &type) : STATUS_OK);
-    bool takes_arrays = type_is_array(type) && type == type_without_domain(type);
+    bool takes_arrays = type_is_array(type) && type->base == NULL;
     if (takes_arrays != (s->slice_dimensions > 0)) {
         return pl__error(f, "datatype_mismatch", "FOREACH %s be of an array type",
                          s->slice_dimensions > 0 ? "... SLICE loop variable must"

@@ -149,6 +149,23 @@ definitions__not_built__0a000(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* PostgreSQL refuses these. The view has the type that release 0.6.0 gave it. */
+static void
+unnest_of_domain__base_type_needed__accepted(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE DOMAIN d AS int; CREATE TABLE t (a d[]); INSERT INTO t VALUES ('{1}'); "
+         "CREATE VIEW v AS SELECT unnest(a::int[]) x FROM t",
+         "CREATE DOMAIN\nCREATE TABLE\nINSERT 0 1\nCREATE VIEW\n"},
+        {"CREATE OR REPLACE VIEW v AS SELECT unnest(a) x FROM t; SELECT pg_typeof(x) FROM v",
+         "CREATE VIEW\n[pg_typeof]\ninteger\nSELECT 1\n"},
+        {"WITH RECURSIVE r AS (SELECT unnest(a) x FROM t UNION SELECT x * 1 FROM r) TABLE r",
+         "[x]\n1\nSELECT 1\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
 static void
 statements__not_built__are_named(void **state)
 {
@@ -398,6 +415,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(definitions__good_and_bad__answered_as_in_postgresql),
         CASE(definitions__not_built__0a000),
+        CASE(unnest_of_domain__base_type_needed__accepted),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
         CASE(standard_body__what_cannot_be_kept__0a000),
