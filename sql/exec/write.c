@@ -254,7 +254,9 @@ set_checked_column(struct row_writer *writer, struct sql_context *cx, unsigned n
 {
     struct row_checks *checks = &writer->checks;
     const struct type *type = writer->table->columns[no].type;
-    TRY(row_writer__value(writer, cx, no, &checks->scratch.arena, &checks->values[no]));
+    struct value value; /* after the check of a domain, the column lies in checks->values */
+    TRY(row_writer__value(writer, cx, no, &checks->scratch.arena, &value));
+    checks->values[no] = value;
     checks->row.columns[no] = vector__borrow(type, &checks->values[no]);
     return STATUS_OK;
 }
