@@ -7,6 +7,7 @@
 #include "sql/func/instance.h"
 #include "sql/func/polymorphic.h"
 #include "sql/func/value_text.h"
+#include "sql/types/array.h"
 
 /* A step without `run` is a function of a user. */
 struct user_aggregate {
@@ -372,24 +373,49 @@ load_step(struct sql_context *cx, const struct user_function *function, bool is_
     return STATUS_OK;
 }
 
+/* Nothing converts the values on their way into a step or out of it. */
+static bool
+has_types(const struct func *step, const struct func *wanted, const struct type *result)
+{
+    bool has = type_without_domain(step->result)->oid == type_without_domain(result)->oid;
+    for (unsigned i = 0; i < step->arg_count; i++) {
+        has &= type_without_domain(step->args[i])->oid ==
+               type_without_domain(wanted->args[i])->oid;
+    }
+    return has;
+}
+
 /* The declarations of polymorphic steps fit together, but a call may give them other types. */
 static enum status
-check_instance(const struct user_function *function, const struct user_aggregate *own,
-               struct diag *diag)
+check_instance(struct sql_context *cx, const struct user_function *function,
+               const struct user_aggregate *own)
 {
-    const struct type *state = function->steps.state_type;
-    const struct type *result = own->final.oid != 0 ? own->final.result : state;
-    if (type_without_domain(own->transition.result)->oid != type_without_domain(state)->oid ||
-        type_without_domain(result)->oid != type_without_domain(function->func.result)->oid) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-                         "the functions of aggregate %s do not return its types",
-                         function->func.name);
-    }
-    return function->steps.initial != NULL && state->base != NULL &&
-                   type_is_polymorphic(function->declared->steps.state_type)
-               ? diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "INITCOND for a polymorphic state of a domain is not supported")
-               : STATUS_OK;
+    const struct func wanted = user_aggregate_step_signature(cx->arena, function, false);
+    return has_types(&own->transition, &wanted, function->steps.state_type) &&
+                   (own->final.oid == 0 ||
+                    has_types(&own->final, &wanted, function->func.result))
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                           "the functions of aggregate %s do not have the types of this call",
+                           function->func.name);
+}
+
+/* CREATE AGGREGATE has checked the domains of a state that is not polymorphic. */
+static enum status
+read_initial(struct sql_context *cx, const struct user_function *function, struct value *out)
+{
+    const struct type *type = function->steps.state_type;
+    const struct value_source source = {type, -1, slice_from_text(function->steps.initial)};
+    TRY(value_read(cx, &source, cx->arena, out, cx->diag));
+    const bool is_checked =
+        function->declared == NULL ||
+        !type_is_polymorphic(function->declared->steps.state_type) ||
+        !type_contains_domain(type) ||
+        (type_named(type) != type && array_open(type, out->bytes).count == 0);
+    return is_checked
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "INITCOND for a polymorphic state of a domain is not supported");
 }
 
 enum status
@@ -426,12 +452,10 @@ user_aggregate_prepare(struct sql_context *cx, const struct user_function *funct
     *aggregate_out = &own->aggregate;
     TRY(load_step(cx, function, false, own));
     TRY(steps->final == 0 ? STATUS_OK : load_step(cx, function, true, own));
-    TRY(function->declared != NULL ? check_instance(function, own, cx->diag) : STATUS_OK);
+    TRY(function->declared != NULL ? check_instance(cx, function, own) : STATUS_OK);
     own->initial.is_null = steps->initial == NULL;
     if (steps->initial != NULL) {
-        const struct value_source source = {steps->state_type, -1,
-                                            slice_from_text(steps->initial)};
-        return value_read(cx, &source, cx->arena, &own->initial, cx->diag);
+        return read_initial(cx, function, &own->initial);
     }
     /* CREATE OR REPLACE FUNCTION can make the transition function strict at any time. */
     return user_aggregate_check_start(function, &own->transition, cx->diag);

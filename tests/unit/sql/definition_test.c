@@ -106,6 +106,16 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: CREATE FUNCTION in language \"plperl\" is not supported\n"},
         {"CREATE AGGREGATE g(record) (SFUNC = array_append, STYPE = anyarray)",
          "ERROR 0A000: a function over pseudo-type record is not supported\n"},
+        {"CREATE DOMAIN digit AS int CHECK (VALUE < 10); CREATE AGGREGATE g(anycompatible) "
+         "(SFUNC = array_append, STYPE = anycompatiblearray, INITCOND = '{10}'); "
+         "SELECT g(1::digit)",
+         "CREATE DOMAIN\nCREATE AGGREGATE\nERROR 0A000: INITCOND for a polymorphic state of a "
+         "domain is not supported\n"},
+        {"CREATE FUNCTION plus(anycompatible, anycompatible, anycompatible) RETURNS "
+         "anycompatible LANGUAGE sql AS 'SELECT $2 + $3'; CREATE AGGREGATE g(anyelement, "
+         "anycompatible) (SFUNC = plus, STYPE = anyelement); SELECT g(1.5, 1)",
+         "CREATE FUNCTION\nCREATE AGGREGATE\nERROR 42804: the functions of aggregate g do not "
+         "have the types of this call\n"},
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a function whose default uses a relation, a field or a user-defined "
          "cast is not supported\n"},
