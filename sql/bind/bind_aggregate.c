@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/func/aggregate/user_aggregate.h"
 
 #include <limits.h>
 
@@ -288,13 +289,15 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     struct func_match match;
     TRY(bind__resolve_aggregate(b, ast, args, arg_count, &match));
     ASSERT(match.kind == FUNC_KIND_AGGREGATE);
+    const bool is_built_in = !aggregate_is_of_user(match.aggregate);
     for (unsigned i = 0; ast->op.distinct && i < arg_count; i++) {
         TRY(bind__check_comparable(b, args[i], false, args[i]->position));
     }
     TRY(check_form(b, ast, match.aggregate->kind));
-    TRY(arg_count == 1 ? bind__check_inner_comparison(b, ast->op.name, args[0]) : STATUS_OK);
-    if (given != TYPE_INVALID && given->base != NULL && given->array_type != TYPE_INVALID &&
-        match.aggregate->args[0] == TYPE_ANYNONARRAY) {
+    TRY(arg_count == 1 && is_built_in ? bind__check_inner_comparison(b, ast->op.name, args[0])
+                                      : STATUS_OK);
+    if (is_built_in && given != TYPE_INVALID && given->base != NULL &&
+        given->array_type != TYPE_INVALID && match.aggregate->args[0] == TYPE_ANYNONARRAY) {
         match.result = given->array_type; /* array_agg() of a domain */
     }
     struct expr *expr = bind__new(b, EXPR_AGGREGATE, match.result, ast->position);

@@ -280,7 +280,8 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     struct user_function *of_users;
     TRY(bind__user_functions(b, ast, &of_users));
     bool is_user_aggregate = bind__means_user_aggregate(of_users, ast);
-    if (of_users == NULL || (ast->op.over != NULL && !is_user_aggregate)) {
+    if (of_users == NULL ||
+        (!is_user_aggregate && (ast->op.over != NULL || func_is_aggregate(ast->op.name)))) {
         TRY(check_schema(b, scope, ast));
         TRY(bind__order_args(b, scope, ast, &ast));
     }

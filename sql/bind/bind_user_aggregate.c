@@ -52,6 +52,19 @@ list_candidates(struct binder *b, const struct user_function *list,
     return first;
 }
 
+/* Is it declared for the very domain of an argument? No built-in aggregate fits as well. */
+static bool
+is_for_domain(const struct user_function *seen, const struct type *const *types)
+{
+    bool is_for = false;
+    for (unsigned i = 0; seen != NULL && i < seen->func.arg_count; i++) {
+        is_for |= types[i] != seen->func.args[i] &&
+                  types[i] == CONTAINER_OF(seen, const struct aggregate_candidate, seen)
+                                  ->function->func.args[i];
+    }
+    return is_for;
+}
+
 enum status
 bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct expr **args,
                         unsigned count, struct func_match *match_out)
@@ -59,25 +72,25 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     struct user_function *list;
     struct expr *cast;
     TRY(bind__user_functions(b, ast, &list));
-    bool is_built_in = func_is_aggregate(ast->op.name);
-    for (const struct user_function *one = list; one != NULL; one = one->next) {
-        /* An extension may extend min() and its like to its own type. */
-        is_built_in &= count != 1 || one->func.arg_count != 1 ||
-                       args[0]->type->extras == NULL ||
-                       one->func.args[0] != type_without_domain(args[0]->type);
-    }
-    if (is_built_in || !bind__means_user_aggregate(list, ast)) {
+    if (!bind__means_user_aggregate(list, ast)) {
         return bind__resolve_call(b, ast, args, count, match_out, &cast);
     }
     const struct type **types = arena_array(b->arena, const struct type *, count + 1);
     for (unsigned i = 0; i < count; i++) {
         types[i] = args[i]->type;
     }
-    const struct func_choices choices = {.name = ast->op.name,
-                                         .of_users = list_candidates(b, list, types, count)};
+    struct func_choices choices = {.name = ast->op.name,
+                                   .of_users = list_candidates(b, list, types, count)};
+    choices.with_builtins =
+        func_is_aggregate(choices.name) &&
+        (ast->op.schema == NULL || strcmp(ast->op.schema, "pg_catalog") == 0) &&
+        !is_for_domain(choices.of_users, types);
     enum status status = bind__choose(b, choices, types, count, match_out, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
+    }
+    if (match_out->kind != FUNC_KIND_PLAIN) { /* a built-in aggregate fits best */
+        return bind__resolve_call(b, ast, args, count, match_out, &cast);
     }
     const struct user_function *function =
         CONTAINER_OF(match_out->func, const struct aggregate_candidate, seen.func)->function;

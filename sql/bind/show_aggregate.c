@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/show_internal.h"
 #include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/polymorphic.h"
 
 /* ---- keys ---- */
 
@@ -44,6 +45,27 @@ show_filter(struct shower *s, const struct expr *call)
     return STATUS_OK;
 }
 
+/* Could an aggregate of a user take this call of a built-in one if its text were read again?
+ * Only arguments of exactly the declared types rule out a better match. */
+static enum status
+find_overload(struct shower *s, const struct expr *call, bool *found_out)
+{
+    const struct aggregate *builtin = call->op.aggregate;
+    const unsigned count = MIN(builtin->arg_count, call->arg_count);
+    struct user_function *one;
+    TRY(user_functions_find(s->cx, &(struct function_search){.name = builtin->name}, &one));
+    for (; one != NULL && !*found_out; one = one->next) {
+        bool fits = one->func.arg_count == count, is_exact = true;
+        for (unsigned i = 0; fits && i < count; i++) {
+            const struct type *given = call->args[i]->type, *wanted = one->func.args[i];
+            is_exact &= given == builtin->args[i];
+            fits = given == wanted || type_is_polymorphic(wanted);
+        }
+        *found_out = fits && (!is_exact || one->hides_builtin);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 show_name(struct shower *s, const struct expr *call)
 {
@@ -51,6 +73,10 @@ show_name(struct shower *s, const struct expr *call)
     if (aggregate_is_of_user(aggregate)) {
         return show__routine(s, aggregate->oid, NULL);
     }
+    bool is_hidden = false;
+    TRY(aggregate == NULL || s->form == EXPR_TEXT_STORED ? STATUS_OK
+                                                         : find_overload(s, call, &is_hidden));
+    buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
     catalog_quote_identifier(aggregate != NULL ? aggregate->name : call->op.window_func->name,
                              s->out);
     return STATUS_OK;

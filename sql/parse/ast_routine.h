@@ -15,7 +15,8 @@ struct ast_signature {
 struct ast_aggregate {
     struct ast_relation transition, final; /* without a name: there is no final function */
     struct ast_type_name state_type;
-    const char *initial; /* INITCOND; NULL: none */
+    const char *initial;           /* INITCOND; NULL: none */
+    struct ast_option final_extra; /* without a name: left out */
 };
 
 /* Each part is without a name if it is left out. */

@@ -46,6 +46,17 @@ read_base_type(struct reader *reader, const PgQuery__DefElem *option,
 }
 
 static enum status
+read_text(struct reader *reader, const PgQuery__DefElem *option, const char **text_out)
+{
+    struct ast_relation word = {0};
+    bool is_word = option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME ||
+                   option->arg->node_case == PG_QUERY__NODE__NODE_LIST;
+    TRY(is_word ? parse__option_name(reader, option, &word) : STATUS_OK);
+    *text_out = is_word ? word.name : parse__name_or_number(reader, option->arg);
+    return STATUS_OK;
+}
+
+static enum status
 read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_form,
             struct ast_create_function *create)
 {
@@ -68,11 +79,11 @@ read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_f
         return parse__parallel(reader, word.name, create);
     }
     if (has_value && strcmp(name, "initcond") == 0) {
-        bool is_word = option->arg->node_case == PG_QUERY__NODE__NODE_TYPE_NAME ||
-                       option->arg->node_case == PG_QUERY__NODE__NODE_LIST;
-        TRY(is_word ? parse__option_name(reader, option, &word) : STATUS_OK);
-        aggregate->initial = is_word ? word.name : parse__name_or_number(reader, option->arg);
-        return STATUS_OK;
+        return read_text(reader, option, &aggregate->initial);
+    }
+    if (strcmp(name, "finalfunc_extra") == 0) {
+        aggregate->final_extra = (struct ast_option){.name = "finalfunc_extra"};
+        return has_value ? read_text(reader, option, &aggregate->final_extra.value) : STATUS_OK;
     }
     return parse__unsupported(reader,
                               arena_printf(reader->arena, "aggregate attribute \"%s\"", name),

@@ -1,5 +1,6 @@
 /* aggregate.c: calls of aggregates: what they are fed with, and in which order.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/plan/planner.h"
 
 static bool
@@ -18,7 +19,8 @@ orders_by(const struct plan_aggregate *aggregate, unsigned arg_no)
 static void
 order_distinct(struct planner *pl, struct plan_aggregate *aggregate)
 {
-    if (!aggregate->distinct || strcmp(aggregate->aggregate->name, "count") == 0) {
+    if (!aggregate->distinct || (!aggregate_is_of_user(aggregate->aggregate) &&
+                                 strcmp(aggregate->aggregate->name, "count") == 0)) {
         return;
     }
     struct arg_order *order = arena_array(pl->cx->arena, struct arg_order,

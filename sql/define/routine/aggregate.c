@@ -1,6 +1,7 @@
 /* aggregate.c: CREATE AGGREGATE. An aggregate is owned, granted and dropped like a function.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/polymorphic.h"
@@ -9,17 +10,33 @@
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
+#include "sql/settings/options.h"
 
 static enum status
 find_step(struct sql_context *cx, const struct user_function *function,
-          const struct ast_relation *name, bool is_final, struct func *step_out)
+          const struct ast_relation *name, bool with_inputs, struct func *step_out)
 {
-    struct func wanted = user_aggregate_step_signature(cx->arena, function, is_final);
+    struct func wanted = user_aggregate_step_signature(cx->arena, function, with_inputs);
     wanted.name = name->name;
     TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
     TRY(added_check_function(cx, step_out));
     TRY(access_require(cx, ACL_FUNCTION, step_out->oid, RIGHT_EXECUTE));
     return ddl__check_aggregate_type(cx, &function->func, step_out->result, "result");
+}
+
+static enum status
+find_final(struct sql_context *cx, const struct user_function *function,
+           const struct ast_aggregate *ast, struct func *step_out)
+{
+    bool has_extra = false;
+    TRY(ast->final_extra.name == NULL ? STATUS_OK
+                                      : option_bool(cx, &ast->final_extra, &has_extra));
+    TRY(has_extra ? catalog_require_routines(cx, "FINALFUNC_EXTRA") : STATUS_OK);
+    TRY(find_step(cx, function, &ast->final, has_extra, step_out));
+    return has_extra && step_out->strict
+               ? diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                           "final function with extra arguments must not be declared STRICT")
+               : STATUS_OK;
 }
 
 static enum status
@@ -33,7 +50,7 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     TRY(ddl__check_aggregate_type(cx, &function->func, steps->state_type, "transition"));
     TRY(access_require_type(cx, steps->state_type, RIGHT_USAGE));
     TRY(added_check_type(cx, steps->state_type));
-    TRY(find_step(cx, function, &ast->transition, false, &step));
+    TRY(find_step(cx, function, &ast->transition, true, &step));
     if (step.result->oid != steps->state_type->oid) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "return type of transition function %s is not %s",
@@ -43,7 +60,7 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     steps->initial = ast->initial;
     TRY(user_aggregate_check_start(function, &step, cx->diag));
     if (ast->final.name != NULL) {
-        TRY(find_step(cx, function, &ast->final, true, &step));
+        TRY(find_final(cx, function, ast, &step));
         steps->final = step.oid;
     }
     function->func.result = step.result;

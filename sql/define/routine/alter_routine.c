@@ -17,11 +17,7 @@ ddl__move_routine(struct sql_session *session, const struct ast_relation *new,
         .name = {.schema = new->schema != NULL ? new->schema : function->schema_name,
                  .name = new->name != NULL ? new->name : function->func.name},
         .kind = (char)function->kind};
-    /* The name of an extension's aggregate, such as min, would be refused as a new one. */
-    TRY(new->name == NULL &&
-                function->kind == ROUTINE_AGGREGATE &&func_is_aggregate(to.name.name)
-            ? ddl__schema(session, &to.name, &function->schema)
-            : ddl__place_routine(session, &to, &function->schema));
+    TRY(ddl__place_routine(session, &to, &function->schema));
     if (new->schema != NULL &&
         (schema_is_temporary(schema) || schema_is_temporary(function->schema))) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

@@ -337,6 +337,9 @@ check_name(struct sql_context *cx, const struct ast_signature *ast)
                                      "with named parameters,")
                    : STATUS_OK;
     }
+    if (func_is_aggregate(name)) {
+        return catalog_require_routines(cx, "an aggregate named like a built-in one");
+    }
     builtin_procs_each(forget_if_taken, &name);
     return name != NULL && type_by_name(name) == NULL
                ? STATUS_OK

@@ -159,10 +159,15 @@ finish(struct func_call *call, const void *bytes, struct value *value_out)
     const struct value last = state->has_value ? state->value : own->initial;
     struct step_states *steps;
     TRY(begin_steps(call, &steps));
-    *value_out = last;
-    return own->final.oid == 0 || (own->final.strict && last.is_null)
+    struct value values[FUNC_ARGS_DECLARED_MAX] = {last};
+    bool has_null = last.is_null;
+    for (unsigned i = 1; i < own->final.arg_count; i++) { /* FINALFUNC_EXTRA */
+        has_null = values[i].is_null = true;
+    }
+    *value_out = own->final.oid == 0 ? last : (struct value){.is_null = true};
+    return own->final.oid == 0 || (own->final.strict && has_null)
                ? STATUS_OK
-               : call_step(call, &own->final, &steps->final, &last, value_out);
+               : call_step(call, &own->final, &steps->final, values, value_out);
 }
 
 static void
@@ -284,7 +289,8 @@ find_builtin(struct sql_context *cx, const struct func *wanted, struct func *ste
     }
     TRY(refuse_volatile(cx, match.func));
     *step_out = *match.func;
-    step_out->result = match.result;
+    const struct type *with_domains = polymorphic_result(match.func, wanted);
+    step_out->result = with_domains != NULL ? with_domains : match.result;
     step_out->arg_count = wanted->arg_count;
     step_out->args = memcpy(arena_array(cx->arena, const struct type *, wanted->arg_count),
                             match.arg_types, wanted->arg_count * sizeof(*match.arg_types));
@@ -339,29 +345,31 @@ user_aggregate_find_step(struct sql_context *cx, const char *schema, const struc
 
 struct func
 user_aggregate_step_signature(struct arena *arena, const struct user_function *function,
-                              bool is_final)
+                              bool with_inputs)
 {
     const struct type **args = arena_array(arena, const struct type *, FUNC_ARGS_DECLARED_MAX);
     struct func signature = {.arg_count = 1, .args = args};
     args[0] = function->steps.state_type;
-    for (unsigned i = 0; !is_final && i < function->func.arg_count; i++) {
+    for (unsigned i = 0; with_inputs && i < function->func.arg_count; i++) {
         args[signature.arg_count++] = function->func.args[i];
     }
     return signature;
 }
 
-/* A built-in function is resolved again, which gives a polymorphic one its types. */
+/* A built-in function is resolved again, which gives a polymorphic one its types. A final
+ * function with more than one parameter was named with FINALFUNC_EXTRA. */
 static enum status
 load_step(struct sql_context *cx, const struct user_function *function, bool is_final,
           struct user_aggregate *aggregate)
 {
     struct func *step_out = is_final ? &aggregate->final : &aggregate->transition;
     uint32_t oid = is_final ? function->steps.final : function->steps.transition;
-    struct func wanted = user_aggregate_step_signature(cx->arena, function, is_final);
+    struct func wanted = user_aggregate_step_signature(cx->arena, function, true);
     struct builtin_proc builtin;
     struct user_function *own;
     if (builtin_proc_find(oid, &builtin)) {
         wanted.name = builtin.func.name;
+        wanted.arg_count = is_final && builtin.func.arg_count == 1 ? 1 : wanted.arg_count;
         return user_aggregate_find_step(cx, "pg_catalog", &wanted, step_out);
     }
     TRY(user_function_get(cx, oid, &own));
@@ -390,7 +398,7 @@ static enum status
 check_instance(struct sql_context *cx, const struct user_function *function,
                const struct user_aggregate *own)
 {
-    const struct func wanted = user_aggregate_step_signature(cx->arena, function, false);
+    const struct func wanted = user_aggregate_step_signature(cx->arena, function, true);
     return has_types(&own->transition, &wanted, function->steps.state_type) &&
                    (own->final.oid == 0 ||
                     has_types(&own->final, &wanted, function->func.result))

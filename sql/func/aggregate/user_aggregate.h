@@ -17,9 +17,11 @@
 MUST_CHECK enum status user_aggregate_find_step(struct sql_context *cx, const char *schema,
                                                 const struct func *wanted,
                                                 struct func *step_out);
-/* The parameters of the aggregate's transition function, or of its final function. */
+/* The parameters of a step: the state, and the aggregate's own unless it is a final function
+ * without FINALFUNC_EXTRA. */
 struct func user_aggregate_step_signature(struct arena *arena,
-                                          const struct user_function *function, bool is_final);
+                                          const struct user_function *function,
+                                          bool with_inputs);
 /* 42P13 if a strict transition function has no first state. */
 MUST_CHECK enum status user_aggregate_check_start(const struct user_function *function,
                                                   const struct func *transition,

@@ -52,6 +52,8 @@ CREATE AGGREGATE hull(anyrange) (SFUNC = range_merge, STYPE = anyrange);
 SELECT collect(s ORDER BY id), collect(m ORDER BY id), flatten(a ORDER BY id), hull(r) FROM t;
 SELECT collect(p ORDER BY id), pg_typeof(collect(p)), collect(t ORDER BY id) FROM t WHERE id < 3;
 SELECT flatten(id) FROM t;
+CREATE AGGREGATE positives(positive) (SFUNC = array_append, STYPE = positive[]);
+SELECT positives(p ORDER BY id), pg_typeof(positives(p)) FROM t;
 
 -- A fixed state, several parameters, and an aggregate of fixed types with polymorphic steps.
 CREATE FUNCTION add_length(int, anyelement) RETURNS int LANGUAGE sql STRICT AS 'SELECT $1 + length($2::text)';
