@@ -334,6 +334,26 @@ bind__assign(struct binder *b, struct expr *expr, const struct column_def *colum
 
 /* ---- type names ---- */
 
+static const struct table_def *
+relation_without_type(const struct sql_context *cx, const struct ast_type_name *name)
+{
+    const struct table_def *table = NULL;
+    struct diag ignored = {0};
+    struct sql_context quiet = *cx;
+    quiet.diag = &ignored;
+    const bool found =
+        catalog_get_table(&quiet, name->schema, name->name, &table) == STATUS_OK &&
+        !relation_has_row_type(table->id) && table->kind != RELATION_INDEX &&
+        table->kind != RELATION_SEQUENCE;
+    return found ? table : NULL;
+}
+
+const struct table_def *
+bind_relation_as_type(const struct sql_context *cx, const struct ast_type_name *name)
+{
+    return name->is_array || name->modifier_count > 0 ? NULL : relation_without_type(cx, name);
+}
+
 static enum status
 no_such_type(struct binder *b, const struct ast_type_name *name)
 {
@@ -342,13 +362,7 @@ no_such_type(struct binder *b, const struct ast_type_name *name)
         enum status status = postgres_refuse("type", name->name, b->cx->diag);
         return bind__fail_at(b, name->position, status);
     }
-    const struct table_def *table = NULL;
-    struct diag ignored = {0};
-    struct sql_context quiet = *b->cx;
-    quiet.diag = &ignored;
-    if (catalog_get_table(&quiet, name->schema, name->name, &table) == STATUS_OK &&
-        !relation_has_row_type(table->id) && table->kind != RELATION_INDEX &&
-        table->kind != RELATION_SEQUENCE) { /* a temporary relation, or a catalog */
+    if (relation_without_type(b->cx, name) != NULL) {
         return bind__fail_at(b, name->position,
                              postgres_refuse("type", name->name, b->cx->diag));
     }

@@ -710,6 +710,7 @@ bind_as_call(struct sql_context *cx, struct query *query)
 
 /* ---- definitions ---- */
 
+#define ROW_RESULTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define DEFAULT_CALLS_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 would let the callee be dropped */
 
 /* Finds what needs dependencies that functions do not have. */
@@ -874,10 +875,43 @@ cast_result(struct binder *b, struct query *query)
                                                        bind__type_text(b, lone->type)));
 }
 
+static bool
+compares_first_target(const struct query *query)
+{
+    bool compares = query->distinct && query->distinct_on_count == 0;
+    for (unsigned i = 0; i < query->sort_count; i++) {
+        compares |= query->sort_keys[i].target_no == 0;
+    }
+    for (unsigned i = 0; i < query->group_count; i++) {
+        compares |= query->group_targets[i] == 0;
+    }
+    return compares;
+}
+
+/* Only where ROW(..) is written can its fields be converted: in the body, below the frame. */
+static enum status
+cast_written_row(struct binder *b, struct query *frame)
+{
+    const struct type *type = b->function->func.result;
+    struct range *range = &frame->ranges[0];
+    struct expr **row = frame->target_count == 1 ? &range->subquery->targets[0].expr : NULL;
+    if (row == NULL || !type_is_composite(type) || (*row)->type != TYPE_RECORD ||
+        !expr_makes_row(*row) || compares_first_target(range->subquery)) {
+        return STATUS_OK;
+    }
+    TRY(b->params->is_definition
+            ? catalog_require_release(b->cx, ROW_RESULTS_SINCE, "ROW() as a composite result")
+            : STATUS_OK);
+    TRY(bind__coerce(b, *row, type, -1, CAST_ASSIGNMENT, (*row)->position, row));
+    frame->targets[0].expr->type = range->columns[0].type = type;
+    return STATUS_OK;
+}
+
 enum status
 bind__cast_result(struct binder *b, struct query *query)
 {
     if (query->table == NULL) {
+        TRY(cast_written_row(b, query));
         return cast_result(b, query);
     }
     struct query returned = {.target_count = query->returning_count,

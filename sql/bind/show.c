@@ -48,6 +48,10 @@ is_by_number(const struct shower *s, const struct type *type)
 enum status
 show__type(struct shower *s, const struct type *type, int32_t typmod)
 {
+    if (s->form == EXPR_TEXT_STORED && type_is_system_row(type_named(type))) {
+        return diag_fail(s->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a cast to type %s is not supported", type->sql_name);
+    }
     if (is_by_number(s, type)) {
         buf_printf(s->out, STORED_TYPE_FORMAT, type->oid);
         return s->cx->catalog_hooks->hold_type(s->cx, type, 0);

@@ -269,7 +269,8 @@ MUST_CHECK enum status catalog_find_table_by_id(struct sql_context *cx, struct o
 MUST_CHECK enum status catalog_table_by_id(struct sql_context *cx, struct object_id id,
                                            const struct table_def **table_out);
 /* The row type of a relation has the relation's id as its oid; its array type has this bit,
- * too. Catalogs and temporary relations have no row type. See ADR 0035. */
+ * too. Temporary relations have no row type, and that of a system relation serves only as the
+ * result of a function. See ADR 0035. */
 #define ROW_ARRAY_OID_BIT 0x40000000U
 static inline bool
 relation_has_row_type(struct object_id id)
@@ -281,7 +282,16 @@ type_is_of_relation(const struct type *type)
 {
     return type_is_composite(type) && type->base == NULL;
 }
-/* NULL: the relation has none. */
+static inline bool
+type_is_system_row(const struct type *type)
+{
+    return type_is_of_relation(type) && type->oid < CATALOG_OBJECT_ID_END &&
+           type->oid != TYPE_RECORD->oid;
+}
+/* 0A000 for such a type or its array as that of a column: its fields change with releases. */
+MUST_CHECK enum status catalog_refuse_system_row(struct sql_context *cx,
+                                                 const struct type *type);
+/* NULL: the relation has none, or is a system relation. */
 const struct type *catalog_row_type(struct sql_context *cx, const struct table_def *table);
 /* 42809 where rows are wanted of a composite type. */
 static inline enum status

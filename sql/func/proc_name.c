@@ -32,7 +32,7 @@ read_type(struct sql_context *cx, struct slice text, struct arena *arena, uint32
 enum status
 proc_type_show(struct sql_context *cx, const struct type *type, struct buf *out)
 {
-    if (type->oid < CATALOG_OBJECT_ID_END) {
+    if (type->oid < CATALOG_OBJECT_ID_END && !type_is_composite(type)) {
         buf_append_text(out, type->sql_name);
         return STATUS_OK;
     }

@@ -245,8 +245,8 @@ without_value(const struct user_function *function, const struct pl_statement *s
     return s->kind == PL_RETURN && function->returns_set ? "function returning set"
            : function->output_count > 0                  ? "function with OUT parameters"
            : function->kind == ROUTINE_PROCEDURE         ? "a procedure"
-           : pl__returns_nothing(function)               ? "function returning void"
-                                                         : NULL;
+           : s->kind == PL_RETURN && pl__returns_nothing(function) ? "function returning void"
+                                                                   : NULL;
 }
 
 static enum status

@@ -169,6 +169,19 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
                     table->name);
 }
 
+/* The name of a system relation or a temporary table stands for its %ROWTYPE. */
+static enum status
+find_type(struct pl_parser *p, const struct ast_type_name *name, struct pl_variable *out)
+{
+    const enum status status =
+        bind_type_name(p->cx, name, &out->declared.type, &out->declared.typmod);
+    if (status != STATUS_UNSUPPORTED || bind_relation_as_type(p->cx, name) == NULL) {
+        return status;
+    }
+    diag_clear(p->cx->diag);
+    return find_row_type(p, (const char *[]){name->schema, name->name}, 2, out);
+}
+
 static enum status
 read_type(struct pl_parser *p, struct pl_variable *out)
 {
@@ -202,9 +215,7 @@ read_type(struct pl_parser *p, struct pl_variable *out)
         return pl__fail_at(p, first, SQLSTATE_SYNTAX_ERROR, "invalid type name \"%s\"",
                            pl__text(p, first, end));
     }
-    return pl__point_at(
-        p, first,
-        bind_type_name(p->cx, &cast->type, &out->declared.type, &out->declared.typmod));
+    return pl__point_at(p, first, find_type(p, &cast->type, out));
 }
 
 enum status

@@ -26,6 +26,7 @@ await_steady_load
 for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS SELECT EXISTS (TABLE v_refused_statements)' \
     "FUNCTION f() RETURNS int LANGUAGE sql SET work_mem = 64 AS 'SELECT 1'" \
     "PROCEDURE p(int, int, int, int, int, int, int, int, int) LANGUAGE sql AS ''" \
+    "FUNCTION f() RETURNS SETOF pg_roles LANGUAGE sql AS 'TABLE pg_roles'" \
     'AGGREGATE sum (text) (sfunc = textcat, stype = text)' \
     'AGGREGATE a (text) (sfunc = textcat, stype = text, finalfunc = pg_column_size)'; do
     refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"

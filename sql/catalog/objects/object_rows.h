@@ -126,6 +126,8 @@ MUST_CHECK enum status catalog__drop_view(struct sql_context *cx, struct object_
 
 /* ---- row_type.c ---- */
 bool catalog__has_row_type(uint32_t id, enum relation_kind kind);
+/* Or its array type. NULL: the oid is not that of a system relation. */
+const struct type *catalog__system_row_type(struct sql_context *cx, uint32_t oid);
 MUST_CHECK enum status catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid,
                                                 const struct type **type_out);
 /* For pg_type: passing objects without fields. Of the relations that the key finds in an index

@@ -26,12 +26,9 @@ describe(uint32_t id, const char *name, const struct type_field *fields)
         .oid = id, .array_oid = id | ROW_ARRAY_OID_BIT, .name = name, .fields = fields};
 }
 
-const struct type *
-catalog_row_type(struct sql_context *cx, const struct table_def *table)
+static const struct type *
+know_row_type(struct sql_context *cx, const struct table_def *table)
 {
-    if (!catalog__has_row_type(table->id.v, table->kind)) {
-        return NULL;
-    }
     struct type_field *fields =
         arena_array(cx->arena, struct type_field, table->column_count + 1);
     struct type_description of = describe(table->id.v, table->name, fields);
@@ -44,6 +41,32 @@ catalog_row_type(struct sql_context *cx, const struct table_def *table)
         }
     }
     return catalog__know_type(cx, &of, NULL);
+}
+
+const struct type *
+catalog_row_type(struct sql_context *cx, const struct table_def *table)
+{
+    return catalog__has_row_type(table->id.v, table->kind) ? know_row_type(cx, table) : NULL;
+}
+
+const struct type *
+catalog__system_row_type(struct sql_context *cx, uint32_t oid)
+{
+    const struct table_def *table =
+        cx->catalog == NULL
+            ? NULL
+            : catalog__builtin_by_id(cx->catalog->catalogs, oid & ~ROW_ARRAY_OID_BIT);
+    const struct type *type = table != NULL ? know_row_type(cx, table) : NULL;
+    return type == NULL || type->oid == oid ? type : type->array_type;
+}
+
+enum status
+catalog_refuse_system_row(struct sql_context *cx, const struct type *type)
+{
+    return type_is_system_row(type_named(type))
+               ? diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a column of type %s is not supported", type->sql_name)
+               : STATUS_OK;
 }
 
 enum status
@@ -177,6 +200,7 @@ catalog__check_key_type(struct sql_context *cx, const struct type *type)
     type = type_named(type);
     TRY(thread_check_stack(cx->diag));
     TRY(txn_check(cx->txn, cx->diag));
+    TRY(catalog_refuse_system_row(cx, type));
     if (!type_is_of_relation(type)) {
         return type->base == NULL ? STATUS_OK : catalog__check_key_type(cx, type->base);
     }

@@ -220,6 +220,7 @@ enum status
 catalog_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type **type_out)
 {
     *type_out = type_by_oid(oid);
+    *type_out = *type_out != NULL ? *type_out : catalog__system_row_type(cx, oid);
     if (*type_out != NULL || oid < CATALOG_OBJECT_ID_END) {
         return STATUS_OK;
     }
@@ -296,6 +297,9 @@ catalog_type_schema(struct sql_context *cx, const struct type *type, uint32_t *s
 {
     *schema_out = SCHEMA_PG_CATALOG;
     uint32_t oid = type_named(type)->oid;
+    if (type_is_system_row(type_named(type))) {
+        *schema_out = catalog__builtin_by_id(cx->catalog->catalogs, oid)->schema;
+    }
     if (oid < CATALOG_OBJECT_ID_END) {
         return STATUS_OK;
     }

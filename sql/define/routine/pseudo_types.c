@@ -1,5 +1,6 @@
 /* pseudo_types.c: which pseudo-types a routine may take and give.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/functions.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/polymorphic.h"
 
@@ -93,7 +94,9 @@ ddl__check_pseudo_types(struct sql_context *cx, const struct user_function *func
         TRY(check_determined(cx, &function->func, function->outputs[i].type, "result"));
     }
     if (result == TYPE_VOID || result == TYPE_TRIGGER || result == TYPE_EVENT_TRIGGER) {
-        TRY(function->returns_set ? ddl__refuse_pseudo_type(cx, result) : STATUS_OK);
+        TRY(!function->returns_set ? STATUS_OK
+            : result == TYPE_VOID  ? catalog_require_routines(cx, "SETOF void")
+                                   : ddl__refuse_pseudo_type(cx, result));
     } else if (is_pseudo(result) && !type_is_polymorphic(result) && result != TYPE_RECORD) {
         return refuse_for_language(cx, function, result, true);
     }

@@ -100,6 +100,7 @@ ddl__check_new_column(struct sql_context *cx, const struct new_column *columns, 
 {
     TRY(access_require_type(cx, columns[no].type, RIGHT_USAGE));
     TRY(added_check_type(cx, columns[no].type));
+    TRY(catalog_refuse_system_row(cx, columns[no].type));
     const struct new_column *column = &columns[no];
     if (type_named(column->type)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,

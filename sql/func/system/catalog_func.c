@@ -177,16 +177,16 @@ DEFINE_ROWS(type_is_visible, 1)
 {
     const struct func_catalog_hooks *hooks = hooks_of(call);
     const struct type *type = type_by_oid(v[0].u32), *found = type;
+    if (type == NULL && hooks->is_system_relation != NULL &&
+        hooks->is_system_relation(call->cx, v[0].u32)) {
+        return table_is_visible_row(call, v, out);
+    }
     if (type == NULL && hooks->type_by_oid != NULL && hooks->type_by_name != NULL) {
         TRY(hooks->type_by_oid(call->cx, v[0].u32, &type));
         if (type != NULL) {
             struct slice name = slice_from_text(type->sql_name);
             TRY(hooks->type_by_name(call->cx, name, &found));
         }
-    }
-    if (type == NULL && hooks->is_system_relation != NULL &&
-        hooks->is_system_relation(call->cx, v[0].u32)) {
-        return table_is_visible_row(call, v, out);
     }
     out->is_null = type == NULL && signature_type_by_oid(v[0].u32) == NULL;
     out->b = found == type;

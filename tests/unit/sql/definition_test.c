@@ -106,16 +106,6 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: CREATE FUNCTION in language \"plperl\" is not supported\n"},
         {"CREATE AGGREGATE g(record) (SFUNC = array_append, STYPE = anyarray)",
          "ERROR 0A000: a function over pseudo-type record is not supported\n"},
-        {"CREATE DOMAIN digit AS int CHECK (VALUE < 10); CREATE AGGREGATE g(anycompatible) "
-         "(SFUNC = array_append, STYPE = anycompatiblearray, INITCOND = '{10}'); "
-         "SELECT g(1::digit)",
-         "CREATE DOMAIN\nCREATE AGGREGATE\nERROR 0A000: INITCOND for a polymorphic state of a "
-         "domain is not supported\n"},
-        {"CREATE FUNCTION plus(anycompatible, anycompatible, anycompatible) RETURNS "
-         "anycompatible LANGUAGE sql AS 'SELECT $2 + $3'; CREATE AGGREGATE g(anyelement, "
-         "anycompatible) (SFUNC = plus, STYPE = anyelement); SELECT g(1.5, 1)",
-         "CREATE FUNCTION\nCREATE AGGREGATE\nERROR 42804: the functions of aggregate g do not "
-         "have the types of this call\n"},
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a function whose default uses a relation, a field or a user-defined "
          "cast is not supported\n"},
@@ -146,14 +136,34 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: a user-defined function as SUBTYPE_DIFF is not supported\n"},
         {"SELECT 'a <-> b'::tsquery",
          "ERROR 0A000: the phrase operator of tsquery is not supported\n"},
-        {"CREATE FUNCTION f() RETURNS SETOF void LANGUAGE sql AS ''",
-         "ERROR 0A000: a function over pseudo-type void is not supported\n"},
+        {"CREATE FUNCTION f() RETURNS pg_roles LANGUAGE sql AS 'TABLE pg_roles'; CREATE TABLE "
+         "kept AS SELECT f()",
+         "CREATE FUNCTION\nERROR 0A000: a column of type pg_roles is not supported\n"},
         {"CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'DELETE FROM swapped RETURNING a'",
          "CREATE FUNCTION\n"},
         {"INSERT INTO swapped VALUES (1, 2)", "INSERT 0 1\n"},
         {"ALTER TABLE swapped ALTER b TYPE int8 USING f()",
          "ERROR 0A000: this use of the table being rewritten in a function is not supported\n"
          "CONTEXT: SQL function \"f\" statement 1\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
+static void
+polymorphic_aggregate__call_that_does_not_fit__refused(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE DOMAIN digit AS int CHECK (VALUE < 10); CREATE AGGREGATE g(anycompatible) "
+         "(SFUNC = array_append, STYPE = anycompatiblearray, INITCOND = '{10}'); "
+         "SELECT g(1::digit)",
+         "CREATE DOMAIN\nCREATE AGGREGATE\nERROR 0A000: INITCOND for a polymorphic state of a "
+         "domain is not supported\n"},
+        {"CREATE FUNCTION plus(anycompatible, anycompatible, anycompatible) RETURNS "
+         "anycompatible LANGUAGE sql AS 'SELECT $2 + $3'; CREATE AGGREGATE g(anyelement, "
+         "anycompatible) (SFUNC = plus, STYPE = anyelement); SELECT g(1.5, 1)",
+         "CREATE FUNCTION\nCREATE AGGREGATE\nERROR 42804: the functions of aggregate g do not "
+         "have the types of this call\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
@@ -425,6 +435,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(definitions__good_and_bad__answered_as_in_postgresql),
         CASE(definitions__not_built__0a000),
+        CASE(polymorphic_aggregate__call_that_does_not_fit__refused),
         CASE(unnest_of_domain__base_type_needed__accepted),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
