@@ -22,7 +22,14 @@ struct advisory_offer {
     struct buf bytes;
 };
 
-#define ADVISORY_FILTER_BYTES 65536U
+#define ADVISORY_FILTER_BLOCKS 4096U
+#define ADVISORY_FILTER_WORDS 8U
+
+/* A Bloom filter of keys. A key sets one bit in each word of one block. With 10,000 keys in it,
+ * about one other key in a billion seems to be there; with 100,000, one in 5,000. */
+struct advisory_filter {
+    uint64_t blocks[ADVISORY_FILTER_BLOCKS][ADVISORY_FILTER_WORDS];
+};
 
 /* Of an engine. */
 struct advisory_locks {
@@ -49,8 +56,8 @@ struct advisory_locks {
     struct buf forfeits;   /* that the log does not have yet */
     uint64_t logged_bytes; /* of earlier ones */
     bool has_granted;
-    /* A bit for the hash of each key that somebody has held in this term: at all, and alone. */
-    uint8_t granted[ADVISORY_FILTER_BYTES], granted_alone[ADVISORY_FILTER_BYTES];
+    /* The keys that somebody has held in this term: at all, and alone. */
+    struct advisory_filter granted, granted_alone;
 };
 
 /* Of a session, or of a reservation. Any thread may read the atomic fields. */

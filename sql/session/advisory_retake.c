@@ -249,14 +249,41 @@ sql_locks_outlasted_term(const struct sql_session *session, uint64_t term, int64
 }
 
 /* ---- on the next primary ---- */
+
+/* The high 48 bits of the hash choose the bits, and the low ones the block. */
+static uint64_t
+filter_bit(uint64_t hash, unsigned word)
+{
+    return UINT64_C(1) << (hash >> (16 + 6 * word)) % 64;
+}
+
+static void
+filter_add(struct advisory_filter *filter, uint64_t hash)
+{
+    for (unsigned word = 0; word < ADVISORY_FILTER_WORDS; word++) {
+        filter->blocks[hash % ADVISORY_FILTER_BLOCKS][word] |= filter_bit(hash, word);
+    }
+}
+
+static bool
+filter_may_have(const struct advisory_filter *filter, uint64_t hash)
+{
+    const uint64_t *block = filter->blocks[hash % ADVISORY_FILTER_BLOCKS];
+    bool may_have = true;
+    for (unsigned word = 0; word < ADVISORY_FILTER_WORDS; word++) {
+        may_have &= (block[word] & filter_bit(hash, word)) != 0;
+    }
+    return may_have;
+}
+
 void
 advisory__begin_term(struct advisory_locks *locks, uint64_t term_before)
 {
     locks->term_before = term_before;
     buf_clear(&locks->forfeits);
     if (locks->has_granted) {
-        memset(locks->granted, 0, sizeof(locks->granted));
-        memset(locks->granted_alone, 0, sizeof(locks->granted_alone));
+        memset(&locks->granted, 0, sizeof(locks->granted));
+        memset(&locks->granted_alone, 0, sizeof(locks->granted_alone));
         locks->has_granted = false;
     }
 }
@@ -266,12 +293,10 @@ advisory__note_grant(struct advisory_locks *locks, const struct advisory_lock *l
                      bool shared)
 {
     const uint64_t hash = key_hash(lock);
-    const size_t at = hash / 8 % ADVISORY_FILTER_BYTES;
-    const uint8_t bit = (uint8_t)(1U << hash % 8);
     locks->has_granted = true;
-    locks->granted[at] |= bit;
+    filter_add(&locks->granted, hash);
     if (!shared) {
-        locks->granted_alone[at] |= bit;
+        filter_add(&locks->granted_alone, hash);
     }
 }
 
@@ -280,9 +305,8 @@ static bool
 was_free(const struct sql_session *session, const struct advisory_lock *lock, bool shared)
 {
     const struct advisory_locks *locks = &session->engine->advisory;
-    const uint64_t hash = key_hash(lock);
-    const uint8_t *filter = shared ? locks->granted_alone : locks->granted;
-    bool is_free = (filter[hash / 8 % ADVISORY_FILTER_BYTES] & 1U << hash % 8) == 0 ||
+    const struct advisory_filter *filter = shared ? &locks->granted_alone : &locks->granted;
+    bool is_free = !filter_may_have(filter, key_hash(lock)) ||
                    fault_fires(session->engine->options.env->faults, FAULT_CANARY_BLIND_RETAKE);
     LIST_EACH(it, &lock->holds)
     {
