@@ -50,6 +50,7 @@ struct client {
     bool shut_down;          /* 57P01 is due before it goes */
     bool reads_late;         /* its messages wait until it has read answers */
     int64_t deadline_ns;     /* client_limits.c looks then; 0: none */
+    int64_t idle_since_ns;   /* for an idle timeout; 0: not noted since its last message */
     _Atomic(int64_t) accepted_ns; /* 0 until its lane has it; a stop reads it */
     int64_t carried_since_ns;     /* by tls_carrier.h; 0: it is not. Fixed */
     struct address machine;       /* of the other end; fixed */

@@ -94,7 +94,10 @@ client_limit(struct client *client)
         client->deadline_ns = INT64_MAX; /* it is looked at, but no clock ends its wait */
     } else if (!client_in_work(client)) {
         int64_t timeout_ns = idle_timeout_ns(client);
-        client->deadline_ns = timeout_ns == 0 ? 0 : now(client) + timeout_ns;
+        if (timeout_ns != 0 && client->idle_since_ns == 0) {
+            client->idle_since_ns = now(client);
+        }
+        client->deadline_ns = timeout_ns == 0 ? 0 : client->idle_since_ns + timeout_ns;
         if (UNLIKELY(carrier_end_ns(client) != 0)) {
             int64_t end_ns = MAX(carrier_end_ns(client), now(client) + CARRIED_IDLE_NS);
             client->deadline_ns = timeout_ns == 0 ? end_ns : MIN(end_ns, client->deadline_ns);

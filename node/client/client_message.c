@@ -850,6 +850,7 @@ step_input(struct client *client)
 {
     if (client->refused.type != '\0') {
         bool is_over = client->refused.left_bytes == 0;
+        client->idle_since_ns = 0;
         if (is_over) {
             client_step_refused(client);
         }
@@ -867,6 +868,7 @@ step_input(struct client *client)
     struct slice bytes =
         slice_make(client->in.data + client->in_used, client->in.size - client->in_used);
     enum status status = wire_read(bytes, false, &message, &size, &diag);
+    client->idle_since_ns = bytes.size > 0 ? 0 : client->idle_since_ns;
     if (UNLIKELY(client->is_due_to_claim) && status == STATUS_AGAIN) {
         client->is_due_to_claim = false;
         return !relay_has_unclaimed_locks(client) || !hold_admits_own_work(client) ||

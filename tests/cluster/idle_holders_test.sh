@@ -3,16 +3,15 @@
 # because its node claims the lock after each. A client whose lock is lost hears of that without asking.
 source "$(dirname "$0")/lib.sh"
 
-lock_count() { sql "$1" "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = $2"; }
-is_locked() { [ "$(lock_count "$(port_of "$(primary_name)")" "$1")" = 1 ]; }
-has_session() { sessions_are "$(port_of "$(primary_name)")" 1 "application_name = 'holder'"; }
+are_locked() { [ "$(sql "$(port_of "$(primary_name)")" "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'")" = 4001 ]; }
+are_claimed() { sessions_are "$(port_of "$(primary_name)")" 5 "application_name = 'holder'" && are_locked; }
 switch_to() { cluster switchover --dir "$DIR" --to "$1" >/dev/null || fail "switchover to $1"; }
 kill_primary() {
     local former
     former=$(primary_name)
     kill_node "$former"
     wait_for 60 a_primary_that_is_not "$former"
-    wait_for 30 is_locked 1
+    wait_for 30 are_locked
     cluster local start "$former" --dir "$DIR" >/dev/null || fail "local start"
     wait_for 60 all_healthy
 }
@@ -22,15 +21,27 @@ up 3
 home=$(node_names | grep -vx "$(primary_name)" | head -n 1)
 PGAPPNAME=holder open_session 1 "$(port_of "$home")"
 ask 1 "SELECT pg_advisory_lock(1)"
+for number in 2 3 4 5; do # So many keys must not be taken for each other.
+    PGAPPNAME=holder open_session "$number" "$(port_of "$home")"
+    ask "$number" "SELECT count(pg_advisory_lock($number, i)) FROM generate_series(1001, 2000) i"
+done
 for _ in 1 2; do
     kill_primary
     primary_is "$home" || switch_to "$home"
     switch_to "$(another_node)"
-    wait_for 30 has_session
-    wait_for 30 is_locked 1
+    wait_for 30 are_claimed
 done
 equal "another session" f "$(must "$(port_of "$home")" "SELECT pg_try_advisory_lock(1)")"
 expect 1 "SELECT 'held' AS lock WHERE pg_advisory_unlock(1)" "lock; held"
+for number in 2 3 4 5; do
+    expect "$number" "SELECT bool_and(pg_advisory_unlock($number, i)) FROM generate_series(1001, 2000) i" "bool_and; t"
+done
+
+# Neither a claim nor a notification restarts the idle timeout.
+PGAPPNAME=listener open_session 6 "$(port_of "$home")"
+ask 6 "LISTEN news; SET idle_session_timeout = '3s'"
+has_timed_out() { must "$P" "NOTIFY news" && sessions_are "$(port_of "$home")" 0 "application_name = 'listener'"; }
+wait_for 30 has_timed_out
 
 # The primary frees the lock of a node that is silent.
 ask 1 "SELECT pg_advisory_lock(2)"
@@ -39,7 +50,8 @@ primary_port=$(port_of "$(primary_name)")
 pause_pids "$(node_pid "$home")"
 wait_for 60 is_free "$primary_port"
 kill -CONT "$(node_pid "$home")"
-wait_for 30 sessions_are "$(port_of "$home")" 0 "application_name = 'holder'"
+wait_for 30 sessions_are "$(port_of "$home")" 4 "application_name = 'holder'"
 send 1 "SELECT 1"
 last_words 1
 [[ $GOT == *57P01* ]] || fail "the holder has heard: $GOT"
+for number in 2 3 4 5 6; do close_session "$number"; done
