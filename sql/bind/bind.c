@@ -171,6 +171,15 @@ bind_scalar(struct sql_context *cx, const struct ast_expr *ast, const struct typ
     return bind__assign(&b, *expr_out, &column, expr_out);
 }
 
+enum status
+bind_assignment_cast(struct sql_context *cx, struct expr *expr, const struct type *type,
+                     struct expr **expr_out)
+{
+    const struct column_def column = {.name = "?column?", .type = type, .typmod = -1};
+    return bind__assign(&(struct binder){.cx = cx, .arena = cx->arena}, expr, &column,
+                        expr_out);
+}
+
 /* A scope in which the columns of one table are known. */
 static enum status
 open_row(struct binder *b, const struct table_def *table, enum clause clause,

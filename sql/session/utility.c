@@ -356,27 +356,65 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
     return prepared__add_name(session, prepare->name, prepared, cx->diag);
 }
 
+/* The arguments of an EXECUTE. Each runs once, though it may be cast for two variants of the
+ * statement. */
+struct arguments {
+    const struct ast_execute *execute;
+    struct expr **exprs;       /* NULL until it is bound; a constant once it has run */
+    const struct type **types; /* of its value; NULL until it has been cast */
+    struct value *values;
+    bool failed_for_good; /* another attempt would repeat an effect */
+};
+
+/* Replaces the argument by its value. `cast` is the argument as its parameter's type. */
+static enum status
+evaluate_argument(struct sql_context *cx, const struct expr *cast, struct expr **expr_io)
+{
+    /* The fields of a row get their types only from the cast. */
+    const struct expr *own = (*expr_io)->type == TYPE_RECORD ? cast : *expr_io;
+    *expr_io = arena_new(cx->arena, struct expr);
+    **expr_io = (struct expr){.kind = EXPR_CONST, .type = own->type, .typmod = own->typmod};
+    return expr_evaluate(cx, own, &(*expr_io)->constant);
+}
+
+static enum status
+cast_argument(struct sql_context *cx, struct arguments *args, unsigned no,
+              const struct type *type)
+{
+    struct expr **expr = &args->exprs[no], *cast = NULL;
+    if (*expr == NULL) {
+        TRY(bind_scalar(cx, args->execute->args.items[no], TYPE_UNKNOWN, NULL, expr));
+    }
+    TRY(bind_assignment_cast(cx, *expr, type, &cast));
+    if ((*expr)->kind != EXPR_CONST) {
+        const enum status status = evaluate_argument(cx, cast, expr);
+        args->failed_for_good = status != STATUS_OK;
+        TRY(status);
+        TRY(bind_assignment_cast(cx, *expr, type, &cast));
+    }
+    const uint64_t write_count = txn_write_count(cx->txn);
+    const enum status status = expr_evaluate(cx, cast, &args->values[no]);
+    args->failed_for_good = status != STATUS_OK && txn_write_count(cx->txn) != write_count;
+    args->types[no] = status == STATUS_OK ? type : NULL;
+    return status;
+}
+
 static enum status
 run_init_with_args(struct sql_session *session, struct sql_prepared *prepared,
-                   const struct ast_execute *execute, struct run *run_out)
+                   struct arguments *args, struct run *run_out)
 {
     struct sql_context *cx = &session->cx;
     struct compiled *compiled = &prepared->statements[0];
-    unsigned count = compiled->params.count;
-    struct value *values = arena_array(cx->arena, struct value, count + 1);
-    const struct type **types = arena_array(cx->arena, const struct type *, count + 1);
-    for (unsigned i = 0; i < count; i++) {
-        struct expr *expr = NULL;
-        types[i] = compiled->params.types[i];
-        TRY(bind_renew_type(cx, &types[i]));
-        TRY(bind_scalar(cx, execute->args.items[i], types[i], NULL, &expr));
-        TRY(expr_evaluate(cx, expr, &values[i]));
+    for (unsigned i = 0; i < compiled->params.count; i++) {
+        const struct type *type = compiled->params.types[i];
+        TRY(bind_renew_type(cx, &type));
+        TRY(args->types[i] == type ? STATUS_OK : cast_argument(cx, args, i, type));
     }
     run_init(run_out, session, prepared, compiled, cx->arena);
-    run_out->counted_name = execute->name;
-    run_out->cx.params = values;
-    run_out->cx.param_types = types;
-    run_out->cx.param_count = count;
+    run_out->counted_name = args->execute->name;
+    run_out->cx.params = args->values;
+    run_out->cx.param_types = args->types;
+    run_out->cx.param_count = compiled->params.count;
     return STATUS_OK;
 }
 
@@ -385,15 +423,19 @@ static enum status
 run_init_retyped(struct sql_session *session, struct sql_prepared *prepared,
                  const struct ast_execute *execute, struct run *run_out)
 {
-    uint64_t write_count = txn_write_count(session->transaction.txn);
-    enum status status = run_init_with_args(session, prepared, execute, run_out);
-    struct sql_prepared *retyped =
-        status == STATUS_OK || txn_write_count(session->transaction.txn) != write_count
-            ? NULL
-            : prepared__retyped(session, prepared, session->cx.diag);
+    struct arena *arena = session->cx.arena;
+    const unsigned count = execute->args.count;
+    struct arguments args = {.execute = execute,
+                             .exprs = arena_array(arena, struct expr *, count + 1),
+                             .types = arena_array(arena, const struct type *, count + 1),
+                             .values = arena_array(arena, struct value, count + 1)};
+    enum status status = run_init_with_args(session, prepared, &args, run_out);
+    struct sql_prepared *retyped = status == STATUS_OK || args.failed_for_good
+                                       ? NULL
+                                       : prepared__retyped(session, prepared, session->cx.diag);
     if (retyped != NULL) {
         diag_clear(session->cx.diag);
-        status = run_init_with_args(session, retyped, execute, run_out);
+        status = run_init_with_args(session, retyped, &args, run_out);
         prepared_unref(retyped);
     }
     return status;

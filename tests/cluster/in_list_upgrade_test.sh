@@ -33,6 +33,18 @@ statements_still_run() {
     equal "an argument that suits no type" 22P02 "$(sqlstate_of "$P" "PREPARE p AS SELECT s IN (n, 1, \$1) FROM w; EXECUTE p ('x')")"
 }
 
+# Each statement takes two values of the sequence, and only the second argument's former type can hold 5000000000.
+arguments_run_once() {
+    local args="p (nextval('q'), nextval('q') * 0 + 5000000000)" caller
+    local prepare="CREATE TEMP SEQUENCE q; PREPARE p AS SELECT \$1::int8 AS n FROM w WHERE \$2 IN (b, 1, 2)"
+    equal "the arguments of EXECUTE" "1 2" "$(must "$P" "$prepare; EXECUTE $args; SELECT lastval()" | xargs)"
+    for caller in "EXPLAIN ANALYZE" "CREATE TEMP TABLE made AS"; do
+        equal "the arguments of $caller" 2 "$(must "$P" "$prepare; $caller EXECUTE $args; SELECT lastval()" | tail -1)"
+    done
+    equal "an argument that fails by itself" 1 "$(must "$P" "$prepare; DO \$\$BEGIN EXECUTE 'EXECUTE p (1, 1 / (nextval(''q'') - 1))';
+        EXCEPTION WHEN division_by_zero THEN END\$\$; SELECT lastval()")"
+}
+
 BIN=$OPT/0.6.0/bin up_installed 1
 must "$P" "CREATE TABLE m (id int, f real, i int, b bigint); INSERT INTO m VALUES $ROW; CREATE UNIQUE INDEX ON m (id) WHERE $MIXED;
            CREATE INDEX of_others ON m (id) WHERE NOT $MIXED;
@@ -55,6 +67,7 @@ for step in "upgrade --to 0.6.1 --accept-downtime" finalize; do
     equal "a query beside an index with its text" 1 "$(must "$P" "SET enable_seqscan = off; SELECT id FROM m WHERE id = 1 AND NOT $MIXED")"
     definitions_keep_their_meaning
     statements_still_run
+    arguments_run_once
 done
 
 say "definitions that are written anew"
