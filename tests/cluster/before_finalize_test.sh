@@ -55,7 +55,7 @@ WAITING=(
     "ALTER SCHEMA public RENAME TO common; ALTER SCHEMA common RENAME TO public"
     "ALTER ROLE postgres SET default_transaction_isolation = serializable; ALTER ROLE postgres RESET ALL"
     "LISTEN news"
-    "CREATE TABLE heir () INHERITS (ids)"
+    "CREATE TABLE heir () INHERITS (old_arrays)"
     "SELECT pg_notify('news', '')"
     "CREATE FUNCTION tf() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"
     "CREATE FUNCTION ef() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'"
@@ -97,6 +97,8 @@ must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX
            INSERT INTO keys VALUES ('a'); CREATE TABLE ids (id int PRIMARY KEY);
            CREATE TABLE w (a int, b int); CREATE VIEW whole AS SELECT count(w) FROM w;
            CREATE TABLE elder (n int); CREATE VIEW only_elder AS SELECT n FROM ONLY elder;
+           CREATE VIEW elder_type AS SELECT NULL::elder AS e, 'elder'::regclass::text; CREATE POLICY own ON elder USING (n > 0);
+           CREATE POLICY only_elder ON ids USING (id IN (SELECT n FROM ONLY elder));
            CREATE DOMAIN old_grid AS int[][]; CREATE TABLE old_arrays (a int[][]);
            CREATE VIEW frozen AS SELECT datfrozenxid FROM pg_database"
 for statement in "${ACCEPTED[@]}"; do
@@ -181,8 +183,12 @@ equal "what a plain role reads" "work_mem 42501" "$(export PGUSER=plain
     echo "$(sql "$P" "SELECT name FROM rustydb_role_setting") $(sqlstate_of "$P" "TABLE rustydb_node_setting")")"
 must "$P" "CREATE OR REPLACE VIEW whole AS SELECT count(w) FROM w; ALTER TABLE w DROP a"
 wait_for 60 sql "$P" "INSERT INTO t VALUES ('a'); INSERT INTO parts VALUES ('a')" 2>/dev/null
-said=$(must "$P" "CREATE VIEW newer AS TABLE elder; CREATE TABLE younger () INHERITS (elder)" 2>&1)
-[[ $said == *'WARNING:  view "only_elder" will read the children'* && $said != *'"newer"'* ]] || fail "ONLY in a view of 0.6.0: $said"
+child="CREATE TABLE younger () INHERITS (elder)"
+refused 'policy only_elder on table ids from before the upgrade' psql -Xp "$P" -c "$child"
+must "$P" "ALTER POLICY only_elder ON ids USING (id IN (SELECT n FROM ONLY elder))"
+refused 'view "only_elder" from before the upgrade' psql -Xp "$P" -c "CREATE TABLE other (n int); ALTER TABLE other INHERIT elder"
+must "$P" "CREATE OR REPLACE VIEW only_elder AS SELECT n FROM ONLY elder; CREATE VIEW newer AS TABLE elder; $child; INSERT INTO younger VALUES (1)"
+equal "views with and without ONLY" "0|1" "$(must "$P" "SELECT (SELECT count(*) FROM only_elder), count(*) FROM newer")"
 must "$P" "RESTORE SNAPSHOT early" 2>/dev/null
 equal "keys after the restore of a snapshot that lacks their table" "16 77|1" "$(own_keys)"
 must "$P" "CREATE DATABASE shop"

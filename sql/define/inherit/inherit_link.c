@@ -4,12 +4,12 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
+#include "sql/define/drop/dependents.h"
 #include "sql/define/foreign.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/trigger.h"
-#include "sql/session/notice.h"
 #include "sql/session/session.h"
 #include "sql/session/transaction.h"
 
@@ -89,36 +89,79 @@ refuse_constant_tableoid(struct sql_context *cx, const struct table_def *parent)
     return STATUS_UNSUPPORTED;
 }
 
-/* Nothing tells whether such a view was written with ONLY, so its owner has to decide. */
-static enum status
-warn_of_old_view(struct sql_session *session, const struct table_def *parent,
-                 struct object_id id)
+/* Does the stored text read the table, and might it have lost an ONLY? After a cast, the same
+ * name stands for the row type. */
+static bool
+reads_without_only(struct sql_context *cx, const char *stored, const struct table_def *table)
 {
-    struct sql_context *cx = session_context(session);
+    const char *name = arena_printf(cx->arena, "\"$\".\"%u\"", table->id.v);
+    if (stored == NULL || has_text(stored, arena_printf(cx->arena, "ONLY %s", name))) {
+        return false;
+    }
+    for (const char *at = stored; (at = strstr(at + 1, name)) != NULL;) {
+        if (at[-1] != ':') {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum status
+refuse_lost_only(struct sql_context *cx, const struct table_def *parent, const char *reader)
+{
+    diag_fail(
+        cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+        "a child of table \"%s\" is not supported while %s from before the upgrade reads it",
+        parent->name, reader);
+    diag_detail(cx->diag, "Release 0.6.0 did not store whether a query had ONLY.");
+    diag_hint(cx->diag, "Define it again, with ONLY if it is not to read the children.");
+    return STATUS_UNSUPPORTED;
+}
+
+static enum status
+check_old_view(struct sql_context *cx, const struct table_def *parent, struct object_id id)
+{
     const struct table_def *view;
     bool may_lack_only;
     TRY(catalog_view_may_lack_only(cx, id, &may_lack_only));
     TRY(catalog_table_by_id(cx, id, &view));
-    if (may_lack_only && view->view_query != NULL &&
-        !has_text(view->view_query,
-                  arena_printf(cx->arena, "ONLY \"$\".\"%u\"", parent->id.v))) {
-        session_notice(session, session_sink(session), "WARNING", SQLSTATE_WARNING,
-                       "view \"%s\" will read the children of table \"%s\"; if it was written "
-                       "with ONLY, which release 0.6.0 did not keep, define it again",
-                       view->name, parent->name);
+    return may_lack_only && reads_without_only(cx, view->view_query, parent)
+               ? refuse_lost_only(cx, parent,
+                                  arena_printf(cx->arena, "view \"%s\"", view->name))
+               : STATUS_OK;
+}
+
+static enum status
+check_old_policy(struct sql_context *cx, const struct table_def *parent,
+                 const struct policy_def *policy)
+{
+    bool may_lack_only;
+    const char *name;
+    TRY(catalog_policy_may_lack_only(cx, policy->id, &may_lack_only));
+    for (unsigned i = 0; may_lack_only && i < POLICY_CLAUSE_COUNT; i++) {
+        const char *query = policy->conditions[i]; /* its FROM is the policy's own table */
+        if (query != NULL && reads_without_only(cx, strstr(query, "WHERE"), parent)) {
+            TRY(dependents__policy_name(cx, policy, &name));
+            return refuse_lost_only(cx, parent, name);
+        }
     }
     return STATUS_OK;
 }
 
+/* Nothing tells whether a query of release 0.6.0 had ONLY, so its owner has to decide. */
 static enum status
-warn_of_old_views(struct sql_session *session, const struct table_def *parent)
+check_old_readers(struct sql_context *cx, const struct table_def *parent)
 {
+    struct policy_def *policy;
+    TRY(catalog_policies_over(cx, parent->id, 0, &policy));
+    for (; policy != NULL; policy = policy->next) {
+        TRY(check_old_policy(cx, parent, policy));
+    }
     struct buf views = BUF_EMPTY;
-    enum status status = catalog_view_users(session_context(session), parent->id, 0, &views);
+    enum status status = catalog_view_users(cx, parent->id, 0, &views);
     for (size_t at = 0; status == STATUS_OK && at < views.size;
          at += sizeof(struct object_id)) {
-        status =
-            warn_of_old_view(session, parent, (struct object_id){get_u32(views.data + at)});
+        status = check_old_view(cx, parent, (struct object_id){get_u32(views.data + at)});
     }
     buf_deinit(&views);
     return status;
@@ -142,7 +185,7 @@ inherit__lock_parent(struct sql_session *session, const struct ast_relation *nam
         return STATUS_OK;
     }
     TRY(refuse_constant_tableoid(cx, *parent_out));
-    return warn_of_old_views(session, *parent_out);
+    return check_old_readers(cx, *parent_out);
 }
 
 /* Children may come and go until their parent is locked, so the tree is read until all of it is
