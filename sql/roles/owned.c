@@ -3,26 +3,21 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/large_object.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/foreign.h"
 #include "sql/roles/roles_internal.h"
 
 #define DETAIL_BYTES_MAX 8192U /* about the hundred lines that PostgreSQL shows */
 
-static enum status
-lock_role(struct sql_session *session, uint32_t role)
-{
-    TRY(ddl_lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    return ddl_require_newest_catalog(session);
-}
-
 /* Those of the session's database, and databases and tablespaces. */
 static enum status
-lock_objects(struct sql_session *session, uint32_t role, struct securable_list *list_out)
+list_objects(struct sql_session *session, uint32_t role, struct securable_list *list_out)
 {
+    struct sql_context *cx = session_context(session);
     *list_out = (struct securable_list){0};
-    TRY(lock_role(session, role));
-    return securables_of_role(session_context(session), role, list_out);
+    TRY(session_refresh_latest(session, cx->diag));
+    return securables_of_role(cx, role, list_out);
 }
 
 static enum status
@@ -46,7 +41,8 @@ roles__lock_uses(struct sql_session *session, uint32_t role, struct role_uses *u
     struct sql_context *cx = session_context(session);
     struct database_list all;
     *uses_out = (struct role_uses){0};
-    TRY(lock_role(session, role));
+    TRY(ddl_lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_require_newest_catalog(session));
     TRY(catalog_databases(cx, &all));
     *uses_out =
         (struct role_uses){all.count, arena_array(cx->arena, struct role_use, all.count)};
@@ -195,6 +191,51 @@ lock_listed(struct sql_session *session, struct securable *object)
     return STATUS_OK;
 }
 
+static void
+add_lock(struct buf *locks, uint32_t id)
+{
+    const struct gentle_lock lock = {{id}, TABLE_LOCK_ACCESS_EXCLUSIVE};
+    buf_append(locks, &lock, sizeof(lock));
+}
+
+/* The lock of a large object is a write, and has to follow later. */
+static enum status
+add_object_locks(struct sql_session *session, uint32_t role, struct buf *locks)
+{
+    struct securable_list list;
+    TRY(list_objects(session, role, &list));
+    for (size_t i = 0; i < list.count; i++) {
+        const struct object_ref ref = list.items[i].ref;
+        if (is_owned(&list.items[i], role) && ref.kind != ACL_LARGE_OBJECT) {
+            add_lock(locks, catalog_cluster_wide_id(session_context(session), ref.id));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Locks the roles and their objects before anything is written, and gives way to a holder of
+ * one that needs another. The locks of the roles keep a GRANT from holding one of them while it
+ * waits for our rows, which would deadlock with a DROP ROLE that follows. */
+static enum status
+lock_owned(struct sql_session *session, const struct role_set *roles)
+{
+    struct sql_context *cx = session_context(session);
+    struct buf locks = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < roles->count; i++) {
+        status = add_object_locks(session, roles->ids[i], &locks);
+    }
+    for (unsigned i = 0; i < roles->count; i++) {
+        add_lock(&locks, roles->ids[i]);
+    }
+    if (status == STATUS_OK) {
+        status = tables_lock_together(cx->txn, (struct gentle_lock *)(void *)locks.data,
+                                      locks.size / sizeof(struct gentle_lock), cx->diag);
+    }
+    buf_deinit(&locks);
+    return status;
+}
+
 /* ---- REASSIGN OWNED ---- */
 
 static enum status
@@ -235,9 +276,10 @@ statement_reassign_owned(struct sql_session *session, struct run *run, struct sq
     TRY(find_roles(cx, &ast->roles, false, &roles));
     TRY(catalog_named_role(cx, ast->new_owner, &owner));
     TRY(require_privileges_of(cx, owner.id, "reassign"));
+    TRY(lock_owned(session, &roles));
     for (unsigned i = 0; i < roles.count; i++) {
         struct securable_list list;
-        TRY(lock_objects(session, roles.ids[i], &list));
+        TRY(list_objects(session, roles.ids[i], &list));
         for (size_t k = 0; k < list.count; k++) {
             struct securable *object = &list.items[k];
             TRY(is_owned(object, roles.ids[i]) ? lock_listed(session, object) : STATUS_OK);
@@ -288,7 +330,7 @@ collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
 {
     struct sql_context *cx = session_context(session);
     struct securable_list list;
-    TRY(lock_objects(session, role, &list));
+    TRY(list_objects(session, role, &list));
     TRY(roles__leave_policies(cx, role));
     for (size_t i = 0; i < list.count; i++) {
         TRY(list.items[i].owner == role ? STATUS_OK : revoke_all(cx, list.items[i].ref, role));
@@ -335,7 +377,8 @@ statement_drop_owned(struct sql_session *session, struct run *run, struct sql_si
     const struct ast_owned_by *ast = &run->compiled->ast->owned_by;
     struct role_set roles;
     struct buf owned = BUF_EMPTY;
-    enum status status = find_roles(session_context(session), &ast->roles, true, &roles);
+    TRY(find_roles(session_context(session), &ast->roles, true, &roles));
+    enum status status = lock_owned(session, &roles);
     for (unsigned i = 0; status == STATUS_OK && i < roles.count; i++) {
         status = collect_owned(session, roles.ids[i], &owned);
     }
