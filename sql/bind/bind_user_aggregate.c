@@ -4,6 +4,7 @@
  * and the number of arguments decide between the two, before any type is known.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/extensions/extension.h"
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/instance.h"
 
@@ -106,4 +107,18 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     match_out->kind = FUNC_KIND_AGGREGATE;
     match_out->result = function->func.result;
     return user_aggregate_prepare(b->cx, function, &match_out->aggregate);
+}
+
+bool
+aggregate_is_as_named(const struct aggregate *aggregate)
+{
+    if (!aggregate_is_of_user(aggregate)) {
+        return true;
+    }
+    const struct user_function *step = user_aggregate_only_step(aggregate);
+    const struct extension_function *code = step == NULL || step->library == NULL
+                                                ? NULL
+                                                : extension_function(step->library, step->body);
+    return code != NULL && code->aggregate != NULL &&
+           strcmp(code->aggregate, aggregate->name) == 0;
 }

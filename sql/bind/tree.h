@@ -131,6 +131,9 @@ struct user_call {
     unsigned count, positional_count;        /* the other arguments are named */
     uint8_t places[FUNC_ARGS_MAX];           /* the input parameter of each argument */
 };
+/* Is it built in, or defined as an extension defines one of that name? Only then does the name
+ * tell what it computes: a user's max() need not follow the order of its type. */
+bool aggregate_is_as_named(const struct aggregate *aggregate);
 /* The user's function that `expr` calls, if that has output parameters; else NULL. */
 const struct user_function *expr_function_with_outputs(const struct expr *expr);
 

@@ -8,7 +8,6 @@
  * condition. A UNION ALL counts as indexed if each of its arms is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
-#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -130,7 +129,7 @@ is_end(const struct ends *ends, const struct expr *call)
     const char *name = call->op.aggregate->name;
     const struct expr *arg = call->arg_count == 1 ? call->args[0] : NULL;
     return (strcmp(name, "min") == 0 || strcmp(name, "max") == 0) &&
-           !aggregate_is_of_user(call->op.aggregate) && call->op.filter == NULL &&
+           aggregate_is_as_named(call->op.aggregate) && call->op.filter == NULL &&
            arg != NULL && arg->kind == EXPR_COLUMN && arg->column.level == 0 &&
            arg->type == call->type &&
            (ends->table != NULL

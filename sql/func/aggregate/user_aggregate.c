@@ -14,6 +14,7 @@ struct user_aggregate {
     struct aggregate aggregate;
     struct func transition, final; /* final.oid 0: the state is the result */
     const struct user_function *transition_instance, *final_instance; /* if polymorphic */
+    const struct user_function *transition_function;                  /* NULL: it is built in */
     struct value initial;
     bool is_ascii; /* for struct func_call */
 };
@@ -377,8 +378,17 @@ load_step(struct sql_context *cx, const struct user_function *function, bool is_
         TRY(instance_make(own, wanted.args, cx->arena, &own, cx->diag));
         *(is_final ? &aggregate->final_instance : &aggregate->transition_instance) = own;
     }
+    aggregate->transition_function = is_final ? aggregate->transition_function : own;
     *step_out = own->func;
     return STATUS_OK;
+}
+
+const struct user_function *
+user_aggregate_only_step(const struct aggregate *aggregate)
+{
+    const struct user_aggregate *own =
+        CONTAINER_OF(aggregate, const struct user_aggregate, aggregate);
+    return own->final.oid == 0 && own->initial.is_null ? own->transition_function : NULL;
 }
 
 /* Nothing converts the values on their way into a step or out of it. */

@@ -33,6 +33,9 @@ MUST_CHECK enum status user_aggregate_prepare(struct sql_context *cx,
 /* A copy whose steps run under a collation that knows only ASCII letters. */
 const struct aggregate *user_aggregate_under_ascii(struct arena *arena,
                                                    const struct aggregate *aggregate);
+/* Its transition function, if a user or an extension has made that, and the aggregate has
+ * neither INITCOND nor a final function. Else NULL. */
+const struct user_function *user_aggregate_only_step(const struct aggregate *aggregate);
 
 static inline bool
 aggregate_is_of_user(const struct aggregate *aggregate)

@@ -12,6 +12,8 @@ SELECT email FROM person ORDER BY email;
 SELECT email FROM person ORDER BY email::text;
 SELECT min(email), max(email), pg_typeof(max(email)), max(id), count(DISTINCT tags) FROM person;
 SET enable_seqscan = off;
+DO $$DECLARE top text; BEGIN EXECUTE 'EXPLAIN (COSTS OFF) SELECT max(email) FROM person' INTO top; RAISE NOTICE '%', top; END$$;
+SELECT min(email), max(email) FROM person;
 EXPLAIN (COSTS OFF) SELECT id FROM person WHERE email = 'bob@x';
 SELECT id FROM person WHERE email = 'bob@x';
 SELECT id FROM person WHERE email = 'bob@x'::text;
