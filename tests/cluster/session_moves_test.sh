@@ -109,6 +109,7 @@ done
 equal "their rows" 3 "$(must "$(port_of "$primary")" "SELECT count(*) FROM t WHERE n = -1")"
 
 say "a block that could not follow is waited for, and a holder ends if a failover comes before its claim"
+for n in 1 7; do expect $n "BEGIN" "BEGIN"; done # Outside a block, their nodes would claim the locks for them.
 expect 4 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t" "BEGIN; count"
 said=$(cluster switchover --from "$primary" --to "${nodes[1]}" --drain-timeout 0 2>&1)
 [[ $said == *40001* ]] || fail "REPEATABLE READ was not waited for: $said"
