@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# idle_holders_test.sh: a client that sends nothing keeps its advisory lock through any number of changes of the primary,
+# idle_holders_test.sh: a client that sends nothing keeps its advisory lock through a failover and the switchovers behind it,
 # because its node claims the lock after each. A client whose lock is lost hears of that without asking.
 source "$(dirname "$0")/lib.sh"
 
 are_locked() { [ "$(sql "$(port_of "$(primary_name)")" "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'")" = 4001 ]; }
-are_claimed() { sessions_are "$(port_of "$(primary_name)")" 5 "application_name = 'holder'" && are_locked; }
 switch_to() { cluster switchover --dir "$DIR" --to "$1" >/dev/null || fail "switchover to $1"; }
 kill_primary() {
     local former
@@ -29,7 +28,9 @@ for _ in 1 2; do
     kill_primary
     primary_is "$home" || switch_to "$home"
     switch_to "$(another_node)"
-    wait_for 30 are_claimed
+    are_locked || fail "locks are gone after the switchovers"
+    # No view shows that a router has heard the answer to its claim, which the next kill must wait for.
+    for number in 1 2 3 4 5; do expect "$number" "SELECT 'alive' AS holder" "holder; alive"; done
 done
 equal "another session" f "$(must "$(port_of "$home")" "SELECT pg_try_advisory_lock(1)")"
 expect 1 "SELECT 'held' AS lock WHERE pg_advisory_unlock(1)" "lock; held"
