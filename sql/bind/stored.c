@@ -5,9 +5,13 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/types/collation.h"
+#include "storage/page/pages_versions.h"
+
+#define KEEPS_ONLY_MARK " /* keeps ONLY */" /* no other stored text ends with a comment */
 
 static void
 note_column(void *arg, struct expr *expr, unsigned depth)
@@ -199,9 +203,9 @@ stored_bind_checks(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
-enum status
-stored_make_query(struct sql_context *cx, const struct query *query, const char **text_out,
-                  struct buf *needs)
+static enum status
+make_query(struct sql_context *cx, const struct query *query, bool keeps_only,
+           const char **text_out, struct buf *needs)
 {
     TRY(added_check_query(cx, query));
     struct sql_context stored = sql_context_of_stored_text(cx);
@@ -209,12 +213,36 @@ stored_make_query(struct sql_context *cx, const struct query *query, const char 
     bool shown = false;
     enum status status =
         query_show(&stored, query, EXPR_TEXT_STORED, NULL, needs, &text, &shown);
+    buf_append_text(&text, keeps_only ? KEEPS_ONLY_MARK : "");
     *text_out = arena_strndup(cx->arena, text.data, text.size);
     buf_deinit(&text);
     TRY(status);
     return shown ? STATUS_OK
                  : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "this query in a view is not supported");
+}
+
+enum status
+stored_make_query(struct sql_context *cx, const struct query *query, const char **text_out,
+                  struct buf *needs)
+{
+    const uint32_t release = pages_versions(store_pages(cx->store)).cluster;
+    return make_query(cx, query, release >= INHERITANCE_SINCE, text_out, needs);
+}
+
+bool
+stored_keeps_only(const char *text)
+{
+    const size_t size = strlen(text), mark_size = strlen(KEEPS_ONLY_MARK);
+    return size >= mark_size && strcmp(text + size - mark_size, KEEPS_ONLY_MARK) == 0;
+}
+
+enum status
+stored_remake_condition(struct sql_context *cx, const char **text_io, struct buf *needs)
+{
+    struct query *query;
+    TRY(stored_bind_condition(cx, *text_io, &query));
+    return make_query(cx, query, stored_keeps_only(*text_io), text_io, needs);
 }
 
 enum status

@@ -46,6 +46,12 @@ MUST_CHECK enum status stored_show(struct sql_context *cx, const struct table_de
  * pg_get_viewdef() gives it. 0A000 if it has what cannot be kept. */
 MUST_CHECK enum status stored_make_query(struct sql_context *cx, const struct query *query,
                                          const char **text_out, struct buf *needs);
+/* Was the query written by a user after finalize? Release 0.6.0 stored ONLY for partitioned
+ * tables alone. The text itself tells, so that all its copies do. */
+bool stored_keeps_only(const char *text);
+/* stored_make_query() for a stored condition. It does not change stored_keeps_only(). */
+MUST_CHECK enum status stored_remake_condition(struct sql_context *cx, const char **text_io,
+                                               struct buf *needs);
 /* The query must not run, because a view that reads itself stands there as a row of NULLs. */
 MUST_CHECK enum status stored_bind_view(struct sql_context *cx, const struct table_def *view,
                                         struct query **query_out);

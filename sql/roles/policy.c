@@ -44,11 +44,10 @@ store_conditions(struct sql_context *cx, const struct ast_policy *ast,
         if (ast->conditions[i] != NULL) {
             TRY(bind_query(cx, &select, NULL, &query));
             TRY(stored_check_row_condition(cx, query));
+            TRY(stored_make_query(cx, query, &policy->conditions[i], needs));
         } else if (policy->conditions[i] != NULL) {
-            TRY(stored_bind_condition(cx, policy->conditions[i], &query));
+            TRY(stored_remake_condition(cx, &policy->conditions[i], needs));
         }
-        TRY(query == NULL ? STATUS_OK
-                          : stored_make_query(cx, query, &policy->conditions[i], needs));
     }
     struct column_need need;
     for (size_t at = 0; at < needs->size; at += sizeof(need)) {

@@ -184,13 +184,23 @@ equal "what a plain role reads" "work_mem 42501" "$(export PGUSER=plain
 must "$P" "CREATE OR REPLACE VIEW whole AS SELECT count(w) FROM w; ALTER TABLE w DROP a"
 wait_for 60 sql "$P" "INSERT INTO t VALUES ('a'); INSERT INTO parts VALUES ('a')" 2>/dev/null
 child="CREATE TABLE younger () INHERITS (elder)"
+must "$P" "ALTER POLICY only_elder ON ids RENAME TO renamed; ALTER POLICY renamed ON ids RENAME TO only_elder;
+           ALTER POLICY only_elder ON ids TO postgres WITH CHECK (id IN (SELECT n FROM elder))"
 refused 'policy only_elder on table ids from before the upgrade' psql -Xp "$P" -c "$child"
 must "$P" "ALTER POLICY only_elder ON ids USING (id IN (SELECT n FROM ONLY elder))"
 refused 'view "only_elder" from before the upgrade' psql -Xp "$P" -c "CREATE TABLE other (n int); ALTER TABLE other INHERIT elder"
-must "$P" "CREATE OR REPLACE VIEW only_elder AS SELECT n FROM ONLY elder; CREATE VIEW newer AS TABLE elder; $child; INSERT INTO younger VALUES (1)"
+must "$P" "CREATE VIEW newer AS TABLE elder; CREATE POLICY newer ON ids USING (id IN (TABLE elder)); ALTER POLICY newer ON ids TO postgres"
+must "$P" "CREATE OR REPLACE VIEW only_elder AS SELECT n FROM ONLY elder; $child; INSERT INTO younger VALUES (1)"
 equal "views with and without ONLY" "0|1" "$(must "$P" "SELECT (SELECT count(*) FROM only_elder), count(*) FROM newer")"
 must "$P" "RESTORE SNAPSHOT early" 2>/dev/null
 equal "keys after the restore of a snapshot that lacks their table" "16 77|1" "$(own_keys)"
+refused 'policy only_elder on table ids from before the upgrade' psql -Xp "$P" -c "$child"
+must "$P" "CREATE DATABASE copied TEMPLATE postgres"
+refused 'policy only_elder on table ids from before the upgrade' psql -Xp "$P" -d copied -c "$child"
+for name in postgres copied; do
+    refused 'view "only_elder" from before the upgrade' psql -Xp "$P" -d "$name" -c "DROP POLICY only_elder ON ids; $child"
+done
+must "$P" "DROP DATABASE copied"
 must "$P" "CREATE DATABASE shop"
 equal "tables of a new database" 0 "$(PGDATABASE=shop must "$P" "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'")"
 for name in postgres shop; do

@@ -218,25 +218,6 @@ catalog_has_left_parent(struct sql_context *cx, struct object_id id, bool *has_o
 }
 
 enum status
-catalog_view_may_lack_only(struct sql_context *cx, struct object_id view, bool *may_out)
-{
-    uint32_t writer;
-    TRY(catalog__row_writer(cx, REWRITE_RELATION_INDEX, view.v, &writer));
-    *may_out = writer == 0 && !object_is_temporary(view);
-    return STATUS_OK;
-}
-
-/* DROP OWNED writes the policy's own row anew, but not those of its dependencies. */
-enum status
-catalog_policy_may_lack_only(struct sql_context *cx, struct object_id policy, bool *may_out)
-{
-    uint32_t writer;
-    TRY(catalog__row_writer(cx, DEPEND_OBJECT_INDEX, policy.v, &writer));
-    *may_out = writer == 0 && !object_is_temporary(policy);
-    return STATUS_OK;
-}
-
-enum status
 catalog_add_parent(struct sql_context *cx, struct object_id table, struct object_id parent)
 {
     struct value key = value_oid(parent.v), *row;

@@ -53,8 +53,3 @@ MUST_CHECK enum status catalog_set_check_origin(struct sql_context *cx, struct o
                                                 struct origin origin);
 /* Clears connoinherit of a key that was made for a partition. An attached key keeps it. */
 MUST_CHECK enum status catalog_mark_key_as_copy(struct sql_context *cx, struct object_id key);
-/* Might release 0.6.0 have stored the object? It kept ONLY for partitioned tables alone. */
-MUST_CHECK enum status catalog_view_may_lack_only(struct sql_context *cx, struct object_id view,
-                                                  bool *may_out);
-MUST_CHECK enum status catalog_policy_may_lack_only(struct sql_context *cx,
-                                                    struct object_id policy, bool *may_out);

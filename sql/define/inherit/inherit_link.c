@@ -1,5 +1,6 @@
 /* inherit_link.c: ALTER TABLE .. INHERIT and NO INHERIT, and the locks on linked tables.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/rows/temporary.h"
@@ -95,7 +96,8 @@ static bool
 reads_without_only(struct sql_context *cx, const char *stored, const struct table_def *table)
 {
     const char *name = arena_printf(cx->arena, "\"$\".\"%u\"", table->id.v);
-    if (stored == NULL || has_text(stored, arena_printf(cx->arena, "ONLY %s", name))) {
+    if (stored == NULL || stored_keeps_only(stored) ||
+        has_text(stored, arena_printf(cx->arena, "ONLY %s", name))) {
         return false;
     }
     for (const char *at = stored; (at = strstr(at + 1, name)) != NULL;) {
@@ -122,10 +124,8 @@ static enum status
 check_old_view(struct sql_context *cx, const struct table_def *parent, struct object_id id)
 {
     const struct table_def *view;
-    bool may_lack_only;
-    TRY(catalog_view_may_lack_only(cx, id, &may_lack_only));
     TRY(catalog_table_by_id(cx, id, &view));
-    return may_lack_only && reads_without_only(cx, view->view_query, parent)
+    return reads_without_only(cx, view->view_query, parent)
                ? refuse_lost_only(cx, parent,
                                   arena_printf(cx->arena, "view \"%s\"", view->name))
                : STATUS_OK;
@@ -135,10 +135,8 @@ static enum status
 check_old_policy(struct sql_context *cx, const struct table_def *parent,
                  const struct policy_def *policy)
 {
-    bool may_lack_only;
     const char *name;
-    TRY(catalog_policy_may_lack_only(cx, policy->id, &may_lack_only));
-    for (unsigned i = 0; may_lack_only && i < POLICY_CLAUSE_COUNT; i++) {
+    for (unsigned i = 0; i < POLICY_CLAUSE_COUNT; i++) {
         const char *query = policy->conditions[i]; /* its FROM is the policy's own table */
         if (query != NULL && reads_without_only(cx, strstr(query, "WHERE"), parent)) {
             TRY(dependents__policy_name(cx, policy, &name));
