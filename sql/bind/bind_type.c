@@ -1,6 +1,7 @@
 /* bind_type.c: type names, conversions, literals and parameters that get their types.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
 #include "sql/types/postgres_names.h"
@@ -351,7 +352,7 @@ relation_without_type(const struct sql_context *cx, const struct ast_type_name *
 const struct table_def *
 bind_relation_as_type(const struct sql_context *cx, const struct ast_type_name *name)
 {
-    return name->is_array || name->modifier_count > 0 ? NULL : relation_without_type(cx, name);
+    return ast_type_is_bare(name) ? relation_without_type(cx, name) : NULL;
 }
 
 static enum status
@@ -395,6 +396,29 @@ bind__stored_value(struct binder *b, const struct ast_expr *ast, const struct ty
     return STATUS_OK;
 }
 
+static enum status
+type_of_column(struct sql_context *cx, const struct ast_type_name *name,
+               const struct type **type_out)
+{
+    const struct table_def *table;
+    uint32_t schema = SCHEMA_PUBLIC; /* any but none */
+    TRY(name->schema == NULL ? STATUS_OK : catalog_schema_id(cx, name->schema, &schema));
+    if (schema == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_SCHEMA_NAME,
+                         "schema \"%s\" does not exist", name->schema);
+    }
+    TRY(catalog_get_table(cx, name->schema, name->name, &table));
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (!table->columns[i].dropped && strcmp(table->columns[i].name, name->column) == 0) {
+            *type_out = table->columns[i].type;
+            return STATUS_OK;
+        }
+    }
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
+                     "column \"%s\" of relation \"%s\" does not exist", name->column,
+                     name->name);
+}
+
 enum status
 bind__type_name(struct binder *b, const struct ast_type_name *name,
                 const struct type **type_out, int32_t *typmod_out)
@@ -404,6 +428,9 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
     if (bind__is_stored_type(b, name)) {
         TRY(catalog_type_by_oid(b->cx, (uint32_t)strtoul(name->name, NULL, 10), type_out));
         return *type_out == TYPE_INVALID ? no_such_type(b, name) : STATUS_OK;
+    }
+    if (name->column != NULL) {
+        return name->is_setof ? no_such_type(b, name) : type_of_column(b->cx, name, type_out);
     }
     const struct type *info = NULL;
     TRY(catalog_find_type(b->cx, name->schema, name->name, &info));

@@ -59,12 +59,20 @@ struct ast_relation_list {
 struct ast_type_name {
     const char *schema; /* NULL: not given; "pg_catalog" for SQL spellings (INTEGER) */
     const char *name;   /* "int4" for INTEGER, "bpchar" for CHARACTER */
+    const char *column; /* of `name.column%TYPE`, where `name` is a relation; else NULL */
     unsigned modifier_count;
     int32_t modifiers[2]; /* varchar(20), numeric(10, 2) */
     bool is_array, is_setof;
     uint16_t dimensions; /* pairs of brackets, which only the catalog shows */
     int position;
 };
+
+/* It is a name, perhaps with a schema, and nothing else. */
+static inline bool
+ast_type_is_bare(const struct ast_type_name *type)
+{
+    return !type->is_array && type->modifier_count == 0 && type->column == NULL;
+}
 
 /* WITH (fillfactor = 100), COPY (FORMAT text), VACUUM (VERBOSE) ... */
 struct ast_option {

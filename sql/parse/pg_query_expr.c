@@ -63,10 +63,9 @@ parse__type(struct reader *reader, const PgQuery__TypeName *node,
             struct ast_type_name *type_out)
 {
     memset(type_out, 0, sizeof(*type_out));
-    if (node->pct_type) {
-        return parse__unsupported(reader, "%TYPE", node->location);
-    }
-    TRY(read_qualified(reader, node->n_names, node->names, &type_out->schema, &type_out->name));
+    const size_t count = node->pct_type ? node->n_names - 1 : node->n_names;
+    TRY(read_qualified(reader, count, node->names, &type_out->schema, &type_out->name));
+    type_out->column = node->pct_type ? parse__string(reader, node->names[count]) : NULL;
     type_out->is_array = node->n_array_bounds > 0;
     type_out->dimensions = (uint16_t)MIN(node->n_array_bounds, UINT16_MAX);
     type_out->is_setof = node->setof;

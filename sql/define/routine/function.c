@@ -9,6 +9,7 @@
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/func/builtin_proc.h"
+#include "sql/func/value_text.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
@@ -87,6 +88,27 @@ check_procedure_parameter(struct sql_context *cx, const struct user_parameter *f
     return STATUS_OK;
 }
 
+/* Says which type `table.column%TYPE` has been found to mean. */
+static enum status
+tell_reference(struct sql_context *cx, const struct ast_type_name *name,
+               const struct type *type)
+{
+    if (name->column == NULL) {
+        return STATUS_OK;
+    }
+    struct buf text = BUF_EMPTY;
+    const enum status status = type_show(cx, type, -1, &text);
+    if (status == STATUS_OK) {
+        session_notice(cx->session, session_sink(cx->session), "NOTICE", SQLSTATE_SUCCESS,
+                       "type reference %s%s%s.%s%%TYPE converted to %.*s",
+                       name->schema != NULL ? name->schema : "",
+                       name->schema != NULL ? "." : "", name->name, name->column,
+                       (int)text.size, (const char *)text.data);
+    }
+    buf_deinit(&text);
+    return status;
+}
+
 /* `modes` NULL: all parameters are IN. */
 static enum status
 read_signature(struct sql_context *cx, const struct ast_signature *ast, const char *modes,
@@ -111,6 +133,7 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
         all[i].name = one->name != NULL ? one->name : "";
         all[i].mode = modes != NULL ? (enum parameter_mode)modes[i] : PARAMETER_IN;
         TRY(ddl__signature_type(cx, &one->type, &all[i].type));
+        TRY(tell_reference(cx, &one->type, all[i].type));
         TRY(one->default_expr == NULL ? STATUS_OK
                                       : read_default(cx, one->default_expr, &all[i]));
         TRY(check_parameter(cx, all, &all[i]));
@@ -402,6 +425,7 @@ statement_create_function(struct sql_session *session, struct run *run, struct s
     function.is_plpgsql = ast->is_plpgsql;
     function.func.volatility = VOLATILITY_VOLATILE;
     TRY(read_result(cx, ast, &function));
+    TRY(tell_reference(cx, &ast->result, function.func.result));
     TRY(ast->is_internal ? STATUS_OK : ddl__check_pseudo_types(cx, &function));
     TRY(ddl__apply_options(session, &ast->options, &function));
     if (ast->is_internal) {
@@ -502,6 +526,16 @@ find_by_types(struct sql_context *cx, const struct ast_signature *ast,
     return STATUS_OK;
 }
 
+/* The type, or a part of `schema.table.column%TYPE`, does not exist. */
+static bool
+lacks_type(const struct diag *diag)
+{
+    return strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_INVALID_SCHEMA_NAME) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_TABLE) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_COLUMN) == 0;
+}
+
 enum status
 ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
                    struct user_function **function_out)
@@ -519,8 +553,7 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     }
     enum status status = read_signature(cx, ast, NULL, &wanted);
     if (status != STATUS_OK && missing_ok &&
-        (status == STATUS_UNSUPPORTED ||
-         strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0)) {
+        (status == STATUS_UNSUPPORTED || lacks_type(cx->diag))) {
         diag_clear(cx->diag); /* nothing has a parameter of a type that is not here */
         *function_out = NULL;
         return STATUS_OK;

@@ -13,7 +13,7 @@ ddl__signature_type(struct sql_context *cx, const struct ast_type_name *name,
                     const struct type **type_out)
 {
     int32_t ignored;
-    if (name->is_array || name->modifier_count > 0) {
+    if (!ast_type_is_bare(name)) {
         return bind_type_name(cx, name, type_out, &ignored);
     }
     *type_out = signature_type_by_name(slice_from_text(name->name));
