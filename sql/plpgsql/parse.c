@@ -376,8 +376,8 @@ read_directive(struct pl_parser *p)
         p->program->prints_strict_params = pl__is(p->at, "on");
         return pl__expect(p, "on off");
     }
-    if (pl__is(p->at, "option")) {
-        return pl__unsupported(p, "the directive #option");
+    if (pl__take(p, "option")) { /* PostgreSQL prints its tree to the server's stdout */
+        return pl__expect(p, "dump");
     }
     TRY(pl__expect(p, "variable_conflict"));
     p->conflict = pl__is(p->at, "use_variable") ? CONFLICT_USES_VARIABLE

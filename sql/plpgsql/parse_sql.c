@@ -278,14 +278,44 @@ limit_rows(struct pl_parser *p, const struct pl_statement *s)
     }
 }
 
+static bool
+defines_routine(const struct pl_token *first)
+{
+    return pl__is(first, "CREATE") &&
+           pl__is(pl__is(first + 1, "OR") && pl__is(first + 2, "REPLACE") ? first + 3
+                                                                          : first + 1,
+                  "FUNCTION PROCEDURE");
+}
+
+/* The END of BEGIN ATOMIC follows ATOMIC or a semicolon, which that of a CASE never does. */
+static const struct pl_token *
+skip_atomic_body(const struct pl_token *first)
+{
+    const struct pl_token *at = pl__find(first, "BEGIN");
+    while (pl__is(at, "BEGIN") && !pl__is(at + 1, "ATOMIC")) {
+        at = pl__find(at + 1, "BEGIN");
+    }
+    if (!pl__is(at, "BEGIN")) {
+        return first;
+    }
+    for (at += 2; at->text.size > 0 && !pl__is(at, "END");) {
+        at = pl__find(at, "");
+        at += at->text.size > 0;
+    }
+    return at;
+}
+
 enum status
 pl__read_sql(struct pl_parser *p, struct pl_statement *s)
 {
-    const struct pl_token *first = p->at, *end = pl__find(first, "");
+    const struct pl_token *first = p->at;
+    const bool defines = defines_routine(first);
     s->kind = pl__is(first, "CALL") ? PL_CALL : pl__is(first, "DO") ? PL_DO : PL_SQL;
+    p->at = defines ? skip_atomic_body(first) : first;
     TRY(skip_to(p, ";", "statement"));
+    const struct pl_token *end = p->at;
     char *text = pl__text(p, first, end);
-    for (p->at = s->kind == PL_CALL ? end : first + 1; p->at < end;) {
+    for (p->at = s->kind == PL_CALL || defines ? end : first + 1; p->at < end;) {
         const struct pl_token *into = p->at;
         if (!pl__is(into, "INTO") || pl__is(into - 1, "INSERT MERGE . AS")) {
             p->at++;

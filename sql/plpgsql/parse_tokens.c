@@ -168,13 +168,6 @@ pl__syntax_error(struct pl_parser *p, const char *message)
 }
 
 enum status
-pl__unsupported(struct pl_parser *p, const char *what)
-{
-    return diag_fail(p->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "%s in PL/pgSQL is not supported", what);
-}
-
-enum status
 pl__expect(struct pl_parser *p, const char *word)
 {
     return pl__take(p, word) ? STATUS_OK : pl__syntax_error(p, "syntax error");

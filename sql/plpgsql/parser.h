@@ -67,7 +67,6 @@ enum status pl__point_into(struct pl_parser *p, const struct pl_token *token, co
 MUST_CHECK enum status pl__parse_expression(struct pl_parser *p, const struct pl_token *first,
                                             const char *before, const char *after,
                                             struct ast_expr **expr_out);
-enum status pl__unsupported(struct pl_parser *p, const char *what);
 
 /* ---- parse_sql.c ---- */
 /* An expression before one of `ends`, which is not taken. */

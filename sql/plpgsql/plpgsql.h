@@ -1,7 +1,7 @@
 /* plpgsql.h: the language PL/pgSQL.
  *
  * Promises: the meaning and the errors of PostgreSQL 15; docs/sql/plpgsql.md lists the
- *           differences. A construct that is not built is refused with 0A000 by plpgsql_read().
+ *           differences.
  * Owns:     the program lies in the arena of its routine; variables end with the call.
  * Thread:   the session's.
  * Fails:    in session_context(session)->diag, with a line of CONTEXT.

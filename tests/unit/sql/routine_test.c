@@ -17,7 +17,6 @@ static void
 body__not_built__0a000(void **state)
 {
     static const char *const bodies[] = {
-        "#option dump\nBEGIN END",
         "BEGIN SAVEPOINT s; END",
         "BEGIN EXECUTE 'ROLLBACK'; END",
         "BEGIN COPY t TO STDOUT; END",
