@@ -330,7 +330,9 @@ open_query(struct sql_session *session, const struct ast_statement *ast,
         }
         if (!query->reads_only) {
             const char *command = query->table != NULL ? ast->tag : query->effect;
-            TRY(session_forbid_read_only(session, command));
+            TRY(session_writes_only_temporary(session, plan)
+                    ? STATUS_OK
+                    : session_forbid_read_only(session, command));
             TRY(session_forbid_maintenance(session, command));
         }
         *query_out = query;
@@ -385,13 +387,26 @@ copy_to_client(struct sql_session *session, const struct ast_copy *statement,
     return status;
 }
 
+static enum status
+check_read_only(struct sql_session *session, const struct ast_relation *name)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table = NULL;
+    if (txn_read_only(cx->txn)) {
+        TRY(catalog_find_table(cx, name->schema, name->name, &table));
+    }
+    return table != NULL && object_is_temporary(table->id)
+               ? STATUS_OK
+               : session_forbid_read_only(session, "COPY FROM");
+}
+
 enum status
 statement_copy(struct sql_session *session, struct run *run, struct sql_sink *sink,
                struct sql_result *result)
 {
     const struct ast_copy *copy = &run->compiled->ast->copy;
     if (copy->from) {
-        TRY(session_forbid_read_only(session, "COPY FROM"));
+        TRY(check_read_only(session, &copy->table));
         TRY(session_forbid_maintenance(session, "COPY FROM"));
         TRY(copy__start_in(session, run, copy, sink));
         result->state = SQL_COPY_IN;

@@ -262,6 +262,12 @@ plan_locks(const struct plan *plan, struct object_id table)
 }
 
 bool
+plan_claims_permanent(const struct plan *plan)
+{
+    return plan->claims_permanent;
+}
+
+bool
 plan_scans_index(const struct plan *plan, struct object_id index)
 {
     const struct scanned_index *at = plan->indexes;

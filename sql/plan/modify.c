@@ -432,6 +432,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {
         plan__lock_table(pl, view->def->id, TABLE_LOCK_ROW_EXCLUSIVE);
     }
+    pl->plan->claims_permanent |= !object_is_temporary(query->table->id);
     TRY(lock_target(pl, query->table, query->kind != QUERY_DELETE));
     TRY(plan_checks(pl, node));
     TRY(query->kind == QUERY_INSERT ? plan_insert(pl, node) : plan_over_found_rows(pl, node));

@@ -466,6 +466,7 @@ struct plan {
     const struct scanned_index *indexes;
     const struct bound_index *bound_indexes; /* index_keys.c */
     bool changes;                            /* INSERT, UPDATE, DELETE */
+    bool claims_permanent;                   /* see plan_claims_permanent() */
     bool sets_seed, ignores_seed;            /* it calls setseed(); see plan_ignores_seed() */
     bool has_zoned_constant;                 /* see plan_has_zoned_constant() */
     bool has_values;   /* its conditions have the values of the parameters: values.c */

@@ -152,6 +152,7 @@ plan__note_ranges(struct planner *pl)
         if (changed) {
             lock_domains(pl, range->table);
         }
+        pl->plan->claims_permanent |= locked && !object_is_temporary(range->table->id);
         plan__lock_table(pl, range->table->id, plan__lock_mode(pl, i));
     }
     pl->plan->range_count += query->range_count;

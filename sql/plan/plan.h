@@ -45,6 +45,8 @@ bool plan_ignores_seed(const struct plan *plan);
 bool plan_locks(const struct plan *plan, struct object_id table);
 /* Those objects, from number 0 on; 0 after the last one. */
 struct object_id plan_locked_object(const struct plan *plan, unsigned no);
+/* Does it change or lock rows of a relation that is not temporary? */
+bool plan_claims_permanent(const struct plan *plan);
 bool plan_scans_index(const struct plan *plan, struct object_id index);
 
 /* The columns (from 0) of an index that could answer the conditions of a sequential scan: those

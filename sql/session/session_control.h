@@ -46,7 +46,7 @@ enum sql_state session__commit_telling(struct sql_session *session, const char *
                                        void (*committed)(void *arg), void *arg,
                                        struct diag *diag);
 void session__abort(struct sql_session *session, enum block block_after);
-/* Ends a transaction that has only looked at the catalog, without counting it. */
+/* Ends a transaction of the node's own without counting it. What it has written is undone. */
 void session__end_unseen(struct sql_session *session);
 /* `savepoint` stays where it is until it is released. */
 void session__set_savepoint(struct sql_session *session, struct savepoint *savepoint,

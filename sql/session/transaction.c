@@ -324,7 +324,8 @@ session__abort(struct sql_session *session, enum block block_after)
 void
 session__end_unseen(struct sql_session *session)
 {
-    txn_end_read_only(session->transaction.txn);
+    struct txn *txn = session->transaction.txn;
+    (txn_has_writes(txn) ? txn_abort : txn_end_read_only)(txn);
     activity_note_transaction(&session->activity, 0);
     forget_transaction(session, BLOCK_NONE);
 }

@@ -35,7 +35,7 @@ place_piece(struct value_writer *writer, struct version *version, struct page *m
     struct version_at at;
     struct heap *heap = &writer->heap;
     gate_enter(heap->pages);
-    enum status status = txn_write_xid(writer->txn, &xid, diag);
+    enum status status = txn_row_xid(writer->txn, heap->table, &xid, diag);
     if (status == STATUS_OK) {
         version->xmin = xid.v;
         status = place_version(heap, &writer->warm, version, &writer->target, &at, diag);
@@ -195,7 +195,7 @@ end_piece(struct txn *txn, const struct heap *heap, struct row_id row, struct ha
     }
     if (status == STATUS_OK) {
         gate_enter(heap->pages);
-        status = txn_write_xid(txn, &xid, diag);
+        status = txn_row_xid(txn, heap->table, &xid, diag);
         if (status == STATUS_OK) {
             struct version ended = {.xmax = xid.v, .cmax = txn_command_id(txn)};
             piece_mark_ended(heap, &walk, &ended);
@@ -240,7 +240,7 @@ end_value(struct txn *txn, const struct heap *heap, struct long_value value, str
         TRY(end_piece(txn, heap, (struct row_id){value.first.v + i}, &hash, diag));
     }
     gate_enter(heap->pages);
-    enum status status = txn_write_xid(txn, &xid, diag);
+    enum status status = txn_row_xid(txn, heap->table, &xid, diag);
     if (status == STATUS_OK) {
         txn_log_pieces_end(txn, heap->table, heap->body, value.first, count, hash);
     }

@@ -42,8 +42,9 @@ enter(const struct new_rows *rows, struct xid *xid_out, struct diag *diag)
 {
     gate_enter(rows->heap->pages);
     *xid_out = rows->xid;
-    enum status status =
-        rows->txn == NULL ? STATUS_OK : txn_write_xid(rows->txn, xid_out, diag);
+    enum status status = rows->txn == NULL
+                             ? STATUS_OK
+                             : txn_row_xid(rows->txn, rows->heap->table, xid_out, diag);
     if (status != STATUS_OK) {
         gate_leave(rows->heap->pages);
     }
@@ -184,8 +185,9 @@ admit(void *arg, struct diag *diag)
 {
     struct entries *entries = arg;
     struct xid xid;
-    return entries->rows->txn == NULL ? STATUS_OK
-                                      : txn_write_xid(entries->rows->txn, &xid, diag);
+    return entries->rows->txn == NULL
+               ? STATUS_OK
+               : txn_row_xid(entries->rows->txn, entries->rows->heap->table, &xid, diag);
 }
 
 static enum status

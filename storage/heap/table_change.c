@@ -219,7 +219,7 @@ finish_link(struct change *change, enum status status, struct diag *diag)
     while (status == STATUS_AGAIN) {
         TRY(warm_fetch(&change->warm, change->heap.pages, diag));
         gate_enter(change->heap.pages);
-        status = txn_write_xid(change->txn, &change->xid, diag);
+        status = txn_row_xid(change->txn, change->heap.table, &change->xid, diag);
         if (status == STATUS_OK) {
             status = link_new(change, diag);
         }
@@ -367,7 +367,7 @@ static enum status
 log_after_entries(struct change *change, struct diag *diag)
 {
     gate_enter(change->heap.pages);
-    enum status status = txn_write_xid(change->txn, &change->xid, diag);
+    enum status status = txn_row_xid(change->txn, change->heap.table, &change->xid, diag);
     if (status == STATUS_OK) {
         log_change(change);
     }
@@ -424,7 +424,7 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
     gate_enter(change->heap.pages);
     enum status status = change->access.only_locks
                              ? txn_claim_term(change->txn, diag)
-                             : txn_write_xid(change->txn, &change->xid, diag);
+                             : txn_row_xid(change->txn, change->heap.table, &change->xid, diag);
     if (status == STATUS_OK) {
         status = try_claim(change, diag);
     }

@@ -45,7 +45,7 @@ place_step(struct insertion *in, struct diag *diag)
 {
     struct xid xid;
     gate_enter(in->heap.pages);
-    enum status status = txn_write_xid(in->txn, &xid, diag);
+    enum status status = txn_row_xid(in->txn, in->heap.table, &xid, diag);
     if (status == STATUS_OK) {
         in->version.xmin = xid.v;
         in->version.writer = txn_writer(in->txn);
@@ -66,7 +66,7 @@ log_step(struct insertion *in, struct diag *diag)
 {
     struct xid xid;
     gate_enter(in->heap.pages);
-    enum status status = txn_write_xid(in->txn, &xid, diag);
+    enum status status = txn_row_xid(in->txn, in->heap.table, &xid, diag);
     if (status == STATUS_OK) {
         txn_log_insert(in->txn, in->heap.table, in->version.row, in->version.tuple);
     }

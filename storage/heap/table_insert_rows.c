@@ -19,7 +19,7 @@ log_rows(const struct new_rows *rows, struct diag *diag)
 {
     struct xid xid;
     gate_enter(rows->heap->pages);
-    enum status status = txn_write_xid(rows->txn, &xid, diag);
+    enum status status = txn_row_xid(rows->txn, rows->heap->table, &xid, diag);
     if (status == STATUS_OK) {
         txn_log_insert_rows(rows->txn, rows->heap->table, rows->first, rows->tuples,
                             rows->count);

@@ -446,8 +446,14 @@ add_xid(struct txn *txn, struct txn_level *level, struct diag *diag)
 enum status
 txn_write_xid(struct txn *txn, struct xid *xid_out, struct diag *diag)
 {
+    return txn_row_xid(txn, (struct object_id){0}, xid_out, diag);
+}
+
+enum status
+txn_row_xid(struct txn *txn, struct object_id table, struct xid *xid_out, struct diag *diag)
+{
     xid_out->v = 0;
-    if (UNLIKELY(txn->read_only)) {
+    if (UNLIKELY(txn->read_only) && !object_is_temporary(table)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                          "cannot write in a read-only transaction");
     }

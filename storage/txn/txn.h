@@ -15,7 +15,7 @@
  * Thread:   one session's at a time.
  * Fails:    40001 after a term change (STATUS_NOT_LEADER), 40P01 deadlock and 55P03 not
  *           available (STATUS_CONFLICT), 57014 cancel (STATUS_CANCELLED), 25006 write in a
- *           read-only one.
+ *           read-only one, other than of temporary rows.
  * See:      docs/rules.md 1 to 7, storage/txn/README.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -123,6 +123,9 @@ enum xid_state xid_state_for_writer(struct store *store, struct xid xid, struct 
 /* The xid that new versions carry: of the innermost savepoint; assigned at the first write.
  * Inside the gate: checks term and read-only (rules 1, 3). */
 MUST_CHECK enum status txn_write_xid(struct txn *txn, struct xid *xid_out, struct diag *diag);
+/* The same for rows of `table`. A read-only transaction may write those of a temporary one. */
+MUST_CHECK enum status txn_row_xid(struct txn *txn, struct object_id table, struct xid *xid_out,
+                                   struct diag *diag);
 bool txn_is_mine(const struct txn *txn, struct xid xid); /* its own or a live savepoint's */
 uint32_t txn_command_id(const struct txn *txn);
 struct csn txn_snapshot_csn(const struct txn *txn);

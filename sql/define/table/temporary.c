@@ -121,7 +121,7 @@ act_all(struct sql_session *session)
     return note_if_empty(session);
 }
 
-/* For work that belongs to no statement. */
+/* For work that belongs to no statement. A read-only transaction does it, too. */
 static enum status
 run_between_statements(struct sql_session *session, enum status (*work)(struct sql_session *),
                        struct diag *diag)
@@ -132,7 +132,10 @@ run_between_statements(struct sql_session *session, enum status (*work)(struct s
     struct arena *arena = cx->arena; /* of a portal that is closed by now */
     cx->arena = session_txn_arena(session);
     session_keep_catalogs(session); /* what is dropped is read while others go */
+    const bool is_read_only = txn_read_only(cx->txn);
+    txn_set_read_only(cx->txn, false);
     enum status status = work(session);
+    txn_set_read_only(cx->txn, is_read_only);
     session_drop_catalogs(session);
     cx->diag = before;
     cx->arena = arena;
@@ -151,7 +154,7 @@ ddl_run_on_commit(struct sql_session *session, struct diag *diag)
     return run_between_statements(session, act_all, diag);
 }
 
-/* It completes the DROP of another session, so a read-only transaction does it, too. */
+/* It completes the DROP of another session. */
 static enum status
 drop_users_of_lost(struct sql_session *session)
 {
@@ -163,11 +166,7 @@ drop_users_of_lost(struct sql_session *session)
         TRY(lost->is_schema ? dependents__add_types_of(&dependents, lost->object, "")
                             : dependents__add_constant_users(&dependents, lost->object, ""));
     }
-    const bool is_read_only = txn_read_only(cx->txn);
-    txn_set_read_only(cx->txn, false);
-    enum status status = dependents__release(&dependents, NULL, NULL);
-    txn_set_read_only(cx->txn, is_read_only);
-    return status;
+    return dependents__release(&dependents, NULL, NULL);
 }
 
 enum status

@@ -320,7 +320,7 @@ admit(void *arg, struct diag *diag)
 {
     struct unique_check *check = arg;
     struct xid xid;
-    return txn_write_xid(check->writer->txn, &xid, diag);
+    return txn_row_xid(check->writer->txn, check->writer->heap->table, &xid, diag);
 }
 
 /* Is the index good for this writer? A unique one that lacks entries would let a key in twice:

@@ -342,7 +342,7 @@ lock_sequence(struct txn *txn, struct object_id sequence, enum table_lock_mode m
 static enum status
 admit(struct txn *txn, struct object_id sequence, const char *what, struct diag *diag)
 {
-    if (txn->read_only) {
+    if (txn->read_only && !object_is_temporary(sequence)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                          "cannot execute %s() in a read-only transaction", what);
     }
