@@ -163,21 +163,35 @@ enum status
 bind_scalar(struct sql_context *cx, const struct ast_expr *ast, const struct type *type,
             const char *default_of, struct expr **expr_out)
 {
-    struct binder b = {.is_default = default_of != NULL, .cx = cx, .arena = cx->arena};
+    struct binder b = {.is_default = true, .cx = cx, .arena = cx->arena};
     struct scope scope = {.clause = CLAUSE_DEFAULT};
     TRY(bind__expr(&b, &scope, ast, expr_out));
-    const struct column_def column = {
-        .name = b.is_default ? default_of : "?column?", .type = type, .typmod = -1};
+    const struct column_def column = {.name = default_of, .type = type, .typmod = -1};
     return bind__assign(&b, *expr_out, &column, expr_out);
 }
 
 enum status
-bind_assignment_cast(struct sql_context *cx, struct expr *expr, const struct type *type,
-                     struct expr **expr_out)
+bind_execute_argument(struct sql_context *cx, const struct ast_expr *ast,
+                      struct expr **expr_out)
 {
-    const struct column_def column = {.name = "?column?", .type = type, .typmod = -1};
-    return bind__assign(&(struct binder){.cx = cx, .arena = cx->arena}, expr, &column,
-                        expr_out);
+    return bind__expr(&(struct binder){.cx = cx, .arena = cx->arena},
+                      &(struct scope){.clause = CLAUSE_EXECUTE}, ast, expr_out);
+}
+
+enum status
+bind_execute_cast(struct sql_context *cx, struct expr *expr, unsigned no,
+                  const struct type *type, struct expr **expr_out)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    TRY(bind__try_coerce(&b, expr, type, -1, CAST_ASSIGNMENT, expr_out));
+    if (*expr_out != NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+              "parameter $%u of type %s cannot be coerced to the expected type %s", no + 1,
+              bind__type_text(&b, expr->type), bind__type_text(&b, type));
+    diag_hint(cx->diag, "You will need to rewrite or cast the expression.");
+    return bind__fail_at(&b, expr->position, STATUS_INVALID);
 }
 
 /* A scope in which the columns of one table are known. */

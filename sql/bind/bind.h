@@ -67,13 +67,16 @@ MUST_CHECK enum status row_security_applies(struct sql_context *cx, uint32_t rol
 void bind_as_cursor(struct sql_context *cx, struct query *query);
 /* For the query of a CALL: its targets become the oid of the procedure and its inputs. */
 void bind_as_call(struct sql_context *cx, struct query *query);
-/* A default or similar: no columns, no parameters, cast to `type` by assignment. `default_of`
- * names its column, or is NULL. TYPE_UNKNOWN leaves the cast to bind_assignment_cast(). */
+/* The default of the column `default_of`: no columns, no parameters, cast to `type` by
+ * assignment. */
 MUST_CHECK enum status bind_scalar(struct sql_context *cx, const struct ast_expr *ast,
                                    const struct type *type, const char *default_of,
                                    struct expr **expr_out);
-MUST_CHECK enum status bind_assignment_cast(struct sql_context *cx, struct expr *expr,
-                                            const struct type *type, struct expr **expr_out);
+/* An argument of EXECUTE, and its cast to the type of parameter `no`, which counts from 0. */
+MUST_CHECK enum status bind_execute_argument(struct sql_context *cx, const struct ast_expr *ast,
+                                             struct expr **expr_out);
+MUST_CHECK enum status bind_execute_cast(struct sql_context *cx, struct expr *expr, unsigned no,
+                                         const struct type *type, struct expr **expr_out);
 /* The relations that constants of type regclass name, each once, in the arena; NULL: none. What
  * such a constant names must stay as long as the expression is used. */
 const struct object_id *bind_named_relations(struct expr *expr, struct arena *arena,

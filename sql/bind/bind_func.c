@@ -39,6 +39,7 @@ bind__clause_name(enum clause clause)
         [CLAUSE_COPY_WHERE] = "COPY FROM WHERE conditions",
         [CLAUSE_MERGE_WHEN] = "MERGE WHEN conditions",
         [CLAUSE_CALL] = "CALL arguments",
+        [CLAUSE_EXECUTE] = "EXECUTE parameters",
     };
     return names[clause];
 }

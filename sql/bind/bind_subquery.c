@@ -95,6 +95,7 @@ bind_inner_query(struct binder *b, struct scope *scope, const struct ast_expr *a
         [CLAUSE_TRANSFORM] = "transform expression",
         [CLAUSE_GENERATED] = "column generation expression",
         [CLAUSE_COPY_WHERE] = "COPY FROM WHERE condition",
+        [CLAUSE_EXECUTE] = "EXECUTE parameter",
     };
     if (scope == NULL || refusing[scope->clause] != NULL) {
         return fail(b, ast->position, SQLSTATE_FEATURE_NOT_SUPPORTED,

@@ -377,20 +377,29 @@ evaluate_argument(struct sql_context *cx, const struct expr *cast, struct expr *
     return expr_evaluate(cx, own, &(*expr_io)->constant);
 }
 
+/* Gives NULL for an argument that has its value already. */
 static enum status
 cast_argument(struct sql_context *cx, struct arguments *args, unsigned no,
-              const struct type *type)
+              const struct type *type, struct expr **cast_out)
 {
-    struct expr **expr = &args->exprs[no], *cast = NULL;
-    if (*expr == NULL) {
-        TRY(bind_scalar(cx, args->execute->args.items[no], TYPE_UNKNOWN, NULL, expr));
+    *cast_out = NULL;
+    if (args->exprs[no] == NULL) {
+        TRY(bind_execute_argument(cx, args->execute->args.items[no], &args->exprs[no]));
     }
-    TRY(bind_assignment_cast(cx, *expr, type, &cast));
+    return args->types[no] == type ? STATUS_OK
+                                   : bind_execute_cast(cx, args->exprs[no], no, type, cast_out);
+}
+
+static enum status
+run_argument(struct sql_context *cx, struct arguments *args, unsigned no,
+             const struct type *type, struct expr *cast)
+{
+    struct expr **expr = &args->exprs[no];
     if ((*expr)->kind != EXPR_CONST) {
         const enum status status = evaluate_argument(cx, cast, expr);
         args->failed_for_good = status != STATUS_OK;
         TRY(status);
-        TRY(bind_assignment_cast(cx, *expr, type, &cast));
+        TRY(bind_execute_cast(cx, *expr, no, type, &cast));
     }
     const uint64_t write_count = txn_write_count(cx->txn);
     const enum status status = expr_evaluate(cx, cast, &args->values[no]);
@@ -405,16 +414,22 @@ run_init_with_args(struct sql_session *session, struct sql_prepared *prepared,
 {
     struct sql_context *cx = &session->cx;
     struct compiled *compiled = &prepared->statements[0];
-    for (unsigned i = 0; i < compiled->params.count; i++) {
-        const struct type *type = compiled->params.types[i];
-        TRY(bind_renew_type(cx, &type));
-        TRY(args->types[i] == type ? STATUS_OK : cast_argument(cx, args, i, type));
+    const unsigned count = compiled->params.count;
+    const struct type **types = arena_array(cx->arena, const struct type *, count + 1);
+    struct expr **casts = arena_array(cx->arena, struct expr *, count + 1);
+    for (unsigned i = 0; i < count; i++) { /* no argument runs unless all fit */
+        types[i] = compiled->params.types[i];
+        TRY(bind_renew_type(cx, &types[i]));
+        TRY(cast_argument(cx, args, i, types[i], &casts[i]));
+    }
+    for (unsigned i = 0; i < count; i++) {
+        TRY(casts[i] == NULL ? STATUS_OK : run_argument(cx, args, i, types[i], casts[i]));
     }
     run_init(run_out, session, prepared, compiled, cx->arena);
     run_out->counted_name = args->execute->name;
     run_out->cx.params = args->values;
     run_out->cx.param_types = args->types;
-    run_out->cx.param_count = compiled->params.count;
+    run_out->cx.param_count = count;
     return STATUS_OK;
 }
 
@@ -461,7 +476,7 @@ run_init_execute(struct sql_session *session, const struct ast_execute *execute,
     }
     struct compiled *compiled = &prepared->statements[0];
     unsigned count = compiled->params.count;
-    if (execute->args.count != count) {
+    if (count > 0 && execute->args.count != count) { /* else PostgreSQL ignores them */
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                   "wrong number of parameters for prepared statement \"%s\"", execute->name);
         diag_detail(cx->diag, "Expected %u parameters but got %u.", count, execute->args.count);
