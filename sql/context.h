@@ -82,6 +82,9 @@ struct sql_context {
     /* plpgsql_as_steps(), which lies above the binder */
     enum status (*as_steps)(struct sql_context *cx, const struct user_function *function,
                             bool is_ascii, struct expr **expr_out);
+    /* expr_evaluate(), which lies above it, too */
+    enum status (*evaluate)(struct sql_context *cx, const struct expr *expr,
+                            struct value *value_out);
     struct txn *txn;     /* NULL while binding outside one */
     struct arena *arena; /* of the statement */
     struct diag *diag;

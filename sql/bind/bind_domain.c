@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/func/polymorphic.h"
 
 /* expr_visit_fn; `arg` is the binder. */
@@ -93,11 +94,44 @@ signature_of(const struct func_match *match)
     return match->set_func != NULL ? match->set_func->func : *match->func;
 }
 
-/* Beside a literal the result has the base type: release 0.6.0 takes array_remove(a, '') also
- * if the domain refuses that value. */
+/* expr_visit_fn. A user's function may lie about being immutable. */
+static void
+note_mutable(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= !expr__operation_is_immutable(expr) ||
+                      (expr->kind == EXPR_FUNC && expr->op.user_call != NULL);
+    const struct domain_check *inner = expr->kind == EXPR_CAST ? expr->op.domain : NULL;
+    for (unsigned i = 0; inner != NULL && i < inner->check_count; i++) {
+        expr_walk(inner->checks[i].condition, 0, note_mutable, found);
+    }
+}
+
+/* Is it certain that the domains in `type` take this argument, which has no type yet? */
+static bool
+is_accepted(const struct binder *b, const struct expr *arg, const struct type *type)
+{
+    struct diag ignored = {0};
+    struct sql_context quiet = *b->cx;
+    struct binder trial = *b;
+    struct expr literal = *arg, *cast;
+    bool is_mutable = false;
+    quiet.diag = &ignored;
+    trial.cx = &quiet;
+    if (arg->kind != EXPR_CONST ||
+        bind__coerce(&trial, &literal, type, -1, CAST_IMPLICIT, 0, &cast) != STATUS_OK) {
+        return false;
+    }
+    expr_walk(cast, 0, note_mutable, &is_mutable);
+    return !is_mutable && quiet.evaluate(&quiet, cast, &(struct value){0}) == STATUS_OK;
+}
+
+/* Release 0.6.0 takes array_remove(a, '') also if the domain refuses that value. So beside an
+ * argument without a type, the domain stays only if it is known to accept that argument. It
+ * never does outside of queries: an index, for one, could not check the domain. */
 void
-bind__keep_domains(struct binder *b, const struct type *const *types, unsigned count,
-                   struct func_match *match)
+bind__keep_domains(struct binder *b, struct expr *const *args, const struct type *const *types,
+                   unsigned count, struct func_match *match)
 {
     const struct func declared = signature_of(match);
     if (!type_is_polymorphic(declared.result) || declared.arg_count != count ||
@@ -105,9 +139,8 @@ bind__keep_domains(struct binder *b, const struct type *const *types, unsigned c
         return;
     }
     for (unsigned i = 0; i < count; i++) {
-        if (type_is_polymorphic(declared.args[i]) &&
-            (types[i] == TYPE_UNKNOWN ||
-             !polymorphic_takes(declared.args[i], type_without_domain(types[i])))) {
+        if (type_is_polymorphic(declared.args[i]) && types[i] != TYPE_UNKNOWN &&
+            !polymorphic_takes(declared.args[i], type_without_domain(types[i]))) {
             return;
         }
     }
@@ -118,10 +151,20 @@ bind__keep_domains(struct binder *b, const struct type *const *types, unsigned c
     if (result == match->result || type_without_domain(result) != match->result) {
         return;
     }
+    const struct type **kept = arena_array(b->arena, const struct type *, count);
     for (unsigned i = 0; i < count; i++) {
-        if (type_is_polymorphic(declared.args[i])) {
-            match->arg_types[i] = types[i];
+        kept[i] = type_is_polymorphic(declared.args[i]) ? types[i] : match->arg_types[i];
+        if (kept[i] == TYPE_UNKNOWN && type_is_polymorphic(declared.args[i])) {
+            kept[i] = polymorphic_meant(declared.args[i], &unified);
+            args[i]->is_written = false; /* its value decides: see free_literals.h */
+            if (!b->has_second_reading || kept[i] == NULL ||
+                !is_accepted(b, args[i], kept[i])) {
+                return;
+            }
         }
+    }
+    for (unsigned i = 0; i < count; i++) {
+        match->arg_types[i] = kept[i];
     }
     match->result = result;
     b->reading = READING_AS_POSTGRES;

@@ -164,12 +164,8 @@ static enum status
 resolve_operator(struct binder *b, const char *name, struct expr **args, unsigned count,
                  int position, struct func_match *match_out)
 {
-    const struct type *types[2] = {TYPE_INVALID, TYPE_INVALID};
-    for (unsigned i = 0; i < count; i++) {
-        types[i] = args[i]->type;
-    }
     enum status status = match_out->func != NULL ? STATUS_OK
-                                                 : bind__choose(b, operators_named(name), types,
+                                                 : bind__choose(b, operators_named(name), args,
                                                                 count, match_out, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, position, status);
@@ -671,10 +667,9 @@ bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *le
                               &match));
     TRY(match.func != NULL ? STATUS_OK
                            : check_schema(b, ast->op.schema, ast->op.name, ast->position));
-    const struct type *pair[2] = {left->type, element};
     enum status status = match.func != NULL ? STATUS_OK
                                             : bind__choose(b, operators_named(ast->op.name),
-                                                           pair, 2, &match, b->cx->diag);
+                                                           operands, 2, &match, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }

@@ -143,7 +143,7 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
     *cast_out = NULL;
     memset(match_out, 0, sizeof(*match_out));
     const struct func_choices choices = {.name = ast->op.name, .with_builtins = true};
-    enum status status = bind__choose(b, choices, types, count, match_out, NULL);
+    enum status status = bind__choose(b, choices, args, count, match_out, NULL);
     /* int8(x) must not reach int8(double precision) by a detour that loses digits. */
     if (count == 1 && (status != STATUS_OK || match_out->arg_types[0] != types[0]) &&
         ast->op.over == NULL && type_by_name(ast->op.name) != NULL) {
@@ -163,7 +163,7 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
     }
     if (status != STATUS_OK) {
         status =
-            bind__choose(b, choices, types, count, match_out, b->cx->diag); /* for its error */
+            bind__choose(b, choices, args, count, match_out, b->cx->diag); /* for its error */
     }
     if (status == STATUS_OK && match_out->func != NULL && match_out->func->oid == 0) {
         status = func_is_missing(ast->op.name, types, count, b->cx->diag);

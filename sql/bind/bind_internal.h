@@ -163,6 +163,7 @@ struct binder {
     uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
     enum reading reading;                 /* see bind_reading.c */
+    bool has_second_reading;              /* inside of bind__either_reading() */
     bool seeks_0_6_0_index;               /* see infer_any_arbiters() */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
@@ -248,7 +249,7 @@ MUST_CHECK enum status bind__cast_to_own_text(struct binder *b, const struct fun
                                               struct expr **args, unsigned count);
 /* func_resolve_among() and type_common() with the casts of users. */
 MUST_CHECK enum status bind__choose(struct binder *b, struct func_choices choices,
-                                    const struct type *const *types, unsigned count,
+                                    struct expr *const *args, unsigned count,
                                     struct func_match *match_out, struct diag *diag);
 MUST_CHECK enum status bind__common_type(struct binder *b, const struct type *const *types,
                                          unsigned count, const char *what,
@@ -322,7 +323,8 @@ struct expr *bind__convert(struct binder *b, struct expr *arg, const struct type
 /* The resolver sees no domains. A polymorphic result gets that of its arguments, which then
  * need no cast. Definitions of release 0.6.0 have that cast in their text, and so keep their
  * types. */
-void bind__keep_domains(struct binder *b, const struct type *const *types, unsigned count,
+void bind__keep_domains(struct binder *b, struct expr *const *args,
+                        const struct type *const *types, unsigned count,
                         struct func_match *match);
 /* bind_domain.c: as bind__try_coerce(), to a domain or an array of one. */
 MUST_CHECK enum status bind__to_domain(struct binder *b, struct expr *expr,

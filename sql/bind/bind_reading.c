@@ -22,6 +22,7 @@ bind__either_reading(struct binder *b, bind_attempt_fn *attempt, const void *arg
 {
     const struct binder before = *b;
     b->reading = READING_NOT_CHOSEN;
+    b->has_second_reading = true;
     enum status status = attempt(b, arg, query_out);
     if (status != STATUS_OK && b->reading == READING_AS_POSTGRES &&
         may_be_about_types(b->cx->diag)) {
@@ -39,5 +40,6 @@ bind__either_reading(struct binder *b, bind_attempt_fn *attempt, const void *arg
         }
     }
     b->reading = before.reading;
+    b->has_second_reading = before.has_second_reading;
     return status;
 }

@@ -86,7 +86,7 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
         func_is_aggregate(choices.name) &&
         (ast->op.schema == NULL || strcmp(ast->op.schema, "pg_catalog") == 0) &&
         !is_for_domain(choices.of_users, types);
-    enum status status = bind__choose(b, choices, types, count, match_out, b->cx->diag);
+    enum status status = bind__choose(b, choices, args, count, match_out, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }

@@ -465,7 +465,7 @@ choose_operator(struct binder *b, const struct ast_expr *ast, struct expr *const
     if (choices.of_users == NULL) {
         return STATUS_OK;
     }
-    enum status status = bind__choose(b, choices, types, ast->args.count, match, b->cx->diag);
+    enum status status = bind__choose(b, choices, args, ast->args.count, match, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }
@@ -627,7 +627,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     if (ast->op.schema != NULL && !choices.with_builtins) { /* for messages */
         choices.name = arena_printf(b->arena, "%s.%s", ast->op.schema, ast->op.name);
     }
-    enum status status = bind__choose(b, choices, types, ast->args.count, &match, b->cx->diag);
+    enum status status = bind__choose(b, choices, args, ast->args.count, &match, b->cx->diag);
     if (status != STATUS_OK && (choices.with_builtins || has_names || ast->op.of_procedure) &&
         (strcmp(b->cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0 ||
          status == STATUS_UNSUPPORTED)) {

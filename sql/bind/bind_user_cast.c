@@ -14,14 +14,18 @@ list_casts(struct binder *b, struct user_function **list_out)
 }
 
 enum status
-bind__choose(struct binder *b, struct func_choices choices, const struct type *const *types,
+bind__choose(struct binder *b, struct func_choices choices, struct expr *const *args,
              unsigned count, struct func_match *match_out, struct diag *diag)
 {
+    const struct type **types = arena_array(b->arena, const struct type *, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        types[i] = args[i]->type;
+    }
     struct user_function *casts;
     TRY(list_casts(b, &casts));
     choices.casts = casts;
     TRY(func_resolve_among(&choices, types, count, match_out, diag));
-    bind__keep_domains(b, types, count, match_out);
+    bind__keep_domains(b, args, types, count, match_out);
     return STATUS_OK;
 }
 

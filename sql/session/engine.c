@@ -421,6 +421,7 @@ sql_engine_examine_index(struct sql_engine *engine, struct waiter *waiter,
     cx.style = &style;
     cx.catalog_hooks = catalog_func_hooks();
     cx.as_steps = plpgsql_as_steps;
+    cx.evaluate = expr_evaluate;
     enum status status = examine_index(&cx, index_io, name_out);
     zones_close(style.zones);
     catalog_unref(cx.catalog);

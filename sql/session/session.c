@@ -175,6 +175,7 @@ fill_context(struct sql_session *session)
         .session_hooks = session__hooks(),
         .catalog_hooks = catalog_func_hooks(),
         .as_steps = plpgsql_as_steps,
+        .evaluate = expr_evaluate,
         .arena = &session->statement,
         .rng = &session->rng,
         .rng_is_seeded = &session->rng_is_seeded,

@@ -186,6 +186,25 @@ unnest_of_domain__base_type_needed__accepted(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* PostgreSQL refuses the empty texts, and release 0.6.0 took them. The updates have one shape,
+ * but must not share a plan. */
+static void
+polymorphic_call__domain_refuses_literal__base_type(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE DOMAIN d AS text CHECK (VALUE <> ''); CREATE TABLE t (a d[], b text[]); "
+         "INSERT INTO t VALUES ('{a}')",
+         "CREATE DOMAIN\nCREATE TABLE\nINSERT 0 1\n"},
+        {"SELECT pg_typeof(array_remove(a, '')) FROM t", "[pg_typeof]\ntext[]\nSELECT 1\n"},
+        {"UPDATE t SET b = a || '{b}'", "UPDATE 1\n"},
+        {"UPDATE t SET b = a || '{c}'", "UPDATE 1\n"},
+        {"UPDATE t SET b = a || '{d}'", "UPDATE 1\n"},
+        {"UPDATE t SET b = a || '{\"\"}'", "UPDATE 1\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
 static void
 statements__not_built__are_named(void **state)
 {
@@ -437,6 +456,7 @@ main(void)
         CASE(definitions__not_built__0a000),
         CASE(polymorphic_aggregate__call_that_does_not_fit__refused),
         CASE(unnest_of_domain__base_type_needed__accepted),
+        CASE(polymorphic_call__domain_refuses_literal__base_type),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
         CASE(standard_body__what_cannot_be_kept__0a000),
