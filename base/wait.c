@@ -218,8 +218,7 @@ waiter_report_cancel(const struct waiter *waiter, struct diag *diag)
         return diag_fail(diag, STATUS_CANCELLED, SQLSTATE_ADMIN_SHUTDOWN,
                          "terminating connection due to administrator command");
     case CANCEL_TIMEOUT:
-        return diag_fail(diag, STATUS_CANCELLED, SQLSTATE_QUERY_CANCELED,
-                         "canceling statement due to statement timeout");
+        return diag_fail(diag, STATUS_CANCELLED, SQLSTATE_QUERY_CANCELED, WAITER_TIMEOUT_TEXT);
     case CANCEL_MEMORY:
         STATUS_IGNORED(memory_report(diag)); /* to those who wait it is a cancel */
         return STATUS_CANCELLED;

@@ -126,6 +126,7 @@ waiter_progress(uint64_t steps, struct diag *diag)
 {
     return waiter_work(steps) ? waiter_report_work(diag) : STATUS_OK;
 }
+#define WAITER_TIMEOUT_TEXT "canceling statement due to statement timeout"
 /* STATUS_CANCELLED as the client hears it: 57014, 57P01 or 53200. */
 enum status waiter_report_cancel(const struct waiter *waiter, struct diag *diag);
 /* Between two batches of work, nothing held: lets the hook breathe; true: cancelled. */

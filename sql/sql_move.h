@@ -14,8 +14,10 @@
 #include "sql/sql.h"
 
 /* ---- advisory locks of sessions ---- */
-/* Appends the locks that sessions hold or have reserved. None is granted until sql_locks_thaw()
- * or the end of the term. It does nothing if this node does not lead `term`. */
+/* Appends what the next primary needs, if anything: the locks that sessions hold or have
+ * reserved, and the keys granted since a failover whose locks are still awaited. None is
+ * granted until sql_locks_thaw() or the end of the term. It does nothing if this node does not
+ * lead `term`. */
 void sql_locks_freeze(struct sql_engine *engine, uint64_t term, struct buf *locks_out);
 void sql_locks_thaw(struct sql_engine *engine);
 /* The same for a primary that is about to restart, and offers the locks to its next process.
@@ -66,6 +68,8 @@ void sql_locks_describe(struct sql_session *session, struct buf *list_out);
 /* While it is set, the router knows that locks may be released, and will not use its list. */
 void sql_locks_expect_release(struct sql_session *session, bool expects);
 uint64_t sql_locks_term_of(struct slice list);
+/* On the primary: a client has yet to take its locks of that term again. */
+void sql_locks_note_awaited(struct sql_engine *engine, uint64_t term);
 /* In the router's session: `term` is over, and nobody else has got a listed lock in it. Only
  * then may the list be claimed. With a `start_us`, the same for the locks of the transaction
  * that began then. */
@@ -128,7 +132,8 @@ MUST_CHECK enum status sql_pack(struct sql_session *session, struct buf *image,
 MUST_CHECK enum status sql_unpack(struct sql_session *session, struct slice image,
                                   struct diag *diag);
 /* The open transaction, or else the last one, has fetched from a held cursor or closed one. No
- * rollback takes that back, so its statements must not run a second time. */
+ * rollback takes that back, so its statements must not run anew. Earlier units do not count if
+ * the one at hand has a trace (sql/sql_trace.h). */
 bool sql_has_used_held_cursor(const struct sql_session *session);
 /* The commit of the open transaction will leave a new cursor WITH HOLD. */
 bool sql_block_holds_cursor(struct sql_session *session);

@@ -4,9 +4,10 @@
  *           nextval(), currval(), lastval() and the random numbers and UUIDs. A unit that
  *           follows a trace gets these results for as long as it asks in the same order, and
  *           then leaves the same trace. It commits nothing.
- *           A trace also has the calls of setval() and for advisory locks. What outlasts a
- *           rollback is not done again. A lock of the transaction is taken again only if
- *           nobody has had it in the present term, which must directly follow its own.
+ *           A trace also has the calls of setval() and for advisory locks, and the fetches
+ *           from held cursors. What outlasts a rollback is not done again. A lock of the
+ *           transaction is taken again only if the primary knows that nobody has had it since
+ *           its term.
  * Thread:   the one that runs the session.
  * See:      node/router/replay.h.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -39,8 +40,8 @@ bool sql_trace_sets_sequences(const struct sql_session *session); /* by setval()
 bool sql_trace_is_repeatable(const struct sql_session *session);
 /* Moreover, a rollback leaves nothing. So a unit that has not answered may run anew. */
 bool sql_trace_leaves_nothing(const struct sql_session *session);
-/* The unit has called setval() or asked for an advisory lock. Once it has answered, it may run
- * again only if it follows its trace. */
+/* The unit has called setval(), asked for an advisory lock or fetched from a held cursor. Once
+ * it has answered, it may run again only if it follows its trace. */
 bool sql_trace_is_needed(const struct sql_session *session);
 /* The trace of a unit that leaves a block open. It is lent until the session runs again. False:
  * it is beyond its limit, lacks what was drawn before the block, or the block has failed for

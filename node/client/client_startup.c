@@ -46,7 +46,7 @@ client_fail(struct client *client, const char *severity, const struct diag *diag
         client_move(client, CLIENT_ON_FATAL);
     } else if (client->session != NULL) {
         sql_activity_error(client->session, diag);
-        replay_note_error(client, diag->sqlstate);
+        replay_note_error(client, diag);
     }
 }
 

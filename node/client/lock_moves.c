@@ -108,16 +108,48 @@ lock_moves_take_confirmation(struct frontend *frontend, struct peer_caller calle
 
 /* ---- locks of idle clients ---- */
 
-/* A primary vouches only for the locks of the term before its own. An idle client would lose
- * them at the second change of the primary, and others could take them after a failover. */
+static void
+tell_awaited(struct services *services, uint64_t term)
+{
+    const uint64_t leader_id = cluster_leader_id(services->cluster);
+    uint8_t body[8];
+    put_u64(body, term);
+    if (role_is_primary(services->role)) {
+        sql_locks_note_awaited(services->engine, term);
+    } else if (leader_id != 0) {
+        peer_tell(services, leader_id, PEER_CALL_LOCKS_AWAITED, slice_make(body, sizeof(body)));
+    }
+}
+
+void
+lock_moves_hear_awaited(struct frontend *frontend, struct peer_caller caller, struct slice body)
+{
+    struct reader in = reader_make(body);
+    UNUSED(caller);
+    sql_locks_note_awaited(frontend->services->engine, read_u64(&in));
+}
+
+/* An idle client would lose its locks at a second failover, and others could take them after
+ * the first. A client in a block claims them with its next statement only. The primary hears of
+ * that, so that a switchover hands on what this claim needs. */
 static void
 wake_idle_holders(void *arg)
 {
     struct lane *lane = arg;
+    uint64_t told_term = 0;
     LIST_EACH(link, &lane->clients)
     {
         struct client *client = LIST_ITEM(link, struct client, link);
-        if (!client->busy && !client->reads_late && relay_has_unclaimed_locks(client)) {
+        if (client->busy) {
+            continue;
+        }
+        const uint64_t term = relay_lock_term(client);
+        if (term != 0 && term != told_term &&
+            term < store_applied_term(client->services->store)) {
+            tell_awaited(client->services, term);
+            told_term = term;
+        }
+        if (!client->reads_late && relay_has_unclaimed_locks(client)) {
             client->is_due_to_claim = true;
             lane_make_ready(lane, client);
         }
@@ -128,17 +160,6 @@ void
 lock_moves_lane_init(struct lane *lane)
 {
     loop_call_init(&lane->claim_call, wake_idle_holders, lane);
-}
-
-static void
-watch_idle_holders(struct frontend *frontend)
-{
-    struct buf stamps = BUF_EMPTY;
-    sql_locks_list_stamps(frontend->services->engine, &stamps);
-    for (unsigned i = 0; stamps.size > 0 && i < frontend->lane_count; i++) {
-        loop_post(frontend->lanes[i].loop, &frontend->lanes[i].claim_call);
-    }
-    buf_deinit(&stamps);
 }
 
 /* ---- locks of clients that have left without claiming them ---- */
@@ -176,7 +197,9 @@ lock_moves_watch(struct frontend *frontend, const struct cluster_state *state,
         buf_deinit(&bytes);
     }
     buf_deinit(&ids);
-    watch_idle_holders(frontend);
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        loop_post(frontend->lanes[i].loop, &frontend->lanes[i].claim_call);
+    }
 }
 
 void

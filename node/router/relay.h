@@ -60,8 +60,11 @@ void relay_tell_signature(struct client *client, const char *name);
  * advisory locks. False: they are lost, and the session has ended. */
 bool relay_follow_primary(struct client *client);
 /* Lane or runner: the client is at rest, and the present primary has no session with its
- * advisory locks. */
+ * advisory locks. False if it has temporary objects or held cursors, which must move first. */
 bool relay_has_unclaimed_locks(const struct client *client);
+/* Lane or runner: the term from which the client would take its session's locks again, or else
+ * those of its block; 0: it has none. */
+uint64_t relay_lock_term(const struct client *client);
 /* Runner: claims them, as the client's next statement would. False: they are lost, and the
  * session has ended. */
 bool relay_claim_locks(struct client *client);

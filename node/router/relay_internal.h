@@ -86,7 +86,7 @@ struct relay {
     bool lost_kept;            /* that is gone: the client's session ends, too */
     struct buf image;          /* temporary objects and held cursors that no session has now */
     bool has_heard_image;      /* from the session there, which runs nothing any more */
-    bool has_fetched;          /* with that: its last transaction has used a held cursor */
+    bool has_fetched;          /* with that: sql_has_used_held_cursor() */
     uint64_t lock_stamp_there; /* sql_lock_stamp() of the session there */
     struct buf lock_list;      /* sql_locks_describe() of it, kept after its loss; or empty */
     bool may_unlock;           /* the unit under way was announced to release locks */
@@ -429,6 +429,8 @@ void relay__adopt_session(struct relay *relay);
 const char *relay__untold(struct relay *relay, struct buf *before);
 /* For the statement that PREPARE has given this name: it is told again; it will be repeated
  * here with these literals. */
+/* The statement that PREPARE has given this name is gone; empty: all of them. */
+void relay__drop_prepares(struct relay *relay, struct slice name);
 void relay__untell_prepare(struct relay *relay, const char *name);
 void relay__set_literals_of_prepare(struct relay *relay, const char *name,
                                     const char *literals);

@@ -10,6 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "node/router/relay_internal.h"
+#include "node/router/replay.h"
 #include "sql/sql_move.h"
 
 #include <inttypes.h>
@@ -277,6 +278,14 @@ relay_has_unclaimed_locks(const struct client *client)
         return sql_locks_are_away(client->session);
     }
     return client->relay == NULL || !relay__needs_link(client->relay);
+}
+
+uint64_t
+relay_lock_term(const struct client *client)
+{
+    const uint64_t term =
+        client->relay == NULL ? 0 : sql_locks_term_of(buf_slice(&client->relay->lock_list));
+    return term != 0 ? term : replay_lock_term(client);
 }
 
 bool

@@ -10,26 +10,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "base/release.h"
-#include "node/router/relay_internal.h"
+#include "node/router/relay_note.h"
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
 
 #include <stdlib.h>
 #include <strings.h>
-
-struct relay_note {
-    struct list link;
-    enum sql_own own; /* SQL_OWN_NOT: it marks a savepoint among block_notes */
-    enum sql_savepoint savepoint;
-    unsigned says; /* enum sql_says */
-    bool undoes;
-    bool ran_there; /* in the block under way: not here yet */
-    bool told;      /* the session there has it */
-    size_t name_size;
-    struct buf signature; /* of a PREPARE that ran there; empty: it is not known */
-    char *name;           /* behind the text */
-    char text[];
-};
 
 static struct relay_note *
 note_new(const struct sql_part *part, bool there)
@@ -52,8 +38,8 @@ note_new(const struct sql_part *part, bool there)
     return note;
 }
 
-static void
-note_delete(struct relay_note *note)
+void
+relay_note__delete(struct relay_note *note)
 {
     list_remove(&note->link);
     buf_deinit(&note->signature);
@@ -65,7 +51,7 @@ forget_notes(struct list *notes)
 {
     LIST_EACH(link, notes)
     {
-        note_delete(LIST_ITEM(link, struct relay_note, link));
+        relay_note__delete(LIST_ITEM(link, struct relay_note, link));
     }
 }
 
@@ -105,68 +91,14 @@ keep(struct relay *relay, struct relay_note *note)
     {
         struct relay_note *old = LIST_ITEM(link, struct relay_note, link);
         if (replaces(note, old) || (old->undoes && old->told)) {
-            note_delete(old);
+            relay_note__delete(old);
         }
     }
     if (note->undoes && (note->told || relay_is_down(relay))) {
-        note_delete(note);
+        relay_note__delete(note);
     } else {
         list_push_back(&relay->notes, &note->link);
     }
-}
-
-static bool
-prepares(const struct relay_note *note, const char *name)
-{
-    return note->own == SQL_OWN_PREPARED && !note->undoes &&
-           slice_equal(slice_make(note->name, note->name_size), slice_from_text(name));
-}
-
-static bool
-forget_prepare_in(struct list *notes, const char *name)
-{
-    bool was_told = false;
-    LIST_EACH(link, notes)
-    {
-        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (prepares(note, name)) {
-            was_told = was_told || note->told;
-            note_delete(note);
-        }
-    }
-    return was_told;
-}
-
-void
-relay__untell_prepare(struct relay *relay, const char *name)
-{
-    LIST_EACH(link, &relay->notes)
-    {
-        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (prepares(note, name) && note->told) {
-            note->told = false;
-            relay__write_close(&relay->closes, name, NULL);
-        }
-    }
-}
-
-void
-relay__set_literals_of_prepare(struct relay *relay, const char *name, const char *literals)
-{
-    LIST_EACH(link, &relay->block_notes)
-    {
-        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (prepares(note, name)) {
-            sql_signature_set_literals(&note->signature, literals);
-        }
-    }
-}
-
-bool
-relay__forget_prepare(struct relay *relay, const char *name)
-{
-    bool was_told = forget_prepare_in(&relay->notes, name);
-    return forget_prepare_in(&relay->block_notes, name) || was_told;
 }
 
 /* Settings go first, because a PREPARE needs the present search_path to find its tables. */
@@ -229,7 +161,7 @@ lose_block_notes(void *arg)
             UNUSED(repeat_here(relay->client, note));
             keep(relay, note);
         } else if (note->ran_there) {
-            note_delete(note);
+            relay_note__delete(note);
         }
     }
 }
@@ -265,7 +197,7 @@ relay__untell(struct relay *relay)
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
         note->told = false;
         if (note->undoes) {
-            note_delete(note);
+            relay_note__delete(note);
         }
     }
 }
@@ -486,7 +418,7 @@ relay_block_ended(struct client *client, bool committed)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
         if (note->own == SQL_OWN_NOT || !(committed || outlasts_rollback(note))) {
-            note_delete(note);
+            relay_note__delete(note);
             continue;
         }
         if (note->ran_there) {
@@ -530,7 +462,7 @@ note_savepoint(struct list *notes, const struct sql_part *part)
         bool is_mark = note->own == SQL_OWN_NOT;
         found = is_mark && slice_equal(slice_make(note->name, note->name_size), part->name);
         if (undoes ? !found && !outlasts_rollback(note) : is_mark) {
-            note_delete(note);
+            relay_note__delete(note);
         }
     }
 }
@@ -589,44 +521,12 @@ is_prepare(const struct sql_part *part)
     return part->own == SQL_OWN_PREPARED && !part->undoes;
 }
 
-/* The router repeats the PREPARE when the block has ended, which may have changed the
- * statement's tables. */
-void
-relay__tell_prepared(struct client *client, struct slice name)
-{
-    struct buf copy = BUF_EMPTY, value = BUF_EMPTY;
-    buf_append(&copy, name.data, name.size);
-    buf_u8(&copy, 0);
-    sql_prepared_signature(client->session, (const char *)copy.data, &value);
-    value.data[value.size - 1] = ':';
-    buf_append(&value, copy.data, copy.size);
-    wire_parameter(&client->out, "rustydb.prepared", (const char *)value.data);
-    buf_deinit(&copy);
-    buf_deinit(&value);
-}
-
 /* sql_part_fn, on the primary */
 static void
 tell_prepared(void *client, const struct sql_part *part)
 {
     if (is_prepare(part)) {
         relay__tell_prepared(client, part->name);
-    }
-}
-
-/* A unit may prepare one name several times, so each value is used once, in order. */
-static void
-take_signature(struct relay *relay, struct relay_note *note)
-{
-    struct reader told = reader_make(buf_slice(&relay->prepared));
-    for (const char *value; (value = read_cstring(&told)) != NULL;) {
-        const char *colon = strchr(value, ':');
-        if (colon != NULL && strcmp(colon + 1, note->name) == 0) {
-            buf_append(&note->signature, value, (size_t)(colon - value));
-            buf_u8(&note->signature, 0);
-            buf_consume(&relay->prepared, relay->prepared.size - reader_left(&told));
-            return;
-        }
     }
 }
 
@@ -647,7 +547,7 @@ note_effect(void *arg, const struct sql_part *part)
         if (!relay__note_deallocate(relay, part, noting->there)) {
             struct relay_note *note = note_new(part, noting->there);
             if (noting->there && is_prepare(part)) {
-                take_signature(relay, note);
+                relay_note__take_signature(relay, note);
             }
             list_push_back(&relay->block_notes, &note->link);
         }
@@ -854,7 +754,7 @@ adopt_configured(void *arg)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
         if (relay__run_quietly(relay->client, note->text) && note->own == SQL_OWN_NOT) {
-            note_delete(note);
+            relay_note__delete(note);
         } else {
             keep(relay, note);
         }
@@ -928,7 +828,7 @@ describe_list(struct relay *relay, struct list *notes, struct buf *out)
     LIST_EACH(link, notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (notes == &relay->notes && prepares(note, note->name)) {
+        if (notes == &relay->notes && relay_note__prepares(note, slice_make("", 0))) {
             buf_clear(&note->signature);
             sql_prepared_signature(relay->client->session, note->name, &note->signature);
         }

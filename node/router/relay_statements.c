@@ -320,6 +320,9 @@ relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ra
     if (of_all) {
         forget_named(relay, ran_there);
     }
+    if (of_all || (part->own == SQL_OWN_PREPARED && part->undoes)) {
+        relay__drop_prepares(relay, of_all ? slice_make("", 0) : part->name);
+    }
     struct relay_statement *statement = part->undoes ? named_by(relay, part) : NULL;
     bool found = statement != NULL;
     forget(relay, statement, ran_there);

@@ -363,7 +363,7 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     bool resumes = attempt->goes_on && attempt->block == SQL_TXN_IDLE &&
                    relay->lost_count == 0 &&
                    (loss.refused || attempt->outcome == OUTCOME_ABORTED);
-    bool may_replay = loss.leaves_nothing && (loss.in_block || resumes) && !relay->has_fetched;
+    bool may_replay = loss.leaves_nothing && (loss.in_block || resumes);
     bool may_have_crashed = loss.refused ? attempt->was_warned : is_suspect(relay, attempt);
     loss.kind = may_have_crashed ? LOSS_SUSPECT : may_replay ? LOSS_THERE : LOSS_MIDWAY;
     return loss;

@@ -124,6 +124,9 @@ replay_note_message(struct client *client, const struct wire_message *message)
         begin_record(client, client_is_at_rest(client));
     }
     struct replay *replay = client->replay;
+    if (replay->stage == STAGE_RECORDING) {
+        replay_statements__note_message(client, message);
+    }
     if (replay->stage != STAGE_RECORDING) {
         replay->router_bytes += message->body.size + 5;
         return;
@@ -167,6 +170,12 @@ replay_is_recording(const struct client *client)
     return client->replay != NULL && client->replay->stage == STAGE_RECORDING;
 }
 
+uint64_t
+replay_lock_term(const struct client *client)
+{
+    return replay_is_recording(client) ? client->replay->lock_term : 0;
+}
+
 bool
 replay_runs(const struct client *client)
 {
@@ -190,25 +199,26 @@ is_news(struct slice message)
            (message.data[0] == 'E' && strcmp(wire_report_field(body, 'S'), "FATAL") == 0);
 }
 
-/* An error that follows from the statement and the data comes again. A statement that was
- * cancelled, or has met a timeout or a limit, might run without end. */
+/* An error of the statement, of its data or of a limit may come again. A statement that was
+ * cancelled might run without end, and a fault of the node must not reach the next one. */
 static bool
-is_mishap_code(const char *code)
+is_mishap_error(const char *code, const char *text)
 {
-    static const char *const classes[] = {"21", "22", "23", "42", "44", "P0"};
-    for (size_t i = 0; i < ARRAY_SIZE(classes); i++) {
-        if (strncmp(code, classes[i], 2) == 0) {
-            return false;
+    static const char *const prefixes[] = {"08", "40001", "57", "58", "RN", "XX"};
+    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++) {
+        if (strncmp(code, prefixes[i], strlen(prefixes[i])) == 0) {
+            return strcmp(text, WAITER_TIMEOUT_TEXT) != 0;
         }
     }
-    return true;
+    return false;
 }
 
 static bool
 is_mishap(struct slice message)
 {
-    return message.data[0] == 'E' && is_mishap_code(wire_report_field(
-                                         slice_make(message.data + 5, message.size - 5), 'C'));
+    const struct slice body = slice_make(message.data + 5, message.size - 5);
+    return message.data[0] == 'E' &&
+           is_mishap_error(wire_report_field(body, 'C'), wire_report_field(body, 'M'));
 }
 
 static bool
@@ -309,11 +319,8 @@ record_unit(struct client *client, char txn_status)
     bool needs_no_primary = replay->units.size == 0 && replay->term == 0 &&
                             sql_txn_status(client->session) != SQL_TXN_IDLE &&
                             !role_is_primary(client->services->role);
-    bool may_record = !needs_no_primary &&
-                      (txn_status != SQL_TXN_FAILED ||
-                       replay_statements__may_record_failed(client, unit_at_hand(replay)));
     enum replay_fate fate =
-        may_record ? seal_unit(client, txn_status, &trace) : REPLAY_UNREPEATABLE;
+        needs_no_primary ? REPLAY_UNREPEATABLE : seal_unit(client, txn_status, &trace);
     if (fate != REPLAY_CARRIED) {
         drop_record(client, fate);
         replay->is_local = needs_no_primary;
@@ -446,10 +453,10 @@ replay_may_save(const struct client *client)
 }
 
 void
-replay_note_error(struct client *client, const char *sqlstate)
+replay_note_error(struct client *client, const struct diag *error)
 {
     if (client->is_relayed && client->replay != NULL) {
-        client->replay->is_lost_to_router |= is_mishap_code(sqlstate);
+        client->replay->is_lost_to_router |= is_mishap_error(error->sqlstate, error->message);
     }
 }
 
@@ -464,7 +471,7 @@ replay_note_cancel(struct client *client)
 {
     struct sql_session *session = client->session;
     if (client->replay == NULL || client->has_committed_part ||
-        !sql_trace_leaves_nothing(session) || sql_has_used_held_cursor(session)) {
+        !sql_trace_leaves_nothing(session)) {
         return;
     }
     client->replay->is_undone = true;
@@ -553,8 +560,7 @@ may_take_back(struct client *client, enum replay_loss loss)
         return false;
     }
     return loss == LOSS_THERE ||
-           (!sql_has_used_held_cursor(session) &&
-            clock_monotonic_ns(client->services->env.clock) < client_patience_end(client));
+           clock_monotonic_ns(client->services->env.clock) < client_patience_end(client);
 }
 
 void
@@ -728,8 +734,9 @@ begin_replay(struct client *client)
         (!relay_in_block(client) || relay__there_is(client->relay, FROM(THERE_PART_LOST)));
     replay->is_due = false;
     replay->cancel_count = atomic_load(&client->waiter.request_count);
+    relay__note_routines(client); /* for which the record may have no room */
     replay->answered_bytes += replay->part_bytes;
-    if (!is_settled || replay->has_sent || !replay_statements__may_rewind(client) ||
+    if (!is_settled || replay->has_sent || !replay_is_recording(client) ||
         !await_start(client)) {
         frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
         drop_record(client, REPLAY_UNREPEATABLE);
@@ -841,8 +848,7 @@ may_rewind(struct client *client, char txn_status)
            client->in_decoded == 0 &&
            (txn_status != SQL_TXN_IDLE || replay->answered_bytes == 0) &&
            (relay->txn_status == SQL_TXN_IDLE ||
-            (!relay->keeps && relay->lock_stamp_there == 0)) &&
-           replay_statements__may_rewind(client);
+            (!relay->keeps && relay->lock_stamp_there == 0));
 }
 
 /* Afterwards the client is as before the unit at hand, which is its next input. */

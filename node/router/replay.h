@@ -49,6 +49,8 @@ void replay_note_commit(struct client *client, bool opens_block);
 /* The router answers a BEGIN before the primary has; and that one's answers have come. */
 void replay_note_early_begin(struct client *client);
 void replay_complete_begin(struct client *client);
+/* The term in which the recorded block has got its first advisory lock; 0: there is none. */
+uint64_t replay_lock_term(const struct client *client);
 /* Recorded units are being run again. */
 bool replay_runs(const struct client *client);
 
@@ -56,7 +58,7 @@ bool replay_runs(const struct client *client);
 /* The open block of the session here is recorded, by this node or by its client's router. */
 bool replay_may_save(const struct client *client);
 /* For a router's session on the primary: it gets this error; its block is being replayed. */
-void replay_note_error(struct client *client, const char *sqlstate);
+void replay_note_error(struct client *client, const struct diag *error);
 void replay_note_second_primary(struct client *client);
 /* Before the error of a cancel. If the unit has left nothing, it may run again after an
  * interruption (node/client/interrupt.h): replay_after_step() takes its answers back, and puts

@@ -9,6 +9,8 @@ enum change_kind {
     CHANGE_PARSED = 'P',      /* a statement of Parse, with its whole message as the body */
     CHANGE_PREPARED = 'Q',    /* the body is the text of the PREPARE */
     CHANGE_DEALLOCATED = 'D', /* replay_statements__note_deallocate() */
+    CHANGE_UNPREPARED = 'U',  /* the body is the PREPARE of a statement that is dropped */
+    CHANGE_UNNAMED = 'N',     /* the body is the Parse that is replaced; empty: there is none */
 };
 
 /* After read_change(), the name and the body have a zero byte behind them. */
@@ -102,9 +104,16 @@ replay_statements__begin(struct client *client)
     buf_clear(&record->changes);
     replay_statements__mark_answered(client);
     record->start_count = record->answered.made_count;
+    record->has_unnamed = false;
 }
 
-/* Of a replay only the PREPAREs are needed, which its failure takes back. */
+static bool
+is_of_prepare(const struct change *change)
+{
+    return change->kind == CHANGE_PREPARED || change->kind == CHANGE_UNPREPARED;
+}
+
+/* The failure of a replay takes back its changes, but sets all statements of Parse anew. */
 static void
 note_change(struct client *client, const struct change *change)
 {
@@ -115,7 +124,7 @@ note_change(struct client *client, const struct change *change)
     const size_t size =
         CHANGE_HEAD_BYTES + change->name.size + change->body.size + change->signature.size;
     if (replay_is_recording(client) ? replay__make_room(client, changes, size)
-                                    : replay_runs(client) && change->kind == CHANGE_PREPARED) {
+                                    : replay_runs(client) && is_of_prepare(change)) {
         write_change(changes, change);
     }
 }
@@ -140,59 +149,42 @@ replay_statements__note_deallocate(struct client *client, struct slice name)
     note_change(client, &(struct change){CHANGE_DEALLOCATED, .name = name});
 }
 
-/* Empty: any name. */
+void
+replay_statements__note_unprepare(struct client *client, struct slice name, struct slice text)
+{
+    note_change(client, &(struct change){CHANGE_UNPREPARED, .name = name, .body = text});
+}
+
 static bool
-may_be_of_prepare(struct sql_session *session, struct slice name)
+replaces_unnamed(const struct wire_message *message)
 {
-    struct buf chars = BUF_EMPTY, signature = BUF_EMPTY;
-    struct slice text;
-    buf_append(&chars, name.data, name.size);
-    buf_u8(&chars, 0);
-    const bool may_be =
-        name.size == 0 ||
-        sql_prepared_as_parse(session, (const char *)chars.data, &text, &signature);
-    buf_deinit(&chars);
-    buf_deinit(&signature);
-    return may_be;
+    const char *name =
+        message->type == 'P' || message->type == 'C' ? relay__statement_named(message) : NULL;
+    return message->type == 'Q' || message->type == 'F' || (name != NULL && name[0] == '\0');
 }
 
-struct search {
-    struct sql_session *session;
-    bool has_found;
-};
-
-/* sql_part_fn */
-static void
-search_part(void *arg, const struct sql_part *part)
+/* Only a Bind or Describe can have needed the earlier statement, so a record that begins by
+ * replacing it keeps none. */
+void
+replay_statements__note_message(struct client *client, const struct wire_message *message)
 {
-    struct search *search = arg;
-    search->has_found |=
-        part->own == SQL_OWN_PREPARED && may_be_of_prepare(search->session, part->name);
-}
-
-bool
-replay_statements__may_record_failed(struct client *client, struct slice unit)
-{
-    struct search search = {.session = client->session};
-    struct unit_walk walk;
-    relay__note_unnamed(client);
-    for (relay__walk_init(&walk, relay_of(client), unit); relay__walk_next(&walk);) {
-        const char type = walk.message.type;
-        const char *chars = type == 'B'   ? walk.text
-                            : type == 'Q' ? relay__text_in(&walk.message)
-                                          : NULL;
-        if (type == 'C' && walk.name != NULL && walk.name[0] != '\0') {
-            search.has_found |= may_be_of_prepare(client->session, slice_from_text(walk.name));
-        } else if (chars != NULL && relay__may_use_names(chars)) {
-            struct sql_text text = {.session = client->session, .chars = chars};
-            waiter_set_current(NULL); /* a cancel must not hide a statement */
-            sql_text_each_part(&text, search_part, &search);
-            waiter_set_current(&client->waiter);
-            sql_text_deinit(&text);
-        }
+    struct statement_record *record = &client->replay->statements;
+    if (record->has_unnamed || !replaces_unnamed(message)) {
+        return;
     }
-    relay__walk_deinit(&walk);
-    return !search.has_found;
+    record->has_unnamed = true;
+    if (client->replay->messages.size == 0) {
+        return;
+    }
+    const struct relay_statement *unnamed =
+        client->relay == NULL ? NULL : relay__find_statement(client->relay, "");
+    struct change change = {.body = buf_slice(&client->unnamed_parse),
+                            .signature = slice_make("", 1)};
+    if (change.body.size == 0 && unnamed != NULL) {
+        change = change_of(unnamed);
+    }
+    change.kind = CHANGE_UNNAMED;
+    note_change(client, &change);
 }
 
 void
@@ -207,6 +199,20 @@ replay_statements__describe(const struct client *client, struct buf *out)
         wire_cstring(out, made->name);
     }
     wire_cstring(out, "");
+}
+
+static bool
+has_replaced_unnamed(struct slice messages)
+{
+    struct wire_message message;
+    struct slice whole;
+    for (struct unit_reader reader = {messages};
+         relay__next_message(&reader, &message, &whole);) {
+        if (replaces_unnamed(&message)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The router has numbered its statements anew, so all numbers are set again: 1 for a statement
@@ -232,70 +238,21 @@ replay_statements__resume(struct client *client, struct reader *in)
         }
     }
     record->start_count = 1;
+    record->has_unnamed = has_replaced_unnamed(buf_slice(&client->replay->messages));
     relay->made_count = 2;
 }
 
 /* ---- a replay ---- */
 
-/* False: the messages use an unnamed statement from before them, and then replace it. After
- * an error, only a Parse in the same unit is sure to have run. */
-static bool
-keeps_unnamed(struct slice messages, bool has_failed)
-{
-    struct unit_reader reader = {messages};
-    struct wire_message message;
-    struct slice whole;
-    bool uses_earlier = false, is_replaced = false;
-    while (relay__next_message(&reader, &message, &whole)) {
-        is_replaced = is_replaced && !(has_failed && message.type == 'S');
-        bool is_query = message.type == 'Q' || message.type == 'F';
-        const char *name = is_query ? "" : relay__statement_named(&message);
-        if (name == NULL || name[0] != '\0') {
-            continue;
-        }
-        if (message.type == 'B' || message.type == 'D') {
-            uses_earlier |= !is_replaced;
-        } else if (uses_earlier) {
-            return false;
-        } else {
-            is_replaced = true;
-        }
-    }
-    return true;
-}
-
-/* The unit at hand runs anew without a trace, so its DEALLOCATE needs its statement. */
-bool
-replay_statements__may_rewind(struct client *client)
-{
-    const struct replay *replay = client->replay;
-    struct change change;
-    for (struct reader in =
-             changes_from(&replay->statements, replay->statements.answered.changes_bytes);
-         read_change(&in, &change);) {
-        if (change.kind == CHANGE_DEALLOCATED) {
-            return false;
-        }
-    }
-    return keeps_unnamed(buf_slice(&replay->messages), replay->has_failed);
-}
-
-/* Closes the statements that were made behind the mark. */
+/* Closes the statements of Parse whose numbers are above `count`. */
 static void
-close_made(struct client *client, struct statement_mark mark)
+close_made(struct client *client, uint64_t count)
 {
     struct relay *relay = relay_of(client);
-    struct relay_statement *next = next_made(relay, NULL, mark.made_count);
+    struct relay_statement *next = next_made(relay, NULL, count);
     for (struct relay_statement *made; (made = next) != NULL;) {
-        next = next_made(relay, made, mark.made_count);
+        next = next_made(relay, made, count);
         relay__close_statement(relay, made->name);
-    }
-    struct change change;
-    for (struct reader in = changes_from(&client->replay->statements, mark.changes_bytes);
-         read_change(&in, &change);) {
-        if (change.kind == CHANGE_PREPARED) {
-            relay__close_statement(relay, (const char *)change.name.data);
-        }
     }
 }
 
@@ -328,18 +285,41 @@ apply(struct client *client, const struct change *change)
 }
 
 static void
+take_back(struct client *client, struct change change, uint64_t made_count)
+{
+    if (change.kind == CHANGE_UNNAMED) {
+        client->replay->statements.has_unnamed = false;
+        relay__close_statement(client->relay, "");
+        if (change.body.size > 0) {
+            UNUSED(relay__put_statement(client->relay, change.body, change.signature));
+        }
+    } else if (is_of_prepare(&change)) {
+        change.kind = change.kind == CHANGE_PREPARED ? CHANGE_DEALLOCATED : CHANGE_PREPARED;
+        apply(client, &change);
+    } else if (change.kind == CHANGE_PARSED && change.made_no <= made_count) {
+        apply(client, &change);
+    }
+}
+
+/* The newest change goes first, because a name may have been used several times. */
+static void
 rewind_to(struct client *client, struct statement_mark mark)
 {
     struct statement_record *record = &client->replay->statements;
+    struct buf stack = BUF_EMPTY;
     struct change change;
     record->is_restoring = true;
-    close_made(client, mark);
+    close_made(client, mark.made_count);
     for (struct reader in = changes_from(record, mark.changes_bytes);
          read_change(&in, &change);) {
-        if (change.kind == CHANGE_PARSED && change.made_no <= mark.made_count) {
-            apply(client, &change);
-        }
+        buf_append(&stack, &change, sizeof(change));
     }
+    while (stack.size > 0) {
+        stack.size -= sizeof(change);
+        memcpy(&change, stack.data + stack.size, sizeof(change));
+        take_back(client, change, mark.made_count);
+    }
+    buf_deinit(&stack);
     record->changes.size = mark.changes_bytes;
     record->is_restoring = false;
 }
@@ -359,7 +339,7 @@ replay_statements__rewind_block(struct client *client)
     struct change change;
     replay_statements__rewind_unit(client);
     for (struct reader in = changes_from(record, 0); read_change(&in, &change);) {
-        if (change.kind != CHANGE_PARSED) {
+        if (change.kind == CHANGE_PREPARED || change.kind == CHANGE_DEALLOCATED) {
             write_change(&record->told, &change);
         }
     }
@@ -376,8 +356,8 @@ replay_statements__restore(struct client *client)
 {
     struct statement_record *record = &client->replay->statements;
     struct change change;
+    rewind_to(client, (struct statement_mark){0});
     record->is_restoring = true;
-    close_made(client, (struct statement_mark){0});
     for (struct reader in = reader_make(buf_slice(&record->told)); read_change(&in, &change);) {
         apply(client, &change);
     }

@@ -2,10 +2,8 @@
  *
  * Parse, Close, PREPARE and DEALLOCATE are not rolled back. So the record keeps the statements
  * that its block drops, and those that the block has made are known by their numbers.
- * Promises: a replay starts with the named statements of Parse that its block has found. After
- *           a replay that has failed, the named statements are what the client was told.
- * Does not: bring back a statement of an earlier PREPARE that the block has dropped. Its name
- *           stands for the text that it stood for, or for nothing.
+ * Promises: a replay starts with the statements that its block has found. After a replay that
+ *           has failed, the named statements are what the client was told.
  * Thread:   the client's runner.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -16,6 +14,7 @@ struct client;
 struct reader;
 struct relay_statement;
 struct sql_part;
+struct wire_message;
 
 /* A moment in the life of a record. */
 struct statement_mark {
@@ -28,6 +27,7 @@ struct statement_record {
     struct buf told;                /* in a replay: the changes that its failure would apply */
     uint64_t start_count;           /* relay->made_count at the block's start */
     struct statement_mark answered; /* the client has had the answers up to here */
+    bool has_unnamed;               /* the unnamed statement of the block's start is noted */
     bool is_restoring;              /* so the changes are not the client's */
 };
 
@@ -41,16 +41,16 @@ void replay_statements__note_drop(struct client *client,
 void replay_statements__note_prepare(struct client *client, const struct sql_part *part);
 /* A name that only PREPARE can have given was closed or deallocated; empty: all of them. */
 void replay_statements__note_deallocate(struct client *client, struct slice name);
-/* An error may have skipped some of this unit, which a replay might run. False: that could drop
- * or replace a statement of PREPARE. */
-bool replay_statements__may_record_failed(struct client *client, struct slice unit);
+/* Before that: it had this PREPARE. */
+void replay_statements__note_unprepare(struct client *client, struct slice name,
+                                       struct slice text);
+/* Before a message is added to the record. That may drop the record. */
+void replay_statements__note_message(struct client *client, const struct wire_message *message);
 /* For a handover between two units. */
 void replay_statements__describe(const struct client *client, struct buf *out);
 void replay_statements__resume(struct client *client, struct reader *in);
 
 /* ---- a replay; the session here is outside a block ---- */
-/* False: the record's messages cannot find the statements again that they have found. */
-bool replay_statements__may_rewind(struct client *client);
 /* Takes back what the client has had no answer to. */
 void replay_statements__rewind_unit(struct client *client);
 /* Takes back what the whole block has done. */

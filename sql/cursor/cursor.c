@@ -7,6 +7,7 @@
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
+#include "sql/session/trace.h"
 
 #include <stdio.h>
 
@@ -294,6 +295,25 @@ run_if_due(struct sql_session *session, struct portal *portal, struct diag *diag
     return STATUS_OK;
 }
 
+/* No rollback takes this fetch back. So a replay reads from where the first run has read, and
+ * leaves the cursor where its client knows it to be. */
+static enum status
+fetch_held(struct sql_session *session, struct portal *portal, const struct ast_fetch *fetch,
+           struct sql_sink *sink, uint64_t *count_out)
+{
+    struct cursor *cursor = portal->cursor;
+    const uint64_t own = cursor__place(cursor);
+    uint64_t place = own;
+    TRY(trace_fetch(session_context(session), portal->named.name, &place, portal->run.cx.diag));
+    cursor__go_to(cursor, place);
+    const enum status status =
+        cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
+    if (trace_is_replay(session_context(session))) {
+        cursor__go_to(cursor, own);
+    }
+    return status;
+}
+
 /* An error ends the cursor, but for its name: it may have lost rows. */
 static enum status
 fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch *fetch,
@@ -306,7 +326,7 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
         return refuse_to_run(portal, &result->diag);
     }
     run->cx.diag = &result->diag;
-    portal_note_use(session, portal);
+    const bool is_held = portal_note_use(session, portal);
     struct crash_context scope;
     enum status status = STATUS_OK;
     if (reads) {
@@ -315,13 +335,15 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
         status = crash_scope_admit(session, &result->diag);
     }
     if (status == STATUS_OK) {
-        status = cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
+        status = is_held
+                     ? fetch_held(session, portal, fetch, sink, count_out)
+                     : cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
     }
     if (reads) {
         leave(session, portal);
         crash_context_leave(&scope);
     }
-    if (status != STATUS_OK) {
+    if (status != STATUS_OK && !(is_held && trace_is_replay(session_context(session)))) {
         run_stop(run);
         cursor->rows.ended = false;
     }
@@ -389,7 +411,7 @@ cursor_close(struct sql_session *session, const char *name, struct diag *diag)
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE,
                          "cannot drop active portal \"%s\"", name);
     }
-    portal_close(session, portal);
+    portal_close_by_request(session, portal);
     return STATUS_OK;
 }
 

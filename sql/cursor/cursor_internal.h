@@ -45,6 +45,9 @@ struct cursor {
 };
 
 /* ---- cursor_move.c ---- */
+/* Where it stands, as one number. Only a held cursor can be put anywhere. */
+uint64_t cursor__place(const struct cursor *cursor);
+void cursor__go_to(struct cursor *cursor, uint64_t place);
 /* `sink` NULL: MOVE. *count_out: rows passed, as the tag says. */
 MUST_CHECK enum status cursor__fetch(struct cursor *cursor, enum ast_fetch_direction direction,
                                      int64_t count, struct sql_sink *sink, uint64_t *count_out);

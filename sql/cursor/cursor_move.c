@@ -12,6 +12,19 @@ diag_of(const struct cursor *cursor)
     return cursor->rows.run->cx.diag;
 }
 
+uint64_t
+cursor__place(const struct cursor *cursor)
+{
+    return cursor->position << 1 | cursor->is_behind;
+}
+
+void
+cursor__go_to(struct cursor *cursor, uint64_t place)
+{
+    cursor->position = place >> 1;
+    cursor->is_behind = (place & 1) != 0;
+}
+
 /* Without the hidden columns at their end. */
 static enum status
 send(struct cursor *cursor, const struct batch *batch, unsigned row, unsigned count,

@@ -501,11 +501,40 @@ repeat(struct sql_context *cx, const struct advisory_request *request, uint64_t 
 }
 
 static enum status
+repeat_releases(struct sql_context *cx)
+{
+    for (struct advisory_request hold; trace_recall_release(cx, &hold);) {
+        TRY(repeat(cx, &hold, 0));
+    }
+    return STATUS_OK;
+}
+
+static void
+release_all(struct sql_context *cx)
+{
+    struct advisory_locks *locks = &cx->engine->advisory;
+    if (sql_lock_stamp(cx->session) == 0) {
+        return;
+    }
+    mutex_lock(&locks->mu);
+    LIST_EACH(it, &cx->session->advisory.of_session)
+    {
+        const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, owner_link);
+        trace_release(cx, &(struct advisory_request){.verb = ADVISORY_UNLOCK,
+                                                     .key = hold->lock->request.key,
+                                                     .is_pair = hold->lock->request.is_pair,
+                                                     .shared = hold->shared});
+    }
+    mutex_unlock(&locks->mu);
+    advisory_release_session(cx->session);
+}
+
+static enum status
 run_first(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
 {
     struct sql_session *session = cx->session;
     if (request->verb == ADVISORY_UNLOCK_ALL) {
-        advisory_release_session(session);
+        release_all(cx);
         return STATUS_OK;
     }
     if (request->verb == ADVISORY_UNLOCK) {
@@ -525,6 +554,7 @@ advisory_run(struct sql_context *cx, const struct advisory_request *request, boo
     uint64_t term = 0;
     *done_out = true;
     if (trace_follows(&session->trace)) {
+        TRY(request->verb == ADVISORY_UNLOCK_ALL ? repeat_releases(cx) : STATUS_OK);
         TRY(trace_recall_lock(cx, request, done_out, &term));
         TRY(*done_out ? repeat(cx, request, term) : STATUS_OK);
     } else {

@@ -31,6 +31,12 @@ struct advisory_filter {
     uint64_t blocks[ADVISORY_FILTER_BLOCKS][ADVISORY_FILTER_WORDS];
 };
 
+/* The keys that somebody has held: at all, and alone. */
+struct advisory_grants {
+    bool has_any;
+    struct advisory_filter at_all, alone;
+};
+
 /* Of an engine. */
 struct advisory_locks {
     struct mutex mu; /* rank SESSIONS; guards all of this, and the owners */
@@ -52,12 +58,15 @@ struct advisory_locks {
     int64_t reserved_ns;
 
     /* advisory_retake.c */
-    uint64_t term_before;  /* that of the entries before those of `term` */
-    struct buf forfeits;   /* that the log does not have yet */
-    uint64_t logged_bytes; /* of earlier ones */
-    bool has_granted;
-    /* The keys that somebody has held in this term: at all, and alone. */
-    struct advisory_filter granted, granted_alone;
+    uint64_t term_before;           /* that of the entries before those of `term` */
+    struct buf forfeits;            /* that the log does not have yet */
+    uint64_t logged_bytes;          /* of earlier ones */
+    struct advisory_grants granted; /* in this term */
+    /* The oldest term whose locks may be taken again. It is before `term_before` if the offer
+     * has brought the grants of the terms in between. */
+    uint64_t vouched_term;
+    struct advisory_grants inherited;
+    int64_t awaited_ns; /* when a client was last known to lack the locks of `vouched_term` */
 };
 
 /* Of a session, or of a reservation. Any thread may read the atomic fields. */

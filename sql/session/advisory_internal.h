@@ -38,7 +38,15 @@ void advisory__delete_holds(struct advisory_locks *locks, struct list *holds,
 void advisory__drop_reserved(struct advisory_locks *locks);
 
 /* ---- advisory_retake.c ---- */
-void advisory__begin_term(struct advisory_locks *locks, uint64_t term_before);
+void advisory__begin_term(struct advisory_locks *locks, uint64_t term_before, int64_t now_ns);
+/* The head of an offer lets the next primary vouch for what this one has. False: no client is
+ * waiting for that, and the head says nothing. */
+bool advisory__write_grants(const struct advisory_locks *locks, int64_t now_ns,
+                            struct buf *out);
+void advisory__inherit_grants(struct advisory_locks *locks, struct reader *in);
+void advisory__drop_inherited(struct advisory_locks *locks);
+/* Locks of that term need grants that were inherited. */
+bool advisory__needs_inherited(const struct advisory_locks *locks, uint64_t term);
 void advisory__note_grant(struct advisory_locks *locks, const struct advisory_lock *lock,
                           bool shared);
 void advisory__note_release(struct advisory_locks *locks, const struct advisory_hold *hold);
@@ -49,7 +57,7 @@ bool advisory__owes_forfeits(const struct advisory_locks *locks,
 MUST_CHECK enum status advisory__log_forfeits(struct sql_context *cx);
 /* Gives the session all locks of the list. False: none, for somebody may have held one. */
 bool advisory__retake(struct sql_session *session, struct slice list);
-/* For a replay: nobody else has had the lock in the present term, which directly follows `term`
- * unless that is 0. If so, this counts as a grant. */
+/* For a replay: nobody else has had the lock since `term`, or in the present term if that is 0.
+ * If so, this counts as a grant. */
 bool advisory__vouch(struct sql_session *session, const struct advisory_lock *lock, bool shared,
                      uint64_t term);

@@ -1,7 +1,8 @@
 /* advisory_move.c: the advisory locks of sessions go to the next primary. See sql/sql_move.h.
  *
- * An offer has a record for each hold: u64 stamp, u64 node, u64 session, u32 database, u64 key,
- * u8 whether that is a pair, u8 whether it is shared, u64 count.
+ * An offer begins with the grants of advisory_retake.c. Then it has a record for each hold: u64
+ * stamp, u64 node, u64 session, u32 database, u64 key, u8 whether that is a pair, u8 whether it
+ * is shared, u64 count.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "base/memory.h"
@@ -109,13 +110,23 @@ write_hold(const struct advisory_hold *hold, struct buf *out)
     buf_u64(out, hold->count);
 }
 
+/* This node cannot vouch for an offer that is not confirmed. */
 static void
-freeze(struct advisory_locks *locks, struct buf *out)
+drop_unconfirmed(struct advisory_locks *locks)
 {
-    locks->is_frozen = true;
     if (!locks->is_confirmed) {
-        advisory__drop_reserved(locks); /* this node cannot vouch for them */
+        advisory__drop_reserved(locks);
+        advisory__drop_inherited(locks);
     }
+}
+
+static void
+freeze(struct advisory_locks *locks, int64_t now, struct buf *out)
+{
+    const size_t start = out->size;
+    locks->is_frozen = true;
+    drop_unconfirmed(locks);
+    bool is_needed = advisory__write_grants(locks, now, out);
     LIST_EACH(link, &locks->all)
     {
         LIST_EACH(it, &LIST_ITEM(link, struct advisory_lock, link)->holds)
@@ -123,9 +134,11 @@ freeze(struct advisory_locks *locks, struct buf *out)
             const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
             if (!hold->of_transaction) {
                 write_hold(hold, out);
+                is_needed = true;
             }
         }
     }
+    out->size = is_needed ? out->size : start;
 }
 
 void
@@ -134,7 +147,7 @@ sql_locks_freeze(struct sql_engine *engine, uint64_t term, struct buf *locks_out
     struct advisory_locks *locks = &engine->advisory;
     mutex_lock(&locks->mu);
     if (term != 0 && term == locks->term) {
-        freeze(locks, locks_out);
+        freeze(locks, now_ns(engine), locks_out);
     }
     mutex_unlock(&locks->mu);
 }
@@ -240,12 +253,15 @@ sql_locks_begin_term(struct sql_engine *engine, uint64_t term, uint64_t term_bef
     struct advisory_offer *offer = &locks->offer;
     mutex_lock(&locks->mu);
     locks->term = term;
-    advisory__begin_term(locks, term_before);
+    advisory__begin_term(locks, term_before, now_ns(engine));
     locks->offer_number = offer->number;
     locks->is_confirmed = offer->is_confirmed;
     locks->reserved_ns = now_ns(engine);
     struct reader in = reader_make(buf_slice(&offer->bytes));
     bool is_due = offer->term == term_before && offer->size == offer->bytes.size;
+    if (is_due && offer->size > 0) {
+        advisory__inherit_grants(locks, &in);
+    }
     while (is_due && !in.failed && reader_left(&in) > 0) {
         reserve_next(locks, &in);
     }
@@ -272,8 +288,8 @@ sql_locks_awaited_nodes(struct sql_engine *engine, struct buf *ids_out)
     struct advisory_locks *locks = &engine->advisory;
     mutex_lock(&locks->mu);
     int64_t age_ns = now_ns(engine) - locks->reserved_ns;
-    if (!locks->is_confirmed && age_ns >= CONFIRMATION_NS) {
-        advisory__drop_reserved(locks);
+    if (age_ns >= CONFIRMATION_NS) {
+        drop_unconfirmed(locks);
     }
     LIST_EACH(it, &locks->reserved)
     {
@@ -377,8 +393,10 @@ claim(struct sql_session *session, uint64_t stamp, struct slice list, struct dia
     struct advisory_locks *locks = &session->engine->advisory;
     struct advisory_owner *owner = &session->advisory;
     struct reservation *reservation = find_reservation(locks, stamp);
+    const bool needs_offer =
+        reservation != NULL || advisory__needs_inherited(locks, sql_locks_term_of(list));
     if (locks->term == 0 || session__in_recovery(&session->cx) ||
-        (reservation != NULL ? !locks->is_confirmed : locks->is_frozen)) {
+        (needs_offer && !locks->is_confirmed) || (reservation == NULL && locks->is_frozen)) {
         return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                          "the primary is changing");
     }

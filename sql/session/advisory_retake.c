@@ -1,7 +1,7 @@
 /* advisory_retake.c: after a failover, a router takes its client's advisory locks again.
  *
  * It may do so if nobody else has held one in between. The new primary knows that of its own
- * term, which must directly follow the term of the locks. For that earlier term the log tells:
+ * term, and of those that a switchover has told it of. For the term of the locks the log tells:
  * a lock that has left a session without its router's knowledge is granted to nobody until a
  * *forfeit* of that session is committed. The router's node hears of it by applying the log.
  *
@@ -10,6 +10,10 @@
  *
  * A list is u64 term, and for each hold: u64 key, u8 whether that is a pair, u8 whether it is
  * shared, u64 count. docs/format/entry.md has the bytes of a forfeit.
+ *
+ * The grants in an offer are u64 term behind which they begin or 0, and for each block of the
+ * filters that is not empty: u32 its number from 1, and its u64 words in `at_all` and `alone`
+ * by turns. A u32 0 ends them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "base/fault.h"
@@ -24,6 +28,7 @@
 
 #define LISTED_HOLDS_MAX 1024U /* the whole list is sent after each change */
 #define UNLOGGED_FORFEITS_MAX 1024U
+#define AWAITED_NS INT64_C(5000000000) /* nodes tell each second of clients that lack locks */
 
 struct forfeit {
     uint64_t node_id, session_no, key_hash;
@@ -276,16 +281,35 @@ filter_may_have(const struct advisory_filter *filter, uint64_t hash)
     return may_have;
 }
 
+static void
+clear_grants(struct advisory_grants *grants)
+{
+    if (grants->has_any) {
+        memset(grants, 0, sizeof(*grants));
+    }
+}
+
+static bool
+may_conflict(const struct advisory_grants *grants, uint64_t hash, bool shared)
+{
+    return filter_may_have(shared ? &grants->alone : &grants->at_all, hash);
+}
+
 void
-advisory__begin_term(struct advisory_locks *locks, uint64_t term_before)
+advisory__drop_inherited(struct advisory_locks *locks)
+{
+    locks->vouched_term = locks->term_before;
+    clear_grants(&locks->inherited);
+}
+
+void
+advisory__begin_term(struct advisory_locks *locks, uint64_t term_before, int64_t now_ns)
 {
     locks->term_before = term_before;
+    locks->awaited_ns = now_ns;
     buf_clear(&locks->forfeits);
-    if (locks->has_granted) {
-        memset(&locks->granted, 0, sizeof(locks->granted));
-        memset(&locks->granted_alone, 0, sizeof(locks->granted_alone));
-        locks->has_granted = false;
-    }
+    clear_grants(&locks->granted);
+    advisory__drop_inherited(locks);
 }
 
 void
@@ -293,20 +317,89 @@ advisory__note_grant(struct advisory_locks *locks, const struct advisory_lock *l
                      bool shared)
 {
     const uint64_t hash = key_hash(lock);
-    locks->has_granted = true;
-    filter_add(&locks->granted, hash);
+    locks->granted.has_any = true;
+    filter_add(&locks->granted.at_all, hash);
     if (!shared) {
-        filter_add(&locks->granted_alone, hash);
+        filter_add(&locks->granted.alone, hash);
     }
+}
+
+void
+sql_locks_note_awaited(struct sql_engine *engine, uint64_t term)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    mutex_lock(&locks->mu);
+    if (term == locks->vouched_term) {
+        locks->awaited_ns = clock_monotonic_ns(engine->options.env->clock);
+    }
+    mutex_unlock(&locks->mu);
+}
+
+/* A key sets a bit in each word of its block, so the first word shows whether that is empty. */
+bool
+advisory__write_grants(const struct advisory_locks *locks, int64_t now_ns, struct buf *out)
+{
+    const struct advisory_grants *own = &locks->granted, *older = &locks->inherited;
+    const bool is_awaited = locks->vouched_term != 0 && now_ns - locks->awaited_ns < AWAITED_NS;
+    buf_u64(out, is_awaited ? locks->vouched_term : 0);
+    for (uint32_t no = 0; is_awaited && no < ADVISORY_FILTER_BLOCKS; no++) {
+        if ((own->at_all.blocks[no][0] | older->at_all.blocks[no][0]) == 0) {
+            continue;
+        }
+        buf_u32(out, no + 1);
+        for (unsigned word = 0; word < ADVISORY_FILTER_WORDS; word++) {
+            buf_u64(out, own->at_all.blocks[no][word] | older->at_all.blocks[no][word]);
+            buf_u64(out, own->alone.blocks[no][word] | older->alone.blocks[no][word]);
+        }
+    }
+    buf_u32(out, 0);
+    return is_awaited;
+}
+
+void
+advisory__inherit_grants(struct advisory_locks *locks, struct reader *in)
+{
+    struct advisory_grants *grants = &locks->inherited;
+    const uint64_t term = read_u64(in);
+    uint32_t no = read_u32(in);
+    for (; no > 0 && no <= ADVISORY_FILTER_BLOCKS; no = read_u32(in)) {
+        grants->has_any = true;
+        for (unsigned word = 0; word < ADVISORY_FILTER_WORDS; word++) {
+            grants->at_all.blocks[no - 1][word] = read_u64(in);
+            grants->alone.blocks[no - 1][word] = read_u64(in);
+        }
+    }
+    in->failed |= no != 0;
+    if (term != 0 && !in->failed) {
+        locks->vouched_term = term;
+    }
+}
+
+bool
+advisory__needs_inherited(const struct advisory_locks *locks, uint64_t term)
+{
+    return term == locks->vouched_term && term != locks->term_before;
+}
+
+/* This primary knows of all grants since that term. */
+static bool
+vouches_for(const struct advisory_locks *locks, uint64_t term)
+{
+    return advisory__needs_inherited(locks, term) ? locks->is_confirmed
+                                                  : term == locks->term_before;
 }
 
 /* A session of an earlier term of this node may still have a hold. */
 static bool
-was_free(const struct sql_session *session, const struct advisory_lock *lock, bool shared)
+was_free(const struct sql_session *session, const struct advisory_lock *lock, bool shared,
+         uint64_t term)
 {
     const struct advisory_locks *locks = &session->engine->advisory;
-    const struct advisory_filter *filter = shared ? &locks->granted_alone : &locks->granted;
-    bool is_free = !filter_may_have(filter, key_hash(lock)) ||
+    const uint64_t hash = key_hash(lock);
+    const bool may_have_gone = may_conflict(&locks->granted, hash, shared) ||
+                               (advisory__needs_inherited(locks, term) &&
+                                may_conflict(&locks->inherited, hash, shared));
+    bool is_free = !may_have_gone ||
                    fault_fires(session->engine->options.env->faults, FAULT_CANARY_BLIND_RETAKE);
     LIST_EACH(it, &lock->holds)
     {
@@ -322,10 +415,10 @@ advisory__vouch(struct sql_session *session, const struct advisory_lock *lock, b
                 uint64_t term)
 {
     struct advisory_locks *locks = &session->engine->advisory;
-    if (locks->term == 0 || locks->is_frozen || (term != 0 && term != locks->term_before)) {
+    if (locks->term == 0 || locks->is_frozen || (term != 0 && !vouches_for(locks, term))) {
         return false;
     }
-    bool is_free = was_free(session, lock, shared);
+    bool is_free = was_free(session, lock, shared, term);
     LIST_EACH(it, &lock->holds)
     {
         const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
@@ -344,7 +437,7 @@ advisory__retake(struct sql_session *session, struct slice list)
     struct advisory_owner *owner = &session->advisory;
     struct reader in = reader_make(list);
     const uint64_t term = read_u64(&in);
-    bool is_free = term != 0 && term == locks->term_before && reader_left(&in) > 0;
+    bool is_free = term != 0 && vouches_for(locks, term) && reader_left(&in) > 0;
     while (is_free && reader_left(&in) > 0) {
         struct advisory_request request = {.key = read_u64(&in)};
         request.is_pair = read_u8(&in) != 0;
@@ -353,7 +446,7 @@ advisory__retake(struct sql_session *session, struct slice list)
             advisory__find_or_add_lock(locks, session->cx.database_id, &request);
         struct advisory_hold *hold = advisory__find_or_add_hold(lock, owner, &request);
         hold->count = read_u64(&in);
-        is_free = !in.failed && was_free(session, lock, hold->shared);
+        is_free = !in.failed && was_free(session, lock, hold->shared, term);
     }
     if (!is_free) {
         advisory__delete_holds(locks, &owner->of_session, 0);

@@ -63,16 +63,17 @@ is_held(const struct portal *portal)
     return portal->cursor != NULL && cursor_is_held(portal->cursor);
 }
 
-void
+bool
 portal_note_use(struct sql_session *session, const struct portal *portal)
 {
-    session->has_used_held |= is_held(portal) && !portal->awaits_commit;
+    const bool outlasts_rollback = is_held(portal) && !portal->awaits_commit;
+    session->has_used_held |= outlasts_rollback;
+    return outlasts_rollback;
 }
 
 void
 portal_close(struct sql_session *session, struct portal *portal)
 {
-    portal_note_use(session, portal);
     if (session->driven_portal == portal) {
         session->driven_portal = NULL;
     }
@@ -96,6 +97,14 @@ portal_close(struct sql_session *session, struct portal *portal)
     arena_deinit(&portal->arena);
     memory_free((char *)(uintptr_t)portal->named.name);
     memory_free(portal);
+}
+
+/* A replay could not read the rows of a held cursor again. */
+void
+portal_close_by_request(struct sql_session *session, struct portal *portal)
+{
+    session->trace.is_unrepeatable |= portal_note_use(session, portal);
+    portal_close(session, portal);
 }
 
 /* A loop over names begins again when one was removed. */
@@ -152,7 +161,7 @@ portal_close_others(struct sql_session *session, const struct run *run)
         struct portal *portal = CONTAINER_OF(named, struct portal, named);
         next = names_next(&session->portals, named);
         if (&portal->run != run && !portal_is_active(session, portal)) {
-            portal_close(session, portal);
+            portal_close_by_request(session, portal);
         }
     }
 }
@@ -855,7 +864,7 @@ sql_portal_close(struct sql_session *session, const char *portal_name)
 {
     struct portal *portal = portal_find(session, portal_name);
     if (portal != NULL) {
-        portal_close(session, portal);
+        portal_close_by_request(session, portal);
     }
 }
 

@@ -39,6 +39,7 @@ struct portal *portal_new(struct sql_session *session, const char *name);
 /* Returns "<unnamed portal N>" in `arena`. */
 const char *portal_unused_name(struct sql_session *session, struct arena *arena);
 void portal_close(struct sql_session *session, struct portal *portal);
+void portal_close_by_request(struct sql_session *session, struct portal *portal); /* by CLOSE */
 /* Returns whether the running statement is that of the portal, or is called by it. */
 bool portal_is_active(const struct sql_session *session, const struct portal *portal);
 /* Closes all portals except the active ones and that of `run`: CLOSE ALL and DISCARD ALL. */
@@ -46,8 +47,8 @@ void portal_close_others(struct sql_session *session, const struct run *run);
 /* Charges the portal's growth to the session; 53200 if that exceeds the session's budget. */
 MUST_CHECK enum status portal_take_bytes(struct sql_session *session, struct portal *portal,
                                          struct diag *diag);
-/* Before a fetch from its cursor. See sql_has_used_held_cursor(). */
-void portal_note_use(struct sql_session *session, const struct portal *portal);
+/* Before a fetch from its cursor. True: that counts for sql_has_used_held_cursor(). */
+bool portal_note_use(struct sql_session *session, const struct portal *portal);
 /* At COMMIT: the portal outlives the transaction, provided that the commit succeeds. */
 void portal_hold(struct sql_session *session, struct portal *portal);
 

@@ -8,6 +8,8 @@
  *                    sequence (4 bytes) and the value (8 bytes)
  *   'S'  setval()    the sequence; its value (8 bytes), and whether it is called (1 byte)
  *   'L'  a lock that was taken or released   lock_call(); its key (8 bytes)
+ *   'A'  a hold that pg_advisory_unlock_all() has released   as 'L'
+ *   'F'  a fetch from a held cursor   a hash of its name; its position before (8 bytes)
  *   'R'  chance      the size of the value; the value
  *   'X'  EXECUTE     0; a hash of the statement's text (8 bytes)
  *   'B'  the opening of a block   0; its modes, and those that an error leaves (1 byte each)
@@ -83,6 +85,7 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     trace->sets_sequences = false;
     trace->is_needed = trace->has_lasting_effect = trace->is_behind_end = false;
     trace->lock_term = trace->refusal_count = 0;
+    session->has_used_held &= limit_bytes == 0; /* else an earlier trace has its fetches */
 }
 
 void
@@ -172,6 +175,12 @@ bool
 trace_follows(const struct trace *trace)
 {
     return trace->earlier.size > 0;
+}
+
+bool
+trace_is_replay(const struct sql_context *cx)
+{
+    return trace_follows(&cx->session->trace);
 }
 
 int64_t
@@ -270,8 +279,9 @@ trace_execute(struct sql_context *cx, const char *name)
     }
 }
 
-/* These leave nothing when their transaction is rolled back. */
-static const enum ast_statement_kind transactional_kinds[] = {
+/* A rollback leaves nothing of these that could harm their second run. The client's node takes
+ * PREPARE and DEALLOCATE back (node/router/replay_statements.h). */
+static const enum ast_statement_kind repeatable_kinds[] = {
     AST_SELECT,
     AST_INSERT,
     AST_UPDATE,
@@ -348,32 +358,51 @@ static const enum ast_statement_kind transactional_kinds[] = {
     AST_ALTER_EXTENSION,
     AST_DROP_EXTENSION,
     AST_COMMENT_EXTENSION,
+    AST_ALTER_DATABASE,
+    AST_ALTER_TABLESPACE,
+    AST_CHECKPOINT,
+    AST_DISCARD,
+    AST_PREPARE,
+    AST_DEALLOCATE,
 };
 
-/* In a block, a REINDEX that would commit by itself is refused. */
+/* A block refuses these, like the statements that commit by themselves. */
+static const enum ast_statement_kind lone_kinds[] = {
+    AST_CREATE_DATABASE, AST_DROP_DATABASE,   AST_CREATE_TABLESPACE, AST_DROP_TABLESPACE,
+    AST_ALTER_SYSTEM,    AST_CREATE_SNAPSHOT, AST_DROP_SNAPSHOT,     AST_END_PREPARED,
+};
+
 static bool
-is_transactional(const struct sql_session *session, const struct ast_statement *statement)
+is_among(enum ast_statement_kind kind, const enum ast_statement_kind *kinds, size_t count)
 {
-    if (statement->kind == AST_REINDEX) {
-        return session->transaction.block == BLOCK_OPEN;
-    }
-    for (size_t i = 0; i < ARRAY_SIZE(transactional_kinds); i++) {
-        if (transactional_kinds[i] == statement->kind) {
-            return !statement__commits_itself(statement);
+    for (size_t i = 0; i < count; i++) {
+        if (kinds[i] == kind) {
+            return true;
         }
     }
-    return statement->kind == AST_COPY && statement->copy.file == NULL;
+    return false;
 }
 
-/* The statements of a routine are judged one by one. The client's node knows what PREPARE and
- * DEALLOCATE have left, if the client has sent them (node/router/replay_statements.h). */
+static bool
+may_repeat(const struct sql_session *session, const struct ast_statement *statement)
+{
+    if (statement__commits_itself(statement) ||
+        (statement->kind == AST_DISCARD && statement->discard.target == AST_DISCARD_ALL)) {
+        return session->transaction.block == BLOCK_OPEN;
+    }
+    if (statement->kind == AST_COPY) {
+        return statement->copy.file == NULL;
+    }
+    return is_among(statement->kind, repeatable_kinds, ARRAY_SIZE(repeatable_kinds)) ||
+           (is_among(statement->kind, lone_kinds, ARRAY_SIZE(lone_kinds)) &&
+            session->transaction.block == BLOCK_OPEN);
+}
+
+/* The statements of a routine are judged one by one. */
 void
 trace_statement(struct sql_context *cx, const struct ast_statement *statement)
 {
-    const bool is_of_names =
-        statement->kind == AST_PREPARE || statement->kind == AST_DEALLOCATE;
-    const bool is_nested = cx->session->sink != NULL || cx->session->routines.call != NULL;
-    if (is_of_names ? is_nested : !is_transactional(cx->session, statement)) {
+    if (!may_repeat(cx->session, statement)) {
         trace_unrepeatable(cx);
     }
     cx->session->trace.is_behind_end &=
@@ -542,6 +571,24 @@ trace_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_c
     }
 }
 
+enum status
+trace_fetch(struct sql_context *cx, const char *name, uint64_t *position_io, struct diag *diag)
+{
+    struct trace *trace = &cx->session->trace;
+    const uint32_t key = (uint32_t)hash64(slice_from_text(name), 0);
+    uint8_t bytes[8];
+    put_be64(bytes, *position_io);
+    if (trace_follows(trace) && !recall(trace, 'F', key, bytes, sizeof(bytes))) {
+        return trace_refuse(diag, "It fetches from another cursor than before.");
+    }
+    *position_io = get_be64(bytes);
+    trace->is_needed = trace->has_lasting_effect = true;
+    if (open_trace(cx) != NULL) {
+        note(trace, 'F', key, bytes, sizeof(bytes));
+    }
+    return STATUS_OK;
+}
+
 static uint32_t
 lock_call(const struct advisory_request *request)
 {
@@ -566,6 +613,33 @@ trace_recall_lock(struct sql_context *cx, const struct advisory_request *request
     return *done_out || may_refuse
                ? STATUS_OK
                : trace_refuse(cx->diag, "It asks for other advisory locks than before.");
+}
+
+void
+trace_release(struct sql_context *cx, const struct advisory_request *hold)
+{
+    struct trace *trace = open_trace(cx);
+    uint8_t key[8];
+    put_be64(key, hold->key);
+    if (trace != NULL) {
+        note(trace, 'A', lock_call(hold), key, sizeof(key));
+    }
+}
+
+bool
+trace_recall_release(struct sql_context *cx, struct advisory_request *hold_out)
+{
+    for (unsigned form = 0; form < 4; form++) {
+        uint8_t key[8];
+        *hold_out = (struct advisory_request){
+            .verb = ADVISORY_UNLOCK, .shared = (form & 2) != 0, .is_pair = (form & 1) != 0};
+        if (recall(&cx->session->trace, 'A', lock_call(hold_out), key, sizeof(key))) {
+            hold_out->key = get_be64(key);
+            trace_release(cx, hold_out);
+            return true;
+        }
+    }
+    return false;
 }
 
 bool

@@ -25,7 +25,8 @@ struct trace {
 };
 
 void trace_deinit(struct trace *trace);
-bool trace_follows(const struct trace *trace); /* an earlier one */
+bool trace_follows(const struct trace *trace);      /* an earlier one */
+bool trace_is_replay(const struct sql_context *cx); /* the same for its session */
 /* The start of a transaction that would begin at `now_us`. */
 int64_t trace_start_us(const struct trace *trace, int64_t now_us);
 void trace_statement(struct sql_context *cx, const struct ast_statement *statement);
@@ -51,6 +52,14 @@ MUST_CHECK enum status trace_before_setval(struct sql_context *cx, uint32_t sequ
                                            struct diag *diag);
 void trace_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_called);
 
+/* Before a fetch from a held cursor. In a replay, *position_io becomes that of the earlier run.
+ * 40001: that has not made this fetch. */
+MUST_CHECK enum status trace_fetch(struct sql_context *cx, const char *name,
+                                   uint64_t *position_io, struct diag *diag);
+
+/* For each hold that pg_advisory_unlock_all() releases; and the next of them in a replay. */
+void trace_release(struct sql_context *cx, const struct advisory_request *hold);
+bool trace_recall_release(struct sql_context *cx, struct advisory_request *hold_out);
 /* In a replay: the result that this call has had, and the term of its lock. 40001: the earlier
  * run has not made the call. */
 MUST_CHECK enum status trace_recall_lock(struct sql_context *cx,

@@ -318,10 +318,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
     UNUSED(result);
     const struct ast_prepare *prepare = &run->compiled->ast->prepare;
     struct sql_context *cx = &session->cx;
-    struct named_prepared *former = prepared__find(session, prepare->name);
-    if (former != NULL && trace_follows(&session->trace)) {
-        prepared__remove_name(session, former); /* the first run has made it */
-    } else if (former != NULL) {
+    if (prepared__find(session, prepare->name) != NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,
                          "prepared statement \"%s\" already exists", prepare->name);
     }
@@ -528,9 +525,6 @@ statement_deallocate(struct sql_session *session, struct run *run, struct sql_si
         return STATUS_OK;
     }
     struct named_prepared *named = prepared__find(session, name);
-    if (named == NULL && trace_follows(&session->trace)) {
-        return STATUS_OK; /* the first run has removed it */
-    }
     if (named == NULL) {
         return diag_fail(session->cx.diag, STATUS_NOT_FOUND,
                          SQLSTATE_INVALID_SQL_STATEMENT_NAME,

@@ -72,12 +72,17 @@ for n in 1 2 3; do expect $n "INSERT INTO parts VALUES (6); COMMIT; FETCH c" "IN
 for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (7); INSERT INTO t DEFAULT VALUES" "BEGIN; INSERT 0 1; INSERT"; done
 move_to "$(name_of_next)" --drain-timeout 0
 for n in 1 2 3; do expect $n "SELECT sum(n) FROM parts; COMMIT" "sum; 18; (1 row); COMMIT"; done
-# A replay would fetch a second time.
-for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (8); MOVE c" "BEGIN; INSERT 0 1; MOVE 1"; done
-move_to "$(name_of_next)" --drain-timeout 0
-for n in 1 2 3; do
-    expect $n "INSERT INTO parts VALUES (9)" "ERROR:  40001"
-    expect $n "ROLLBACK; SELECT sum(n) FROM parts; FETCH c" "ROLLBACK; sum; 18; (1 row); i|x|odd|row|row|d|point; 1504|"
+# A replay fetches the same rows again. The cursor stays where its client has left it, also if the replay differs.
+for last in "SELECT 1|INSERT 0 1" "SELECT clock_timestamp()|ERROR:  40001"; do
+    for n in 1 2 3; do
+        ask $n "MOVE ABSOLUTE 1502 IN c"
+        expect $n "BEGIN; INSERT INTO parts VALUES (8); FETCH c; ${last%|*}; MOVE 2 IN c" "BEGIN; INSERT 0 1; i|x|odd|row|row|d|point; 1503|"
+    done
+    move_to "$(name_of_next)" --drain-timeout 0
+    for n in 1 2 3; do
+        expect $n "INSERT INTO parts VALUES (9)" "${last#*|}"
+        expect $n "ROLLBACK; SELECT sum(n) FROM parts; FETCH c" "ROLLBACK; sum; 18; (1 row); i|x|odd|row|row|d|point; 1506|"
+    done
 done
 
 say "what follows a failed block finds the objects again"

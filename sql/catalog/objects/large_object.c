@@ -4,6 +4,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/func/func_session.h"
 #include "storage/txn/snapshot.h"
 
 #define DRAWN_ID_MIN 16384U /* up to INT32_MAX: some drivers keep an OID in a signed integer */
@@ -79,10 +80,11 @@ large_object_lock(struct sql_context *cx, uint32_t id, struct large_object *obje
 /* The ids of tables are never used again. Any role may create large objects, and could use all
  * of them up, so large objects do not draw on that sequence. */
 static uint32_t
-draw_id(void)
+draw_id(struct sql_context *cx)
 {
     uint64_t chance;
     rng_system_bytes(&chance, sizeof(chance));
+    func_note_chance(cx, &chance, sizeof(chance), 1);
     return DRAWN_ID_MIN + (uint32_t)(chance % (INT32_MAX - DRAWN_ID_MIN));
 }
 
@@ -98,7 +100,7 @@ large_object_create(struct sql_context *cx, uint32_t *id_io)
     for (bool is_taken = object.id == 0; is_taken;) {
         struct row_id row;
         TRY(txn_check(cx->txn, cx->diag));
-        object.id = draw_id();
+        object.id = draw_id(cx);
         TRY(find_row(cx, &object, &row, &is_taken));
     }
     *id_io = object.id;

@@ -795,8 +795,9 @@ routine_take_cancel(struct sql_session *session)
     }
     if (reason == CANCEL_TIMEOUT) {
         waiter->limit_ns = WAIT_FOREVER;
+    } else {
+        trace_unrepeatable(&session->cx); /* nothing would cancel a replay */
     }
-    trace_unrepeatable(&session->cx); /* a replay would not be cancelled at the same place */
     return true;
 }
 
