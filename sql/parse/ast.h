@@ -901,7 +901,8 @@ enum statement_flags {
     STATEMENT_PRIMARY = 8,   /* runs on the primary, whatever it says; else its text tells */
     STATEMENT_ANY_ROLE = 16, /* checks privileges itself, or needs none; else superusers only */
     STATEMENT_UNLOCKED =
-        32, /* changes definitions without a lock that keeps others from them */
+        32,                /* changes definitions without a lock that keeps others from them */
+    STATEMENT_YIELDS = 64, /* an UNLOCKED one that lets others win deadlocks, and begins anew */
 };
 struct statement_kind {
     const char *tag;

@@ -7,6 +7,7 @@
 #define PRIMARY STATEMENT_PRIMARY
 #define ANY_ROLE STATEMENT_ANY_ROLE
 #define UNLOCKED STATEMENT_UNLOCKED
+#define YIELDS STATEMENT_YIELDS
 
 const struct statement_kind *
 statement_kind(enum ast_statement_kind kind)

@@ -104,39 +104,14 @@ report_shortfall(struct sql_context *cx, const struct granting *g,
     return STATUS_OK;
 }
 
+/* The order is that of REASSIGN OWNED and ALTER TABLE: the relation, then catalog rows. What
+ * they have changed during the wait, such as the owner, makes the statement begin anew. */
 static enum status
-hold_roles_of(struct sql_context *cx, struct object_ref ref)
+hold_relation(struct sql_context *cx, uint32_t id)
 {
-    struct securable object;
-    TRY(securable_load(cx, ref, &object));
-    TRY(catalog_hold_role(cx, object.owner));
-    for (unsigned i = 0; i < object.acl.count; i++) {
-        TRY(catalog_hold_role(cx, object.acl.items[i].grantee));
-        TRY(catalog_hold_role(cx, object.acl.items[i].grantor));
-    }
-    return STATUS_OK;
-}
-
-/* `ref` is the relation or its row type. The order is that of REASSIGN OWNED and ALTER TABLE:
- * roles, then the relation, then catalog rows. What they have changed during the wait, such as
- * the owner, makes the statement begin anew. */
-static enum status
-hold_relation(struct sql_context *cx, const struct granting *g, struct object_ref ref)
-{
-    const struct object_id id = {ref.id};
-    const struct table_def *table;
-    TRY(catalog_table_by_id(cx, id, &table));
-    TRY(hold_roles_of(cx, ref));
-    for (unsigned i = 0; i < table->column_count; i++) {
-        TRY(table->columns[i].has_acl
-                ? hold_roles_of(cx, (struct object_ref){ACL_COLUMN, id.v, i + 1})
-                : STATUS_OK);
-    }
-    for (unsigned i = 0; i < g->change.grantees.count; i++) {
-        TRY(catalog_hold_role(cx, g->change.grantees.ids[i]));
-    }
-    TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
-    return catalog_refuse_changed(cx, id.v, catalog_seen_csn(cx));
+    TRY(table_lock(cx->txn, (struct object_id){id}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
+                   cx->diag));
+    return catalog_refuse_changed(cx, id, catalog_seen_csn(cx));
 }
 
 static enum status
@@ -148,7 +123,7 @@ grant_on(struct sql_context *cx, const struct granting *g, struct object_ref ref
     change.privileges = privileges;
     TRY(txn_check(cx->txn, cx->diag));
     TRY(securable_load(cx, ref, &object));
-    TRY(ref.kind == ACL_TYPE && object.relation_kind != 0 ? hold_relation(cx, g, ref)
+    TRY(ref.kind == ACL_TYPE && object.relation_kind != 0 ? hold_relation(cx, ref.id)
                                                           : STATUS_OK);
     TRY(roles__choose_grantor(cx, &object, &change));
     bool is_all = column != NULL ? privileges == acl_valid_privileges(ACL_COLUMN)
@@ -236,7 +211,7 @@ grant_on_relation(struct sql_context *cx, const struct granting *g,
                           "sequence \"%s\" only supports USAGE, SELECT, and UPDATE privileges",
                           table->name));
     }
-    TRY(changes_columns(g, table) ? hold_relation(cx, g, ref) : STATUS_OK);
+    TRY(changes_columns(g, table) ? hold_relation(cx, ref.id) : STATUS_OK);
     TRY(privileges == 0 ? STATUS_OK : grant_on(cx, g, ref, privileges, NULL));
     return grant_on_columns(cx, g, table);
 }

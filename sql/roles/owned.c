@@ -36,12 +36,13 @@ find_use(struct sql_context *cx, uint32_t role, bool with_shared, struct role_us
 }
 
 enum status
-roles__lock_uses(struct sql_session *session, uint32_t role, struct role_uses *uses_out)
+roles__lock_uses(struct sql_session *session, uint32_t role, enum table_lock_mode mode,
+                 struct role_uses *uses_out)
 {
     struct sql_context *cx = session_context(session);
     struct database_list all;
     *uses_out = (struct role_uses){0};
-    TRY(ddl_lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock_object(session, role, mode));
     TRY(ddl_require_newest_catalog(session));
     TRY(catalog_databases(cx, &all));
     *uses_out =
@@ -114,7 +115,7 @@ roles__check_unused(struct sql_session *session, const struct role *role)
     struct sql_context *cx = session_context(session);
     struct role_uses uses;
     const char *lines = "", *elsewhere = "";
-    TRY(roles__lock_uses(session, role->id, &uses));
+    TRY(roles__lock_uses(session, role->id, ROLE_LOCK_DROP, &uses));
     for (const struct role_use *use = uses.items; use < uses.items + uses.count; use++) {
         size_t count = count_use(use, role->id);
         if (use->database.id == cx->database_id) {
@@ -191,13 +192,6 @@ lock_listed(struct sql_session *session, struct securable *object)
     return STATUS_OK;
 }
 
-static void
-add_lock(struct buf *locks, uint32_t id)
-{
-    const struct gentle_lock lock = {{id}, TABLE_LOCK_ACCESS_EXCLUSIVE};
-    buf_append(locks, &lock, sizeof(lock));
-}
-
 /* The lock of a large object is a write, and has to follow later. */
 static enum status
 add_object_locks(struct sql_session *session, uint32_t role, struct buf *locks)
@@ -207,26 +201,31 @@ add_object_locks(struct sql_session *session, uint32_t role, struct buf *locks)
     for (size_t i = 0; i < list.count; i++) {
         const struct object_ref ref = list.items[i].ref;
         if (is_owned(&list.items[i], role) && ref.kind != ACL_LARGE_OBJECT) {
-            add_lock(locks, catalog_cluster_wide_id(session_context(session), ref.id));
+            const struct gentle_lock lock = {
+                {catalog_cluster_wide_id(session_context(session), ref.id)},
+                TABLE_LOCK_ACCESS_EXCLUSIVE};
+            buf_append(locks, &lock, sizeof(lock));
         }
     }
     return STATUS_OK;
 }
 
-/* Locks the roles and their objects before anything is written, and gives way to a holder of
- * one that needs another. The locks of the roles keep a GRANT from holding one of them while it
- * waits for our rows, which would deadlock with a DROP ROLE that follows. */
+/* Locks the roles' objects before anything is written. First it waits for all who would hold up
+ * a following DROP ROLE, since they may go on to those objects. As in PostgreSQL, the roles are
+ * not locked: what they get from now on stays theirs, and fails the DROP ROLE. */
 static enum status
 lock_owned(struct sql_session *session, const struct role_set *roles)
 {
     struct sql_context *cx = session_context(session);
+    TRY(roles__await_lock(cx));
+    for (unsigned i = 0; i < roles->count; i++) {
+        TRY(table_lock_await(cx->txn, (struct gentle_lock){{roles->ids[i]}, ROLE_LOCK_DROP},
+                             cx->diag));
+    }
     struct buf locks = BUF_EMPTY;
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < roles->count; i++) {
         status = add_object_locks(session, roles->ids[i], &locks);
-    }
-    for (unsigned i = 0; i < roles->count; i++) {
-        add_lock(&locks, roles->ids[i]);
     }
     if (status == STATUS_OK) {
         status = tables_lock_together(cx->txn, (struct gentle_lock *)(void *)locks.data,
@@ -320,8 +319,11 @@ revoke_all(struct sql_context *cx, struct object_ref ref, uint32_t role)
             TRY(roles__change_acl(cx, &change, &object));
         }
     }
-    return ref.kind == ACL_DEFAULTS ? default_acl_replace(cx, ref.id, object.acl)
-                                    : securable_store(cx, &object);
+    const enum status status = ref.kind == ACL_DEFAULTS
+                                   ? default_acl_replace(cx, ref.id, object.acl)
+                                   : securable_store(cx, &object);
+    cx->diag->is_stale |= status == STATUS_NOT_FOUND; /* it was dropped during a wait */
+    return status;
 }
 
 /* Revokes the role's privileges, and appends a struct securable for each object to drop. */

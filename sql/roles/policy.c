@@ -157,6 +157,8 @@ roles__leave_policies(struct sql_context *cx, uint32_t role)
     struct policy_def *policy;
     TRY(catalog_policies_of_role(cx, role, &policy));
     for (; policy != NULL; policy = policy->next) {
+        /* ALTER POLICY and DROP TABLE wait for this lock, and look at the policy after that. */
+        TRY(table_lock(cx->txn, policy->table, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
         unsigned kept = 0;
         for (unsigned i = 0; i < policy->roles.count; i++) {
             if (policy->roles.ids[i] != role) {

@@ -41,6 +41,13 @@ roles__lock(struct sql_session *session)
     return status;
 }
 
+enum status
+roles__await_lock(struct sql_context *cx)
+{
+    const struct gentle_lock lock = {{ROLE_MEMBER_OID}, TABLE_LOCK_SHARE_ROW_EXCLUSIVE};
+    return table_lock_await(cx->txn, lock, cx->diag);
+}
+
 #define RESERVED_PREFIX_DETAIL "Role names starting with \"pg_\" are reserved."
 
 static enum status
@@ -219,7 +226,7 @@ statement_rename_role(struct sql_session *session, struct run *run, struct sql_s
     /* ACLs hold names: they are read under the old one and written under the new one. */
     struct role_uses uses;
     TRY(ddl_lock_object(session, DATABASE_LIST_LOCK_ID, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(roles__lock_uses(session, role.id, &uses));
+    TRY(roles__lock_uses(session, role.id, ROLE_LOCK_RENAME, &uses));
     role.name = ast->new_name;
     if (role.verifier != NULL && md5_password_is(role.verifier)) { /* the name is its salt */
         role.verifier = NULL;

@@ -10,6 +10,8 @@
 
 /* Serializes changes of roles until the transaction ends. */
 MUST_CHECK enum status roles__lock(struct sql_session *session);
+/* Waits until roles__lock() would not have to. */
+MUST_CHECK enum status roles__await_lock(struct sql_context *cx);
 
 MUST_CHECK enum status roles__change_members(struct sql_session *session,
                                              const struct ast_grant_role *change,
@@ -57,9 +59,10 @@ struct role_uses {
     unsigned count;
     struct role_use *items;
 };
-/* Keeps others from naming the role in an object, and lists its uses in all databases. */
+/* Keeps others from naming the role in an object, and lists its uses in all databases. `mode`
+ * is ROLE_LOCK_DROP or ROLE_LOCK_RENAME. */
 MUST_CHECK enum status roles__lock_uses(struct sql_session *session, uint32_t role,
-                                        struct role_uses *uses_out);
+                                        enum table_lock_mode mode, struct role_uses *uses_out);
 /* 2BP01 if an object names the role. */
 MUST_CHECK enum status roles__check_unused(struct sql_session *session,
                                            const struct role *role);

@@ -29,6 +29,8 @@
 #include <stdio.h>
 #include <strings.h>
 
+#define YIELDS_MAX 8U /* then a statement takes its chance like others, and so comes through */
+
 /* ---- SET, SHOW ---- */
 static enum status
 apply_setting(struct sql_session *session, const char *name, const char *value, bool is_local)
@@ -649,6 +651,32 @@ run_in_savepoint(struct sql_session *session, struct run *run, struct sql_sink *
     return status;
 }
 
+/* It loses each deadlock, gives back what it has taken, and begins anew when the winner has
+ * ended. It fails if the winner needs something that an earlier statement has taken. */
+static enum status
+run_yielding(struct sql_session *session, struct run *run, struct sql_sink *sink,
+             struct sql_result *result)
+{
+    struct txn *txn = session->transaction.txn;
+    for (unsigned i = 0; i < YIELDS_MAX; i++) {
+        const bool gave_way = txn_give_way(txn, true);
+        enum status status = run_in_savepoint(session, run, sink, result);
+        const bool has_lost = status != STATUS_OK &&
+                              strcmp(result->diag.sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0;
+        if (has_lost) {
+            diag_clear(&result->diag);
+            status = txn_await_winner(txn, &result->diag);
+        }
+        txn_give_way(txn, gave_way);
+        if (!has_lost || status != STATUS_OK) {
+            return status;
+        }
+        ddl_log_restart(&session->cx);
+        TRY(session_snapshot(session, &result->diag));
+    }
+    return run_in_savepoint(session, run, sink, result);
+}
+
 /* In READ COMMITTED, a definition that has met an outdated one before its first write begins
  * anew. It keeps its locks, so the same change cannot get in its way again. An UNLOCKED one
  * also does so after writes, and once for each change that has come first. */
@@ -658,8 +686,11 @@ run_until_current(struct sql_session *session, struct run *run, struct sql_sink 
 {
     const uint64_t write_count = txn_write_count(session->transaction.txn);
     const enum ast_statement_kind kind = run->compiled->ast->kind;
-    const bool is_undone = (statement_kind(kind)->flags & STATEMENT_UNLOCKED) != 0;
-    statement_fn *const attempt = is_undone ? run_in_savepoint : run_function(kind);
+    const unsigned flags = statement_kind(kind)->flags;
+    const bool is_undone = (flags & STATEMENT_UNLOCKED) != 0;
+    statement_fn *const attempt = (flags & STATEMENT_YIELDS) != 0 ? run_yielding
+                                  : is_undone                     ? run_in_savepoint
+                                                                  : run_function(kind);
     for (;;) {
         const struct csn since = txn_snapshot_csn(session->transaction.txn);
         enum status status = attempt(session, run, sink, result);

@@ -174,8 +174,10 @@ struct txn {
     _Atomic(bool) sleeps;          /* its edges are in the graph; set only under txns.mu */
     bool gives_way;                /* its request fails, whoever closes a cycle through it */
     bool prevails;                 /* when it closes a cycle, another one's request fails */
-    int64_t sleeps_since_us;       /* wall clock */
-    uint64_t walk_mark;            /* of the deadlock walk */
+    struct txn *winner;            /* waited for it in the last deadlock that it lost */
+    uint64_t winner_life_no;
+    int64_t sleeps_since_us; /* wall clock */
+    uint64_t walk_mark;      /* of the deadlock walk */
     struct txn *walk_next, *walk_from;
     bool walk_by_turn; /* walk_from waits for it by the order of a queue alone */
 

@@ -16,9 +16,12 @@ extern const struct fixed_object {
 struct privilege_inquiry;
 
 /* ---- securable.c ---- */
-/* An ACL as it is stored. Locks its roles. */
+/* An ACL as it is stored. Holds the names of its roles. */
 MUST_CHECK enum status catalog__acl_value(struct sql_context *cx, const struct acl *acl,
                                           struct value *value_out);
+/* catalog_hold_role() for the owner and each role of the ACL. */
+MUST_CHECK enum status catalog__hold_roles(struct sql_context *cx, uint32_t owner,
+                                           const struct acl *acl);
 /* These three are for objects whose owner and ACL lie in rustydb_acl. */
 MUST_CHECK enum status catalog__add_securable(struct sql_context *cx, enum acl_kind kind,
                                               uint32_t id, uint32_t schema);

@@ -34,7 +34,7 @@ make_value(struct sql_context *cx, struct default_acl *entry, struct value *valu
     value_out->is_null = acl->count == implied.count &&
                          (implied.count == 0 || memcmp(acl->items, implied.items,
                                                        acl->count * sizeof(*acl->items)) == 0);
-    TRY(catalog_hold_role(cx, entry->role));
+    TRY(catalog_hold_role_name(cx, entry->role));
     return value_out->is_null ? STATUS_OK : catalog__acl_value(cx, acl, value_out);
 }
 
@@ -69,6 +69,7 @@ default_acl_store(struct sql_context *cx, struct default_acl *entry)
     struct value acl = {0};
     TRY(make_value(cx, entry, &acl));
     TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : default_acl_drop(cx, id.v));
+    TRY(catalog__hold_roles(cx, entry->role, &entry->acl));
     const struct value row[] = {value_oid(id.v), value_oid(entry->role),
                                 value_oid(entry->schema), value_char((char)entry->kind), acl};
     TRY(acl.is_null ? STATUS_OK : catalog__insert(cx, DEFAULT_ACL_OID, row));
@@ -84,6 +85,7 @@ catalog__new_acl(struct sql_context *cx, enum acl_kind kind, uint32_t schema,
     TRY(default_acl_load(cx, &all));
     TRY(default_acl_load(cx, &one));
     acl_add_all(cx->arena, &all.acl, &one.acl);
+    TRY(catalog__hold_roles(cx, all.role, &all.acl));
     return make_value(cx, &all, value_out);
 }
 

@@ -157,7 +157,7 @@ delete_rows(struct sql_context *cx, struct object_id id, bool with_needs)
 enum status
 catalog_drop_policy(struct sql_context *cx, struct object_id id)
 {
-    /* DROP OWNED does not lock the table, and must not pass a COMMENT. */
+    /* DROP OWNED shares the table's lock with a COMMENT, and must not pass it. */
     TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     TRY(catalog__drop_comments(cx, id.v));
     return delete_rows(cx, id, true);

@@ -73,29 +73,42 @@ catalog_named_role(struct sql_context *cx, const char *name, struct role *role_o
                                          "invalid role OID: %u", id);
 }
 
-enum status
-catalog_hold_role(struct sql_context *cx, uint32_t id)
+static enum status
+hold_role(struct sql_context *cx, uint32_t id, enum table_lock_mode mode)
 {
     if (id < CATALOG_OBJECT_ID_END) {
         return STATUS_OK;
     }
     struct role seen, now;
     struct snapshot own = txn_snapshot(cx->txn);
-    TRY(table_lock(cx->txn, (struct object_id){id}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
-                   cx->diag));
+    TRY(table_lock(cx->txn, (struct object_id){id}, mode, LOCK_WAIT, cx->diag));
     TRY(catalog_role_by_id(cx, id, &seen));
     txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
     enum status status = catalog_role_by_id(cx, id, &now);
     txn_look_through(cx->txn, own);
     TRY(status);
-    if (seen.name == NULL || now.name == NULL) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                         "role %u was concurrently dropped", id);
+    const bool is_dropped = seen.name == NULL || now.name == NULL;
+    if (!is_dropped && strcmp(seen.name, now.name) == 0) {
+        return STATUS_OK;
     }
-    return strcmp(seen.name, now.name) == 0
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                           "role %u was concurrently renamed", id);
+    status = is_dropped ? diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                                    "role %u was concurrently dropped", id)
+                        : diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                                    "role %u was concurrently renamed", id);
+    cx->diag->is_stale = true;
+    return status;
+}
+
+enum status
+catalog_hold_role(struct sql_context *cx, uint32_t id)
+{
+    return hold_role(cx, id, ROLE_LOCK_USE);
+}
+
+enum status
+catalog_hold_role_name(struct sql_context *cx, uint32_t id)
+{
+    return hold_role(cx, id, ROLE_LOCK_NAME);
 }
 
 /* catalog_edit_fn */

@@ -59,9 +59,18 @@ MUST_CHECK enum status catalog_require_role(struct sql_context *cx, const char *
 /* The same for a name in a statement: NULL is CURRENT_USER, and "" is SESSION_USER. */
 MUST_CHECK enum status catalog_named_role(struct sql_context *cx, const char *name,
                                           struct role *role_out);
-/* Keeps others from dropping or renaming the role; fails if they have done so since the
- * snapshot. */
+/* The locks on a role. A DROP conflicts with a use, and a rename with all. */
+#define ROLE_LOCK_NAME TABLE_LOCK_ACCESS_SHARE
+#define ROLE_LOCK_USE TABLE_LOCK_ROW_SHARE
+#define ROLE_LOCK_DROP TABLE_LOCK_EXCLUSIVE
+#define ROLE_LOCK_RENAME TABLE_LOCK_ACCESS_EXCLUSIVE
+/* Keeps others from dropping or renaming the role; fails with diag.is_stale if they have done
+ * so since the snapshot. Call it after the wait for a row that names the role: DROP OWNED may
+ * have that row, and its transaction goes on to DROP ROLE. */
 MUST_CHECK enum status catalog_hold_role(struct sql_context *cx, uint32_t id);
+/* The same against a rename alone. Call it before the wait for a row that has the role's name,
+ * because a rename locks the role and then writes those rows. */
+MUST_CHECK enum status catalog_hold_role_name(struct sql_context *cx, uint32_t id);
 /* Sets role->id. */
 MUST_CHECK enum status catalog_add_role(struct sql_context *cx, struct role *role);
 MUST_CHECK enum status catalog_update_role(struct sql_context *cx, const struct role *role);

@@ -192,14 +192,24 @@ enum status
 catalog__acl_value(struct sql_context *cx, const struct acl *acl, struct value *value_out)
 {
     for (unsigned i = 0; i < acl->count; i++) {
-        TRY(catalog_hold_role(cx, acl->items[i].grantee));
-        TRY(catalog_hold_role(cx, acl->items[i].grantor));
+        TRY(catalog_hold_role_name(cx, acl->items[i].grantee));
+        TRY(catalog_hold_role_name(cx, acl->items[i].grantor));
         TRY((acl->items[i].rights & RIGHT_MAINTAIN) == 0
                 ? STATUS_OK
                 : catalog_require_release(cx, MAINTAIN_SINCE, "the privilege MAINTAIN"));
     }
     *value_out = (struct value){0};
     return acl_write(cx, acl, &value_out->bytes);
+}
+
+enum status
+catalog__hold_roles(struct sql_context *cx, uint32_t owner, const struct acl *acl)
+{
+    for (unsigned i = 0; i < acl->count; i++) {
+        TRY(catalog_hold_role(cx, acl->items[i].grantee));
+        TRY(catalog_hold_role(cx, acl->items[i].grantor));
+    }
+    return catalog_hold_role(cx, owner);
 }
 
 struct acl_edit {
@@ -251,7 +261,7 @@ securable_store(struct sql_context *cx, const struct securable *object)
             ? catalog_require_postgres(cx,
                                        "a change of privileges on a system relation or schema")
             : STATUS_OK);
-    TRY(catalog_hold_role(cx, object->owner));
+    TRY(catalog_hold_role_name(cx, object->owner));
     if (object->has_acl && (object->acl.count > 0 || object->ref.kind != ACL_COLUMN)) {
         TRY(catalog__acl_value(cx, &object->acl, &edit.acl));
     }
@@ -268,6 +278,7 @@ securable_store(struct sql_context *cx, const struct securable *object)
         TRY(catalog__edit_row(cx, edit.place->index, keys, edit.place->key_count, edit_acl,
                               &edit));
     }
+    TRY(catalog__hold_roles(cx, object->owner, &object->acl));
     return catalog__finish_change(cx);
 }
 

@@ -1,5 +1,6 @@
 /* references.c: see references.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/mentions.h"
@@ -833,9 +834,10 @@ references_unpack(struct sql_context *cx, struct reader *image)
     replace_published(cx->catalog->catalogs, cx->temporary, references);
     const struct reference *all = (const void *)references.data;
     for (size_t i = 0; i < references.size / sizeof(*all); i++) {
+        const struct object_id id = {all[i].object};
+        enum table_lock_mode mode = all[i].is_role ? ROLE_LOCK_USE : TABLE_LOCK_ACCESS_SHARE;
         TRY(all[i].is_constant ? STATUS_OK
-                               : table_lock(cx->txn, (struct object_id){all[i].object},
-                                            TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+                               : table_lock(cx->txn, id, mode, LOCK_WAIT, cx->diag));
     }
     return STATUS_OK;
 }

@@ -145,7 +145,7 @@ try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t t
 {
     uint64_t savepoint = txn_savepoint(txn);
     enum status status = STATUS_OK;
-    txn->gives_way = true;
+    const bool gave_way = txn_give_way(txn, true);
     for (size_t i = 0; i < count && status == STATUS_OK; i++) {
         struct gentle_lock lock = locks[i];
         status = try_lock(txn, lock, timeout_ns, diag);
@@ -155,7 +155,7 @@ try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t t
             locks[0] = lock;
         }
     }
-    txn->gives_way = false;
+    txn_give_way(txn, gave_way);
     txn_release(txn, savepoint);
     return status;
 }
@@ -219,10 +219,56 @@ tables_lock_together(struct txn *txn, struct gentle_lock *locks, size_t count,
         diag_clear(diag);
     }
     enum status status = STATUS_OK;
+    const bool gave_way = txn_give_way(txn, false);
     txn->prevails = true;
     for (size_t i = 0; i < count && status == STATUS_OK; i++) {
         status = table_lock(txn, locks[i].table, locks[i].mode, LOCK_WAIT, diag);
     }
     txn->prevails = false;
+    txn_give_way(txn, gave_way);
     return status;
+}
+
+enum status
+table_lock_await(struct txn *txn, struct gentle_lock lock, struct diag *diag)
+{
+    const uint64_t savepoint = txn_savepoint(txn);
+    const enum status status = try_lock_all(txn, &lock, 1, txn->lock_timeout_ns, diag);
+    txn_rollback_to(txn, savepoint);
+    txn_release(txn, savepoint);
+    if (!is_deadlock(status, diag)) {
+        return status;
+    }
+    diag_clear(diag);
+    return STATUS_OK;
+}
+
+bool
+txn_give_way(struct txn *txn, bool gives_way)
+{
+    const bool before = txn->gives_way;
+    txn->gives_way = gives_way;
+    return before;
+}
+
+/* For the analysis: as await_writer(). */
+enum status
+txn_await_winner(struct txn *txn, struct diag *diag) NO_THREAD_SAFETY_ANALYSIS
+{
+    struct txn *winner = txn->winner; /* NULL: a layer with locks of its own found the cycle */
+    const uint64_t life_no = txn->winner_life_no;
+    const int64_t deadline_ns = txn_deadline(txn);
+    while (winner != NULL) {
+        mutex_lock(&txn->store->txns.mu);
+        atomic_store(&winner->has_end_waiters, true); /* before the look at its state */
+        mutex_lock(&winner->shelf->mu);
+        const bool runs = winner->life_no == life_no && txn__alive(winner);
+        mutex_unlock(&winner->shelf->mu);
+        if (!runs) {
+            mutex_unlock(&txn->store->txns.mu);
+            break;
+        }
+        TRY(txn__sleep_until_end(txn, winner, deadline_ns, diag));
+    }
+    return STATUS_OK;
 }

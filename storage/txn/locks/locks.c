@@ -890,16 +890,28 @@ let_pass(const struct walk *walk)
     }
 }
 
-/* Fails the request of one of the cycle that gives way. One that is arriving is only woken: it
- * sleeps anew, and so closes the cycle itself. False: there is none. */
+static void
+note_winner(struct txn *loser, struct txn *winner)
+{
+    loser->winner = winner;
+    loser->winner_life_no = winner->life_no;
+}
+
+/* Fails the request of another one of the cycle that gives way. One that stands in no queue is
+ * only woken: it sleeps anew, and so closes the cycle itself. False: there is none, or the one
+ * that looks gives way itself. */
 static bool
 turn_away(const struct walk *walk)
 {
+    if (walk->start->gives_way) {
+        return false;
+    }
     for (struct txn *it = walk->last; it != walk->start; it = it->walk_from) {
         if (it->gives_way || (walk->start->prevails && it->requests != NULL)) {
             if (it->requests != NULL) {
                 it->requests->is_turned_away = true;
             }
+            note_winner(it, it->walk_from);
             it->sleeps = false;
             waiter_wake(it->waiter);
             return true;
@@ -917,6 +929,9 @@ deadlock_check(struct txn *txn, struct diag *diag)
     bool found = find_cycle(store, txn, &walk);
     while (found && (let_pass(&walk) || turn_away(&walk))) {
         found = find_cycle(store, txn, &walk);
+    }
+    if (found) {
+        note_winner(txn, walk.last);
     }
     txn->sleeps = !found;
     txn->sleeps_since_us = clock_wall_us(store->env->clock);

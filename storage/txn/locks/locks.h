@@ -55,6 +55,15 @@ MUST_CHECK enum status tables_lock_gently(struct txn *txn, struct gentle_lock *l
  * `locks`. */
 MUST_CHECK enum status tables_lock_together(struct txn *txn, struct gentle_lock *locks,
                                             size_t count, struct diag *diag);
+/* Waits until it could have the lock, unless that would be a deadlock; takes nothing. */
+MUST_CHECK enum status table_lock_await(struct txn *txn, struct gentle_lock lock,
+                                        struct diag *diag);
+/* While a transaction gives way, it gets the 40P01 of each deadlock in which it takes part,
+ * whoever closes the cycle. Returns the former choice. */
+bool txn_give_way(struct txn *txn, bool gives_way);
+/* After a 40P01 and the rollback to a savepoint: waits for the end of the transaction that
+ * waited for this one. If it still does, that is another deadlock. */
+MUST_CHECK enum status txn_await_winner(struct txn *txn, struct diag *diag);
 /* Waits for the end of the transactions that read or write the table now; takes nothing. */
 MUST_CHECK enum status table_await_users(struct txn *txn, struct object_id table,
                                          bool only_repeatable, struct diag *diag);
