@@ -36,7 +36,7 @@ void sql_trace_aside(struct sql_session *session, void (*run)(void *arg), void *
 void sql_trace_set_second_run(struct sql_session *session, bool is_second);
 bool sql_trace_is_second_run(const struct sql_session *session);
 bool sql_trace_sets_sequences(const struct sql_session *session); /* by setval() */
-/* The unit has not ended a transaction, and its trace has all that a rollback may leave. */
+/* The unit has committed nothing, and its trace has all that a rollback may leave. */
 bool sql_trace_is_repeatable(const struct sql_session *session);
 /* Moreover, a rollback leaves nothing. So a unit that has not answered may run anew. */
 bool sql_trace_leaves_nothing(const struct sql_session *session);
@@ -44,9 +44,17 @@ bool sql_trace_leaves_nothing(const struct sql_session *session);
  * it has answered, it may run again only if it follows its trace. */
 bool sql_trace_is_needed(const struct sql_session *session);
 /* The trace of a unit that leaves a block open. It is lent until the session runs again. False:
- * it is beyond its limit, lacks what was drawn before the block, or the block has failed for
- * good. */
+ * it is beyond its limit, or the block has failed for good. */
 bool sql_trace_end(struct sql_session *session, struct slice *trace_out);
+/* Before each answer that may be the last of a part. It extends `trace_io`, unless that is
+ * NULL, by what the unit has drawn since it last did so. False: it has not.
+ * A unit that follows such a trace does so up to the same answer, and then goes on freely. */
+bool sql_trace_answer(struct sql_session *session, struct buf *trace_io);
+/* Joins two such traces, of which `piece` is the later. Either may be empty. */
+void sql_trace_extend(struct buf *trace_io, struct slice piece);
+/* The client gets the answers so far. What their trace has is no obstacle to a new run of the
+ * unit's rest. */
+void sql_trace_flush(struct sql_session *session);
 /* For a unit that has ended a transaction, and then only opened a block: appends the trace that
  * a BEGIN must follow to open the same block, with its modes and its now(). False: the unit is
  * not of that kind. It answers once for each unit. */

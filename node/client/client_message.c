@@ -163,7 +163,7 @@ tell_router_before_answer(struct client *client)
     UNUSED(relay_tell_locks(client));
     relay_tell_session(client);
     if (client->script == NULL) {
-        replay_tell_part(client);
+        replay_note_answer(client, false);
     }
 }
 

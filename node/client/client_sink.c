@@ -89,7 +89,7 @@ static void
 sink_copy_in_begin(struct sql_sink *sink, unsigned column_count)
 {
     relay_warn_of_locks(of(sink));
-    replay_tell_part(of(sink));
+    replay_note_answer(of(sink), true);
     wire_copy_response(&of(sink)->out, 'G', column_count, sink->binary);
 }
 

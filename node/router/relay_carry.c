@@ -70,6 +70,17 @@ relay__write_trace(struct relay *relay, struct buf *out)
 }
 
 bool
+relay__write_parts(struct relay *relay, struct slice unit, struct buf *out)
+{
+    if (!(replay_is_recording(relay->client) || replay_runs(relay->client)) ||
+        !relay__is_part(unit)) {
+        return false;
+    }
+    write_words(out, RECORD_PARTS, NULL, 0);
+    return true;
+}
+
+bool
 relay__write_second_run(struct relay *relay, struct buf *out)
 {
     if (!sql_trace_is_second_run(relay->client->session) || relay->there != THERE_NOTHING ||
@@ -169,6 +180,10 @@ relay__take_carried(struct client *client, struct slice record)
     }
     if (kind == RECORD_CANCEL) {
         waiter_owe_cancel(&client->waiter, CANCEL_USER);
+        return reader_done(&reader);
+    }
+    if (kind == RECORD_PARTS) {
+        replay_expect_parts(client);
         return reader_done(&reader);
     }
     if (kind == '2') {

@@ -16,6 +16,7 @@
 #define RECORD_UNLOCK 'W'      /* the unit may release locks: relay_locks.c */
 #define RECORD_BLOCK_CHECK 'B' /* it fails outside a block: relay_begin.c */
 #define RECORD_CANCEL 'X'      /* the client has cancelled the unit: hold.h */
+#define RECORD_PARTS 'H'       /* the unit comes in parts: replay.h */
 #define RECORD_IMAGE 'I'       /* with an image: relay_image.c */
 #define MESSAGE_IMAGE 'k'      /* the same, from a former primary to a router */
 
@@ -472,6 +473,7 @@ MUST_CHECK enum status relay__wait(struct relay *relay, enum relay_wait wait, in
 /* Each appends one message for the session there, or returns false: none is needed. */
 bool relay__write_name(struct relay *relay, struct buf *out);
 bool relay__write_trace(struct relay *relay, struct buf *out);
+bool relay__write_parts(struct relay *relay, struct slice unit, struct buf *out);
 bool relay__write_second_run(struct relay *relay, struct buf *out);
 bool relay__write_series(struct relay *relay, struct buf *out);
 bool relay__write_rest_start(struct relay *relay, struct buf *out);

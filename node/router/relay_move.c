@@ -16,6 +16,7 @@
 #include "base/release.h"
 #include "node/router/relay_internal.h"
 #include "sql/sql_move.h"
+#include "sql/sql_trace.h"
 
 enum step_kind { STEP_TRANSACTION, STEP_SETTING, STEP_PORTAL };
 
@@ -241,9 +242,11 @@ take_steps(struct relay *relay)
     }
 }
 
+/* For the client the transaction goes on, so this commit is no part of its unit's trace. */
 static void
-commit_here(struct client *client)
+commit_here(void *arg)
 {
+    struct client *client = arg;
     sql_sync(client->session, false, &client->sink, &client->result);
     relay_unit_ended(client, client->result.state == SQL_FAILED);
     relay_block_ended(client, client->result.state != SQL_FAILED);
@@ -255,7 +258,7 @@ relay__leave_here(struct relay *relay)
 {
     take_steps(relay);
     relay__suspend_notes(relay);
-    commit_here(relay->client);
+    sql_trace_aside(relay->client->session, commit_here, relay->client);
     relay__move_here(relay, HERE_ON_LEAVE);
 }
 

@@ -607,13 +607,15 @@ write_follows(struct client *client)
     return follows;
 }
 
-/* Could what comes behind this part need its transaction on the primary? */
+/* Could what comes behind this part need its transaction on the primary? Only one session can
+ * follow a trace. */
 static bool
 goes_there_early(struct client *client, struct slice part)
 {
-    return write_follows(client) || (sql_may_change_node(client->session) &&
-                                     cluster_leader_id(client->services->cluster) != 0 &&
-                                     leaves_repeatable_read_open(client, part));
+    return replay_trace_to_follow(client).size > 0 || write_follows(client) ||
+           (sql_may_change_node(client->session) &&
+            cluster_leader_id(client->services->cluster) != 0 &&
+            leaves_repeatable_read_open(client, part));
 }
 
 /* Where the messages up to a Sync or Flush go. */

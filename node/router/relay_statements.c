@@ -653,6 +653,9 @@ relay__send_unit(struct relay *relay, struct slice unit, bool is_cancelled)
     if (relay__write_trace(relay, &sending.bytes)) {
         count_message(&sending, true);
     }
+    if (relay__write_parts(relay, unit, &sending.bytes)) {
+        count_message(&sending, true);
+    }
     if (relay__write_second_run(relay, &sending.bytes)) {
         count_message(&sending, true);
     }

@@ -23,6 +23,8 @@ replay_delete(struct replay *replay)
         buf_deinit(&replay->units);
         buf_deinit(&replay->told);
         buf_deinit(&replay->opening);
+        buf_deinit(&replay->part_trace);
+        buf_deinit(&replay->piece);
         buf_deinit(&replay->statements.changes);
         buf_deinit(&replay->statements.told);
         memory_free(replay);
@@ -49,6 +51,8 @@ drop_record(struct client *client, enum replay_fate fate)
     empty(&replay->messages);
     empty(&replay->units);
     empty(&replay->told);
+    empty(&replay->part_trace);
+    empty(&replay->piece);
     empty(&replay->statements.changes);
     buf_deinit(&replay->statements.told);
     sql_trace_begin(client->session, 0, NO_TRACE);
@@ -63,7 +67,10 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     replay->out_at = client->out.size;
     replay->has_sent = replay->is_unrepeatable = replay->has_mishap = replay->has_query = false;
     replay->is_undone = replay->has_call = replay->needs_trace = false;
+    replay->lacks_piece = replay->tells_pieces = false;
     replay->part_bytes = 0;
+    buf_clear(&replay->part_trace);
+    buf_clear(&replay->piece);
     replay_statements__mark_answered(client);
     buf_clear(&replay->told);
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
@@ -124,6 +131,9 @@ replay_note_message(struct client *client, const struct wire_message *message)
         begin_record(client, client_is_at_rest(client));
     }
     struct replay *replay = client->replay;
+    if (message->type == 'H') {
+        sql_trace_flush(client->session);
+    }
     if (replay->stage == STAGE_RECORDING) {
         replay_statements__note_message(client, message);
     }
@@ -183,92 +193,12 @@ replay_runs(const struct client *client)
            (client->replay->stage == STAGE_COMPARING || client->replay->stage == STAGE_UNDOING);
 }
 
-static struct hash128
-digest_with(struct hash128 digest, struct slice bytes)
-{
-    struct hash128 next = hash128(bytes, digest.low);
-    return (struct hash128){next.low, next.high + digest.high};
-}
-
-/* ParameterStatus, a notification and the end of the session answer no message. */
-static bool
-is_news(struct slice message)
-{
-    struct slice body = slice_make(message.data + 5, message.size - 5);
-    return message.data[0] == 'S' || message.data[0] == 'A' ||
-           (message.data[0] == 'E' && strcmp(wire_report_field(body, 'S'), "FATAL") == 0);
-}
-
-/* An error of the statement, of its data or of a limit may come again. A statement that was
- * cancelled might run without end, and a fault of the node must not reach the next one. */
-static bool
-is_mishap_error(const char *code, const char *text)
-{
-    static const char *const prefixes[] = {"08", "40001", "57", "58", "RN", "XX"};
-    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++) {
-        if (strncmp(code, prefixes[i], strlen(prefixes[i])) == 0) {
-            return strcmp(text, WAITER_TIMEOUT_TEXT) != 0;
-        }
-    }
-    return false;
-}
-
-static bool
-is_mishap(struct slice message)
-{
-    const struct slice body = slice_make(message.data + 5, message.size - 5);
-    return message.data[0] == 'E' &&
-           is_mishap_error(wire_report_field(body, 'C'), wire_report_field(body, 'M'));
-}
-
-static bool
-is_call(struct slice message)
-{
-    const char *tag = (const char *)message.data + 5;
-    return message.data[0] == 'C' && (strcmp(tag, "CALL") == 0 || strcmp(tag, "DO") == 0);
-}
-
-static void
-digest_answers(struct client *client, bool takes_out)
-{
-    struct replay *replay = client->replay;
-    struct buf *out = &client->out;
-    size_t kept = replay->out_at;
-    for (size_t at = replay->out_at; at < out->size;) {
-        struct slice message =
-            slice_make(out->data + at, 1 + (size_t)get_be32(out->data + at + 1));
-        bool is_answer = !is_news(message);
-        if (is_answer) {
-            replay->digest = digest_with(replay->digest, message);
-        }
-        replay->has_call |= is_call(message);
-        replay->has_mishap |= is_answer && is_mishap(message);
-        if (takes_out && !is_answer) {
-            memmove(out->data + kept, message.data, message.size);
-        }
-        kept += takes_out && is_answer ? 0 : message.size;
-        at += message.size;
-        replay->has_sent |= is_answer;
-    }
-    out->size = replay->out_at = kept;
-}
-
-void
-replay_before_sending(struct client *client)
-{
-    struct replay *replay = client->replay;
-    if (replay != NULL && replay->stage != STAGE_BETWEEN && replay->stage != STAGE_UNRECORDED) {
-        digest_answers(client, replay->stage != STAGE_RECORDING);
-        replay->out_at = 0;
-    }
-}
-
 /* Completes the digest of a unit that has ended. REPLAY_CARRIED: it may be run again. */
 static enum replay_fate
 seal_unit(struct client *client, char txn_status, struct slice *trace_out)
 {
     struct replay *replay = client->replay;
-    digest_answers(client, replay->stage != STAGE_RECORDING);
+    replay__digest_answers(client, replay->stage != STAGE_RECORDING);
     if (txn_status == SQL_TXN_IDLE || replay->is_unrepeatable || replay->has_mishap ||
         !sql_trace_is_repeatable(client->session)) {
         return REPLAY_UNREPEATABLE;
@@ -283,7 +213,7 @@ seal_unit(struct client *client, char txn_status, struct slice *trace_out)
     if (is_here ? !sql_trace_end(client->session, trace_out) : replay->told.size == 0) {
         return REPLAY_OVER_LIMIT;
     }
-    replay->digest = digest_with(replay->digest, *trace_out);
+    replay->digest = replay__digest_with(replay->digest, *trace_out);
     return REPLAY_CARRIED;
 }
 
@@ -310,6 +240,15 @@ add_unit(struct client *client, struct slice trace)
     return true;
 }
 
+static void
+note_lock_term(struct replay *replay, struct slice trace)
+{
+    if (replay->lock_term == 0 && sql_trace_lock_term(trace) != 0) {
+        replay->lock_term = sql_trace_lock_term(trace);
+        replay->start_us = sql_trace_start_us(trace);
+    }
+}
+
 /* A block that begins in the session of a replica needs no primary. */
 static void
 record_unit(struct client *client, char txn_status)
@@ -326,10 +265,7 @@ record_unit(struct client *client, char txn_status)
         replay->is_local = needs_no_primary;
     } else if (add_unit(client, trace)) {
         replay->has_failed |= txn_status == SQL_TXN_FAILED;
-        if (replay->lock_term == 0 && sql_trace_lock_term(trace) != 0) {
-            replay->lock_term = sql_trace_lock_term(trace);
-            replay->start_us = sql_trace_start_us(trace);
-        }
+        note_lock_term(replay, trace);
         begin_unit(client, NO_TRACE);
     }
 }
@@ -358,10 +294,10 @@ record_opening(struct client *client)
         replay_statements__write_begin(&replay->messages, &answers);
         for (struct unit_reader reader = {buf_slice(&answers)};
              relay__next_message(&reader, &message, &whole);) {
-            replay->digest = digest_with(replay->digest, whole);
+            replay->digest = replay__digest_with(replay->digest, whole);
         }
         buf_deinit(&answers);
-        replay->digest = digest_with(replay->digest, buf_slice(&replay->opening));
+        replay->digest = replay__digest_with(replay->digest, buf_slice(&replay->opening));
         if (add_unit(client, buf_slice(&replay->opening))) {
             begin_unit(client, NO_TRACE);
         }
@@ -383,22 +319,29 @@ is_behind_part(const struct client *client)
            (type == 'H' || type == 'c' || relay__there_is(client->relay, FROM(THERE_PART)));
 }
 
-/* Parts have no trace. */
+/* Parts whose trace is beyond the limit may run again without one, and draw new values. But a
+ * procedure might then commit, if it takes another path. */
 static bool
 needs_trace(const struct client *client)
 {
-    return client->replay->needs_trace || sql_trace_is_needed(client->session);
+    const struct replay *replay = client->replay;
+    return replay->needs_trace || replay->has_call || sql_trace_is_needed(client->session);
 }
 
-/* A replay compares these answers before it sends what follows, so it commits nothing before.
- * Only a procedure could, if it takes another path. */
+/* A replay compares these answers before it sends what follows, which may commit. */
 static void
 record_part(struct client *client)
 {
     struct replay *replay = client->replay;
-    digest_answers(client, false);
+    replay__digest_answers(client, false);
     client->answers_sent = true;
-    replay->has_sent = replay->has_call || replay->has_mishap || needs_trace(client);
+    sql_trace_extend(&replay->part_trace, buf_slice(&replay->piece));
+    buf_clear(&replay->piece);
+    if (replay->lacks_piece) {
+        buf_clear(&replay->part_trace);
+    }
+    note_lock_term(replay, buf_slice(&replay->part_trace));
+    replay->has_sent = replay->has_mishap || (replay->lacks_piece && needs_trace(client));
     replay->part_bytes = replay->messages.size - replay->answered_bytes - client->in_decoded;
     replay_statements__mark_answered(client);
 }
@@ -432,7 +375,7 @@ replay_complete_begin(struct client *client)
         struct unit_head head;
         memcpy(&head, replay->units.data, sizeof(head));
         head.trace_bytes = trace.size;
-        head.digest = digest_with(head.digest, trace);
+        head.digest = replay__digest_with(head.digest, trace);
         memcpy(replay->units.data, &head, sizeof(head));
         buf_append(&replay->units, trace.data, trace.size);
         buf_clear(&replay->told);
@@ -453,14 +396,6 @@ replay_may_save(const struct client *client)
 }
 
 void
-replay_note_error(struct client *client, const struct diag *error)
-{
-    if (client->is_relayed && client->replay != NULL) {
-        client->replay->is_lost_to_router |= is_mishap_error(error->sqlstate, error->message);
-    }
-}
-
-void
 replay_note_second_primary(struct client *client)
 {
     client->replay->is_lost_to_router = true;
@@ -477,28 +412,6 @@ replay_note_cancel(struct client *client)
     client->replay->is_undone = true;
     if (client->is_relayed) {
         wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNDONE);
-    }
-}
-
-size_t
-replay_answers_at(const struct client *client)
-{
-    return replay_is_recording(client) || replay_runs(client) ? client->replay->out_at : 0;
-}
-
-void
-replay_digest_answers(struct client *client)
-{
-    if (replay_is_recording(client)) {
-        digest_answers(client, false);
-    }
-}
-
-void
-replay_pass_answers(struct client *client)
-{
-    if (replay_is_recording(client)) {
-        client->replay->out_at = client->out.size;
     }
 }
 
@@ -614,7 +527,8 @@ static bool
 runs_part(const struct replay *replay)
 {
     return replay->ends_in_part &&
-           replay->unit_at + sizeof(struct unit_head) == replay->units.size;
+           replay->unit_at + sizeof(struct unit_head) + head_at_hand(replay).trace_bytes ==
+               replay->units.size;
 }
 
 /* The parts of the unit at hand that are answered become a recorded unit. */
@@ -622,10 +536,13 @@ static void
 seal_parts(struct client *client, struct hash128 digest)
 {
     struct replay *replay = client->replay;
-    const struct unit_head head = {replay->part_bytes, 0, digest};
+    const struct slice trace = buf_slice(&replay->part_trace);
+    const struct unit_head head = {replay->part_bytes, trace.size,
+                                   replay__digest_with(digest, trace)};
     replay->ends_in_part = replay->part_bytes > 0;
     if (replay->ends_in_part) {
         buf_append(&replay->units, &head, sizeof(head));
+        buf_append(&replay->units, trace.data, trace.size);
         sql_trace_set_second_run(client->session, true);
     }
 }
@@ -705,7 +622,7 @@ take_error_back(struct client *client)
     replay->was_block_failed = sql_txn_status(client->session) != SQL_TXN_IDLE;
     replay->block_modes = sql_modes_after_loss(client->session);
     replay->ready_status = 0;
-    digest_answers(client, true);
+    replay__digest_answers(client, true);
     if (relay__there_is(client->relay, FROM(THERE_PART_LOST))) {
         relay__move_there(client->relay, THERE_ON_SYNC);
     }
@@ -804,8 +721,12 @@ compare_unit(struct client *client, char txn_status)
 static void
 compare_part(struct client *client)
 {
-    digest_answers(client, true);
-    compare(client, !client->replay->is_unrepeatable && !needs_trace(client) &&
+    struct replay *replay = client->replay;
+    const bool has_trace = head_at_hand(replay).trace_bytes > 0;
+    replay__digest_answers(client, true);
+    replay->digest =
+        replay__digest_with(replay->digest, has_trace ? buf_slice(&replay->piece) : NO_TRACE);
+    compare(client, !replay->is_unrepeatable && (has_trace || !needs_trace(client)) &&
                         sql_trace_is_repeatable(client->session));
 }
 
@@ -858,7 +779,7 @@ rewind_unit(struct client *client)
     struct replay *replay = client->replay;
     struct relay *relay = client->relay;
     const struct slice unit = unit_at_hand(replay);
-    digest_answers(client, true);
+    replay__digest_answers(client, true);
     relay_give_up_block(client);
     if (relay->txn_status != SQL_TXN_IDLE) {
         const int64_t idle_timeout_ns = relay->idle_timeout_ns;
@@ -894,7 +815,7 @@ end_unit(struct client *client, char txn_status)
     if (replay->stage == STAGE_COMPARING) {
         compare_unit(client, txn_status);
     } else if (replay->stage == STAGE_UNDOING) {
-        digest_answers(client, true);
+        replay__digest_answers(client, true);
         if (txn_status == SQL_TXN_IDLE) {
             report_failure(client);
         } else {
@@ -912,7 +833,7 @@ end_unit(struct client *client, char txn_status)
         record_unit(client, txn_status);
     }
     buf_clear(&replay->opening);
-    replay->awaits_opening = false;
+    replay->announced = '\0';
 }
 
 /* What the client sends next is no part of a replayed unit. But that may wait for data, as a

@@ -73,9 +73,11 @@ void replay_resume(struct client *client, struct slice description);
 
 /* ---- between a router and its primary ---- */
 #define REPLAY_PARAMETER "rustydb.trace"
-/* On the primary, before an answer that may be the last of a part: says if the unit so far must
- * not run again. */
-void replay_tell_part(struct client *client);
+/* On the primary: the router sends this unit in parts. */
+void replay_expect_parts(struct client *client);
+/* Before an answer that may be the last of a part. The record gets the trace up to there, or
+ * learns that the unit must not run again. */
+void replay_note_answer(struct client *client, bool starts_copy);
 /* On the primary, before it refuses a unit. True: the router may replay the block. */
 bool replay_tell_refusal(struct client *client);
 void replay_hear_trace(struct client *client, const char *value);

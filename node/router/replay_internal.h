@@ -14,6 +14,7 @@
 #define TOLD_PARTIAL "+"
 #define TOLD_NEEDED "!"  /* sql_trace_is_needed() */
 #define TOLD_UNDONE "="  /* by a cancel; the trace of a block follows */
+#define TOLD_PIECE "*"   /* the trace of sql_trace_answer() follows */
 #define TOLD_OPENING "^" /* the trace of sql_trace_opening() follows */
 
 enum stage { STAGE_BETWEEN, STAGE_RECORDING, STAGE_UNRECORDED, STAGE_COMPARING, STAGE_UNDOING };
@@ -56,7 +57,11 @@ struct replay {
     char ready_status;     /* of its ReadyForQuery; 0: that is to come */
     struct buf told;       /* its trace on the primary; empty: there is none */
     struct buf opening;    /* the trace of a block that it has opened behind another one */
-    bool awaits_opening;   /* that is the next value that the primary tells */
+    char announced;        /* the last value that the primary has told, if that was no trace */
+    struct buf part_trace; /* of `part_bytes` */
+    struct buf piece;      /* the trace of the answers behind them */
+    bool lacks_piece;      /* so its parts have no trace */
+    bool tells_pieces;     /* of a router's session: replay_expect_parts() */
     bool is_unrepeatable;  /* by the primary's word */
     bool is_undone;        /* it was cancelled, and has left nothing */
     bool has_query;        /* as its last message */
@@ -66,7 +71,7 @@ struct replay {
 
     /* a replay */
     size_t unit_at, message_at;           /* of the unit that it runs */
-    bool ends_in_part;                    /* the last of `units` has no end, and no trace */
+    bool ends_in_part;                    /* the last of `units` has no end */
     bool was_unit_over, was_block_failed; /* behind the error that it has taken back */
     unsigned cancel_count;                /* the waiter's request_count at its start */
     uint8_t block_modes;                  /* sql_modes_after_loss() at that time */
@@ -74,3 +79,8 @@ struct replay {
 
 /* Reserves `size` bytes in a buffer of the record. False: the record is dropped instead. */
 bool replay__make_room(struct client *client, struct buf *buf, size_t size);
+
+/* ---- replay_digest.c ---- */
+struct hash128 replay__digest_with(struct hash128 digest, struct slice bytes);
+/* Adds the answers from `out_at` on to the digest at hand, and may take them out of `out`. */
+void replay__digest_answers(struct client *client, bool takes_out);

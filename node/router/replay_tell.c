@@ -63,15 +63,42 @@ replay_note_ready(struct client *client, enum sql_txn_status txn_status)
 }
 
 void
-replay_tell_part(struct client *client)
+replay_expect_parts(struct client *client)
 {
-    if (!client->is_relayed || client->replay == NULL || client->replay->limit_bytes == 0) {
+    client->replay->tells_pieces = true;
+}
+
+static void
+tell_piece(struct client *client)
+{
+    struct buf piece = BUF_EMPTY;
+    const bool is_wanted = client->replay->tells_pieces;
+    if (sql_trace_answer(client->session, is_wanted ? &piece : NULL)) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_PIECE);
+        relay__tell_bytes(client, REPLAY_PARAMETER, buf_slice(&piece));
+    } else if (is_wanted) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_PARTIAL);
+    }
+    if (is_wanted && sql_trace_is_needed(client->session)) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_NEEDED);
+    }
+    buf_deinit(&piece);
+}
+
+void
+replay_note_answer(struct client *client, bool starts_copy)
+{
+    struct replay *replay = client->replay;
+    if (replay == NULL || replay->limit_bytes == 0) {
         return;
     }
-    if (!sql_trace_is_repeatable(client->session)) {
+    replay->tells_pieces |= starts_copy;
+    if (!client->is_relayed) {
+        replay->lacks_piece |= !sql_trace_answer(client->session, &replay->piece);
+    } else if (sql_trace_is_repeatable(client->session)) {
+        tell_piece(client);
+    } else {
         wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
-    } else if (sql_trace_is_needed(client->session)) {
-        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_NEEDED);
     }
 }
 
@@ -90,14 +117,20 @@ void
 replay_hear_trace(struct client *client, const char *value)
 {
     struct replay *replay = client->replay;
-    const bool is_opening = replay->awaits_opening;
-    replay->awaits_opening = strcmp(value, TOLD_OPENING) == 0;
-    relay__hear_bytes(is_opening ? value : "", &replay->opening);
-    if (replay->stage == STAGE_RECORDING || replay->stage == STAGE_COMPARING) {
-        replay->is_unrepeatable |= replay->awaits_opening;
-        replay->is_undone |= strcmp(value, TOLD_UNDONE) == 0;
-        replay->is_unrepeatable |= strcmp(value, TOLD_UNREPEATABLE) == 0;
-        replay->needs_trace |= strcmp(value, TOLD_NEEDED) == 0;
-        relay__hear_bytes(value, &replay->told); /* nothing of a single character */
+    const char announced = replay->announced;
+    replay->announced = value[0] != '\0' && value[1] == '\0' ? value[0] : '\0';
+    relay__hear_bytes(announced == TOLD_OPENING[0] ? value : "", &replay->opening);
+    if (replay->stage != STAGE_RECORDING && replay->stage != STAGE_COMPARING) {
+        return;
+    }
+    replay->is_unrepeatable |=
+        strcmp(value, TOLD_OPENING) == 0 || strcmp(value, TOLD_UNREPEATABLE) == 0;
+    replay->is_undone |= strcmp(value, TOLD_UNDONE) == 0;
+    replay->needs_trace |= strcmp(value, TOLD_NEEDED) == 0;
+    replay->lacks_piece |= strcmp(value, TOLD_PARTIAL) == 0;
+    relay__hear_bytes(value, &replay->told); /* nothing of a single character */
+    if (announced == TOLD_PIECE[0]) {
+        sql_trace_extend(&replay->piece, buf_slice(&replay->told));
+        buf_clear(&replay->told);
     }
 }

@@ -1,6 +1,6 @@
 /* trace.c: see trace.h. A trace is the start of the transaction (8 bytes), trace.lock_term
- * (8 bytes), trace.refusal_count (4 bytes), and then entries of a kind (1 byte), a key
- * (4 bytes) and a value:
+ * (8 bytes), trace.refusal_count (4 bytes), the count of the answers behind which it ends or 0
+ * for a whole unit (4 bytes), and then entries of a kind (1 byte), a key (4 bytes) and a value:
  *
  *   'N'  nextval()   the sequence; its value, and the CSN that was visible (8 bytes each)
  *   'O'  nextval()   0; the value of a sequence that the transaction has made or altered
@@ -19,6 +19,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "sql/func/func_session.h"
+#include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
@@ -29,7 +30,8 @@
 
 #define LOCK_TERM_AT 8U
 #define REFUSALS_AT 16U
-#define HEAD_BYTES 20U
+#define ANSWERS_AT 20U
+#define HEAD_BYTES 24U
 #define SETVAL_BYTES 9U
 #define ENTRY_HEAD_BYTES 5U
 #define SEEN_BYTES 13U
@@ -79,7 +81,8 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     if (earlier.size >= HEAD_BYTES) {
         buf_append(&trace->earlier, earlier.data, earlier.size);
     }
-    trace->earlier_at = trace->seen_at = HEAD_BYTES;
+    trace->earlier_at = trace->seen_at = trace->given_at = HEAD_BYTES;
+    trace->answer_count = trace->given_count = 0;
     trace->limit_bytes = limit_bytes;
     trace->is_partial = trace->is_unrepeatable = false;
     trace->sets_sequences = false;
@@ -147,11 +150,12 @@ sql_trace_start_us(struct slice trace)
     return (int64_t)get_be64(trace.data);
 }
 
-bool
-sql_trace_end(struct sql_session *session, struct slice *trace_out)
+/* False: the trace is incomplete. */
+static bool
+fill_head(struct sql_session *session)
 {
     struct trace *trace = &session->trace;
-    if (trace->is_partial || trace->limit_bytes == 0 || session->transaction.txn == NULL ||
+    if (trace->is_partial || trace->limit_bytes == 0 ||
         trace->bytes.size > session->settings.replay_limit_bytes) {
         return false;
     }
@@ -160,9 +164,69 @@ sql_trace_end(struct sql_session *session, struct slice *trace_out)
     put_be32(trace->bytes.data + REFUSALS_AT, trace_follows(trace)
                                                   ? get_be32(trace->earlier.data + REFUSALS_AT)
                                                   : trace->refusal_count);
-    *trace_out = buf_slice(&trace->bytes);
     return true;
 }
+
+bool
+sql_trace_end(struct sql_session *session, struct slice *trace_out)
+{
+    if (session->transaction.txn == NULL || !fill_head(session)) {
+        return false;
+    }
+    *trace_out = buf_slice(&session->trace.bytes);
+    return true;
+}
+
+/* ---- the trace of a unit's first answers ---- */
+
+static void
+extend(struct buf *trace_io, const uint8_t *head, uint32_t answer_count, struct slice entries)
+{
+    if (trace_io->size == 0) {
+        buf_append(trace_io, (const uint8_t[HEAD_BYTES]){0}, HEAD_BYTES);
+    }
+    memcpy(trace_io->data, head, ANSWERS_AT);
+    put_be32(trace_io->data + ANSWERS_AT, get_be32(trace_io->data + ANSWERS_AT) + answer_count);
+    buf_append(trace_io, entries.data, entries.size);
+}
+
+void
+sql_trace_extend(struct buf *trace_io, struct slice piece)
+{
+    if (piece.size >= HEAD_BYTES) {
+        extend(trace_io, piece.data, get_be32(piece.data + ANSWERS_AT),
+               slice_make(piece.data + HEAD_BYTES, piece.size - HEAD_BYTES));
+    }
+}
+
+bool
+sql_trace_answer(struct sql_session *session, struct buf *trace_io)
+{
+    struct trace *trace = &session->trace;
+    const bool is_given = trace_io != NULL && fill_head(session);
+    trace->answer_count++;
+    if (is_given) {
+        extend(trace_io, trace->bytes.data, trace->answer_count - trace->given_count,
+               slice_make(trace->bytes.data + trace->given_at,
+                          trace->bytes.size - trace->given_at));
+        trace->given_at = trace->bytes.size;
+        trace->given_count = trace->answer_count;
+    }
+    if (trace_follows(trace) &&
+        trace->answer_count == get_be32(trace->earlier.data + ANSWERS_AT)) {
+        buf_clear(&trace->earlier);
+    }
+    return is_given;
+}
+
+void
+sql_trace_flush(struct sql_session *session)
+{
+    struct trace *trace = &session->trace;
+    trace->has_lasting_effect &= trace->is_partial || trace->given_at < trace->bytes.size;
+}
+
+/* ---- within the session ---- */
 
 void
 trace_deinit(struct trace *trace)
@@ -206,12 +270,14 @@ trace_refuse(struct diag *diag, const char *detail)
 
 /* ---- entries ---- */
 
-/* NULL: entries are not noted. */
+/* NULL: entries are not noted. A Query of one statement outside a block needs none: it answers
+ * only once, or starts a COPY before it draws anything. */
 static struct trace *
 open_trace(const struct sql_context *cx)
 {
     struct trace *trace = &cx->session->trace;
-    trace->is_partial |= cx->session->transaction.block != BLOCK_OPEN;
+    trace->is_partial |=
+        cx->session->transaction.block != BLOCK_OPEN && maintenance_is_alone(cx->session);
     return trace->is_partial ? NULL : trace;
 }
 
@@ -498,10 +564,13 @@ trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *seque
 
 /* ---- a block that begins behind the end of another transaction ---- */
 
+/* What is rolled back may run again with the rest of its record. But no forfeit tells that its
+ * advisory locks have gone, and a second run of the unit might not reach its ROLLBACK. */
 void
-trace_transaction_end(struct sql_session *session)
+trace_transaction_end(struct sql_session *session, bool committed)
 {
-    session->trace.is_unrepeatable = session->trace.is_behind_end = true;
+    session->trace.is_unrepeatable |= committed || sql_block_has_locks(session);
+    session->trace.is_behind_end = true;
     advisory_expect_end(session);
 }
 

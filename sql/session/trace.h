@@ -13,6 +13,8 @@ struct trace {
     struct buf bytes, earlier;
     size_t earlier_at; /* of its next entry */
     size_t seen_at;    /* in `bytes`: from here on there are only entries of currval() */
+    size_t given_at;   /* in `bytes`: sql_trace_answer() has given the entries before it */
+    uint32_t answer_count, given_count; /* its calls: all, and up to that one */
     size_t limit_bytes;
     bool is_partial, is_unrepeatable, sets_sequences;
     bool is_needed;          /* sql_trace_is_needed() */
@@ -31,7 +33,7 @@ bool trace_is_replay(const struct sql_context *cx); /* the same for its session 
 int64_t trace_start_us(const struct trace *trace, int64_t now_us);
 void trace_statement(struct sql_context *cx, const struct ast_statement *statement);
 /* A transaction has committed, or ROLLBACK ends it. */
-void trace_transaction_end(struct sql_session *session);
+void trace_transaction_end(struct sql_session *session, bool committed);
 /* After a BEGIN: gives the block its modes if the earlier trace is of sql_trace_opening(). */
 void trace_begin_block(struct sql_session *session);
 

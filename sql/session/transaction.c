@@ -265,7 +265,7 @@ count_transaction(struct sql_session *session, bool committed)
 {
     session->trace.commit_count += committed;
     if (committed) {
-        trace_transaction_end(session);
+        trace_transaction_end(session, true);
     }
     accounted_transaction_end(session, committed);
     activity_note_transaction_end(&session->activity, committed);
@@ -796,7 +796,7 @@ end_block(struct sql_session *session, bool commits, bool chain, const char *tag
         session->transaction.chain = session->transaction.chain && state != SQL_FAILED;
         return state;
     }
-    trace_transaction_end(session);
+    trace_transaction_end(session, false);
     session__abort(session, BLOCK_NONE);
     return start_next_of_chain(session, diag);
 }
