@@ -44,7 +44,7 @@ bool sql_trace_leaves_nothing(const struct sql_session *session);
  * it has answered, it may run again only if it follows its trace. */
 bool sql_trace_is_needed(const struct sql_session *session);
 /* The trace of a unit that leaves a block open. It is lent until the session runs again. False:
- * it is beyond its limit, or the block has failed for good. */
+ * it is beyond its limit. */
 bool sql_trace_end(struct sql_session *session, struct slice *trace_out);
 /* Before each answer that may be the last of a part. It extends `trace_io`, unless that is
  * NULL, by what the unit has drawn since it last did so. False: it has not.

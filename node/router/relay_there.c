@@ -87,14 +87,16 @@ works_behind_rollback(struct client *client, const struct attempt *attempt, unsi
            relay__holds_for_all_texts(client, attempt->unit, relay__begins_with_rollback);
 }
 
-/* A failed block that is recorded has a savepoint, to which the unit may go back. */
+/* A failed block that is recorded may have a savepoint, to which the unit may go back. It is
+ * also replayed for a unit that ends it and goes on. */
 static bool
 block_goes_on(struct client *client, const struct attempt *attempt, unsigned said)
 {
     return attempt->block == SQL_TXN_BLOCK
                ? !gives_up_block(client, attempt, said)
                : attempt->block == SQL_TXN_FAILED && replay_is_recording(client) &&
-                     (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) == 0;
+                     ((said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) == 0 ||
+                      !gives_up_block(client, attempt, said));
 }
 
 /* ---- to and fro ---- */

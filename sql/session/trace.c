@@ -170,7 +170,7 @@ fill_head(struct sql_session *session)
 bool
 sql_trace_end(struct sql_session *session, struct slice *trace_out)
 {
-    if (session->transaction.txn == NULL || !fill_head(session)) {
+    if (!fill_head(session)) {
         return false;
     }
     *trace_out = buf_slice(&session->trace.bytes);
