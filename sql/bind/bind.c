@@ -343,6 +343,21 @@ gives_rows_of_tables(const struct query *query)
            query->window_count == 0 && !query->distinct && !query->is_wrapper;
 }
 
+static void
+add_hidden(struct arena *arena, struct query *query, unsigned range_no, unsigned column_no,
+           const struct type *type)
+{
+    struct expr *column = arena_new(arena, struct expr);
+    *column = (struct expr){.kind = EXPR_COLUMN, .type = type, .typmod = -1};
+    column->column.range_no = range_no;
+    column->column.column_no = column_no;
+    query->targets[query->target_count++] =
+        (struct target){.expr = column,
+                        .name = "",
+                        .hidden = true,
+                        .table_id = query->ranges[range_no].table->id.v};
+}
+
 void
 bind_as_cursor(struct sql_context *cx, struct query *query)
 {
@@ -351,7 +366,7 @@ bind_as_cursor(struct sql_context *cx, struct query *query)
         return;
     }
     struct target *targets =
-        arena_array(cx->arena, struct target, query->target_count + query->range_count + 1);
+        arena_array(cx->arena, struct target, query->target_count + 2 * query->range_count + 1);
     if (query->target_count > 0) { /* SELECT FROM t has none */
         memcpy(targets, query->targets, query->target_count * sizeof(*targets));
     }
@@ -362,11 +377,9 @@ bind_as_cursor(struct sql_context *cx, struct query *query)
             range->table->as_of != NULL) { /* its row ids may be those of other rows now */
             continue;
         }
-        struct expr *row_id = arena_new(cx->arena, struct expr);
-        *row_id = (struct expr){.kind = EXPR_COLUMN, .type = TYPE_INT8, .typmod = -1};
-        row_id->column.range_no = i;
-        row_id->column.column_no = COLUMN_NO_ROW_ID;
-        targets[query->target_count++] = (struct target){
-            .expr = row_id, .name = "", .hidden = true, .table_id = range->table->id.v};
+        add_hidden(cx->arena, query, i, COLUMN_NO_ROW_ID, TYPE_INT8);
+        if (range_has_partitions(range)) {
+            add_hidden(cx->arena, query, i, COLUMN_NO_PARTITION, TYPE_OID);
+        }
     }
 }

@@ -63,7 +63,8 @@ const struct diag *query_take_refusal(struct sql_context *cx);
 MUST_CHECK enum status row_security_applies(struct sql_context *cx, uint32_t role,
                                             const struct table_def *table, bool *applies_out);
 /* For a cursor: rows of tables that are given out as they are carry their row ids, as hidden
- * targets behind all others, so that WHERE CURRENT OF finds them. */
+ * targets behind all others, so that WHERE CURRENT OF finds them. A scan of partitions or
+ * children adds its tableoid behind the row id. */
 void bind_as_cursor(struct sql_context *cx, struct query *query);
 /* For the query of a CALL: its targets become the oid of the procedure and its inputs. */
 void bind_as_call(struct sql_context *cx, struct query *query);

@@ -295,7 +295,7 @@ struct target {
     struct expr *expr;
     const char *name;
     bool junk;         /* only for ORDER BY or GROUP BY: not in the result */
-    bool hidden;       /* the row id of a table, behind all columns of a cursor's result */
+    bool hidden;       /* for WHERE CURRENT OF: see bind_as_cursor() */
     bool is_converted; /* to the type of the set operation that its query is an arm of */
     uint32_t table_id; /* of a plain column, for RowDescription; 0 */
     uint16_t attribute_no;

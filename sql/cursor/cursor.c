@@ -560,23 +560,48 @@ cursors_hold_pinned(struct sql_session *session, struct diag *diag)
 }
 
 /* ---- WHERE CURRENT OF ---- */
-/* The hidden column with the row ids of `table`; -1: none. */
-static int
-row_id_column(const struct plan_unit *unit, const struct table_def *table, bool *is_twice_out)
+/* The hidden columns that tell on which row of a table a cursor stands; -1: none. */
+struct place_columns {
+    int row_id;
+    int tableoid; /* only a scan of partitions or children has it */
+    bool is_twice;
+};
+
+static enum status
+lies_below(struct sql_context *cx, const struct table_def *table, struct object_id ancestor,
+           bool *does_out)
 {
-    const struct query *query = unit->query;
-    int found = -1;
-    unsigned column = 0;
-    *is_twice_out = false;
+    TRY(catalog_inherits_from(cx, table, ancestor, does_out));
+    while (!*does_out && table->parent.v != 0) {
+        *does_out = table->parent.v == ancestor.v;
+        TRY(catalog_table_by_id(cx, table->parent, &table));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+find_place_columns(struct sql_context *cx, const struct query *query,
+                   const struct table_def *table, struct place_columns *place_out)
+{
+    int column = 0;
+    *place_out = (struct place_columns){.row_id = -1, .tableoid = -1};
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct target *target = &query->targets[i];
-        if (target->hidden && target->table_id == table->id.v) {
-            *is_twice_out = found >= 0;
-            found = (int)column;
+        if (target->hidden && target->expr->type == TYPE_INT8) {
+            const bool has_tableoid =
+                i + 1 < query->target_count && target[1].expr->type == TYPE_OID;
+            bool is_scanned = target->table_id == table->id.v;
+            if (!is_scanned && has_tableoid) {
+                TRY(lies_below(cx, table, (struct object_id){target->table_id}, &is_scanned));
+            }
+            if (is_scanned) {
+                *place_out = (struct place_columns){column, has_tableoid ? column + 1 : -1,
+                                                    place_out->row_id >= 0};
+            }
         }
         column += !target->junk;
     }
-    return found;
+    return STATUS_OK;
 }
 
 static enum status
@@ -588,44 +613,6 @@ fail_state(struct diag *diag, const char *format, const char *name, const char *
                ? diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE, "%s", text)
                : diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE,
                            "%s table \"%s\"", text, table);
-}
-
-/* A row id that the scan of a parent gives does not tell its partition. */
-static enum status
-refuse_parents(struct sql_context *cx, const struct plan_unit *unit,
-               const struct table_def *table)
-{
-    bool is_twice;
-    while (table->parent.v != 0) {
-        TRY(catalog_table_by_id(cx, table->parent, &table));
-        if (row_id_column(unit, table, &is_twice) >= 0) {
-            return diag_fail(
-                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                "WHERE CURRENT OF a cursor over a partitioned table is not supported");
-        }
-    }
-    return STATUS_OK;
-}
-
-/* The same holds for a table with children. */
-static enum status
-refuse_children(struct sql_context *cx, const struct query *query,
-                const struct table_def *table)
-{
-    for (unsigned i = 0; i < query->range_count; i++) {
-        const struct range *range = &query->ranges[i];
-        bool inherits;
-        if (!range_has_partitions(range) || range->table->child_count == 0) {
-            continue;
-        }
-        TRY(catalog_inherits_from(cx, table, range->table->id, &inherits));
-        if (inherits || range->table->id.v == table->id.v) {
-            return diag_fail(
-                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                "WHERE CURRENT OF a cursor over a table with children is not supported");
-        }
-    }
-    return STATUS_OK;
 }
 
 enum status
@@ -646,15 +633,13 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
     if (cursor->is_held) {
         return fail_state(cx->diag, "is held from a previous transaction", name, NULL);
     }
-    TRY(refuse_children(cx, portal->run.unit->query, table));
-    bool is_twice;
-    int column = row_id_column(portal->run.unit, table, &is_twice);
-    if (is_twice) {
+    struct place_columns place;
+    TRY(find_place_columns(cx, portal->run.unit->query, table, &place));
+    if (place.is_twice) {
         return fail_state(cx->diag, "has multiple FOR UPDATE/SHARE references to", name,
                           table->name);
     }
-    if (column < 0) {
-        TRY(refuse_parents(cx, portal->run.unit, table));
+    if (place.row_id < 0) {
         return fail_state(cx->diag, "is not a simply updatable scan of", name, table->name);
     }
     if (cursor->position == 0 || cursor->is_behind) {
@@ -663,10 +648,14 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
     const struct batch *batch;
     unsigned row;
     TRY(cursor_rows__find(&cursor->rows, cursor->position, &batch, &row));
-    const struct vector *ids = &batch->columns[column];
+    const struct vector *ids = &batch->columns[place.row_id];
+    struct value value;
     *found_out = !vector_is_null(ids, row);
+    if (*found_out && place.tableoid >= 0) {
+        vector_get(&batch->columns[place.tableoid], row, &value);
+        *found_out = value.u32 == table->id.v;
+    }
     if (*found_out) {
-        struct value value;
         vector_get(ids, row, &value);
         row_out->v = (uint64_t)value.i64;
     }

@@ -881,12 +881,6 @@ plan__scan_table(struct planner *pl, unsigned range_no, const struct conjunct *c
     if (!range_has_partitions(range)) {
         return access__scan(&request, taken, rel_out);
     }
-    if (range_no == 0 && pl->query->current_of != NULL) {
-        return diag_fail(pl->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "WHERE CURRENT OF on a %s is not supported",
-                         range->table->partitioning != NULL ? "partitioned table"
-                                                            : "table with children");
-    }
     memset(taken, 0, count * sizeof(*taken));
     return append__plan(request, rel_out);
 }

@@ -55,7 +55,7 @@ equal "the key guards the partition" 23503 "$(sqlstate_of "$replica" "DELETE FRO
 must "$replica" "UPDATE r SET id = 5 WHERE id = 1; ALTER TABLE t ADD note text"
 equal "its own key guards it" 23503 "$(sqlstate_of "$replica" "DELETE FROM r WHERE id = 5")"
 must "$replica" "ALTER TABLE t DETACH PARTITION low FINALIZE"
-equal "a cursor over the parent" 0A000 "$(sqlstate_of "$replica" "BEGIN; DECLARE c CURSOR FOR SELECT k FROM t; FETCH c; DELETE FROM middle WHERE CURRENT OF c")"
+equal "a cursor over the former parent" 24000 "$(sqlstate_of "$replica" "BEGIN; DECLARE c CURSOR FOR SELECT k FROM t; FETCH c; DELETE FROM low WHERE CURRENT OF c")"
 
 up_again
 for port in $(all_ports); do

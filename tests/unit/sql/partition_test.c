@@ -381,8 +381,6 @@ combinations__not_built__0A000(void **state)
         "ALTER TABLE p SPLIT PARTITION p1 AT (5) INTO (PARTITION x, PARTITION y)",
         "ALTER TABLE p TRUNCATE PARTITION p1",
         "ALTER TABLE p ADD b serial, ALTER b SET DEFAULT 0",
-        "DECLARE c CURSOR FOR SELECT * FROM p FOR UPDATE; FETCH c; DELETE FROM p WHERE CURRENT "
-        "OF c",
     };
     struct fixture *f = *state;
     expect_state(
