@@ -169,14 +169,11 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     return now == seen ? STATUS_OK : catalog__report_outdated(cx);
 }
 
-/* The definition would outlive the session that has the function. */
-static enum status
-refuse_temporary_function(struct sql_context *cx, uint32_t oid)
+static bool
+is_temporary_trigger(uint32_t table, const struct value *values)
 {
-    return !object_is_temporary((struct object_id){oid})
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "a definition that uses a temporary function is not supported");
+    return table == RUSTYDB_TRIGGER_OID &&
+           object_is_temporary((struct object_id){values[COL_RUSTYDB_TRIGGER_TGRELID].u32});
 }
 
 static bool
@@ -281,8 +278,8 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
             (before != NULL && before[column->no].u32 == values[column->no].u32)) {
             continue;
         }
-        TRY(column->kind == &function_kind
-                ? refuse_temporary_function(cx, values[column->no].u32)
+        TRY(column->kind == &function_kind && !is_temporary_trigger(table, values)
+                ? temporary_refuse_function(cx, values[column->no].u32)
                 : STATUS_OK);
         struct reference reference = reference_of(cx, column, values);
         if (reference.object == 0) {
@@ -318,7 +315,7 @@ references_hold_type(struct sql_context *cx, const struct type *type, unsigned a
 enum status
 references_hold_function(struct sql_context *cx, uint32_t oid)
 {
-    TRY(refuse_temporary_function(cx, oid));
+    TRY(temporary_refuse_function(cx, oid));
     return hold(cx, &function_kind, (struct reference){.object = oid});
 }
 

@@ -243,3 +243,12 @@ temporary_close(struct temporary *temporary, struct store *store)
     buf_deinit(&temporary->domain_rules);
     *temporary = (struct temporary){0};
 }
+
+enum status
+temporary_refuse_function(struct sql_context *cx, uint32_t oid)
+{
+    return !object_is_temporary((struct object_id){oid})
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a definition that uses a temporary function is not supported");
+}

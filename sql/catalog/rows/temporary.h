@@ -66,3 +66,5 @@ void temporary_pack(const struct temporary *temporary, struct buf *image);
 void temporary_unpack(struct temporary *temporary, struct reader *image);
 /* Storage forgets it all. No transaction of the session is open any more. */
 void temporary_close(struct temporary *temporary, struct store *store);
+/* 0A000 for a function of pg_temp: a definition that uses it would outlive the session. */
+MUST_CHECK enum status temporary_refuse_function(struct sql_context *cx, uint32_t oid);
