@@ -718,9 +718,8 @@ static void
 note_unsupported(void *arg, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
-    *(bool *)arg |=
-        expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
-        ((expr->op.func->flags & FUNC_WRITES) != 0 || expr_calls(expr, "record_field"));
+    *(bool *)arg |= expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
+                    expr_calls(expr, "record_field");
     *(bool *)arg |=
         (expr->kind == EXPR_CAST || expr->kind == EXPR_FUNC) && expr->op.user_cast != NULL;
 }
@@ -742,12 +741,16 @@ bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
                                     "a user-defined function in the default of a parameter"));
     }
     unsigned count;
-    bool is_unsupported = bind_named_relations(*expr_out, cx->arena, &count) != NULL;
+    if (bind_named_relations(*expr_out, cx->arena, &count) != NULL || b.effect_count > 0) {
+        TRY(catalog_require_release(cx, DEFAULT_CALLS_SINCE,
+                                    "a relation or a change in the default of a parameter"));
+    }
+    bool is_unsupported = false;
     expr_walk(*expr_out, 0, note_unsupported, &is_unsupported);
     return !is_unsupported
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "a function whose default uses a relation, a field or a "
+                           "a function whose default uses a field or a "
                            "user-defined cast is not supported");
 }
 

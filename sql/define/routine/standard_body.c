@@ -1,5 +1,8 @@
-/* standard_body.c: CREATE FUNCTION and PROCEDURE with RETURN or BEGIN ATOMIC.
+/* standard_body.c: CREATE FUNCTION and PROCEDURE with RETURN or BEGIN ATOMIC, and the relations
+ * that a routine depends on.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
+#include "sql/bind/stored.h"
 #include "sql/bind/stored_body.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/temporary.h"
@@ -10,7 +13,7 @@
 /* The end of a session drops its temporary objects without looking for dependents. */
 static enum status
 refuse_temporary(struct sql_context *cx, const struct user_function *function,
-                 const struct buf *needs)
+                 const struct buf *needs, const char *what)
 {
     bool is_temporary = schema_is_temporary(function->schema);
     struct column_need need;
@@ -20,9 +23,33 @@ refuse_temporary(struct sql_context *cx, const struct user_function *function,
     }
     return !is_temporary
                ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "an unquoted SQL function body in a temporary schema or "
-                           "over a temporary relation is not supported");
+               : diag_fail(
+                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "%s in a temporary schema or over a temporary relation is not supported",
+                     what);
+}
+
+static enum status
+add_needs_of_defaults(struct sql_context *cx, const struct user_function *function,
+                      struct buf *needs)
+{
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        const char *text = function->parameters[i].default_sql;
+        struct expr *expr;
+        unsigned count;
+        if (text == NULL) {
+            continue;
+        }
+        TRY(stored_bind(cx, text, NULL, &expr));
+        const struct object_id *relations = bind_named_relations(expr, cx->arena, &count);
+        for (unsigned no = 0; no < count; no++) {
+            buf_append(needs, &(struct column_need){.relation = relations[no]},
+                       sizeof(struct column_need));
+        }
+    }
+    return needs->size == 0
+               ? STATUS_OK
+               : refuse_temporary(cx, function, needs, "a default that names a relation");
 }
 
 static enum status
@@ -30,6 +57,7 @@ store(struct sql_session *session, const struct ast_create_function *ast,
       struct user_function *function, struct buf *needs)
 {
     struct sql_context *cx = session_context(session);
+    TRY(add_needs_of_defaults(cx, function, needs));
     if (ast->body == NULL) {
         if (user_function_is_polymorphic(function)) {
             return diag_fail(
@@ -38,7 +66,7 @@ store(struct sql_session *session, const struct ast_create_function *ast,
         }
         TRY(catalog_require_routines(cx, "a function body with RETURN or BEGIN ATOMIC"));
         TRY(stored_body_make(cx, ast, function, needs));
-        TRY(refuse_temporary(cx, function, needs));
+        TRY(refuse_temporary(cx, function, needs, "an unquoted SQL function body"));
     }
     TRY(ddl__store_routine(session, ast->or_replace, function));
     return catalog_set_function_needs(cx, function->func.oid, needs);

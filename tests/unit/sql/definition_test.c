@@ -107,8 +107,8 @@ definitions__not_built__0a000(void **state)
         {"CREATE AGGREGATE g(record) (SFUNC = array_append, STYPE = anyarray)",
          "ERROR 0A000: a function over pseudo-type record is not supported\n"},
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
-         "ERROR 0A000: a function whose default uses a relation, a field or a user-defined "
-         "cast is not supported\n"},
+         "ERROR 0A000: a relation or a change in the default of a parameter needs cluster "
+         "version 0.6.1\nHINT: Run `rusty-db-cluster finalize`.\n"},
         {"SELECT 'a:3'::tsvector || 'b:1'",
          "ERROR 0A000: operator || of tsvector and tsquery is not supported\n"},
         {"SELECT to_tsvector('a')",
@@ -252,8 +252,12 @@ standard_body__what_cannot_be_kept__0a000(void **state)
         {"CREATE FUNCTION f() RETURNS int RETURN (TABLE passing)",
          "ERROR 0A000: an unquoted SQL function body in a temporary schema or over a temporary "
          "relation is not supported\n"},
+        {"CREATE FUNCTION f(a regclass = 'passing') RETURNS int LANGUAGE sql AS ''",
+         "ERROR 0A000: a default that names a relation in a temporary schema or over a "
+         "temporary relation is not supported\n"},
     };
     struct fixture *f = *state;
+    lab_finalize(&f->lab);
     EXPECT_ALL(&f->a, cases);
 }
 

@@ -1,0 +1,20 @@
+-- the default of a parameter may draw from a sequence, and depends on what it names
+CREATE SEQUENCE s;
+CREATE FUNCTION twice(n bigint = nextval('s')) RETURNS text LANGUAGE sql IMMUTABLE AS $$ SELECT n || ' ' || n $$;
+CREATE PROCEDURE tell(n bigint = nextval('s'), r regclass = 'pg_class') LANGUAGE plpgsql AS $$ BEGIN RAISE NOTICE '% %', n, r; END $$;
+SELECT twice(), twice(0) FROM generate_series(1, 3);
+ALTER SEQUENCE s RENAME TO renamed;
+ALTER FUNCTION twice COST 5;
+CALL tell();
+SELECT pg_get_function_arguments('tell'::regproc);
+BEGIN READ ONLY;
+SELECT twice();
+ROLLBACK;
+DROP PROCEDURE tell;
+DROP SEQUENCE renamed;
+BEGIN;
+DROP SEQUENCE renamed CASCADE;
+ROLLBACK;
+CREATE OR REPLACE FUNCTION twice(n bigint = 1) RETURNS text LANGUAGE sql AS $$ SELECT 'plain' $$;
+DROP SEQUENCE renamed;
+DROP FUNCTION twice;
