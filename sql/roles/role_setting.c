@@ -86,12 +86,12 @@ roles_store_setting(struct sql_session *session, const struct ast_role_setting *
     if (ast->set->kind == AST_SET_RESET_ALL) {
         return reset_all(cx, &setting);
     }
-    if (ast->set->kind == AST_SET_VALUE) {
-        setting.value = set_statement_text(cx->arena, ast->set);
-    } else if (ast->set->kind != AST_SET_RESET && ast->set->kind != AST_SET_DEFAULT) {
+    if (ast->set->kind != AST_SET_VALUE && ast->set->kind != AST_SET_CURRENT &&
+        ast->set->kind != AST_SET_RESET && ast->set->kind != AST_SET_DEFAULT) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this form of SET for a role or database is not supported");
     }
+    TRY(set_statement_value(cx, ast->set, &setting.value));
     TRY(session_may_store_setting(cx, setting.name, &may));
     if (!may) {
         return access_deny(cx, "permission denied to set parameter \"%s\"", setting.name);

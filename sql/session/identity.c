@@ -42,21 +42,64 @@ session__guards_setting(const char *name)
     return settings_role_id(name) != SETTING_COUNT || sql_is_superuser_setting(name);
 }
 
+static enum status
+may_assume(struct sql_context *cx, enum setting_id id, uint32_t user, uint32_t role,
+           bool *may_out)
+{
+    if (id == SETTING_ROLE) {
+        return access_is_member(cx, user, MEMBERSHIP_ANY, role, may_out);
+    }
+    TRY(access_has_attribute(cx, user, ROLE_SUPERUSER, may_out));
+    *may_out |= role == user;
+    return STATUS_OK;
+}
+
+static const char *
+words_for(enum setting_id id)
+{
+    return id == SETTING_ROLE ? "role" : "session authorization";
+}
+
 enum status
 session__require_assumable(struct sql_context *cx, enum setting_id id, uint32_t user,
                            const struct role *role)
 {
     bool may;
-    if (id == SETTING_ROLE) {
-        TRY(access_is_member(cx, user, MEMBERSHIP_ANY, role->id, &may));
-        return may ? STATUS_OK
-                   : access_deny(cx, "permission denied to set role \"%s\"", role->name);
-    }
-    TRY(access_has_attribute(cx, user, ROLE_SUPERUSER, &may));
-    return may || role->id == user
-               ? STATUS_OK
-               : access_deny(cx, "permission denied to set session authorization \"%s\"",
+    TRY(may_assume(cx, id, user, role->id, &may));
+    return may ? STATUS_OK
+               : access_deny(cx, "permission denied to set %s \"%s\"", words_for(id),
                              role->name);
+}
+
+/* The user whose privileges decide which roles this setting may name. */
+static uint32_t
+entitled_user(const struct sql_context *cx, enum setting_id id)
+{
+    return id == SETTING_ROLE ? sql_session_role(cx) : cx->session->login_role;
+}
+
+enum status
+session_try_role(struct sql_context *cx, const char *setting, const char *name)
+{
+    const enum setting_id id = settings_role_id(setting);
+    struct role role;
+    bool may;
+    if (name == NULL || (id == SETTING_ROLE && strcmp(name, "none") == 0)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_role_by_name(cx, name, &role));
+    if (role.id == 0) {
+        session_notice(cx->session, session_sink(cx->session), "NOTICE",
+                       SQLSTATE_UNDEFINED_OBJECT, "role \"%s\" does not exist", name);
+        return STATUS_OK;
+    }
+    TRY(may_assume(cx, id, entitled_user(cx, id), role.id, &may));
+    if (!may) {
+        session_notice(cx->session, session_sink(cx->session), "NOTICE",
+                       SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                       "permission will be denied to set %s \"%s\"", words_for(id), name);
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -64,7 +107,7 @@ find_assumed(struct sql_context *cx, enum setting_id id, const char *name,
              struct role *role_out)
 {
     struct sql_context entitled = *cx;
-    entitled.acting.role = id == SETTING_ROLE ? sql_session_role(cx) : cx->session->login_role;
+    entitled.acting.role = entitled_user(cx, id);
     TRY(cx->session->transaction.repeatable_read ? session__check_role_stands(&entitled)
                                                  : STATUS_OK);
     TRY(catalog_role_by_name(cx, name, role_out));

@@ -54,6 +54,10 @@ MUST_CHECK enum status session_check_changed_tables(const struct sql_session *se
  * PostgreSQL, custom settings are for superusers, too. */
 MUST_CHECK enum status session_may_store_setting(struct sql_context *cx, const char *name,
                                                  bool *may_out);
+/* Gives a notice if a SET clause names a role that is missing, or that this session could not
+ * take. Only the call fails. */
+MUST_CHECK enum status session_try_role(struct sql_context *cx, const char *setting,
+                                        const char *name);
 
 /* A user's text that no client has sent, such as a body, as the parser must get it under the
  * present standard_conforming_strings. It is `text` itself, or lies in `arena`. */

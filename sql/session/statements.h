@@ -26,3 +26,6 @@ typedef enum status statement_fn(struct sql_session *session, struct run *run,
 
 /* Returns the values of a SET as the text of the setting, in `arena`. */
 const char *set_statement_text(struct arena *arena, const struct ast_set *set);
+/* The same for any SET or RESET of one setting, also FROM CURRENT; NULL: the default. */
+MUST_CHECK enum status set_statement_value(struct sql_context *cx, const struct ast_set *set,
+                                           const char **value_out);

@@ -177,6 +177,43 @@ check_one_value(struct sql_context *cx, const struct ast_set *set)
                      "SET %s takes only one argument", name != NULL ? name : set->name);
 }
 
+enum status
+set_statement_value(struct sql_context *cx, const struct ast_set *set, const char **value_out)
+{
+    const char *current;
+    *value_out = set->kind == AST_SET_VALUE ? set_statement_text(cx->arena, set) : NULL;
+    if (set->kind != AST_SET_CURRENT) {
+        return STATUS_OK;
+    }
+    TRY(session__read_setting(cx, set->name, &current));
+    if (current == NULL) {
+        return postgres_refuse_setting(set->name, cx->diag);
+    }
+    *value_out = arena_strdup(cx->arena, current);
+    return STATUS_OK;
+}
+
+static enum status
+set_from_current(struct sql_session *session, const struct ast_set *set)
+{
+    const char *value;
+    bool is_first = false, is_mode;
+    const bool looks_up =
+        settings_is_restricted(set->name) || extension_setting(set->name) != NULL;
+    TRY(looks_up ? session_begin_lookup(session, &is_first) : STATUS_OK);
+    TRY(set_statement_value(&session->cx, set, &value));
+    session_end_lookup(session, is_first);
+    TRY(session__set_mode_by_name(&session->cx, set->name, value, &is_mode));
+    if (is_mode) {
+        return STATUS_OK;
+    }
+    TRY(apply_setting(session, set->name, value, set->local));
+    if (!set->local && settings_role_id(set->name) == SETTING_COUNT) {
+        session__note_configured(session, set->name); /* the text does not have the value */
+    }
+    return STATUS_OK;
+}
+
 static enum status
 reset_all(struct sql_session *session)
 {
@@ -221,8 +258,7 @@ statement_set(struct sql_session *session, struct run *run, struct sql_sink *sin
     case AST_SET_RESET:
         return apply_setting(session, set->name, NULL, set->local);
     case AST_SET_CURRENT:
-        return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "SET FROM CURRENT is not supported");
+        return set_from_current(session, set);
     case AST_SET_RESET_ALL:
         return reset_all(session);
     case AST_SET_TRANSACTION:

@@ -693,15 +693,18 @@ settings_rollback(struct settings *settings, size_t mark)
  * it. They take a detour through a range of numbers that is the routine's own. */
 enum status
 settings_begin_call(struct settings *settings, const struct routine_setting *list,
-                    unsigned count, uint64_t *detour_io, struct settings_call *call_out,
-                    struct diag *diag)
+                    unsigned count, struct settings_role_setter roles, uint64_t *detour_io,
+                    struct settings_call *call_out, struct diag *diag)
 {
     struct settings_call call = {.mark = settings->undo_count,
                                  .outer_meaning = settings->meaning_changes,
                                  .outer_style = settings->style_changes};
     for (unsigned i = 0; i < count; i++) {
+        const enum setting_id id = settings_role_id(list[i].name);
         enum status status =
-            settings_set(settings, list[i].name, list[i].value, true, true, diag);
+            id != SETTING_COUNT
+                ? roles.set(roles.arg, id, list[i].value)
+                : settings_set(settings, list[i].name, list[i].value, true, true, diag);
         if (status != STATUS_OK) {
             settings_rollback(settings, call.mark);
             return status;

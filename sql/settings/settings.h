@@ -137,11 +137,17 @@ struct settings_call {
     uint64_t outer_meaning, outer_style; /* the counts of changes before the call */
     uint64_t inner_meaning;
 };
+/* Gives a clause for one of the two roles its value locally, by settings_set_role(). */
+struct settings_role_setter {
+    enum status (*set)(void *arg, enum setting_id id, const char *name);
+    void *arg;
+};
 /* Sets the values, all or none. The plans of the caller stay valid after the call. Those of the
  * routine stay valid from call to call, if it keeps *detour_io, which begins as 0, for as long
  * as the caller's `meaning_changes` is the same. */
 MUST_CHECK enum status settings_begin_call(struct settings *settings,
                                            const struct routine_setting *list, unsigned count,
+                                           struct settings_role_setter roles,
                                            uint64_t *detour_io, struct settings_call *call_out,
                                            struct diag *diag);
 /* Brings the former values back, except where the routine has run a SET without LOCAL. */

@@ -21,21 +21,19 @@ read_setting(struct sql_session *session, const struct ast_set *ast,
     if (!may) {
         return access_deny(cx, "permission denied to set parameter \"%s\"", ast->name);
     }
-    if (ast->kind == AST_SET_VALUE) {
-        value = set_statement_text(cx->arena, ast);
-    } else if (ast->kind == AST_SET_CURRENT) {
-        value = settings_get(settings, ast->name);
-        value = value == NULL ? NULL : arena_strdup(cx->arena, value);
-    } else if (ast->kind != AST_SET_DEFAULT && ast->kind != AST_SET_RESET) {
+    if (ast->kind != AST_SET_VALUE && ast->kind != AST_SET_CURRENT &&
+        ast->kind != AST_SET_DEFAULT && ast->kind != AST_SET_RESET) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this form of SET for a routine is not supported");
     }
-    if (settings_role_id(ast->name) != SETTING_COUNT ||
-        strncasecmp(ast->name, "transaction_", strlen("transaction_")) == 0) {
+    if (strncasecmp(ast->name, "transaction_", strlen("transaction_")) == 0) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "SET %s for a routine is not supported", ast->name);
     }
-    TRY(settings_set(settings, ast->name, value, true, true, cx->diag)); /* a trial */
+    TRY(set_statement_value(cx, ast, &value));
+    TRY(settings_role_id(ast->name) != SETTING_COUNT
+            ? session_try_role(cx, ast->name, value)
+            : settings_set(settings, ast->name, value, true, true, cx->diag)); /* a trial */
     settings_rollback(settings, mark);
     TRY(settings_check_of_extension(cx, ast->name, &value));
     TRY(session_check_stored_value(cx, ast->name, value));
@@ -126,6 +124,10 @@ ddl__apply_options(struct sql_session *session, const struct ast_routine_options
                   "invalid attribute in procedure definition");
         diag_position(cx->diag, ast->function_only_at);
         return STATUS_INVALID;
+    }
+    if (ast->is_leakproof) { /* it is not kept: the promise only allows a faster plan */
+        TRY(access_require_attribute(cx, ROLE_SUPERUSER,
+                                     "only superuser can define a leakproof function"));
     }
     if (ast->rows > 0 && !function->returns_set) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,

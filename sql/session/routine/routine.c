@@ -92,6 +92,19 @@ enter(struct sql_context *cx, const struct sql_context *caller, const struct rou
     cx->trigger_depth = caller->trigger_depth;
 }
 
+/* settings_role_setter. A statement may call the routine for each row. */
+static enum status
+take_role(void *arg, enum setting_id id, const char *name)
+{
+    struct sql_context cx = *(struct sql_context *)arg;
+    struct arena work;
+    arena_init(&work);
+    cx.arena = &work;
+    const enum status status = session__set(&cx, setting_table[id].name, name, SCOPE_LOCAL);
+    arena_deinit(&work);
+    return status;
+}
+
 /* After enter(), which has given the search path and the role that must be allowed to set the
  * others. settings_end_call() undoes it. */
 static enum status
@@ -110,8 +123,9 @@ take_settings(struct sql_context *cx, struct routine *routine, struct settings_c
             return access_deny(cx, "permission denied to set parameter \"%s\"", name);
         }
     }
-    return settings_begin_call(&cx->session->settings, function->settings,
-                               function->setting_count, &routine->detour, call_out, cx->diag);
+    return settings_begin_call(
+        &cx->session->settings, function->settings, function->setting_count,
+        (struct settings_role_setter){take_role, cx}, &routine->detour, call_out, cx->diag);
 }
 
 /* Undoes enter(), and what statements have done to the context since. */

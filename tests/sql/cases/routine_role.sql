@@ -1,0 +1,84 @@
+-- SET role and SET session_authorization as clauses of a routine; FROM CURRENT; LEAKPROOF
+CREATE ROLE rr_ann;
+CREATE ROLE rr_bob;
+CREATE ROLE rr_eve;
+GRANT rr_bob TO rr_ann;
+GRANT CREATE ON SCHEMA public TO rr_ann, rr_eve;
+CREATE TABLE secret (a int);
+INSERT INTO secret VALUES (1);
+CREATE FUNCTION who() RETURNS text LANGUAGE sql SET role = rr_bob AS $$ SELECT current_user || ' ' || session_user $$;
+CREATE FUNCTION user_who() RETURNS text LANGUAGE plpgsql SET SESSION AUTHORIZATION rr_ann AS $$ BEGIN RETURN current_user || ' ' || session_user || ', ' || who(); END $$;
+SELECT current_user, who(), user_who(), current_user, current_setting('role') FROM generate_series(1, 2);
+SELECT proname, proconfig FROM pg_proc WHERE proname IN ('who', 'user_who') ORDER BY 1;
+SELECT pg_get_functiondef('who'::regproc);
+-- the same plan under two roles
+CREATE FUNCTION peek() RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT a FROM secret); END $$;
+CREATE FUNCTION bob_peeks() RETURNS int LANGUAGE plpgsql SET role = rr_bob AS $$ BEGIN RETURN peek(); END $$;
+\set SHOW_CONTEXT never
+SELECT peek(), bob_peeks();
+\set SHOW_CONTEXT errors
+DO $$ BEGIN PERFORM bob_peeks(); EXCEPTION WHEN insufficient_privilege THEN RAISE NOTICE '% %', current_user, peek(); END $$;
+CREATE TABLE owned (who name);
+INSERT INTO owned VALUES ('rr_ann'), ('rr_bob');
+ALTER TABLE owned ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON owned USING (who = current_user);
+GRANT SELECT ON owned TO PUBLIC;
+CREATE FUNCTION seen() RETURNS SETOF name LANGUAGE sql STABLE SET role = rr_bob AS 'SELECT who FROM owned';
+SELECT * FROM seen(), owned ORDER BY 2;
+-- SET LOCAL in the body ends with the call, and SET does not
+CREATE PROCEDURE turn(command text) LANGUAGE plpgsql SET role = rr_bob AS $$ BEGIN EXECUTE command; END $$;
+BEGIN;
+CALL turn('SET LOCAL ROLE rr_ann');
+SELECT current_user;
+CALL turn('SET ROLE rr_ann');
+COMMIT;
+SELECT current_user, user_who(), current_user;
+RESET ROLE;
+-- the session user must be a member, at each call
+SET SESSION AUTHORIZATION rr_ann;
+SELECT who();
+SET SESSION AUTHORIZATION rr_eve;
+SELECT who();
+CREATE FUNCTION climb() RETURNS name LANGUAGE sql SET role = postgres AS 'SELECT current_user';
+CREATE FUNCTION climb() RETURNS name LANGUAGE sql AS 'SELECT current_user';
+ALTER FUNCTION climb SET role = postgres;
+SELECT climb();
+ALTER FUNCTION climb SET role = rr_nobody;
+SELECT climb();
+ALTER FUNCTION climb SET ROLE NONE;
+SELECT climb();
+ALTER FUNCTION climb LEAKPROOF;
+CREATE FUNCTION tight() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1';
+ALTER FUNCTION climb NOT LEAKPROOF;
+RESET SESSION AUTHORIZATION;
+CREATE FUNCTION tight() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1';
+SET SESSION AUTHORIZATION rr_ann;
+SELECT who();
+RESET SESSION AUTHORIZATION;
+REVOKE rr_bob FROM rr_ann;
+SELECT user_who();
+SELECT current_user, session_user;
+ALTER FUNCTION who SECURITY DEFINER;
+SELECT who();
+CREATE FUNCTION definer() RETURNS SETOF name LANGUAGE sql SECURITY DEFINER AS 'SELECT seen()';
+SELECT definer();
+ALTER FUNCTION who RESET role;
+SELECT who();
+-- FROM CURRENT
+BEGIN;
+SET LOCAL work_mem = '7MB';
+SET work_mem FROM CURRENT;
+SET transaction_isolation FROM CURRENT;
+COMMIT;
+SHOW work_mem;
+SET nothing FROM CURRENT;
+SET my.nothing FROM CURRENT;
+ALTER FUNCTION who SET my.nothing FROM CURRENT;
+ALTER ROLE rr_ann SET work_mem FROM CURRENT;
+SELECT rolconfig FROM pg_roles WHERE rolname = 'rr_ann';
+ALTER FUNCTION who SET role FROM CURRENT;
+SELECT proconfig FROM pg_proc WHERE proname = 'who';
+DROP ROUTINE who, user_who, peek, bob_peeks, seen, turn, tight, definer;
+DROP TABLE secret, owned;
+DROP OWNED BY rr_ann, rr_bob, rr_eve;
+DROP ROLE rr_ann, rr_bob, rr_eve;
