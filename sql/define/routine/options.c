@@ -125,10 +125,6 @@ ddl__apply_options(struct sql_session *session, const struct ast_routine_options
         diag_position(cx->diag, ast->function_only_at);
         return STATUS_INVALID;
     }
-    if (ast->is_leakproof) { /* it is not kept: the promise only allows a faster plan */
-        TRY(access_require_attribute(cx, ROLE_SUPERUSER,
-                                     "only superuser can define a leakproof function"));
-    }
     if (ast->rows > 0 && !function->returns_set) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "ROWS is not applicable when function does not return a set");

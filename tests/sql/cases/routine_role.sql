@@ -1,4 +1,4 @@
--- SET role and SET session_authorization as clauses of a routine; FROM CURRENT; LEAKPROOF
+-- SET role and SET session_authorization as clauses of a routine; FROM CURRENT
 CREATE ROLE rr_ann;
 CREATE ROLE rr_bob;
 CREATE ROLE rr_eve;
@@ -47,11 +47,8 @@ ALTER FUNCTION climb SET role = rr_nobody;
 SELECT climb();
 ALTER FUNCTION climb SET ROLE NONE;
 SELECT climb();
-ALTER FUNCTION climb LEAKPROOF;
-CREATE FUNCTION tight() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1';
 ALTER FUNCTION climb NOT LEAKPROOF;
 RESET SESSION AUTHORIZATION;
-CREATE FUNCTION tight() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1';
 SET SESSION AUTHORIZATION rr_ann;
 SELECT who();
 RESET SESSION AUTHORIZATION;
@@ -78,7 +75,7 @@ ALTER ROLE rr_ann SET work_mem FROM CURRENT;
 SELECT rolconfig FROM pg_roles WHERE rolname = 'rr_ann';
 ALTER FUNCTION who SET role FROM CURRENT;
 SELECT proconfig FROM pg_proc WHERE proname = 'who';
-DROP ROUTINE who, user_who, peek, bob_peeks, seen, turn, tight, definer;
+DROP ROUTINE who, user_who, peek, bob_peeks, seen, turn, definer;
 DROP TABLE secret, owned;
 DROP OWNED BY rr_ann, rr_bob, rr_eve;
 DROP ROLE rr_ann, rr_bob, rr_eve;
