@@ -112,7 +112,11 @@ enum sql_routine_effect {
 typedef void (*sql_routine_effect_fn)(void *arg, enum sql_routine_effect effect,
                                       const char *name);
 bool sql_has_routine_effects(const struct sql_session *session);
-/* Tells the present state of what routines have touched since the last call. */
+bool sql_routine_has_touched(struct sql_session *session, const char *name);
+/* Tells the present state of what routines have touched since it was last told. */
+void sql_tell_routine_effects(struct sql_session *session, sql_routine_effect_fn each,
+                              void *arg);
+/* The same; afterwards routines have touched nothing. */
 void sql_take_routine_effects(struct sql_session *session, sql_routine_effect_fn each,
                               void *arg);
 void sql_discard_sequences(struct sql_session *session);

@@ -148,6 +148,9 @@ statement_failed(struct client *client, const struct diag *diag)
     }
     UNUSED(relay_tell_locks(client)); /* they outlast the error, which may end a part */
     relay_tell_session(client);       /* so does what a procedure has committed */
+    if (client->script == NULL) {
+        relay_pass_routines(client);
+    }
     report_failure(client, diag);
     if (client->script != NULL) {
         script_ended(client);
@@ -163,6 +166,7 @@ tell_router_before_answer(struct client *client)
     UNUSED(relay_tell_locks(client));
     relay_tell_session(client);
     if (client->script == NULL) {
+        relay_pass_routines(client);
         replay_note_answer(client, false);
     }
 }
@@ -724,6 +728,9 @@ client_step_message(struct client *client, const struct wire_message *message)
     char type = message->type;
     client->at_unit_end = false;
     client->at_flush = type == 'H';
+    if (client->at_flush) {
+        sql_locks_expect_release(client->session, false); /* a router says so for each part */
+    }
     if (client_is(client, CLIENT_CLOSING)) {
         return true; /* a Parse that the router put before the message ended with FATAL */
     }
@@ -751,7 +758,9 @@ client_step_message(struct client *client, const struct wire_message *message)
         function_call(client, &body);
     } else if (strchr("PBDECH", type) != NULL && type != '\0') {
         if (client->state != CLIENT_SKIPPING) {
-            extended(client, type, &body);
+            if (!relay_skips_supply(client, message)) {
+                extended(client, type, &body);
+            }
             relay_note_message(client, message);
             relay_note_announcement(client, message);
         }

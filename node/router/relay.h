@@ -48,6 +48,11 @@ bool relay_parse_named(struct client *client, const struct wire_message *message
 /* Runner, after an extended message: fills client->repeated if it is the Close that another
  * node's router sends before a Parse of its own, and empties it otherwise. */
 void relay_note_announcement(struct client *client, const struct wire_message *message);
+/* Before the answer to an Execute, or an error: the router learns what routines have done to
+ * the prepared statements. */
+void relay_pass_routines(struct client *client);
+/* True: it is the router's copy of a statement that is outdated, and has got its answer. */
+bool relay_skips_supply(struct client *client, const struct wire_message *message);
 /* Runner: the Close of a portal, with the `rest` of the message behind the name. A router's
  * Close spares a portal that has the snapshot which it names, or brings a record of a
  * transaction instead. */

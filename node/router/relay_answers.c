@@ -39,8 +39,6 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         wire_cstring(&relay->signatures, value);
     } else if (message_is(message, "rustydb.prepared")) {
         wire_cstring(&relay->prepared, value);
-    } else if (message_is(message, "rustydb.routine")) {
-        wire_cstring(&relay->routine_effects, value);
     } else if (message_is(message, "rustydb.changed")) {
         sql_hear_changed_objects(relay->client->session, value);
     } else if (message_is(message, "rustydb.literals")) {
@@ -110,6 +108,11 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     if (type == 'S' && attempt->not_primary &&
         (message_is(message, "rustydb.random") || message_is(message, "rustydb.block"))) {
         return true; /* a unit that is repeated draws the same numbers, in the same block */
+    }
+    if (type == 'S' && message_is(message, "rustydb.routine")) {
+        relay__hear_routine(relay, attempt->succeeded,
+                            strchr((const char *)message->data + 5, '\0') + 1);
+        return true;
     }
     if (type == 'S') {
         take_parameter(relay, message, is_own);

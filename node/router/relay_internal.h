@@ -104,7 +104,7 @@ struct relay {
     struct buf channels;    /* the value of rustydb.channels, until it is adopted */
     struct buf literals;    /* the values of rustydb.literals in the answers to the unit */
     struct buf prepared;    /* the values of rustydb.prepared in the answers to the unit */
-    struct buf routine_effects; /* the same of rustydb.routine */
+    struct buf routine_effects; /* the same of rustydb.routine, each behind a u32 */
     struct buf copy_query;      /* the text of that unit, if it is a Query */
     unsigned copy_done_count;   /* its statements that have succeeded so far */
     unsigned copy_says;         /* of the unit that the COPY is of: enum sql_says */
@@ -202,6 +202,9 @@ struct unit_reader {
 };
 bool relay__next_message(struct unit_reader *reader, struct wire_message *message,
                          struct slice *whole);
+/* The signature in a router's Close that announces a Parse; else NULL. */
+const char *relay__announcement(const struct client *client,
+                                const struct wire_message *message);
 /* The prepared statement that a Parse, Bind, Describe or Close names; else NULL. */
 const char *relay__statement_named(const struct wire_message *message);
 /* The portal that a Bind, Execute, Describe or Close names; else NULL. */
@@ -540,7 +543,10 @@ MUST_CHECK enum status relay__unpack_here(struct client *client); /* as sql_unpa
 
 /* ---- relay_routines.c ---- */
 void relay__tell_routines(struct client *client); /* on the primary, before ReadyForQuery */
-void relay__adopt_routines(struct relay *relay);  /* when a unit that ran there is noted */
+/* What a routine has done there under that message of the unit, from 0; and when the messages
+ * up to that one are noted. */
+void relay__hear_routine(struct relay *relay, unsigned message_no, const char *value);
+void relay__adopt_routines(struct relay *relay, unsigned message_no);
 void relay__note_routines(struct client *client); /* when a unit or a block ends here */
 
 /* ---- relay_literals.c ---- */

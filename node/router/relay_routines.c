@@ -1,8 +1,8 @@
 /* relay_routines.c: PREPARE, DEALLOCATE and DISCARD within routines, which no text of the
  * client shows.
  *
- * The session that has run them tells what each name stands for at the end of the unit. That is
- * noted behind the unit's own statements, so the order within the unit does not matter.
+ * The session that has run them tells what each name stands for behind the Execute or the
+ * Query. That is noted behind the statements of this message, so their order does not matter.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/router/relay_internal.h"
 #include "sql/sql_move.h"
@@ -99,14 +99,56 @@ relay__tell_routines(struct client *client)
 }
 
 void
-relay__adopt_routines(struct relay *relay)
+relay_pass_routines(struct client *client)
 {
-    struct reader told = reader_make(buf_slice(&relay->routine_effects));
-    while (reader_left(&told) > 0) {
-        const char *value = read_cstring(&told);
+    if (!client->is_relayed) {
+        relay__note_routines(client);
+    } else if (client->router_repeats && sql_has_routine_effects(client->session)) {
+        sql_tell_routine_effects(client->session, tell, client);
+    }
+}
+
+/* The router supplies a statement just before the message that uses it, and did not know what a
+ * routine would do to that name earlier in the unit. */
+bool
+relay_skips_supply(struct client *client, const struct wire_message *message)
+{
+    if (!client->is_relayed || !sql_has_routine_effects(client->session) ||
+        (message->type != 'P' && message->type != 'C')) {
+        return false;
+    }
+    const char *name = relay__statement_named(message);
+    if (name == NULL || !sql_routine_has_touched(client->session, name) ||
+        (message->type == 'P' ? client->repeated.size == 0
+                              : relay__announcement(client, message) == NULL)) {
+        return false;
+    }
+    wire_empty(&client->out, message->type == 'P' ? '1' : '3');
+    return true;
+}
+
+void
+relay__hear_routine(struct relay *relay, unsigned message_no, const char *value)
+{
+    buf_u32(&relay->routine_effects, message_no);
+    wire_cstring(&relay->routine_effects, value);
+}
+
+void
+relay__adopt_routines(struct relay *relay, unsigned message_no)
+{
+    struct buf *told = &relay->routine_effects;
+    size_t at = 0;
+    while (at < told->size && get_u32(told->data + at) <= message_no) {
+        const char *value = (const char *)told->data + at + sizeof(uint32_t);
+        at += sizeof(uint32_t) + strlen(value) + 1;
         if (value[0] != '\0') {
             note(relay->client, (enum sql_routine_effect)value[0], value + 1, true);
         }
     }
-    buf_deinit(&relay->routine_effects);
+    if (at == told->size) {
+        buf_deinit(told);
+    } else if (at > 0) {
+        buf_consume(told, at);
+    }
 }

@@ -59,13 +59,19 @@ relay__add_to_batch(struct relay *relay, const struct wire_message *message, str
     }
 }
 
-void
-relay_note_announcement(struct client *client, const struct wire_message *message)
+const char *
+relay__announcement(const struct client *client, const struct wire_message *message)
 {
     struct reader body = reader_make(message->body);
     bool announces = client->router_repeats && message->type == 'C' && read_u8(&body) == 'S' &&
                      read_cstring(&body) != NULL && read_u8(&body) == 'P';
-    const char *signature = announces ? read_cstring(&body) : NULL;
+    return announces ? read_cstring(&body) : NULL;
+}
+
+void
+relay_note_announcement(struct client *client, const struct wire_message *message)
+{
+    const char *signature = relay__announcement(client, message);
     buf_clear(&client->repeated);
     if (signature != NULL) {
         wire_cstring(&client->repeated, signature);

@@ -166,6 +166,9 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
             failed =
                 failed && message.type != 'E'; /* only the end of a failed block succeeds */
         }
+        if (with_texts) {
+            relay__adopt_routines(relay, i);
+        }
     }
 }
 
@@ -193,13 +196,14 @@ note_unit(struct client *client, const struct attempt *attempt)
 {
     note_messages(client, attempt, attempt->succeeded, true);
     if (client->relay->there != THERE_NOTHING) {
+        client->relay->may_unlock &= !attempt->is_part || attempt->failed;
         note_part_status(client, attempt);
         relay__adopt_session(client->relay);
         relay__adopt_locks(client->relay);
         return;
     }
     client->relay->may_unlock = false;
-    relay__adopt_routines(client->relay);
+    relay__adopt_routines(client->relay, UINT_MAX);
     relay_unit_ended(client, attempt->failed || attempt->is_skipped);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
@@ -601,6 +605,17 @@ block_of_client(const struct relay *relay)
     return relay->moves_block ? SQL_TXN_BLOCK : (enum sql_txn_status)relay->txn_status;
 }
 
+/* A block that could not move may still be replayed. */
+static void
+tell_refused_move(struct client *client, const struct attempt *attempt, const struct diag *diag)
+{
+    if (attempt->block == SQL_TXN_BLOCK && !relay_in_block(client) &&
+        strcmp(diag->sqlstate, SQLSTATE_SERIALIZATION_FAILURE) == 0) {
+        replay_note_loss(client, LOSS_HERE);
+    }
+    tell_loss(client, attempt, relay__unit_says(client, attempt->unit), diag);
+}
+
 /* This node has become the primary. */
 static enum verdict
 come_here(struct client *client, const struct attempt *attempt)
@@ -617,7 +632,7 @@ come_here(struct client *client, const struct attempt *attempt)
         return UNIT_HERE;
     } else {
         sql_leave_block(client->session); /* which the refused record may have opened */
-        tell_loss(client, attempt, relay__unit_says(client, attempt->unit), &diag);
+        tell_refused_move(client, attempt, &diag);
     }
     return UNIT_TOLD;
 }
@@ -664,6 +679,10 @@ try_unit(struct client *client, struct slice unit)
             relay_hang_up(relay);
         } else if (relay->txn_status != SQL_TXN_IDLE) {
             relay__query_there(relay, "ROLLBACK");
+        }
+        if (status == STATUS_INVALID) {
+            tell_refused_move(client, &attempt, &diag);
+            return UNIT_TOLD;
         }
     }
     if (status == STATUS_AGAIN) {

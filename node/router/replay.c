@@ -543,6 +543,8 @@ seal_parts(struct client *client, struct hash128 digest)
     if (replay->ends_in_part) {
         buf_append(&replay->units, &head, sizeof(head));
         buf_append(&replay->units, trace.data, trace.size);
+    }
+    if (replay->ends_in_part && trace.size == 0) {
         sql_trace_set_second_run(client->session, true);
     }
 }

@@ -55,7 +55,8 @@ enum func_flag {
     FUNC_READS_SEQUENCE = 1 << 1, /* the value that the session has drawn last */
     /* It needs what only the primary has: advisory locks, the session's settings there, or the
      * fate of a transaction, because a rollback writes no log entry. Unlocking needs no flag:
-     * a session that holds a lock is served by the primary. */
+     * a session that holds a lock is served by the primary. lo_open() has it because its
+     * descriptor could not follow a pipeline there. */
     FUNC_ON_PRIMARY = 1 << 2,
     FUNC_SETS_CONFIG = 1 << 3, /* it acts as SET; its arguments are name, value and is_local */
     /* It knows nothing of other rows, so its statement keeps its batches (plan/call_order.c).

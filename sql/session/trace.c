@@ -1,6 +1,7 @@
 /* trace.c: see trace.h. A trace is the start of the transaction (8 bytes), trace.lock_term
  * (8 bytes), trace.refusal_count (4 bytes), the count of the answers behind which it ends or 0
- * for a whole unit (4 bytes), and then entries of a kind (1 byte), a key (4 bytes) and a value:
+ * for a whole unit (4 bytes), the start of the unit's first transaction (8 bytes), and then
+ * entries of a kind (1 byte), a key (4 bytes) and a value:
  *
  *   'N'  nextval()   the sequence; its value, and the CSN that was visible (8 bytes each)
  *   'O'  nextval()   0; the value of a sequence that the transaction has made or altered
@@ -12,6 +13,7 @@
  *   'F'  a fetch from a held cursor   a hash of its name; its position before (8 bytes)
  *   'R'  chance      the size of the value; the value
  *   'X'  EXECUTE     0; a hash of the statement's text (8 bytes)
+ *   'T'  a transaction behind a ROLLBACK   0; its start (8 bytes)
  *   'B'  the opening of a block   0; its modes, and those that an error leaves (1 byte each)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/trace.h"
@@ -31,7 +33,8 @@
 #define LOCK_TERM_AT 8U
 #define REFUSALS_AT 16U
 #define ANSWERS_AT 20U
-#define HEAD_BYTES 24U
+#define FIRST_START_AT 24U
+#define HEAD_BYTES 32U
 #define SETVAL_BYTES 9U
 #define ENTRY_HEAD_BYTES 5U
 #define SEEN_BYTES 13U
@@ -83,6 +86,7 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     }
     trace->earlier_at = trace->seen_at = trace->given_at = HEAD_BYTES;
     trace->answer_count = trace->given_count = 0;
+    trace->first_start_us = 0;
     trace->limit_bytes = limit_bytes;
     trace->is_partial = trace->is_unrepeatable = false;
     trace->sets_sequences = false;
@@ -160,6 +164,9 @@ fill_head(struct sql_session *session)
         return false;
     }
     put_be64(trace->bytes.data, (uint64_t)session->cx.txn_start_us);
+    put_be64(trace->bytes.data + FIRST_START_AT,
+             (uint64_t)(trace->first_start_us != 0 ? trace->first_start_us
+                                                   : session->cx.txn_start_us));
     put_be64(trace->bytes.data + LOCK_TERM_AT, trace->lock_term);
     put_be32(trace->bytes.data + REFUSALS_AT, trace_follows(trace)
                                                   ? get_be32(trace->earlier.data + REFUSALS_AT)
@@ -185,8 +192,12 @@ extend(struct buf *trace_io, const uint8_t *head, uint32_t answer_count, struct 
     if (trace_io->size == 0) {
         buf_append(trace_io, (const uint8_t[HEAD_BYTES]){0}, HEAD_BYTES);
     }
-    memcpy(trace_io->data, head, ANSWERS_AT);
-    put_be32(trace_io->data + ANSWERS_AT, get_be32(trace_io->data + ANSWERS_AT) + answer_count);
+    answer_count += get_be32(trace_io->data + ANSWERS_AT);
+    const uint32_t refusal_count = /* the pieces may be of two sessions */
+        MAX(get_be32(trace_io->data + REFUSALS_AT), get_be32(head + REFUSALS_AT));
+    memcpy(trace_io->data, head, HEAD_BYTES);
+    put_be32(trace_io->data + REFUSALS_AT, refusal_count);
+    put_be32(trace_io->data + ANSWERS_AT, answer_count);
     buf_append(trace_io, entries.data, entries.size);
 }
 
@@ -245,12 +256,6 @@ bool
 trace_is_replay(const struct sql_context *cx)
 {
     return trace_follows(&cx->session->trace);
-}
-
-int64_t
-trace_start_us(const struct trace *trace, int64_t now_us)
-{
-    return trace_follows(trace) ? sql_trace_start_us(buf_slice(&trace->earlier)) : now_us;
 }
 
 void
@@ -564,6 +569,20 @@ trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *seque
 
 /* ---- a block that begins behind the end of another transaction ---- */
 
+int64_t
+trace_start_us(struct trace *trace, int64_t now_us)
+{
+    if (trace->first_start_us == 0) {
+        return trace_follows(trace) ? (int64_t)get_be64(trace->earlier.data + FIRST_START_AT)
+                                    : now_us;
+    }
+    uint8_t start[8];
+    put_be64(start, (uint64_t)now_us);
+    UNUSED(recall(trace, 'T', 0, start, sizeof(start)));
+    note(trace, 'T', 0, start, sizeof(start));
+    return (int64_t)get_be64(start);
+}
+
 /* What is rolled back may run again with the rest of its record. But no forfeit tells that its
  * advisory locks have gone, and a second run of the unit might not reach its ROLLBACK. */
 void
@@ -571,6 +590,9 @@ trace_transaction_end(struct sql_session *session, bool committed)
 {
     session->trace.is_unrepeatable |= committed || sql_block_has_locks(session);
     session->trace.is_behind_end = true;
+    if (!committed && session->trace.first_start_us == 0) {
+        session->trace.first_start_us = session->cx.txn_start_us;
+    }
     advisory_expect_end(session);
 }
 
@@ -584,7 +606,8 @@ sql_trace_opening(struct sql_session *session, struct buf *trace_out)
     session->trace.is_behind_end = false;
     if (is_opening) {
         buf_be64(trace_out, (uint64_t)session->cx.txn_start_us);
-        buf_append(trace_out, (const uint8_t[HEAD_BYTES]){0}, HEAD_BYTES - LOCK_TERM_AT);
+        buf_append(trace_out, (const uint8_t[HEAD_BYTES]){0}, FIRST_START_AT - LOCK_TERM_AT);
+        buf_be64(trace_out, (uint64_t)session->cx.txn_start_us);
         buf_u8(trace_out, 'B');
         buf_be32(trace_out, 0);
         buf_u8(trace_out, sql_block_modes(session));

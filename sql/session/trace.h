@@ -15,6 +15,7 @@ struct trace {
     size_t seen_at;    /* in `bytes`: from here on there are only entries of currval() */
     size_t given_at;   /* in `bytes`: sql_trace_answer() has given the entries before it */
     uint32_t answer_count, given_count; /* its calls: all, and up to that one */
+    int64_t first_start_us; /* of the first transaction that it has rolled back; 0: none */
     size_t limit_bytes;
     bool is_partial, is_unrepeatable, sets_sequences;
     bool is_needed;          /* sql_trace_is_needed() */
@@ -30,7 +31,7 @@ void trace_deinit(struct trace *trace);
 bool trace_follows(const struct trace *trace);      /* an earlier one */
 bool trace_is_replay(const struct sql_context *cx); /* the same for its session */
 /* The start of a transaction that would begin at `now_us`. */
-int64_t trace_start_us(const struct trace *trace, int64_t now_us);
+int64_t trace_start_us(struct trace *trace, int64_t now_us);
 void trace_statement(struct sql_context *cx, const struct ast_statement *statement);
 /* A transaction has committed, or ROLLBACK ends it. */
 void trace_transaction_end(struct sql_session *session, bool committed);

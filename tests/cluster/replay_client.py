@@ -28,6 +28,7 @@ NEW_ITEM = "INSERT INTO item (k) VALUES ({k}) RETURNING item::text"
 ITEMS = "SELECT item::text FROM item WHERE k = {k}"
 WAIT = "INSERT INTO locked VALUES (0)"
 PREPARE_AND_WAIT = f"DO $$BEGIN EXECUTE 'PREPARE n AS SELECT 3'; {WAIT}; END$$"
+RENEW = "DO $$BEGIN EXECUTE 'DEALLOCATE e'; EXECUTE 'PREPARE e AS SELECT 3'; END$$"
 COPY = "COPY item (k) FROM STDIN"
 COUNT = "SELECT count(*) FROM item WHERE k = {k}"
 NONE_PREPARED = ("SELECT count(*) FROM pg_prepared_statements", "0 SELECT 1 I")
@@ -250,6 +251,13 @@ CASES = {
                                             (READ, "1 SELECT 1 I")]),
     "failure is gone": case(["BEGIN", TWICE], [(ADD, "ERROR * E"), ROLLBACK, (READ, "SELECT 0 I")],
                             "DELETE FROM account WHERE k = {k}"),
+    "now between rollbacks": case([f"BEGIN; SELECT now(); ROLLBACK AND CHAIN; SELECT now(); ROLLBACK AND CHAIN; {ADD}"],
+                                  [COMMIT, (READ, "1 SELECT 1 I")]),
+    "names of a routine in a part": case(["PREPARE e AS " + CHANGE, f"P {ADD}|R|H", f"P {RENEW}|R|H", "P COMMIT|R|H"],
+                                         [("H|S", "I"), ("EXECUTE e", "3 SELECT 1 I")]),
+    "nothing unlocked in a part": case([f"P {UNLOCK}|R|H", f"P {ADD}|R|H"], [("H|S", "I"), (READ, "1 SELECT 1 I")]),
+    "locks change in a part": case(["P SELECT pg_advisory_unlock_all()|R|H", f"P {KEEP}|R|H", f"P {ADD}|R|H"],
+                                   [("H|S", "I"), (READ, "1 SELECT 1 I"), *KEPT_ONCE]),
     "part behind a rollback": case(["BEGIN", ADD, "P ROLLBACK|R|H", f"P {ADD}|R|H"],
                                    [(f"P {ADD}|R|S", "UPDATE 1 I"), (READ, "2 SELECT 1 I")]),
     "rollback at hand": case(["BEGIN", ADD], [(f"P ROLLBACK|R|P BEGIN|R|P {WAIT}|R|S", "ROLLBACK BEGIN INSERT 0 1 T"),

@@ -10,6 +10,7 @@
 
 struct touched_name {
     struct named named;
+    bool is_told;
     char name[];
 };
 
@@ -28,7 +29,7 @@ forget(struct routine_effects *effects)
         names_remove(&effects->touched, named);
         memory_free(CONTAINER_OF(named, struct touched_name, named));
     }
-    effects->discards_plans = effects->discards_sequences = false;
+    effects->discards_plans = effects->discards_sequences = effects->has_told = false;
 }
 
 void
@@ -41,7 +42,10 @@ routine_effects__deinit(struct routine_effects *effects)
 static void
 touch(struct routine_effects *effects, const char *name)
 {
-    if (name[0] != '\0' && names_find(&effects->touched, name) == NULL) {
+    struct named *known = names_find(&effects->touched, name);
+    if (known != NULL) {
+        CONTAINER_OF(known, struct touched_name, named)->is_told = false;
+    } else if (name[0] != '\0') {
         const size_t size = strlen(name) + 1;
         struct touched_name *touched = memory_zalloc_anyway(sizeof(*touched) + size);
         touched->named.name = memcpy(touched->name, name, size);
@@ -106,11 +110,18 @@ bool
 sql_has_routine_effects(const struct sql_session *session)
 {
     const struct routine_effects *effects = &session->routines.effects;
-    return effects->touched.count > 0 || effects->discards_plans || effects->discards_sequences;
+    return effects->touched.count > 0 || effects->discards_plans ||
+           effects->discards_sequences || effects->has_told;
+}
+
+bool
+sql_routine_has_touched(struct sql_session *session, const char *name)
+{
+    return names_find(&session->routines.effects.touched, name) != NULL;
 }
 
 void
-sql_take_routine_effects(struct sql_session *session, sql_routine_effect_fn each, void *arg)
+sql_tell_routine_effects(struct sql_session *session, sql_routine_effect_fn each, void *arg)
 {
     struct routine_effects *effects = &session->routines.effects;
     if (effects->discards_plans) {
@@ -120,6 +131,11 @@ sql_take_routine_effects(struct sql_session *session, sql_routine_effect_fn each
         each(arg, SQL_DISCARDED_SEQUENCES, "");
     }
     for (struct named *one = NULL; (one = names_next(&effects->touched, one)) != NULL;) {
+        struct touched_name *touched = CONTAINER_OF(one, struct touched_name, named);
+        if (touched->is_told) {
+            continue;
+        }
+        touched->is_told = true;
         const struct named_prepared *named = prepared__find(session, one->name);
         const struct sql_prepared *prepared = named != NULL ? named->prepared : NULL;
         const bool is_parsed = prepared != NULL && prepared->owner == NULL;
@@ -128,5 +144,13 @@ sql_take_routine_effects(struct sql_session *session, sql_routine_effect_fn each
             each(arg, SQL_NAME_IS_PREPARED, one->name);
         }
     }
-    forget(effects);
+    effects->has_told = sql_has_routine_effects(session);
+    effects->discards_plans = effects->discards_sequences = false;
+}
+
+void
+sql_take_routine_effects(struct sql_session *session, sql_routine_effect_fn each, void *arg)
+{
+    sql_tell_routine_effects(session, each, arg);
+    forget(&session->routines.effects);
 }

@@ -14,6 +14,7 @@ struct ast_statement;
 struct routine_effects {
     struct names touched; /* of prepared statements */
     bool discards_plans, discards_sequences;
+    bool has_told; /* by sql_tell_routine_effects() */
 };
 
 void routine_effects__init(struct routine_effects *effects);
