@@ -403,6 +403,20 @@ adopt_roles(struct relay *relay)
     }
 }
 
+/* Their commits here are not those of the client's unit, which may still be replayed. */
+static void
+repeat_lasting_notes(void *arg)
+{
+    struct relay *relay = arg;
+    LIST_EACH(link, &relay->block_notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (note->ran_there && outlasts_rollback(note)) {
+            UNUSED(repeat_here(relay->client, note));
+        }
+    }
+}
+
 bool
 relay_block_ended(struct client *client, bool committed)
 {
@@ -414,6 +428,9 @@ relay_block_ended(struct client *client, bool committed)
     }
     forget_notes(&relay->bound_texts);
     relay__forget_portals(relay);
+    if (!committed && !list_empty(&relay->block_notes)) {
+        sql_trace_aside(client->session, repeat_lasting_notes, relay);
+    }
     LIST_EACH(link, &relay->block_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);

@@ -258,6 +258,8 @@ CASES = {
     "nothing unlocked in a part": case([f"P {UNLOCK}|R|H", f"P {ADD}|R|H"], [("H|S", "I"), (READ, "1 SELECT 1 I")]),
     "locks change in a part": case(["P SELECT pg_advisory_unlock_all()|R|H", f"P {KEEP}|R|H", f"P {ADD}|R|H"],
                                    [("H|S", "I"), (READ, "1 SELECT 1 I"), *KEPT_ONCE]),
+    "prepared before a rollback": case(["BEGIN", "PREPARE e AS " + ADD, "ROLLBACK AND CHAIN; EXECUTE e"],
+                                       [COMMIT, (READ, "1 SELECT 1 I")]),
     "part behind a rollback": case(["BEGIN", ADD, "P ROLLBACK|R|H", f"P {ADD}|R|H"],
                                    [(f"P {ADD}|R|S", "UPDATE 1 I"), (READ, "2 SELECT 1 I")]),
     "rollback at hand": case(["BEGIN", ADD], [(f"P ROLLBACK|R|P BEGIN|R|P {WAIT}|R|S", "ROLLBACK BEGIN INSERT 0 1 T"),
