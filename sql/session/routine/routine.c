@@ -148,7 +148,7 @@ read_body(struct sql_context *caller, struct routine *routine)
     if (routine->is_sample) {
         routine->function = instance_make_sample(function, &routine->arena);
     }
-    if (function->security_definer) {
+    if (function->security_definer && !routine->is_checked) { /* its creator checks a body */
         struct securable object;
         struct sql_context cx = *caller;
         cx.arena = &routine->arena;
