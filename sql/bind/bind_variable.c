@@ -20,6 +20,20 @@ variable_find(const struct variable_name *visible, const char *const *names, uns
     return NULL;
 }
 
+const char *const variable_system_names[] = {"ctid", "xmin", "tableoid", "xmax",
+                                             "cmin", "cmax", NULL};
+
+int
+variable_system_column_named(const char *name)
+{
+    for (int no = 0; variable_system_names[no] != NULL; no++) {
+        if (strcmp(variable_system_names[no], name) == 0) {
+            return no;
+        }
+    }
+    return -1;
+}
+
 struct variable_field *
 variable_find_field(struct variable_field *list, unsigned no, const char *name)
 {
@@ -153,6 +167,32 @@ bind_use(struct binder *b, struct scope *scope, struct variable_use use, struct 
     return STATUS_OK;
 }
 
+/* For a field that the variable lacks, as cx->diag says. */
+static enum status
+bind_system_column(struct binder *b, struct scope *scope, struct variable_use use,
+                   struct expr **expr_out)
+{
+    struct diag *diag = b->cx->diag;
+    const int column = variable_system_column_named(use.field);
+    if (column < 0 || strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_COLUMN) != 0) {
+        return STATUS_INVALID;
+    }
+    diag_clear(diag);
+    const unsigned *nos = variables_of(b)->system_nos;
+    const unsigned first = nos != NULL ? nos[use.variable->no] : 0;
+    if (column < VARIABLE_SYSTEM_COUNT && first != 0 && b->params->types[first] != TYPE_VOID) {
+        const struct variable_name hidden = {.no = first + (unsigned)column};
+        return bind_use(b, scope, (struct variable_use){&hidden, NULL}, expr_out);
+    }
+    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "system column \"%s\" of record \"%s\" is not supported", use.field,
+              use.variable->name);
+    diag_hint(diag,
+              "Only the rows of a trigger have ctid, xmin and tableoid. For another record, "
+              "name the column in the query that fills it.");
+    return STATUS_UNSUPPORTED;
+}
+
 enum status
 bind__current_of(struct binder *b, struct scope *scope, const char *name)
 {
@@ -265,8 +305,8 @@ bind__column_or_variable(struct binder *b, struct scope *scope, const struct ast
         }
         diag_clear(diag);
     }
-    TRY(check_field(b, use, diag));
-    return bind_use(b, scope, use, expr_out);
+    return check_field(b, use, diag) == STATUS_OK ? bind_use(b, scope, use, expr_out)
+                                                  : bind_system_column(b, scope, use, expr_out);
 }
 
 const struct ast_expr *

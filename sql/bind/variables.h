@@ -34,6 +34,19 @@ struct variable_field {
     bool is_used;   /* the binder sets it */
 };
 
+/* The system columns of a row variable are hidden variables, in this order. They have the type
+ * void while the row is not that of a trigger. */
+enum variable_system_column {
+    VARIABLE_CTID,
+    VARIABLE_XMIN,
+    VARIABLE_TABLEOID,
+    VARIABLE_SYSTEM_COUNT
+};
+/* The names of those, then of PostgreSQL's other system columns, then NULL. */
+extern const char *const variable_system_names[];
+/* Returns the place in that list, or -1. */
+int variable_system_column_named(const char *name);
+
 /* Which one counts where a name is both a column and a variable. */
 enum variable_conflict { CONFLICT_IS_ERROR, CONFLICT_USES_VARIABLE, CONFLICT_USES_COLUMN };
 
@@ -42,6 +55,7 @@ struct bind_variables {
     enum variable_conflict conflict;
     const struct row_shape **shapes; /* by number; NULL: no record, or it has no value yet */
     uint32_t *collations;            /* by number, as %TYPE gave them; 0: none */
+    const unsigned *system_nos;      /* by number: its first system column, or 0; NULL: all 0 */
     bool *used;                      /* by number; the binder sets them */
     bool *used_whole;                /* the same, without the uses of `fields` */
     struct variable_field *fields;   /* only for print_strict_params */

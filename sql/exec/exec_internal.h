@@ -400,7 +400,7 @@ struct row_writer {
     bool updates; /* its rows replace others */
     /* The table whose stored row it has loaded, and where its long values lie. */
     const struct table_def *source;
-    int64_t ctid; /* of the last row that an INSERT has written alone, or updated */
+    int64_t ctid; /* of the last row that was written alone, for RETURNING and triggers */
     struct row_writer *target;       /* it has encoded the last row: itself, or a partition's */
     struct partition_router *router; /* NULL: its rows stay in it, and it has no bounds */
     const struct row_writer

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_events.h"
+#include "sql/exec/system_columns.h"
 
 #include <stdlib.h>
 
@@ -34,6 +35,7 @@ insert_alone(struct row_batch *batch, struct sql_context *cx, struct slice tuple
     TRY(row_batch__flush(batch, cx));
     batch->failed = before;
     enum status status = table_insert(cx->txn, table->id, tuple, &result, cx->diag);
+    batch->writer->ctid = ctid_of_result(&result);
     return status == STATUS_OK ? key_events__inserted(cx, table, result.row, tuple)
                                : row_writer__refused(batch->writer, cx, &result, status);
 }
@@ -84,6 +86,7 @@ row_batch__flush(struct row_batch *batch, struct sql_context *cx)
         return row_writer__refused(batch->writer, cx, &result, status);
     }
     TRY(note_events(batch, cx, first));
+    batch->writer->ctid = tid_of_row(first.v + batch->count - 1, 0);
     batch->count = 0;
     buf_clear(&batch->tuples);
     return STATUS_OK;

@@ -16,6 +16,8 @@ struct queued_call {
     uint32_t turn; /* of a statement trigger: it is cancelled if the change has a later one */
     uint64_t keys_size;
     uint64_t old_size, new_size; /* 0: there is no such row */
+    int64_t old_ctid, new_ctid;
+    uint32_t old_xmin, new_xmin;
 };
 
 struct begun_change {
@@ -159,7 +161,11 @@ trigger_queue_add(struct sql_context *cx, const struct trigger_call *call, size_
         .event = (uint16_t)call->event,
         .is_initially_deferred = call->trigger->deferred,
         .change_no = find_change(queue, call->table->id, call->event),
-        .keys_size = keys_size};
+        .keys_size = keys_size,
+        .old_ctid = call->old_identity.ctid,
+        .new_ctid = call->new_identity.ctid,
+        .old_xmin = call->old_identity.xmin,
+        .new_xmin = call->new_identity.xmin};
     if (entry.change_no != 0) {
         entry.turn = change_at(queue, entry.change_no)->turn;
     } else {
@@ -229,8 +235,12 @@ read_call(struct sql_context *cx, struct slice record, const struct snapshot *sn
     const struct queued_call entry = head_of(record);
     const uint8_t *rows = arena_copy(cx->arena, record).data + sizeof(entry);
     const struct table_def *table;
-    *call_out = (struct trigger_call){
-        .event = entry.event, .snapshot = snapshot, .was_queued = true, .arena = cx->arena};
+    *call_out = (struct trigger_call){.event = entry.event,
+                                      .old_identity = {entry.old_ctid, entry.old_xmin},
+                                      .new_identity = {entry.new_ctid, entry.new_xmin},
+                                      .snapshot = snapshot,
+                                      .was_queued = true,
+                                      .arena = cx->arena};
     TRY(txn_check(cx->txn, cx->diag));
     TRY(catalog_find_table_by_id(cx, entry.table, &table));
     if (table == NULL) {

@@ -5,8 +5,10 @@
 #include "sql/exec/key_events.h"
 #include "sql/exec/partition_route.h"
 #include "sql/exec/record_log.h"
+#include "sql/exec/system_columns.h"
 #include "sql/exec/trigger_queue.h"
 #include "sql/func/func_session.h"
+#include "storage/txn/txn_id.h"
 
 #include <stdlib.h>
 
@@ -181,6 +183,8 @@ prepare_call(struct triggers *t, struct sql_context *cx, struct armed_trigger *a
                                       .event = type & EVENTS,
                                       .old = t->old,
                                       .new = t->new,
+                                      .old_identity = t->old_identity,
+                                      .new_identity = t->new_identity,
                                       .is_of_older_form = t->is_of_older_form,
                                       .arena = &t->scratch.arena};
     return STATUS_OK;
@@ -297,6 +301,7 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
 {
     scratch__reset(&t->scratch);
     t->old = t->new = NULL;
+    t->old_identity = t->new_identity = (struct row_identity){0};
     t->is_of_older_form = old != NULL && old->is_of_older_form;
     t->keys_size = cx->key_events->pending.size;
     /* A row that moves to another partition is deleted here. */
@@ -304,6 +309,13 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
         old != NULL && (t->columns != NULL || triggers__fire(t, cx, TRIGGER_ROW | event) ||
                         triggers__fire(t, cx, early_type(t, event)));
     return is_read ? read_row(t, cx, old, &t->old) : STATUS_OK;
+}
+
+void
+triggers__identify_old(struct triggers *t, const struct change_result *result)
+{
+    t->old_identity = (struct row_identity){tid_of_row(result->row.v, result->old_revision),
+                                            xmin_of_writer(result->old_writer)};
 }
 
 /* A long value that the trigger has left alone stays in its stored form. */
@@ -397,7 +409,11 @@ triggers__after_row(struct triggers *t, struct sql_context *cx, enum trigger_typ
         return STATUS_OK;
     }
     t->new = NULL;
-    TRY(new != NULL ? read_row(t, cx, new, &t->new) : STATUS_OK);
+    if (new != NULL) {
+        TRY(read_row(t, cx, new, &t->new));
+        t->new_identity =
+            (struct row_identity){new->target->ctid, xmin_of_writer(txn_writer(cx->txn))};
+    }
     for (unsigned i = 0; i < t->count; i++) {
         struct trigger_call call;
         TRY(prepare_call(t, cx, &t->armed[i], TRIGGER_ROW | event, &call));

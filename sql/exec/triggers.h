@@ -22,8 +22,9 @@ struct triggers {
     struct armed_trigger *armed;
     struct scratch scratch;
     struct value *old, *new; /* by column_no, with plain values; NULL: there is no such row */
-    bool is_of_older_form;   /* of `old`, as in struct row_writer */
-    size_t keys_size;        /* of key_events.pending before the row was changed */
+    struct row_identity old_identity, new_identity;
+    bool is_of_older_form;               /* of `old`, as in struct row_writer */
+    size_t keys_size;                    /* of key_events.pending before the row was changed */
     unsigned captured[TRANSITION_SIDES]; /* the events that have such a transition table */
     struct buf held[TRANSITION_SIDES];   /* tuples on their way there */
     struct scratch held_scratch;
@@ -52,12 +53,14 @@ bool triggers__fire(const struct triggers *triggers, const struct sql_context *c
 MUST_CHECK enum status triggers__next_row(struct triggers *triggers, struct sql_context *cx,
                                           enum trigger_type event,
                                           const struct row_writer *old);
+/* Tells which stored version `old` is, by the result of locking or changing it. */
+void triggers__identify_old(struct triggers *triggers, const struct change_result *result);
 /* `new` holds the new row, which the triggers may change; NULL for DELETE. *goes_on_out false:
  * one of them wants the row to be left alone. For a view these are its INSTEAD OF triggers. */
 MUST_CHECK enum status triggers__before_row(struct triggers *triggers, struct sql_context *cx,
                                             enum trigger_type event, struct row_writer *new,
                                             bool *goes_on_out);
-/* Once the row is written and its key events are noted. */
+/* Once the row is written, its key events are noted, and new->target has its ctid. */
 MUST_CHECK enum status triggers__after_row(struct triggers *triggers, struct sql_context *cx,
                                            enum trigger_type event,
                                            const struct row_writer *new);

@@ -116,6 +116,7 @@ fire_before(struct change_node *change, enum trigger_type event, struct row_vers
                        deletes ? ROW_LOCK_UPDATE : change->node.plan->modify.row_lock,
                        LOCK_WAIT, &change->newest, result, cx->diag));
     if (result->outcome == ROW_DONE) {
+        triggers__identify_old(triggers, result);
         TRY(triggers__before_row(triggers, cx, event, deletes ? NULL : writer, &goes_on));
     }
     change->is_skipped = !goes_on;
@@ -163,6 +164,7 @@ move_row(struct change_node *change, struct row_version read, struct slice old,
         return STATUS_OK;
     }
     if (writer->source_triggers != NULL) {
+        triggers__identify_old(writer->source_triggers, result);
         TRY(triggers__after_row(writer->source_triggers, cx, TRIGGER_DELETE, NULL));
     }
     if (to != NULL) {
@@ -201,6 +203,10 @@ note_change(struct change_node *change, const struct batch *in, unsigned row,
     }
     enum trigger_type event =
         triggers == writer->source_triggers ? event_of(&change->node) : TRIGGER_INSERT;
+    triggers__identify_old(triggers, result);
+    if (!deletes) {
+        writer->target->ctid = ctid_of_result(result);
+    }
     return triggers__after_row(triggers, cx, event, deletes ? NULL : writer);
 }
 

@@ -78,11 +78,11 @@ version_found(const struct change_result *found)
     return (struct row_version){.row = found->conflicting_row, .csn = found->csn};
 }
 
-/* Locks the version that was found and brings it into `existing`. *there_out false: it has
- * gone, or has changed and may have another key now. */
+/* Locks the version that was found and brings it into `existing`. An outcome other than
+ * ROW_DONE: it has gone, or has changed and may have another key now. */
 static enum status
 lock_existing(struct upsert *upsert, struct node *node, struct object_id table,
-              const struct change_result *found, bool *there_out)
+              const struct change_result *found, struct change_result *locked_out)
 {
     struct sql_context *cx = node->ex->cx;
     if (found->conflicting_is_new) {
@@ -93,12 +93,9 @@ lock_existing(struct upsert *upsert, struct node *node, struct object_id table,
                   "have duplicate constrained values.");
         return STATUS_INVALID;
     }
-    struct change_result result;
     TRY(check_visible(cx, found));
-    TRY(table_lock_version(cx->txn, table, version_found(found), node->plan->modify.row_lock,
-                           &upsert->existing, &result, cx->diag));
-    *there_out = result.outcome == ROW_DONE;
-    return STATUS_OK;
+    return table_lock_version(cx->txn, table, version_found(found), node->plan->modify.row_lock,
+                              &upsert->existing, locked_out, cx->diag);
 }
 
 /* The row that is there, then the new one, side by side. */
@@ -133,7 +130,8 @@ load_existing(struct upsert *upsert, struct node *node, struct object_id table,
 
 /* Makes the new version in the writer; *changed_out false: a trigger did not want it. */
 static enum status
-assign(struct upsert *upsert, struct node *node, const struct batch *both, bool *changed_out)
+assign(struct upsert *upsert, struct node *node, const struct batch *both,
+       const struct change_result *locked, bool *changed_out)
 {
     const struct plan_conflict *plan = upsert->plan;
     struct triggers *triggers = upsert->writer.source_triggers;
@@ -144,8 +142,10 @@ assign(struct upsert *upsert, struct node *node, const struct batch *both, bool 
         TRY(px__eval(node->ex, plan->values[i], both, arena, &values[i]));
     }
     TRY(triggers__hold_old(&upsert->writer, cx, TRIGGER_UPDATE));
-    TRY(triggers == NULL ? STATUS_OK
-                         : triggers__next_row(triggers, cx, TRIGGER_UPDATE, &upsert->writer));
+    if (triggers != NULL) {
+        TRY(triggers__next_row(triggers, cx, TRIGGER_UPDATE, &upsert->writer));
+        triggers__identify_old(triggers, locked);
+    }
     for (unsigned i = 0; i < plan->value_count; i++) {
         row_writer__set(&upsert->writer, plan->column_nos[i], &values[i], 0);
     }
@@ -157,7 +157,8 @@ assign(struct upsert *upsert, struct node *node, const struct batch *both, bool 
 /* SET over both rows; *changed_out false: WHERE did not want it. */
 static enum status
 update_existing(struct upsert *upsert, struct node *node, const struct row_writer *new,
-                struct row_version read, struct csn rows_csn, bool *changed_out)
+                struct row_version read, const struct change_result *locked,
+                struct csn rows_csn, bool *changed_out)
 {
     const struct plan_conflict *plan = upsert->plan;
     struct execution *ex = node->ex;
@@ -169,7 +170,7 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     TRY(load_existing(upsert, node, table->id, existing, rows_csn));
     join_rows(&upsert->writer, new, arena, &both);
     TRY(px__holds(ex, plan->where, &both, arena, changed_out));
-    TRY(*changed_out ? assign(upsert, node, &both, changed_out) : STATUS_OK);
+    TRY(*changed_out ? assign(upsert, node, &both, locked, changed_out) : STATUS_OK);
     if (!*changed_out) {
         return STATUS_OK;
     }
@@ -266,13 +267,14 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
         if (!plan->updates) {
             return check_visible(cx, &result);
         }
-        bool there = false, changed = false;
+        struct change_result locked = {.outcome = ROW_GONE};
+        bool changed = false;
         const struct csn own = look_at(cx->txn, rows_csn);
-        status = lock_existing(upsert, node, target->table->id, &result, &there);
+        status = lock_existing(upsert, node, target->table->id, &result, &locked);
         look_at(cx->txn, own);
         TRY(status);
-        if (there) {
-            TRY(update_existing(upsert, node, writer, version_found(&result), rows_csn,
+        if (locked.outcome == ROW_DONE) {
+            TRY(update_existing(upsert, node, writer, version_found(&result), &locked, rows_csn,
                                 &changed));
             *row_out = changed ? &upsert->writer : NULL;
             return STATUS_OK;

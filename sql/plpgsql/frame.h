@@ -72,6 +72,18 @@ MUST_CHECK enum status pl__set(struct pl_frame *f, const struct pl_variable *var
                                struct typed_value value);
 MUST_CHECK enum status pl__store(struct pl_frame *f, const struct pl_target *target,
                                  struct typed_value value);
+/* The system columns of a variable, in the order of enum variable_system_column. */
+struct pl_system_columns {
+    bool are_known;
+    struct value values[VARIABLE_SYSTEM_COUNT];
+};
+/* pl__set() of what `sql` has just given; `sql` may be NULL. If it only names a variable, the
+ * system columns of that one come along. */
+MUST_CHECK enum status pl__assign(struct pl_frame *f, const struct pl_variable *variable,
+                                  const struct pl_sql *sql, struct typed_value value);
+/* After pl__set(), which leaves them unknown. */
+void pl__set_system_columns(struct pl_frame *f, unsigned no,
+                            const struct pl_system_columns *columns);
 /* A row goes into one target of a row type, or field by field into a list of targets. */
 MUST_CHECK enum status pl__store_row(struct pl_frame *f, const struct pl_target *targets,
                                      struct typed_value row);

@@ -406,10 +406,12 @@ read_program(struct pl_parser *p)
     while (pl__take(p, "#")) {
         TRY(read_directive(p));
     }
+    const struct pl_token *first = p->at;
     pl__add_parameters(p);
     p->program->block = arena_new(p->arena, struct pl_statement);
     TRY(read_scope(p, p->program->block));
     pl__take(p, ";");
+    pl__add_system_columns(p, first);
     return p->at->text.size == 0 ? STATUS_OK : pl__syntax_error(p, "syntax error");
 }
 

@@ -4,6 +4,7 @@
 #include "sql/bind/bind.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/polymorphic.h"
+#include "sql/parse/parse_limits.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/types/collation.h"
 
@@ -96,6 +97,37 @@ pl__add_parameters(struct pl_parser *p)
     } else if (function->func.result == TYPE_EVENT_TRIGGER) {
         pl__add_variable(p, "tg_event", TYPE_TEXT);
         pl__add_variable(p, "tg_tag", TYPE_TEXT);
+    }
+}
+
+static bool
+names_system_column(struct pl_parser *p, const struct pl_token *at)
+{
+    for (; at < p->at; at++) {
+        if (pl__is(at, ".") && pl__is_name(at + 1) &&
+            variable_system_column_named(parse_name_of(at[1].text, p->arena)) >= 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+pl__add_system_columns(struct pl_parser *p, const struct pl_token *first)
+{
+    struct pl_program *program = p->program;
+    if (p->routine->function->func.result != TYPE_TRIGGER || !names_system_column(p, first)) {
+        return;
+    }
+    const unsigned count = program->variable_count;
+    program->system_nos = arena_array(p->arena, unsigned, count *(1 + VARIABLE_SYSTEM_COUNT));
+    for (const struct pl_variable *one = program->variables; one->no < count; one = one->next) {
+        if (type_is_row(type_without_domain(one->declared.type))) {
+            program->system_nos[one->no] = program->variable_count;
+            for (unsigned i = 0; i < VARIABLE_SYSTEM_COUNT; i++) {
+                pl__add_variable(p, variable_system_names[i], TYPE_VOID);
+            }
+        }
     }
 }
 

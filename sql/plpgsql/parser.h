@@ -91,6 +91,8 @@ pl_read_fn pl__read_assignment, pl__read_sql, pl__read_perform, pl__read_execute
 /* A variable that is visible from here on. */
 struct pl_variable *pl__add_variable(struct pl_parser *p, const char *name,
                                      const struct type *type);
+/* Last of all, for a trigger function whose tokens from `first` on name a system column. */
+void pl__add_system_columns(struct pl_parser *p, const struct pl_token *first);
 void pl__add_parameters(struct pl_parser *p);
 /* The name in a declaration. It may repeat only those from `outer` on. */
 MUST_CHECK enum status pl__new_name(struct pl_parser *p, const struct variable_name *outer,

@@ -174,6 +174,7 @@ struct pl_program {
     struct pl_variable *variables;
     unsigned variable_count;
     const struct pl_variable *found;
+    unsigned *system_nos; /* as in struct bind_variables; NULL: the body names no such column */
     struct pl_statement *block;
     struct row_shape *shapes;    /* all that its records have had, each once */
     const struct type *row_type; /* of NEW and OLD, from the first call on */

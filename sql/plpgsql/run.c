@@ -144,7 +144,7 @@ initialize(struct pl_frame *f, const struct pl_variable *variable)
             TYPE_REFCURSOR, {.bytes = slice_from_text(variable->declared.name)}, NULL};
     }
     TRY(variable->initial != NULL ? pl__evaluate(f, variable->initial, &value) : STATUS_OK);
-    return pl__set(f, variable, value);
+    return pl__assign(f, variable, variable->initial, value);
 }
 
 enum status

@@ -40,6 +40,7 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
         variables->used_whole = arena_array(arena, bool, count);
         variables->shapes = arena_array(arena, const struct row_shape *, count);
         variables->collations = arena_array(arena, uint32_t, count);
+        variables->system_nos = f->program->system_nos;
         for (const struct pl_variable *one = f->program->variables; one != NULL;
              one = one->next) {
             variables->collations[one->no] = one->declared.collation;
@@ -761,7 +762,8 @@ pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
         return STATUS_OK;
     }
     if (!has_from(s->sql)) {
-        return pl__store(f, s->targets, value);
+        return s->targets->field == NULL ? pl__assign(f, s->targets->variable, s->sql, value)
+                                         : pl__store(f, s->targets, value);
     }
     /* In PostgreSQL, the cast to the target's type is a part of the query. */
     f->asked = (struct pl_asked){s->sql->noun, s->sql->text, NULL};

@@ -4,6 +4,7 @@
 #include "sql/func/system/object_address.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/types/record.h"
+#include "sql/types/tid.h"
 
 /* A temporary table has no row type, so its rows are records. */
 static const struct type *
@@ -16,6 +17,23 @@ row_type_of(struct pl_frame *f)
         f->program->row_type = type != NULL ? type : TYPE_RECORD;
     }
     return f->program->row_type;
+}
+
+/* As in PostgreSQL, a row that is not stored has a ctid that finds nothing, and no table. */
+static void
+set_identity(struct pl_frame *f, const struct pl_variable *variable,
+             struct row_identity identity)
+{
+    const bool is_null = f->values[variable->no].is_null, is_stored = identity.ctid != 0;
+    const struct pl_system_columns columns = {
+        .are_known = true,
+        .values = {
+            [VARIABLE_CTID] = {.i64 = is_stored ? identity.ctid : tid_make(UINT32_MAX, 0),
+                               .is_null = is_null},
+            [VARIABLE_XMIN] = {.u32 = identity.xmin, .is_null = is_null},
+            [VARIABLE_TABLEOID] = {.u32 = is_stored ? f->call->trigger->table->id.v : 0,
+                                   .is_null = is_null}}};
+    pl__set_system_columns(f, variable->no, &columns);
 }
 
 /* Without a row the variable is NULL, and still has the fields of the table. */
@@ -84,7 +102,12 @@ pl__set_trigger_variables(struct pl_frame *f)
     v[TG_NARGS] = (struct value){.i32 = (int32_t)trigger->argument_count};
     v[TG_ARGV] = argument_array(f, trigger);
     TRY(set_row(f, new, call->new));
-    return set_row(f, old, call->old);
+    TRY(set_row(f, old, call->old));
+    if (f->program->system_nos != NULL) {
+        set_identity(f, new, call->new_identity);
+        set_identity(f, old, call->old_identity);
+    }
+    return STATUS_OK;
 }
 
 bool

@@ -318,8 +318,42 @@ pl__renew_variable(struct pl_frame *f, unsigned no)
     return now == f->types[no] ? STATUS_OK : pl__convert_variable(f, no, now);
 }
 
-enum status
-pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_value value)
+/* Those of the variable that `sql` has just given as `value`, if it only names one. */
+static struct pl_system_columns
+system_columns_of(const struct pl_frame *f, const struct pl_sql *sql,
+                  const struct typed_value *value)
+{
+    struct pl_system_columns columns = {0};
+    const struct plan_unit *unit = sql->prepared->statements[0].unit;
+    const struct expr *source = unit != NULL ? unit->query->targets[0].expr : NULL;
+    if (source == NULL || source->kind != EXPR_PARAM ||
+        f->values[source->param_no - 1].is_null != value->value.is_null) {
+        return columns;
+    }
+    const unsigned first = f->program->system_nos[source->param_no - 1];
+    columns.are_known = first != 0 && f->types[first] != TYPE_VOID;
+    if (columns.are_known) {
+        memcpy(columns.values, &f->values[first], sizeof(columns.values));
+    }
+    return columns;
+}
+
+void
+pl__set_system_columns(struct pl_frame *f, unsigned no, const struct pl_system_columns *columns)
+{
+    const struct type *const types[] = {
+        [VARIABLE_CTID] = TYPE_TID, [VARIABLE_XMIN] = TYPE_XID, [VARIABLE_TABLEOID] = TYPE_OID};
+    const unsigned first = f->program->system_nos != NULL ? f->program->system_nos[no] : 0;
+    for (unsigned i = 0; first != 0 && i < VARIABLE_SYSTEM_COUNT; i++) {
+        set_type(f, first + i, columns->are_known ? types[i] : TYPE_VOID);
+        f->values[first + i] = columns->values[i];
+        f->values[first + i].is_null |= !columns->are_known;
+    }
+}
+
+/* The variable keeps its system columns. */
+static enum status
+set_value(struct pl_frame *f, const struct pl_variable *variable, struct typed_value value)
 {
     const struct row_shape *shape = f->shapes[variable->no];
     bool is_record = variable->is_dynamic && variable->declared.name[0] != '\0';
@@ -358,6 +392,16 @@ pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_val
     return STATUS_OK;
 }
 
+enum status
+pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_value value)
+{
+    TRY(set_value(f, variable, value));
+    if (f->program->system_nos != NULL) {
+        pl__set_system_columns(f, variable->no, &(struct pl_system_columns){0});
+    }
+    return STATUS_OK;
+}
+
 static enum status
 set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value value)
 {
@@ -390,9 +434,26 @@ set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value
         record_add(&builder, &field);
     }
     TRY(record_finish(&builder, status, &f->scratch, &new.value.bytes, f->cx->diag));
+    if (!found && variable_system_column_named(target->field) >= 0) {
+        return pl__error(f, "feature_not_supported", "cannot assign to system column \"%s\"",
+                         target->field);
+    }
     return found
-               ? pl__set(f, variable, new)
+               ? set_value(f, variable, new)
                : variable_report_no_field(f->cx->diag, variable->declared.name, target->field);
+}
+
+enum status
+pl__assign(struct pl_frame *f, const struct pl_variable *variable, const struct pl_sql *sql,
+           struct typed_value value)
+{
+    if (f->program->system_nos == NULL || sql == NULL) {
+        return pl__set(f, variable, value);
+    }
+    const struct pl_system_columns columns = system_columns_of(f, sql, &value);
+    TRY(set_value(f, variable, value));
+    pl__set_system_columns(f, variable->no, &columns);
+    return STATUS_OK;
 }
 
 enum status

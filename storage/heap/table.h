@@ -255,6 +255,8 @@ struct change_result {
     struct csn csn;               /* ROW_CHANGED, ROW_EXISTS: names the version that was met */
     uint32_t writer;              /* ROW_CHANGED: of that version */
     uint8_t revision;             /* the same, or of the version that an update has made */
+    uint8_t old_revision;         /* ROW_DONE: of the version that was changed or locked */
+    uint32_t old_writer;          /* the same */
     struct object_id conflicting; /* 23505: the unique index, and the row in its way; 54000: the
                                      index whose key is too long */
     struct row_id conflicting_row;

@@ -421,6 +421,8 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
         *done_out = true;
         return STATUS_OK;
     }
+    result->old_revision = change->walk.version.revision;
+    result->old_writer = change->walk.version.writer;
     gate_enter(change->heap.pages);
     enum status status = change->access.only_locks
                              ? txn_claim_term(change->txn, diag)

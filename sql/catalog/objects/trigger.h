@@ -56,12 +56,19 @@ struct trigger_def {
 /* Where an UPDATE takes a column's new value from. */
 enum update_source { SOURCE_SAME_COLUMN, SOURCE_OTHER_COLUMN, SOURCE_EXPRESSION };
 
+/* The system columns of OLD or NEW. */
+struct row_identity {
+    int64_t ctid; /* 0: the row is not stored, as in a view or before it is written */
+    uint32_t xmin;
+};
+
 /* One call of a trigger's function. Rows are by column_no, and NULL if the event has none. */
 struct trigger_call {
     const struct trigger_def *trigger;
     const struct table_def *table;
     enum trigger_type event;
     const struct value *old, *new;
+    struct row_identity old_identity, new_identity;
     bool is_of_older_form;  /* `old` was stored before a column was added or dropped */
     const uint8_t *sources; /* enum update_source, before an UPDATE of a row; else NULL */
     /* What a queued function reads unless it is VOLATILE. NULL: that state is lost, because an

@@ -26,6 +26,9 @@ copy_description(struct arena *arena, struct bind_params params)
         *own = *params.variables;
         own->shapes = copy_array(arena, own->shapes, count, sizeof(const struct row_shape *));
         own->collations = copy_array(arena, own->collations, count, sizeof(uint32_t));
+        if (own->system_nos != NULL) {
+            own->system_nos = copy_array(arena, own->system_nos, count, sizeof(unsigned));
+        }
         own->used = arena_array(arena, bool, count + 1);
         own->used_whole = arena_array(arena, bool, count + 1);
         params.variables = own;

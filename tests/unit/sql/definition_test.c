@@ -109,6 +109,10 @@ definitions__not_built__0a000(void **state)
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a relation or a change in the default of a parameter needs cluster "
          "version 0.6.1\nHINT: Run `rusty-db-cluster finalize`.\n"},
+        {"DO 'DECLARE r record; BEGIN SELECT 1 INTO r; PERFORM r.ctid; END'",
+         "ERROR 0A000: system column \"ctid\" of record \"r\" is not supported\nHINT: Only the "
+         "rows of a trigger have ctid, xmin and tableoid. For another record, name the column "
+         "in the query that fills it.\n"},
         {"SELECT 'a:3'::tsvector || 'b:1'",
          "ERROR 0A000: operator || of tsvector and tsquery is not supported\n"},
         {"SELECT to_tsvector('a')",
