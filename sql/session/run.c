@@ -762,7 +762,9 @@ run_first_definition(struct sql_session *session, struct run *run, struct sql_si
                      struct sql_result *result)
 {
     session__set_repeatable_read(session, false);
+    session->transaction.says_repeatable = true;
     enum status status = run__utility(session, run, sink, result);
+    session->transaction.says_repeatable = false;
     if (session->transaction.txn != NULL) {
         enum status renewed = session->transaction.snapshot_taken
                                   ? session_snapshot(session, &result->diag)

@@ -379,10 +379,12 @@ session__current_settings(struct sql_session *session)
                                  .reads_strong =
                                      session__read_level(session) == SETTINGS_READS_STRONG};
     if (session->transaction.txn != NULL) {
-        now->isolation = txn_is_serializable(session->transaction.txn) ? "serializable"
-                         : session->transaction.repeatable_read        ? "repeatable read"
-                         : session->transaction.says_uncommitted       ? "read uncommitted"
-                                                                       : "read committed";
+        now->isolation =
+            txn_is_serializable(session->transaction.txn) ? "serializable"
+            : session->transaction.repeatable_read || session->transaction.says_repeatable
+                ? "repeatable read"
+            : session->transaction.says_uncommitted ? "read uncommitted"
+                                                    : "read committed";
         now->read_only = txn_read_only(session->transaction.txn) ? "on" : "off";
     }
     return &session->settings;

@@ -58,6 +58,11 @@ MUST_CHECK enum status session_may_store_setting(struct sql_context *cx, const c
  * take. Only the call fails. */
 MUST_CHECK enum status session_try_role(struct sql_context *cx, const char *setting,
                                         const char *name);
+/* For a routine's SET clause that names a mode of the transaction. It has begun, so the clause
+ * can only repeat its mode or make it read-only, which sets *read_only_io; else 25001. A NULL
+ * value is RESET. */
+MUST_CHECK enum status session_read_mode_clause(struct sql_context *cx, const char *name,
+                                                const char *value, bool *read_only_io);
 
 /* A user's text that no client has sent, such as a body, as the parser must get it under the
  * present standard_conforming_strings. It is `text` itself, or lies in `arena`. */

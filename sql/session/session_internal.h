@@ -92,6 +92,10 @@ MUST_CHECK enum status session__set_modes(struct sql_session *session,
                                           struct diag *diag);
 
 /* ---- utility.c ---- */
+/* 25001 for the modes that a transaction cannot get after its first query. Sets nothing. */
+MUST_CHECK enum status session__check_late_modes(const struct sql_session *session,
+                                                 const struct ast_transaction_modes *modes,
+                                                 struct diag *diag);
 /* SET transaction_isolation and SET transaction_read_only are SET TRANSACTION by another name;
  * *is_mode_out false: `name` is neither. */
 MUST_CHECK enum status session__set_mode_by_name(struct sql_context *cx, const char *name,

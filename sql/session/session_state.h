@@ -133,6 +133,7 @@ struct session_transaction {
     enum block block;
     bool is_lost;               /* the failed block has had its savepoints on a lost primary */
     bool repeatable_read;       /* also under SERIALIZABLE: see txn_is_serializable() */
+    bool says_repeatable;       /* its first definition runs, as in READ COMMITTED */
     bool says_uncommitted;      /* READ COMMITTED was asked for as READ UNCOMMITTED */
     enum ast_choice deferrable; /* as BEGIN or SET TRANSACTION gave it */
     bool in_pipeline;   /* it is implicit, an Execute has run in it, and no Sync has come */

@@ -11,6 +11,9 @@
 #include <strings.h>
 
 #define SERIALIZABLE_SINCE RELEASE_NUMBER(0, 6, 1)
+#define LATE_ISOLATION "SET TRANSACTION ISOLATION LEVEL must be called before any query"
+#define LATE_READ_WRITE "transaction read-write mode must be set before any query"
+#define LATE_DEFERRABLE "SET TRANSACTION [NOT] DEFERRABLE must be called before any query"
 
 uint8_t
 transaction_modes_pack(struct transaction_modes modes)
@@ -127,8 +130,7 @@ set_isolation(struct sql_session *session, enum ast_isolation isolation, struct 
         return STATUS_OK;
     }
     if (session->transaction.snapshot_taken) {
-        return refuse_mode(diag,
-                           "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+        return refuse_mode(diag, LATE_ISOLATION);
     }
     if (session->transaction.savepoints != NULL) {
         return refuse_mode(
@@ -160,7 +162,7 @@ check_read_write(struct sql_session *session, struct diag *diag)
             diag, "cannot set transaction read-write mode inside a read-only transaction");
     }
     if (session->transaction.snapshot_taken) {
-        return refuse_mode(diag, "transaction read-write mode must be set before any query");
+        return refuse_mode(diag, LATE_READ_WRITE);
     }
     if (!session__in_recovery(&session->cx)) {
         return STATUS_OK;
@@ -199,10 +201,30 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
                                  "subtransaction");
     }
     if (modes->deferrable != AST_CHOICE_DEFAULT && session->transaction.snapshot_taken) {
-        return refuse_mode(diag,
-                           "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
+        return refuse_mode(diag, LATE_DEFERRABLE);
     }
     return session__set_deferrable(session, modes->deferrable, diag);
+}
+
+enum status
+session__check_late_modes(const struct sql_session *session,
+                          const struct ast_transaction_modes *modes, struct diag *diag)
+{
+    const struct txn *txn = session->transaction.txn;
+    const enum ast_isolation level =
+        txn_is_serializable(txn) ? AST_ISOLATION_SERIALIZABLE
+        : session->transaction.repeatable_read || session->transaction.says_repeatable
+            ? AST_ISOLATION_REPEATABLE_READ
+        : session->transaction.says_uncommitted ? AST_ISOLATION_READ_UNCOMMITTED
+                                                : AST_ISOLATION_READ_COMMITTED;
+    if (modes->isolation != AST_ISOLATION_DEFAULT && modes->isolation != level) {
+        return refuse_mode(diag, LATE_ISOLATION);
+    }
+    if (modes->read_only == AST_CHOICE_NO && txn_read_only(txn)) {
+        return refuse_mode(diag, LATE_READ_WRITE);
+    }
+    return modes->deferrable != AST_CHOICE_DEFAULT ? refuse_mode(diag, LATE_DEFERRABLE)
+                                                   : STATUS_OK;
 }
 
 bool

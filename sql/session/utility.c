@@ -128,8 +128,8 @@ read_isolation(struct sql_context *cx, const char *name, const char *value,
 }
 
 static enum status
-read_read_only(struct sql_context *cx, const char *name, const char *value,
-               enum ast_choice *choice_out)
+read_choice(struct sql_context *cx, const char *name, const char *value,
+            enum ast_choice *choice_out)
 {
     struct ast_option as_option = {.name = name, .value = value};
     bool on = true;
@@ -153,8 +153,25 @@ session__set_mode_by_name(struct sql_context *cx, const char *name, const char *
         return STATUS_OK;
     }
     TRY(isolation ? read_isolation(cx, name, value, &modes.isolation)
-                  : read_read_only(cx, name, value, &modes.read_only));
+                  : read_choice(cx, name, value, &modes.read_only));
     return session__set_modes(cx->session, &modes, cx->diag);
+}
+
+enum status
+session_read_mode_clause(struct sql_context *cx, const char *name, const char *value,
+                         bool *read_only_io)
+{
+    struct ast_transaction_modes modes = {0};
+    if (value == NULL) {
+        return STATUS_OK;
+    }
+    TRY(strcasecmp(name, "transaction_isolation") == 0
+            ? read_isolation(cx, name, value, &modes.isolation)
+            : read_choice(cx, name, value,
+                          strcasecmp(name, "transaction_read_only") == 0 ? &modes.read_only
+                                                                         : &modes.deferrable));
+    *read_only_io |= modes.read_only == AST_CHOICE_YES;
+    return session__check_late_modes(cx->session, &modes, cx->diag);
 }
 
 static bool

@@ -627,6 +627,14 @@ settings_role_id(const char *name)
                                                             : SETTING_COUNT;
 }
 
+bool
+settings_is_transaction_mode(const char *name)
+{
+    return strcasecmp(name, "transaction_isolation") == 0 ||
+           strcasecmp(name, "transaction_read_only") == 0 ||
+           strcasecmp(name, "transaction_deferrable") == 0;
+}
+
 enum status
 settings_set_role(struct settings *settings, enum setting_id id, const struct role *role,
                   enum setting_scope scope, struct diag *diag)
@@ -702,8 +710,9 @@ settings_begin_call(struct settings *settings, const struct routine_setting *lis
     for (unsigned i = 0; i < count; i++) {
         const enum setting_id id = settings_role_id(list[i].name);
         enum status status =
-            id != SETTING_COUNT
-                ? roles.set(roles.arg, id, list[i].value)
+            id != SETTING_COUNT ? roles.set(roles.arg, id, list[i].value)
+            : settings_is_transaction_mode(list[i].name)
+                ? STATUS_OK
                 : settings_set(settings, list[i].name, list[i].value, true, true, diag);
         if (status != STATUS_OK) {
             settings_rollback(settings, call.mark);

@@ -115,6 +115,8 @@ MUST_CHECK enum status settings_set_startup(struct settings *settings, const cha
                                             const char *value, struct diag *diag);
 /* SETTING_ROLE or SETTING_SESSION_AUTHORIZATION; SETTING_COUNT for any other name. */
 enum setting_id settings_role_id(const char *name);
+/* Is it transaction_isolation, _read_only or _deferrable? settings_begin_call() skips these. */
+bool settings_is_transaction_mode(const char *name);
 enum setting_scope { SCOPE_SESSION, SCOPE_LOCAL, SCOPE_STARTUP };
 /* Only this changes those two settings. `role` NULL: the default; id 0: NONE. */
 MUST_CHECK enum status settings_set_role(struct settings *settings, enum setting_id id,

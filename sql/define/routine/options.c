@@ -26,13 +26,10 @@ read_setting(struct sql_session *session, const struct ast_set *ast,
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this form of SET for a routine is not supported");
     }
-    if (strncasecmp(ast->name, "transaction_", strlen("transaction_")) == 0) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "SET %s for a routine is not supported", ast->name);
-    }
     TRY(set_statement_value(cx, ast, &value));
-    TRY(settings_role_id(ast->name) != SETTING_COUNT
-            ? session_try_role(cx, ast->name, value)
+    TRY(settings_role_id(ast->name) != SETTING_COUNT ? session_try_role(cx, ast->name, value)
+        : settings_is_transaction_mode(ast->name)
+            ? session_read_mode_clause(cx, ast->name, value, &(bool){false})
             : settings_set(settings, ast->name, value, true, true, cx->diag)); /* a trial */
     settings_rollback(settings, mark);
     TRY(settings_check_of_extension(cx, ast->name, &value));

@@ -383,6 +383,36 @@ run_with_own_path(struct routine_call *call, enum status (*body)(struct routine_
     return status;
 }
 
+static enum status
+run_with_path(struct routine_call *call, enum status (*body)(struct routine_call *call))
+{
+    return call->routine->function->search_path != NULL ? run_with_own_path(call, body)
+                                                        : body(call);
+}
+
+/* The modes of the transaction are no settings, so their clauses are applied here. */
+static enum status
+run_in_own_modes(struct routine_call *call, enum status (*body)(struct routine_call *call))
+{
+    const struct user_function *function = call->routine->function;
+    struct sql_session *session = call->session;
+    bool is_read_only = false;
+    for (unsigned i = 0; i < function->setting_count; i++) {
+        const struct routine_setting *one = &function->settings[i];
+        TRY(settings_is_transaction_mode(one->name)
+                ? session_read_mode_clause(&session->cx, one->name, one->value, &is_read_only)
+                : STATUS_OK);
+    }
+    struct txn *txn = session->transaction.txn; /* a routine with a SET clause cannot end it */
+    if (!is_read_only || txn_read_only(txn) || call->routine->is_checked) {
+        return run_with_path(call, body);
+    }
+    txn_set_read_only(txn, true);
+    const enum status status = run_with_path(call, body);
+    txn_set_read_only(txn, false);
+    return status;
+}
+
 /* Runs `body` for `call`, of which routine, arguments and result_arena are set. */
 static enum status
 visit(struct sql_context *caller, struct routine_call *call,
@@ -414,8 +444,9 @@ visit(struct sql_context *caller, struct routine_call *call,
     session__pass_lock_timeout(session);
     status = status == STATUS_OK ? look_as_queued(call) : status;
     if (status == STATUS_OK) {
-        status = call->routine->function->search_path != NULL ? run_with_own_path(call, body)
-                                                              : body(call);
+        status = user_function_has_other_settings(call->routine->function)
+                     ? run_in_own_modes(call, body)
+                     : run_with_path(call, body);
     }
     settings_end_call(&session->settings, &settings);
     if (session->transaction.txn != NULL) {
