@@ -3,6 +3,7 @@
 #include "sql/bind/barrier.h"
 
 #include "sql/bind/tree_walk.h"
+#include "sql/func/user_function.h"
 
 static void
 find_column(void *arg, struct expr *expr, unsigned depth)
@@ -41,6 +42,8 @@ cannot_fail(const struct expr *expr)
         return (expr->op.cast.method == CAST_RELABEL && expr->typmod < 0) ||
                (expr->type == TYPE_INT8 && type_is_integer(expr->args[0]->type));
     case EXPR_FUNC:
+        return expr->op.user_call != NULL ? expr->op.user_call->function->is_leakproof
+                                          : compares_safely(expr->op.func);
     case EXPR_IN_LIST:
     case EXPR_ANY_ARRAY:
         return compares_safely(expr->op.func);

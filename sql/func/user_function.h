@@ -97,7 +97,7 @@ struct user_function {
     float cost, rows; /* 0: the default */
     char parallel;    /* pg_proc.proparallel: kept and shown */
     bool security_definer;
-    bool is_leakproof; /* of a built-in function: only shown */
+    bool is_leakproof; /* bind/barrier.h trusts it; of a built-in function it is only shown */
     unsigned setting_count;
     const struct routine_setting *settings; /* see user_function_set_settings() */
     const char *search_path;                /* the value of that setting; NULL: the caller's */

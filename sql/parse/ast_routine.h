@@ -27,7 +27,7 @@ struct ast_operator {
 /* The clauses that CREATE and ALTER share. A zero stands for one that is left out. */
 struct ast_routine_options {
     char volatility, parallel; /* the first letter of the word */
-    bool has_strict, strict, has_security, security_definer;
+    bool has_strict, strict, has_security, security_definer, has_leakproof, leakproof;
     float cost, rows;
     unsigned set_count;
     struct ast_set *sets; /* SET and RESET */

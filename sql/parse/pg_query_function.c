@@ -146,8 +146,10 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
     } else if (strcmp(name, "security") == 0) {
         options->has_security = true;
         options->security_definer = option->arg->boolean->boolval;
-    } else if (strcmp(name, "language") != 0 &&
-               (strcmp(name, "leakproof") != 0 || option->arg->boolean->boolval)) {
+    } else if (strcmp(name, "leakproof") == 0) {
+        options->has_leakproof = true;
+        options->leakproof = option->arg->boolean->boolval;
+    } else if (strcmp(name, "language") != 0) {
         return parse__unsupported(reader,
                                   arena_printf(reader->arena, "function option \"%s\"", name),
                                   option->location);

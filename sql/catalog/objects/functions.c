@@ -72,14 +72,13 @@ read_steps(struct sql_context *cx, const struct value *v, struct aggregate_steps
                                &steps->state_type);
 }
 
-/* A lone search path is only in the function's own row, where release 0.6.0 reads it. */
-static enum status
-read_settings(struct sql_context *cx, const struct value *path, struct user_function *out)
+/* A lone search path is in the function's own row, where release 0.6.0 reads it. `row` is that
+ * of rustydb_function_config, or NULL. */
+static void
+read_settings(struct sql_context *cx, const struct value *row, const struct value *path,
+              struct user_function *out)
 {
-    struct value key = value_oid(out->func.oid), *row = NULL, item;
-    bool has_table;
-    TRY(catalog__has_table(cx, FUNCTION_CONFIG_OID, &has_table));
-    TRY(has_table ? catalog__read_row(cx, FUNCTION_CONFIG_INDEX, &key, 1, &row) : STATUS_OK);
+    struct value item;
     struct array items =
         row == NULL
             ? (struct array){0}
@@ -97,6 +96,21 @@ read_settings(struct sql_context *cx, const struct value *path, struct user_func
         list[count++] = (struct routine_setting){"search_path", copy_text(cx, path)};
     }
     user_function_set_settings(out, list, count);
+}
+
+/* The counterpart of put_later_parts(). */
+static enum status
+read_later_parts(struct sql_context *cx, const struct value *path, struct user_function *out)
+{
+    struct value key = value_oid(out->func.oid), *row = NULL;
+    bool has_table;
+    TRY(catalog__has_table(cx, FUNCTION_CONFIG_OID, &has_table));
+    TRY(has_table ? catalog__read_row(cx, FUNCTION_CONFIG_INDEX, &key, 1, &row) : STATUS_OK);
+    read_settings(cx, row, path, out);
+    if (row == NULL || row[COL_RUSTYDB_FUNCTION_CONFIG_PROLEAKPROOF].is_null) {
+        return STATUS_OK;
+    }
+    out->is_leakproof = row[COL_RUSTYDB_FUNCTION_CONFIG_PROLEAKPROOF].b;
     return STATUS_OK;
 }
 
@@ -142,7 +156,7 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
     func->volatility = volatility_of_letter((char)v[COL_RUSTYDB_FUNCTION_PROVOLATILE].b);
     out->security_definer =
         !v[COL_RUSTYDB_FUNCTION_PROSECDEF].is_null && v[COL_RUSTYDB_FUNCTION_PROSECDEF].b;
-    TRY(read_settings(cx, &v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH], out));
+    TRY(read_later_parts(cx, &v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH], out));
     out->schema = v[COL_RUSTYDB_FUNCTION_PRONAMESPACE].u32;
     out->parallel = (char)v[COL_RUSTYDB_FUNCTION_PROPARALLEL].b;
     read_body(cx, v, out);
@@ -414,12 +428,20 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
     if (user_function_is_generic(function)) {
         TRY(catalog_require_routines(cx, "a routine over record or a polymorphic type"));
     }
-    if (!user_function_has_other_settings(function)) {
+    const char *what = user_function_has_other_settings(function)
+                           ? "a SET clause for anything but search_path"
+                       : function->is_leakproof ? "LEAKPROOF"
+                                                : NULL;
+    if (what == NULL) {
         return STATUS_OK;
     }
-    TRY(catalog_require_routines(cx, "a SET clause for anything but search_path"));
-    const struct value row[] = {value_oid(function->func.oid),
-                                catalog_setting_array(cx->arena, function)};
+    TRY(catalog_require_routines(cx, what));
+    const struct value row[] = {
+        [COL_RUSTYDB_FUNCTION_CONFIG_OID] = value_oid(function->func.oid),
+        [COL_RUSTYDB_FUNCTION_CONFIG_PROCONFIG] =
+            {.bytes = catalog_setting_array(cx->arena, function).bytes},
+        [COL_RUSTYDB_FUNCTION_CONFIG_PROLEAKPROOF] = value_bool(function->is_leakproof),
+    };
     return catalog__insert(cx, FUNCTION_CONFIG_OID, row);
 }
 

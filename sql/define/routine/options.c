@@ -126,6 +126,11 @@ ddl__apply_options(struct sql_session *session, const struct ast_routine_options
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "ROWS is not applicable when function does not return a set");
     }
+    if (ast->leakproof) {
+        TRY(access_require_attribute(cx, ROLE_SUPERUSER,
+                                     "only superuser can define a leakproof function"));
+    }
+    function->is_leakproof = ast->has_leakproof ? ast->leakproof : function->is_leakproof;
     if (ast->volatility != 0) {
         function->func.volatility = volatility_of_letter(ast->volatility);
     }

@@ -113,6 +113,9 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: system column \"ctid\" of record \"r\" is not supported\nHINT: Only the "
          "rows of a trigger have ctid, xmin and tableoid. For another record, name the column "
          "in the query that fills it.\n"},
+        {"CREATE FUNCTION f() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1'",
+         "ERROR 0A000: LEAKPROOF needs cluster version 0.6.1\nHINT: Run `rusty-db-cluster "
+         "finalize`.\n"},
         {"SELECT 'a:3'::tsvector || 'b:1'",
          "ERROR 0A000: operator || of tsvector and tsquery is not supported\n"},
         {"SELECT to_tsvector('a')",
