@@ -229,3 +229,13 @@ const struct set_func user_function_rows = {
              .args = FUNC_TYPES(TYPE_BYTEA),
              .strict = true},
 };
+
+bool
+user_function_has_part(const struct user_function *function, uint32_t oid)
+{
+    const struct aggregate_hints *hints = &function->hints;
+    return function->steps.transition == oid || function->steps.final == oid ||
+           function->parts.function == oid || hints->combine == oid ||
+           hints->sort_operator == oid || hints->moving.transition == oid ||
+           hints->moving.final == oid || hints->inverse == oid;
+}

@@ -53,6 +53,23 @@ struct aggregate_steps {
     const char *initial; /* the text of the first state; NULL: it is NULL */
 };
 
+/* The attributes that only tell a planner of other ways to the same result. They are checked,
+ * kept and shown. Each is 0 if it was left out. */
+struct aggregate_hints {
+    uint32_t combine, sort_operator;
+    struct aggregate_steps moving;
+    uint32_t inverse;
+    int32_t space, moving_space;
+    char final_modify, moving_final_modify; /* as in pg_aggregate; 0: READ_ONLY */
+};
+
+static inline bool
+aggregate_has_hints(const struct aggregate_hints *hints)
+{
+    return hints->combine != 0 || hints->sort_operator != 0 || hints->inverse != 0 ||
+           hints->space != 0 || hints->final_modify != 0 || hints->moving_final_modify != 0;
+}
+
 /* An operator has its sign as its name and its operands as parameters (ADR 0078). */
 struct operator_parts {
     uint32_t function;          /* of a user; it has the same parameters and result */
@@ -76,6 +93,7 @@ struct user_function {
     struct func func;           /* without `run` */
     enum routine_kind kind;
     struct aggregate_steps steps; /* zero unless it is an aggregate of a user */
+    struct aggregate_hints hints; /* the same */
     struct operator_parts parts;  /* zero unless it is an operator or a cast */
     enum cast_context cast_context;
     uint32_t schema;
@@ -128,6 +146,9 @@ user_function_has_output_row(const struct user_function *function)
 {
     return function->output_count > (function->kind == ROUTINE_PROCEDURE ? 0U : 1U);
 }
+
+/* Is that function or operator a part of this aggregate, operator or cast? */
+bool user_function_has_part(const struct user_function *function, uint32_t oid);
 
 /* Once for each function, after its kind is set. */
 void user_function_set_parameters(struct user_function *function,

@@ -12,11 +12,19 @@ struct ast_signature {
     char kind;      /* the statement's word for it, as pg_proc.prokind; 0: ROUTINE */
 };
 
-struct ast_aggregate {
+struct ast_aggregate_steps {
     struct ast_relation transition, final; /* without a name: there is no final function */
     struct ast_type_name state_type;
     const char *initial;           /* INITCOND; NULL: none */
     struct ast_option final_extra; /* without a name: left out */
+    int32_t space;
+    char final_modify; /* as pg_aggregate.aggfinalmodify; 0: READ_ONLY */
+};
+
+/* Each function, and the operator, is without a name if it is left out. */
+struct ast_aggregate {
+    struct ast_aggregate_steps plain, moving;
+    struct ast_relation inverse, combine, serial, deserial, sort_operator;
 };
 
 /* Each part is without a name if it is left out. */

@@ -3,7 +3,8 @@
 
 #include <strings.h>
 
-/* The grammar reads a bare word as the name of a type, and a quoted one as a string. */
+/* The grammar reads a bare word as the name of a type, a quoted one as a string, and the sign
+ * of an operator as a list. */
 enum status
 parse__option_name(struct reader *reader, const PgQuery__DefElem *option,
                    struct ast_relation *name_out)
@@ -11,6 +12,8 @@ parse__option_name(struct reader *reader, const PgQuery__DefElem *option,
     const PgQuery__Node *node = option->arg;
     if (node->node_case == PG_QUERY__NODE__NODE_TYPE_NAME) {
         parse__last_names(reader, node->type_name->n_names, node->type_name->names, name_out);
+    } else if (node->node_case == PG_QUERY__NODE__NODE_LIST) {
+        parse__last_names(reader, node->list->n_items, node->list->items, name_out);
     } else if (node->node_case == PG_QUERY__NODE__NODE_STRING) {
         name_out->name = parse__string(reader, node);
     } else {
@@ -57,19 +60,67 @@ read_text(struct reader *reader, const PgQuery__DefElem *option, const char **te
 }
 
 static enum status
+read_final_modify(struct reader *reader, const PgQuery__DefElem *option, char *letter_out)
+{
+    const char *word;
+    TRY(read_text(reader, option, &word));
+    if (strcmp(word, "read_only") != 0 && strcmp(word, "shareable") != 0 &&
+        strcmp(word, "read_write") != 0) {
+        return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         "parameter \"%s\" must be READ_ONLY, SHAREABLE, or READ_WRITE",
+                         option->defname);
+    }
+    *letter_out = (char)(word[0] == 's' ? 's' : strcmp(word, "read_write") == 0 ? 'w' : 0);
+    return STATUS_OK;
+}
+
+/* The options for moving frames have an M before the same names. STATUS_NOT_FOUND: it is
+ * another option. */
+static enum status
+read_step_option(struct reader *reader, const PgQuery__DefElem *option,
+                 struct ast_aggregate *aggregate)
+{
+    const bool is_moving = option->defname[0] == 'm', has_value = option->arg != NULL;
+    struct ast_aggregate_steps *steps = is_moving ? &aggregate->moving : &aggregate->plain;
+    const char *name = option->defname + is_moving;
+    if (strcmp(name, "finalfunc_extra") == 0) {
+        steps->final_extra = (struct ast_option){.name = parse__text(reader, option->defname)};
+        return has_value ? read_text(reader, option, &steps->final_extra.value) : STATUS_OK;
+    }
+    if (strcmp(name, "sspace") == 0) {
+        if (!has_value || option->arg->node_case != PG_QUERY__NODE__NODE_INTEGER) {
+            return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                             "%s requires an integer value", option->defname);
+        }
+        steps->space = option->arg->integer->ival;
+        return STATUS_OK;
+    }
+    return !has_value                   ? STATUS_NOT_FOUND
+           : strcmp(name, "sfunc") == 0 ? parse__option_name(reader, option, &steps->transition)
+           : strcmp(name, "finalfunc") == 0 ? parse__option_name(reader, option, &steps->final)
+           : strcmp(name, "stype") == 0 ? parse__option_type(reader, option, &steps->state_type)
+           : strcmp(name, "initcond") == 0 ? read_text(reader, option, &steps->initial)
+           : strcmp(name, "finalfunc_modify") == 0
+               ? read_final_modify(reader, option, &steps->final_modify)
+               : STATUS_NOT_FOUND;
+}
+
+static enum status
 read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_form,
             struct ast_create_function *create)
 {
     struct ast_aggregate *aggregate = &create->aggregate;
     const char *name = option->defname;
     struct ast_relation word = {0};
+    struct ast_relation *part = strcmp(name, "combinefunc") == 0    ? &aggregate->combine
+                                : strcmp(name, "minvfunc") == 0     ? &aggregate->inverse
+                                : strcmp(name, "serialfunc") == 0   ? &aggregate->serial
+                                : strcmp(name, "deserialfunc") == 0 ? &aggregate->deserial
+                                : strcmp(name, "sortop") == 0       ? &aggregate->sort_operator
+                                                                    : NULL;
     bool has_value = option->arg != NULL;
-    if (has_value && (strcmp(name, "sfunc") == 0 || strcmp(name, "finalfunc") == 0)) {
-        return parse__option_name(reader, option,
-                                  name[0] == 's' ? &aggregate->transition : &aggregate->final);
-    }
-    if (has_value && strcmp(name, "stype") == 0) {
-        return parse__option_type(reader, option, &aggregate->state_type);
+    if (has_value && part != NULL) {
+        return parse__option_name(reader, option, part);
     }
     if (has_value && is_old_form && strcmp(name, "basetype") == 0) {
         return read_base_type(reader, option, create);
@@ -78,16 +129,36 @@ read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_f
         TRY(parse__option_name(reader, option, &word));
         return parse__parallel(reader, word.name, create);
     }
-    if (has_value && strcmp(name, "initcond") == 0) {
-        return read_text(reader, option, &aggregate->initial);
+    const enum status status = read_step_option(reader, option, aggregate);
+    return status != STATUS_NOT_FOUND
+               ? status
+               : parse__unsupported(
+                     reader, arena_printf(reader->arena, "aggregate attribute \"%s\"", name),
+                     option->location);
+}
+
+static enum status
+check_moving(struct reader *reader, const struct ast_aggregate *aggregate)
+{
+    const struct ast_aggregate_steps *moving = &aggregate->moving;
+    const struct {
+        const char *name;
+        bool is_given, is_needed;
+    } parts[] = {{"msfunc", moving->transition.name != NULL, true},
+                 {"minvfunc", aggregate->inverse.name != NULL, true},
+                 {"mfinalfunc", moving->final.name != NULL, false},
+                 {"msspace", moving->space != 0, false},
+                 {"minitcond", moving->initial != NULL, false}};
+    const bool has_type = moving->state_type.name != NULL;
+    for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+        if (has_type ? parts[i].is_needed && !parts[i].is_given : parts[i].is_given) {
+            return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                             "aggregate %s must %s", parts[i].name,
+                             has_type ? "be specified when mstype is specified"
+                                      : "not be specified without mstype");
+        }
     }
-    if (strcmp(name, "finalfunc_extra") == 0) {
-        aggregate->final_extra = (struct ast_option){.name = "finalfunc_extra"};
-        return has_value ? read_text(reader, option, &aggregate->final_extra.value) : STATUS_OK;
-    }
-    return parse__unsupported(reader,
-                              arena_printf(reader->arena, "aggregate attribute \"%s\"", name),
-                              option->location);
+    return STATUS_OK;
 }
 
 static enum status
@@ -116,8 +187,9 @@ parse__create_aggregate(struct reader *reader, const PgQuery__DefineStmt *node,
     for (size_t i = 0; i < node->n_definition; i++) {
         TRY(read_option(reader, node->definition[i]->def_elem, node->oldstyle, create));
     }
-    TRY(require(reader, create->aggregate.state_type.name != NULL, "stype"));
-    TRY(require(reader, create->aggregate.transition.name != NULL, "sfunc"));
+    TRY(require(reader, create->aggregate.plain.state_type.name != NULL, "stype"));
+    TRY(require(reader, create->aggregate.plain.transition.name != NULL, "sfunc"));
+    TRY(check_moving(reader, &create->aggregate));
     return require(reader, !node->oldstyle || create->signature.parameters.items != NULL,
                    "input type");
 }

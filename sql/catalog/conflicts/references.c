@@ -42,28 +42,9 @@ static const struct reference_column {
     unsigned no;
     const struct object_kind *kind;
 } columns[] = {
-    {DEFAULT_ACL_OID, COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE, &schema_kind},
-    {INHERIT_OID, COL_RUSTYDB_INHERIT_INHPARENT, &relation_kind},
-    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID, &type_kind},
-    {PG_CLASS_OID, COL_PG_CLASS_RELNAMESPACE, &schema_kind},
-    {PG_CLASS_OID, COL_PG_CLASS_RELTABLESPACE, &tablespace_kind},
-    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONTYPID, &type_kind},
-    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFRELID, &relation_kind},
-    {PG_DEPEND_OID, COL_RUSTYDB_DEPEND_REFOBJID, &relation_kind},
-    {PG_ENUM_OID, COL_PG_ENUM_ENUMTYPID, &type_kind},
-    {PG_INDEX_OID, COL_PG_INDEX_INDRELID, &relation_kind},
-    {RUSTYDB_EVENT_TRIGGER_OID, COL_RUSTYDB_EVENT_TRIGGER_EVTFOID, &function_kind},
-    {RUSTYDB_EXTENSION_OID, COL_RUSTYDB_EXTENSION_EXTNAMESPACE, &schema_kind},
-    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRONAMESPACE, &schema_kind},
-    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE, &type_kind},
-    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGTRANSFN, &function_kind},
-    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGFINALFN, &function_kind},
-    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_OPRCODE, &function_kind},
-    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE, &type_kind},
-    {RUSTYDB_TRIGGER_OID, COL_RUSTYDB_TRIGGER_TGFOID, &function_kind},
-    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE, &type_kind},
-    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPNAMESPACE, &schema_kind},
-    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, &type_kind},
+#define REFERENCE(table, column, kind) {table, column, &kind##_kind},
+#include "sql/catalog/conflicts/references.def"
+#undef REFERENCE
 };
 
 /* The catalog tables that name functions and types in stored texts, lists or ACL rows. */

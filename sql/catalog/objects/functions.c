@@ -98,6 +98,39 @@ read_settings(struct sql_context *cx, const struct value *row, const struct valu
     user_function_set_settings(out, list, count);
 }
 
+static char
+read_modify(const struct value *letter)
+{
+    return (char)(letter->is_null ? 0 : letter->b);
+}
+
+static struct value
+modify_value(char letter)
+{
+    return letter != 0 ? value_char(letter) : (struct value){.is_null = true};
+}
+
+static enum status
+read_hints(struct sql_context *cx, const struct value *row, struct aggregate_hints *out)
+{
+    const struct value *initial = &row[COL_RUSTYDB_FUNCTION_CONFIG_AGGMINITVAL];
+    *out = (struct aggregate_hints){
+        .combine = row[COL_RUSTYDB_FUNCTION_CONFIG_AGGCOMBINEFN].u32,
+        .sort_operator = row[COL_RUSTYDB_FUNCTION_CONFIG_AGGSORTOP].u32,
+        .moving = {.transition = row[COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSFN].u32,
+                   .final = row[COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALFN].u32,
+                   .initial = initial->is_null ? NULL : copy_text(cx, initial)},
+        .inverse = row[COL_RUSTYDB_FUNCTION_CONFIG_AGGMINVTRANSFN].u32,
+        .space = row[COL_RUSTYDB_FUNCTION_CONFIG_AGGTRANSSPACE].i32,
+        .moving_space = row[COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSSPACE].i32,
+        .final_modify = read_modify(&row[COL_RUSTYDB_FUNCTION_CONFIG_AGGFINALMODIFY]),
+        .moving_final_modify = read_modify(&row[COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALMODIFY])};
+    return out->inverse == 0
+               ? STATUS_OK
+               : catalog__named_type(cx, row[COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSTYPE].u32,
+                                     &out->moving.state_type);
+}
+
 /* The counterpart of put_later_parts(). */
 static enum status
 read_later_parts(struct sql_context *cx, const struct value *path, struct user_function *out)
@@ -111,7 +144,7 @@ read_later_parts(struct sql_context *cx, const struct value *path, struct user_f
         return STATUS_OK;
     }
     out->is_leakproof = row[COL_RUSTYDB_FUNCTION_CONFIG_PROLEAKPROOF].b;
-    return STATUS_OK;
+    return read_hints(cx, row, &out->hints);
 }
 
 /* With RETURN or BEGIN ATOMIC, the form of the body stands in the place of the language. */
@@ -428,7 +461,9 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
     if (user_function_is_generic(function)) {
         TRY(catalog_require_routines(cx, "a routine over record or a polymorphic type"));
     }
-    const char *what = user_function_has_other_settings(function)
+    const struct aggregate_hints *hints = &function->hints;
+    const char *what = aggregate_has_hints(hints) ? "an aggregate with these attributes"
+                       : user_function_has_other_settings(function)
                            ? "a SET clause for anything but search_path"
                        : function->is_leakproof ? "LEAKPROOF"
                                                 : NULL;
@@ -441,6 +476,19 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
         [COL_RUSTYDB_FUNCTION_CONFIG_PROCONFIG] =
             {.bytes = catalog_setting_array(cx->arena, function).bytes},
         [COL_RUSTYDB_FUNCTION_CONFIG_PROLEAKPROOF] = value_bool(function->is_leakproof),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGCOMBINEFN] = value_oid(hints->combine),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGSORTOP] = value_oid(hints->sort_operator),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGTRANSSPACE] = {.i32 = hints->space},
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGFINALMODIFY] = modify_value(hints->final_modify),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSFN] = value_oid(hints->moving.transition),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGMINVTRANSFN] = value_oid(hints->inverse),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALFN] = value_oid(hints->moving.final),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSTYPE] =
+            value_oid(type_oid(hints->moving.state_type)),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSSPACE] = {.i32 = hints->moving_space},
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALMODIFY] =
+            modify_value(hints->moving_final_modify),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGMINITVAL] = value_text(hints->moving.initial),
     };
     return catalog__insert(cx, FUNCTION_CONFIG_OID, row);
 }

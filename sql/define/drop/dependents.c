@@ -847,8 +847,7 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        bool calls = one->steps.transition == function || one->steps.final == function ||
-                     one->parts.function == function ||
+        bool calls = user_function_has_part(one, function) ||
                      (one->func.oid != function && routine_names(&names, one));
         TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
         if (one->func.oid == function && user_function_is_internal(one)) {
@@ -881,7 +880,8 @@ add_functions(const struct type_mentions *names, uint32_t schema)
         bool goes =
             one->schema == schema || routine_names(names, one) ||
             type_named(one->func.result) == type ||
-            (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type);
+            (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type) ||
+            (one->hints.inverse != 0 && type_named(one->hints.moving.state_type) == type);
         for (unsigned i = 0; i < one->parameter_count; i++) {
             goes |= type_named(one->parameters[i].type) == type;
         }

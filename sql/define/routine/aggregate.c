@@ -4,6 +4,7 @@
 #include "sql/catalog/objects/functions.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/polymorphic.h"
 #include "sql/func/value_text.h"
 #include "sql/session/routine/nested.h"
@@ -13,10 +14,16 @@
 #include "sql/settings/options.h"
 
 static enum status
-find_step(struct sql_context *cx, const struct user_function *function,
-          const struct ast_relation *name, bool with_inputs, struct func *step_out)
+invalid(struct sql_context *cx, const char *message)
 {
-    struct func wanted = user_aggregate_step_signature(cx->arena, function, with_inputs);
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION, "%s",
+                     message);
+}
+
+static enum status
+find_step(struct sql_context *cx, const struct user_function *function,
+          const struct ast_relation *name, struct func wanted, struct func *step_out)
+{
     wanted.name = name->name;
     TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
     TRY(added_check_function(cx, step_out));
@@ -24,24 +31,41 @@ find_step(struct sql_context *cx, const struct user_function *function,
     return ddl__check_aggregate_type(cx, &function->func, step_out->result, "result");
 }
 
+/* A step that gives the next state; `role` names it in errors. `wanted` begins with a state. */
+static enum status
+find_state_step(struct sql_context *cx, const struct user_function *function,
+                const struct ast_relation *name, struct func wanted, const char *role,
+                struct func *step_out)
+{
+    TRY(find_step(cx, function, name, wanted, step_out));
+    return step_out->result->oid == wanted.args[0]->oid
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                           "return type of %s function %s%s%s is not %s", role,
+                           name->schema != NULL ? name->schema : "",
+                           name->schema != NULL ? "." : "", name->name,
+                           wanted.args[0]->sql_name);
+}
+
 static enum status
 find_final(struct sql_context *cx, const struct user_function *function,
-           const struct ast_aggregate *ast, struct func *step_out)
+           const struct ast_aggregate_steps *ast, struct func *step_out)
 {
     bool has_extra = false;
     TRY(ast->final_extra.name == NULL ? STATUS_OK
                                       : option_bool(cx, &ast->final_extra, &has_extra));
     TRY(has_extra ? catalog_require_routines(cx, "FINALFUNC_EXTRA") : STATUS_OK);
-    TRY(find_step(cx, function, &ast->final, has_extra, step_out));
+    TRY(find_step(cx, function, &ast->final,
+                  user_aggregate_step_signature(cx->arena, function, has_extra), step_out));
     return has_extra && step_out->strict
-               ? diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
-                           "final function with extra arguments must not be declared STRICT")
+               ? invalid(cx, "final function with extra arguments must not be declared STRICT")
                : STATUS_OK;
 }
 
+/* Sets the steps and the result. *is_strict_out: of the transition function. */
 static enum status
-read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
-           struct user_function *function)
+read_steps(struct sql_context *cx, const struct ast_aggregate_steps *ast,
+           struct user_function *function, bool *is_strict_out)
 {
     struct aggregate_steps *steps = &function->steps;
     struct func step;
@@ -50,12 +74,10 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     TRY(ddl__check_aggregate_type(cx, &function->func, steps->state_type, "transition"));
     TRY(access_require_type(cx, steps->state_type, RIGHT_USAGE));
     TRY(added_check_type(cx, steps->state_type));
-    TRY(find_step(cx, function, &ast->transition, true, &step));
-    if (step.result->oid != steps->state_type->oid) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-                         "return type of transition function %s is not %s",
-                         ast->transition.name, steps->state_type->sql_name);
-    }
+    TRY(find_state_step(cx, function, &ast->transition,
+                        user_aggregate_step_signature(cx->arena, function, true), "transition",
+                        &step));
+    *is_strict_out = step.strict;
     steps->transition = step.oid;
     steps->initial = ast->initial;
     TRY(user_aggregate_check_start(function, &step, cx->diag));
@@ -65,6 +87,93 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     }
     function->func.result = step.result;
     return STATUS_OK;
+}
+
+static enum status
+read_moving_steps(struct sql_context *cx, const struct ast_aggregate *ast,
+                  struct user_function *function)
+{
+    struct user_function moving = *function;
+    struct func inverse;
+    bool is_strict;
+    moving.steps = (struct aggregate_steps){0};
+    TRY(read_steps(cx, &ast->moving, &moving, &is_strict));
+    TRY(find_state_step(cx, &moving, &ast->inverse,
+                        user_aggregate_step_signature(cx->arena, &moving, true),
+                        "inverse transition", &inverse));
+    if (inverse.strict != is_strict) {
+        return invalid(cx, "strictness of aggregate's forward and inverse transition functions "
+                           "must match");
+    }
+    if (moving.func.result->oid != function->func.result->oid) {
+        return invalid(cx, arena_printf(cx->arena,
+                                        "moving-aggregate implementation returns type %s, but "
+                                        "plain implementation returns type %s",
+                                        moving.func.result->sql_name,
+                                        function->func.result->sql_name));
+    }
+    function->hints.moving = moving.steps;
+    function->hints.inverse = inverse.oid;
+    return STATUS_OK;
+}
+
+/* Both its operands have exactly the type of the aggregate's parameter. */
+static enum status
+read_sort_operator(struct sql_context *cx, const struct ast_relation *name,
+                   struct user_function *function)
+{
+    if (function->func.arg_count != 1) {
+        return invalid(cx,
+                       "sort operator can only be specified for single-argument aggregates");
+    }
+    const struct type *type = function->func.args[0];
+    const struct func wanted = {
+        .name = name->name, .arg_count = 2, .args = FUNC_TYPES(type, type)};
+    const struct function_search search = {
+        .schema = name->schema, .name = name->name, .of_operators = true};
+    struct user_function *own;
+    TRY(catalog_find_functions(cx, &search, &own));
+    own = user_function_like(own, &wanted);
+    const bool may_be_builtin = name->schema == NULL ? own == NULL || !own->hides_builtin
+                                                     : strcmp(name->schema, "pg_catalog") == 0;
+    const struct operator_entry *builtin =
+        may_be_builtin ? builtin_operator_like(&wanted) : NULL;
+    if (builtin == NULL && own == NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+                         "operator does not exist: %s %s%s%s %s", type->sql_name,
+                         name->schema != NULL ? name->schema : "",
+                         name->schema != NULL ? "." : "", name->name, type->sql_name);
+    }
+    function->hints.sort_operator = builtin != NULL ? builtin->oid : own->func.oid;
+    return STATUS_OK;
+}
+
+static enum status
+read_hints(struct sql_context *cx, const struct ast_aggregate *ast,
+           struct user_function *function)
+{
+    if (ast->serial.name != NULL || ast->deserial.name != NULL) { /* no state is `internal` */
+        return invalid(cx, ast->serial.name == NULL || ast->deserial.name == NULL
+                               ? "must specify both or neither of serialization and "
+                                 "deserialization functions"
+                               : "serialization functions may be specified only when the "
+                                 "aggregate transition data type is internal");
+    }
+    function->hints = (struct aggregate_hints){.space = ast->plain.space,
+                                               .moving_space = ast->moving.space,
+                                               .final_modify = ast->plain.final_modify,
+                                               .moving_final_modify = ast->moving.final_modify};
+    if (ast->combine.name != NULL) {
+        const struct type *state = function->steps.state_type;
+        const struct func wanted = {.arg_count = 2, .args = FUNC_TYPES(state, state)};
+        struct func step;
+        TRY(find_state_step(cx, function, &ast->combine, wanted, "combine", &step));
+        function->hints.combine = step.oid;
+    }
+    TRY(ast->inverse.name != NULL ? read_moving_steps(cx, ast, function) : STATUS_OK);
+    return ast->sort_operator.name != NULL
+               ? read_sort_operator(cx, &ast->sort_operator, function)
+               : STATUS_OK;
 }
 
 /* Reading a value checks no domain, and a cast does. Only a type of a user can hold one. */
@@ -118,7 +227,9 @@ statement_create_aggregate(struct sql_session *session, struct run *run, struct 
             FUNC_ARGS_DECLARED_MAX - 1);
     }
     function.body = "aggregate_dummy"; /* as pg_proc has it in PostgreSQL */
-    TRY(read_steps(cx, &ast->aggregate, &function));
+    TRY(read_steps(cx, &ast->aggregate.plain, &function, &(bool){false}));
+    TRY(read_hints(cx, &ast->aggregate, &function));
     TRY(check_initial_state(session, &function.steps));
+    TRY(check_initial_state(session, &function.hints.moving));
     return ddl__store_routine(session, ast->or_replace, &function);
 }

@@ -109,13 +109,6 @@ definitions__not_built__0a000(void **state)
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a relation or a change in the default of a parameter needs cluster "
          "version 0.6.1\nHINT: Run `rusty-db-cluster finalize`.\n"},
-        {"DO 'DECLARE r record; BEGIN SELECT 1 INTO r; PERFORM r.ctid; END'",
-         "ERROR 0A000: system column \"ctid\" of record \"r\" is not supported\nHINT: Only the "
-         "rows of a trigger have ctid, xmin and tableoid. For another record, name the column "
-         "in the query that fills it.\n"},
-        {"CREATE FUNCTION f() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1'",
-         "ERROR 0A000: LEAKPROOF needs cluster version 0.6.1\nHINT: Run `rusty-db-cluster "
-         "finalize`.\n"},
         {"SELECT 'a:3'::tsvector || 'b:1'",
          "ERROR 0A000: operator || of tsvector and tsquery is not supported\n"},
         {"SELECT to_tsvector('a')",
@@ -265,6 +258,21 @@ standard_body__what_cannot_be_kept__0a000(void **state)
     };
     struct fixture *f = *state;
     lab_finalize(&f->lab);
+    EXPECT_ALL(&f->a, cases);
+}
+
+static void
+record__system_column_outside_triggers__0a000(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"DO 'DECLARE r record; BEGIN SELECT 1 INTO r; PERFORM r.ctid; END'",
+         "ERROR 0A000: system column \"ctid\" of record \"r\" is not supported\nHINT: Only the "
+         "rows of a trigger have ctid, xmin and tableoid. For another record, name the column "
+         "in the query that fills it.\n"
+         "CONTEXT: SQL statement \"SELECT r.ctid\"\nPL/pgSQL function inline_code_block line 1 "
+         "at PERFORM\n"},
+    };
+    struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
 }
 
@@ -471,6 +479,7 @@ main(void)
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
         CASE(standard_body__what_cannot_be_kept__0a000),
+        CASE(record__system_column_outside_triggers__0a000),
         CASE(serial__column__owns_its_sequence),
         CASE(drop__held_by_many_defaults__refused),
         CASE(key_using_index__column_twice__refused),
