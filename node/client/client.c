@@ -314,6 +314,9 @@ client_run(struct client *client, struct driver *driver)
     do {
         client->has_more = client_step(client);
     } while (client->has_more && client->out.size <= CLIENT_OUT_BYTES_MAX);
+    if (!awaits_flush(client)) {
+        replay_note_pause(client);
+    }
     long_texts_end(&texts);
     crash_set_witness(NULL);
     waiter_set_current(NULL);

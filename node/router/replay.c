@@ -312,7 +312,7 @@ is_behind_part(const struct client *client)
 {
     const char type = client->replay->last_type;
     if (copies_in(client)) {
-        return type != 'd';
+        return type != 'd' || client->in_decoded > 0; /* then that data is yet to be sent */
     }
     return client->state == CLIENT_IDLE && !relay_has_batch(client) &&
            !relay__there_is(client->relay, THERE_SKIPPING) &&
@@ -326,6 +326,12 @@ needs_trace(const struct client *client)
 {
     const struct replay *replay = client->replay;
     return replay->needs_trace || replay->has_call || sql_trace_is_needed(client->session);
+}
+
+static bool
+has_new_answers(const struct client *client)
+{
+    return replay_is_recording(client) && client->out.size > client->replay->out_at;
 }
 
 /* A replay compares these answers before it sends what follows, which may commit. */
@@ -344,6 +350,15 @@ record_part(struct client *client)
     replay->has_sent = replay->has_mishap || (replay->lacks_piece && needs_trace(client));
     replay->part_bytes = replay->messages.size - replay->answered_bytes - client->in_decoded;
     replay_statements__mark_answered(client);
+}
+
+void
+replay_note_pause(struct client *client)
+{
+    if (has_new_answers(client) && client->state == CLIENT_IDLE && !relay_in_block(client)) {
+        sql_trace_flush(client->session);
+        record_part(client);
+    }
 }
 
 void
@@ -643,13 +658,30 @@ take_error_back(struct client *client)
     client->kept_stage = KEPT_NOT;
 }
 
-/* Messages that were put back, or that the router has at hand, would run twice. */
+static void
+drop_rest_of_unit(struct client *client)
+{
+    client->in_used += client->in_decoded;
+    client->in_decoded = 0;
+}
+
+/* The messages that were put back into the input, if any, are the last ones of the record. */
+static bool
+has_rest_of_unit(const struct client *client)
+{
+    const struct slice unit = unit_at_hand(client->replay);
+    const size_t size = client->in_decoded;
+    return size == 0 || (size <= unit.size && memcmp(client->in.data + client->in_used,
+                                                     unit.data + unit.size - size, size) == 0);
+}
+
+/* Messages that the router has at hand would run twice. */
 static void
 begin_replay(struct client *client)
 {
     struct replay *replay = client->replay;
     bool is_settled =
-        client_is(client, CLIENT_BETWEEN_MESSAGES) && client->in_decoded == 0 &&
+        client_is(client, CLIENT_BETWEEN_MESSAGES) && has_rest_of_unit(client) &&
         (!relay_in_block(client) || relay__there_is(client->relay, FROM(THERE_PART_LOST)));
     replay->is_due = false;
     replay->cancel_count = atomic_load(&client->waiter.request_count);
@@ -661,20 +693,13 @@ begin_replay(struct client *client)
         drop_record(client, REPLAY_UNREPEATABLE);
         return;
     }
+    drop_rest_of_unit(client);
     seal_parts(client, replay->digest);
     take_error_back(client);
     replay->stage = STAGE_COMPARING;
     replay->fate = REPLAY_DIFFERED;
     replay->unit_at = replay->message_at = 0;
     run_next_unit(client);
-}
-
-/* A COPY that fails leaves the rest of its unit in the input. */
-static void
-drop_rest_of_unit(struct client *client)
-{
-    client->in_used += client->in_decoded;
-    client->in_decoded = 0;
 }
 
 /* The Query also drops the unnamed statement, which may not be the client's newest. A COPY is
@@ -700,7 +725,7 @@ compare(struct client *client, bool is_repeatable)
 {
     struct replay *replay = client->replay;
     const struct unit_head head = head_at_hand(replay);
-    drop_rest_of_unit(client);
+    drop_rest_of_unit(client); /* which a COPY that fails leaves in the input */
     if (!is_repeatable ||
         !(hash128_equal(replay->digest, head.digest) ||
           fault_fires(client->services->env.faults, FAULT_CANARY_BLIND_REPLAY))) {
@@ -876,8 +901,7 @@ replay_after_step(struct client *client)
         replay->is_local = false;
         UNUSED(client->state == CLIENT_IDLE && begin_behind_block(client));
     }
-    if (replay->stage == STAGE_RECORDING && !replay->has_sent &&
-        client->out.size > replay->out_at && is_behind_part(client)) {
+    if (has_new_answers(client) && is_behind_part(client)) {
         record_part(client);
     }
     if (UNLIKELY(replay->stage == STAGE_COMPARING) && runs_part(replay) &&

@@ -3,7 +3,7 @@
  * Promises: the client sees nothing of a replay whose answers and traces are all as they were.
  *           Any other is rolled back, and the client gets 40001. A block is replayed only when
  *           it can never commit where it was, at most once, and not after a crash in it.
- *           So is a unit outside a block whose client has had answers to a Flush or a COPY.
+ *           So is a unit outside a block whose first messages have been answered.
  * Picture:  RECORDING --loss--> COMPARING --all the same--> UNRECORDED, with the unit at hand
  *               |                   +--else--> UNDOING --> UNRECORDED, with 40001
  *               +--what cannot be replayed--> UNRECORDED       all --block ends--> BETWEEN
@@ -25,6 +25,8 @@ void replay_note_message(struct client *client, const struct wire_message *messa
 void replay_note_rest(struct client *client, const struct wire_message *message);
 /* Before a ReadyForQuery is added to `out`. */
 void replay_note_ready(struct client *client, enum sql_txn_status txn_status);
+/* The client has no more input, and gets the answers so far although it has sent no Flush. */
+void replay_note_pause(struct client *client);
 /* Before `out` is handed over: digests it, and takes out what the client has had before. */
 void replay_before_sending(struct client *client);
 /* After each step: begins a replay that is due, or goes on with one. */

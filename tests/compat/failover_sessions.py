@@ -4,9 +4,8 @@ A session writes only rows of its own, each with a number that it uses once. So 
 which of its transactions have committed, and how often.
 
 Half of the sessions are plain, as those of drivers are, and must not notice the change at all. In these a COMMIT or
-ROLLBACK is a unit by itself, a BEGIN is the first statement of its unit, and a COPY is a Query. Flush follows an
-Execute, and what comes between two of them arrives whole. Only a block reads a portal in pieces, and no held cursor
-is read.
+ROLLBACK is a unit by itself, a BEGIN is the first statement of its unit, and Flush follows an Execute. Only a block
+reads a portal in pieces, and no held cursor is read.
 SPDX-License-Identifier: Apache-2.0
 """
 from __future__ import annotations
@@ -30,6 +29,7 @@ BEGINS = ["BEGIN", "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN DEFE
 ERROR = "INSERT INTO entry SELECT 0, 1 / g FROM generate_series(0, 0) g"
 UNREPEATABLE = "SELECT 'varies', clock_timestamp()"  # The replay of its block fails.
 COPY = "COPY entry FROM STDIN"
+FETCH = "FETCH held"
 
 
 class Possession(NamedTuple):
@@ -77,7 +77,7 @@ class _Writer:
         if self.in_block and not self.is_plain and self.random.random() < 0.15:
             return UNREPEATABLE
         if "cursor" in self.possessions and not self.is_plain and self.random.random() < 0.2:
-            return "FETCH held"
+            return FETCH
         if "table" in self.possessions and self.random.random() < 0.3:
             return self.random.choice(["INSERT INTO scratch VALUES (1)", "SELECT count(*) FROM scratch"])
         if self.random.random() < 0.55:
@@ -121,7 +121,7 @@ class _Writer:
         if self.random.random() < 0.2:
             steps.append(Step(f"Describe portal '{portal}'", wire.describe("P", portal)))
         is_read = sql.startswith("SELECT")
-        if is_read and statement:
+        if is_read and statement and sql != UNREPEATABLE:
             self.reads.append(statement)
         if is_read or sql.startswith("INSERT"):
             self.portals[portal] = is_read
@@ -156,7 +156,7 @@ class _Writer:
             elif chance < 0.25 and self.reads:
                 more = self.old_statement()
             else:
-                more = self.new_portal(COPY if chance > 0.94 and not self.is_plain else self.statement())
+                more = self.new_portal(COPY if chance > 0.94 else self.statement())
             if not self.is_plain and self.random.random() < 0.2:
                 more.insert(self.random.randrange(len(more)), FLUSH)
             steps += more
@@ -182,13 +182,31 @@ class _Writer:
         return [query("; ".join(first + [self.statement() for _ in range(self.random.randint(1, 3))]))]
 
     def cut_in(self, unit: list[Step]) -> int:
-        places = [size for size in range(1, len(unit))
-                  if not self.is_plain or FLUSH not in unit[:size] or unit[size - 1] == FLUSH]
-        return self.random.choice(places) if places and self.random.random() < 0.7 else len(unit)
+        return self.random.randrange(1, len(unit)) if len(unit) > 1 and self.random.random() < 0.7 else len(unit)
 
 
 def query(sql: str) -> Step:
     return Step(f"Query {sql}", wire.query(sql))
+
+
+def commits_beside_work(unit: list[Step]) -> bool:
+    texts = [step.text for step in unit]
+    has_several = any(";" in text for text in texts) or sum(text.startswith(("Parse", "Bind")) for text in texts) > 2
+    return any("COMMIT" in text for text in texts) and (has_several or FLUSH in unit or " CHAIN" in " ".join(texts))
+
+
+def possible_errors(units: list[list[Step]]) -> set[str]:
+    """What docs/limits.md allows at one change of the primary. The units begin outside a block, and the last fails."""
+    errors = set()
+    if any(UNREPEATABLE in step.text for unit in units for step in unit):
+        errors.add("ERROR 40001")
+    if any(map(commits_beside_work, units)):
+        errors |= {"ERROR 40001", "ERROR 08007"}
+    if any(FETCH in step.text for step in units[-1]):
+        errors.add("ERROR 40001")
+    if FLUSH in units[-1]:
+        errors.add("ERROR 34000")
+    return errors
 
 
 def generate(seed: int) -> Session:

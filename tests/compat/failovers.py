@@ -132,8 +132,11 @@ def judge(session: Session, reference: Reference, outcome: Outcome, rows: list[i
         return "session ended", change == "kill" and not {"table", "cursor", "lock"}.isdisjoint(session.possessions)
     if outcome.probes != wanted.probes:
         return "possession lost", False
-    may_fail = not session.is_plain or change == "return"
-    return verdict, verdict == "alike" or (may_fail and verdict in ("ERROR 40001", "ERROR 08007", "ERROR 34000"))
+    if change == "return":
+        return verdict, verdict in ("alike", "ERROR 40001", "ERROR 08007", "ERROR 34000")
+    first = max(i for i in range(unit + 1) if i == 0 or wanted.answers[i - 1][-1] == "ready I")
+    errors = set() if session.is_plain else failover_sessions.possible_errors(session.units[first:unit + 1])
+    return verdict, verdict == "alike" or verdict in errors
 
 
 def report(verdict: str, session: Session, port: int, reference: Reference, outcome: Outcome, rows: list[int]) -> None:
