@@ -80,9 +80,9 @@ def unrecorded(node):
     subprocess.run([CLUSTER, "switchover", "--drain-timeout", "0"], check=True, capture_output=True)
     replayed.expect(add, "INSERT 0 1 T")
     large = Session(node, "SET rustydb.replay_limit = '8kB'", "BEGIN", f"{add} /* {'x' * 9000} */")
-    timed_out = Session(node, "BEGIN", add, "SAVEPOINT s", "SET statement_timeout = 300")
-    assert timed_out.query("SELECT pg_sleep(600)") == "ERROR 57014 E"
-    return [replayed, large, timed_out.expect("ROLLBACK TO s", "ROLLBACK T")]
+    cancelled = Session(node, "BEGIN", add, "SAVEPOINT s")
+    assert cancelled.query("DO $$BEGIN RAISE query_canceled; END$$") == "ERROR 57014 E"
+    return [replayed, large, cancelled.expect("ROLLBACK TO s", "ROLLBACK T")]
 
 
 def waits():
