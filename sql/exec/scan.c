@@ -246,7 +246,21 @@ struct seq_scan_node {
     struct seq_scan_node *model;       /* of a clone, which gets its counts; else NULL */
     struct attribute_scan *attributes; /* its rows come last; NULL: there are none */
     bool ended, is_in_attributes;
+    bool may_filter_first;
+    struct decoder filter_decoder; /* of the columns that the filter reads */
+    struct row_view *candidates;   /* BATCH_ROWS_MAX; NULL until it first filters first */
 };
+
+/* Pages stay pinned while it runs, so it must not wait or run for long. */
+static bool
+is_self_contained(const struct px *px)
+{
+    bool is = px_is_repeatable(px) && thread_check_stack(NULL) == STATUS_OK;
+    for (unsigned i = 0; is && i < px->arg_count; i++) {
+        is = is_self_contained(px->args[i]);
+    }
+    return is;
+}
 
 static enum status
 seq_scan_open(struct node *node)
@@ -255,6 +269,9 @@ seq_scan_open(struct node *node)
     decoder__init(&scan->decoder, node->plan, &node->ex->arena);
     scan->views = arena_array(&node->ex->arena, struct row_view, PAGE_ROWS_MAX);
     scan->attributes = attribute_scan__new(node);
+    scan->may_filter_first = node->plan->filter != NULL && scan->decoder.tuple_slot < 0 &&
+                             scan->decoder.source.v >= CATALOG_OBJECT_ID_END &&
+                             is_self_contained(node->plan->filter);
     return STATUS_OK;
 }
 
@@ -371,6 +388,113 @@ seq_scan_fill(struct seq_scan_node *scan)
     return STATUS_OK;
 }
 
+/* ---- a filter that drops most rows ----
+ * Only its own columns are decoded for all rows. The pages of the batch stay pinned meanwhile,
+ * so other columns are decoded, and bytes are copied, only for the rows that it leaves. */
+
+static bool
+should_filter_first(const struct seq_scan_node *scan)
+{
+    return scan->may_filter_first && scan->target == BATCH_ROWS_MAX &&
+           scan->advised.rows_kept < scan->advised.rows_read / 2;
+}
+
+static void
+prepare_filter_first(struct seq_scan_node *scan)
+{
+    struct arena *arena = &scan->node.ex->arena;
+    const struct px *filter = scan->node.plan->filter;
+    struct decoder *own = &scan->filter_decoder;
+    scan->candidates = arena_array(arena, struct row_view, BATCH_ROWS_MAX);
+    decoder__init(own, scan->node.plan, arena);
+    const unsigned count = own->count;
+    own->count = 0;
+    for (unsigned c = 0; c < count; c++) {
+        bool is_read = false;
+        for (unsigned i = 0; i < filter->slot_count; i++) {
+            is_read |= (int)filter->slots[i] == own->steps[c].slot;
+        }
+        own->steps[c].slot = is_read ? own->steps[c].slot : -1;
+        own->count = is_read ? c + 1 : own->count;
+    }
+}
+
+/* Takes rows up to the first one that has a long value. */
+static enum status
+read_candidates(struct seq_scan_node *scan)
+{
+    struct node *node = &scan->node;
+    struct batch *out = &node->out;
+    struct arena *arena = &node->scratch.arena;
+    out->row_count = 0;
+    decoder__begin(&scan->filter_decoder, node->plan, BATCH_ROWS_MAX, out->columns, arena);
+    do {
+        if (scan->next_view == scan->view_count) {
+            if (out->row_count > 0 && !table_scan_hold(scan->scan)) {
+                break;
+            }
+            TRY(next_views(scan));
+        }
+        const struct row_view *views = scan->views + scan->next_view;
+        const unsigned most =
+            MIN(scan->view_count - scan->next_view, BATCH_ROWS_MAX - out->row_count);
+        unsigned count = 0;
+        for (; count < most && tuple_is_plain(views[count].tuple); count++) {
+            scan->candidates[out->row_count + count] = views[count];
+        }
+        scan->next_view += decoder__add(&scan->filter_decoder, views, count, out->row_count,
+                                        BATCH_ROWS_MAX, out->columns, arena);
+        out->row_count += count;
+    } while (scan->view_count > 0 && scan->next_view == scan->view_count &&
+             out->row_count < BATCH_ROWS_MAX);
+    return STATUS_OK;
+}
+
+static enum status
+keep_candidates(struct seq_scan_node *scan)
+{
+    struct node *node = &scan->node;
+    struct batch *out = &node->out;
+    struct arena *arena = &node->scratch.arena;
+    uint16_t *rows = arena_alloc(arena, out->row_count * sizeof(*rows));
+    unsigned count;
+    if (UNLIKELY(node->ex->counts != NULL)) {
+        node->ex->counts[node->plan->no].rows_read += out->row_count;
+    }
+    scan->advised.rows_read += out->row_count;
+    TRY(exec__filter_rows(node, out, rows, &count));
+    scan->advised.rows_kept += count;
+    for (unsigned i = 0; i < count; i++) {
+        scan->candidates[i] = scan->candidates[rows[i]];
+    }
+    decoder__begin(&scan->decoder, node->plan, count, out->columns, arena);
+    for (out->row_count = 0; out->row_count < count;) {
+        out->row_count += decoder__add(&scan->decoder, scan->candidates + out->row_count,
+                                       MIN(count - out->row_count, PAGE_ROWS_MAX),
+                                       out->row_count, count, out->columns, arena);
+    }
+    (void)batch__own_bytes(out, 0, arena);
+    return STATUS_OK;
+}
+
+/* *has_read_out false: the table has ended, or the next row has a long value. */
+static enum status
+filter_first(struct seq_scan_node *scan, bool *has_read_out)
+{
+    if (scan->candidates == NULL) {
+        prepare_filter_first(scan);
+    }
+    enum status status = read_candidates(scan);
+    *has_read_out = scan->node.out.row_count > 0;
+    if (status == STATUS_OK && *has_read_out) {
+        status = keep_candidates(scan);
+    }
+    table_scan_let_go(scan->scan);
+    return status;
+}
+
+/* ---- running ---- */
+
 static enum status
 open_table(struct seq_scan_node *scan)
 {
@@ -403,6 +527,12 @@ seq_scan_next(struct node *node, struct batch **batch_out)
             gather__offer(scan->gather);
         }
         scratch__reset(&node->scratch);
+        bool has_read = false;
+        TRY(should_filter_first(scan) ? filter_first(scan, &has_read) : STATUS_OK);
+        if (has_read) {
+            any = node->out.row_count > 0;
+            continue;
+        }
         TRY(seq_scan_fill(scan));
         scan->advised.rows_read += node->out.row_count;
         TRY(decoder__filter(&scan->decoder, node, &any));

@@ -89,9 +89,24 @@ read_varying(struct cursors *cursors, struct slice *to)
     for (size_t i = 0; i < count; i++) {
         const struct slice value = varying_at(cursors->at[i] + distance);
         cursors->at[i] = value.data + value.size;
-        if (to != NULL) {
-            to[i] = value;
-        }
+        to[i] = value;
+    }
+    cursors->distance = 0;
+}
+
+/* Several varying columns in turn need each cursor only once. */
+static void
+step_over_varying(struct cursors *cursors, unsigned column_count)
+{
+    const size_t distance = cursors->distance, count = cursors->count;
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t *at = cursors->at[i] + distance;
+        unsigned left = column_count;
+        do {
+            const struct slice value = varying_at(at);
+            at = value.data + value.size;
+        } while (--left > 0);
+        cursors->at[i] = at;
     }
     cursors->distance = 0;
 }
@@ -153,9 +168,15 @@ read_with_nulls(struct cursors *cursors, unsigned bit, size_t size, void *to, bo
     }
 }
 
-static void
-step_over(struct cursors *cursors, unsigned bit, size_t size, bool has_nulls)
+/* Steps over column `first`, and perhaps some behind it. Returns how many. `with_nulls` has the
+ * bits of the eight columns in hand. */
+static unsigned
+step_over(struct cursors *cursors, const struct decoder *decoder, unsigned first,
+          unsigned with_nulls)
 {
+    const unsigned bit = 1U << first % 8, size = decoder->steps[first].size;
+    const bool has_nulls = (with_nulls & bit) != 0;
+    unsigned end = first + 1;
     if (size != 0 && has_nulls) {
         copy_with_nulls(cursors, bit, size, NULL);
     } else if (size != 0) {
@@ -163,8 +184,13 @@ step_over(struct cursors *cursors, unsigned bit, size_t size, bool has_nulls)
     } else if (has_nulls) {
         read_varying_with_nulls(cursors, bit, NULL);
     } else {
-        read_varying(cursors, NULL);
+        while (end < decoder->count && end % 8 != 0 && decoder->steps[end].slot < 0 &&
+               decoder->steps[end].size == 0 && (with_nulls >> end % 8 & 1U) == 0) {
+            end++;
+        }
+        step_over_varying(cursors, end - first);
     }
+    return end - first;
 }
 
 bool
@@ -181,7 +207,7 @@ decoder__add_by_column(const struct decoder *decoder, const struct row_view *vie
         const unsigned bit = 1U << c % 8;
         with_nulls = bit == 1 ? load_null_bits(&cursors, c) : with_nulls;
         if (step->slot < 0) {
-            step_over(&cursors, bit, step->size, (with_nulls & bit) != 0);
+            c += step_over(&cursors, decoder, c, with_nulls) - 1;
             continue;
         }
         struct vector *column = &columns[step->slot];

@@ -17,6 +17,10 @@ struct page_range table_scan_pages_left(const struct table_scan *scan);
 size_t table_scan_page_bytes(const struct table_scan *scan);
 /* After the rows of the page in hand, the scan reads these pages and ends. */
 void table_scan_set_pages(struct table_scan *scan, struct page_range pages);
+/* The rows that were lent last stay valid beyond the next call, until table_scan_let_go().
+ * False: they do not, because the scan holds as many pages as it may, or has copied them. */
+bool table_scan_hold(struct table_scan *scan);
+void table_scan_let_go(struct table_scan *scan);
 /* A scan of the same rows for `reader` (storage/txn/reader.h), without any pages so far. The
  * statistics count its rows, but no further scan. */
 struct table_scan *table_scan_open_beside(const struct table_scan *scan, struct txn *reader);

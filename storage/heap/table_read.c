@@ -20,6 +20,10 @@
 #include <stdlib.h>
 
 #define PAGE_STEPS 1000 /* what reading a page is to waiter_work() */
+/* A scan holds no more than the processor's cache does, and a small share of the pool. */
+#define HELD_BYTES_MAX ((size_t)256 << 10)
+#define HELD_PAGES_MAX 64U
+#define POOL_PAGES_PER_HELD 512U
 
 struct table_scan {
     struct txn *txn;
@@ -32,6 +36,8 @@ struct table_scan {
     struct page *page; /* what the rows lent lie on */
     struct buf whole;  /* or in, if they are wide */
     struct scan_usage usage;
+    struct page *held[HELD_PAGES_MAX]; /* pinned */
+    unsigned held_count;
     unsigned found_count, found_next;
     struct row_view found[]; /* of that page */
 };
@@ -99,6 +105,33 @@ table_scan_set_pages(struct table_scan *scan, struct page_range pages)
 {
     scan->next_page = pages.first;
     scan->page_count = pages.end;
+}
+
+bool
+table_scan_hold(struct table_scan *scan)
+{
+    if (scan->whole.size > 0) {
+        return false;
+    }
+    if (scan->page == NULL || scan->found_next < scan->found_count) {
+        return true; /* the next call stays on the page */
+    }
+    const size_t most = MIN(txn_store(scan->txn)->options.pool_pages / POOL_PAGES_PER_HELD,
+                            HELD_BYTES_MAX / scan->heap.page_size);
+    if (scan->held_count >= MIN(most, HELD_PAGES_MAX)) {
+        return false;
+    }
+    scan->held[scan->held_count++] = scan->page;
+    scan->page = NULL;
+    return true;
+}
+
+void
+table_scan_let_go(struct table_scan *scan)
+{
+    while (scan->held_count > 0) {
+        page_unpin(scan->held[--scan->held_count]);
+    }
 }
 
 unsigned
@@ -175,6 +208,7 @@ table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacit
         return STATUS_OK;
     }
     unsigned stored = *count_out;
+    buf_clear(&scan->whole);
     TRY(rows_make_whole(&scan->heap, scan->txn, rows, count_out, &scan->whole, diag));
     scan->found_next -= stored - *count_out; /* the next call gives the rest */
     scan->usage.read -= stored - *count_out;
@@ -200,6 +234,7 @@ table_scan_close(struct table_scan *scan)
 {
     if (scan != NULL) {
         usage_end_scan(&scan->usage, scan->generation->id);
+        table_scan_let_go(scan);
         page_unpin(scan->page);
         heap_memory_end_scan(scan->heap.memory);
         generation_unpin(scan->generation);
