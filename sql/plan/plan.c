@@ -156,7 +156,9 @@ plan__note_ranges(struct planner *pl)
         plan__lock_table(pl, range->table->id, plan__lock_mode(pl, i));
     }
     pl->plan->range_count += query->range_count;
-    query_walk(query, 0, visit_used, pl);
+    if (query->range_count > 0) { /* each level of a UNION would walk all of its arms */
+        query_walk(query, 0, visit_used, pl);
+    }
     return STATUS_OK;
 }
 

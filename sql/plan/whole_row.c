@@ -177,5 +177,7 @@ query__test_whole_rows(struct arena *arena, struct query *query, bool is_pulled_
                                 .query = query,
                                 .is_pulled_up = is_pulled_up,
                                 .with_witness = &with_witness};
-    query_walk(query, 0, visit, &search);
+    if (query->range_count > 0) {
+        query_walk(query, 0, visit, &search);
+    }
 }
