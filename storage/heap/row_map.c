@@ -13,17 +13,27 @@ row_map_rows_per_page(const struct heap *heap)
     return (heap->page_size - PAGE_HEADER_BYTES) / ENTRY_BYTES;
 }
 
+/* Each look-up of a row divides, and many processors divide 32 bits much faster than 64. */
+static uint64_t
+pages_before(const struct heap *heap, struct row_id row)
+{
+    const uint64_t place = row.v - 1, per_page = row_map_rows_per_page(heap);
+    return LIKELY(place <= UINT32_MAX) ? (uint32_t)place / (uint32_t)per_page
+                                       : place / per_page;
+}
+
 static struct page_no
 page_of(const struct heap *heap, struct row_id row)
 {
-    uint64_t no = (row.v - 1) / row_map_rows_per_page(heap);
+    uint64_t no = pages_before(heap, row);
     return (struct page_no){no < PAGE_NO_NONE ? (uint32_t)no : PAGE_NO_NONE};
 }
 
 static size_t
 offset_of(const struct heap *heap, struct row_id row)
 {
-    return PAGE_HEADER_BYTES + (row.v - 1) % row_map_rows_per_page(heap) * ENTRY_BYTES;
+    const uint64_t first = pages_before(heap, row) * row_map_rows_per_page(heap);
+    return PAGE_HEADER_BYTES + (row.v - 1 - first) * ENTRY_BYTES;
 }
 
 static _Atomic(uint64_t) *

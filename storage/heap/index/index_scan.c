@@ -4,12 +4,15 @@
  * The tuples are copied into the scan, which holds no page between calls.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/btree/btree_probe.h"
 #include "storage/btree/key.h"
 #include "storage/btree/key_cursor.h"
 #include "storage/btree/key_decode.h"
+#include "storage/btree/key_match.h"
 #include "storage/heap/index/confirmed_entries.h"
 #include "storage/heap/index/dead_entries.h"
 #include "storage/heap/index/keys.h"
+#include "storage/heap/index/next_keys.h"
 #include "storage/heap/index/row_sieve.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/row_cache.h"
@@ -21,6 +24,7 @@
 #include "storage/txn/snapshot.h"
 #include "storage/txn/usage.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 /* Where the visible version of a row with a long chain lies: its other entries need not walk.
@@ -67,7 +71,10 @@ struct index_scan {
     struct confirmer confirmer;
     struct key_decoder decoder;
     uint64_t *fetch_count;
-    const struct row_sieve *sieve; /* or NULL */
+    const struct row_sieve *sieve;            /* or NULL */
+    struct btree_probe probes[NEXT_KEYS_MAX]; /* of the keys that are expected */
+    unsigned probe_count, next_probe;
+    struct space_id probed; /* the tree that they have descended */
     unsigned dead_count;
     uint16_t dead[DEAD_MAX]; /* numbers of the cursor's entries that look dead for everybody */
 };
@@ -185,6 +192,7 @@ index_scan_reopen(struct txn *txn, struct object_id index, const struct index_ra
     scan->heap = heap_of(txn_store(txn), scan->table);
     walk_init(&scan->walk, &scan->heap, (struct row_id){0}, NULL);
     scan->usage = usage_begin_scan(txn);
+    scan->probe_count = scan->next_probe = 0;
     start(scan, range);
     *scan_io = scan;
     return STATUS_OK;
@@ -211,6 +219,65 @@ is_sifted_out(const struct index_scan *scan, struct row_id row)
     return UNLIKELY(scan->sieve != NULL) && !row_sieve_may_have(scan->sieve, row);
 }
 
+bool
+index_scan_is_drained(const struct index_scan *scan)
+{
+    return scan->next_entry == scan->cursor.count && key_cursor_is_done(&scan->cursor);
+}
+
+bool
+index_scan_is_of_large_table(const struct index_scan *scan)
+{
+    return (uint64_t)space_page_count(scan->heap.pages, scan->heap.space) *
+               scan->heap.page_size >=
+           TOGETHER_BYTES_MIN;
+}
+
+enum status
+index_scan_expect_keys(struct index_scan *scan, const struct slice *keys, unsigned count,
+                       bool *are_scattered_out, struct diag *diag)
+{
+    static_assert(NEXT_KEYS_MAX <= ROW_CACHE_MAX, "the rows are fetched in one call");
+    ASSERT(count <= NEXT_KEYS_MAX);
+    const struct btree tree = btree_of(scan->heap.store, scan->index);
+    struct btree_probe *probes = scan->probes;
+    *are_scattered_out = false;
+    scan->probe_count = scan->next_probe = 0;
+    for (unsigned i = 0; i < count; i++) {
+        probes[i].key = keys[i];
+    }
+    const struct page_counts before = pages_counts_of_thread();
+    TRY(btree_probe_all(&tree, probes, count, diag));
+    page_counts_add_since(&scan->usage.pages, before);
+    page_counts_add_since(&scan->all_pages, before);
+    scan->probe_count = count;
+    scan->probed = tree.space;
+    struct row_id rows[NEXT_KEYS_MAX];
+    unsigned row_count = 0, leaf_count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        leaf_count += i == 0 || !btree_link_equal(probes[i].leaf, probes[i - 1].leaf);
+        rows[row_count] = probes[i].row;
+        row_count +=
+            probes[i].row.v != 0 && !scan->spares_heap &&
+            (row_count == 0 || probes[i].row.v - rows[row_count - 1].v > NEIGHBOUR_IDS);
+    }
+    row_cache_fetch(&scan->heap, rows, row_count);
+    *are_scattered_out = MAX(leaf_count, row_count) >= TOGETHER_ROWS_MIN;
+    return STATUS_OK;
+}
+
+static void
+use_probe(struct index_scan *scan, struct slice key)
+{
+    for (unsigned i = scan->next_probe; i < scan->probe_count; i++) {
+        if (scan->probed.v == scan->tree.space.v && slice_equal(scan->probes[i].key, key)) {
+            btree_cursor_hint(&scan->cursor.pieces, scan->probes[i].leaf);
+            scan->next_probe = i + 1;
+            return;
+        }
+    }
+}
+
 enum status
 index_scan_restart(struct index_scan *scan, const struct index_range *range, struct diag *diag)
 {
@@ -218,6 +285,7 @@ index_scan_restart(struct index_scan *scan, const struct index_range *range, str
     scan->usage.scans++;
     scan->cursor.pieces.tries_last_leaf = true;
     start(scan, range);
+    use_probe(scan, range->low);
     return STATUS_OK;
 }
 
@@ -318,6 +386,25 @@ may_confirm(const struct index_scan *scan)
     return scan->spares_heap && scan->cursor.depth == 0;
 }
 
+static enum status
+compare_key(struct index_scan *scan, struct slice tuple, struct slice key, bool *is_equal_out,
+            struct diag *diag)
+{
+    const struct index_definition *index = scan->index->index_def;
+    *is_equal_out = key_surely_matches(index, scan->heap.definition, tuple, key);
+    if (*is_equal_out) {
+        return STATUS_OK;
+    }
+    const enum status status =
+        key_source_plain(&scan->key_source, &scan->heap, index, &tuple, diag);
+    *is_equal_out =
+        status == STATUS_OK &&
+        key_of_version(&scan->key, index, scan->heap.definition, tuple) != KEY_ABSENT &&
+        slice_equal(buf_slice(&scan->key), key);
+    key_source_forget(&scan->key_source);
+    return status;
+}
+
 /* Appends the row's tuple if the version seen has the entry's key. */
 static enum status
 fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *view_out,
@@ -329,26 +416,18 @@ fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *vi
     walk_move(walk, entry.row);
     enum status status = find_visible(scan, walk, &there, &is_dead, diag);
     if (status == STATUS_OK && there) {
-        struct slice tuple = walk->version.tuple, plain = tuple;
-        status = key_source_plain(&scan->key_source, &scan->heap, scan->index->index_def,
-                                  &plain, diag);
-        enum key_form form = KEY_ABSENT;
-        if (status == STATUS_OK) {
-            form = key_of_version(&scan->key, scan->index->index_def, scan->heap.definition,
-                                  plain);
-        }
-        if (form != KEY_ABSENT && slice_equal(buf_slice(&scan->key), entry.key)) {
+        const struct slice tuple = walk->version.tuple;
+        status = compare_key(scan, tuple, entry.key, taken_out, diag);
+        if (*taken_out) {
             status = row_append_whole(&scan->heap, scan->txn, tuple, &scan->tuples, diag);
             view_out->writer = walk->version.writer;
             view_out->revision = walk->version.revision;
-            *taken_out = true;
             scan->usage.fetched++;
             if (may_confirm(scan)) {
                 confirmer_add(&scan->confirmer, scan->next_entry - 1, &walk->version);
             }
         }
         is_dead = !*taken_out && has_outlived_key(scan, &walk->version);
-        key_source_forget(&scan->key_source);
     }
     if (UNLIKELY(is_dead) && status == STATUS_OK && scan->cursor.depth == 0) {
         scan->dead[scan->dead_count++] = (uint16_t)(scan->next_entry - 1);
@@ -461,8 +540,7 @@ fetch_together(struct index_scan *scan, unsigned wanted)
     const unsigned first = scan->next_entry;
     const unsigned end = MIN(scan->cursor.count, first + MIN(wanted, ROW_CACHE_MAX));
     if (end - first < TOGETHER_ROWS_MIN || scan->cursor.depth != 0 || scan->spares_heap ||
-        (uint64_t)space_page_count(scan->heap.pages, scan->heap.space) * scan->heap.page_size <
-            TOGETHER_BYTES_MIN) {
+        !index_scan_is_of_large_table(scan)) {
         return end;
     }
     struct row_id rows[ROW_CACHE_MAX];

@@ -1,6 +1,7 @@
 /* key_test.c: the order of keys is the order of values. SPDX-License-Identifier: Apache-2.0 */
 #include "base/rng.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_match.h"
 #include "tests/lib/unit.h"
 
 #include <math.h>
@@ -259,11 +260,59 @@ key__any_values__sort_as_the_values(void **state)
     }
 }
 
+/* The quick comparison never accepts another key, and does accept those of integers.
+ * Method: random rows against their own key, and against that of another row. */
+static void
+key_surely_matches__any_rows__agrees_with_the_encoder(void **state)
+{
+    UNUSED(state);
+    static struct table_definition table = {.column_count = 3};
+    struct buf tuples[2] = {0}, keys[2] = {0};
+    struct rng rng;
+    rng_seed(&rng, 8);
+    for (unsigned round = 0; round < 60000; round++) {
+        for (unsigned c = 0; c < 3; c++) {
+            table.kinds[c] = rng_below(&rng, 2) == 0
+                                 ? COLUMN_BYTES
+                                 : 1 + (unsigned)rng_below(&rng, COLUMN_BITS);
+        }
+        const struct index_definition index = {
+            .column_count = 1 + round % 2,
+            .columns = {{.column_no = 2, .kind = table.kinds[2], .descending = round % 7 == 0},
+                        {.column_no = 0, .kind = table.kinds[0]}}};
+        struct value values[3];
+        for (unsigned r = 0; r < 2; r++) {
+            struct column_value columns[3];
+            for (unsigned c = 0; c < 3; c++) {
+                make_value(&values[c], table.kinds[c], &rng);
+                columns[c] = values[c].column;
+            }
+            buf_clear(&tuples[r]);
+            tuple_encode(&tuples[r], table.kinds, columns, 3);
+            (void)key_of_version(&keys[r], &index, &table, buf_slice(&tuples[r]));
+        }
+        const struct slice tuple = buf_slice(&tuples[1]), own = buf_slice(&keys[1]),
+                           other = buf_slice(&keys[0]);
+        assert_true(slice_equal(own, other) ||
+                    !key_surely_matches(&index, &table, tuple, other));
+        if (index.column_count == 1 && !index.columns[0].descending &&
+            !values[2].column.is_null &&
+            (table.kinds[2] == COLUMN_INT4 || table.kinds[2] == COLUMN_INT8)) {
+            assert_true(key_surely_matches(&index, &table, tuple, own));
+        }
+    }
+    for (unsigned r = 0; r < 2; r++) {
+        buf_deinit(&tuples[r]);
+        buf_deinit(&keys[r]);
+    }
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(key__any_values__sort_as_the_values),
+        cmocka_unit_test(key_surely_matches__any_rows__agrees_with_the_encoder),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

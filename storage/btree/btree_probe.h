@@ -1,0 +1,31 @@
+/* btree_probe.h: several keys descend a tree together, a level at a time.
+ *
+ * One descent is a chain of loads, each of which waits for memory. Keys that take each step in
+ * turn wait at the same time, and those that meet on a page share its pin and latch.
+ *
+ * Promises: nothing about its answers. They are hints, which the reader of a leaf must verify.
+ * Does not: read a leaf from disk, or count it as a page that was touched.
+ * Thread:   any, outside the gate and with no latch held.
+ * Fails:    as pages.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "storage/btree/btree.h"
+
+struct btree_probe {
+    struct slice key;       /* a whole key or a prefix; borrowed */
+    struct btree_link leaf; /* where its entries begin; PAGE_NO_NONE: unknown */
+    struct row_id row;      /* of its first entry; 0: none, or unknown */
+};
+
+/* Sets `leaf` and `row` of each probe. */
+MUST_CHECK enum status btree_probe_all(const struct btree *tree, struct btree_probe *probes,
+                                       unsigned count, struct diag *diag);
+
+/* The cursor, which has just been started, tries this leaf before it descends. */
+static inline void
+btree_cursor_hint(struct btree_cursor *cursor, struct btree_link leaf)
+{
+    cursor->first_leaf = leaf;
+    cursor->has_stayed = leaf.page.v != PAGE_NO_NONE;
+}
