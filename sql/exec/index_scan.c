@@ -5,13 +5,16 @@
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/attribute_scan.h"
+#include "sql/exec/next_runs.h"
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
+#include "storage/heap/index/next_keys.h"
 #include "storage/heap/index/row_sieve.h"
 
 #include <stdlib.h>
 
 #define INDEX_ROWS_MAX 128U
+#define NEXT_KEY_BYTES_MAX 256U
 #define SIEVE_BITS_PER_ROW 16
 #define SIEVE_LOG2_MIN 12U
 #define SIEVE_LOG2_MAX 24U
@@ -23,6 +26,7 @@ struct index_scan_node {
     struct row_view *views;
     unsigned view_capacity, view_count, next_view;
     bool is_open, started, ended, is_index_only;
+    bool has_last_views;    /* no rows follow those in `views` */
     unsigned decoded_count; /* of an index-only scan: leading columns of the key */
     struct buf low, high;
     /* IN (..): keys of that column in order, each once; a restart frees them */
@@ -30,6 +34,7 @@ struct index_scan_node {
     struct slice *keys;
     unsigned key_count, next_key;
     struct buf prefix; /* a skip scan's key of the first column; empty before the first one */
+    struct buf next_keys;    /* lent to `scan` */
     struct node *sieve_scan; /* of plan->scan.sieve; NULL until it is needed */
     struct row_sieve sieve;
     struct attribute_scan *attributes; /* NULL: all its rows are stored */
@@ -64,6 +69,7 @@ index_scan_node_close(struct node *node)
     buf_deinit(&scan->low);
     buf_deinit(&scan->high);
     buf_deinit(&scan->prefix);
+    buf_deinit(&scan->next_keys);
     scratch__deinit(&scan->key_room);
 }
 
@@ -71,7 +77,7 @@ static void
 index_scan_node_restart(struct node *node)
 {
     struct index_scan_node *scan = (struct index_scan_node *)node;
-    scan->started = scan->ended = false;
+    scan->started = scan->ended = scan->has_last_views = false;
     scan->view_count = scan->next_view = 0;
 }
 
@@ -220,6 +226,89 @@ seek(struct index_scan_node *scan, const struct index_range *range)
                               ex->counts != NULL ? &ex->counts[scan->node.plan->no].heap_fetches
                                                  : NULL);
     }
+    return STATUS_OK;
+}
+
+/* ---- the keys of the next runs ---- */
+
+/* What a column of the key equals in each run. False: that is not known ahead. */
+static bool
+find_next_values(const struct next_runs *runs, const struct px *equal, struct vector *out)
+{
+    if (equal != NULL && equal->kind == EXPR_CONST) {
+        *out = vector__borrow(equal->type, (struct value *)&equal->constant);
+        return true;
+    }
+    const bool is_set = equal != NULL && equal->kind == EXPR_PARAM && equal->of_executor;
+    for (unsigned i = 0; is_set && i < runs->set_count; i++) {
+        if (runs->sets[i].param_no == equal->no) {
+            *out = runs->values[i];
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+find_next_columns(const struct index_scan_node *scan, const struct next_runs *runs,
+                  struct vector *columns_out)
+{
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    bool is_known = bounds->equal_count > 0 && bounds->list_no < 0 && !bounds->skips &&
+                    !bounds->backward && bounds->low.count == 0 && bounds->high.count == 0 &&
+                    scan->attributes == NULL && index_scan_is_of_large_table(scan->scan);
+    for (unsigned i = 0; is_known && i < bounds->equal_count; i++) {
+        is_known = find_next_values(runs, bounds->equal[i], &columns_out[i]);
+    }
+    return is_known;
+}
+
+/* Makes the key of that row in scan->low. False: no run will seek it, or it is too long. */
+static bool
+encode_next_key(struct index_scan_node *scan, const struct vector *columns, unsigned row)
+{
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    bool is_sought = true;
+    buf_clear(&scan->low);
+    for (unsigned i = 0; is_sought && i < bounds->equal_count; i++) {
+        struct value value;
+        vector_get(&columns[i], row, &value);
+        is_sought = encode_exact(scan, i, bounds->equal[i]->type, &value);
+    }
+    return is_sought && scan->low.size <= NEXT_KEY_BYTES_MAX;
+}
+
+enum status
+index_scan__expect_runs(struct node *inner, struct next_runs *runs, unsigned row)
+{
+    while (inner->ops != &exec__index_scan_ops && inner->left != NULL) {
+        inner = inner->left;
+    }
+    struct index_scan_node *scan =
+        inner->ops == &exec__index_scan_ops ? (struct index_scan_node *)inner : NULL;
+    struct vector columns[INDEX_COLUMNS_MAX];
+    if (scan != NULL && !scan->is_open) { /* its first run opens it */
+        return STATUS_OK;
+    }
+    runs->told_end = runs->row_count;
+    if (scan == NULL || !find_next_columns(scan, runs, columns)) {
+        return STATUS_OK;
+    }
+    struct slice keys[NEXT_KEYS_MAX];
+    unsigned count = 0;
+    const unsigned end = MIN(row + NEXT_KEYS_MAX, runs->row_count);
+    uint8_t *room = buf_reserve(&scan->next_keys, (size_t)NEXT_KEYS_MAX * NEXT_KEY_BYTES_MAX);
+    for (; row < end; row++) {
+        if (encode_next_key(scan, columns, row) &&
+            (count == 0 || !slice_equal(keys[count - 1], buf_slice(&scan->low)))) {
+            keys[count++] =
+                slice_make(memcpy(room, scan->low.data, scan->low.size), scan->low.size);
+            room += scan->low.size;
+        }
+    }
+    bool are_scattered;
+    TRY(index_scan_expect_keys(scan->scan, keys, count, &are_scattered, inner->ex->cx->diag));
+    runs->told_end = are_scattered ? end : runs->row_count;
     return STATUS_OK;
 }
 
@@ -428,6 +517,8 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     *any_out = scan->view_count > 0;
     if (*any_out) {
         scan->ended = bounds->is_single && !txn_may_see_key_twice(node->ex->cx->txn);
+        scan->has_last_views = bounds->list_no < 0 && !bounds->skips &&
+                               scan->attributes == NULL && index_scan_is_drained(scan->scan);
         if (UNLIKELY(scan->decoder.source.v < CATALOG_OBJECT_ID_END)) {
             scan->view_count = catalog_keep_own_rows(node->ex->cx, node->plan->scan.table,
                                                      scan->views, scan->view_count);
@@ -481,6 +572,7 @@ index_scan_node_next(struct node *node, struct batch **batch_out)
         TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
         scratch__reset(&node->scratch);
         TRY(fetch(scan));
+        scan->ended |= scan->has_last_views && scan->next_view == scan->view_count;
         TRY(decoder__filter(&scan->decoder, node, &any));
     }
     *batch_out = any ? &node->out : NULL;

@@ -8,6 +8,8 @@
 #include "sql/exec/loop_arms.h"
 #include "sql/exec/loop_memo.h"
 #include "sql/exec/merge_cursor.h"
+#include "sql/exec/next_runs.h"
+#include "sql/exec/same_rows.h"
 
 #define KEPT_BYTES_MAX ((size_t)64 << 10) /* of the inner rows for one set of parameters */
 #define FEW_INNER_ROWS 64U  /* the pairs of several outer rows then form one batch */
@@ -29,6 +31,7 @@ struct nest_loop_node {
     struct kept_span span;      /* of `inner`: the rows for this outer row */
     uint32_t inner_next;        /* kept rows: the next to look at */
     struct vector *set_vectors; /* parameters of the outer batch's rows */
+    struct next_runs next_runs;
     struct scratch outer_scratch;
     struct batch pair; /* the outer row, and inner rows */
     struct scratch pair_scratch;
@@ -95,6 +98,10 @@ next_outer_batch(struct nest_loop_node *loop)
     TRY(exec__next(node->left, &loop->outer));
     loop->outer_row = 0;
     loop->ended = loop->outer == NULL;
+    loop->next_runs = (struct next_runs){.sets = plan->join.sets,
+                                         .values = loop->set_vectors,
+                                         .set_count = plan->join.set_count,
+                                         .row_count = loop->ended ? 0 : loop->outer->row_count};
     scratch__reset(&loop->outer_scratch);
     for (unsigned i = 0; !loop->ended && i < plan->join.set_count; i++) {
         TRY(px__eval(node->ex, plan->join.sets[i].px, loop->outer, &loop->outer_scratch.arena,
@@ -119,35 +126,13 @@ keep_inner(struct nest_loop_node *loop)
     }
 }
 
-/* Values that are equal but written differently, such as 1.0 and 1.00, are not the same. */
-static bool
-is_as_row_before(const struct vector *vector, unsigned row)
-{
-    if (vector->is_constant) {
-        return true;
-    }
-    if (vector_is_null(vector, row) || vector_is_null(vector, row - 1)) {
-        return vector_is_null(vector, row) == vector_is_null(vector, row - 1);
-    }
-    if (vector->type->physical == PHYSICAL_BYTES) {
-        return slice_equal(VECTOR_AT(vector, struct slice, row),
-                           VECTOR_AT(vector, struct slice, row - 1));
-    }
-    const size_t size = physical_size(vector->type->physical);
-    const uint8_t *own = (const uint8_t *)vector->data + row * size;
-    return memcmp(own, own - size, size) == 0;
-}
-
 /* Does this row of the outer batch set the parameters as the one before does? */
 static bool
 repeats_params(const struct nest_loop_node *loop, unsigned row)
 {
     const struct plan_node *plan = loop->node.plan;
-    bool repeats = plan->join.repeats && row > 0 && row < loop->outer->row_count;
-    for (unsigned i = 0; repeats && i < plan->join.set_count; i++) {
-        repeats = is_as_row_before(&loop->set_vectors[i], row);
-    }
-    return repeats;
+    return plan->join.repeats && row > 0 && row < loop->outer->row_count &&
+           vectors__same_at(loop->set_vectors, plan->join.set_count, row, row - 1);
 }
 
 /* More rows than a batch holds are not kept: to find them costs little beside reading them. */
@@ -192,6 +177,15 @@ find_kept(struct nest_loop_node *loop)
     return false;
 }
 
+/* Will the right side run for the following rows of the outer batch, too? */
+static bool
+expects_more_runs(const struct nest_loop_node *loop)
+{
+    const struct node *node = &loop->node;
+    return !loop->is_memoizing && !node->plan->join.is_paced && node->bound == ROWS_UNBOUNDED &&
+           (node->expected == 0 || node->expected == BATCH_ROWS_MAX);
+}
+
 static enum status
 open_inner(struct nest_loop_node *loop)
 {
@@ -216,6 +210,9 @@ open_inner(struct nest_loop_node *loop)
     if (plan_node_merges(plan)) {
         merge_cursor__move(&loop->merge, &loop->set_vectors[0], loop->outer_row);
         return STATUS_OK;
+    }
+    if (expects_more_runs(loop)) {
+        TRY(next_runs__tell(&loop->next_runs, node->right, loop->outer_row));
     }
     for (unsigned i = 0; i < plan->join.set_count; i++) {
         exec__set_param(node->ex, plan->join.sets[i].param_no, &loop->set_vectors[i],
@@ -321,6 +318,20 @@ give_plain(struct vector *out, unsigned at, const struct vector *from, const uin
     return true;
 }
 
+/* The same for bytes without NULLs. They are copied into `arena`, unless that is NULL. */
+static void
+give_bytes(struct vector *out, unsigned at, const struct vector *from, const uint16_t *rows,
+           unsigned count, struct arena *arena)
+{
+    const unsigned mask = from->is_constant ? 0 : UINT16_MAX;
+    struct slice *to = (struct slice *)out->data + at;
+    for (unsigned i = 0; i < count; i++) {
+        const struct value value = {.bytes =
+                                        ((const struct slice *)from->data)[rows[i] & mask]};
+        to[i] = arena != NULL ? value__copy(out->type, &value, arena).bytes : value.bytes;
+    }
+}
+
 /* Copies pairs into the batch that is given out; bytes of the inner side may move on. */
 static void
 give_pairs(struct nest_loop_node *loop, const uint16_t *rows, unsigned count)
@@ -335,6 +346,11 @@ give_pairs(struct nest_loop_node *loop, const uint16_t *rows, unsigned count)
             continue;
         }
         bool is_bytes = out->type->physical == PHYSICAL_BYTES;
+        if (is_bytes && loop->pair.columns[c].nulls == NULL) {
+            give_bytes(out, node->out.row_count, &loop->pair.columns[c], rows, count,
+                       copies && c >= left_count ? arena : NULL);
+            continue;
+        }
         for (unsigned i = 0; i < count; i++) {
             struct value value;
             vector_get(&loop->pair.columns[c], rows[i], &value);

@@ -1,7 +1,10 @@
 /* subplan.c: queries inside scalars. One that reads no outer row runs once and its answer is
- * kept; the others run again for each row, with the row's values as parameters.
+ * kept; the others run again for each row, with the row's values as parameters, unless an
+ * earlier row of the batch had the same values.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/next_runs.h"
 #include "sql/exec/row_set.h"
+#include "sql/exec/same_rows.h"
 #include "sql/exec/tid_range.h"
 #include "sql/types/array.h"
 #include "sql/types/cross_type.h"
@@ -85,6 +88,25 @@ set_params(struct execution *ex, const struct subplan *subplan, const struct bat
         exec__set_param(ex, subplan->sets[i].param_no, &vector, 0);
     }
     return STATUS_OK;
+}
+
+/* The values of the parameters for all rows. NULL: one has to be computed row by row. */
+static struct vector *
+params_ahead(struct execution *ex, const struct subplan *subplan, const struct batch *in,
+             struct arena *arena)
+{
+    struct vector *values = arena_array(arena, struct vector, MAX(subplan->set_count, 1U));
+    for (unsigned i = 0; i < subplan->set_count; i++) {
+        const struct px *px = subplan->sets[i].px;
+        if (px->kind == EXPR_COLUMN) {
+            values[i] = in->columns[px->no];
+        } else if (px->kind == EXPR_PARAM && px->of_executor) {
+            values[i] = vector__borrow(px->type, &ex->params[px->no]);
+        } else {
+            return NULL;
+        }
+    }
+    return values;
 }
 
 /* ---- scalar, EXISTS, ARRAY ---- */
@@ -179,28 +201,51 @@ run_once(struct execution *ex, const struct px *px, struct node *root, struct ar
     }
 }
 
+/* Rows with the same parameters share one run, unless the query has effects. */
+static enum status
+eval_correlated(struct execution *ex, const struct px *px, struct node *root,
+                const struct batch *in, struct arena *arena, struct vector *out)
+{
+    const struct subplan *subplan = px->subplan;
+    const struct vector *params =
+        in->row_count > 1 ? params_ahead(ex, subplan, in, arena) : NULL;
+    const uint16_t *same =
+        params != NULL && !px->is_volatile
+            ? vectors__find_same(params, subplan->set_count, in->row_count, arena)
+            : NULL;
+    struct next_runs runs = {.sets = subplan->sets,
+                             .values = params,
+                             .set_count = subplan->set_count,
+                             .row_count = params != NULL ? in->row_count : 0};
+    vector_init(out, px->type, in->row_count, arena);
+    for (unsigned i = 0; i < in->row_count; i++) {
+        struct value value;
+        if (same != NULL && same[i] != i) {
+            vector_get(out, same[i], &value);
+        } else {
+            TRY(txn_check(ex->cx->txn, ex->cx->diag));
+            TRY(next_runs__tell(&runs, root, i));
+            TRY(set_params(ex, subplan, in, i, arena));
+            TRY(run_once(ex, px, root, arena, &value));
+        }
+        vector__set_any(out, i, &value, in->row_count, arena);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 eval_plain(struct execution *ex, const struct px *px, struct subplan_state *state,
            const struct batch *in, struct arena *arena, struct vector *out)
 {
-    const struct subplan *subplan = px->subplan;
-    if (subplan->is_constant) {
-        if (!state->ran) {
-            arena_reset(&state->arena);
-            TRY(run_once(ex, px, state->root, &state->arena, &state->answer));
-            state->ran = true;
-        }
-        *out = vector__borrow(px->type, &state->answer);
-        return STATUS_OK;
+    if (!px->subplan->is_constant) {
+        return eval_correlated(ex, px, state->root, in, arena, out);
     }
-    vector_init(out, px->type, in->row_count, arena);
-    for (unsigned i = 0; i < in->row_count; i++) {
-        struct value value;
-        TRY(txn_check(ex->cx->txn, ex->cx->diag));
-        TRY(set_params(ex, subplan, in, i, arena));
-        TRY(run_once(ex, px, state->root, arena, &value));
-        vector__set_any(out, i, &value, in->row_count, arena);
+    if (!state->ran) {
+        arena_reset(&state->arena);
+        TRY(run_once(ex, px, state->root, &state->arena, &state->answer));
+        state->ran = true;
     }
+    *out = vector__borrow(px->type, &state->answer);
     return STATUS_OK;
 }
 
