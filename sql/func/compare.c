@@ -66,12 +66,29 @@ order_bytes(const struct slice *a, const struct slice *b)
     return waiter_pass(MIN(a->size, b->size)) ? 0 : slice_compare(*a, *b);
 }
 
+/* Most texts are so short that a call of memcmp() costs more than the comparison. Two loads of
+ * a fixed size, which may overlap, cover each of them. */
+static inline bool
+bytes_differ(const uint8_t *a, const uint8_t *b, size_t size)
+{
+    if (size > 16) {
+        return waiter_pass(size) || memcmp(a, b, size) != 0;
+    }
+    if (size >= 8) {
+        return memcmp(a, b, 8) != 0 || memcmp(a + size - 8, b + size - 8, 8) != 0;
+    }
+    if (size >= 4) {
+        return memcmp(a, b, 4) != 0 || memcmp(a + size - 4, b + size - 4, 4) != 0;
+    }
+    return size > 0 &&
+           ((a[0] ^ b[0]) | (a[size / 2] ^ b[size / 2]) | (a[size - 1] ^ b[size - 1])) != 0;
+}
+
 /* 0 when equal: lengths tell most texts apart without reading them. */
 static inline int
 differ_bytes(const struct slice *a, const struct slice *b)
 {
-    return a->size != b->size || waiter_pass(a->size) ||
-           (a->size != 0 && memcmp(a->data, b->data, a->size) != 0);
+    return a->size != b->size || bytes_differ(a->data, b->data, a->size);
 }
 
 static inline struct slice
@@ -89,11 +106,16 @@ order_bpchar(const struct slice *a, const struct slice *b)
     return waiter_pass(a->size + b->size) ? 0 : slice_compare(unpadded(*a), unpadded(*b));
 }
 
-/* 0 when equal. The first bytes tell most texts apart, without a look at their padding. */
+/* 0 when equal. The common length tells most texts apart, without a look at their padding. */
 static inline int
 differ_bpchar(const struct slice *a, const struct slice *b)
 {
-    return (a->size > 0 && b->size > 0 && a->data[0] != b->data[0]) || order_bpchar(a, b) != 0;
+    const struct slice *longer = a->size > b->size ? a : b;
+    const size_t common = MIN(a->size, b->size);
+    return bytes_differ(a->data, b->data, common) ||
+           (longer->size > common &&
+            (waiter_pass(longer->size) ||
+             unpadded(slice_make(longer->data + common, longer->size - common)).size > 0));
 }
 
 static inline int
