@@ -14,14 +14,34 @@
 #define CASTS_OID 10035u        /* casts are numbered from here, in the order of casts.def */
 #define MEMBER_CASTS_OID 15500U /* and those of extensions from here */
 
-static const char *
-argument_types(struct arena *arena, const struct type *const *args, unsigned count)
+/* An oidvector, whose subscripts begin at 0. */
+static struct value
+argument_types(struct arena *arena, const struct func *func)
 {
-    char *text = arena_strdup(arena, "");
-    for (unsigned i = 0; i < count; i++) {
-        text = arena_printf(arena, "%s%s%u", text, i == 0 ? "" : " ", type_oid(args[i]));
+    const struct array_shape shape = {.dimensions = 1, .sizes = {(int32_t)func->arg_count}};
+    struct array_builder types;
+    array_begin(&types, TYPE_OID);
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        array_add(&types, &(struct value){.u32 = type_oid(func->args[i])});
     }
-    return text;
+    return (struct value){.bytes = array_finish_shaped(&types, &shape, arena)};
+}
+
+/* Most built-in functions have only inputs without names, and so none of these arrays. */
+static void
+add_parameter_arrays(struct arena *arena, const struct user_function *one, struct value *v)
+{
+    bool has_any = false;
+    for (unsigned i = 0; i < one->parameter_count; i++) {
+        has_any |=
+            one->parameters[i].mode != PARAMETER_IN || one->parameters[i].name[0] != '\0';
+    }
+    if (has_any) {
+        const struct parameter_arrays arrays = catalog_parameter_arrays(arena, one);
+        v[COL_PG_PROC_PROALLARGTYPES] = arrays.types;
+        v[COL_PG_PROC_PROARGMODES] = arrays.modes;
+        v[COL_PG_PROC_PROARGNAMES] = arrays.names;
+    }
 }
 
 static struct value *
@@ -46,15 +66,11 @@ add_proc(struct view_rows *rows, const struct user_function *one, char kind)
     v[COL_PG_PROC_PROVOLATILE] = value_char("isv"[func->volatility]);
     v[COL_PG_PROC_PRONARGS] = value_i16((int)func->arg_count);
     v[COL_PG_PROC_PRORETTYPE] = value_oid(type_oid(func->result));
-    v[COL_PG_PROC_PROARGTYPES] = value_array(
-        rows->arena, TYPE_OIDVECTOR, argument_types(rows->arena, func->args, func->arg_count));
+    v[COL_PG_PROC_PROARGTYPES] = argument_types(rows->arena, func);
     v[COL_PG_PROC_PROPARALLEL] = value_char(one->parallel);
     v[COL_PG_PROC_PROVARIADIC] = value_oid(type_oid(one->variadic_element));
     v[COL_PG_PROC_PRONARGDEFAULTS] = value_i16((int)one->default_count);
-    const struct parameter_arrays arrays = catalog_parameter_arrays(rows->arena, one);
-    v[COL_PG_PROC_PROALLARGTYPES] = arrays.types;
-    v[COL_PG_PROC_PROARGMODES] = arrays.modes;
-    v[COL_PG_PROC_PROARGNAMES] = arrays.names;
+    add_parameter_arrays(rows->arena, one, v);
     v[COL_PG_PROC_PROARGDEFAULTS] = value_text(catalog_default_list(rows->arena, one));
     v[COL_PG_PROC_PROSRC] = value_text(one->body_form == BODY_QUOTED ? one->body : "");
     v[COL_PG_PROC_PROSQLBODY] = value_text(function_stored_body(one));
@@ -109,6 +125,13 @@ add_builtin(void *arg, const struct builtin_proc *proc)
     }
 }
 
+static void
+count_builtin(void *count, const struct builtin_proc *proc)
+{
+    UNUSED(proc);
+    ++*(unsigned *)count;
+}
+
 static enum status
 add_user_functions(struct sql_context *cx, struct view_rows *rows)
 {
@@ -148,6 +171,9 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
         .is_listed = arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END),
         .has_acl = arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END)};
     TRY(find_acls(cx, builtins.has_acl));
+    unsigned count = 0;
+    builtin_procs_each(count_builtin, &count);
+    view_rows_reserve(&rows, count); /* growing would copy megabytes */
     builtin_procs_each(add_builtin, &builtins);
     TRY(builtins.status);
     TRY(add_user_functions(cx, &rows));
