@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/common.h"
 #include "sql/define/routine/function.h"
+#include "sql/extensions/extension.h"
 #include "sql/session/statements.h"
 #include "sql/settings/settings.h"
 
@@ -110,12 +111,33 @@ ddl__check_redefinable(struct sql_context *cx, const struct user_function *funct
                      function->func.name, function->library);
 }
 
+/* Can the compiled code of an extension's function live up to the clauses? It relies on STRICT,
+ * runs as its caller and under the caller's settings, and indexes rely on its volatility. */
+static bool
+suits_code(const struct ast_routine_options *ast, const struct user_function *function)
+{
+    const struct extension_function *code =
+        function->library != NULL ? extension_function(function->library, function->body)
+                                  : NULL;
+    const enum volatility volatility = volatility_of_letter(ast->volatility);
+    bool suits = code != NULL && !ast->security_definer &&
+                 (!ast->has_strict || ast->strict == function->func.strict) &&
+                 (ast->volatility == 0 || volatility == function->func.volatility ||
+                  (code->is_pure && volatility == VOLATILITY_IMMUTABLE));
+    for (unsigned i = 0; i < ast->set_count; i++) {
+        suits &=
+            ast->sets[i].kind == AST_SET_RESET_ALL ||
+            (ast->sets[i].name != NULL && strcasecmp(ast->sets[i].name, "search_path") == 0);
+    }
+    return suits;
+}
+
 enum status
 ddl__apply_options(struct sql_session *session, const struct ast_routine_options *ast,
                    struct user_function *function)
 {
     struct sql_context *cx = session_context(session);
-    TRY(ddl__check_redefinable(cx, function));
+    TRY(suits_code(ast, function) ? STATUS_OK : ddl__check_redefinable(cx, function));
     if (function->kind == ROUTINE_PROCEDURE && ast->function_only_at != 0) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
                   "invalid attribute in procedure definition");
