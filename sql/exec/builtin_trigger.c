@@ -1,6 +1,7 @@
 /* builtin_trigger.c: see builtin_trigger.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/builtin_trigger.h"
 #include "base/wait.h"
+#include "sql/extensions/extension.h"
 #include "sql/func/system/postgres_form.h"
 
 static bool
@@ -67,5 +68,44 @@ trigger_suppress_redundant(struct sql_context *cx, struct trigger_call *call)
         call->result = arena_array(call->arena, struct value, table->column_count);
         memcpy(call->result, call->new, table->column_count * sizeof(*call->new));
     }
+    return waiter_report_work(cx->diag);
+}
+
+enum status
+trigger_call_compiled(struct sql_context *cx, const struct user_function *function,
+                      struct trigger_call *call)
+{
+    const struct extension_function *code =
+        extension_function(function->library, function->body);
+    if (code == NULL || code->trigger == NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "function %s of extension \"%s\" is not supported",
+                         function->func.name, function->library);
+    }
+    const struct table_def *table = call->table;
+    const unsigned count = table->column_count;
+    struct type_field *columns = arena_array(call->arena, struct type_field, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        const struct column_def *column = &table->columns[i];
+        columns[i] = (struct type_field){.name = column->dropped ? "" : column->name,
+                                         .type = column->type,
+                                         .typmod = column->typmod};
+    }
+    if (call->new != NULL) {
+        call->result = arena_array(call->arena, struct value, count + 1);
+        memcpy(call->result, call->new, count * sizeof(*call->new));
+    }
+    TRY(code->trigger(
+        &(struct extension_trigger){.arena = call->arena,
+                                    .cx = cx,
+                                    .table = table->name,
+                                    .operation = trigger_event_name(call->event),
+                                    .is_before = (call->trigger->type & TRIGGER_BEFORE) != 0,
+                                    .is_for_row = (call->trigger->type & TRIGGER_ROW) != 0,
+                                    .argument_count = call->trigger->argument_count,
+                                    .arguments = call->trigger->arguments,
+                                    .column_count = count,
+                                    .columns = columns,
+                                    .new = call->result}));
     return waiter_report_work(cx->diag);
 }

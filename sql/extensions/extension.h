@@ -35,15 +35,29 @@ struct extension_call {
     enum status (*give_row)(struct extension_call *call, const char *const *texts);
 };
 
+/* A call of a trigger function. */
+struct extension_trigger {
+    struct arena *arena; /* lasts as long as the row */
+    struct sql_context *cx;
+    const char *table, *operation; /* as TG_TABLE_NAME and TG_OP */
+    bool is_before, is_for_row;
+    unsigned argument_count;
+    const char *const *arguments;
+    unsigned column_count;
+    const struct type_field *columns; /* a dropped one has the name "" */
+    struct value *new; /* the function may change it, and returns it; NULL: there is none */
+};
+
 /* CREATE EXTENSION makes a function of each. */
 struct extension_function {
     const char *name;
     const char *symbol; /* pg_proc.prosrc. It is stored and finds `run`, so it never changes. */
-    /* It has one of these four; with none, a call answers 0A000. */
+    /* It has one of these five; with none, a call answers 0A000. */
     extension_fn *run; /* is called as a user's function is */
     func_fn batch;     /* is called as a built-in function is, so an index can hold it */
-    enum status (*rows)(struct extension_call *call); /* of one that returns a set */
-    const char *sql;                                  /* a body in SQL */
+    enum status (*rows)(struct extension_call *call);       /* of one that returns a set */
+    enum status (*trigger)(struct extension_trigger *call); /* of one that returns trigger */
+    const char *sql;                                        /* a body in SQL */
     enum volatility volatility;
     bool is_pure; /* it is STABLE as in PostgreSQL, but `batch` reads its arguments only */
     bool is_parallel_unsafe;

@@ -628,7 +628,9 @@ call_trigger(struct sql_context *cx, struct trigger_call *call)
     TRY(get_routine(cx, &(struct routine_key){.oid = call->trigger->function, .table = user},
                     &inner.routine));
     enum status status =
-        visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+        inner.routine->function->library != NULL
+            ? trigger_call_compiled(cx, inner.routine->function, call)
+            : visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
     if (trigger_has_transitions(call->trigger)) {
         detach_cursors(cx->session, call);
     }
