@@ -404,6 +404,15 @@ call_chosen(struct binder *b, struct scope *scope, const struct candidate *chose
     if (chosen->seen.kind != ROUTINE_OPERATOR) {
         return make_call(b, scope, chosen, ast, args, expr_out);
     }
+    if (operator_is_shell(&chosen->seen)) {
+        const struct func *shell = &chosen->call.function->func;
+        const bool is_binary = shell->arg_count == 2;
+        diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+                  "operator is only a shell: %s%s%s %s",
+                  is_binary ? shell->args[0]->sql_name : "", is_binary ? " " : "", shell->name,
+                  shell->args[is_binary]->sql_name);
+        return bind__fail_at(b, ast->position, STATUS_INVALID);
+    }
     struct candidate *inner = arena_new(b->arena, struct candidate);
     struct user_function *function;
     TRY(user_function_get(b->cx, chosen->seen.parts.function, &function));

@@ -74,6 +74,9 @@ aggregate_has_hints(const struct aggregate_hints *hints)
 struct operator_parts {
     uint32_t function;          /* of a user; it has the same parameters and result */
     uint32_t restriction, join; /* estimators, kept and shown; 0: none */
+    /* Kept and shown, too. The two operators may have been dropped since. */
+    uint32_t commutator, negator;
+    bool merges, hashes;
 };
 
 enum body_form {
@@ -130,6 +133,13 @@ static inline bool
 routine_is_in_pg_proc(const struct user_function *function)
 {
     return function->kind != ROUTINE_OPERATOR && function->kind != ROUTINE_CAST;
+}
+
+/* Has it only been named as the commutator or the negator of another? Its result is void. */
+static inline bool
+operator_is_shell(const struct user_function *function)
+{
+    return function->kind == ROUTINE_OPERATOR && function->parts.function == 0;
 }
 
 /* Does a statement's word fit? FUNCTION names aggregates, too, and ROUTINE (0) all routines. */

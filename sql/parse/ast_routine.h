@@ -29,7 +29,8 @@ struct ast_aggregate {
 
 /* Each part is without a name if it is left out. */
 struct ast_operator {
-    struct ast_relation function, restriction, join;
+    struct ast_relation function, restriction, join, commutator, negator;
+    struct ast_option merges, hashes;
 };
 
 /* The clauses that CREATE and ALTER share. A zero stands for one that is left out. */

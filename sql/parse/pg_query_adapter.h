@@ -301,6 +301,9 @@ MUST_CHECK enum status parse__option_name(struct reader *reader, const PgQuery__
                                           struct ast_relation *name_out);
 MUST_CHECK enum status parse__option_type(struct reader *reader, const PgQuery__DefElem *option,
                                           struct ast_type_name *type_out);
+/* A Boolean option, which may also lack its value. */
+MUST_CHECK enum status parse__option_flag(struct reader *reader, const PgQuery__DefElem *option,
+                                          struct ast_option *flag_out);
 MUST_CHECK enum status parse__create_aggregate(struct reader *reader,
                                                const PgQuery__DefineStmt *node,
                                                struct ast_create_function *create);

@@ -59,6 +59,14 @@ read_text(struct reader *reader, const PgQuery__DefElem *option, const char **te
     return STATUS_OK;
 }
 
+enum status
+parse__option_flag(struct reader *reader, const PgQuery__DefElem *option,
+                   struct ast_option *flag_out)
+{
+    *flag_out = (struct ast_option){.name = parse__text(reader, option->defname)};
+    return option->arg != NULL ? read_text(reader, option, &flag_out->value) : STATUS_OK;
+}
+
 static enum status
 read_final_modify(struct reader *reader, const PgQuery__DefElem *option, char *letter_out)
 {
@@ -84,8 +92,7 @@ read_step_option(struct reader *reader, const PgQuery__DefElem *option,
     struct ast_aggregate_steps *steps = is_moving ? &aggregate->moving : &aggregate->plain;
     const char *name = option->defname + is_moving;
     if (strcmp(name, "finalfunc_extra") == 0) {
-        steps->final_extra = (struct ast_option){.name = parse__text(reader, option->defname)};
-        return has_value ? read_text(reader, option, &steps->final_extra.value) : STATUS_OK;
+        return parse__option_flag(reader, option, &steps->final_extra);
     }
     if (strcmp(name, "sspace") == 0) {
         if (!has_value || option->arg->node_case != PG_QUERY__NODE__NODE_INTEGER) {

@@ -16,9 +16,15 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
     const char *name = option->defname;
     struct ast_relation *part = strcmp(name, "function") == 0 || strcmp(name, "procedure") == 0
                                     ? &parts->function
-                                : strcmp(name, "restrict") == 0 ? &parts->restriction
-                                : strcmp(name, "join") == 0     ? &parts->join
-                                                                : NULL;
+                                : strcmp(name, "restrict") == 0   ? &parts->restriction
+                                : strcmp(name, "join") == 0       ? &parts->join
+                                : strcmp(name, "commutator") == 0 ? &parts->commutator
+                                : strcmp(name, "negator") == 0    ? &parts->negator
+                                                                  : NULL;
+    if (strcmp(name, "merges") == 0 || strcmp(name, "hashes") == 0) {
+        return parse__option_flag(reader, option,
+                                  name[0] == 'm' ? &parts->merges : &parts->hashes);
+    }
     bool is_operand = strcmp(name, "leftarg") == 0 || strcmp(name, "rightarg") == 0;
     if (part == NULL && !is_operand) {
         return parse__unsupported(

@@ -29,6 +29,7 @@ for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS
     "FUNCTION f() RETURNS SETOF pg_roles LANGUAGE sql AS 'TABLE pg_roles'" \
     "FUNCTION f() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1'" \
     'AGGREGATE a (text) (sfunc = textcat, stype = text, combinefunc = textcat)' \
+    "FUNCTION f(int, int) RETURNS bool LANGUAGE sql AS 'SELECT true'; CREATE OPERATOR === (function = f, leftarg = int, rightarg = int, commutator = ===)" \
     'AGGREGATE sum (text) (sfunc = textcat, stype = text)' \
     'AGGREGATE a (text) (sfunc = textcat, stype = text, finalfunc = pg_column_size)'; do
     refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"

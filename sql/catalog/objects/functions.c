@@ -144,6 +144,12 @@ read_later_parts(struct sql_context *cx, const struct value *path, struct user_f
         return STATUS_OK;
     }
     out->is_leakproof = row[COL_RUSTYDB_FUNCTION_CONFIG_PROLEAKPROOF].b;
+    if (!row[COL_RUSTYDB_FUNCTION_CONFIG_OPRCOM].is_null) {
+        out->parts.commutator = row[COL_RUSTYDB_FUNCTION_CONFIG_OPRCOM].u32;
+        out->parts.negator = row[COL_RUSTYDB_FUNCTION_CONFIG_OPRNEGATE].u32;
+        out->parts.merges = row[COL_RUSTYDB_FUNCTION_CONFIG_OPRCANMERGE].b;
+        out->parts.hashes = row[COL_RUSTYDB_FUNCTION_CONFIG_OPRCANHASH].b;
+    }
     return read_hints(cx, row, &out->hints);
 }
 
@@ -210,9 +216,9 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
                                                    : CAST_EXPLICIT;
     }
     if (!routine_is_in_pg_proc(out)) {
-        out->parts = (struct operator_parts){v[COL_RUSTYDB_FUNCTION_OPRCODE].u32,
-                                             v[COL_RUSTYDB_FUNCTION_OPRREST].u32,
-                                             v[COL_RUSTYDB_FUNCTION_OPRJOIN].u32};
+        out->parts.function = v[COL_RUSTYDB_FUNCTION_OPRCODE].u32;
+        out->parts.restriction = v[COL_RUSTYDB_FUNCTION_OPRREST].u32;
+        out->parts.join = v[COL_RUSTYDB_FUNCTION_OPRJOIN].u32;
     }
     TRY(read_parameters(cx, v, out));
     TRY(find_signature_type(cx, v[COL_RUSTYDB_FUNCTION_PRORETTYPE].u32, &func->result));
@@ -462,11 +468,15 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
         TRY(catalog_require_routines(cx, "a routine over record or a polymorphic type"));
     }
     const struct aggregate_hints *hints = &function->hints;
-    const char *what = aggregate_has_hints(hints) ? "an aggregate with these attributes"
-                       : user_function_has_other_settings(function)
-                           ? "a SET clause for anything but search_path"
-                       : function->is_leakproof ? "LEAKPROOF"
-                                                : NULL;
+    const struct operator_parts *parts = &function->parts;
+    const char *what =
+        parts->commutator != 0 || parts->negator != 0 || parts->merges || parts->hashes
+            ? "an operator with these attributes"
+        : aggregate_has_hints(hints) ? "an aggregate with these attributes"
+        : user_function_has_other_settings(function)
+            ? "a SET clause for anything but search_path"
+        : function->is_leakproof ? "LEAKPROOF"
+                                 : NULL;
     if (what == NULL) {
         return STATUS_OK;
     }
@@ -489,6 +499,10 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
         [COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALMODIFY] =
             modify_value(hints->moving_final_modify),
         [COL_RUSTYDB_FUNCTION_CONFIG_AGGMINITVAL] = value_text(hints->moving.initial),
+        [COL_RUSTYDB_FUNCTION_CONFIG_OPRCOM] = value_oid(parts->commutator),
+        [COL_RUSTYDB_FUNCTION_CONFIG_OPRNEGATE] = value_oid(parts->negator),
+        [COL_RUSTYDB_FUNCTION_CONFIG_OPRCANMERGE] = value_bool(parts->merges),
+        [COL_RUSTYDB_FUNCTION_CONFIG_OPRCANHASH] = value_bool(parts->hashes),
     };
     return catalog__insert(cx, FUNCTION_CONFIG_OID, row);
 }

@@ -225,11 +225,22 @@ add_operator(struct view_rows *rows, uint32_t oid, const char *sign, const struc
     return v;
 }
 
+/* Returns 0 if the operator has been dropped. */
+static struct value
+relative_among(const struct user_function *all, uint32_t oid)
+{
+    while (oid >= CATALOG_OBJECT_ID_END && all != NULL && all->func.oid != oid) {
+        all = all->next;
+    }
+    return value_oid(all != NULL ? oid : 0);
+}
+
 static enum status
 add_user_operators(struct sql_context *cx, struct view_rows *rows)
 {
-    struct user_function *one;
-    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    struct user_function *all;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
+    const struct user_function *one = all;
     for (struct value no_acl; one != NULL; one = one->next) {
         if (one->kind != ROUTINE_OPERATOR) {
             continue;
@@ -239,6 +250,13 @@ add_user_operators(struct sql_context *cx, struct view_rows *rows)
         v[COL_PG_OPERATOR_OPRCODE] = value_oid(one->parts.function);
         v[COL_PG_OPERATOR_OPRREST] = value_oid(one->parts.restriction);
         v[COL_PG_OPERATOR_OPRJOIN] = value_oid(one->parts.join);
+        v[COL_PG_OPERATOR_OPRCOM] = relative_among(all, one->parts.commutator);
+        v[COL_PG_OPERATOR_OPRNEGATE] = relative_among(all, one->parts.negator);
+        v[COL_PG_OPERATOR_OPRCANMERGE] = value_bool(one->parts.merges);
+        v[COL_PG_OPERATOR_OPRCANHASH] = value_bool(one->parts.hashes);
+        if (operator_is_shell(one)) {
+            v[COL_PG_OPERATOR_OPRRESULT] = value_oid(0);
+        }
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
                                     &v[COL_PG_OPERATOR_OPROWNER], &no_acl));
     }

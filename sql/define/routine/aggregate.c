@@ -4,7 +4,6 @@
 #include "sql/catalog/objects/functions.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/aggregate/user_aggregate.h"
-#include "sql/func/builtin_proc.h"
 #include "sql/func/polymorphic.h"
 #include "sql/func/value_text.h"
 #include "sql/session/routine/nested.h"
@@ -127,24 +126,14 @@ read_sort_operator(struct sql_context *cx, const struct ast_relation *name,
                        "sort operator can only be specified for single-argument aggregates");
     }
     const struct type *type = function->func.args[0];
-    const struct func wanted = {
-        .name = name->name, .arg_count = 2, .args = FUNC_TYPES(type, type)};
-    const struct function_search search = {
-        .schema = name->schema, .name = name->name, .of_operators = true};
-    struct user_function *own;
-    TRY(catalog_find_functions(cx, &search, &own));
-    own = user_function_like(own, &wanted);
-    const bool may_be_builtin = name->schema == NULL ? own == NULL || !own->hides_builtin
-                                                     : strcmp(name->schema, "pg_catalog") == 0;
-    const struct operator_entry *builtin =
-        may_be_builtin ? builtin_operator_like(&wanted) : NULL;
-    if (builtin == NULL && own == NULL) {
+    const struct func wanted = {.arg_count = 2, .args = FUNC_TYPES(type, type)};
+    TRY(ddl__find_any_operator(cx, name, wanted, &function->hints.sort_operator));
+    if (function->hints.sort_operator == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
                          "operator does not exist: %s %s%s%s %s", type->sql_name,
                          name->schema != NULL ? name->schema : "",
                          name->schema != NULL ? "." : "", name->name, type->sql_name);
     }
-    function->hints.sort_operator = builtin != NULL ? builtin->oid : own->func.oid;
     return STATUS_OK;
 }
 

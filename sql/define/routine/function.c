@@ -321,7 +321,7 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
         if (old == NULL) {
             return ddl__check_namesakes(cx, all, function);
         }
-        if (!may_replace) {
+        if (!may_replace && !operator_is_shell(old)) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
                              old->kind == ROUTINE_OPERATOR
                                  ? "operator %s already exists"
@@ -331,7 +331,7 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
         TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
         if (old->func.oid == locked) {
             function->func.oid = locked;
-            return check_replacement(cx, old, function);
+            return operator_is_shell(old) ? STATUS_OK : check_replacement(cx, old, function);
         }
         locked = old->func.oid;
         TRY(ddl_lock_object(session, locked, TABLE_LOCK_EXCLUSIVE));

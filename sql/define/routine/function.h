@@ -85,6 +85,12 @@ MUST_CHECK enum status ddl__apply_options(struct sql_session *session,
                                           const struct ast_routine_options *ast,
                                           struct user_function *function);
 
+/* ---- operator.c ---- */
+/* The operator of this name whose operands have exactly the types of `wanted`; 0: none. */
+MUST_CHECK enum status ddl__find_any_operator(struct sql_context *cx,
+                                              const struct ast_relation *name,
+                                              struct func wanted, uint32_t *oid_out);
+
 /* ---- internal.c ---- */
 /* As bind_type_name(), but it also finds cstring, internal and shells. */
 MUST_CHECK enum status ddl__signature_type(struct sql_context *cx,

@@ -1,11 +1,14 @@
 /* operator.c: CREATE OPERATOR. An operator is stored, owned and dropped like a function.
  * See: ADR 0078.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/common.h"
 #include "sql/define/routine/function.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/proc_name.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
+#include "sql/settings/options.h"
 
 /* Gives the operator its function, which has exactly its operands as parameters. */
 static enum status
@@ -58,6 +61,126 @@ read_estimator(struct sql_context *cx, const struct user_function *of, const cha
 }
 
 enum status
+ddl__find_any_operator(struct sql_context *cx, const struct ast_relation *name,
+                       struct func wanted, uint32_t *oid_out)
+{
+    const struct function_search search = {
+        .schema = name->schema, .name = name->name, .of_operators = true};
+    struct user_function *own;
+    wanted.name = name->name;
+    TRY(catalog_find_functions(cx, &search, &own));
+    own = user_function_like(own, &wanted);
+    const bool may_be_builtin = name->schema == NULL ? own == NULL || !own->hides_builtin
+                                                     : strcmp(name->schema, "pg_catalog") == 0;
+    const struct operator_entry *builtin =
+        may_be_builtin ? builtin_operator_like(&wanted) : NULL;
+    *oid_out = builtin != NULL ? builtin->oid : own != NULL ? own->func.oid : 0;
+    return STATUS_OK;
+}
+
+static enum status
+read_marks(struct sql_context *cx, const struct ast_operator *ast, struct user_function *made)
+{
+    struct operator_parts *parts = &made->parts;
+    TRY(ast->merges.name != NULL ? option_bool(cx, &ast->merges, &parts->merges) : STATUS_OK);
+    TRY(ast->hashes.name != NULL ? option_bool(cx, &ast->hashes, &parts->hashes) : STATUS_OK);
+    const bool is_binary = made->func.arg_count == 2,
+               is_boolean = made->func.result == TYPE_BOOL;
+    const char *join = parts->merges ? "merge join" : parts->hashes ? "hash" : NULL;
+    const char *of_binary = is_binary                      ? NULL
+                            : ast->commutator.name != NULL ? "have commutators"
+                                                           : join;
+    const char *of_boolean = is_boolean                  ? NULL
+                             : ast->negator.name != NULL ? "have negators"
+                                                         : join;
+    return of_binary == NULL && of_boolean == NULL
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                           "only %s operators can %s", of_binary != NULL ? "binary" : "boolean",
+                           of_binary != NULL ? of_binary : of_boolean);
+}
+
+static enum status
+store(struct sql_session *session, struct user_function *made)
+{
+    struct sql_context *cx = session_context(session);
+    TRY(ddl__store_routine(session, false, made));
+    return securable_set_owner(cx, (struct object_ref){ACL_FUNCTION, made->func.oid, 0},
+                               sql_role(cx));
+}
+
+/* Finds the commutator or the negator of `made`, which is stored. One that does not exist yet
+ * becomes a shell, which a later CREATE OPERATOR fills. */
+static enum status
+find_relative(struct sql_session *session, const struct ast_relation *name, bool is_commutator,
+              const struct user_function *made, uint32_t *oid_out)
+{
+    struct sql_context *cx = session_context(session);
+    const unsigned count = made->func.arg_count;
+    struct user_parameter *operands = arena_array(cx->arena, struct user_parameter, count);
+    struct user_function shell = {.func = {.name = name->name, .result = TYPE_VOID},
+                                  .kind = ROUTINE_OPERATOR,
+                                  .body = "",
+                                  .parallel = 'u'};
+    for (unsigned i = 0; i < count; i++) {
+        operands[i] = made->parameters[is_commutator ? count - 1 - i : i];
+    }
+    user_function_set_parameters(&shell, operands, count, cx->arena);
+    TRY(ddl__find_any_operator(cx, name, shell.func, oid_out));
+    if (*oid_out != 0) {
+        return STATUS_OK;
+    }
+    const struct ast_signature place = {.name = *name, .kind = ROUTINE_OPERATOR};
+    TRY(ddl__place_routine(session, &place, &shell.schema));
+    TRY(store(session, &shell));
+    *oid_out = shell.func.oid;
+    return STATUS_OK;
+}
+
+/* The relative names `made` in return, unless it is built in or names another already. */
+static enum status
+link_back(struct sql_session *session, uint32_t relative, bool is_commutator, uint32_t made)
+{
+    struct sql_context *cx = session_context(session);
+    struct user_function *other, *named = NULL;
+    if (relative < CATALOG_OBJECT_ID_END) {
+        return access_require_attribute(cx, ROLE_SUPERUSER,
+                                        "must be owner of a built-in operator");
+    }
+    TRY(access_require(cx, ACL_FUNCTION, relative, RIGHT_OWNER));
+    TRY(ddl_lock_object(session, relative, TABLE_LOCK_EXCLUSIVE));
+    TRY(user_function_get(cx, relative, &other));
+    uint32_t *link = is_commutator ? &other->parts.commutator : &other->parts.negator;
+    if (*link >= CATALOG_OBJECT_ID_END) {
+        TRY(catalog_find_functions(cx, &(struct function_search){.oid = *link}, &named));
+    }
+    if (named != NULL || (*link != 0 && *link < CATALOG_OBJECT_ID_END)) {
+        return STATUS_OK;
+    }
+    *link = made;
+    return catalog_put_function(cx, other);
+}
+
+static enum status
+add_relative(struct sql_session *session, const struct ast_relation *name, bool is_commutator,
+             struct user_function *made)
+{
+    struct sql_context *cx = session_context(session);
+    uint32_t *link = is_commutator ? &made->parts.commutator : &made->parts.negator;
+    if (name->name == NULL) {
+        return STATUS_OK;
+    }
+    TRY(find_relative(session, name, is_commutator, made, link));
+    if (*link == made->func.oid && !is_commutator) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                         "operator cannot be its own negator or sort operator");
+    }
+    TRY(*link != made->func.oid ? link_back(session, *link, is_commutator, made->func.oid)
+                                : STATUS_OK);
+    return catalog_put_function(cx, made);
+}
+
+enum status
 statement_create_operator(struct sql_session *session, struct run *run, struct sql_sink *sink,
                           struct sql_result *result)
 {
@@ -69,10 +192,11 @@ statement_create_operator(struct sql_session *session, struct run *run, struct s
     TRY(ddl__begin_routine(session, ast, &made));
     made.body = "";
     TRY(read_function(cx, ast, &made));
+    TRY(read_marks(cx, &ast->parts, &made));
     TRY(read_estimator(cx, &made, "restriction", &ast->parts.restriction,
                        &made.parts.restriction));
     TRY(read_estimator(cx, &made, "join", &ast->parts.join, &made.parts.join));
-    TRY(ddl__store_routine(session, false, &made));
-    return securable_set_owner(cx, (struct object_ref){ACL_FUNCTION, made.func.oid, 0},
-                               sql_role(cx));
+    TRY(store(session, &made));
+    TRY(add_relative(session, &ast->parts.commutator, true, &made));
+    return add_relative(session, &ast->parts.negator, false, &made);
 }
