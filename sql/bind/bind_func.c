@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/base_type.h"
 #include "sql/types/postgres_names.h"
 
@@ -265,6 +266,18 @@ without_void_params(struct binder *b, const struct ast_expr *ast)
     return call;
 }
 
+/* A function of a user may have the name of one, with another number of arguments. */
+static bool
+means_builtin_aggregate(const struct user_function *of_users, const struct ast_expr *ast)
+{
+    while (of_users != NULL && of_users->kind == ROUTINE_AGGREGATE) {
+        of_users = of_users->next;
+    }
+    return func_is_aggregate(ast->op.name) &&
+           (of_users == NULL ||
+            aggregate_takes_between(ast->op.name, ast->args.count, ast->args.count));
+}
+
 enum status
 bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
@@ -281,15 +294,16 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     struct user_function *of_users;
     TRY(bind__user_functions(b, ast, &of_users));
     bool is_user_aggregate = bind__means_user_aggregate(of_users, ast);
+    const bool is_builtin_aggregate = means_builtin_aggregate(of_users, ast);
     if (of_users == NULL ||
-        (!is_user_aggregate && (ast->op.over != NULL || func_is_aggregate(ast->op.name)))) {
+        (!is_user_aggregate && (ast->op.over != NULL || is_builtin_aggregate))) {
         TRY(check_schema(b, scope, ast));
         TRY(bind__order_args(b, scope, ast, &ast));
     }
     if (ast->op.over != NULL) {
         return bind__window_call(b, scope, ast, expr_out);
     }
-    if (is_user_aggregate || func_is_aggregate(ast->op.name)) {
+    if (is_user_aggregate || is_builtin_aggregate) {
         return bind__aggregate(b, scope, ast, expr_out);
     }
     struct expr **args = arena_array(b->arena, struct expr *, ast->args.count);

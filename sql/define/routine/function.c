@@ -8,6 +8,7 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
 #include "sql/session/routine/routine.h"
@@ -290,10 +291,27 @@ has_same_name(const struct user_function *a, const struct user_function *b)
     return a->schema == b->schema && strcmp(a->func.name, b->func.name) == 0;
 }
 
+/* The number of arguments alone must tell its calls from those of built-in aggregates. */
+static enum status
+check_builtin_aggregates(struct sql_context *cx, const struct user_function *new)
+{
+    const struct func *func = &new->func;
+    if (new->kind == ROUTINE_AGGREGATE || !func_is_aggregate(func->name)) {
+        return STATUS_OK;
+    }
+    const unsigned least =
+        new->kind == ROUTINE_PROCEDURE ? 0 : func->arg_count - new->default_count;
+    const bool is_open = new->variadic_element != NULL || new->kind == ROUTINE_PROCEDURE;
+    return aggregate_takes_between(func->name, least, is_open ? FUNC_ARGS_MAX : func->arg_count)
+               ? unsupported(cx, "with the name and the number of parameters of an aggregate")
+               : catalog_require_routines(cx, "a function named like a built-in aggregate");
+}
+
 enum status
 ddl__check_namesakes(struct sql_context *cx, const struct user_function *all,
                      const struct user_function *new)
 {
+    TRY(check_builtin_aggregates(cx, new));
     for (const struct user_function *one = all; one != NULL; one = one->next) {
         if (has_same_name(one, new) && one->func.arg_count == new->func.arg_count &&
             (one->kind == ROUTINE_AGGREGATE) != (new->kind == ROUTINE_AGGREGATE)) {
@@ -331,6 +349,7 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
         TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
         if (old->func.oid == locked) {
             function->func.oid = locked;
+            TRY(check_builtin_aggregates(cx, function)); /* it may have got defaults */
             return operator_is_shell(old) ? STATUS_OK : check_replacement(cx, old, function);
         }
         locked = old->func.oid;
@@ -370,9 +389,8 @@ check_name(struct sql_context *cx, const struct ast_signature *ast)
 {
     const char *name = ast->name.name;
     if (ast->kind != ROUTINE_AGGREGATE) {
-        return func_is_aggregate(name) || func_parameters(name) != NULL
-                   ? unsupported(cx, "named like an aggregate, or like a built-in function "
-                                     "with named parameters,")
+        return func_parameters(name) != NULL
+                   ? unsupported(cx, "named like a built-in function with named parameters")
                    : STATUS_OK;
     }
     if (func_is_aggregate(name)) {

@@ -177,6 +177,20 @@ init(void *state)
     *(struct group_state *)state = (struct group_state){0};
 }
 
+bool
+aggregate_takes_between(const char *name, unsigned least, unsigned most)
+{
+    unsigned count;
+    for (const struct aggregate *one = aggregate_table(&count); count > 0; count--, one++) {
+        if (strcmp(one->name, name) == 0 &&
+            (one->kind != AGGREGATE_PLAIN ||
+             (one->arg_count >= least && one->arg_count <= most))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- finding the steps ---- */
 
 /* A value of a domain is one of its base type, too. */

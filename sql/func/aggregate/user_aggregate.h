@@ -37,6 +37,9 @@ const struct aggregate *user_aggregate_under_ascii(struct arena *arena,
  * neither INITCOND nor a final function. Else NULL. */
 const struct user_function *user_aggregate_only_step(const struct aggregate *aggregate);
 
+/* May a built-in aggregate of this name be called with a number of arguments in that range? */
+bool aggregate_takes_between(const char *name, unsigned least, unsigned most);
+
 static inline bool
 aggregate_is_of_user(const struct aggregate *aggregate)
 {
