@@ -131,6 +131,29 @@ note_expr(void *newest_io, struct expr *expr, unsigned depth)
 
 static void note_query(struct addition *newest, const struct query *query);
 
+static void note_beside_walk(void *newest_io, struct query *query);
+
+struct children {
+    struct addition *newest;
+    const struct query *parent;
+};
+
+/* query_visit_fn. A definition holds only the id of a system view, which each release expands
+ * in its own way. */
+static void
+note_child(void *arg, struct query *child)
+{
+    const struct children *children = arg;
+    for (unsigned i = 0; i < children->parent->range_count; i++) {
+        const struct range *range = &children->parent->ranges[i];
+        if (range->subquery == child && range->table != NULL &&
+            range->table->system_query != NULL) {
+            return;
+        }
+    }
+    note_beside_walk(children->newest, child);
+}
+
 /* query_visit_fn. A definition also holds what walks leave out: WITH queries that nobody names,
  * and the volatile values of an INSERT, which the binder puts among the defaults. */
 static void
@@ -159,7 +182,7 @@ note_beside_walk(void *newest_io, struct query *query)
     for (unsigned i = 0; query->defaults != NULL && i < query->table->column_count; i++) {
         expr_walk(query->defaults[i], 0, note_expr, newest_io);
     }
-    query_each_child(query, note_beside_walk, newest_io);
+    query_each_child(query, note_child, &(struct children){newest_io, query});
 }
 
 static void

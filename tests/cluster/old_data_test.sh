@@ -29,6 +29,8 @@ open_homes() {
         answers_as_recorded check "$port"
         answers_as_recorded snapshot "$port"
     done
+    timeout 60 pg_dump -s -p "$P" >/dev/null || fail "pg_dump before finalize"
+    must "$P" 'BEGIN; CREATE VIEW over_catalogs AS SELECT FROM pg_aggregate, pg_depend; ROLLBACK' >/dev/null
     ok rusty-db-cluster scrub --wait
     ok rusty-db-backup --type full --output "$B/verified" --verify
     rm "$B/verified"

@@ -180,6 +180,38 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+/* pg_aggregate and pg_depend read this view in place of rustydb_function_config, which is
+ * missing until finalize. Behind the oid, its columns are a run of that table's. */
+enum status
+view_aggregate_hints(const struct table_def *table, struct sql_context *cx,
+                     struct value **values_out, unsigned *row_count_out)
+{
+    struct view_rows rows;
+    struct catalog_scan scan;
+    enum status status;
+    bool found;
+    view_rows_init(&rows, table, cx);
+    TRY(catalog__has_table(cx, FUNCTION_CONFIG_OID, &found));
+    if (!found) {
+        return view_rows_give(&rows, values_out, row_count_out);
+    }
+    TRY(catalog__scan_all(cx, FUNCTION_CONFIG_OID, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        struct value *v = view_rows_add(&rows);
+        struct value *initial = &v[COL_RUSTYDB_AGGREGATE_HINT_AGGMINITVAL];
+        v[COL_RUSTYDB_AGGREGATE_HINT_OID] = scan.values[COL_RUSTYDB_FUNCTION_CONFIG_OID];
+        memcpy(&v[COL_RUSTYDB_AGGREGATE_HINT_AGGCOMBINEFN],
+               &scan.values[COL_RUSTYDB_FUNCTION_CONFIG_AGGCOMBINEFN],
+               (rows.column_count - 1) * sizeof(*v));
+        if (!initial->is_null) {
+            initial->bytes = arena_copy(rows.arena, initial->bytes);
+        }
+    }
+    catalog__scan_close(&scan);
+    TRY(status);
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
 static uint32_t
 find_operator(const char *name, const struct type *left, const struct type *right)
 {
