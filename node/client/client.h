@@ -103,6 +103,7 @@ struct client {
     bool has_bound;               /* a Bind of the unit at hand has run without the router */
     bool rolled_back;             /* the newest command tag is ROLLBACK */
     enum sql_txn_status began_in; /* when the script was opened */
+    bool may_cut_script;          /* it is routed, and still in the block in which it began */
     bool calls_function;          /* the script stands for a FunctionCall message */
     struct buf call;              /* its body, outside a block: it may have to run anew */
     bool answers_sent;            /* answers have left `out`, or COPY data was consumed */

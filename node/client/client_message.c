@@ -58,7 +58,7 @@ close_script(struct client *client)
 {
     sql_script_close(client->script);
     client->script = NULL;
-    client->calls_function = false;
+    client->calls_function = client->may_cut_script = false;
     buf_deinit(&client->call);
     client_move(client, CLIENT_ON_QUERY_END);
 }

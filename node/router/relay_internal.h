@@ -58,7 +58,6 @@ struct relay {
     struct buf signatures;       /* of the named Parse messages of the unit there, in order */
     size_t signatures_noted;     /* bytes of them that statements have taken */
     uint64_t unit_no;            /* counts the units and parts sent */
-    bool query_in_block;         /* the Query here is still in the block in which it began */
     bool shows_activity;         /* sql_activity_begin() was called for a unit there */
     bool copy_unchecked;         /* COPY data was sent, and may have failed there */
     struct buf batch;            /* extended messages up to Sync or Flush */

@@ -438,13 +438,11 @@ relay_may_pause(struct client *client)
 bool
 relay_cuts_query(struct client *client)
 {
-    struct relay *relay = client->relay;
-    if (relay == NULL || !relay->query_in_block ||
-        sql_script_begun_count(client->script) == 0 ||
+    if (!client->may_cut_script || sql_script_begun_count(client->script) == 0 ||
         (block_is_here(client) && chained_block(client) == NULL)) {
         return false;
     }
-    relay->query_in_block = false;
+    client->may_cut_script = false;
     const char *text = sql_script_text(client->script);
     size_t rest_at = sql_script_rest_offset(client->script);
     if (rest_at == 0 || !(block_is_here(client) || relay__state_is_elsewhere(client) ||
@@ -492,10 +490,13 @@ run_query(struct client *client, const struct wire_message *message, struct slic
         client_say_ready(client, sql_txn_status(client->session));
         return true;
     }
-    if (client->relay != NULL || block_is_here(client)) {
-        relay_of(client)->query_in_block = block_is_here(client);
+    if (block_is_here(client)) {
+        UNUSED(relay_of(client));
     }
-    return !relay_parse_named(client, message) || client_step_message(client, message);
+    const bool go_on =
+        !relay_parse_named(client, message) || client_step_message(client, message);
+    client->may_cut_script = client->script != NULL && client->began_in != SQL_TXN_IDLE;
+    return go_on;
 }
 
 static bool

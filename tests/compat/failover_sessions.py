@@ -54,6 +54,7 @@ class Session(NamedTuple):
     possessions: list[str]
     units: list[list[Step]]  # Each gets one ReadyForQuery.
     cut: int  # The primary changes after so many steps were sent.
+    aftermath: list[list[Step]]  # These units run at the end, outside a block, whatever became of the others.
 
 
 class _Writer:
@@ -71,6 +72,10 @@ class _Writer:
         self.reads: list[str] = []  # named statements that can run any number of times
         self.portals: dict[str, bool] = {}  # those that can be executed, and whether they can be so again
 
+    def insert(self) -> str:
+        rows = ", ".join(f"({self.owner}, {next(self.numbers)})" for _ in range(2))
+        return f"INSERT INTO entry VALUES {rows}"
+
     def work(self) -> str:
         if self.may_wait and self.random.random() < 0.2:
             return PASS_GATE
@@ -81,8 +86,7 @@ class _Writer:
         if "table" in self.possessions and self.random.random() < 0.3:
             return self.random.choice(["INSERT INTO scratch VALUES (1)", "SELECT count(*) FROM scratch"])
         if self.random.random() < 0.55:
-            rows = ", ".join(f"({self.owner}, {next(self.numbers)})" for _ in range(2))
-            return f"INSERT INTO entry VALUES {rows}" + self.random.choice(["", " RETURNING n"])
+            return self.insert() + self.random.choice(["", " RETURNING n"])
         return self.random.choice([f"SELECT n FROM entry WHERE owner = {self.owner} ORDER BY n",
                                    "SELECT generate_series(1, 3)"])
 
@@ -181,6 +185,15 @@ class _Writer:
             return [query(COPY), *self.copy_data()]
         return [query("; ".join(first + [self.statement() for _ in range(self.random.randint(1, 3))]))]
 
+    def aftermath(self) -> list[list[Step]]:
+        """Writes of each form, for another owner. They show what the change has left behind in a session."""
+        self.owner = -1 - self.owner
+        texts = [self.insert(), f"{self.insert()}; {self.insert()}", f"BEGIN; {self.insert()}; COMMIT; {self.insert()}"]
+        units = [[query(text)] for text in texts] + [[query(COPY), *self.copy_data()]]
+        units.append([*self.new_portal(self.insert()), *self.new_portal(self.insert()), SYNC])
+        self.random.shuffle(units)
+        return [*units, [query(f"SELECT n FROM entry WHERE owner = {self.owner} ORDER BY n")]]
+
     def cut_in(self, unit: list[Step]) -> int:
         return self.random.randrange(1, len(unit)) if len(unit) > 1 and self.random.random() < 0.7 else len(unit)
 
@@ -218,4 +231,4 @@ def generate(seed: int) -> Session:
     cut = sum(map(len, units[:-1])) + writer.cut_in(units[-1])
     units += [writer.unit() for _ in range(writer.random.randint(0, 2))]
     units.append([query("COMMIT" if writer.in_block else "SELECT 1")])
-    return Session(seed, writer.is_plain, writer.possessions, units, cut)
+    return Session(seed, writer.is_plain, writer.possessions, units, cut, writer.aftermath())

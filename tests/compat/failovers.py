@@ -26,7 +26,7 @@ ENDED = "end of the connection"
 @dataclasses.dataclass
 class Outcome:
     answers: list[list[str]] = dataclasses.field(default_factory=list)  # by unit, up to the first that has failed
-    probes: list[list[str]] = dataclasses.field(default_factory=list)  # the answers that show the possessions
+    probes: list[list[str]] = dataclasses.field(default_factory=list)  # the answers about possessions and aftermath
     error: str = ""  # the wording of the last error
 
 
@@ -82,6 +82,9 @@ def play(session: Session, connection: wire.Connection, outcome: Outcome) -> Ite
     for name in session.possessions:
         answers = ask(wire.query(POSSESSIONS[name].probe.format(owner=session.seed)))
         outcome.probes.append([answer for answer in answers if not answer.startswith("ready")])
+    if connection.status != "I":
+        ask(wire.query("ROLLBACK"))
+    outcome.probes += [ask(*(step.message for step in unit)) for unit in session.aftermath]
     connection.close()
 
 
@@ -131,7 +134,7 @@ def judge(session: Session, reference: Reference, outcome: Outcome, rows: list[i
         # Temporary tables and held cursors end with their process, and an 08007 ends a session that has locks.
         return "session ended", change == "kill" and not {"table", "cursor", "lock"}.isdisjoint(session.possessions)
     if outcome.probes != wanted.probes:
-        return "possession lost", False
+        return "other answers afterwards", False
     if change == "return":
         return verdict, verdict in ("alike", "ERROR 40001", "ERROR 08007", "ERROR 34000")
     first = max(i for i in range(unit + 1) if i == 0 or wanted.answers[i - 1][-1] == "ready I")
