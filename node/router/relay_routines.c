@@ -22,12 +22,17 @@ write_subject(struct sql_session *session, enum sql_routine_effect effect, const
     buf_u8(out, 0);
 }
 
+/* The router may know the name twice: from a Parse, and from a PREPARE that the Query has run
+ * after its routine had dropped that statement. A Close takes one of them. */
 static void
 note_close(struct relay *relay, const char *name, bool there)
 {
     struct buf close = BUF_EMPTY;
     relay__write_close(&close, name, NULL);
     const struct wire_message message = {'C', slice_make(close.data + 5, close.size - 5)};
+    if (relay__find_statement(relay, name) != NULL) {
+        relay__note_message(relay, &message, there, true);
+    }
     relay__note_message(relay, &message, there, true);
     buf_deinit(&close);
 }

@@ -903,6 +903,8 @@ replay_after_step(struct client *client)
     }
     if (has_new_answers(client) && is_behind_part(client)) {
         record_part(client);
+    } else if (replay->has_sent) { /* a long answer has left, and may be complete by now */
+        replay_note_pause(client);
     }
     if (UNLIKELY(replay->stage == STAGE_COMPARING) && runs_part(replay) &&
         client->in_decoded == 0 &&

@@ -342,7 +342,8 @@ trace_execute(struct sql_context *cx, const char *name)
     }
     struct trace *trace = open_trace(cx);
     if (trace != NULL) {
-        uint64_t hash = hash64(slice_make(prepared->text, strlen(prepared->text)), 0);
+        /* The next primary gets a PREPARE without the rest of its Query. */
+        uint64_t hash = hash64(prepared__statement_text(prepared, &prepared->statements[0]), 0);
         uint8_t bytes[8];
         UNUSED(recall(trace, 'X', 0, bytes, sizeof(bytes)));
         put_be64(bytes, hash);

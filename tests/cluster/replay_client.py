@@ -3,6 +3,7 @@
 cases ROUND PRIMARY PORTS SHELL   opens the blocks of CASES at each port, runs the shell command, and goes on
 silent 0 PRIMARY PORT SHELL       a pipeline at that port outlasts the shell command, and opens a block
 copy 0 PRIMARY PORT SHELL         a COPY at that port meets the shell command twice, with data in between
+long 0 PRIMARY PORT SHELL         a pipeline at that port meets the shell command behind a long answer
 writers ROUND PID PORTS [OWN]     prints what it wrote while the primary PID was killed, or hung with its OWN port
 """
 import fnmatch
@@ -29,6 +30,7 @@ ITEMS = "SELECT item::text FROM item WHERE k = {k}"
 WAIT = "INSERT INTO locked VALUES (0)"
 PREPARE_AND_WAIT = f"DO $$BEGIN EXECUTE 'PREPARE n AS SELECT 3'; {WAIT}; END$$"
 RENEW = "DO $$BEGIN EXECUTE 'DEALLOCATE e'; EXECUTE 'PREPARE e AS SELECT 3'; END$$"
+DROP = "DO $$BEGIN EXECUTE 'DEALLOCATE e'; END$$"
 COPY = "COPY item (k) FROM STDIN"
 COUNT = "SELECT count(*) FROM item WHERE k = {k}"
 NONE_PREPARED = ("SELECT count(*) FROM pg_prepared_statements", "0 SELECT 1 I")
@@ -150,6 +152,8 @@ CASES = {
                                         "ROLLBACK * CLOSE CURSOR ALL RESET I"), CHANGED], CHANGE),
     "work behind a lost failed block": case(["BEGIN", ADD, TWICE],
                                             [(f"ROLLBACK; {ADD}", "ROLLBACK UPDATE 1 I"), (READ, "1 SELECT 1 I")]),
+    "two writes behind a lost block": case(["BEGIN", ADD], [ROLLBACK, (f"{ADD}; {ADD}", "UPDATE 1 UPDATE 1 I"),
+                                                            (READ, "2 SELECT 1 I")]),
     "restarted": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"], FAILS,
                       "ALTER SEQUENCE s{k} RESTART; SELECT nextval('s{k}'), nextval('s{k}')"),
     "set back": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}'), nextval('s{k}')"], FAILS,
@@ -388,6 +392,10 @@ CASES = {
     "timeout": case(["BEGIN", ADD, "SAVEPOINT a", "SET lock_timeout = 1; SELECT pg_advisory_xact_lock(0)" + EXPECTED,
                      BACK[0]], FAILS),
     "execute": case(["PREPARE e AS " + ADD, "BEGIN", "EXECUTE e"], [COMMIT, (READ, "1 SELECT 1 I")]),
+    "execute one of two": case([f"PREPARE f AS SELECT; PREPARE e AS {ADD}; SELECT", "BEGIN", "EXECUTE e"],
+                               [COMMIT, (READ, "1 SELECT 1 I")]),
+    "dropped twice by routines": case(["P:e SELECT 1|S", f"{DROP}; PREPARE e AS SELECT 2; {DROP}"],
+                                      [NONE_PREPARED, (f"{ADD}; EXECUTE e", "UPDATE 1 ERROR 26000 I")]),
     "execute another": case([f"P:e {ADD}|S", "BEGIN", "EXECUTE e", f"C:e|P:e {CHANGE}|S"],
                             [(READ, "1 SELECT 1 T"), ("EXECUTE e", "UPDATE 1 T"), COMMIT, CHANGED]),
     "migration": case(["CREATE TABLE r{k} AS SELECT 1", "BEGIN", "CREATE TABLE t{k} (id serial PRIMARY KEY)",
@@ -548,6 +556,19 @@ def copy(port, shell):
     assert stored == ("0" if "ERROR 40001" in said else str(2 * rows + 2)), (said, stored)
 
 
+def long_answer(port, shell):
+    client = Client(port)
+    must(client, "BEGIN")
+    send(client, f"P {WAIT}|R|P SELECT repeat('x', 100000) FROM generate_series(1, 4)|R|P SELECT pg_sleep(4)|R|"
+                 f"P {WAIT}|R|S")
+    while client.message()[0] != "D":
+        pass
+    subprocess.run(shell, shell=True, check=True, stdout=subprocess.DEVNULL, timeout=120)
+    said = client.until_ready()
+    assert said.endswith("SELECT 4  SELECT 1 INSERT 0 1 T"), said[-100:]
+    must(client, "COMMIT")
+
+
 def write(k, port, warm, lost):
     """Returns the rows that it was told, as the ledger must have them."""
     client, rows, left = Client(port), [], 5
@@ -585,6 +606,8 @@ if sys.argv[1] == "cases":
     cases(*arguments, sys.argv[5])
 elif sys.argv[1] == "silent":
     silent(arguments[2][0], sys.argv[5])
+elif sys.argv[1] == "long":
+    long_answer(arguments[2][0], sys.argv[5])
 elif sys.argv[1] == "copy":
     copy(arguments[2][0], sys.argv[5])
 else:
