@@ -30,7 +30,7 @@ sql_must_pack(struct sql_session *session)
     }
     /* The store refuses writes before the engine hears that the term has ended. */
     return session->ended_terms != ended_terms ||
-           (temporary_used(&session->cx) && store_writer_term(session->cx.store) == 0);
+           (sql_session_keeps(session) && store_writer_term(session->cx.store) == 0);
 }
 
 bool

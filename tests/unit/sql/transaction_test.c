@@ -1,5 +1,6 @@
 /* transaction_test.c: blocks, savepoints, snapshots, the ways a commit can end.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/sql_move.h"
 #include "tests/unit/sql/cases.h"
 
 #include <stdio.h>
@@ -438,6 +439,18 @@ transaction__many_definitions__frees_the_superseded(void **state)
     memory_account_close(account);
 }
 
+/* Goal: a statement that runs anew on the next primary finds the session's held cursor there,
+ * even if it is refused before the engine hears of the term's end. */
+static void
+held_cursor__writes_are_refused__must_be_packed(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, "DECLARE c CURSOR WITH HOLD FOR SELECT 1", NULL);
+    assert_false(sql_must_pack(f->a.session));
+    store_refuse_writers(f->lab.store);
+    assert_true(sql_must_pack(f->a.session));
+}
+
 int
 main(void)
 {
@@ -459,6 +472,7 @@ main(void)
         CASE(commit__log_is_slow__waits_for_it),
         CASE(commit__not_waited_for__is_in_doubt),
         CASE(commit__refused__is_40001),
+        CASE(held_cursor__writes_are_refused__must_be_packed),
         CASE(read__strong__asks_first),
         CASE(write__changes_nothing_on_a_former_primary__is_refused),
         CASE(error__beside_a_statement_on_a_former_primary__is_refused),
