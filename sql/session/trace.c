@@ -335,8 +335,10 @@ trace_execute(struct sql_context *cx, const char *name)
 {
     const struct named_prepared *named = prepared__find(cx->session, name);
     const struct sql_prepared *prepared = named == NULL ? NULL : named->prepared;
-    if (prepared == NULL || prepared->count == 0 ||
-        !statement_is_query(prepared->statements[0].ast)) {
+    if (prepared == NULL) {
+        return; /* it fails, and a replay in which it does not has other answers */
+    }
+    if (prepared->count == 0 || !statement_is_query(prepared->statements[0].ast)) {
         trace_unrepeatable(cx);
         return;
     }

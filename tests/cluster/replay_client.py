@@ -392,6 +392,8 @@ CASES = {
     "timeout": case(["BEGIN", ADD, "SAVEPOINT a", "SET lock_timeout = 1; SELECT pg_advisory_xact_lock(0)" + EXPECTED,
                      BACK[0]], FAILS),
     "execute": case(["PREPARE e AS " + ADD, "BEGIN", "EXECUTE e"], [COMMIT, (READ, "1 SELECT 1 I")]),
+    "execute none": case(["BEGIN", ADD, "SAVEPOINT a", "EXECUTE e" + EXPECTED, BACK[0]],
+                         [COMMIT, (READ, "1 SELECT 1 I")]),
     "execute one of two": case([f"PREPARE f AS SELECT; PREPARE e AS {ADD}; SELECT", "BEGIN", "EXECUTE e"],
                                [COMMIT, (READ, "1 SELECT 1 I")]),
     "dropped twice by routines": case(["P:e SELECT 1|S", f"{DROP}; PREPARE e AS SELECT 2; {DROP}"],
