@@ -66,25 +66,6 @@ is_for_domain(const struct user_function *seen, const struct type *const *types)
     return is_for;
 }
 
-/* As in PostgreSQL, a window needs a final function that leaves the state as it is. */
-static enum status
-check_in_window(struct binder *b, const struct user_function *function)
-{
-    const struct aggregate_hints *hints = &function->hints;
-    if (hints->final_modify == 0 || (hints->inverse != 0 && hints->moving_final_modify == 0)) {
-        return STATUS_OK;
-    }
-    struct buf name = BUF_EMPTY;
-    enum status status = user_function_show(b->cx, function, true, &name);
-    if (status == STATUS_OK) {
-        status = diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "aggregate function %.*s does not support use as a window function",
-                           (int)name.size, (const char *)name.data);
-    }
-    buf_deinit(&name);
-    return status;
-}
-
 enum status
 bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct expr **args,
                         unsigned count, struct func_match *match_out)
@@ -114,7 +95,6 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     }
     const struct user_function *function =
         CONTAINER_OF(match_out->func, const struct aggregate_candidate, seen.func)->function;
-    TRY(ast->op.over != NULL ? check_in_window(b, function) : STATUS_OK);
     if (user_function_is_polymorphic(function)) {
         struct user_function *instance;
         TRY(instance_make(function, types, b->arena, &instance, b->cx->diag));
@@ -126,7 +106,7 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     }
     match_out->kind = FUNC_KIND_AGGREGATE;
     match_out->result = function->func.result;
-    return user_aggregate_prepare(b->cx, function, &match_out->aggregate);
+    return user_aggregate_prepare(b->cx, function, ast->op.over != NULL, &match_out->aggregate);
 }
 
 bool

@@ -1,10 +1,11 @@
 /* window_call.c: what one call with OVER gives for a row.
  *
  * An aggregate keeps its state while the frame only grows at its end, as the default frame
- * does; rows that leave the frame are subtracted where that is exact. Otherwise the aggregate
- * starts again.
+ * does; rows that leave the frame are subtracted where that is exact, or go to the inverse
+ * function of a user's aggregate. Otherwise the aggregate starts again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/window.h"
+#include "sql/func/aggregate/user_aggregate.h"
 
 void
 window_call__begin_partition(struct window_call *call)
@@ -86,15 +87,16 @@ pick_rows(const struct window_call *call, struct window_rows *in, uint32_t *plac
     return rows;
 }
 
+/* Adds the rows to `state`, or takes them out if there is a `has_given_up`. */
 static enum status
-feed(struct window_call *call, struct window_rows *in, void *state, uint32_t first,
-     uint32_t end)
+pass_rows(struct window_call *call, struct window_rows *in, void *state, struct frame_part part,
+          bool *has_given_up)
 {
     uint32_t numbers[BATCH_ROWS_MAX];
     void *states[BATCH_ROWS_MAX];
-    while (first < end) {
+    while (part.first < part.end && (has_given_up == NULL || !*has_given_up)) {
         unsigned count;
-        const struct rows *rows = pick_rows(call, in, &first, end, numbers, &count);
+        const struct rows *rows = pick_rows(call, in, &part.first, part.end, numbers, &count);
         if (rows == NULL) {
             return in->status;
         }
@@ -109,13 +111,22 @@ feed(struct window_call *call, struct window_rows *in, void *state, uint32_t fir
         }
         struct func_call update = call_of(call, arena);
         if (count > 0) {
-            TRY(call->plan->aggregate->update(&update, states, args, count));
+            TRY(has_given_up == NULL
+                    ? call->plan->aggregate->update(&update, states, args, count)
+                    : user_aggregate_remove(&update, states, args, count, has_given_up));
         }
         call->func_state = update.state;
         (void)waiter_work(1 + count);
         TRY(waiter_report_work(call->ex->cx->diag));
     }
     return STATUS_OK;
+}
+
+static enum status
+feed(struct window_call *call, struct window_rows *in, void *state, uint32_t first,
+     uint32_t end)
+{
+    return pass_rows(call, in, state, (struct frame_part){first, end}, NULL);
 }
 
 static enum status
@@ -128,13 +139,25 @@ check_memory(const struct window_call *call)
                : sql_out_of_memory(ex->cx);
 }
 
-/* Moves the start of the state's rows to `first`, if that is less work than to start again. */
+/* Moves the start of the state's rows to `first`. A built-in aggregate does so only if that is
+ * less work than to start again. */
 static enum status
 drop_rows(struct window_call *call, struct window_rows *in, uint32_t first)
 {
     const struct aggregate *aggregate = call->plan->aggregate;
-    if (aggregate->subtract == NULL || !call->is_fed || first <= call->fed_first ||
-        first >= call->fed_end || first - call->fed_first > call->fed_end - first) {
+    if (!call->is_fed || first <= call->fed_first || first >= call->fed_end) {
+        return STATUS_OK;
+    }
+    if (aggregate_is_moving(aggregate)) {
+        bool has_given_up = false;
+        TRY(pass_rows(call, in, call->state, (struct frame_part){call->fed_first, first},
+                      &has_given_up));
+        call->is_fed = !has_given_up;
+        call->fed_first = first;
+        call->has_value = false;
+        return STATUS_OK;
+    }
+    if (aggregate->subtract == NULL || first - call->fed_first > call->fed_end - first) {
         return STATUS_OK;
     }
     memset(call->leaving, 0, aggregate->state_size);
@@ -178,6 +201,7 @@ aggregate_value(struct window_call *call, struct window_rows *in, const struct f
         struct func_call finish = call_of(call, arena);
         struct value value;
         TRY(call->plan->aggregate->finish(&finish, call->state, &value));
+        call->func_state = finish.state;
         TRY(check_memory(call));
         call->value = value__copy(call->plan->type, &value, arena); /* the state moves on */
         call->has_value = true;

@@ -50,6 +50,10 @@ substitute(const struct user_function *function, const struct unified *unified,
     if (function->kind == ROUTINE_AGGREGATE) {
         instance->steps.state_type = polymorphic_meant(function->steps.state_type, unified);
     }
+    if (function->hints.inverse != 0) {
+        instance->hints.moving.state_type =
+            polymorphic_meant(function->hints.moving.state_type, unified);
+    }
     user_function_set_parameters(instance, all, count, arena);
     if (arg_count > instance->func.arg_count) {
         user_function_pass_outputs(instance, arena);
@@ -98,6 +102,9 @@ instance_make(const struct user_function *function, const struct type *const *gi
     TRY(check_meaning(func->result, &unified, diag));
     if (function->kind == ROUTINE_AGGREGATE) {
         TRY(check_meaning(function->steps.state_type, &unified, diag));
+    }
+    if (function->hints.inverse != 0) {
+        TRY(check_meaning(function->hints.moving.state_type, &unified, diag));
     }
     *instance_out = substitute(function, &unified, given, arena);
     return STATUS_OK;

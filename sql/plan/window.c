@@ -2,6 +2,7 @@
  * adds a column a call; the next window reads that. Windows run in PostgreSQL's order, which
  * decides how rows are numbered by a window without ORDER BY, and when volatile calls run.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -189,6 +190,29 @@ compile_taken_values(struct value_list *list, const struct expr *expr,
     return call->is_volatile ? compile_filter(list, expr->op.filter, call) : STATUS_OK;
 }
 
+/* expr_visit_fn. Finds a sub-query that PostgreSQL would run for each row. */
+static void
+note_subplan(void *found, struct expr *expr, unsigned depth)
+{
+    *(bool *)found |= depth == 0 ? expr->kind == EXPR_IN_SUBQUERY
+                                 : expr->kind == EXPR_COLUMN && expr->column.level == depth;
+}
+
+/* The two sets of steps of a user's aggregate may disagree, so PostgreSQL's rule decides. */
+static enum status
+choose_steps(struct sql_context *cx, const struct window *window, const struct expr *expr,
+             struct plan_window_call *call)
+{
+    if (!aggregate_is_of_user(call->aggregate)) {
+        return STATUS_OK;
+    }
+    bool has_subplan = false;
+    expr_walk((struct expr *)expr, 0, note_subplan, &has_subplan);
+    return user_aggregate_for_window(
+        cx, window->start.bound != BOUND_FIRST && !call->is_volatile && !has_subplan,
+        &call->aggregate);
+}
+
 static enum status
 compile_call(struct value_list *list, const struct expr *expr, struct plan_window_call *call)
 {
@@ -246,6 +270,7 @@ plan_window(const struct window_parts *parts, bool is_sorted, struct rel *rel)
     }
     for (unsigned i = 0; i < parts->call_count; i++) {
         TRY(compile_call(&list, parts->calls[i], &window->calls[i]));
+        TRY(choose_steps(pl->cx, from, parts->calls[i], &window->calls[i]));
         node->types[input->column_count + i] = parts->calls[i]->type;
     }
     window->kept_count = window->value_count;

@@ -9,14 +9,22 @@
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 
-/* A step without `run` is a function of a user. */
+enum step_role { STEP_TRANSITION, STEP_FINAL, STEP_INVERSE, STEP_COUNT };
+
+struct step {
+    struct func func;                     /* oid 0: there is none */
+    const struct user_function *function; /* NULL: it is built in */
+    const struct user_function *instance; /* the same, if it is polymorphic; else NULL */
+};
+
+/* Without a final step, the state is the result. */
 struct user_aggregate {
     struct aggregate aggregate;
-    struct func transition, final; /* final.oid 0: the state is the result */
-    const struct user_function *transition_instance, *final_instance; /* if polymorphic */
-    const struct user_function *transition_function;                  /* NULL: it is built in */
+    struct step steps[STEP_COUNT];
     struct value initial;
-    bool is_ascii; /* for struct func_call */
+    bool is_ascii;                       /* for struct func_call */
+    bool modifies_state;                 /* its final function is not declared READ_ONLY */
+    const struct user_aggregate *moving; /* the one with an inverse step; NULL: none */
 };
 
 struct group_state {
@@ -24,38 +32,46 @@ struct group_state {
     struct value value;
     uint8_t *room; /* for the bytes of `value` */
     size_t room_size;
+    uint64_t row_count; /* that the state stands for */
 };
 
-/* func_call.state of the aggregate: those of its two functions, such as their plans. */
+/* func_call.state of the aggregate: those of its functions, such as their plans. */
 struct step_states {
-    void *transition, *final;
+    void *of[STEP_COUNT];
 };
+
+static const struct user_aggregate *
+own_of(const struct aggregate *aggregate)
+{
+    return CONTAINER_OF(aggregate, const struct user_aggregate, aggregate);
+}
 
 /* ---- running ---- */
 
 static enum status
-begin_steps(struct func_call *call, struct step_states **steps_out)
+begin_steps(struct func_call *call)
 {
-    if (call->state == NULL) {
-        const struct user_aggregate *own =
-            CONTAINER_OF(call->aggregate, const struct user_aggregate, aggregate);
-        const uint32_t steps[] = {own->transition.oid, own->final.oid};
-        for (unsigned i = 0; i < ARRAY_SIZE(steps) && steps[i] != 0; i++) {
-            TRY(call->cx->catalog_hooks->require_step(call->cx, own->aggregate.oid, steps[i]));
-        }
-        call->state = arena_new(call->state_arena, struct step_states);
+    if (call->state != NULL) {
+        return STATUS_OK;
     }
-    *steps_out = call->state;
+    const struct step *steps = own_of(call->aggregate)->steps;
+    for (unsigned i = 0; i < STEP_COUNT; i++) {
+        TRY(steps[i].func.oid == 0 ? STATUS_OK
+                                   : call->cx->catalog_hooks->require_step(
+                                         call->cx, call->aggregate->oid, steps[i].func.oid));
+    }
+    call->state = arena_new(call->state_arena, struct step_states);
     return STATUS_OK;
 }
 
 /* Calls the function for one row. Its result lies in outer->arena, or in an argument. */
 static enum status
-call_step(const struct func_call *outer, const struct func *step, void **state,
-          const struct value *values, struct value *result_out)
+call_step(const struct func_call *outer, enum step_role role, const struct value *values,
+          struct value *result_out)
 {
-    const struct user_aggregate *own =
-        CONTAINER_OF(outer->aggregate, const struct user_aggregate, aggregate);
+    const struct user_aggregate *own = own_of(outer->aggregate);
+    const struct func *step = &own->steps[role].func;
+    struct step_states *states = outer->state;
     struct func_call call = {.cx = outer->cx,
                              .is_ascii = own->is_ascii,
                              .arena = outer->arena,
@@ -63,15 +79,15 @@ call_step(const struct func_call *outer, const struct func *step, void **state,
                              .result_type = step->result,
                              .arg_count = step->arg_count,
                              .typmod = -1,
-                             .state = *state,
+                             .state = states->of[role],
                              .state_arena = outer->state_arena};
     enum status status;
-    if (step->run == NULL) {
+    if (own->steps[role].function != NULL) {
         call.aggregate = outer->aggregate; /* so the caller needs no EXECUTE on the step */
-        call.callee = step == &own->final ? own->final_instance : own->transition_instance;
+        call.callee = own->steps[role].instance;
         status = call.cx->session_hooks->call_function(&call, step->oid, values, result_out);
     } else {
-        struct vector args[FUNC_ARGS_DECLARED_MAX], result;
+        struct vector *args = arena_array(call.arena, struct vector, step->arg_count), result;
         for (unsigned i = 0; i < step->arg_count; i++) {
             vector_set_constant(&args[i], step->args[i], &values[i], call.arena);
         }
@@ -79,7 +95,7 @@ call_step(const struct func_call *outer, const struct func *step, void **state,
         status = step->run(&call, args, 1, &result);
         vector_get(&result, 0, result_out);
     }
-    *state = call.state;
+    states->of[role] = call.state;
     return status;
 }
 
@@ -106,69 +122,108 @@ keep_state(const struct func_call *call, const struct type *type, const struct v
     return STATUS_OK;
 }
 
-/* values[0] is free for the state, and the row's arguments follow. */
+/* In the next two, values[0] is the state, and the row's arguments follow. */
 static enum status
-advance(const struct func_call *call, const struct user_aggregate *own, void **step_state,
-        struct value *values, struct group_state *state)
+advance(const struct func_call *call, const struct value *values, struct group_state *state)
 {
-    const struct func *step = &own->transition;
+    const struct step *steps = own_of(call->aggregate)->steps;
+    const struct func *step = &steps[STEP_TRANSITION].func;
     struct value next;
-    values[0] = state->has_value ? state->value : own->initial;
-    for (unsigned i = 1; step->strict && i < step->arg_count; i++) {
-        if (values[i].is_null) {
-            return STATUS_OK;
-        }
-    }
+    state->row_count++;
     if (step->strict && values[0].is_null) { /* the first value becomes the state */
         return state->has_value ? STATUS_OK : keep_state(call, step->result, &values[1], state);
     }
-    TRY(call_step(call, step, step_state, values, &next));
+    TRY(call_step(call, STEP_TRANSITION, values, &next));
+    if (next.is_null && steps[STEP_INVERSE].func.oid != 0) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+                         "moving-aggregate transition function must not return null");
+    }
     return keep_state(call, step->result, &next, state);
 }
 
+/* The inverse function gives up by returning NULL. It is not asked for the last row. */
 static enum status
-update(struct func_call *call, void **states, const struct vector *args, unsigned count)
+retreat(const struct func_call *call, const struct value *values, struct group_state *state,
+        bool *has_given_up_out)
 {
-    const struct user_aggregate *own =
-        CONTAINER_OF(call->aggregate, const struct user_aggregate, aggregate);
-    struct step_states *steps;
-    TRY(begin_steps(call, &steps));
+    struct value next;
+    if (--state->row_count == 0) {
+        state->has_value = false;
+        return STATUS_OK;
+    }
+    TRY(call_step(call, STEP_INVERSE, values, &next));
+    *has_given_up_out = next.is_null;
+    return keep_state(call, own_of(call->aggregate)->steps[STEP_INVERSE].func.result, &next,
+                      state);
+}
+
+/* Adds the rows, or takes them out if there is a `has_given_up_out`. */
+static enum status
+step_through(struct func_call *call, void **states, const struct vector *args, unsigned count,
+             bool *has_given_up_out)
+{
+    const struct user_aggregate *own = own_of(call->aggregate);
+    TRY(begin_steps(call));
+    struct value *values = arena_array(call->arena, struct value, own->aggregate.arg_count + 1);
     struct arena row_arena;
     struct func_call of_row = *call;
     enum status status = STATUS_OK;
+    const bool is_strict = own->steps[STEP_TRANSITION].func.strict;
     arena_init(&row_arena);
     of_row.arena = &row_arena;
     for (unsigned row = 0; status == STATUS_OK && row < count; row++) {
-        struct value values[FUNC_ARGS_DECLARED_MAX] = {0};
+        struct group_state *state = states[row];
+        bool has_null = false;
+        values[0] = state->has_value ? state->value : own->initial;
         for (unsigned i = 0; i < own->aggregate.arg_count; i++) {
             vector_get(&args[i], row, &values[i + 1]);
+            has_null |= values[i + 1].is_null;
         }
         arena_reset(&row_arena);
-        status = advance(&of_row, own, &steps->transition, values, states[row]);
+        status = is_strict && has_null      ? STATUS_OK
+                 : has_given_up_out == NULL ? advance(&of_row, values, state)
+                                            : retreat(&of_row, values, state, has_given_up_out);
         status = status == STATUS_OK ? func__row_done(&of_row, ROW_STEPS) : status;
+        if (has_given_up_out != NULL && *has_given_up_out) {
+            break;
+        }
     }
     arena_deinit(&row_arena);
     return status;
 }
 
 static enum status
+update(struct func_call *call, void **states, const struct vector *args, unsigned count)
+{
+    return step_through(call, states, args, count, NULL);
+}
+
+enum status
+user_aggregate_remove(struct func_call *call, void **states, const struct vector *args,
+                      unsigned count, bool *has_given_up_out)
+{
+    *has_given_up_out = false;
+    return step_through(call, states, args, count, has_given_up_out);
+}
+
+static enum status
 finish(struct func_call *call, const void *bytes, struct value *value_out)
 {
-    const struct user_aggregate *own =
-        CONTAINER_OF(call->aggregate, const struct user_aggregate, aggregate);
+    const struct user_aggregate *own = own_of(call->aggregate);
+    const struct func *final = &own->steps[STEP_FINAL].func;
     const struct group_state *state = bytes;
     const struct value last = state->has_value ? state->value : own->initial;
-    struct step_states *steps;
-    TRY(begin_steps(call, &steps));
-    struct value values[FUNC_ARGS_DECLARED_MAX] = {last};
-    bool has_null = last.is_null;
-    for (unsigned i = 1; i < own->final.arg_count; i++) { /* FINALFUNC_EXTRA */
-        has_null = values[i].is_null = true;
+    TRY(begin_steps(call));
+    *value_out = final->oid == 0 ? last : (struct value){.is_null = true};
+    if (final->oid == 0 || (final->strict && (last.is_null || final->arg_count > 1))) {
+        return STATUS_OK;
     }
-    *value_out = own->final.oid == 0 ? last : (struct value){.is_null = true};
-    return own->final.oid == 0 || (own->final.strict && has_null)
-               ? STATUS_OK
-               : call_step(call, &own->final, &steps->final, values, value_out);
+    struct value *values = arena_array(call->arena, struct value, final->arg_count);
+    values[0] = last;
+    for (unsigned i = 1; i < final->arg_count; i++) { /* FINALFUNC_EXTRA */
+        values[i].is_null = true;
+    }
+    return call_step(call, STEP_FINAL, values, value_out);
 }
 
 static void
@@ -374,35 +429,41 @@ user_aggregate_step_signature(struct arena *arena, const struct user_function *f
 /* A built-in function is resolved again, which gives a polymorphic one its types. A final
  * function with more than one parameter was named with FINALFUNC_EXTRA. */
 static enum status
-load_step(struct sql_context *cx, const struct user_function *function, bool is_final,
-          struct user_aggregate *aggregate)
+load_step(struct sql_context *cx, const struct user_function *function, enum step_role role,
+          struct step *step_out)
 {
-    struct func *step_out = is_final ? &aggregate->final : &aggregate->transition;
-    uint32_t oid = is_final ? function->steps.final : function->steps.transition;
+    const uint32_t oids[] = {[STEP_TRANSITION] = function->steps.transition,
+                             [STEP_FINAL] = function->steps.final,
+                             [STEP_INVERSE] = function->hints.inverse};
     struct func wanted = user_aggregate_step_signature(cx->arena, function, true);
     struct builtin_proc builtin;
     struct user_function *own;
-    if (builtin_proc_find(oid, &builtin)) {
-        wanted.name = builtin.func.name;
-        wanted.arg_count = is_final && builtin.func.arg_count == 1 ? 1 : wanted.arg_count;
-        return user_aggregate_find_step(cx, "pg_catalog", &wanted, step_out);
+    if (oids[role] == 0) {
+        return STATUS_OK;
     }
-    TRY(user_function_get(cx, oid, &own));
+    if (builtin_proc_find(oids[role], &builtin)) {
+        wanted.name = builtin.func.name;
+        wanted.arg_count =
+            role == STEP_FINAL && builtin.func.arg_count == 1 ? 1 : wanted.arg_count;
+        return user_aggregate_find_step(cx, "pg_catalog", &wanted, &step_out->func);
+    }
+    TRY(user_function_get(cx, oids[role], &own));
     if (user_function_is_generic(own)) {
         TRY(instance_make(own, wanted.args, cx->arena, &own, cx->diag));
-        *(is_final ? &aggregate->final_instance : &aggregate->transition_instance) = own;
+        step_out->instance = own;
     }
-    aggregate->transition_function = is_final ? aggregate->transition_function : own;
-    *step_out = own->func;
+    step_out->function = own;
+    step_out->func = own->func;
     return STATUS_OK;
 }
 
 const struct user_function *
 user_aggregate_only_step(const struct aggregate *aggregate)
 {
-    const struct user_aggregate *own =
-        CONTAINER_OF(aggregate, const struct user_aggregate, aggregate);
-    return own->final.oid == 0 && own->initial.is_null ? own->transition_function : NULL;
+    const struct user_aggregate *own = own_of(aggregate);
+    return own->steps[STEP_FINAL].func.oid == 0 && own->initial.is_null
+               ? own->steps[STEP_TRANSITION].function
+               : NULL;
 }
 
 /* Nothing converts the values on their way into a step or out of it. */
@@ -423,10 +484,13 @@ check_instance(struct sql_context *cx, const struct user_function *function,
                const struct user_aggregate *own)
 {
     const struct func wanted = user_aggregate_step_signature(cx->arena, function, true);
-    return has_types(&own->transition, &wanted, function->steps.state_type) &&
-                   (own->final.oid == 0 ||
-                    has_types(&own->final, &wanted, function->func.result))
-               ? STATUS_OK
+    bool fit = true;
+    for (unsigned i = 0; i < STEP_COUNT; i++) {
+        fit &= own->steps[i].func.oid == 0 ||
+               has_types(&own->steps[i].func, &wanted,
+                         i == STEP_FINAL ? function->func.result : function->steps.state_type);
+    }
+    return fit ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                            "the functions of aggregate %s do not have the types of this call",
                            function->func.name);
@@ -464,13 +528,12 @@ user_aggregate_check_start(const struct user_function *function, const struct fu
                            "and transition type is not compatible with input type");
 }
 
-enum status
-user_aggregate_prepare(struct sql_context *cx, const struct user_function *function,
-                       const struct aggregate **aggregate_out)
+/* Loads the first `step_count` roles of function->steps. */
+static enum status
+load_steps(struct sql_context *cx, const struct user_function *function, unsigned step_count,
+           struct user_aggregate *own)
 {
-    const struct aggregate_steps *steps = &function->steps;
     const struct func *func = &function->func;
-    struct user_aggregate *own = arena_new(cx->arena, struct user_aggregate);
     own->aggregate = (struct aggregate){.oid = func->oid,
                                         .name = func->name,
                                         .result = func->result,
@@ -481,25 +544,101 @@ user_aggregate_prepare(struct sql_context *cx, const struct user_function *funct
                                         .init = init,
                                         .update = update,
                                         .finish = finish};
-    *aggregate_out = &own->aggregate;
-    TRY(load_step(cx, function, false, own));
-    TRY(steps->final == 0 ? STATUS_OK : load_step(cx, function, true, own));
+    for (unsigned i = 0; i < step_count; i++) {
+        TRY(load_step(cx, function, (enum step_role)i, &own->steps[i]));
+    }
     TRY(function->declared != NULL ? check_instance(cx, function, own) : STATUS_OK);
-    own->initial.is_null = steps->initial == NULL;
-    if (steps->initial != NULL) {
+    own->initial.is_null = function->steps.initial == NULL;
+    if (function->steps.initial != NULL) {
         return read_initial(cx, function, &own->initial);
     }
     /* CREATE OR REPLACE FUNCTION can make the transition function strict at any time. */
-    return user_aggregate_check_start(function, &own->transition, cx->diag);
+    return user_aggregate_check_start(function, &own->steps[STEP_TRANSITION].func, cx->diag);
+}
+
+/* A copy that has the steps for moving frames in the place of the plain ones. */
+static const struct user_function *
+with_moving_steps(struct arena *arena, const struct user_function *function)
+{
+    struct user_function *copy = arena_new(arena, struct user_function);
+    *copy = *function;
+    copy->steps = function->hints.moving;
+    copy->declared =
+        function->declared != NULL ? with_moving_steps(arena, function->declared) : NULL;
+    return copy;
+}
+
+enum status
+user_aggregate_prepare(struct sql_context *cx, const struct user_function *function,
+                       bool is_in_window, const struct aggregate **aggregate_out)
+{
+    struct user_aggregate *own = arena_new(cx->arena, struct user_aggregate);
+    *aggregate_out = &own->aggregate;
+    own->modifies_state = function->hints.final_modify != 0;
+    TRY(load_steps(cx, function, STEP_INVERSE, own));
+    if (!is_in_window || function->hints.inverse == 0) {
+        return STATUS_OK;
+    }
+    struct user_aggregate *moving = arena_new(cx->arena, struct user_aggregate);
+    own->moving = moving;
+    moving->modifies_state = function->hints.moving_final_modify != 0;
+    return load_steps(cx, with_moving_steps(cx->arena, function), STEP_COUNT, moving);
 }
 
 const struct aggregate *
 user_aggregate_under_ascii(struct arena *arena, const struct aggregate *aggregate)
 {
     struct user_aggregate *copy = arena_new(arena, struct user_aggregate);
-    *copy = *CONTAINER_OF(aggregate, const struct user_aggregate, aggregate);
+    *copy = *own_of(aggregate);
     copy->is_ascii = true;
+    if (copy->moving != NULL) {
+        copy->moving = own_of(user_aggregate_under_ascii(arena, &copy->moving->aggregate));
+    }
     return &copy->aggregate;
+}
+
+/* ---- windows ---- */
+
+static enum status
+refuse_in_window(struct sql_context *cx, uint32_t oid)
+{
+    struct user_function *function;
+    struct buf name = BUF_EMPTY;
+    TRY(user_function_get(cx, oid, &function));
+    enum status status = user_function_show(cx, function, true, &name);
+    if (status == STATUS_OK) {
+        status = diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "aggregate function %.*s does not support use as a window function",
+                           (int)name.size, (const char *)name.data);
+    }
+    buf_deinit(&name);
+    return status;
+}
+
+enum status
+user_aggregate_for_window(struct sql_context *cx, bool prefers_moving,
+                          const struct aggregate **aggregate_io)
+{
+    const struct user_aggregate *own = own_of(*aggregate_io), *moving = own->moving;
+    if (moving != NULL &&
+        (prefers_moving || (own->modifies_state && !moving->modifies_state))) {
+        own = moving;
+    }
+    *aggregate_io = &own->aggregate;
+    if (own == moving &&
+        own->steps[STEP_TRANSITION].func.strict != own->steps[STEP_INVERSE].func.strict) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                         "strictness of aggregate's forward and inverse transition functions "
+                         "must match");
+    }
+    return own->modifies_state ? refuse_in_window(cx, own->aggregate.oid) : STATUS_OK;
+}
+
+bool
+aggregate_is_moving(const struct aggregate *aggregate)
+{
+    return aggregate_is_of_user(aggregate) &&
+           own_of(aggregate)->steps[STEP_INVERSE].func.oid != 0;
 }
 
 /* ---- built-in transition functions ---- */

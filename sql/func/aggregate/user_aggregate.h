@@ -29,7 +29,18 @@ MUST_CHECK enum status user_aggregate_check_start(const struct user_function *fu
 /* Of a polymorphic aggregate, it takes an instance (instance.h). */
 MUST_CHECK enum status user_aggregate_prepare(struct sql_context *cx,
                                               const struct user_function *function,
+                                              bool is_in_window,
                                               const struct aggregate **aggregate_out);
+/* Chooses between the plain steps and those for moving frames, as PostgreSQL does. 0A000 if the
+ * final function that is chosen may change the state. */
+MUST_CHECK enum status user_aggregate_for_window(struct sql_context *cx, bool prefers_moving,
+                                                 const struct aggregate **aggregate_io);
+/* Has it got the steps for moving frames from that choice? */
+bool aggregate_is_moving(const struct aggregate *aggregate);
+/* The inverse of `update`, for such an aggregate. If it gives up, the state is of no more use. */
+MUST_CHECK enum status user_aggregate_remove(struct func_call *call, void **states,
+                                             const struct vector *args, unsigned count,
+                                             bool *has_given_up_out);
 /* A copy whose steps run under a collation that knows only ASCII letters. */
 const struct aggregate *user_aggregate_under_ascii(struct arena *arena,
                                                    const struct aggregate *aggregate);
