@@ -290,6 +290,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     TRY(bind__resolve_aggregate(b, ast, args, arg_count, &match));
     ASSERT(match.kind == FUNC_KIND_AGGREGATE);
     const bool is_built_in = !aggregate_is_of_user(match.aggregate);
+    arg_count = is_built_in ? arg_count : match.aggregate->arg_count; /* see VARIADIC */
     for (unsigned i = 0; ast->op.distinct && i < arg_count; i++) {
         TRY(bind__check_comparable(b, args[i], false, args[i]->position));
     }

@@ -237,6 +237,10 @@ void bind__expect_columns(struct binder *b, struct expr *call, const struct type
 /* The call of a user's function that has one parameter and gives one value. */
 MUST_CHECK enum status bind__call_of_one(struct binder *b, uint32_t oid, struct expr *arg,
                                          struct expr **expr_out);
+/* The array of the values that a polymorphic VARIADIC parameter collects. */
+MUST_CHECK enum status bind__collected_type(struct binder *b, const struct type *declared,
+                                            struct expr *const *args, unsigned count,
+                                            const struct type **type_out);
 /* bind_user_cast.c */
 /* The cast that takes the place of `built_in`, whatever its context; NULL: none does. */
 MUST_CHECK enum status bind__find_user_cast(struct binder *b, const struct type *from,

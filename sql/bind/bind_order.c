@@ -153,9 +153,9 @@ bind__check_inner_comparison(struct binder *b, const char *name, const struct ex
         "array_eq",      "array_ne",       "arraycontained",  "arraycontains",
         "arrayoverlap",  "array_position", "array_positions", "array_remove",
         "array_replace", "record_eq",      "record_ne"};
-    static const char *const orders[] = {"array_lt",  "array_le",  "array_gt",  "array_ge",
-                                         "record_lt", "record_le", "record_gt", "record_ge",
-                                         "min",       "max"};
+    static const char *const orders[] = {
+        "array_lt",  "array_le",  "array_gt", "array_ge", "record_lt",    "record_le",
+        "record_gt", "record_ge", "min",      "max",      "array_larger", "array_smaller"};
     const char *lacking = NULL;
     const struct type *part = incomparable_part(first->type);
     if (part == NULL) {

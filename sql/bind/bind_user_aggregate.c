@@ -7,29 +7,65 @@
 #include "sql/extensions/extension.h"
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/instance.h"
+#include "sql/func/polymorphic.h"
+
+/* Do the last arguments of the call become the array of a VARIADIC parameter? A stored text
+ * always passes the array. */
+static bool
+collects(const struct user_function *function, const struct ast_expr *ast)
+{
+    return function->kind == ROUTINE_AGGREGATE && function->variadic_element != NULL &&
+           !ast->op.variadic && ast->args.count >= function->func.arg_count &&
+           stored_function_oid(ast->op.schema, ast->op.name) == 0;
+}
 
 bool
 bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast)
 {
-    while (list != NULL && list->func.arg_count != ast->args.count) {
+    while (list != NULL && list->func.arg_count != ast->args.count && !collects(list, ast)) {
         list = list->next;
     }
     return list != NULL && list->kind == ROUTINE_AGGREGATE;
 }
 
 struct aggregate_candidate {
-    struct user_function seen; /* without domains */
+    struct user_function seen; /* with a parameter for each argument, and without domains */
     const struct user_function *function;
 };
 
+static const struct type *
+wanted_type(const struct user_function *function, const struct ast_expr *ast, unsigned arg_no)
+{
+    return collects(function, ast) && arg_no + 1 >= function->func.arg_count
+               ? function->variadic_element
+               : function->func.args[arg_no];
+}
+
+/* Of two aggregates of a schema that want the same types, the one that collects gives way. */
+static bool
+gives_way(const struct user_function *one, const struct user_function *all,
+          const struct ast_expr *ast)
+{
+    bool gives = false;
+    for (; collects(one, ast) && !gives && all != NULL; all = all->next) {
+        gives = all->schema == one->schema && !collects(all, ast) &&
+                all->func.arg_count == ast->args.count;
+        for (unsigned i = 0; gives && i < ast->args.count; i++) {
+            gives = all->func.args[i] == wanted_type(one, ast, i);
+        }
+    }
+    return gives;
+}
+
 /* An aggregate whose parameters have exactly the types, domains included, has no rivals. */
 static const struct user_function *
-list_candidates(struct binder *b, const struct user_function *list,
+list_candidates(struct binder *b, const struct user_function *all, const struct ast_expr *ast,
                 const struct type *const *types, unsigned count)
 {
     struct user_function *first = NULL;
-    for (; list != NULL; list = list->next) {
-        if (list->kind != ROUTINE_AGGREGATE || list->func.arg_count != count) {
+    for (const struct user_function *list = all; list != NULL; list = list->next) {
+        if (list->kind != ROUTINE_AGGREGATE || gives_way(list, all, ast) ||
+            (list->func.arg_count != count && !collects(list, ast))) {
             continue;
         }
         struct aggregate_candidate *one = arena_new(b->arena, struct aggregate_candidate);
@@ -37,9 +73,10 @@ list_candidates(struct binder *b, const struct user_function *list,
         *one = (struct aggregate_candidate){*list, list};
         const struct type **seen = arena_array(b->arena, const struct type *, count + 1);
         one->seen.func.args = seen;
+        one->seen.func.arg_count = count;
         for (unsigned i = 0; i < count; i++) {
-            is_exact &= list->func.args[i] == types[i];
-            seen[i] = type_without_domain(list->func.args[i]);
+            is_exact &= wanted_type(list, ast, i) == types[i];
+            seen[i] = type_without_domain(wanted_type(list, ast, i));
         }
         if (user_function_is_polymorphic(list)) {
             one->seen.func.result = TYPE_ANY; /* the instance tells it */
@@ -58,12 +95,44 @@ static bool
 is_for_domain(const struct user_function *seen, const struct type *const *types)
 {
     bool is_for = false;
-    for (unsigned i = 0; seen != NULL && i < seen->func.arg_count; i++) {
+    for (unsigned i = 0;
+         seen != NULL && seen->variadic_element == NULL && i < seen->func.arg_count; i++) {
         is_for |= types[i] != seen->func.args[i] &&
                   types[i] == CONTAINER_OF(seen, const struct aggregate_candidate, seen)
                                   ->function->func.args[i];
     }
     return is_for;
+}
+
+/* Gives the arguments the types of the parameters, and a polymorphic aggregate its instance. */
+static enum status
+pass_arguments(struct binder *b, const struct ast_expr *ast, struct expr **args,
+               const struct type **types, const struct user_function **function_io)
+{
+    const struct user_function *function = *function_io;
+    const unsigned count = function->func.arg_count, last = count - 1;
+    const bool is_collected = collects(function, ast);
+    if (is_collected && type_is_polymorphic(function->func.args[last])) {
+        TRY(bind__collected_type(b, function->func.args[last], args + last,
+                                 ast->args.count - last, &types[last]));
+    }
+    if (user_function_is_polymorphic(function)) {
+        struct user_function *instance;
+        TRY(instance_make(function, types, b->arena, &instance, b->cx->diag));
+        function = *function_io = instance;
+    }
+    for (unsigned i = 0; i < (is_collected ? ast->args.count : count); i++) {
+        TRY(bind__coerce(b, args[i], wanted_type(function, ast, i), -1, CAST_IMPLICIT,
+                         ast->position, &args[i]));
+    }
+    if (is_collected) {
+        struct expr *array = bind__new(b, EXPR_ARRAY, function->func.args[last], ast->position);
+        array->arg_count = ast->args.count - last;
+        array->args = memcpy(arena_array(b->arena, struct expr *, array->arg_count),
+                             args + last, array->arg_count * sizeof(*args));
+        args[last] = array;
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -81,7 +150,7 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
         types[i] = args[i]->type;
     }
     struct func_choices choices = {.name = ast->op.name,
-                                   .of_users = list_candidates(b, list, types, count)};
+                                   .of_users = list_candidates(b, list, ast, types, count)};
     choices.with_builtins =
         func_is_aggregate(choices.name) &&
         (ast->op.schema == NULL || strcmp(ast->op.schema, "pg_catalog") == 0) &&
@@ -95,15 +164,7 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     }
     const struct user_function *function =
         CONTAINER_OF(match_out->func, const struct aggregate_candidate, seen.func)->function;
-    if (user_function_is_polymorphic(function)) {
-        struct user_function *instance;
-        TRY(instance_make(function, types, b->arena, &instance, b->cx->diag));
-        function = instance;
-    }
-    for (unsigned i = 0; i < count; i++) {
-        TRY(bind__coerce(b, args[i], function->func.args[i], -1, CAST_IMPLICIT, ast->position,
-                         &args[i]));
-    }
+    TRY(pass_arguments(b, ast, args, types, &function));
     match_out->kind = FUNC_KIND_AGGREGATE;
     match_out->result = function->func.result;
     return user_aggregate_prepare(b->cx, function, ast->op.over != NULL, &match_out->aggregate);

@@ -190,10 +190,9 @@ list_candidates(struct binder *b, const struct user_function *list, const struct
     return first;
 }
 
-/* The array of the values that a polymorphic VARIADIC parameter collects. */
-static enum status
-collected_type(struct binder *b, const struct type *declared, struct expr *const *args,
-               unsigned count, const struct type **type_out)
+enum status
+bind__collected_type(struct binder *b, const struct type *declared, struct expr *const *args,
+                     unsigned count, const struct type **type_out)
 {
     const struct type **given = arena_array(b->arena, const struct type *, count);
     const struct type *element = variadic_element_of(declared);
@@ -231,8 +230,8 @@ instantiate(struct binder *b, const struct ast_expr *ast, struct expr *const *ar
         given[chosen->call.places[i]] = args[i]->type;
     }
     if (chosen->collects && type_is_polymorphic(function->func.args[last])) {
-        TRY(collected_type(b, function->func.args[last], args + last, ast->args.count - last,
-                           &given[last]));
+        TRY(bind__collected_type(b, function->func.args[last], args + last,
+                                 ast->args.count - last, &given[last]));
     }
     for (unsigned no = 0; no < function->func.arg_count; no++) {
         struct expr *value;

@@ -5,6 +5,7 @@
  * with the offset taken off or added, so that the executor only compares.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/func/aggregate/user_aggregate.h"
 
 static enum status
 fail(struct binder *b, int position, const char *sqlstate, const char *message)
@@ -481,6 +482,9 @@ bind__window_call(struct binder *b, struct scope *scope, const struct ast_expr *
     TRY(bind__resolve_aggregate(b, ast, call->args, ast->args.count, &match));
     TRY(check_call(b, ast, &match));
     TRY(check_place(b, outer, ast->position));
+    if (aggregate_is_of_user(match.aggregate)) { /* VARIADIC may have collected some */
+        call->arg_count = match.aggregate->arg_count;
+    }
     call->type = match.result;
     call->op.window_func = match.window;
     call->op.aggregate = match.aggregate;

@@ -82,6 +82,17 @@ show_name(struct shower *s, const struct expr *call)
     return STATUS_OK;
 }
 
+static enum status
+show_arguments(struct shower *s, const struct expr *call, unsigned count)
+{
+    if (!aggregate_is_variadic(call->op.aggregate)) {
+        return show__list(s, call->args, count);
+    }
+    TRY(show__list(s, call->args, count - 1));
+    buf_append_text(s->out, count > 1 ? ", VARIADIC " : "VARIADIC ");
+    return show__list(s, call->args + count - 1, 1);
+}
+
 enum status
 show__aggregate(struct shower *s, const struct expr *expr)
 {
@@ -90,7 +101,7 @@ show__aggregate(struct shower *s, const struct expr *expr)
     TRY(show_name(s, expr));
     buf_append_text(s->out, expr->op.distinct ? "(DISTINCT " : "(");
     buf_append_text(s->out, expr->arg_count == 0 ? "*" : "");
-    TRY(show__list(s, expr->args, expr->arg_count - hidden));
+    TRY(show_arguments(s, expr, expr->arg_count - hidden));
     buf_append_text(s->out, within_group ? ") WITHIN GROUP (" : "");
     for (unsigned i = 0; i < expr->op.order_count; i++) {
         const struct arg_order *by = &expr->op.order[i];
@@ -179,7 +190,7 @@ show__window_call(struct shower *s, const struct expr *expr)
     bool is_aggregate = expr->op.aggregate != NULL;
     TRY(show_name(s, expr));
     buf_append_text(s->out, is_aggregate && expr->arg_count == 0 ? "(*" : "(");
-    TRY(show__list(s, expr->args, expr->arg_count));
+    TRY(show_arguments(s, expr, expr->arg_count));
     buf_append_text(s->out, ")");
     TRY(show_filter(s, expr));
     buf_append_text(s->out, " OVER ");

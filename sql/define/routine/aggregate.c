@@ -208,12 +208,13 @@ statement_create_aggregate(struct sql_session *session, struct run *run, struct 
     for (unsigned i = 0; i < function.func.arg_count; i++) {
         TRY(ddl__check_aggregate_type(cx, &function.func, function.func.args[i], "input"));
     }
+    if (function.func.arg_count >= FUNC_ARGS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_ARGUMENTS,
+                         "aggregates cannot have more than %d arguments", FUNC_ARGS_MAX - 1);
+    }
     if (function.variadic_element != NULL ||
         function.func.arg_count >= FUNC_ARGS_DECLARED_MAX) {
-        return diag_fail(
-            cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-            "an aggregate with VARIADIC or more than %d parameters is not supported",
-            FUNC_ARGS_DECLARED_MAX - 1);
+        TRY(catalog_require_routines(cx, "an aggregate with VARIADIC or so many parameters"));
     }
     function.body = "aggregate_dummy"; /* as pg_proc has it in PostgreSQL */
     TRY(read_steps(cx, &ast->aggregate.plain, &function, &(bool){false}));

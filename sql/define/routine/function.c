@@ -307,14 +307,25 @@ check_builtin_aggregates(struct sql_context *cx, const struct user_function *new
                : catalog_require_routines(cx, "a function named like a built-in aggregate");
 }
 
+static bool
+takes_as_many(const struct user_function *aggregate, const struct user_function *other)
+{
+    return aggregate->variadic_element == NULL
+               ? other->func.arg_count == aggregate->func.arg_count
+               : other->func.arg_count >= aggregate->func.arg_count ||
+                     other->variadic_element != NULL;
+}
+
 enum status
 ddl__check_namesakes(struct sql_context *cx, const struct user_function *all,
                      const struct user_function *new)
 {
     TRY(check_builtin_aggregates(cx, new));
     for (const struct user_function *one = all; one != NULL; one = one->next) {
-        if (has_same_name(one, new) && one->func.arg_count == new->func.arg_count &&
-            (one->kind == ROUTINE_AGGREGATE) != (new->kind == ROUTINE_AGGREGATE)) {
+        if (has_same_name(one, new) &&
+            (one->kind == ROUTINE_AGGREGATE) != (new->kind == ROUTINE_AGGREGATE) &&
+            (one->kind == ROUTINE_AGGREGATE ? takes_as_many(one, new)
+                                            : takes_as_many(new, one))) {
             return unsupported(cx,
                                "with the name and the number of parameters of an aggregate");
         }

@@ -22,7 +22,8 @@ struct user_aggregate {
     struct aggregate aggregate;
     struct step steps[STEP_COUNT];
     struct value initial;
-    bool is_ascii;                       /* for struct func_call */
+    bool is_ascii; /* for struct func_call */
+    bool is_variadic;
     bool modifies_state;                 /* its final function is not declared READ_ONLY */
     const struct user_aggregate *moving; /* the one with an inverse step; NULL: none */
 };
@@ -271,7 +272,7 @@ takes_as_is(const struct type *const *parameters, const struct func *wanted)
 static const struct type *
 polymorphic_result(const struct func *step, const struct func *wanted)
 {
-    const struct type *declared[FUNC_ARGS_DECLARED_MAX], *given[FUNC_ARGS_DECLARED_MAX];
+    const struct type *declared[FUNC_ARGS_MAX], *given[FUNC_ARGS_MAX];
     unsigned count = 0;
     bool fits = step->arg_count == wanted->arg_count;
     for (unsigned i = 0; fits && i < wanted->arg_count; i++) {
@@ -417,7 +418,8 @@ struct func
 user_aggregate_step_signature(struct arena *arena, const struct user_function *function,
                               bool with_inputs)
 {
-    const struct type **args = arena_array(arena, const struct type *, FUNC_ARGS_DECLARED_MAX);
+    const struct type **args =
+        arena_array(arena, const struct type *, function->func.arg_count + 1);
     struct func signature = {.arg_count = 1, .args = args};
     args[0] = function->steps.state_type;
     for (unsigned i = 0; with_inputs && i < function->func.arg_count; i++) {
@@ -544,6 +546,7 @@ load_steps(struct sql_context *cx, const struct user_function *function, unsigne
                                         .init = init,
                                         .update = update,
                                         .finish = finish};
+    own->is_variadic = function->variadic_element != NULL;
     for (unsigned i = 0; i < step_count; i++) {
         TRY(load_step(cx, function, (enum step_role)i, &own->steps[i]));
     }
@@ -597,6 +600,12 @@ user_aggregate_under_ascii(struct arena *arena, const struct aggregate *aggregat
     return &copy->aggregate;
 }
 
+bool
+aggregate_is_variadic(const struct aggregate *aggregate)
+{
+    return aggregate_is_of_user(aggregate) && own_of(aggregate)->is_variadic;
+}
+
 /* ---- windows ---- */
 
 static enum status
@@ -639,22 +648,4 @@ aggregate_is_moving(const struct aggregate *aggregate)
 {
     return aggregate_is_of_user(aggregate) &&
            own_of(aggregate)->steps[STEP_INVERSE].func.oid != 0;
-}
-
-/* ---- built-in transition functions ---- */
-
-/* int2_sum(), int4_sum(): NULL counts as no value. */
-DEFINE_ROWS_OF(sum_step, 2)
-{
-    int64_t addend = v[1].is_null ? 0 : types[1] == TYPE_INT2 ? v[1].i16 : v[1].i32;
-    out->is_null = v[0].is_null && v[1].is_null;
-    return __builtin_add_overflow(v[0].is_null ? 0 : v[0].i64, addend, &out->i64)
-               ? func__report_i64(call, false)
-               : STATUS_OK;
-}
-
-DEFINE_ROWS(count_step, 1)
-{
-    return __builtin_add_overflow(v[0].i64, 1, &out->i64) ? func__report_i64(call, false)
-                                                          : STATUS_OK;
 }

@@ -37,7 +37,7 @@ MUST_CHECK enum status user_aggregate_for_window(struct sql_context *cx, bool pr
                                                  const struct aggregate **aggregate_io);
 /* Has it got the steps for moving frames from that choice? */
 bool aggregate_is_moving(const struct aggregate *aggregate);
-/* The inverse of `update`, for such an aggregate. If it gives up, the state is of no more use. */
+/* The inverse of `update`, for such an aggregate. If it gives up, the state is lost. */
 MUST_CHECK enum status user_aggregate_remove(struct func_call *call, void **states,
                                              const struct vector *args, unsigned count,
                                              bool *has_given_up_out);
@@ -47,6 +47,9 @@ const struct aggregate *user_aggregate_under_ascii(struct arena *arena,
 /* Its transition function, if a user or an extension has made that, and the aggregate has
  * neither INITCOND nor a final function. Else NULL. */
 const struct user_function *user_aggregate_only_step(const struct aggregate *aggregate);
+
+/* Is it that of a user, with a VARIADIC parameter? A bound call passes the array. */
+bool aggregate_is_variadic(const struct aggregate *aggregate);
 
 /* May a built-in aggregate of this name be called with a number of arguments in that range? */
 bool aggregate_takes_between(const char *name, unsigned least, unsigned most);
