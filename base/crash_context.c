@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 static _Thread_local struct crash_context *current;
-static _Thread_local const atomic_int *witness;
+static _Thread_local atomic_int *witness;
 static _Thread_local char assertion[256];
 
 void
@@ -34,17 +34,28 @@ crash_context_current(void)
 }
 
 void
-crash_set_witness(const atomic_int *fd)
+crash_set_witness(atomic_int *fd)
 {
     witness = fd;
 }
 
+bool
+crash_witness_begin_write(atomic_int *fd)
+{
+    int earlier = atomic_load(fd);
+    return earlier != CRASH_WITNESS_TAKEN &&
+           atomic_compare_exchange_strong(fd, &earlier, CRASH_WITNESS_BUSY);
+}
+
 int
-crash_witness(void)
+crash_witness_take(void)
 {
     const struct crash_context *context = crash_context_current();
-    const atomic_int *fd = context != NULL ? context->witness : witness;
-    return fd == NULL ? -1 : atomic_load(fd);
+    atomic_int *fd = context != NULL ? context->witness : witness;
+    int earlier = fd == NULL ? -1 : atomic_load(fd);
+    while (earlier >= 0 && !atomic_compare_exchange_weak(fd, &earlier, CRASH_WITNESS_TAKEN)) {
+    }
+    return earlier;
 }
 
 const char *

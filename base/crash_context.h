@@ -14,11 +14,11 @@
 struct crash_context {
     const char *role;
     struct slice statement;
-    bool is_of_client;         /* else the node runs the statement for itself */
-    bool gives_way;            /* to the statement that it runs, as EXECUTE does */
-    bool is_admitted;          /* the statement has been found not to be refused */
-    atomic_bool has_ended;     /* for a copy on another thread: its texts may be gone */
-    const atomic_int *witness; /* of the thread that has entered it first */
+    bool is_of_client;     /* else the node runs the statement for itself */
+    bool gives_way;        /* to the statement that it runs, as EXECUTE does */
+    bool is_admitted;      /* the statement has been found not to be refused */
+    atomic_bool has_ended; /* for a copy on another thread: its texts may be gone */
+    atomic_int *witness;   /* of the thread that has entered it first */
     struct crash_context *outer;
 };
 
@@ -29,10 +29,20 @@ void crash_context_leave(const struct crash_context *context);
 /* NULL: the thread runs no statement. */
 struct crash_context *crash_context_current(void);
 
-/* The socket that is to hear of a crash on this thread, or in a copy of its context. NULL, or a
- * negative descriptor: there is none. `fd` is borrowed until the next call. */
-void crash_set_witness(const atomic_int *fd);
-int crash_witness(void); /* may be called in a signal handler */
+/* A witness is the socket that is to hear of a crash: its descriptor between two messages, or
+ * one of these values. Its writer and the signal handler exclude each other through it. */
+#define CRASH_WITNESS_BUSY (-2)  /* a message is being written */
+#define CRASH_WITNESS_TAKEN (-3) /* by the signal handler: nobody else may write any more */
+#define CRASH_WARNING_TYPE '!'   /* the first byte of the warning; no message begins with it */
+/* For crashes on this thread, or in a copy of its context. NULL: there is none. The witness is
+ * borrowed until the next call. */
+void crash_set_witness(atomic_int *fd);
+/* Before a write to the socket. False: the witness is taken. Otherwise it is busy until the
+ * writer stores the descriptor again, behind a whole message. */
+bool crash_witness_begin_write(atomic_int *fd);
+/* Takes this thread's witness, unless that is busy, and returns its earlier value; -1 if there
+ * is none. It may be called in a signal handler. */
+int crash_witness_take(void);
 
 /* The text of the assertion that has failed on this thread; "" if none has. */
 const char *crash_assertion(void);

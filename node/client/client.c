@@ -38,18 +38,20 @@ static void client_ready(void *arg, struct stream *stream, unsigned ready);
 static void
 flush_locked(struct client *client)
 {
+    if (!crash_witness_begin_write(&client->witness)) {
+        return;
+    }
     while (client->flushing.size > 0 && !client->out_broken) {
         size_t wrote = 0;
         enum status status = stream_write(client->stream, client->flushing.data,
                                           client->flushing.size, &wrote, NULL);
         if (status == STATUS_AGAIN) {
-            atomic_store_explicit(&client->witness, -1, memory_order_relaxed);
             return;
         }
         client->out_broken = status != STATUS_OK;
         buf_consume(&client->flushing, wrote);
     }
-    atomic_store_explicit(&client->witness, client->fd, memory_order_relaxed);
+    atomic_store_explicit(&client->witness, client->fd, memory_order_release);
     buf_clear(&client->flushing);
     buf_trim(&client->flushing, IDLE_BYTES_MAX);
 }
@@ -313,7 +315,8 @@ client_run(struct client *client, struct driver *driver)
     long_texts_begin(&texts);
     do {
         client->has_more = client_step(client);
-    } while (client->has_more && client->out.size <= CLIENT_OUT_BYTES_MAX);
+    } while (client->has_more &&
+             (client->out.size <= CLIENT_OUT_BYTES_MAX || replay_keeps_answers_here(client)));
     if (!awaits_flush(client)) {
         replay_note_pause(client);
     }

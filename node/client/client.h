@@ -170,7 +170,7 @@ struct client {
     bool runner_waits;   /* for room in flushing */
     bool out_broken;     /* the stream takes no more */
     int fd;              /* of the stream; -1: it has none. Fixed */
-    atomic_int witness;  /* crash_set_witness(): `fd`, or -1 while a message is half written */
+    atomic_int witness;  /* `fd` as a witness of crashes (base/crash_context.h) */
 };
 
 /* net_accept_fn of the SQL listener, lane 0; arg is the frontend. */

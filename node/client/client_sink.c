@@ -15,7 +15,9 @@ of(struct sql_sink *sink)
 static enum status
 push_if_large(struct client *client)
 {
-    return client->out.size < WIRE_PART_BYTES ? STATUS_OK : client_push(client);
+    return client->out.size < WIRE_PART_BYTES || replay_keeps_answers_here(client)
+               ? STATUS_OK
+               : client_push(client);
 }
 
 /* The extended protocol describes on Describe, the simple one with the rows. */

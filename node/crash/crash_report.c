@@ -8,6 +8,7 @@
 #include "base/crash_context.h"
 #include "base/hash.h"
 #include "base/release.h"
+#include "node/crash/crash_warning.h"
 #include "node/services/services.h"
 #include "sql/crash_key.h"
 
@@ -15,9 +16,9 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <link.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -29,6 +30,7 @@
 static struct {
     _Atomic(struct services *) services;
     atomic_flag is_reporting;
+    atomic_uint warning_count; /* of threads that are warning their routers */
     bool is_installed;
     timer_t timer;
     uint64_t binary;
@@ -189,19 +191,6 @@ say_backtrace(const struct services *services)
     say(services, "backtrace:%s", text);
 }
 
-/* A router must not carry its statement to the next primary. These bytes begin a message that
- * never ends, and are no TLS record, so it can tell them from the mere end of a connection. */
-static void
-warn_router(void)
-{
-    static const uint8_t last_word[] = {'!', 0, 0, 1, 0};
-    int fd = crash_witness();
-    if (fd >= 0) {
-        (void)send(fd, last_word, sizeof(last_word), MSG_NOSIGNAL | MSG_DONTWAIT);
-        (void)shutdown(fd, SHUT_WR);
-    }
-}
-
 static void
 report(const struct services *services, int signal_no, bool is_own)
 {
@@ -232,8 +221,10 @@ handle(int signal_no, siginfo_t *info, void *machine)
 {
     UNUSED(machine);
     bool is_own = info->si_code > 0 || (info->si_code == SI_TKILL && info->si_pid == getpid());
-    if (is_own) {
-        warn_router(); /* also on a thread that is not the first to crash */
+    if (is_own) { /* also on a thread that is not the first to crash */
+        atomic_fetch_add(&reporter.warning_count, 1);
+        crash_warn_router();
+        atomic_fetch_sub(&reporter.warning_count, 1);
     }
     while (atomic_flag_test_and_set(&reporter.is_reporting)) {
         pause(); /* another thread has crashed first, and ends the process */
@@ -243,6 +234,9 @@ handle(int signal_no, siginfo_t *info, void *machine)
     const struct services *services = atomic_load(&reporter.services);
     if (services != NULL) {
         report(services, signal_no, is_own);
+    }
+    while (atomic_load(&reporter.warning_count) > 0) {
+        (void)poll(NULL, 0, 1);
     }
     (void)signal(signal_no, SIG_DFL);
     (void)raise(signal_no); /* it comes when the handler returns */

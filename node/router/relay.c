@@ -9,16 +9,13 @@
 #include "base/tls.h"
 #include "cluster/transport/proof.h"
 #include "node/router/relay_internal.h"
+#include "node/router/relay_stream.h"
 #include "node/security/certificate.h"
 #include "sql/sql_move.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-#define READ_BYTES ((size_t)16 << 10)
-#define HEADER_BYTES 5U                 /* of a message: type and length */
-#define IN_BYTES_MAX ((size_t)1 << 20)  /* of answers, not taken yet, but for one message */
-#define OUT_BYTES_MAX ((size_t)1 << 20) /* of a COPY's data, not taken yet */
 #define MS ((int64_t)1000 * 1000)
 #define RETRY_NS (10 * MS)
 #define ATTEMPT_NS (2000 * MS) /* of a link that is being made, for each of its answers */
@@ -34,115 +31,6 @@ report_link(struct relay *relay, enum relay_link_event event)
     relay__move_link(relay, event);
     mutex_unlock(&relay->mu);
     waiter_wake(&relay->client->waiter);
-}
-
-/* Of the message that comes next, as far as its length is known. */
-static size_t
-next_size(const struct relay *relay)
-{
-    return relay->in.size - relay->in_used < HEADER_BYTES
-               ? HEADER_BYTES
-               : (size_t)get_be32(relay->in.data + relay->in_used + 1) + 1;
-}
-
-/* Lane, mu held. */
-static void
-watch(struct relay *relay)
-{
-    bool broken = relay->link_state == RELAY_BROKEN;
-    stream_watch(relay->stream, (relay->in_full || broken ? 0 : STREAM_READABLE) |
-                                    (relay->out.size == 0 || broken ? 0 : STREAM_WRITABLE));
-}
-
-/* Lane, mu held. */
-static void
-note_broken(struct relay *relay)
-{
-    relay->tls_failure = tls_refusal(relay->stream);
-    relay__move_link(relay, LINK_ON_FAILURE);
-}
-
-/* Writes what the stream takes. */
-static void
-write_out(struct relay *relay)
-{
-    mutex_lock(&relay->mu);
-    enum status status = STATUS_OK;
-    while (relay->out.size > 0 && status == STATUS_OK) {
-        size_t wrote = 0;
-        status = stream_write(relay->stream, relay->out.data, relay->out.size, &wrote, NULL);
-        buf_consume(&relay->out, wrote);
-    }
-    bool wake = relay->runner_waits && relay->out.size < OUT_BYTES_MAX / 4;
-    relay->runner_waits = relay->runner_waits && !wake;
-    bool broken = status != STATUS_OK && status != STATUS_AGAIN;
-    if (broken) {
-        note_broken(relay);
-    }
-    watch(relay);
-    mutex_unlock(&relay->mu);
-    if (wake || broken) {
-        waiter_wake(&relay->client->waiter);
-    }
-}
-
-static void
-relay_write(void *arg)
-{
-    struct relay *relay = arg;
-    if (relay->stream != NULL) {
-        write_out(relay);
-    }
-}
-
-static void
-read_in(struct relay *relay)
-{
-    enum status status = STATUS_OK;
-    struct memory_account *before = memory_swap_account(relay->client->memory);
-    mutex_lock(&relay->mu);
-    for (;;) {
-        size_t left = relay->in.size - relay->in_used;
-        relay->in_full = left >= MAX(IN_BYTES_MAX, next_size(relay));
-        if (relay->in_full || status != STATUS_OK) {
-            break;
-        }
-        size_t got = 0;
-        uint8_t *at = buf_reserve(&relay->in, READ_BYTES);
-        status = stream_read(relay->stream, at, READ_BYTES, &got, NULL);
-        relay->in.size += got;
-    }
-    if (status != STATUS_OK && status != STATUS_AGAIN) {
-        note_broken(relay);
-    }
-    watch(relay);
-    mutex_unlock(&relay->mu);
-    UNUSED(memory_swap_account(before));
-    waiter_wake(&relay->client->waiter);
-}
-
-/* There is room again. */
-static void
-relay_read(void *arg)
-{
-    struct relay *relay = arg;
-    if (relay->stream != NULL) {
-        read_in(relay);
-    }
-}
-
-/* stream_ready_fn. */
-static void
-relay_stream_ready(void *arg, struct stream *stream, unsigned ready)
-{
-    struct relay *relay = arg;
-    UNUSED(stream);
-    if ((ready & STREAM_WRITABLE) != 0) {
-        relay_write(relay);
-    }
-    if ((ready & STREAM_READABLE) != 0) {
-        read_in(relay);
-    }
 }
 
 /* If the node has TLS, the router asks for it as any client does. Takes stream. */
@@ -191,10 +79,10 @@ void
 relay__attach(struct relay *relay, struct stream *stream)
 {
     relay->stream = stream;
-    stream_attach(stream, relay->client->lane->loop, relay_stream_ready, relay);
+    stream_attach(stream, relay->client->lane->loop, relay__stream_ready, relay);
     stream_ping(stream);
     report_link(relay, LINK_ON_CONNECTED);
-    relay_write(relay);
+    relay__write(relay);
 }
 
 static void
@@ -252,8 +140,8 @@ relay_new(struct client *client)
     list_init(&relay->configured);
     mutex_init(&relay->mu, LOCK_RANK_CONNECTION);
     loop_call_init(&relay->connect_call, relay_connect, relay);
-    loop_call_init(&relay->write_call, relay_write, relay);
-    loop_call_init(&relay->read_call, relay_read, relay);
+    loop_call_init(&relay->write_call, relay__write, relay);
+    loop_call_init(&relay->read_call, relay__read, relay);
     loop_call_init(&relay->hang_up_call, relay_drop_stream, relay);
     return relay;
 }

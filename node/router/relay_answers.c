@@ -174,7 +174,6 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
     char type = (char)message->data[0];
     attempt->has_heard = true;
     attempt->has_run |= !relay->has_heard_image;
-    attempt->is_submitted = type == 'S' && message_is(message, "rustydb.gtid");
     attempt->keeps_changes |= type == 'S' && message_is(message, "rustydb.changes_session");
     if (keep_answer(relay, message, attempt)) {
         return;
@@ -276,7 +275,8 @@ relay__pass_answers(struct relay *relay, struct attempt *attempt, struct diag *d
             take_begin_answer(relay, &message, attempt);
         } else if (status == STATUS_OK) {
             relay__take_answer(relay, &message, attempt);
-            if (relay->client->out.size > PUSH_BYTES && !attempt->ended) {
+            if (relay->client->out.size > PUSH_BYTES && !attempt->ended &&
+                !replay_keeps_answers(relay->client)) {
                 attempt->pushed = true;
                 status = client_push(relay->client);
             }

@@ -32,7 +32,6 @@ struct attempt {
     bool keeps_changes;       /* rustydb.changes_session has come since that tag */
     bool has_heard;           /* any message has come */
     bool has_run;             /* one has come before the session there sent its image */
-    bool is_submitted;        /* the newest message is a gtid, as it is before a commit */
     bool was_warned;          /* of a crash, while the data of a COPY was sent */
     bool is_cancelled;        /* the client's cancel request was passed on */
     bool is_looked_up;        /* it has a name, and the log was asked about it */

@@ -7,6 +7,7 @@
  * asked to end the session there, and then to log a barrier, behind which no commit of it
  * comes.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/crash_context.h"
 #include "base/errors.h"
 #include "node/client/frontend.h"
 #include "node/router/relay_internal.h"
@@ -129,7 +130,7 @@ relay__is_plain(struct slice unit, unsigned said)
     return plain;
 }
 
-/* See warn_router() of node/crash/crash_report.c. Its warning is never a whole message. */
+/* See node/crash/crash_warning.h. A node that is killed may leave a part of any message. */
 bool
 relay__was_warned(struct relay *relay)
 {
@@ -140,7 +141,8 @@ relay__was_warned(struct relay *relay)
         slice_make(relay->in.data + relay->in_used, relay->in.size - relay->in_used)};
     while (unread.rest.size > 0 && relay__next_message(&unread, &message, &whole)) {
     }
-    bool was_warned = unread.rest.size > 0 || relay->tls_failure != NULL;
+    bool was_warned = (unread.rest.size > 0 && unread.rest.data[0] == CRASH_WARNING_TYPE) ||
+                      relay->tls_failure != NULL;
     mutex_unlock(&relay->mu);
     return was_warned;
 }

@@ -367,7 +367,8 @@ enum txn_outcome relay__await_receipt(struct relay *relay, struct receipt *recei
  * cannot be rebuilt. */
 bool relay__rebuild_answers(const struct relay *relay, const struct receipt *receipt,
                             bool has_heard, struct buf *out);
-/* Before the hang-up: the lost link did not simply end, as it does when its node is killed. */
+/* Before the hang-up: the lost primary has told that the unit has crashed it. Such a unit must
+ * not be sent to the next one. */
 bool relay__was_warned(struct relay *relay);
 /* BEGIN and its like without anything else to them: they cannot have ended the server that ran
  * them. Of everything else that is not certain. */

@@ -474,7 +474,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
         relay__move_here(client->relay, HERE_ON_SYNC); /* the Query ends its transaction */
     }
     if (goes_there) {
-        UNUSED(relay_of(client));
+        UNUSED(relay_of(client)); /* makes the router, if this is its first unit */
         if (relay__run_there(client, whole)) {
             return true;
         }

@@ -318,15 +318,6 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
 
 enum verdict { UNIT_AGAIN, UNIT_HERE, UNIT_TOLD }; /* see above */
 
-/* Whatever may have ended one server must not be sent to the next. A node that crashes warns
- * the router, unless it is in the middle of an answer. So a unit is suspect if some answers
- * have come, but not the gtid of its commit. */
-static bool
-is_suspect(struct relay *relay, const struct attempt *attempt)
-{
-    return relay__was_warned(relay) || (attempt->has_heard && !attempt->is_submitted);
-}
-
 /* What a unit without an end has left, as far as the lost link tells. */
 struct loss {
     bool cancelled, refused;
@@ -358,7 +349,7 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     relay__adopt_locks(relay);
     loss.only_unlocks = attempt->block == SQL_TXN_IDLE && !attempt->is_part &&
                         !attempt->goes_on && !loss.refused && loss.is_undone &&
-                        !is_suspect(relay, attempt) &&
+                        !relay__was_warned(relay) &&
                         relay__repeats_unlock(relay, attempt->unit);
     relay->lost_kept |= !loss.refused && sql_lock_stamp(client->session) != 0 &&
                         (loss.cancelled || !relay__may_retake_locks(relay));
@@ -370,7 +361,7 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
                    relay->lost_count == 0 &&
                    (loss.refused || attempt->outcome == OUTCOME_ABORTED);
     bool may_replay = loss.leaves_nothing && (loss.in_block || resumes);
-    bool may_have_crashed = loss.refused ? attempt->was_warned : is_suspect(relay, attempt);
+    bool may_have_crashed = loss.refused ? attempt->was_warned : relay__was_warned(relay);
     loss.kind = may_have_crashed ? LOSS_SUSPECT : may_replay ? LOSS_THERE : LOSS_MIDWAY;
     return loss;
 }

@@ -67,7 +67,7 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     replay->out_at = client->out.size;
     replay->has_sent = replay->is_unrepeatable = replay->has_mishap = replay->has_query = false;
     replay->is_undone = replay->has_call = replay->needs_trace = false;
-    replay->lacks_piece = replay->tells_pieces = false;
+    replay->lacks_piece = replay->tells_pieces = replay->has_long_answer = false;
     replay->part_bytes = 0;
     buf_clear(&replay->part_trace);
     buf_clear(&replay->piece);
@@ -341,6 +341,7 @@ record_part(struct client *client)
     struct replay *replay = client->replay;
     replay__digest_answers(client, false);
     client->answers_sent = true;
+    replay->has_long_answer = false;
     sql_trace_extend(&replay->part_trace, buf_slice(&replay->piece));
     buf_clear(&replay->piece);
     if (replay->lacks_piece) {
@@ -502,7 +503,7 @@ replay_note_loss(struct client *client, enum replay_loss loss)
     if (loss == LOSS_SUSPECT && !replay->is_unrepeatable) {
         drop_record(client, REPLAY_CRASHED);
     } else if (replay->stage == STAGE_RECORDING && !may_take_back(client, loss)) {
-        drop_record(client, REPLAY_UNREPEATABLE);
+        drop_record(client, replay->has_long_answer ? REPLAY_OVER_LIMIT : REPLAY_UNREPEATABLE);
     }
     replay->is_due = replay->stage == STAGE_RECORDING;
     replay->loss = loss;

@@ -25,8 +25,15 @@ void replay_note_message(struct client *client, const struct wire_message *messa
 void replay_note_rest(struct client *client, const struct wire_message *message);
 /* Before a ReadyForQuery is added to `out`. */
 void replay_note_ready(struct client *client, enum sql_txn_status txn_status);
-/* The client has no more input, and gets the answers so far although it has sent no Flush. */
+/* The client gets the answers so far although it has sent no Flush: it has no more input, or a
+ * long answer is complete whose beginning has left already. */
 void replay_note_pause(struct client *client);
+/* True: a long answer of the primary is to stay in `out` for now, because a unit cannot run
+ * again once its client has had a part of an answer. That ends at rustydb.replay_limit, or when
+ * the memory for clients is used up. */
+bool replay_keeps_answers(struct client *client);
+/* The same for the session here, if a change of the primary can still fail what it runs. */
+bool replay_keeps_answers_here(struct client *client);
 /* Before `out` is handed over: digests it, and takes out what the client has had before. */
 void replay_before_sending(struct client *client);
 /* After each step: begins a replay that is due, or goes on with one. */

@@ -1,6 +1,7 @@
 /* replay_digest.c: the digest of what a client is told, for the record of replay.c.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/router/replay_internal.h"
+#include "sql/sql_move.h"
 
 struct hash128
 replay__digest_with(struct hash128 digest, struct slice bytes)
@@ -80,6 +81,29 @@ replay_before_sending(struct client *client)
         replay__digest_answers(client, replay->stage != STAGE_RECORDING);
         replay->out_at = 0;
     }
+}
+
+bool
+replay_keeps_answers(struct client *client)
+{
+    struct replay *replay = client->replay;
+    if (!replay_is_recording(client) || replay->has_sent || replay->is_unrepeatable) {
+        return false;
+    }
+    replay->has_long_answer = client->out.size >= replay->out_at + replay->limit_bytes ||
+                              !buf_try_reserve(&client->out, WIRE_PART_BYTES);
+    return !replay->has_long_answer;
+}
+
+/* A lone statement that has only read runs to its end on a deposed primary, so its client need
+ * not wait for the first rows. */
+bool
+replay_keeps_answers_here(struct client *client)
+{
+    return replay_is_recording(client) && client->replay->term != 0 &&
+           (sql_has_written(client->session) ||
+            (client->script != NULL && sql_script_count(client->script) > 1)) &&
+           replay_keeps_answers(client);
 }
 
 void

@@ -54,6 +54,7 @@ struct replay {
     bool has_call;         /* its answers have the tag of a CALL or DO */
     size_t out_at;         /* where its answers begin in client->out that are not digested */
     bool has_sent;         /* some behind `part_bytes` cannot be taken back */
+    bool has_long_answer;  /* they were too many to be kept */
     char ready_status;     /* of its ReadyForQuery; 0: that is to come */
     struct buf told;       /* its trace on the primary; empty: there is none */
     struct buf opening;    /* the trace of a block that it has opened behind another one */

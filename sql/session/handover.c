@@ -499,6 +499,12 @@ sql_has_written_in_pipeline(const struct sql_session *session)
 }
 
 bool
+sql_has_written(const struct sql_session *session)
+{
+    return session->transaction.txn != NULL && !has_only_read(session);
+}
+
+bool
 sql_has_portal_in_pipeline(struct sql_session *session)
 {
     return sql_txn_status(session) == SQL_TXN_IDLE && has_live_portal(session, false);

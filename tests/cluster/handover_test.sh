@@ -5,17 +5,9 @@ source "$(dirname "$0")/upgrade_lib.sh"
 
 # up_with_tls N
 up_with_tls() {
-    local id name
     unset PGSSLROOTCERT
     up_installed "$1"
-    id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
-    cluster local down >/dev/null || fail "local down"
-    for name in $(node_names); do
-        cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "$DIR/ca" --node "$name=localhost" >/dev/null || fail "init"
-        mkdir -p "$DIR/$name/conf/secrets/tls"
-        cp "$DIR/ca/node-$name"/server.* "$DIR/ca/ca.crt" "$DIR/$name/conf/secrets/tls"
-        printf '[tls]\nenabled = true\n[auth]\nrules = ["host all all 127.0.0.1/32 trust"]\n' >>"$DIR/$name/conf/rustydb.toml"
-    done
+    configure_tls
     export PGSSLROOTCERT=$DIR/ca/ca.crt
     up_again
     wait_for 30 all_healthy

@@ -129,6 +129,19 @@ up() {
         >"$WORK/up.log" 2>&1 || { cat "$WORK/up.log" >&2; fail "local up"; }
 }
 
+# configure_tls: stops the cluster, and gives each node a certificate for its next start.
+configure_tls() {
+    local id name
+    id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
+    cluster local down >/dev/null || fail "local down"
+    for name in $(node_names); do
+        cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "$DIR/ca" --node "$name=localhost" >/dev/null || fail "init"
+        mkdir -p "$DIR/$name/conf/secrets/tls"
+        cp "$DIR/ca/node-$name"/server.* "$DIR/ca/ca.crt" "$DIR/$name/conf/secrets/tls"
+        printf '[tls]\nenabled = true\n[auth]\nrules = ["host all all 127.0.0.1/32 trust"]\n' >>"$DIR/$name/conf/rustydb.toml"
+    done
+}
+
 # up_again: starts what does not run of it, and waits until all serve.
 up_again() {
     timeout 90 "$BIN/rusty-db-cluster" local up --dir "$DIR" >"$WORK/up.log" 2>&1 ||

@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# cut_answers_test.sh: a statement whose primary is lost in the middle of a long answer runs again, and its client gets each row
+# once. It does not run again if it has crashed that primary, or if the answer is beyond rustydb.replay_limit. A preloaded library
+# is the fault point. After its cbrt(2) long writes are slow, and after cbrt(3) they stop, both in the middle of a message.
+# Its cbrt(1) crashes during such a write.
+source "$(dirname "$0")/lib.sh"
+[ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
+ulimit -c 0
+
+cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "building the fault point"
+#include <errno.h>
+#include <fcntl.h>
+#include <stdatomic.h>
+#include <sys/socket.h>
+#include <unistd.h>
+static atomic_int mode, calls;
+ssize_t send(int fd, const void *data, size_t size, int flags) {
+    if (mode != 0 && size > 2001 && (mode == 3 || calls < 20)) {
+        const int call = calls++;
+        usleep(2000);
+        if (call == 1) close(creat(WORK "/half", 0600));
+        if (call % 2 == 1 || (mode == 3 && call > 0)) return errno = EAGAIN, -1;
+        size = 2001;
+    }
+    return sendto(fd, data, size, flags, NULL, 0);
+}
+double cbrt(double x) {
+    while (x == 1 && calls < 2) usleep(1000);
+    if (x == 1) *(volatile int *)8 = 0;
+    if (access(WORK "/half", F_OK) != 0) mode = x;
+    return x;
+}
+C
+LD_PRELOAD=$WORK/fault.so up 3
+must "$P" "CREATE TABLE item (id serial PRIMARY KEY, k int); CREATE TABLE locked (k int)"
+
+choose_nodes() {
+    wait_for 60 all_healthy
+    rm -f "$WORK/half"
+    primary=$(primary_name)
+    own=$(port_of "$primary")
+    others=$(all_ports | grep -vx "$own" | xargs)
+}
+restart_primary() {
+    wait_for 30 stopped "$primary"
+    rm -f "$DIR/$primary/run/crashes"
+    LD_PRELOAD=$WORK/fault.so cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
+}
+client() { python3 -B "$ROOT/tests/cluster/cut_answers_client.py" "$@" || fail "cut_answers_client.py $1 $2"; }
+count() { must "${others% *}" "SELECT value::int FROM v\$metrics WHERE name = 'replays_$1_total'"; }
+
+say "the primary is killed"
+choose_nodes
+client cases 1 "$own" "$others" "kill -9 $(node_pid "$primary")"
+equal "transactions beyond the limit" 1 "$(count over_limit)"
+restart_primary
+
+say "the primary is deposed"
+choose_nodes
+client cases 2 "$own" "$others $own" "$BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR 2>&1"
+
+# half_messages ROUND
+half_messages() {
+    say "the primary is killed in the middle of a message"
+    choose_nodes
+    client kill "$1" "$own" "${others% *}" "timeout 30 sh -c 'until [ -e $WORK/half ]; do sleep 0.05; done' && kill -9 $(node_pid "$primary")"
+    restart_primary
+
+    say "the statement crashes the primary in the middle of a message"
+    choose_nodes
+    client crash $(($1 + 1)) "$own" "${others% *}" true
+    equal "transactions with a crash" 1 "$(count crashed)"
+    restart_primary
+    wait_for 60 all_healthy
+}
+half_messages 3
+
+say "the same with TLS between the nodes"
+configure_tls
+export PGSSLROOTCERT=$DIR/ca/ca.crt
+LD_PRELOAD=$WORK/fault.so up_again
+half_messages 5
+equal "crashes" 2 "$(cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by')"
+expect_one_hash
