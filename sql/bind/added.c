@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "storage/page/pages_versions.h"
 
+#define QUANTIFIED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -123,6 +124,10 @@ note_expr(void *newest_io, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_CAST && expr->args[0]->type == TYPE_VOID &&
         expr->type != TYPE_VOID) {
         note(newest, "a cast of void", VOID_CASTS_SINCE);
+    }
+    if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL &&
+        expr->op.user_call->is_quantified) {
+        note(newest, "a user-defined operator with ANY or ALL", QUANTIFIED_CALLS_SINCE);
     }
     if (expr->kind == EXPR_FUNC && expr->op.via_scalar) {
         note(newest, "a field of a sub-query's record", SUBQUERY_FIELDS_SINCE);

@@ -245,6 +245,10 @@ range_column_collation(const struct range *range, unsigned column_no)
 static bool
 becomes_translate(const struct expr *call)
 {
+    if (call->op.user_operator != NULL ||
+        call->op.user_cast != NULL) { /* it is shown as that */
+        return false;
+    }
     const struct func *func = call->kind == EXPR_FUNC ? call->op.func : NULL;
     if (func == NULL || call->arg_count == 0 || call->args[0]->type != TYPE_TEXT) {
         return false;

@@ -652,16 +652,38 @@ bind_any_array(struct binder *b, struct scope *scope, const struct ast_expr *ast
     struct expr *left = NULL, *array = NULL;
     TRY(bind__expr(b, scope, ast->args.items[0], &left));
     TRY(bind__expr(b, scope, ast->args.items[1], &array));
-    return bind__any_of_array(b, ast, left, array, expr_out);
+    return bind__any_of_array(b, scope, ast, left, array, expr_out);
 }
 
 enum status
-bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *left,
-                   struct expr *array, struct expr **expr_out)
+bind__check_quantified(struct binder *b, const struct ast_expr *ast, const struct type *result,
+                       const struct type *without_array)
+{
+    if (result != TYPE_BOOL) {
+        diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "op ANY/ALL (array) requires operator to yield boolean");
+    } else if (without_array != NULL) {
+        diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                  "could not find array type for data type %s",
+                  bind__type_text(b, without_array));
+    } else {
+        return STATUS_OK;
+    }
+    return bind__fail_at(b, ast->position, STATUS_INVALID);
+}
+
+enum status
+bind__any_of_array(struct binder *b, const struct scope *scope, const struct ast_expr *ast,
+                   struct expr *left, struct expr *array, struct expr **expr_out)
 {
     const struct type *element;
     TRY(element_type(b, array, ast, &element));
     struct expr *operands[] = {left, &(struct expr){.type = element}};
+    const struct user_function *own;
+    TRY(bind__find_user_operator(b, scope, ast, operands, &own));
+    if (own != NULL) {
+        return bind__quantify_user_operator(b, own, ast, left, array, expr_out);
+    }
     struct func_match match = {0};
     TRY(bind__member_operator(b, ast->op.schema, ast->op.name, operands, ast->position,
                               &match));
@@ -673,22 +695,15 @@ bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *le
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }
-    if (match.result != TYPE_BOOL) {
-        return bind__fail_at(
-            b, ast->position,
-            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                      "op ANY/ALL (array) requires operator to yield boolean"));
-    }
-    TRY(bind__coerce(b, left, match.arg_types[0], -1, CAST_IMPLICIT, ast->position, &left));
     const struct type *wanted = match.arg_types[1];
-    if (element != wanted && wanted->array_type != TYPE_INVALID) {
+    const bool has_array = wanted->array_type != TYPE_INVALID;
+    TRY(bind__check_quantified(b, ast, match.result,
+                               has_array || type_without_domain(element) == wanted ? NULL
+                                                                                   : wanted));
+    TRY(bind__coerce(b, left, match.arg_types[0], -1, CAST_IMPLICIT, ast->position, &left));
+    if (element != wanted && has_array) {
         TRY(bind__coerce(b, array, wanted->array_type, -1, CAST_IMPLICIT, ast->position,
                          &array));
-    } else if (type_without_domain(element) != wanted) {
-        return bind__fail_at(b, ast->position,
-                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                                       "could not find array type for data type %s",
-                                       bind__type_text(b, wanted)));
     }
     struct expr *expr = new_logic(b, EXPR_ANY_ARRAY, left, array);
     expr->op.func = match.func;

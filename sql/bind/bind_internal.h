@@ -234,20 +234,46 @@ MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
                                        struct expr **expr_out);
 /* Tells the call of a user's function that returns `record` its column definition list. */
 void bind__expect_columns(struct binder *b, struct expr *call, const struct type *row);
-/* The call of a user's function that has one parameter and gives one value. */
-MUST_CHECK enum status bind__call_of_one(struct binder *b, uint32_t oid, struct expr *arg,
-                                         struct expr **expr_out);
 /* The array of the values that a polymorphic VARIADIC parameter collects. */
 MUST_CHECK enum status bind__collected_type(struct binder *b, const struct type *declared,
                                             struct expr *const *args, unsigned count,
                                             const struct type **type_out);
+/* The operator of a user that `ast` names for two operands, unless it is bound as a built-in
+ * one. NULL: none. */
+MUST_CHECK enum status bind__find_user_operator(struct binder *b, const struct scope *scope,
+                                                const struct ast_expr *ast,
+                                                struct expr *const *args,
+                                                const struct user_function **operator_out);
+/* bind_user_operator.c */
+/* The call of the function of an operator or a cast, with as many of `given` as it takes. */
+MUST_CHECK enum status bind__call_for(struct binder *b, const struct user_function *made,
+                                      struct expr *const *given, struct expr **expr_out);
+MUST_CHECK enum status bind__apply_user_operator(struct binder *b,
+                                                 const struct user_function *own,
+                                                 const struct ast_expr *ast,
+                                                 struct expr *const *args,
+                                                 struct expr **expr_out);
+/* left op ANY (array), or ALL. */
+MUST_CHECK enum status bind__quantify_user_operator(struct binder *b,
+                                                    const struct user_function *own,
+                                                    const struct ast_expr *ast,
+                                                    struct expr *left, struct expr *array,
+                                                    struct expr **expr_out);
 /* bind_user_cast.c */
 /* The cast that takes the place of `built_in`, whatever its context; NULL: none does. */
 MUST_CHECK enum status bind__find_user_cast(struct binder *b, const struct type *from,
                                             const struct type *to, struct cast built_in,
                                             const struct user_function **cast_out);
 MUST_CHECK enum status bind__apply_user_cast(struct binder *b, const struct user_function *cast,
-                                             struct expr *operand, struct expr **expr_out);
+                                             struct expr *operand, int32_t typmod,
+                                             bool is_explicit, struct expr **expr_out);
+/* The same from the arguments that a stored text has. */
+MUST_CHECK enum status bind__stored_user_cast(struct binder *b,
+                                              const struct user_function *cast,
+                                              struct expr *const *args, unsigned count,
+                                              struct expr **expr_out);
+/* Is it a user's cast whose function takes the type modifier? `cast_explicit` is then set. */
+bool expr_is_cast_with_typmod(const struct expr *expr);
 /* `||` and quote_literal() of any type cast it to text, and so use such a cast of a user. */
 MUST_CHECK enum status bind__cast_to_own_text(struct binder *b, const struct func *func,
                                               struct expr **args, unsigned count);
@@ -391,6 +417,10 @@ struct expr *bind__logic(struct binder *b, enum expr_kind kind, struct expr *fir
 MUST_CHECK enum status bind__in_values(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, struct expr **expr_out);
 /* An operator over bound operands; `left` NULL: prefix. */
+/* Fails unless the operator of ANY or ALL gives a boolean, and `without_array` is NULL. */
+MUST_CHECK enum status bind__check_quantified(struct binder *b, const struct ast_expr *ast,
+                                              const struct type *result,
+                                              const struct type *without_array);
 MUST_CHECK enum status bind__operator(struct binder *b, const char *schema, const char *name,
                                       struct expr *left, struct expr *right, int position,
                                       struct expr **expr_out);
@@ -457,9 +487,9 @@ MUST_CHECK enum status bind__assigned_column(struct binder *b, struct scope *sco
                                              const struct ast_target *ast,
                                              struct expr **expr_out);
 /* left op ANY (array), or ALL, as `ast` says. */
-MUST_CHECK enum status bind__any_of_array(struct binder *b, const struct ast_expr *ast,
-                                          struct expr *left, struct expr *array,
-                                          struct expr **expr_out);
+MUST_CHECK enum status bind__any_of_array(struct binder *b, const struct scope *scope,
+                                          const struct ast_expr *ast, struct expr *left,
+                                          struct expr *array, struct expr **expr_out);
 /* show_query.c: equal sub-queries of one scope have equal texts. NULL: it cannot be shown. */
 MUST_CHECK enum status bind__subquery_text(struct binder *b, const struct scope *scope,
                                            const struct query *query, const char **text_out);

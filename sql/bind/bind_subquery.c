@@ -254,12 +254,17 @@ bind_quantified(struct binder *b, struct scope *scope, const struct ast_expr *as
         return bind_in(b, ast, bind__bool(b, is_any), query, expr_out);
     }
     TRY(bind__expr(b, scope, ast->args.items[0], &left));
-    if (is_in) {
+    const struct user_function *own = NULL;
+    if (is_in && fits_array) {
+        struct expr column = {.type = query->targets[0].expr->type};
+        TRY(bind__find_user_operator(b, scope, ast, (struct expr *[]){left, &column}, &own));
+    }
+    if (is_in && own == NULL) {
         return bind_in(b, ast, left, query, expr_out);
     }
     const struct ast_expr as_array = {.kind = AST_ARRAY_SUBQUERY, .position = ast->position};
     TRY(bind_scalar_subquery(b, &as_array, query, &array));
-    return bind__any_of_array(b, ast, left, array, expr_out);
+    return bind__any_of_array(b, scope, ast, left, array, expr_out);
 }
 
 /* ARRAY(query) of arrays has one more dimension, as array_agg() gives it. */

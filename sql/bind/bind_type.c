@@ -214,7 +214,7 @@ bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, i
         return STATUS_OK;
     }
     if (own != NULL) {
-        TRY(bind__apply_user_cast(b, own, expr, &expr));
+        TRY(bind__apply_user_cast(b, own, expr, typmod, is_explicit, &expr));
         return apply_typmod(b, expr, typmod, is_explicit, expr_out);
     }
     if (cast.method == CAST_NONE) {

@@ -302,17 +302,6 @@ make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
     return STATUS_OK;
 }
 
-enum status
-bind__call_of_one(struct binder *b, uint32_t oid, struct expr *arg, struct expr **expr_out)
-{
-    const struct ast_expr ast = {.position = arg->position, .args.count = 1};
-    struct user_function *function;
-    TRY(user_function_get(b->cx, oid, &function));
-    struct candidate *one = arena_new(b->arena, struct candidate);
-    one->call = (struct user_call){.function = function, .count = 1, .positional_count = 1};
-    return make_call(b, NULL, one, &ast, &arg, expr_out);
-}
-
 void
 bind__expect_columns(struct binder *b, struct expr *call, const struct type *row)
 {
@@ -381,7 +370,19 @@ place_named(struct binder *b, const struct user_call *written, struct expr *call
     call->args = placed;
 }
 
-/* An operator becomes the call of its function. */
+static enum status
+check_place(struct binder *b, const struct scope *scope)
+{
+    if (scope != NULL && scope->clause == CLAUSE_PARTITION_KEY) {
+        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "user-defined functions in %s are not supported",
+                         bind__clause_name(scope->clause));
+    }
+    return scope != NULL && scope->clause == CLAUSE_GENERATED
+               ? added_check_generated_call(b->cx)
+               : STATUS_OK;
+}
+
 static enum status
 call_chosen(struct binder *b, struct scope *scope, const struct candidate *chosen,
             const struct func_match *match, const struct ast_expr *ast, struct expr **args,
@@ -393,32 +394,10 @@ call_chosen(struct binder *b, struct scope *scope, const struct candidate *chose
         place_named(b, &chosen->call, *expr_out);
         return STATUS_OK;
     }
-    if (scope != NULL && scope->clause == CLAUSE_PARTITION_KEY) {
-        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "user-defined functions in %s are not supported",
-                         bind__clause_name(scope->clause));
-    }
-    TRY(scope != NULL && scope->clause == CLAUSE_GENERATED ? added_check_generated_call(b->cx)
-                                                           : STATUS_OK);
-    if (chosen->seen.kind != ROUTINE_OPERATOR) {
-        return make_call(b, scope, chosen, ast, args, expr_out);
-    }
-    if (operator_is_shell(&chosen->seen)) {
-        const struct func *shell = &chosen->call.function->func;
-        const bool is_binary = shell->arg_count == 2;
-        diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
-                  "operator is only a shell: %s%s%s %s",
-                  is_binary ? shell->args[0]->sql_name : "", is_binary ? " " : "", shell->name,
-                  shell->args[is_binary]->sql_name);
-        return bind__fail_at(b, ast->position, STATUS_INVALID);
-    }
-    struct candidate *inner = arena_new(b->arena, struct candidate);
-    struct user_function *function;
-    TRY(user_function_get(b->cx, chosen->seen.parts.function, &function));
-    *inner = *chosen;
-    inner->call.by_operator = chosen->call.function;
-    inner->call.function = function;
-    return make_call(b, scope, inner, ast, args, expr_out);
+    TRY(check_place(b, scope));
+    return chosen->seen.kind == ROUTINE_OPERATOR
+               ? bind__apply_user_operator(b, chosen->call.function, ast, args, expr_out)
+               : make_call(b, scope, chosen, ast, args, expr_out);
 }
 
 static bool
@@ -502,6 +481,30 @@ bind__compared(const struct ast_expr *operand, const char **schema_out)
                      names_member_operators(operand->op.schema);
     *schema_out = is_marked ? MEMBER_OPERATORS_SCHEMA : NULL;
     return is_marked ? operand->args.items[0] : operand;
+}
+
+enum status
+bind__find_user_operator(struct binder *b, const struct scope *scope,
+                         const struct ast_expr *ast, struct expr *const *args,
+                         const struct user_function **operator_out)
+{
+    struct ast_expr operand = {.kind = AST_COLUMN}, *operands[] = {&operand, &operand};
+    const struct ast_expr between = {.kind = AST_OPERATOR,
+                                     .position = ast->position,
+                                     .op = {.schema = ast->op.schema, .name = ast->op.name},
+                                     .args = {2, operands}};
+    const struct candidate *chosen = NULL;
+    struct user_function *stored = NULL;
+    /* In a stored text, it is OPERATOR("$f"."oid".sign). */
+    const uint32_t oid = b->no_positions && ast->op.schema != NULL
+                             ? stored_function_oid("$f", ast->op.schema)
+                             : 0;
+    TRY(oid != 0 ? user_function_get(b->cx, oid, &stored)
+                 : choose_operator(b, &between, args, &chosen, &(struct func_match){0}));
+    *operator_out = chosen != NULL && batch_func(b, chosen->call.function) == NULL
+                        ? chosen->call.function
+                        : stored;
+    return *operator_out != NULL ? check_place(b, scope) : STATUS_OK;
 }
 
 enum status
@@ -614,7 +617,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         types[i] = args[i]->type;
     }
     if (list != NULL && list->kind == ROUTINE_CAST) { /* in a stored text */
-        return bind__apply_user_cast(b, list, args[0], expr_out);
+        return bind__stored_user_cast(b, list, args, ast->args.count, expr_out);
     }
     if (ast->op.schema != NULL && !has_names) {
         bool constructs;

@@ -1,7 +1,8 @@
 /* bind_user_cast.c: conversions by the casts of users.
  *
- * A stored text has such a cast as the call "$f"."oid"(operand), and so depends on it. Its
- * other casts keep their built-in meaning, whatever is created later.
+ * A stored text has such a cast as the call "$f"."oid"(operand), and so depends on it.
+ * If its function takes a type modifier, that follows, and whether the cast was written.
+ * The text's other casts keep their built-in meaning, whatever is created later.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
@@ -38,20 +39,49 @@ bind__common_type(struct binder *b, const struct type *const *types, unsigned co
     return type_common_by(casts, types, count, what, type_out, b->cx->diag);
 }
 
+bool
+expr_is_cast_with_typmod(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.user_cast != NULL &&
+           expr->arg_count > (expr->op.user_call != NULL ? 2U : 1U);
+}
+
 enum status
 bind__apply_user_cast(struct binder *b, const struct user_function *cast, struct expr *operand,
-                      struct expr **expr_out)
+                      int32_t typmod, bool is_explicit, struct expr **expr_out)
 {
     const struct type *target = cast->func.result;
     if (cast->parts.function == 0) {
-        *expr_out =
-            bind__convert(b, operand, target, -1, (struct cast){.method = CAST_TEXT}, true);
+        const struct cast by = {.method = user_cast_is_binary(cast)
+                                              ? binary_cast_method(cast->func.args[0], target)
+                                              : CAST_TEXT};
+        *expr_out = bind__convert(b, operand, target, -1, by, true);
         (*expr_out)->op.user_cast = cast;
         return bind__check_fields(b, expr_out);
     }
-    TRY(bind__call_of_one(b, cast->parts.function, operand, expr_out));
-    (*expr_out)->op.user_cast = cast;
-    return bind__coerce(b, *expr_out, target, -1, CAST_IMPLICIT, operand->position, expr_out);
+    struct expr *args[] = {operand, bind__new(b, EXPR_CONST, TYPE_INT4, operand->position),
+                           bind__bool(b, is_explicit)};
+    args[1]->constant.i32 = typmod;
+    TRY(bind__call_for(b, cast, args, expr_out));
+    struct expr *call = *expr_out;
+    if (expr_is_cast_with_typmod(call)) {
+        call->op.cast_explicit = is_explicit;
+        call->typmod = call->type == target ? typmod : -1; /* the function has applied it */
+    }
+    return call->type == target
+               ? STATUS_OK
+               : bind__coerce(b, call, target, -1, CAST_IMPLICIT, operand->position, expr_out);
+}
+
+enum status
+bind__stored_user_cast(struct binder *b, const struct user_function *cast,
+                       struct expr *const *args, unsigned count, struct expr **expr_out)
+{
+    struct expr *typmod = NULL;
+    TRY(count > 1 ? bind__coerce(b, args[1], TYPE_INT4, -1, CAST_IMPLICIT, 0, &typmod)
+                  : STATUS_OK);
+    return bind__apply_user_cast(b, cast, args[0], typmod != NULL ? typmod->constant.i32 : -1,
+                                 count < 3 || args[2]->constant.b, expr_out);
 }
 
 enum status
@@ -91,7 +121,8 @@ bind__cast_to_own_text(struct binder *b, const struct func *func, struct expr **
         const struct user_function *own;
         TRY(bind__find_user_cast(b, args[i]->type, TYPE_TEXT,
                                  cast_find(args[i]->type, TYPE_TEXT, CAST_EXPLICIT), &own));
-        TRY(own == NULL ? STATUS_OK : bind__apply_user_cast(b, own, args[i], &args[i]));
+        TRY(own == NULL ? STATUS_OK
+                        : bind__apply_user_cast(b, own, args[i], -1, true, &args[i]));
     }
     return STATUS_OK;
 }

@@ -29,7 +29,8 @@ bind_body(struct sql_context *quiet, const struct expr *call, bool may_have_from
     const struct user_function *function = call->op.user_call->function;
     struct parsed_script script;
     struct query *query = NULL;
-    if (quiet->txn == NULL || !runs_as_its_caller(quiet, function) ||
+    if (quiet->txn == NULL || call->op.user_call->is_quantified ||
+        !runs_as_its_caller(quiet, function) ||
         (quiet->style != NULL && quiet->style->escapes_strings) ||
         parse_script(function->body, quiet->arena, &script, quiet->diag) != STATUS_OK ||
         script.count != 1 || script.statements[0]->kind != AST_SELECT ||

@@ -245,7 +245,9 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
         .arg_sizes = arena_array(cx.arena, unsigned, call->arg_count)};
     cx.search_path = function->search_path != NULL ? &function->search_path : cx.search_path;
     TRY(cx.catalog_hooks->require(&cx, ACL_FUNCTION, function->func.oid, RIGHT_EXECUTE));
-    TRY(check_function(&frame));
+    TRY(call->op.user_call->is_quantified
+            ? refuse(&frame, "Its operator stands before ANY or ALL.")
+            : check_function(&frame));
     for (unsigned i = 0; i + 1 < call->arg_count; i++) { /* the first is the function's oid */
         unsigned before = totals->size;
         TRY(copy_in(caller, call->args[i + 1], &frame.args[i]));

@@ -172,20 +172,11 @@ constant_show_bare(struct sql_context *cx, const struct expr *constant, struct b
 }
 
 /* ---- parentheses ---- */
-/* NULL: the expression is not written with the operator of a user. */
-static const struct user_function *
-user_operator_of(const struct expr *expr)
-{
-    return expr->kind == EXPR_FUNC && expr->op.user_call != NULL
-               ? expr->op.user_call->by_operator
-               : NULL;
-}
-
 static const char *
 sign_of(const struct expr *expr)
 {
-    if (user_operator_of(expr) != NULL) {
-        return user_operator_of(expr)->func.name;
+    if (expr->kind == EXPR_FUNC && show__user_operator_of(expr) != NULL) {
+        return show__user_operator_of(expr)->func.name;
     }
     return expr->kind == EXPR_FUNC && !expr->op.sql_syntax ? func_operator_sign(expr->op.func)
                                                            : NULL;
@@ -226,7 +217,7 @@ is_clear_operator(const struct expr *expr, const struct expr *parent)
         return is_kept_apart(parent) || parent->kind == EXPR_AND || parent->kind == EXPR_OR ||
                parent->kind == EXPR_NOT;
     }
-    if (user_operator_of(expr) != NULL || user_operator_of(parent) != NULL) {
+    if (show__user_operator_of(expr) != NULL || show__user_operator_of(parent) != NULL) {
         return false;
     }
     unsigned rank = expr->arg_count == 2 ? rank_of(sign_of(expr)) : 0;
@@ -241,7 +232,9 @@ is_clear(const struct expr *expr, const struct expr *parent)
 {
     switch (expr->kind) {
     case EXPR_FUNC:
-        return sign_of(expr) == NULL || is_clear_operator(expr, parent);
+        return sign_of(expr) == NULL ||
+               ((expr->op.user_call == NULL || !expr->op.user_call->is_quantified) &&
+                is_clear_operator(expr, parent));
     case EXPR_CAST:
         return expr->op.words != NULL || expr->op.cast.method == CAST_FUNC ||
                expr->typmod >= 0 || is_clear(expr->args[0], expr);
@@ -299,13 +292,13 @@ show__inside(struct shower *s, const struct expr *expr, bool implicit_too,
 }
 
 /* Forms that stand in parentheses of their own unless the text is to be pretty. */
-static void
-open_form(struct shower *s)
+void
+show__open(struct shower *s)
 {
     buf_append_text(s->out, s->form == EXPR_TEXT_PRETTY ? "" : "(");
 }
-static void
-close_form(struct shower *s)
+void
+show__close(struct shower *s)
 {
     buf_append_text(s->out, s->form == EXPR_TEXT_PRETTY ? "" : ")");
 }
@@ -326,9 +319,9 @@ show__list(struct shower *s, struct expr *const *args, unsigned count)
  * Definitions are copied by reading their text again, and any role that may create a function
  * could take the call. Only arguments of exactly the declared types rule out a better match.
  * `args` NULL: unknown. */
-static enum status
-find_rival(struct shower *s, struct function_search search, const struct func *func,
-           struct expr *const *args, bool *has_rival_out)
+enum status
+show__find_rival(struct shower *s, struct function_search search, const struct func *func,
+                 struct expr *const *args, bool *has_rival_out)
 {
     struct user_function *rivals = NULL;
     TRY(s->form == EXPR_TEXT_STORED ? STATUS_OK : user_functions_find(s->cx, &search, &rivals));
@@ -344,68 +337,14 @@ find_rival(struct shower *s, struct function_search search, const struct func *f
     return STATUS_OK;
 }
 
-/* Changes *sign_io to OPERATOR(schema.sign) if the bare sign could mean another operator. */
-static enum status
-qualify_sign(struct shower *s, const struct expr *expr, const char **sign_io)
-{
-    const struct user_function *own = user_operator_of(expr);
-    const struct func_origin *origin = expr->op.func->origin;
-    bool is_visible = true, has_rival = false;
-    if (origin != NULL && s->form == EXPR_TEXT_STORED) {
-        buf_printf(s->out, "/* " STORED_FUNCTION_FORMAT " */", origin->member);
-        return s->cx->catalog_hooks->hold_function(s->cx, origin->member);
-    }
-    if (origin != NULL) {
-        struct user_function *member;
-        TRY(user_function_get(s->cx, origin->member, &member));
-        own = member;
-    }
-    TRY(own != NULL
-            ? user_function_is_visible(s->cx, own, &is_visible)
-            : find_rival(s, (struct function_search){.name = *sign_io, .of_operators = true},
-                         expr->op.func, expr->kind == EXPR_FUNC ? expr->args : NULL,
-                         &has_rival));
-    if (!is_visible || has_rival) {
-        struct buf text = BUF_EMPTY;
-        catalog_quote_identifier(own != NULL ? own->schema_name : "pg_catalog", &text);
-        *sign_io = arena_printf(s->cx->arena, "OPERATOR(%.*s.%s)", (int)text.size,
-                                (const char *)text.data, *sign_io);
-        buf_deinit(&text);
-    }
-    return STATUS_OK;
-}
-
-static enum status
-show_operator(struct shower *s, const struct expr *expr, const char *bare)
-{
-    const char *sign = bare;
-    TRY(qualify_sign(s, expr, &sign));
-    struct expr *const *args =
-        expr->args + (user_operator_of(expr) != NULL); /* after its oid */
-    struct expr *last = expr->args[expr->arg_count - 1];
-    /* OPERATOR(..) has a precedence of its own, so it keeps its parentheses. */
-    enum expr_text form = s->form;
-    s->form = sign != bare && form == EXPR_TEXT_PRETTY ? EXPR_TEXT_PLAIN : form;
-    open_form(s);
-    if (args + 1 < expr->args + expr->arg_count) {
-        TRY(show__inside(s, args[0], true, expr));
-        buf_append_text(s->out, " ");
-    }
-    buf_printf(s->out, "%s ", sign);
-    TRY(show__inside(s, last, true, expr));
-    close_form(s);
-    s->form = form;
-    return STATUS_OK;
-}
-
 /* With its schema if it has a rival. */
 static enum status
 show_builtin_name(struct shower *s, const struct func *func, struct expr *const *args,
                   unsigned count)
 {
     bool is_hidden;
-    TRY(find_rival(s, (struct function_search){.name = func->name}, func,
-                   count == func->arg_count ? args : NULL, &is_hidden));
+    TRY(show__find_rival(s, (struct function_search){.name = func->name}, func,
+                         count == func->arg_count ? args : NULL, &is_hidden));
     buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
     catalog_quote_identifier(func->name, s->out);
     return STATUS_OK;
@@ -504,7 +443,7 @@ static enum status
 show_user_call(struct shower *s, const struct expr *expr)
 {
     const struct user_function *own =
-        user_operator_of(expr); /* stored as a call of its own oid */
+        show__user_operator_of(expr); /* stored as a call of its own oid */
     TRY(show__routine(s, own != NULL ? own->func.oid : expr->args[0]->constant.u32,
                       expr->op.user_call));
     buf_append_text(s->out, "(");
@@ -551,8 +490,12 @@ show_call(struct shower *s, const struct expr *expr)
         TRY(show__routine(s, expr->op.func->origin->member, NULL));
         return show__arguments(s, expr);
     }
-    if (sign != NULL && (s->form != EXPR_TEXT_STORED || user_operator_of(expr) == NULL)) {
-        return show_operator(s, expr, sign);
+    if (expr_calls(expr, "user_quantifier_stable") ||
+        expr_calls(expr, "user_quantifier_volatile")) {
+        return show__any_array(s, expr);
+    }
+    if (sign != NULL && (s->form != EXPR_TEXT_STORED || expr->op.user_call == NULL)) {
+        return show__operator(s, expr, sign);
     }
     if (expr_makes_row(expr)) {
         return show__row(s, expr);
@@ -594,7 +537,11 @@ show_cast(struct shower *s, const struct expr *expr, bool implicit_too)
 {
     const struct expr *arg = expr->args[0];
     bool checks_fields = expr->op.cast.method == CAST_DOMAIN && arg->type == expr->type;
-    if (checks_fields || (expr->type == TYPE_RECORD && !expr->op.cast_explicit)) {
+    const bool ends_user_cast = arg->kind == EXPR_FUNC && arg->op.user_cast != NULL &&
+                                arg->op.user_cast->func.result == expr->type &&
+                                expr->typmod < 0;
+    if (checks_fields || ends_user_cast ||
+        (expr->type == TYPE_RECORD && !expr->op.cast_explicit)) {
         return show__expr(s, arg, implicit_too);
     }
     if (!expr->op.cast_explicit && !implicit_too) {
@@ -603,9 +550,9 @@ show_cast(struct shower *s, const struct expr *expr, bool implicit_too)
     if (arg->kind == EXPR_CONST && arg->type == expr->type && arg->typmod < 0) {
         TRY(show_constant(s, arg, TYPE_INVALID));
     } else {
-        open_form(s);
+        show__open(s);
         TRY(show__inside(s, arg, false, expr));
-        close_form(s);
+        show__close(s);
     }
     TRY(append_type(s, expr->type, expr->typmod));
     return STATUS_OK;
@@ -615,13 +562,13 @@ show_cast(struct shower *s, const struct expr *expr, bool implicit_too)
 static enum status
 show_logic(struct shower *s, const struct expr *expr)
 {
-    open_form(s);
+    show__open(s);
     buf_append_text(s->out, expr->kind == EXPR_NOT ? "NOT " : "");
     for (unsigned i = 0; i < expr->arg_count; i++) {
         buf_append_text(s->out, i == 0 ? "" : expr->kind == EXPR_AND ? " AND " : " OR ");
         TRY(show__inside(s, expr->args[i], false, expr));
     }
-    close_form(s);
+    show__close(s);
     return STATUS_OK;
 }
 
@@ -640,7 +587,7 @@ show_test(struct shower *s, const struct expr *expr)
     bool of_null = expr->kind != EXPR_IS_TRUE && expr->kind != EXPR_IS_NOT_TRUE &&
                    expr->kind != EXPR_IS_FALSE && expr->kind != EXPR_IS_NOT_FALSE;
     bool is_marked = false;
-    open_form(s);
+    show__open(s);
     TRY(expr->kind == EXPR_DISTINCT ? show__compared(s, expr, expr->args[0], &is_marked)
                                     : STATUS_OK);
     TRY(is_marked ? STATUS_OK : show__inside(s, expr->args[0], of_null, expr));
@@ -648,7 +595,7 @@ show_test(struct shower *s, const struct expr *expr)
     if (expr->kind == EXPR_DISTINCT) {
         TRY(show__inside(s, expr->args[1], true, expr));
     }
-    close_form(s);
+    show__close(s);
     return STATUS_OK;
 }
 
@@ -681,10 +628,10 @@ show_in_list(struct shower *s, const struct expr *expr)
     bool negated = expr->op.negated;
     const struct type *type = expr->op.list_type, *wanted = expr->op.func->args[1];
     bool converts = is_array && wanted != type && wanted->category != 'P';
-    open_form(s);
+    show__open(s);
     TRY(show__inside(s, expr->args[0], is_array, expr));
     const char *sign = negated ? "<>" : "=";
-    TRY(expr->op.func->origin != NULL ? qualify_sign(s, expr, &sign) : STATUS_OK);
+    TRY(expr->op.func->origin != NULL ? show__qualify_sign(s, expr, &sign) : STATUS_OK);
     buf_printf(s->out, " %s %s(",
                is_array  ? sign
                : negated ? "NOT IN"
@@ -704,25 +651,7 @@ show_in_list(struct shower *s, const struct expr *expr)
         TRY(append_type(s, wanted->array_type, -1));
     }
     buf_append_text(s->out, ")");
-    close_form(s);
-    return STATUS_OK;
-}
-
-static enum status
-show_any_array(struct shower *s, const struct expr *expr)
-{
-    const char *sign = func_operator_sign(expr->op.func);
-    s->shown &= sign != NULL;
-    TRY(sign == NULL ? STATUS_OK : qualify_sign(s, expr, &sign));
-    open_form(s);
-    TRY(show__inside(s, expr->args[0], true, expr));
-    buf_printf(s->out, " %s %s (", sign == NULL ? "" : sign, expr->op.negated ? "ALL" : "ANY");
-    TRY(show__inside(s, expr->args[1], true, expr));
-    if (expr->args[1]->kind == EXPR_SUBQUERY) { /* else it would be read as ANY (query) */
-        TRY(append_type(s, expr->args[1]->type, -1));
-    }
-    buf_append_text(s->out, ")");
-    close_form(s);
+    show__close(s);
     return STATUS_OK;
 }
 
@@ -830,7 +759,7 @@ show_sublink(struct shower *s, const struct expr *expr)
         return show__subquery(s, expr->op.subquery);
     }
     if (negated) {
-        open_form(s);
+        show__open(s);
         buf_append_text(s->out, "NOT ");
     }
     buf_append_text(s->out, "(");
@@ -843,7 +772,7 @@ show_sublink(struct shower *s, const struct expr *expr)
     TRY(show__subquery(s, expr->op.subquery));
     buf_append_text(s->out, ")");
     if (negated) {
-        close_form(s);
+        show__close(s);
     }
     return STATUS_OK;
 }
@@ -852,10 +781,10 @@ enum status
 show__collated(struct shower *s, const struct expr *expr, const char *collation)
 {
     static const struct expr postfix = {.kind = EXPR_CAST};
-    open_form(s);
+    show__open(s);
     TRY(show__inside(s, expr, true, &postfix));
     buf_printf(s->out, " COLLATE \"%s\"", collation);
-    close_form(s);
+    show__close(s);
     return STATUS_OK;
 }
 
@@ -876,11 +805,11 @@ static enum status
 show_written_collation(struct shower *s, const struct expr *expr, bool implicit_too)
 {
     static const struct expr postfix = {.kind = EXPR_CAST};
-    open_form(s);
+    show__open(s);
     TRY(show__inside(s, without_collation(s, expr), implicit_too, &postfix));
     buf_printf(s->out, " COLLATE %s\"%s\"", s->form == EXPR_TEXT_STORED ? "pg_catalog." : "",
                written_collation(s, expr));
-    close_form(s);
+    show__close(s);
     return STATUS_OK;
 }
 
@@ -926,7 +855,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
         return STATUS_OK;
     }
     if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) && expr->op.user_cast != NULL) {
-        return show__user_cast(s, expr);
+        return show__user_cast(s, expr, implicit_too);
     }
     switch (expr->kind) {
     case EXPR_CONST:
@@ -954,7 +883,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_IN_LIST:
         return show_in_list(s, expr);
     case EXPR_ANY_ARRAY:
-        return show_any_array(s, expr);
+        return show__any_array(s, expr);
     case EXPR_CASE:
         return expr->op.orders_rows ? show__row_order(s, expr) : show_case(s, expr);
     case EXPR_COALESCE:

@@ -6,6 +6,7 @@
 #include "base/thread.h"
 #include "sql/bind/show.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
 
 #define QUERY_INDENT 8
@@ -104,11 +105,27 @@ void show__literal(const struct shower *s, struct slice text);
 MUST_CHECK enum status show__inside(struct shower *s, const struct expr *expr,
                                     bool implicit_too, const struct expr *parent);
 
+/* ---- show_operator.c, and what it needs of show.c ---- */
+/* NULL: the expression is not written with the operator of a user. */
+const struct user_function *show__user_operator_of(const struct expr *expr);
+MUST_CHECK enum status show__qualify_sign(struct shower *s, const struct expr *expr,
+                                          const char **sign_io);
+MUST_CHECK enum status show__operator(struct shower *s, const struct expr *expr,
+                                      const char *bare);
+MUST_CHECK enum status show__any_array(struct shower *s, const struct expr *expr);
+MUST_CHECK enum status show__find_rival(struct shower *s, struct function_search search,
+                                        const struct func *func, struct expr *const *args,
+                                        bool *has_rival_out);
+/* The parentheses around a form, which a pretty text lacks. */
+void show__open(struct shower *s);
+void show__close(struct shower *s);
+
 /* ---- show_body.c ---- */
 void show__parameter(struct shower *s, const struct expr *expr);
 
 /* ---- show_operands.c ---- */
-MUST_CHECK enum status show__user_cast(struct shower *s, const struct expr *expr);
+MUST_CHECK enum status show__user_cast(struct shower *s, const struct expr *expr,
+                                       bool implicit_too);
 MUST_CHECK enum status show__arguments(struct shower *s, const struct expr *call);
 MUST_CHECK enum status show__subscript(struct shower *s, const struct expr *expr,
                                        bool is_slice);

@@ -1,5 +1,6 @@
 /* show_operands.c: arguments, subscripts, and what CASE and its like compare.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind_internal.h"
 #include "sql/bind/show_internal.h"
 #include "sql/func/user_function.h"
 
@@ -71,24 +72,34 @@ show__case_value(struct shower *s, const struct expr *comparison)
                       is_parsed && own->extras != NULL && comparison->op.func->origin == NULL);
 }
 
-/* The operand of a function may have been relabeled for its parameter. */
+/* The operand of a function may have been relabeled for its parameter. A function that is told
+ * the type modifier must be told the same when the text is read again, so its cast is shown
+ * only if it was written. */
 enum status
-show__user_cast(struct shower *s, const struct expr *expr)
+show__user_cast(struct shower *s, const struct expr *expr, bool implicit_too)
 {
     const struct func *cast = &expr->op.user_cast->func;
-    struct expr *operand = expr->args[expr->arg_count - 1];
-    if (type_without_domain(operand->type)->oid != cast->args[0]->oid) {
-        operand = (struct expr *)show__without_implicit_casts(operand);
+    struct expr *const *given = expr->args + (expr->op.user_call != NULL); /* after its oid */
+    const bool has_typmod = expr_is_cast_with_typmod(expr);
+    struct expr is_written = {.kind = EXPR_CONST,
+                              .type = TYPE_BOOL,
+                              .typmod = -1,
+                              .constant.b = !has_typmod || expr->op.cast_explicit};
+    struct expr *args[] = {given[0], has_typmod ? given[1] : NULL, &is_written};
+    if (type_without_domain(args[0]->type)->oid != cast->args[0]->oid) {
+        args[0] = (struct expr *)show__without_implicit_casts(args[0]);
     }
     if (s->form == EXPR_TEXT_STORED) {
         TRY(show__routine(s, cast->oid, NULL));
-        return show__arguments(s, &(struct expr){.arg_count = 1, .args = &operand});
+        return show__arguments(s,
+                               &(struct expr){.arg_count = has_typmod ? 3 : 1, .args = args});
     }
-    const struct expr written = {.kind = EXPR_CAST,
-                                 .type = cast->result,
-                                 .typmod = -1,
-                                 .op = {.cast.method = CAST_TEXT, .cast_explicit = true},
-                                 .arg_count = 1,
-                                 .args = &operand};
-    return show__expr(s, &written, true);
+    const struct expr written = {
+        .kind = EXPR_CAST,
+        .type = cast->result,
+        .typmod = has_typmod ? args[1]->constant.i32 : -1,
+        .op = {.cast.method = CAST_TEXT, .cast_explicit = is_written.constant.b},
+        .arg_count = 1,
+        .args = args};
+    return show__expr(s, &written, implicit_too);
 }

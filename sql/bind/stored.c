@@ -113,6 +113,12 @@ stored_bind_default(struct sql_context *cx, const struct column_def *column,
         *expr_out = bind__null(&b, TYPE_UNKNOWN);
     } else {
         TRY(stored_bind(cx, text, NULL, expr_out));
+        const struct expr *cast = *expr_out; /* a default is stored without the type modifier */
+        if (expr_is_cast_with_typmod(cast) && !cast->op.cast_explicit) {
+            TRY(bind__apply_user_cast(&b, cast->op.user_cast,
+                                      cast->args[cast->op.user_call != NULL], column->typmod,
+                                      false, expr_out));
+        }
     }
     if (column->identity != 0 && (*expr_out)->kind == EXPR_FUNC) {
         (*expr_out)->op.func = func_behind_syntax("next_identity");

@@ -216,8 +216,11 @@ looks_like_call(const struct expr *expr)
 {
     switch (expr->kind) {
     case EXPR_FUNC:
+        if (expr->op.user_cast != NULL || expr->op.user_operator != NULL) {
+            return false;
+        }
         if (expr->op.user_call != NULL) {
-            return expr->op.user_call->by_operator == NULL && expr->op.user_cast == NULL;
+            return expr->op.user_call->by_operator == NULL;
         }
         if (expr->op.func->oid == 0) { /* the others stand for subscripts, fields and rows */
             return expr_calls(expr, "variadic_call");

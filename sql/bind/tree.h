@@ -111,6 +111,8 @@ struct expr {
             unsigned window_no;                    /* in the query's list */
             const struct user_call *user_call;     /* FUNC, SET_CALL; NULL: it is built in */
             const struct user_function *user_cast; /* FUNC, CAST: that it carries out */
+            /* FUNC, ANY_ARRAY: that of a user, which stood for the built-in `func` */
+            const struct user_function *user_operator;
             const struct set_func *set_func;
             unsigned set_column; /* SET_CALL: which column of its rows */
             struct query *subquery;
@@ -130,6 +132,9 @@ struct user_call {
     const struct user_function *by_operator; /* that stood for the function; else NULL */
     unsigned count, positional_count;        /* the other arguments are named */
     uint8_t places[FUNC_ARGS_MAX];           /* the input parameter of each argument */
+    /* Of an operator with ANY or ALL. The arguments are the oid, the left operand, the array,
+     * and whether it is ALL. */
+    bool is_quantified;
 };
 /* Is it built in, or defined as an extension defines one of that name? Only then does the name
  * tell what it computes: a user's max() need not follow the order of its type. */

@@ -165,3 +165,40 @@ type_is_user_base(const struct type *type)
 {
     return type->extras == &no_extras && type->base == NULL && !type_is_array(type);
 }
+
+static const struct type *
+stored_as(const struct type *type)
+{
+    return type_is_user_base(type) && !type_is_shell(type) ? original_of(type) : type;
+}
+
+static bool
+is_string(const struct type *type)
+{
+    return type == TYPE_TEXT || type == TYPE_VARCHAR || type == TYPE_BPCHAR;
+}
+
+static bool
+are_both_of(const struct type *a, const struct type *b, const struct type *one,
+            const struct type *other)
+{
+    return (a == one || a == other) && (b == one || b == other);
+}
+
+enum cast_method
+binary_cast_method(const struct type *from, const struct type *to)
+{
+    const struct type *source = stored_as(from), *target = stored_as(to);
+    if (source == target || are_both_of(source, target, TYPE_INT4, TYPE_OID) ||
+        are_both_of(source, target, TYPE_INT8, TYPE_MONEY)) {
+        return CAST_RELABEL;
+    }
+    /* The functions of json rely on valid texts. Plans must not compare relabeled values of
+     * `character`, whose trailing spaces do not count. */
+    if ((is_string(source) && target == TYPE_JSON) ||
+        (source == TYPE_BPCHAR && is_string(target))) {
+        return CAST_TEXT;
+    }
+    const bool is_text = source == TYPE_TEXT || source == TYPE_VARCHAR || source == TYPE_JSON;
+    return is_text && (is_string(target) || target == TYPE_BYTEA) ? CAST_RELABEL : CAST_NONE;
+}

@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/types/type.h"
+#include "sql/func/func.h"
 
 #define BASE_TYPE_PREFIX "like " /* of the name of a model other than the shell */
 #define CSTRING_OID 2275U
@@ -23,6 +23,10 @@ const struct type *base_type_by_name(const char *name);
 const struct type *base_type_by_function(enum base_function role, const char *name);
 /* Is it a user's base type, or the shell of one? */
 bool type_is_user_base(const struct type *type);
+
+/* How a cast WITHOUT FUNCTION is carried out. CAST_NONE: the bytes of some values would mean
+ * something else than in PostgreSQL, or nothing. */
+enum cast_method binary_cast_method(const struct type *from, const struct type *to);
 
 /* No value has these types, but the input and output functions of types name them. */
 static inline bool

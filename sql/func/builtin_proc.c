@@ -224,6 +224,43 @@ builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out)
     return proc_out->func.oid != 0;
 }
 
+static bool
+is_as_declared(const struct func *func, const struct func *declared)
+{
+    bool is = func != NULL && func->oid == declared->oid && func->run != NULL &&
+              func->arg_count == declared->arg_count && !func->variadic;
+    for (unsigned i = 0; is && i < func->arg_count; i++) {
+        is = func->args[i] == declared->args[i] && func->args[i] != TYPE_ANY;
+    }
+    return is;
+}
+
+/* The row of an operator comes first, because the planner knows what that computes. */
+const struct func *
+builtin_proc_plain(uint32_t oid)
+{
+    struct builtin_proc proc;
+    unsigned count;
+    if (!builtin_proc_find(oid, &proc) || proc.func.volatility == VOLATILITY_VOLATILE ||
+        proc.func.result == TYPE_RECORD) {
+        return NULL;
+    }
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        if (is_as_declared(&one->func, &proc.func)) {
+            return &one->func;
+        }
+    }
+    for (const struct cast_entry *one = cast_table(&count); count > 0; count--, one++) {
+        if (is_as_declared(&one->func, &proc.func) &&
+            one->func.volatility == proc.func.volatility) {
+            return &one->func;
+        }
+    }
+    const struct func *func = func_by_oid(oid);
+    return is_as_declared(func, &proc.func) && func->volatility != VOLATILITY_VOLATILE ? func
+                                                                                       : NULL;
+}
+
 /* A default of parameters.def as a stored expression. */
 static const char *
 default_sql(const char *text, const struct type *type, struct arena *arena)

@@ -20,6 +20,9 @@ struct builtin_proc {
 typedef void builtin_proc_visit(void *arg, const struct builtin_proc *proc);
 void builtin_procs_each(builtin_proc_visit *visit, void *arg);
 bool builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out);
+/* The function for a user's operator or cast to call. NULL: it is volatile, gives a set or a
+ * record, takes any number or type of arguments, or is no function that can be called. */
+const struct func *builtin_proc_plain(uint32_t oid);
 /* Has PostgreSQL a function with this name and exactly these arguments? */
 bool builtin_proc_is_in_postgres(const char *name, const struct type *const *args,
                                  unsigned arg_count);

@@ -5,6 +5,7 @@
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
 #include "sql/func/value_text.h"
+#include "sql/types/array.h"
 #include "sql/types/identifier.h"
 
 #include <stdlib.h>
@@ -220,6 +221,24 @@ DEFINE_ROWS(user_call, call->arg_count)
         return func__unsupported(call, "a user-defined function");
     }
     return hooks->call_function(call, v[0].u32, v + 1, out);
+}
+
+/* Arguments: the oid of an operator's function, the left operand, the array, and whether it is
+ * ALL. The first element that decides ends the calls. */
+DEFINE_ROWS_OF(user_quantifier, 4)
+{
+    const bool is_all = v[3].b;
+    struct value operands[] = {v[0], v[1], {0}};
+    struct array array = v[2].is_null ? (struct array){0} : array_open(types[2], v[2].bytes);
+    *out = (struct value){.is_null = v[2].is_null, .b = is_all};
+    while (out->b == is_all && array_next(&array, &operands[2])) {
+        struct value holds = {0};
+        TRY(user_call_row(call, operands, &holds));
+        TRY(func__row_done(call, ROW_STEPS));
+        out->is_null |= holds.is_null;
+        *out = !holds.is_null && holds.b != is_all ? holds : *out;
+    }
+    return STATUS_OK;
 }
 
 const struct set_func user_function_rows = {

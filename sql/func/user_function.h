@@ -72,7 +72,7 @@ aggregate_has_hints(const struct aggregate_hints *hints)
 
 /* An operator has its sign as its name and its operands as parameters (ADR 0078). */
 struct operator_parts {
-    uint32_t function;          /* of a user; it has the same parameters and result */
+    uint32_t function;          /* it has the same parameters and result */
     uint32_t restriction, join; /* estimators, kept and shown; 0: none */
     /* Kept and shown, too. The two operators may have been dropped since. */
     uint32_t commutator, negator;
@@ -86,8 +86,9 @@ enum body_form {
 };
 
 /* A cast has its source and its target as parameters, and a name that no routine can have. Its
- * function is among the operator_parts; 0: it converts through text. */
+ * function is among the operator_parts; 0: it converts through text, or is WITHOUT FUNCTION. */
 #define USER_CAST_NAME ""
+#define BINARY_CAST_BODY "binary" /* marks the latter */
 
 #define USER_FUNCTION_COST 100 /* without a COST clause */
 
@@ -133,6 +134,12 @@ static inline bool
 routine_is_in_pg_proc(const struct user_function *function)
 {
     return function->kind != ROUTINE_OPERATOR && function->kind != ROUTINE_CAST;
+}
+
+static inline bool
+user_cast_is_binary(const struct user_function *cast)
+{
+    return strcmp(cast->body, BINARY_CAST_BODY) == 0;
 }
 
 /* Has it only been named as the commutator or the negator of another? Its result is void. */

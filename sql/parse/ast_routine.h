@@ -31,6 +31,7 @@ struct ast_aggregate {
 struct ast_operator {
     struct ast_relation function, restriction, join, commutator, negator;
     struct ast_option merges, hashes;
+    bool sets_restriction, sets_join; /* of ALTER; without a name it is NONE */
 };
 
 /* The clauses that CREATE and ALTER share. A zero stands for one that is left out. */
@@ -62,8 +63,8 @@ struct ast_create_function {
 
 struct ast_create_cast {
     struct ast_type_name types[2]; /* source and target */
-    struct ast_signature function; /* without a name: WITH INOUT */
-    bool is_implicit, is_assignment;
+    struct ast_signature function; /* without a name: WITH INOUT, or WITHOUT FUNCTION */
+    bool is_implicit, is_assignment, is_binary;
 };
 
 struct ast_call {

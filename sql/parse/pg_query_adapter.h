@@ -284,6 +284,9 @@ MUST_CHECK enum status parse__signature(struct reader *reader, PgQuery__ObjectTy
                                         struct ast_signature *signature_out);
 
 /* pg_query_operator.c */
+MUST_CHECK enum status parse__alter_operator(struct reader *reader,
+                                             const PgQuery__AlterOperatorStmt *node,
+                                             struct ast_statement *statement);
 MUST_CHECK enum status parse__create_operator(struct reader *reader,
                                               const PgQuery__DefineStmt *node,
                                               struct ast_create_function *create);

@@ -5,10 +5,8 @@ enum status
 parse__create_cast(struct reader *reader, const PgQuery__CreateCastStmt *node,
                    struct ast_create_cast *create)
 {
-    if (node->func == NULL && !node->inout) {
-        return parse__unsupported(reader, "CREATE CAST WITHOUT FUNCTION", -1);
-    }
     *create = (struct ast_create_cast){
+        .is_binary = node->func == NULL && !node->inout,
         .is_implicit = node->context == PG_QUERY__COERCION_CONTEXT__COERCION_IMPLICIT,
         .is_assignment = node->context == PG_QUERY__COERCION_CONTEXT__COERCION_ASSIGNMENT};
     TRY(parse__type(reader, node->sourcetype, &create->types[0]));

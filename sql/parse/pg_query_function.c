@@ -331,6 +331,8 @@ parse__routine_statement(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_ALTER_FUNCTION_STMT:
         type = node->alter_function_stmt->objtype;
         break;
+    case PG_QUERY__NODE__NODE_ALTER_OPERATOR_STMT:
+        return parse__alter_operator(reader, node->alter_operator_stmt, statement);
     case PG_QUERY__NODE__NODE_RENAME_STMT:
         type = node->rename_stmt->rename_type;
         object = node->rename_stmt->object;

@@ -1,4 +1,5 @@
-/* pg_query_operator.c: reads CREATE OPERATOR. SPDX-License-Identifier: Apache-2.0 */
+/* pg_query_operator.c: reads CREATE OPERATOR and ALTER OPERATOR .. SET.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
 static enum status
@@ -69,4 +70,42 @@ parse__create_operator(struct reader *reader, const PgQuery__DefineStmt *node,
     create->signature.parameters.items = operands + is_prefix;
     create->signature.parameters.count = is_prefix ? 1 : 2;
     return STATUS_OK;
+}
+
+static enum status
+refuse_change(struct reader *reader, const char *name)
+{
+    static const char *const fixed[] = {"leftarg",    "rightarg", "function", "procedure",
+                                        "commutator", "negator",  "hashes",   "merges"};
+    bool is_known = false;
+    for (size_t i = 0; i < ARRAY_SIZE(fixed); i++) {
+        is_known |= strcmp(name, fixed[i]) == 0;
+    }
+    return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                     "operator attribute \"%s\" %s", name,
+                     is_known ? "cannot be changed" : "not recognized");
+}
+
+enum status
+parse__alter_operator(struct reader *reader, const PgQuery__AlterOperatorStmt *node,
+                      struct ast_statement *statement)
+{
+    struct ast_create_function *change = &statement->create_function;
+    struct ast_operator *parts = &change->parts;
+    statement->kind = AST_ALTER_ROUTINE;
+    statement->tag = "ALTER OPERATOR";
+    *change = (struct ast_create_function){0};
+    for (size_t i = 0; i < node->n_options; i++) {
+        const PgQuery__DefElem *option = node->options[i]->def_elem;
+        const bool is_join = strcmp(option->defname, "join") == 0;
+        if (!is_join && strcmp(option->defname, "restrict") != 0) {
+            return refuse_change(reader, option->defname);
+        }
+        struct ast_relation *name = is_join ? &parts->join : &parts->restriction;
+        *(is_join ? &parts->sets_join : &parts->sets_restriction) = true;
+        *name = (struct ast_relation){0};
+        TRY(option->arg != NULL ? parse__option_name(reader, option, name) : STATUS_OK);
+    }
+    return parse__signature(reader, PG_QUERY__OBJECT_TYPE__OBJECT_OPERATOR, node->opername,
+                            &change->signature);
 }

@@ -365,13 +365,14 @@ view_casts(const struct table_def *table, struct sql_context *cx, struct value *
     struct user_function *one;
     TRY(user_casts_list(cx, &one));
     for (; one != NULL; one = one->next) {
-        add_cast(
-            &rows, one->func.oid,
-            &(struct cast_entry){.from = one->func.args[0],
-                                 .to = one->func.args[1],
-                                 .context = one->cast_context,
-                                 .method = one->parts.function != 0 ? CAST_FUNC : CAST_TEXT,
-                                 .func.oid = one->parts.function});
+        add_cast(&rows, one->func.oid,
+                 &(struct cast_entry){.from = one->func.args[0],
+                                      .to = one->func.args[1],
+                                      .context = one->cast_context,
+                                      .method = one->parts.function != 0   ? CAST_FUNC
+                                                : user_cast_is_binary(one) ? CAST_RELABEL
+                                                                           : CAST_TEXT,
+                                      .func.oid = one->parts.function});
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -54,6 +54,8 @@ statement_alter_routine(struct sql_session *session, struct run *run, struct sql
     if (ast->new_name != NULL || ast->new_schema != NULL) {
         const struct ast_relation new = {.schema = ast->new_schema, .name = ast->new_name};
         TRY(ddl__move_routine(session, &new, function));
+    } else if (function->kind == ROUTINE_OPERATOR) {
+        TRY(ddl__alter_operator(cx, &ast->parts, function));
     } else if (function->kind == ROUTINE_AGGREGATE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is an aggregate function", function->func.name);

@@ -1,4 +1,4 @@
-/* builtin_function.c: finds the function that GRANT or REVOKE names, which may be built in.
+/* builtin_function.c: finds the function that a statement names, which may be built in.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/define/routine/function.h"
@@ -65,4 +65,32 @@ ddl__find_any_function(struct sql_context *cx, const struct ast_signature *ast,
     }
     *oid_out = is_own ? own->func.oid : builtin.found;
     return STATUS_OK;
+}
+
+enum status
+ddl__describe_any_function(struct sql_context *cx, uint32_t oid,
+                           struct user_function **function_out)
+{
+    struct builtin_proc proc;
+    if (!builtin_proc_find(oid, &proc)) {
+        return user_function_get(cx, oid, function_out);
+    }
+    *function_out = builtin_proc_describe(&proc, cx->arena);
+    return STATUS_OK;
+}
+
+enum status
+ddl__check_plain_builtin(struct sql_context *cx, const struct user_function *function,
+                         const char *what)
+{
+    if (function->func.oid >= CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    if (builtin_proc_plain(function->func.oid) == NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "%s over the built-in function %s is not supported", what,
+                         function->func.name);
+    }
+    return catalog_require_routines(
+        cx, arena_printf(cx->arena, "%s over a built-in function", what));
 }

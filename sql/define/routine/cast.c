@@ -5,6 +5,7 @@
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/routine/function.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/polymorphic.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -68,6 +69,9 @@ check_function(struct sql_context *cx, const struct user_function *function,
     if (func->arg_count < 1 || func->arg_count > 3) {
         return invalid(cx, "cast function must take one to three arguments");
     }
+    if (func->args[0] == TYPE_ANY) {
+        return unsupported(cx, "a cast function with a parameter of the type \"any\"");
+    }
     if (type_is_polymorphic(func->args[0])
             ? !polymorphic_takes(func->args[0], types[0])
             : !has_same_bytes(types[0], func->args[0]) &&
@@ -75,8 +79,11 @@ check_function(struct sql_context *cx, const struct user_function *function,
         return invalid(cx, "argument of cast function must match or be binary-coercible from "
                            "source data type");
     }
-    if (func->arg_count > 1) {
-        return unsupported(cx, "a cast function with more than one parameter");
+    if (func->arg_count > 1 && func->args[1] != TYPE_INT4) {
+        return invalid(cx, "second argument of cast function must be type integer");
+    }
+    if (func->arg_count > 2 && func->args[2] != TYPE_BOOL) {
+        return invalid(cx, "third argument of cast function must be type boolean");
     }
     if (!has_same_bytes(func->result, types[1])) {
         return invalid(cx, "return data type of cast function must match or be "
@@ -97,14 +104,38 @@ check_function(struct sql_context *cx, const struct user_function *function,
 
 static enum status
 read_function(struct sql_context *cx, const struct ast_signature *ast,
-              const struct type *const *types, uint32_t *oid_out)
+              const struct type *const *types, struct user_function **function_out)
 {
-    struct user_function *function;
-    TRY(ddl__find_any_function(cx, ast, oid_out));
-    TRY(catalog_find_functions(cx, &(struct function_search){.oid = *oid_out}, &function));
-    return function == NULL || function->library != NULL
-               ? unsupported(cx, "a cast by a built-in function or by one of an extension")
-               : check_function(cx, function, types);
+    uint32_t oid;
+    TRY(ddl__find_any_function(cx, ast, &oid));
+    TRY(ddl__describe_any_function(cx, oid, function_out));
+    const struct user_function *function = *function_out;
+    TRY(check_function(cx, function, types));
+    TRY(function->library != NULL ? ddl__refuse_pseudo_parameters(cx, &function->func)
+                                  : STATUS_OK);
+    return ddl__check_plain_builtin(cx, function, "a cast");
+}
+
+static enum status
+check_binary(struct sql_context *cx, const struct type *const *types)
+{
+    TRY(access_require_attribute(cx, ROLE_SUPERUSER,
+                                 "must be superuser to create a cast WITHOUT FUNCTION"));
+    const struct type *from = types[0], *to = types[1];
+    if (from->length != to->length || from->align != to->align) {
+        return invalid(cx, "source and target data types are not physically compatible");
+    }
+    const char *kind = type_is_composite(from) || type_is_composite(to) ? "composite"
+                       : from->category == 'E' || to->category == 'E'   ? "enum"
+                       : type_is_array(from) || type_is_array(to)       ? "array"
+                                                                        : NULL;
+    if (from != type_without_domain(from) || to != type_without_domain(to)) {
+        return invalid(cx, "domain data types must not be marked binary-compatible");
+    }
+    return kind == NULL
+               ? STATUS_OK
+               : invalid(cx, arena_printf(cx->arena, "%s data types are not binary-compatible",
+                                          kind));
 }
 
 static enum status
@@ -142,20 +173,29 @@ statement_create_cast(struct sql_session *session, struct run *run, struct sql_s
     struct user_function cast = {.func = {.name = USER_CAST_NAME, .result = types[1]},
                                  .kind = ROUTINE_CAST,
                                  .schema = SCHEMA_PG_CATALOG,
-                                 .body = "",
+                                 .body = ast->is_binary ? BINARY_CAST_BODY : "",
                                  .cast_context = ast->is_implicit     ? CAST_IMPLICIT
                                                  : ast->is_assignment ? CAST_ASSIGNMENT
                                                                       : CAST_EXPLICIT};
-    TRY(ast->function.name.name == NULL
-            ? STATUS_OK
-            : read_function(cx, &ast->function, types, &cast.parts.function));
-    if (types[0] == types[1]) {
+    struct user_function *function = NULL;
+    TRY(ast->function.name.name != NULL ? read_function(cx, &ast->function, types, &function)
+        : ast->is_binary                ? check_binary(cx, types)
+                                        : STATUS_OK);
+    cast.parts.function = function != NULL ? function->func.oid : 0;
+    if (types[0] == types[1] && (function == NULL || function->func.arg_count < 2)) {
         return invalid(cx, "source data type and target data type are the same");
     }
     TRY(user_cast_find(cx, types[0], types[1], &old));
     if (old != NULL || cast_is_listed(types[0], types[1])) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                          "%s already exists", written_cast(cx, types));
+    }
+    if (types[0] == types[1]) {
+        return unsupported(cx, "a cast that applies a length to its own type");
+    }
+    if (ast->is_binary && binary_cast_method(types[0], types[1]) == CAST_NONE) {
+        return unsupported(
+            cx, arena_printf(cx->arena, "WITHOUT FUNCTION for a %s", written_cast(cx, types)));
     }
     struct user_parameter sides[] = {{"", types[0], PARAMETER_IN, NULL},
                                      {"", types[1], PARAMETER_IN, NULL}};

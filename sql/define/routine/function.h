@@ -28,6 +28,13 @@ MUST_CHECK enum status ddl__drop_cast(struct sql_session *session,
 MUST_CHECK enum status ddl__find_any_function(struct sql_context *cx,
                                               const struct ast_signature *ast,
                                               uint32_t *oid_out);
+/* The definition of what that has found. */
+MUST_CHECK enum status ddl__describe_any_function(struct sql_context *cx, uint32_t oid,
+                                                  struct user_function **function_out);
+/* 0A000 for a built-in function that `what`, an operator or a cast, cannot stand for. */
+MUST_CHECK enum status ddl__check_plain_builtin(struct sql_context *cx,
+                                                const struct user_function *function,
+                                                const char *what);
 /* "f(integer, text)", with the name of `ast` and the types of `func`. */
 const char *ddl__written_signature(struct sql_context *cx, const struct ast_signature *ast,
                                    const struct func *func);
@@ -86,6 +93,10 @@ MUST_CHECK enum status ddl__apply_options(struct sql_session *session,
                                           struct user_function *function);
 
 /* ---- operator.c ---- */
+/* Changes the estimators that ALTER OPERATOR .. SET names, and does not store the operator. */
+MUST_CHECK enum status ddl__alter_operator(struct sql_context *cx,
+                                           const struct ast_operator *ast,
+                                           struct user_function *changed);
 /* The operator of this name whose operands have exactly the types of `wanted`; 0: none. */
 MUST_CHECK enum status ddl__find_any_operator(struct sql_context *cx,
                                               const struct ast_relation *name,

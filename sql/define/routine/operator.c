@@ -1,4 +1,4 @@
-/* operator.c: CREATE OPERATOR. An operator is stored, owned and dropped like a function.
+/* operator.c: CREATE and ALTER OPERATOR. An operator is stored and dropped like a function.
  * See: ADR 0078.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/common.h"
@@ -24,15 +24,14 @@ read_function(struct sql_context *cx, const struct ast_create_function *ast,
     }
     TRY(ddl__find_any_function(cx, &signature, &out->parts.function));
     TRY(access_require(cx, ACL_FUNCTION, out->parts.function, RIGHT_EXECUTE));
-    TRY(catalog_find_functions(cx, &(struct function_search){.oid = out->parts.function},
-                               &function));
-    if (function == NULL || function->kind != ROUTINE_FUNCTION || function->returns_set) {
+    TRY(ddl__describe_any_function(cx, out->parts.function, &function));
+    if (function->kind != ROUTINE_FUNCTION || function->returns_set) {
         diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "an operator over a built-in, aggregate or set-returning function is not "
-                  "supported");
+                  "an operator over an aggregate or a set-returning function is not supported");
         diag_hint(cx->diag, "Call it in a function of your own that returns one value.");
         return STATUS_UNSUPPORTED;
     }
+    TRY(ddl__check_plain_builtin(cx, function, "an operator"));
     out->func.result = function->func.result;
     TRY(user_function_is_io(function) ? ddl__refuse_pseudo_type(cx, out->func.result)
                                       : STATUS_OK);
@@ -45,19 +44,43 @@ static enum status
 read_estimator(struct sql_context *cx, const struct user_function *of, const char *what,
                const struct ast_relation *name, uint32_t *oid_out)
 {
+    *oid_out = 0;
     if (name->name == NULL) {
         return STATUS_OK;
     }
-    if (of->func.arg_count != 2 || of->func.result != TYPE_BOOL) {
+    const bool is_join = strcmp(what, "join") == 0,
+               lacks_operand = is_join && of->func.arg_count != 2;
+    if (lacks_operand || of->func.result != TYPE_BOOL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
                          "only %s operators can have %s selectivity",
-                         of->func.result != TYPE_BOOL ? "boolean" : "binary", what);
+                         lacks_operand ? "binary" : "boolean", what);
     }
     const char *signature =
-        arena_printf(cx->arena, "%s.%s(internal, oid, internal, %s)",
-                     name->schema != NULL ? name->schema : "pg_catalog", name->name,
-                     strcmp(what, "join") == 0 ? "smallint, internal" : "integer");
-    return proc_by_signature(cx, slice_from_text(signature), cx->arena, oid_out, cx->diag);
+        arena_printf(cx->arena, "%s(internal, oid, internal, %s)", name->name,
+                     is_join ? "smallint, internal" : "integer");
+    const char *qualified = arena_printf(
+        cx->arena, "%s.%s", name->schema != NULL ? name->schema : "pg_catalog", signature);
+    const enum status status =
+        proc_by_signature(cx, slice_from_text(qualified), cx->arena, oid_out, cx->diag);
+    if (status == STATUS_OK || strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) != 0) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    return diag_fail(cx->diag, status, SQLSTATE_UNDEFINED_FUNCTION,
+                     "function %s does not exist",
+                     name->schema != NULL ? qualified : signature);
+}
+
+enum status
+ddl__alter_operator(struct sql_context *cx, const struct ast_operator *ast,
+                    struct user_function *changed)
+{
+    struct operator_parts *parts = &changed->parts;
+    TRY(ast->sets_restriction
+            ? read_estimator(cx, changed, "restriction", &ast->restriction, &parts->restriction)
+            : STATUS_OK);
+    return ast->sets_join ? read_estimator(cx, changed, "join", &ast->join, &parts->join)
+                          : STATUS_OK;
 }
 
 enum status

@@ -209,6 +209,11 @@ static void
 statements__not_built__are_named(void **state)
 {
     static const struct sql_case cases[] = {
+        {"CREATE OPERATOR !! (FUNCTION = setseed, RIGHTARG = float8)",
+         "ERROR 0A000: an operator over the built-in function setseed is not supported\n"},
+        {"CREATE CAST (int AS date) WITHOUT FUNCTION",
+         "ERROR 0A000: WITHOUT FUNCTION for a cast from type integer to type date is not "
+         "supported\n"},
         {"CREATE OPERATOR FAMILY f USING btree",
          "ERROR 0A000: CREATE OPERATOR FAMILY is not supported\n"},
         {"CREATE TEXT SEARCH PARSER p (start = s)",

@@ -1,0 +1,54 @@
+-- An operator may stand for a built-in function, and ALTER OPERATOR changes its estimators.
+CREATE SCHEMA op;
+SET search_path = op;
+CREATE OPERATOR === (FUNCTION = int4eq, LEFTARG = int, RIGHTARG = int, COMMUTATOR = ===, RESTRICT = eqsel, HASHES);
+CREATE OPERATOR + (FUNCTION = textcat, LEFTARG = text, RIGHTARG = text);
+CREATE OPERATOR +# (FUNCTION = array_cat, LEFTARG = anycompatiblearray, RIGHTARG = anycompatiblearray);
+CREATE OPERATOR <<< (FUNCTION = pg_catalog.starts_with, LEFTARG = text, RIGHTARG = text);
+CREATE OPERATOR !! (FUNCTION = factorial, RIGHTARG = bigint);
+CREATE OPERATOR # (FUNCTION = cardinality, RIGHTARG = anyarray);
+CREATE OPERATOR ^^ (FUNCTION = upper, RIGHTARG = text);
+CREATE OPERATOR ?? (FUNCTION = bool, RIGHTARG = int, RESTRICT = eqsel);
+CREATE OPERATOR %% (FUNCTION = to_char, LEFTARG = timestamptz, RIGHTARG = text);
+SELECT 1 === 1, 1 === '2', NULL === 1, 'a'::varchar + 'b', ARRAY[1] +# ARRAY[2.5], NULL +# ARRAY['x'], 'abc' <<< 'ab', !! 5, # ARRAY[[1, 2], [3, 4]], ?? 2,
+    ^^ 'é', ^^ ('éa' COLLATE "C"), timestamptz '2020-02-03' %% 'YYYY';
+SELECT 1 === 1.5;
+SELECT # 1;
+CREATE TABLE t (n int PRIMARY KEY CHECK (NOT n === 13), s text DEFAULT 'a'::text + 'b', twice text GENERATED ALWAYS AS (s + s) STORED);
+CREATE UNIQUE INDEX ON t ((^^ s)) WHERE NOT n === 0;
+CREATE INDEX ON t ((now() %% s));
+CREATE VIEW v AS SELECT s + '!' + s AS shout, # (ARRAY[n] +# ARRAY[1]) AS size, ^^ (s COLLATE "C") AS big FROM t WHERE n === 1 OR s <<< 'x' ORDER BY n;
+INSERT INTO t VALUES (1, DEFAULT), (2, 'xy'), (0, 'XY') RETURNING *;
+INSERT INTO t VALUES (13, 'c');
+INSERT INTO t VALUES (3, 'Xy');
+TABLE v;
+SELECT n FROM t WHERE ^^ s = 'XY' AND NOT n === 0;
+SELECT a.n FROM t a JOIN t b ON a.n === b.n + 1 ORDER BY 1;
+RESET search_path;
+TABLE op.v;
+\! pg_dump --schema-only --schema=op | grep -vE '^(--|SET|SELECT|\\|$)'
+SET search_path = op;
+DROP OPERATOR + (text, text);
+DROP OPERATOR ^^ (NONE, text);
+-- ALTER OPERATOR .. SET
+CREATE VIEW estimators AS SELECT oprname, oprcode::oid, oprrest, oprjoin FROM pg_operator WHERE oprname IN ('===', '??') ORDER BY 1;
+ALTER OPERATOR === (int, int) SET (JOIN = eqjoinsel);
+ALTER OPERATOR op.?? (NONE, int) SET (RESTRICT = pg_catalog.contsel, JOIN = NONE);
+TABLE estimators;
+ALTER OPERATOR === (int, int) SET (RESTRICT = NONE, JOIN = contjoinsel);
+TABLE estimators;
+ALTER OPERATOR ?? (NONE, int) SET (JOIN = eqjoinsel);
+ALTER OPERATOR + (text, text) SET (RESTRICT = eqsel);
+ALTER OPERATOR === (int, int) SET (RESTRICT = missing);
+ALTER OPERATOR === (int, int) SET (COMMUTATOR = ====);
+ALTER OPERATOR === (int, int) SET ("Restrict" = eqsel);
+ALTER OPERATOR === (int, text) SET (RESTRICT = NONE);
+CREATE ROLE op_other;
+GRANT USAGE ON SCHEMA op TO op_other;
+SET ROLE op_other;
+ALTER OPERATOR === (int, int) SET (RESTRICT = NONE);
+SELECT !! 3;
+RESET ROLE;
+SET client_min_messages = warning;
+DROP SCHEMA op CASCADE;
+DROP ROLE op_other;

@@ -1,0 +1,41 @@
+-- A user's operator before ANY and ALL.
+CREATE SCHEMA op;
+SET search_path = op;
+CREATE FUNCTION divides(int, int) RETURNS bool IMMUTABLE STRICT RETURN $2 % $1 = 0;
+CREATE FUNCTION same(anyelement, anyelement) RETURNS bool LANGUAGE sql IMMUTABLE AS 'SELECT $1 IS NOT DISTINCT FROM $2';
+CREATE FUNCTION spelled(int, text) RETURNS bool IMMUTABLE RETURN $1::text = $2;
+CREATE FUNCTION told(int, int) RETURNS bool LANGUAGE plpgsql AS $$BEGIN RAISE NOTICE '% with %', $1, $2; RETURN $1 < $2; END$$;
+CREATE OPERATOR |/| (FUNCTION = divides, LEFTARG = int, RIGHTARG = int);
+CREATE OPERATOR <=> (FUNCTION = same, LEFTARG = anyelement, RIGHTARG = anyelement);
+CREATE OPERATOR = (FUNCTION = spelled, LEFTARG = int, RIGHTARG = text);
+CREATE OPERATOR <? (FUNCTION = told, LEFTARG = int, RIGHTARG = int, NEGATOR = !/|);
+CREATE OPERATOR === (FUNCTION = int4eq, LEFTARG = int, RIGHTARG = int);
+CREATE OPERATOR =~ (FUNCTION = has_schema_privilege, LEFTARG = text, RIGHTARG = text);
+CREATE OPERATOR +# (FUNCTION = int4pl, LEFTARG = int, RIGHTARG = int);
+SELECT n, a, n |/| ANY (a), n |/| ALL (a), n <=> ANY (a), n <=> ALL (a), n === ANY (a), n === ALL (a)
+FROM (VALUES (2), (NULL)) l (n), (VALUES ('{2,4}'::int[]), ('{{3},{4}}'), ('{3,NULL}'), ('{NULL,2}'), ('{}'), (NULL)) r (a) ORDER BY 1, 2;
+SELECT 2 |/| ANY ('{3,4}'), '2' |/| ALL (ARRAY[4::int2]), 'a'::text <=> ANY ('{b,a}'), 'op' =~ ALL ('{usage,create}'), 1 OPERATOR(op.===) ANY ('{1}');
+SELECT 2 <? ANY ('{1,3,5}'), 2 <? ALL ('{3,1,5}');
+CREATE TABLE t (n int PRIMARY KEY CHECK (NOT n |/| ANY ('{13}') OR n = 1), s text);
+INSERT INTO t VALUES (1, '4'), (2, '2'), (3, NULL), (4, 'x');
+INSERT INTO t VALUES (13);
+SELECT n, n |/| ANY (SELECT u.n FROM t u WHERE u.n > t.n), n |/| ALL (SELECT u.n FROM t u WHERE u.n > t.n), n = ANY (SELECT s FROM t), n IN (SELECT s FROM t),
+    n NOT IN (SELECT s FROM t WHERE s IS NOT NULL), n === ANY (SELECT length(s) FROM t), n = ANY (ARRAY[s]) FROM t ORDER BY 1;
+SELECT t.n, u.n FROM t LEFT JOIN t u ON u.n = t.n + 2 WHERE u.n |/| ALL ('{}') AND u.n <=> ANY ('{NULL,3}') ORDER BY 1;
+SELECT n FROM t WHERE n === ANY ('{2,3}') ORDER BY 1;
+PREPARE p AS SELECT n FROM t WHERE n |/| ALL ($1) ORDER BY 1;
+EXECUTE p ('{6,12}');
+SELECT 1 +# ANY ('{1}');
+SELECT 1 !/| ANY ('{1}');
+SELECT 1 |/| ANY (2);
+SELECT 1 |/| ANY (ARRAY['a']);
+CREATE VIEW v AS SELECT n, n + 1 |/| ANY (ARRAY[4, n]) AS a, NOT n === ALL ('{1}') AS b, (n = ANY (ARRAY[s])) IS NULL AS c FROM t;
+CREATE VIEW w AS SELECT n FROM t WHERE n IN (SELECT s FROM t);
+SELECT pg_get_viewdef('v'), pg_get_viewdef('v', true);
+RESET search_path;
+SELECT pg_get_viewdef('op.v'), pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 't_n_check';
+SELECT * FROM op.v LEFT JOIN op.w ON v.n = w.n ORDER BY 1;
+DROP OPERATOR op.=== (int, int);
+DROP OPERATOR op.|/| (int, int);
+SET client_min_messages = warning;
+DROP SCHEMA op CASCADE;
