@@ -78,9 +78,7 @@ stored_check_row_condition(struct sql_context *cx, const struct query *query)
 {
     bool found = false;
     expr_walk(query->where, 0, note_system_column, &found);
-    return found
-               ? diag_fail(
-                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "this system column is not supported in a policy or a trigger's condition")
-               : STATUS_OK;
+    return found ? diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "this system column is not supported in a policy")
+                 : STATUS_OK;
 }

@@ -145,8 +145,9 @@ frame_of(const struct shower *s, const struct expr *column)
     return frame;
 }
 
-/* Only a scan gives tableoid. The condition of a policy or a trigger is a query without
- * targets, and is also asked of rows that no scan has read. */
+/* Only a scan gives tableoid. The condition of a policy is a query of one range without
+ * targets, and is also asked of rows that no scan has read. That of a trigger has two ranges, and
+ * its caller knows the table. */
 static bool
 keeps_tableoid(const struct shower *s, const struct show_frame *frame)
 {
@@ -155,7 +156,7 @@ keeps_tableoid(const struct shower *s, const struct show_frame *frame)
     quiet.diag = &ignored;
     diag_clear(&ignored);
     return frame != NULL && frame->query->kind == QUERY_SELECT &&
-           frame->query->target_count > 0 &&
+           (frame->query->target_count > 0 || frame->query->range_count > 1) &&
            catalog_require_release(&quiet, INHERITANCE_SINCE, "tableoid in a view") ==
                STATUS_OK;
 }

@@ -81,7 +81,7 @@ column_has_default(const struct column_def *column)
 MUST_CHECK enum status stored_bind_checks(struct sql_context *cx, const struct table_def *table,
                                           struct row_check **checks_out, unsigned *count_out);
 
-/* 0A000 if the WHERE of `query`, which is the condition of a policy or a trigger, reads ctid or
+/* 0A000 if the WHERE of `query`, which is the condition of a policy, reads ctid or
  * xmin of the row that it judges. */
 MUST_CHECK enum status stored_check_row_condition(struct sql_context *cx,
                                                   const struct query *query);

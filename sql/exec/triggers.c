@@ -148,6 +148,26 @@ plan_condition(struct triggers *t, const struct sql_context *cx, struct armed_tr
     return STATUS_OK;
 }
 
+/* `no` counts the system columns of OLD, and then those of NEW. */
+static struct vector
+system_column(const struct triggers *t, unsigned no, struct arena *arena)
+{
+    const struct row_identity *row =
+        no < SYSTEM_COLUMN_COUNT ? &t->old_identity : &t->new_identity;
+    struct value *value = arena_new(arena, struct value);
+    switch (COLUMN_NO_PARTITION + no % SYSTEM_COLUMN_COUNT) {
+    case COLUMN_NO_CTID:
+        value->i64 = row->ctid;
+        return vector__borrow(TYPE_TID, value);
+    case COLUMN_NO_XMIN:
+        value->u32 = row->xmin;
+        return vector__borrow(TYPE_XID, value);
+    default:
+        value->u32 = t->table->id.v;
+        return vector__borrow(TYPE_OID, value);
+    }
+}
+
 static enum status
 test_condition(struct triggers *t, struct sql_context *cx, struct armed_trigger *armed,
                bool *holds_out)
@@ -159,13 +179,16 @@ test_condition(struct triggers *t, struct sql_context *cx, struct armed_trigger 
     TRY(armed->condition == NULL ? plan_condition(t, cx, armed) : STATUS_OK);
     struct arena *arena = &t->scratch.arena;
     unsigned count = t->table->column_count;
+    const unsigned slot_count = 2 * (count + SYSTEM_COLUMN_COUNT);
     struct batch both = {.row_count = 1,
-                         .column_count = 2 * count,
-                         .columns = arena_array(arena, struct vector, 2 * count + 1)};
+                         .column_count = slot_count,
+                         .columns = arena_array(arena, struct vector, slot_count)};
     for (unsigned i = 0; i < armed->condition->slot_count; i++) {
         unsigned slot = armed->condition->slots[i], no = slot < count ? slot : slot - count;
-        both.columns[slot] =
-            vector__borrow(t->table->columns[no].type, &(slot < count ? t->old : t->new)[no]);
+        both.columns[slot] = slot >= 2 * count
+                                 ? system_column(t, slot - 2 * count, arena)
+                                 : vector__borrow(t->table->columns[no].type,
+                                                  &(slot < count ? t->old : t->new)[no]);
     }
     execution__renew(armed->ex, cx);
     return px__holds(armed->ex, armed->condition, &both, arena, holds_out);

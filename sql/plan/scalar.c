@@ -616,6 +616,12 @@ plan_over_two_rows(struct sql_context *cx, const struct table_def *table,
     struct planner pl = {.cx = cx, .plan = arena_new(cx->arena, struct plan)};
     struct layout both = plan__row_layout(&pl, table);
     layout__add_table(&pl, &both, 1, table);
+    for (unsigned i = 0; i < 2 * SYSTEM_COLUMN_COUNT; i++) { /* of range 0, then of range 1 */
+        layout__add(
+            &pl, &both,
+            (struct slot_ref){.range_no = i / SYSTEM_COLUMN_COUNT,
+                              .column_no = COLUMN_NO_PARTITION + i % SYSTEM_COLUMN_COUNT});
+    }
     scope_out->plan = pl.plan;
     return plan__scalar(&pl, expr, &both, &scope_out->px);
 }

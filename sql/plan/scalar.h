@@ -94,7 +94,8 @@ MUST_CHECK enum status plan_scalar(struct sql_context *cx, const struct expr *ex
 /* Plans an expression over a row of `table`: slot n is its column n. */
 MUST_CHECK enum status plan_over_row(struct sql_context *cx, const struct table_def *table,
                                      const struct expr *expr, struct px_scope *scope_out);
-/* The same over the ranges 0 and 1, two rows of the table side by side. */
+/* The same over the ranges 0 and 1, two rows of the table side by side. Their system
+ * columns follow in the same order. */
 MUST_CHECK enum status plan_over_two_rows(struct sql_context *cx, const struct table_def *table,
                                           const struct expr *expr, struct px_scope *scope_out);
 struct px_over_columns {

@@ -185,7 +185,8 @@ ddl__check_triggers_attachable(struct sql_context *cx, const struct table_def *t
 struct condition_check {
     const struct table_def *table;
     unsigned type;
-    const char *fault; /* the first; NULL: none */
+    const char *fault;   /* the first; NULL: none */
+    bool is_unsupported; /* the fault has the SQLSTATE 0A000 */
     bool has_subquery;
 };
 
@@ -206,6 +207,9 @@ check_column(void *arg, struct expr *expr, unsigned depth)
         check->fault = "INSERT trigger's WHEN condition cannot reference OLD values";
     } else if (is_new && (check->type & TRIGGER_DELETE) != 0) {
         check->fault = "DELETE trigger's WHEN condition cannot reference NEW values";
+    } else if (is_new && (check->type & TRIGGER_BEFORE) != 0 && column_is_system(no)) {
+        check->fault = "BEFORE trigger's WHEN condition cannot reference NEW system columns";
+        check->is_unsupported = true;
     } else if (is_new && (check->type & TRIGGER_BEFORE) != 0 &&
                no < check->table->column_count && check->table->columns[no].generated) {
         check->fault = "BEFORE trigger's WHEN condition cannot reference NEW generated columns";
@@ -239,9 +243,8 @@ store_condition(struct sql_context *cx, const struct ast_trigger *ast,
     }
     expr_walk(query->where, 0, check_column, &check);
     if (check.fault != NULL) {
-        return invalid(cx, check.fault);
+        return check.is_unsupported ? unsupported(cx, check.fault) : invalid(cx, check.fault);
     }
-    TRY(stored_check_row_condition(cx, query));
     return stored_make_query(cx, query, &trigger->condition, needs);
 }
 

@@ -1,0 +1,37 @@
+-- The WHEN of a trigger reads ctid, xmin and tableoid of OLD and NEW.
+CREATE TABLE t (id int UNIQUE, n int);
+CREATE TABLE p (id int, n int) PARTITION BY LIST (id);
+CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);
+CREATE TABLE p2 (n int, id int);
+ALTER TABLE p ATTACH PARTITION p2 FOR VALUES IN (2);
+CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  RAISE NOTICE '% on %: % %', TG_NAME, TG_TABLE_NAME, OLD, NEW;
+  RETURN coalesce(NEW, OLD);
+END$$;
+CREATE TRIGGER first_row AFTER INSERT ON t FOR EACH ROW WHEN (NEW.ctid = '(0,1)') EXECUTE FUNCTION tell();
+CREATE TRIGGER first_change AFTER UPDATE ON t FOR EACH ROW
+  WHEN (OLD.xmin::text <> NEW.xmin::text AND OLD.ctid <> NEW.ctid AND OLD.tableoid = NEW.tableoid) EXECUTE FUNCTION tell();
+CREATE TRIGGER own_row BEFORE UPDATE OR DELETE ON t FOR EACH ROW
+  WHEN (OLD.xmin = pg_current_xact_id()::xid) EXECUTE FUNCTION tell();
+CREATE TRIGGER second BEFORE DELETE ON t FOR EACH ROW WHEN (OLD.ctid = '(0,2)') EXECUTE FUNCTION tell();
+CREATE TRIGGER in_p2 AFTER INSERT OR UPDATE ON p FOR EACH ROW
+  WHEN (NEW.tableoid = 'p2'::regclass AND NEW.ctid IS NOT NULL) EXECUTE FUNCTION tell();
+SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgfoid = 'tell'::regproc ORDER BY 1;
+INSERT INTO t VALUES (1, 0), (2, 0), (3, 0);
+BEGIN;
+UPDATE t SET n = 1 WHERE id = 1;
+UPDATE t SET n = 2 WHERE id = 1;
+INSERT INTO t VALUES (1, 3), (3, 3) ON CONFLICT (id) DO UPDATE SET n = excluded.n;
+MERGE INTO t USING (VALUES (3)) v (id) ON v.id = t.id WHEN MATCHED THEN UPDATE SET n = 4;
+DELETE FROM t WHERE id = 2;
+DELETE FROM t WHERE id = 3;
+COMMIT;
+INSERT INTO p VALUES (1, 0), (2, 0);
+UPDATE p SET id = 2 WHERE id = 1;
+\set VERBOSITY sqlstate
+CREATE TRIGGER bad BEFORE UPDATE ON t FOR EACH ROW WHEN (NEW.ctid = OLD.ctid) EXECUTE FUNCTION tell();
+CREATE TRIGGER bad AFTER INSERT ON t FOR EACH ROW WHEN (OLD.ctid IS NULL) EXECUTE FUNCTION tell();
+CREATE TRIGGER bad AFTER INSERT ON t WHEN (NEW.ctid IS NULL) EXECUTE FUNCTION tell();
+DROP TABLE t, p;
+DROP FUNCTION tell;
