@@ -30,13 +30,14 @@ struct bind_params {
     bool is_closed;                      /* there are no more than `count` */
     bool is_ascii;                       /* texts among them have the collation "C" */
     bool gives_result;   /* the statement gets one column, of the result type of `routine` */
-    bool is_only_shown;  /* it will not run, so ON CONFLICT needs no index yet */
+    bool is_only_shown;  /* it will not run, and is bound as it was written: see written.h */
     bool is_definition;  /* its text is stored as it is, so added.h applies to every part */
     bool reads_as_0_6_0; /* for bind_locked_query(); see bind_reading.c */
     bool marks_literals; /* the constants of this text get expr.is_written */
     struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
     const struct former_param *former;  /* in cx->arena; the binder adds to it */
+    const struct written_note *notes;   /* likewise, if it `is_only_shown` */
 };
 
 /* For a statement of a body in SQL. */

@@ -5,8 +5,11 @@
 #include "sql/bind/implied.h"
 #include "sql/bind/stored_index.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/bind/written.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/types/collation.h"
+
+#include <stdlib.h>
 
 static enum status
 fail(struct binder *b, int position, const char *sqlstate, const char *message)
@@ -34,11 +37,16 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
     }
     if (ast->name == NULL) {
         scope->clause = CLAUSE_TABLE_EXPR;
-        return bind__expr(b, scope, ast->expr, expr_out);
+        TRY(bind__expr(b, scope, ast->expr, expr_out));
+        written__add(b, (struct written_note){.key = ast->expr, .expr = *expr_out});
+        return STATUS_OK;
     }
     if (b->stored_query) {
-        *expr_out = bind__range_column(
-            b, scope->query, 0, bind__changed_column_no(scope->query->table, ast->name, true));
+        const struct query *insert = scope->query;
+        const unsigned no =
+            bind__changed_column_no(bind__named_relation(insert), ast->name, true);
+        *expr_out = insert->view != NULL ? bind__changed_view_column(b, insert, 0, no)
+                                         : bind__range_column(b, insert, 0, no);
         return STATUS_OK;
     }
     unsigned count;
@@ -135,6 +143,7 @@ infer_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict 
     struct expr *condition;
     scope->clause = CLAUSE_WHERE;
     TRY(bind__condition(b, scope, ast->predicate, "WHERE", &condition));
+    written__add(b, (struct written_note){.key = ast->predicate, .expr = condition});
     const struct table_def *table = scope->query->table;
     struct conflict_target target = {
         .count = ast->column_count,
@@ -184,7 +193,7 @@ infer_any_arbiters(struct binder *b, struct scope *scope, const struct ast_confl
         b->seeks_0_6_0_index = false;
         TRY(status);
     }
-    return clause->arbiter_count > 0 || (b->params != NULL && b->params->is_only_shown)
+    return clause->arbiter_count > 0 || bind__is_only_shown(b)
                ? STATUS_OK
                : conflict_lacks_arbiter(b->cx->diag);
 }
@@ -211,13 +220,36 @@ arbiter_of_constraint(struct binder *b, const struct table_def *table, const cha
 }
 
 static enum status
+stored_arbiter(struct binder *b, const struct table_def *table, const struct ast_conflict *ast,
+               struct conflict_clause *clause)
+{
+    const unsigned long id = strtoul(ast->columns[0].expr->column.names[1], NULL, 10);
+    for (unsigned i = 0; i < table->index_count; i++) {
+        if (table->indexes[i].id.v == id) {
+            clause->arbiters[clause->arbiter_count++] = table->indexes[i].id;
+            return STATUS_OK;
+        }
+    }
+    return conflict_lacks_arbiter(b->cx->diag);
+}
+
+bool
+bind__names_constraint(const struct ast_conflict *ast, bool is_stored)
+{
+    const struct ast_expr *key = ast->column_count == 1 ? ast->columns[0].expr : NULL;
+    return is_stored ? key != NULL && key->kind == AST_COLUMN && key->column.name_count == 2
+                     : ast->constraint != NULL;
+}
+
+static enum status
 find_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict *ast,
               struct conflict_clause *clause)
 {
     const struct table_def *table = scope->query->table;
     clause->arbiters = arena_array(b->arena, struct object_id, MAX(table->index_count, 1U));
-    if (ast->constraint != NULL) {
-        return arbiter_of_constraint(b, table, ast->constraint, clause);
+    if (bind__names_constraint(ast, b->stored_query)) {
+        return b->stored_query ? stored_arbiter(b, table, ast, clause)
+                               : arbiter_of_constraint(b, table, ast->constraint, clause);
     }
     if (ast->column_count > 0) {
         return infer_any_arbiters(b, scope, ast, clause);

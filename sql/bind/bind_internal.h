@@ -745,6 +745,15 @@ void bind__move_to_range(struct expr *expr, unsigned range_no);
 /* Appends a check of new rows. */
 void bind__add_check(struct binder *b, struct query *change, struct constraint_def constraint,
                      struct expr *condition);
+/* Does the range stand for the view that the statement changes, or for its `excluded`? */
+static inline bool
+bind__is_changed_view(const struct query *query, unsigned range_no)
+{
+    return query->view != NULL && (range_no == 0 || query->kind == QUERY_INSERT);
+}
+/* A column of that view, over such a range. */
+struct expr *bind__changed_view_column(struct binder *b, const struct query *change,
+                                       unsigned range_no, unsigned no);
 /* The columns of the named relation, over a range of the changed table. */
 struct name_space *bind__changed_names(struct binder *b, const struct query *change,
                                        unsigned range_no);
@@ -777,6 +786,10 @@ MUST_CHECK enum status bind__changed_table(struct binder *b, struct query *query
 /* From 0; column_count: there is none. A stored text names the third column "$3". */
 unsigned bind__changed_column_no(const struct table_def *table, const char *name,
                                  bool is_stored);
+/* The same for the field of a column that is assigned to (bind_place.c). */
+bool bind__names_field(const struct type_field *field, const char *name, bool is_stored);
+/* Is the target ON CONSTRAINT? A stored text names its index: ON CONFLICT (("$"."16400")). */
+bool bind__names_constraint(const struct ast_conflict *ast, bool is_stored);
 /* Is it VALUES without any further clause? */
 bool bind__is_plain_values(const struct ast_select *select);
 /* The INSERT of a MERGE: an assignment for each column that gets a value. */
@@ -787,6 +800,13 @@ MUST_CHECK enum status bind__merge_insert(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__insert_table_columns(struct binder *b,
                                                   const struct ast_insert *ast,
                                                   struct query *insert);
+
+/* ---- bind_scope.c, for stored queries ---- */
+struct stored_column {
+    unsigned level, range_no, column_no;
+};
+/* Reads a name such as "$0.1.3". */
+struct stored_column bind__read_stored_column(const char *name);
 
 /* ---- bind_merge.c ---- */
 MUST_CHECK enum status bind__merge(struct binder *b, const struct ast_merge *ast,

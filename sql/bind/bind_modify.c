@@ -2,6 +2,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/bind/written.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/system/acl.h"
@@ -490,7 +491,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
         .parent = parent, .query = query, .with = parent == NULL ? NULL : parent->with};
     TRY(bind__push_with(b, &scope, &ast->with));
     TRY(bind__changed_table(b, query, &ast->table));
-    query->overriding_user = ast->overriding_user;
+    query->overriding_user = ast->overriding_user && !bind__is_only_shown(b);
     TRY(list_insert_columns(b, ast, query));
     const struct changed_view *view = query->view;
     TRY(bind__split_insert(b, ast, query));
@@ -508,7 +509,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     TRY(bind__join_insert(b, &scope, ast));
     query->view = view;
     TRY(bind_other_defaults(b, query));
-    if (ast->source != NULL && bind__is_plain_values(ast->source)) {
+    if (ast->source != NULL && bind__is_plain_values(ast->source) && !bind__is_only_shown(b)) {
         order_volatile_values(b, query);
     }
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
@@ -527,8 +528,9 @@ bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_inser
 {
     const struct table_def *table = scope->query->table;
     struct value_row expanded, *row = &expanded;
-    struct query insert = {
-        .kind = QUERY_INSERT, .table = table, .overriding_user = ast->overriding_user};
+    struct query insert = {.kind = QUERY_INSERT,
+                           .table = table,
+                           .overriding_user = ast->overriding_user && !bind__is_only_shown(b)};
     struct expr **values = arena_array(b->arena, struct expr *, table->column_count + 1);
     TRY(list_insert_columns(b, ast, &insert));
     unsigned set_calls = scope->set_call_count;
@@ -550,6 +552,15 @@ bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_inser
     }
     TRY(bind__refuse_set_calls(b, scope, set_calls, "MERGE"));
     TRY(check_identity(b, ast, &insert));
+    if (bind__is_only_shown(b)) {
+        action->assignments = arena_array(b->arena, struct assignment, row->count + 1);
+        for (unsigned i = 0; i < row->count; i++) {
+            const unsigned no = insert.insert_columns[i];
+            action->assignments[action->assignment_count++] =
+                (struct assignment){.column_no = no, .expr = values[no]};
+        }
+        return STATUS_OK;
+    }
     TRY(bind_other_defaults(b, &insert));
     for (unsigned i = 0; i < row->count; i++) {
         struct expr **value = &insert.defaults[insert.insert_columns[i]];

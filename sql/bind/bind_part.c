@@ -1,6 +1,7 @@
 /* bind_part.c: parts of arrays and documents: a[1], a[1:2].
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/written.h"
 
 /* ---- subscripts ---- */
 
@@ -31,6 +32,7 @@ bind_json_subscripts(struct binder *b, struct scope *scope, const struct ast_exp
         }
         starts_with_number |= i == 0 && type_is_integer((*step)->type);
         TRY(bind__coerce(b, *step, TYPE_TEXT, -1, CAST_ASSIGNMENT, ast->position, step));
+        written__add(b, (struct written_note){.key = ast->args.items[i + 1], .expr = *step});
     }
     if (value != NULL) {
         struct expr *args[] = {document, path, value, bind__bool(b, starts_with_number)};
@@ -60,6 +62,7 @@ bind_key_subscript(struct binder *b, struct scope *scope, const struct ast_expr 
                              diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                                        "%s subscript must have type text", type->name));
     }
+    written__add(b, (struct written_note){.key = ast->args.items[1], .expr = args[1]});
     args[0] = whole;
     args[2] = value;
     struct expr *call = *expr_out =
@@ -98,6 +101,7 @@ bind_subscripts(struct binder *b, struct scope *scope, const struct ast_expr *as
                                            SQLSTATE_DATATYPE_MISMATCH,
                                            "array subscript must have type integer"));
         }
+        written__add(b, (struct written_note){.key = bound, .expr = args[i]});
     }
     if (is_slice) {
         args[first - 1] = bind__new(b, EXPR_CONST, TYPE_INT4, 0);

@@ -3,10 +3,12 @@
  * An assignment to a part becomes an expression for the whole column. Several assignments to
  * one column wrap each other.
  * SPDX-License-Identifier: Apache-2.0 */
+#include <stdlib.h>
 #include <string.h>
 
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/bind/written.h"
 
 /* SET a[1].f reads the array twice, so each such assignment doubles the expression. */
 #define REPEATED_NODES_MAX 5000
@@ -17,6 +19,13 @@ struct place_step {
     struct column_def of; /* what the step is applied to */
     unsigned field_no;
 };
+
+bool
+bind__names_field(const struct type_field *field, const char *name, bool is_stored)
+{
+    return is_stored ? strtoul(name + 1, NULL, 10) == field->attribute_no
+                     : strcmp(field->name, name) == 0;
+}
 
 static enum status
 find_field(struct binder *b, struct place_step *step)
@@ -31,7 +40,8 @@ find_field(struct binder *b, struct place_step *step)
     }
     for (unsigned i = 0; i < type->field_count; i++) {
         const struct type_field *field = &type->fields[i];
-        if (strcmp(field->name, ast->op.name) == 0) {
+        if (bind__names_field(field, ast->op.name, b->stored_query)) {
+            written__add(b, (struct written_note){.key = ast, .expr = bind__null(b, type)});
             step->field_no = i;
             step[1].of = (struct column_def){
                 .name = field->name, .type = field->type, .typmod = field->typmod};
@@ -201,6 +211,7 @@ bind__set_part(struct binder *b, struct scope *scope, const struct ast_target *a
         diag_hint(b->cx->diag, "You will need to rewrite or cast the expression.");
         return bind__fail_at(b, ast->position, STATUS_INVALID);
     }
+    written__add(b, (struct written_note){.key = ast->expr, .expr = as_part});
     *expr_out = whole;
     return assign(b, scope, place.steps, as_part, expr_out);
 }
@@ -248,11 +259,34 @@ bind__split_insert(struct binder *b, const struct ast_insert *ast, struct query 
     return STATUS_OK;
 }
 
+/* For a statement that is only shown: each part keeps a value of its own. */
+static enum status
+keep_parts(struct binder *b, struct scope *scope, const struct ast_insert *ast)
+{
+    struct query *insert = scope->query;
+    const struct table_def *parts = insert->table;
+    insert->table = insert->ranges[0].table;
+    for (unsigned i = 0; i < parts->column_count; i++) {
+        insert->insert_columns[i] = parts->columns[i].attribute_no - 1U;
+        const struct column_def *column = &insert->table->columns[insert->insert_columns[i]];
+        struct expr *whole = bind__null(b, column->type);
+        struct column_place place;
+        TRY(find_place(b, column, ast->columns.items[i].place, &place));
+        TRY(assign(b, scope, place.steps, bind__null(b, place.part->type), &whole));
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__join_insert(struct binder *b, struct scope *scope, const struct ast_insert *ast)
 {
     if (!has_places(ast)) {
         return STATUS_OK;
+    }
+    if (bind__is_only_shown(b)) {
+        struct scope of_places = *scope;
+        of_places.clause = CLAUSE_SET;
+        return keep_parts(b, &of_places, ast);
     }
     struct query *insert = scope->query, *source = bind__wrap(b, insert->source);
     struct scope inner = {

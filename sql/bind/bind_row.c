@@ -347,6 +347,23 @@ checked_row(struct binder *b, struct expr **expr_out)
                         bind__range_names(b, query, range_no, NULL)->tables, 0, 0, expr_out);
 }
 
+/* The row of the view that a statement changes, if the stored column is one of its; else NULL.
+ */
+static enum status
+changed_view_row(struct binder *b, struct scope *scope, const char *first,
+                 struct expr **expr_out)
+{
+    const struct stored_column at = bind__read_stored_column(first);
+    const struct query *query = bind__query_at(scope, at.level);
+    *expr_out = NULL;
+    if (query == NULL || !bind__is_changed_view(query, at.range_no)) {
+        return STATUS_OK;
+    }
+    memset(query->view->is_read, true, query->view->def->column_count);
+    return row_of_table(b, scope, bind__changed_names(b, query, at.range_no)->tables, at.level,
+                        0, expr_out);
+}
+
 enum status
 bind__stored_row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                  struct expr **expr_out)
@@ -356,6 +373,12 @@ bind__stored_row(struct binder *b, struct scope *scope, const struct ast_expr *a
                                       : bind__make_row(b, false, NULL, 0, NULL, 0, expr_out);
     }
     struct expr *first;
+    if (b->stored_query && ast->args.items[0]->kind == AST_COLUMN) {
+        TRY(changed_view_row(b, scope, ast->args.items[0]->column.names[0], expr_out));
+        if (*expr_out != NULL) {
+            return STATUS_OK;
+        }
+    }
     TRY(bind__expr(b, scope, ast->args.items[0], &first));
     if (first->kind == EXPR_COLUMN) {
         unsigned level = first->column.level;

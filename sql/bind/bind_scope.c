@@ -416,9 +416,8 @@ bind__names_a_table(const struct scope *scope, const char *name)
     return false;
 }
 
-/* "$0.1.3" of a stored query: level, range, column. */
-static enum status
-stored_column(struct binder *b, struct scope *scope, const char *name, struct expr **expr_out)
+struct stored_column
+bind__read_stored_column(const char *name)
 {
     unsigned numbers[3];
     for (unsigned i = 0; i < ARRAY_SIZE(numbers); i++) {
@@ -426,17 +425,33 @@ stored_column(struct binder *b, struct scope *scope, const char *name, struct ex
         numbers[i] = (unsigned)strtoul(name + 1, &end, 10);
         name = end;
     }
-    for (unsigned i = 0; i < numbers[0] && scope != NULL; i++) {
+    return (struct stored_column){numbers[0], numbers[1], numbers[2]};
+}
+
+static enum status
+stored_column(struct binder *b, struct scope *scope, const char *name, struct expr **expr_out)
+{
+    const struct stored_column at = bind__read_stored_column(name);
+    for (unsigned i = 0; i < at.level && scope != NULL; i++) {
         scope = scope->parent;
     }
     const struct query *query = scope == NULL ? NULL : scope->query;
-    if (query == NULL || numbers[1] >= query->range_count ||
-        (numbers[2] >= query->ranges[numbers[1]].column_count &&
-         !column_is_system(numbers[2]))) {
+    const bool is_of_view = query != NULL && bind__is_changed_view(query, at.range_no);
+    if (query == NULL || at.range_no >= query->range_count ||
+        (is_of_view ? at.column_no >= query->view->def->column_count
+                    : at.column_no >= query->ranges[at.range_no].column_count &&
+                          !column_is_system(at.column_no))) {
         return diag_fail(b->cx->diag, STATUS_CORRUPT, SQLSTATE_INTERNAL_ERROR,
                          "the stored text of a view does not fit what it reads");
     }
-    *expr_out = bind__copy(b, bind__shown_column(b, query, numbers[1], numbers[2]), numbers[0]);
+    if (is_of_view) {
+        query->view->is_read[at.column_no] = true;
+    }
+    *expr_out =
+        bind__copy(b,
+                   is_of_view ? bind__changed_view_column(b, query, at.range_no, at.column_no)
+                              : bind__shown_column(b, query, at.range_no, at.column_no),
+                   at.level);
     return STATUS_OK;
 }
 

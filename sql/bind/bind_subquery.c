@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/bind/written.h"
 
 static enum status
 fail(struct binder *b, int position, const char *sqlstate, const char *message)
@@ -230,6 +231,11 @@ bind__assigned_column(struct binder *b, struct scope *scope, const struct ast_ta
         return fail(b, ast->expr->position, SQLSTATE_FEATURE_NOT_SUPPORTED,
                     "volatile functions and row locks in SET (columns) = (sub-query) are not "
                     "supported");
+    }
+    if (bind__is_only_shown(b) && ast->column_no == 0) {
+        struct expr *whole = bind__new(b, EXPR_SUBQUERY, TYPE_RECORD, 0);
+        TRY(bind_inner_query(b, scope, ast->expr, &whole->op.subquery));
+        written__add(b, (struct written_note){.key = ast->expr, .expr = whole});
     }
     query = bind__select_from(b, query);
     query->targets[0] = query->targets[ast->column_no];

@@ -7,6 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/written.h"
 #include "sql/catalog/objects/trigger.h"
 
 /* Of a column with those of lower views put in. This bounds its depth for walks of the tree. */
@@ -150,7 +151,7 @@ enum status
 bind__open_changed_view(struct binder *b, struct query *change, const struct table_def *view)
 {
     struct query *query;
-    if (has_instead_trigger(view, change->kind)) {
+    if (bind__is_only_shown(b) || has_instead_trigger(view, change->kind)) {
         return STATUS_OK;
     }
     TRY(bind__view(b, NULL, view, &query));
@@ -184,6 +185,15 @@ bind__add_check(struct binder *b, struct query *change, struct constraint_def co
     change->checks = checks;
 }
 
+struct expr *
+bind__changed_view_column(struct binder *b, const struct query *change, unsigned range_no,
+                          unsigned no)
+{
+    struct expr *column = bind__copy(b, change->view->columns[no], 0);
+    bind__move_to_range(column, range_no);
+    return column;
+}
+
 struct name_space *
 bind__changed_names(struct binder *b, const struct query *change, unsigned range_no)
 {
@@ -202,8 +212,7 @@ bind__changed_names(struct binder *b, const struct query *change, unsigned range
     for (unsigned i = 0; i < named->column_count; i++) {
         names->columns[i].name = named->columns[i].name;
         names->columns[i].is_read = &change->view->is_read[i];
-        names->columns[i].expr = bind__copy(b, change->view->columns[i], 0);
-        bind__move_to_range(names->columns[i].expr, range_no);
+        names->columns[i].expr = bind__changed_view_column(b, change, range_no, i);
     }
     return names;
 }

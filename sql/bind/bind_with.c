@@ -5,6 +5,7 @@
  * of the name holds the error that it would be.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/written.h"
 
 static enum status
 check_with_names(struct binder *b, const struct ast_cte_list *list)
@@ -200,6 +201,7 @@ bind_change(struct binder *b, struct scope *scope, const struct ast_cte *cte,
     }
     const struct ast_statement *statement = cte->statement;
     with->changes = true;
+    written__add(b, (struct written_note){.key = with, .statement = statement});
     return statement->kind == AST_INSERT
                ? bind__insert(b, scope, &statement->insert, &with->query)
            : statement->kind == AST_UPDATE

@@ -44,7 +44,8 @@ MUST_CHECK enum status query_show_finalized(struct sql_context *cx, const struct
 struct body_statement {
     const struct user_function *routine;
     const struct ast_statement *ast;
-    struct query *query; /* `ast`, bound */
+    struct query *query;              /* `ast`, bound */
+    const struct written_note *notes; /* of that binding */
 };
 /* EXPR_TEXT_STORED is for the written statement, and the other forms are for the stored one.
  * EXPR_TEXT_LINE shows it as RETURN. 0A000 if it cannot be shown. */

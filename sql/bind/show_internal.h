@@ -26,9 +26,11 @@ struct shower {
     const struct show_frame *frames;     /* of a query; innermost first */
     struct buf *needs;                   /* struct column_need; NULL: nobody asks */
     const struct user_function *routine; /* whose parameters it may name; else NULL */
+    const struct written_note *notes;    /* of a statement of that routine */
     const struct merged_column *merged;  /* by the joins that it has shown with USING */
     unsigned indent;
     bool takes_params;
+    bool is_unqualified;   /* columns get no prefix */
     bool assumes_finalize; /* it writes the stored text of a finalized cluster */
     bool shown;
 };
@@ -95,8 +97,10 @@ MUST_CHECK enum status show__table(struct shower *s, const struct range *range);
 MUST_CHECK enum status show__from_item(struct shower *s, const struct from_item *item,
                                        bool is_right);
 MUST_CHECK enum status show__with(struct shower *s, const struct query *query);
-/* These two are for columns whose names nobody can ask for. */
-MUST_CHECK enum status show__targets(struct shower *s, struct target *targets, unsigned count);
+/* RETURNING. `names_matter`: somebody can ask for its columns. */
+MUST_CHECK enum status show__returning(struct shower *s, const struct query *change,
+                                       bool names_matter);
+/* For columns whose names nobody can ask for. */
 MUST_CHECK enum status show__query(struct shower *s, const struct query *query);
 
 /* ---- show_sql_form.c, and what it needs of show.c ---- */
@@ -121,6 +125,8 @@ void show__open(struct shower *s);
 void show__close(struct shower *s);
 
 /* ---- show_body.c ---- */
+/* The INSERT, UPDATE or DELETE of a WITH query. */
+MUST_CHECK enum status show__with_change(struct shower *s, const struct with_query *with);
 void show__parameter(struct shower *s, const struct expr *expr);
 
 /* ---- show_operands.c ---- */

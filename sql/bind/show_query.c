@@ -146,8 +146,8 @@ frame_of(const struct shower *s, const struct expr *column)
 }
 
 /* Only a scan gives tableoid. The condition of a policy is a query of one range without
- * targets, and is also asked of rows that no scan has read. That of a trigger has two ranges, and
- * its caller knows the table. */
+ * targets, and is also asked of rows that no scan has read. That of a trigger has two ranges,
+ * and its caller knows the table. */
 static bool
 keeps_tableoid(const struct shower *s, const struct show_frame *frame)
 {
@@ -206,7 +206,8 @@ show__range_column(struct shower *s, const struct expr *expr)
         buf_printf(s->out, "\"$%u.%u.%u\"", level_in_text(s, frame), range_no, no);
         return STATUS_OK;
     }
-    if (s->table == NULL || s->frames->outer != NULL) { /* not at the top of a policy */
+    const bool is_top_of_policy = s->table != NULL && s->frames->outer == NULL;
+    if (!is_top_of_policy && !s->is_unqualified) {
         catalog_quote_identifier(frame->names[range_no], s->out);
         buf_append_text(s->out, ".");
     }
@@ -249,7 +250,9 @@ given_name(const struct range *range, unsigned no)
     case RANGE_WORKING:
         return range->with->columns[no].name;
     case RANGE_SUBQUERY:
-        return range->subquery->kind == QUERY_VALUES ? "" : range->subquery->targets[no].name;
+        return range->subquery->kind == QUERY_VALUES ? ""
+               : range->subquery->table != NULL      ? range->subquery->returning[no].name
+                                                     : range->subquery->targets[no].name;
     default:
         return "";
     }
@@ -805,7 +808,7 @@ show__with(struct shower *s, const struct query *query)
                                     .subquery = with->query,
                                     .columns = with->columns,
                                     .column_count = with->column_count};
-        s->shown &= !with->changes; /* no view may */
+        s->shown &= !with->changes || s->routine != NULL; /* no view may */
         buf_append_text(s->out, i > 0                ? ", "
                                 : query->may_recurse ? " WITH RECURSIVE "
                                                      : " WITH ");
@@ -813,7 +816,8 @@ show__with(struct shower *s, const struct query *query)
         show_column_names(s, &named);
         buf_printf(s->out, " AS %s(", words[with->rows]);
         show__new_line(s, QUERY_INDENT, "");
-        TRY(show_query(s, with->query, &place));
+        TRY(with->changes && s->routine != NULL ? show__with_change(s, with)
+                                                : show_query(s, with->query, &place));
         show__new_line(s, QUERY_INDENT, ")");
     }
     if (query->with_count > 0) {
@@ -848,10 +852,16 @@ show_query(struct shower *s, const struct query *query, const struct place *plac
 }
 
 enum status
-show__targets(struct shower *s, struct target *targets, unsigned count)
+show__returning(struct shower *s, const struct query *change, bool names_matter)
 {
-    return show_targets(s, &(struct query){.targets = targets, .target_count = count},
-                        &(struct place){.names_matter = s->form == EXPR_TEXT_STORED});
+    if (change->returning_count == 0) {
+        return STATUS_OK;
+    }
+    show__new_line(s, 2, "RETURNING");
+    return show_targets(
+        s,
+        &(struct query){.targets = change->returning, .target_count = change->returning_count},
+        &(struct place){.names_matter = names_matter || s->form == EXPR_TEXT_STORED});
 }
 
 enum status

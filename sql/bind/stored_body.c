@@ -12,8 +12,9 @@ append_stored(struct sql_context *cx, const struct ast_create_function *ast,
     for (unsigned i = 0; i < ast->statement_count; i++) {
         struct bind_params params = bind_params_of_routine(routine, cx->arena);
         params.is_only_shown = true;
-        struct body_statement statement = {routine, &ast->statements[i], NULL};
+        struct body_statement statement = {.routine = routine, .ast = &ast->statements[i]};
         TRY(bind_locked_query(cx, statement.ast, &params, &statement.query));
+        statement.notes = params.notes;
         TRY(body_statement_show(&stored, &statement, EXPR_TEXT_STORED, needs, text));
         buf_append_text(text, ";");
     }
@@ -42,8 +43,9 @@ stored_body_show(struct sql_context *cx, const struct user_function *routine, st
     for (unsigned i = 0; i < script.count; i++) {
         struct bind_params params = bind_params_of_routine(routine, cx->arena);
         params.is_only_shown = true;
-        struct body_statement statement = {routine, script.statements[i], NULL};
+        struct body_statement statement = {.routine = routine, .ast = script.statements[i]};
         TRY(bind_query(cx, statement.ast, &params, &statement.query));
+        statement.notes = params.notes;
         TRY(body_statement_show(cx, &statement, is_atomic ? EXPR_TEXT_PLAIN : EXPR_TEXT_LINE,
                                 NULL, out));
         buf_append_text(out, is_atomic ? ";\n" : "");

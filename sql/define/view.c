@@ -4,6 +4,7 @@
 #include "sql/define/view.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
@@ -142,8 +143,9 @@ refuse_changes(struct sql_context *cx, const struct query *query)
 
 /* A view of something temporary is temporary itself. */
 static bool
-reads_temporary(const struct buf *needs)
+reads_temporary(const struct new_view *view)
 {
+    const struct buf *needs = view->needs;
     const struct column_need *all = (const struct column_need *)(const void *)needs->data;
     for (size_t i = 0; i < needs->size / sizeof(*all); i++) {
         if (object_is_temporary(all[i].relation)) {
@@ -155,19 +157,20 @@ reads_temporary(const struct buf *needs)
 
 static enum status
 choose_schema(struct sql_session *session, const struct ast_relation *view,
-              const struct buf *needs, struct sql_sink *sink, uint32_t *schema_out)
+              const struct new_view *made, struct sql_sink *sink, uint32_t *schema_out)
 {
     struct ast_relation name = *view;
     if (name.is_unlogged) {
         return diag_fail(session_context(session)->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "views cannot be unlogged because they do not have storage");
     }
-    if (!name.is_temporary && name.schema == NULL && reads_temporary(needs)) {
+    if (!name.is_temporary && name.schema == NULL &&
+        (reads_temporary(made) || temporary_function_in(slice_from_text(made->query)) != 0)) {
         name.is_temporary = true;
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                        "view \"%s\" will be a temporary view", view->name);
     }
-    name.is_temporary |= reads_temporary(needs);
+    name.is_temporary |= reads_temporary(made);
     return ddl__schema(session, &name, schema_out);
 }
 
@@ -178,7 +181,7 @@ add_view(struct sql_session *session, const struct ast_create_view *ast, struct 
     struct sql_context *cx = session_context(session);
     const struct table_def *old = NULL;
     uint32_t schema;
-    TRY(choose_schema(session, &ast->view, view->needs, sink, &schema));
+    TRY(choose_schema(session, &ast->view, view, sink, &schema));
     TRY(find_replaced(session, ast, schema, &old));
     if (old != NULL) {
         TRY(check_replacement(cx, old, view));
@@ -234,7 +237,7 @@ ddl__materialize(struct sql_context *cx, struct object_id table, const struct qu
     struct new_view view = {.needs = &needs};
     TRY(refuse_changes(cx, query));
     enum status status = stored_make_query(cx, query, &view.query, &needs);
-    if (status == STATUS_OK && reads_temporary(&needs)) {
+    if (status == STATUS_OK && reads_temporary(&view)) {
         status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "materialized views must not use temporary tables or views");
     }

@@ -220,7 +220,8 @@ read_body_statement(struct reader *reader, const PgQuery__Node *node,
         return STATUS_UNSUPPORTED;
     }
     const enum ast_statement_kind kind = statement->kind;
-    return kind == AST_SELECT || kind == AST_INSERT || kind == AST_UPDATE || kind == AST_DELETE
+    return kind == AST_SELECT || kind == AST_INSERT || kind == AST_UPDATE ||
+                   kind == AST_DELETE || kind == AST_MERGE
                ? STATUS_OK
                : diag_fail(reader->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "%s is not yet supported in unquoted SQL function body",

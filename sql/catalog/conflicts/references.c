@@ -296,8 +296,9 @@ references_hold_type(struct sql_context *cx, const struct type *type, unsigned a
 enum status
 references_hold_function(struct sql_context *cx, uint32_t oid)
 {
-    TRY(temporary_refuse_function(cx, oid));
-    return hold(cx, &function_kind, (struct reference){.object = oid});
+    return object_is_temporary((struct object_id){oid})
+               ? STATUS_OK
+               : hold(cx, &function_kind, (struct reference){.object = oid});
 }
 
 enum status

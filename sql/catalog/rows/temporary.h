@@ -66,5 +66,12 @@ void temporary_pack(const struct temporary *temporary, struct buf *image);
 void temporary_unpack(struct temporary *temporary, struct reader *image);
 /* Storage forgets it all. No transaction of the session is open any more. */
 void temporary_close(struct temporary *temporary, struct store *store);
-/* 0A000 for a function of pg_temp: a definition that uses it would outlive the session. */
+/* The first function of pg_temp that a stored text calls; 0: none. */
+uint32_t temporary_function_in(struct slice stored);
+/* 0A000 for a function of pg_temp: a permanent object that uses it would outlive the
+ * session. */
 MUST_CHECK enum status temporary_refuse_function(struct sql_context *cx, uint32_t oid);
+/* The same for the stored texts in the catalog row of a permanent object. */
+MUST_CHECK enum status temporary_refuse_calls(struct sql_context *cx,
+                                              const struct table_def *table,
+                                              const struct value *values);

@@ -13,20 +13,20 @@
 /* The end of a session drops its temporary objects without looking for dependents. */
 static enum status
 refuse_temporary(struct sql_context *cx, const struct user_function *function,
-                 const struct buf *needs, const char *what)
+                 const struct buf *needs)
 {
-    bool is_temporary = schema_is_temporary(function->schema);
     struct column_need need;
     for (size_t at = 0; at < needs->size; at += sizeof(need)) {
         memcpy(&need, needs->data + at, sizeof(need));
-        is_temporary |= object_is_temporary(need.relation);
+        if (object_is_temporary(need.relation) && !schema_is_temporary(function->schema)) {
+            diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "a permanent routine that depends on a temporary relation is not supported");
+            diag_hint(cx->diag, "Create the routine in the schema pg_temp.");
+            return STATUS_UNSUPPORTED;
+        }
     }
-    return !is_temporary
-               ? STATUS_OK
-               : diag_fail(
-                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "%s in a temporary schema or over a temporary relation is not supported",
-                     what);
+    return STATUS_OK;
 }
 
 static enum status
@@ -47,9 +47,7 @@ add_needs_of_defaults(struct sql_context *cx, const struct user_function *functi
                        sizeof(struct column_need));
         }
     }
-    return needs->size == 0
-               ? STATUS_OK
-               : refuse_temporary(cx, function, needs, "a default that names a relation");
+    return STATUS_OK;
 }
 
 static enum status
@@ -66,8 +64,8 @@ store(struct sql_session *session, const struct ast_create_function *ast,
         }
         TRY(catalog_require_routines(cx, "a function body with RETURN or BEGIN ATOMIC"));
         TRY(stored_body_make(cx, ast, function, needs));
-        TRY(refuse_temporary(cx, function, needs, "an unquoted SQL function body"));
     }
+    TRY(refuse_temporary(cx, function, needs));
     TRY(ddl__store_routine(session, ast->or_replace, function));
     return catalog_set_function_needs(cx, function->func.oid, needs);
 }

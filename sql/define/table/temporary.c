@@ -186,7 +186,7 @@ note_temporary(void *arg, struct sql_context *cx, const struct table_def *table)
     return STATUS_OK;
 }
 
-/* No definition uses them, so nothing goes with them. */
+/* Only other temporary routines still use them. */
 static enum status
 drop_routines(struct sql_context *cx)
 {
@@ -208,7 +208,6 @@ ddl_discard_temporary(struct sql_session *session)
     }
     struct buf ids = BUF_EMPTY;
     TRY(session_refresh_latest(session, cx->diag));
-    TRY(drop_routines(cx));
     enum status status = catalog_each_temporary_table(cx, note_temporary, &ids);
     size_t count = ids.size / sizeof(struct object_id);
     if (status == STATUS_OK && count > 0) {
@@ -216,6 +215,7 @@ ddl_discard_temporary(struct sql_session *session)
                                 (unsigned)count);
     }
     buf_deinit(&ids);
+    status = status == STATUS_OK ? drop_routines(cx) : status;
     cx->temporary->discarded = status == STATUS_OK && !session_in_block(session);
     return status;
 }

@@ -235,31 +235,35 @@ temporary_function__in_a_definition__0a000(void **state)
         {"CREATE FUNCTION pg_temp.own() RETURNS int LANGUAGE sql AS 'SELECT 1'",
          "CREATE FUNCTION\n"},
         {"CREATE FUNCTION outliving() RETURNS int RETURN pg_temp.own()",
-         "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
-        {"CREATE VIEW outliving AS SELECT pg_temp.own()",
-         "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
+         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
+        {"CREATE VIEW implied AS SELECT pg_temp.own()",
+         "NOTICE 00000: view \"implied\" will be a temporary view\nCREATE VIEW\n"},
+        {"SELECT relpersistence FROM pg_class WHERE relname = 'implied'",
+         "[relpersistence]\nt\nSELECT 1\n"},
+        {"CREATE FUNCTION outliving(a int = pg_temp.own()) RETURNS int LANGUAGE sql AS 'SELECT "
+         "1'",
+         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
+        {"CREATE VIEW public.outliving AS SELECT pg_temp.own()",
+         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
         {"CREATE TABLE outliving (a int DEFAULT pg_temp.own())",
-         "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
+         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
     };
     struct fixture *f = *state;
+    lab_finalize(&f->lab);
     EXPECT_ALL(&f->a, cases);
 }
 
 static void
 standard_body__what_cannot_be_kept__0a000(void **state)
 {
+#define OVER_TEMPORARY                                                                         \
+    "ERROR 0A000: a permanent routine that depends on a temporary relation is not supported\n" \
+    "HINT: Create the routine in the schema pg_temp.\n"
     static const struct sql_case cases[] = {
-        {"CREATE TABLE kept (a int)", "CREATE TABLE\n"},
-        {"CREATE PROCEDURE p() BEGIN ATOMIC WITH w AS (DELETE FROM kept) SELECT 1; END",
-         "ERROR 0A000: a WITH query that writes is not supported in an unquoted SQL function "
-         "body\n"},
         {"CREATE TEMP TABLE passing (a int)", "CREATE TABLE\n"},
-        {"CREATE FUNCTION f() RETURNS int RETURN (TABLE passing)",
-         "ERROR 0A000: an unquoted SQL function body in a temporary schema or over a temporary "
-         "relation is not supported\n"},
+        {"CREATE FUNCTION f() RETURNS int RETURN (TABLE passing)", OVER_TEMPORARY},
         {"CREATE FUNCTION f(a regclass = 'passing') RETURNS int LANGUAGE sql AS ''",
-         "ERROR 0A000: a default that names a relation in a temporary schema or over a "
-         "temporary relation is not supported\n"},
+         OVER_TEMPORARY},
     };
     struct fixture *f = *state;
     lab_finalize(&f->lab);
