@@ -9,8 +9,10 @@
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
 #include "sql/define/locked_names.h"
+#include "sql/define/named_object.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
+#include "sql/func/system/object_address.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
@@ -28,6 +30,18 @@ find_constraint(struct sql_context *cx, const struct ast_comment *ast,
                               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                                           "constraint \"%s\" for table \"%s\" does not exist",
                                           ast->name, table->name);
+}
+
+static enum status
+find_rule(struct sql_context *cx, const char *name, const struct table_def *view,
+          struct comment_place *place)
+{
+    TRY(catalog_rule_id(cx, view->id, name, &place->object));
+    place->class_id = CLASS_RULE;
+    return place->object != 0
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                           "rule \"%s\" for relation \"%s\" does not exist", name, view->name);
 }
 
 static enum status
@@ -75,6 +89,9 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     TRY(ddl__get_owned(cx, &ast->relation, &table));
     if (ast->kind == AST_COMMENT_CONSTRAINT) {
         return find_constraint(cx, ast, table, place);
+    }
+    if (ast->kind == AST_COMMENT_RULE) {
+        return find_rule(cx, ast->name, table, place);
     }
     if (ast->kind == AST_COMMENT_POLICY) {
         const struct policy_def *policy = policy_by_name(table, ast->name);
@@ -192,16 +209,26 @@ find_further(struct sql_session *session, const struct ast_comment *ast,
     case AST_COMMENT_LARGE_OBJECT:
         place->class_id = COMMENT_ON_LARGE_OBJECT;
         return find_large_object(cx, ast->name, &place->object);
-    default:
+    case AST_COMMENT_RULE:
+        return find_in_relation(session, ast, place);
+    case AST_COMMENT_WRAPPER:
+    case AST_COMMENT_SERVER:
         place->class_id = is_server ? COMMENT_ON_SERVER : COMMENT_ON_WRAPPER;
         TRY(foreign__lock(session));
         return find_owned(cx, is_server ? ACL_SERVER : ACL_WRAPPER, ast->name, &place->object);
+    default:
+        TRY(ddl__find_builtin_object(session, ast, place));
+        return ddl__require_builtin_owner(
+            cx, place,
+            ast->name != NULL && ast->relation.name != NULL
+                ? arena_printf(cx->arena, "%s.%s", ast->name, ast->relation.name)
+                : ast->relation.name);
     }
 }
 
-static enum status
-find_place(struct sql_session *session, const struct ast_comment *ast,
-           struct comment_place *place)
+enum status
+ddl__lock_named_object(struct sql_session *session, const struct ast_comment *ast,
+                       struct comment_place *place)
 {
     struct sql_context *cx = session_context(session);
     struct database database;
@@ -218,15 +245,14 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
     case AST_COMMENT_TYPE:
         place->class_id = COMMENT_ON_TYPE;
         return find_type(cx, ast, &place->object);
-    case AST_COMMENT_DOMAIN_CONSTRAINT:
-    case AST_COMMENT_CAST:
-    case AST_COMMENT_TABLESPACE:
-    case AST_COMMENT_WRAPPER:
-    case AST_COMMENT_SERVER:
-    case AST_COMMENT_LARGE_OBJECT:
-        return find_further(session, ast, place);
-    default:
+    case AST_COMMENT_RELATION:
+    case AST_COMMENT_COLUMN:
+    case AST_COMMENT_CONSTRAINT:
+    case AST_COMMENT_POLICY:
+    case AST_COMMENT_TRIGGER:
         return find_in_relation(session, ast, place);
+    default:
+        return find_further(session, ast, place);
     }
 }
 
@@ -238,6 +264,6 @@ statement_comment(struct sql_session *session, struct run *run, struct sql_sink 
     UNUSED(result);
     const struct ast_comment *ast = &run->compiled->ast->comment;
     struct comment_place place = {0};
-    TRY(find_place(session, ast, &place));
+    TRY(ddl__lock_named_object(session, ast, &place));
     return catalog_set_comment(session_context(session), &place, ast->text);
 }

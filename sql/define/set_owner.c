@@ -1,6 +1,8 @@
 /* set_owner.c: ALTER .. OWNER TO.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/ddl_log.h"
+#include "sql/define/named_object.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
 #include "sql/session/run.h"
@@ -23,7 +25,8 @@ check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
                                         "permission denied to change owner of database");
     }
     if (ref.kind == ACL_TABLESPACE || ref.kind == ACL_LARGE_OBJECT ||
-        ref.kind == ACL_EXTENSION || ref.kind == ACL_EVENT_TRIGGER) {
+        ref.kind == ACL_LANGUAGE || ref.kind == ACL_EXTENSION ||
+        ref.kind == ACL_EVENT_TRIGGER) {
         return STATUS_OK;
     }
     if (ref.kind == ACL_SCHEMA) {
@@ -62,8 +65,10 @@ ddl_change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
     }
     TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
     TRY(is_superuser ? STATUS_OK : check_handover(cx, ref, schema, &owner));
-    if (ref.id < CATALOG_OBJECT_ID_END && ref.kind != ACL_DATABASE &&
-        ref.kind != ACL_LARGE_OBJECT && ref.id != SCHEMA_PUBLIC) {
+    if (ref.kind == ACL_LANGUAGE) {
+        TRY(catalog_require_databases(cx, "another owner for a language"));
+    } else if (ref.id < CATALOG_OBJECT_ID_END && ref.kind != ACL_DATABASE &&
+               ref.kind != ACL_LARGE_OBJECT && ref.id != SCHEMA_PUBLIC) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "another owner for a built-in object is not supported");
     }
@@ -118,6 +123,9 @@ statement_set_owner(struct sql_session *session, struct run *run, struct sql_sin
         TRY(ddl__lock_routine(session, &ast->object, ROUTINE_ALTER, &function));
         return ddl_change_owner(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
                                 function->schema, ast->role);
+    }
+    if (ast->kind == AST_OWNED_BUILTIN) {
+        return ddl__change_builtin_owner(session, ast->builtin, ast->role);
     }
     if (ast->kind == AST_OWNED_TYPE) {
         return change_type_owner(session, ast);

@@ -552,10 +552,12 @@ struct ast_set_owner {
         AST_OWNED_DATABASE,
         AST_OWNED_LARGE_OBJECT,
         AST_OWNED_TYPE,
-        AST_OWNED_FUNCTION
+        AST_OWNED_FUNCTION,
+        AST_OWNED_BUILTIN
     } kind;
     struct ast_signature object;
-    const char *role; /* NULL: the user's own */
+    struct ast_comment *builtin; /* in its place: a language, a collation or their like */
+    const char *role;            /* NULL: the user's own */
 };
 
 struct ast_drop {
@@ -957,6 +959,7 @@ struct ast_statement {
         struct ast_create_as create_as;
         struct ast_refresh refresh;
         struct ast_comment comment;
+        struct ast_depends depends;
         struct ast_drop drop;
         struct ast_truncate truncate;
         struct ast_transaction transaction;

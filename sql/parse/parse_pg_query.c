@@ -125,6 +125,17 @@ parse__names(struct reader *reader, size_t count, PgQuery__Node **nodes)
 /* ---- statements ---- */
 
 static enum status
+read_builtin_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node, const char *tag,
+                   struct ast_statement *statement)
+{
+    struct ast_set_owner *set = &statement->set_owner;
+    statement->tag = tag;
+    set->kind = AST_OWNED_BUILTIN;
+    set->builtin = arena_new(reader->arena, struct ast_comment);
+    return parse__named_object(reader, node->object_type, node->object, set->builtin);
+}
+
+static enum status
 read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
                struct ast_statement *statement)
 {
@@ -164,6 +175,14 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
         set->kind = AST_OWNED_FUNCTION;
         return parse__signature(reader, node->object_type, node->object->object_with_args,
                                 &set->object);
+    case PG_QUERY__OBJECT_TYPE__OBJECT_LANGUAGE:
+        return read_builtin_owner(reader, node, "ALTER LANGUAGE", statement);
+    case PG_QUERY__OBJECT_TYPE__OBJECT_COLLATION:
+        return read_builtin_owner(reader, node, "ALTER COLLATION", statement);
+    case PG_QUERY__OBJECT_TYPE__OBJECT_OPCLASS:
+        return read_builtin_owner(reader, node, "ALTER OPERATOR CLASS", statement);
+    case PG_QUERY__OBJECT_TYPE__OBJECT_OPFAMILY:
+        return read_builtin_owner(reader, node, "ALTER OPERATOR FAMILY", statement);
     default:
         return parse__refuse_object(reader, "ALTER", node->object_type, " .. OWNER TO");
     }

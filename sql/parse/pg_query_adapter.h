@@ -291,6 +291,10 @@ MUST_CHECK enum status parse__create_operator(struct reader *reader,
                                               const PgQuery__DefineStmt *node,
                                               struct ast_create_function *create);
 /* pg_query_comment.c */
+/* The name of an object, as COMMENT ON has it. STATUS_NOT_FOUND: no such kind is built. */
+MUST_CHECK enum status parse__named_object(struct reader *reader, PgQuery__ObjectType type,
+                                           const PgQuery__Node *object,
+                                           struct ast_comment *name);
 MUST_CHECK enum status parse__comment(struct reader *reader, const PgQuery__CommentStmt *node,
                                       struct ast_comment *comment);
 

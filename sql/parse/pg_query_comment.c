@@ -26,7 +26,13 @@ read_commented(struct reader *reader, const PgQuery__Node *object, struct ast_co
         TRY(parse__type(reader, names->items[0]->type_name, &comment->types[0]));
         return parse__type(reader, names->items[1]->type_name, &comment->types[1]);
     }
-    if (comment->kind != AST_COMMENT_RELATION) {
+    if (comment->kind == AST_COMMENT_OPERATOR_CLASS ||
+        comment->kind == AST_COMMENT_OPERATOR_FAMILY) {
+        comment->name = parse__string(reader, names->items[0]);
+        parse__last_names(reader, count - 1, names->items + 1, &comment->relation);
+        return STATUS_OK;
+    }
+    if (comment->kind != AST_COMMENT_RELATION && comment->kind != AST_COMMENT_COLLATION) {
         comment->name = parse__string(reader, names->items[--count]);
     }
     if (count == 0) {
@@ -38,8 +44,8 @@ read_commented(struct reader *reader, const PgQuery__Node *object, struct ast_co
 }
 
 enum status
-parse__comment(struct reader *reader, const PgQuery__CommentStmt *node,
-               struct ast_comment *comment)
+parse__named_object(struct reader *reader, PgQuery__ObjectType type,
+                    const PgQuery__Node *object, struct ast_comment *name)
 {
     static const struct {
         PgQuery__ObjectType type;
@@ -69,16 +75,34 @@ parse__comment(struct reader *reader, const PgQuery__CommentStmt *node,
         {PG_QUERY__OBJECT_TYPE__OBJECT_FDW, AST_COMMENT_WRAPPER, AST_OBJECT_OTHER},
         {PG_QUERY__OBJECT_TYPE__OBJECT_FOREIGN_SERVER, AST_COMMENT_SERVER, AST_OBJECT_OTHER},
         {PG_QUERY__OBJECT_TYPE__OBJECT_LARGEOBJECT, AST_COMMENT_LARGE_OBJECT, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_RULE, AST_COMMENT_RULE, AST_OBJECT_TABLE},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_LANGUAGE, AST_COMMENT_LANGUAGE, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_COLLATION, AST_COMMENT_COLLATION, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_ACCESS_METHOD, AST_COMMENT_ACCESS_METHOD,
+         AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_OPCLASS, AST_COMMENT_OPERATOR_CLASS, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_OPFAMILY, AST_COMMENT_OPERATOR_FAMILY, AST_OBJECT_OTHER},
     };
     size_t i = 0;
-    while (i < ARRAY_SIZE(kinds) && kinds[i].type != node->objtype) {
+    while (i < ARRAY_SIZE(kinds) && kinds[i].type != type) {
         i++;
     }
     if (i == ARRAY_SIZE(kinds)) {
-        return parse__refuse_object(reader, "COMMENT ON", node->objtype, "");
+        return STATUS_NOT_FOUND;
     }
-    comment->kind = kinds[i].kind;
-    comment->object = kinds[i].object;
+    name->kind = kinds[i].kind;
+    name->object = kinds[i].object;
+    return read_commented(reader, object, name);
+}
+
+enum status
+parse__comment(struct reader *reader, const PgQuery__CommentStmt *node,
+               struct ast_comment *comment)
+{
     comment->text = parse__text(reader, node->comment);
-    return read_commented(reader, node->object, comment);
+    const enum status status =
+        parse__named_object(reader, node->objtype, node->object, comment);
+    return status == STATUS_NOT_FOUND
+               ? parse__refuse_object(reader, "COMMENT ON", node->objtype, "")
+               : status;
 }

@@ -1,4 +1,5 @@
-/* pg_query_extension.c: reads CREATE, ALTER and DROP EXTENSION, and COMMENT ON EXTENSION.
+/* pg_query_extension.c: reads CREATE, ALTER and DROP EXTENSION, and COMMENT and DEPENDS ON
+ * EXTENSION.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
@@ -56,6 +57,36 @@ read_general_form(struct reader *reader, const PgQuery__Node *node,
     return STATUS_OK;
 }
 
+static enum status
+read_depends(struct reader *reader, const PgQuery__AlterObjectDependsStmt *node,
+             struct ast_statement *statement)
+{
+    struct ast_depends *depends = &statement->depends;
+    statement->kind = AST_DEPENDS;
+    *depends = (struct ast_depends){.extension = parse__text(reader, node->extname->sval),
+                                    .removes = node->remove};
+    switch (node->object_type) {
+    case PG_QUERY__OBJECT_TYPE__OBJECT_INDEX:
+        statement->tag = "ALTER INDEX";
+        depends->object.object = AST_OBJECT_INDEX;
+        break;
+    case PG_QUERY__OBJECT_TYPE__OBJECT_MATVIEW:
+        statement->tag = "ALTER MATERIALIZED VIEW";
+        depends->object.object = AST_OBJECT_MATERIALIZED;
+        break;
+    case PG_QUERY__OBJECT_TYPE__OBJECT_TRIGGER:
+        statement->tag = "ALTER TRIGGER";
+        depends->object.kind = AST_COMMENT_TRIGGER;
+        depends->object.name = parse__string(reader, node->object->list->items[0]);
+        break;
+    default:
+        statement->tag = parse__alter_routine_tag(node->object_type);
+        return parse__signature(reader, node->object_type, node->object->object_with_args,
+                                &depends->routine);
+    }
+    return parse__relation(reader, node->relation, &depends->object.relation);
+}
+
 enum status
 parse__extension_statement(struct reader *reader, const PgQuery__Node *node,
                            struct ast_statement *statement)
@@ -73,6 +104,8 @@ parse__extension_statement(struct reader *reader, const PgQuery__Node *node,
         extension->name = parse__text(reader, node->alter_extension_stmt->extname);
         return read_options(reader, node->alter_extension_stmt->n_options,
                             node->alter_extension_stmt->options, extension);
+    case PG_QUERY__NODE__NODE_ALTER_OBJECT_DEPENDS_STMT:
+        return read_depends(reader, node->alter_object_depends_stmt, statement);
     case PG_QUERY__NODE__NODE_ALTER_EXTENSION_CONTENTS_STMT:
         return parse__unsupported(reader, "ALTER EXTENSION with ADD or DROP", -1);
     default:

@@ -326,6 +326,17 @@ revoke_all(struct sql_context *cx, struct object_ref ref, uint32_t role)
     return status;
 }
 
+static enum status
+refuse_language(struct sql_context *cx, const struct securable *language)
+{
+    const char *name;
+    TRY(securable_describe(cx, language, &name));
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop %s because it is required by the database system", name);
+    diag_hint(cx->diag, "Use REASSIGN OWNED first.");
+    return STATUS_INVALID;
+}
+
 /* Revokes the role's privileges, and appends a struct securable for each object to drop. */
 static enum status
 collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
@@ -344,6 +355,8 @@ collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
             TRY(default_acl_drop(cx, object->ref.id));
         } else if (is_owned(object, role) && object->ref.kind == ACL_LARGE_OBJECT) {
             TRY(large_object_drop(cx, &(struct large_object){.id = object->ref.id}));
+        } else if (is_owned(object, role) && object->ref.kind == ACL_LANGUAGE) {
+            return refuse_language(cx, object);
         } else if (is_owned(object, role) && object->ref.kind != ACL_DATABASE &&
                    object->ref.kind != ACL_TABLESPACE) {
             buf_append(owned, object, sizeof(*object));

@@ -122,7 +122,7 @@ for value in "'t'::regclass::oid" "ARRAY[1, 't'::regclass::oid]" "ROW('t'::regcl
     in_db shop "$R" "DROP TABLE names"
 done
 in_db shop "$R" "CREATE TABLE numbers AS SELECT lo_create('t'::regclass) AS id UNION ALL VALUES (1259), (4000000000), (NULL::oid)" >/dev/null
-for statement in "ALTER DATABASE postgres RENAME TO first" "GRANT SELECT ON pg_authid TO ann" "COMMENT ON SCHEMA pg_catalog IS 'x'" "RESTORE SNAPSHOT s"; do
+for statement in "ALTER DATABASE postgres RENAME TO first" "GRANT SELECT ON pg_authid TO ann" "RESTORE SNAPSHOT s"; do
     PGDATABASE=shop fails_with 0A000 "$R" "$statement"
 done
 

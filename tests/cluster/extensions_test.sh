@@ -113,7 +113,7 @@ must "$R" "DROP EXTENSION IF EXISTS pg_stat_statements"
 equal "after a drop" plpgsql:pg_catalog "$(extensions_of postgres)"
 
 say "what is not built"
-for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "COMMENT ON EXTENSION plpgsql IS 'other'" \
+for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "ALTER LANGUAGE plpgsql RENAME TO other" \
     'ALTER EXTENSION "uuid-ossp" ADD TABLE t' 'ALTER EXTENSION "uuid-ossp" SET SCHEMA pg_catalog' \
     "ALTER FUNCTION e.uuid_generate_v5 CALLED ON NULL INPUT" "CREATE OR REPLACE FUNCTION e.uuid_nil() RETURNS uuid LANGUAGE sql AS 'SELECT NULL::uuid'" \
     "CREATE FUNCTION f() RETURNS uuid LANGUAGE c AS 'uuid-ossp uuid_nil'"; do

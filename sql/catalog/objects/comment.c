@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/func/descriptions.h"
 
 #define PUBLIC_COMMENT "standard public schema"
 
@@ -23,14 +24,29 @@ key_of(const struct sql_context *cx, const struct comment_place *place, struct v
     keys[2] = value_i32((int32_t)(is_large ? place->object : place->attribute_no));
 }
 
+/* Does every cluster have a text for the object? An empty comment then hides that. */
+static bool
+has_first_text(const struct comment_place *place)
+{
+    unsigned count;
+    const struct object_description *all = object_descriptions(&count);
+    bool has = false;
+    for (unsigned i = 0; i < count; i++) {
+        has |= all[i].object == place->object && all[i].class_id == place->class_id;
+    }
+    return has;
+}
+
 enum status
 catalog_set_comment(struct sql_context *cx, const struct comment_place *place, const char *text)
 {
     struct value keys[3];
     key_of(cx, place, keys);
-    if (place->object < CATALOG_OBJECT_ID_END && !comment_is_shared(place->class_id) &&
-        place->class_id != COMMENT_ON_LARGE_OBJECT && place->object != SCHEMA_PUBLIC) {
-        TRY(catalog_require_postgres(cx, "COMMENT on a built-in object"));
+    bool is_stored = text != NULL && text[0] != '\0';
+    if (!is_stored && has_first_text(place)) {
+        TRY(catalog__has_databases(cx,
+                                   &is_stored)); /* release 0.6.0 would show the empty text */
+        text = "";
     }
     if (cx->ddl_log != NULL) {
         cx->ddl_log->commented = (struct object_address){place->class_id, place->object,
@@ -38,7 +54,7 @@ catalog_set_comment(struct sql_context *cx, const struct comment_place *place, c
     }
     TRY(references_hold_commented(cx, place->class_id, place->object));
     TRY(catalog__delete_where(cx, COMMENT_INDEX, keys, 3));
-    if (text != NULL && text[0] != '\0') {
+    if (is_stored) {
         struct catalog_row row;
         catalog__row_init(cx->catalog->catalogs, &row, RUSTYDB_COMMENT_OID);
         memcpy(row.values, keys, sizeof(keys));
@@ -55,6 +71,13 @@ catalog__drop_comments(struct sql_context *cx, uint32_t object)
     struct value key = value_oid(object);
     TRY(catalog__delete_where(cx, COMMENT_INDEX, &key, 1));
     return references_check_uncommented(cx, object);
+}
+
+enum status
+catalog__drop_class_comment(struct sql_context *cx, uint32_t class_id, uint32_t object)
+{
+    const struct value keys[] = {value_oid(object), value_oid(class_id)};
+    return catalog__delete_where(cx, COMMENT_INDEX, keys, ARRAY_SIZE(keys));
 }
 
 enum status
@@ -140,7 +163,8 @@ add_rows(struct sql_context *cx, bool of_shared, const struct value *keys, unsig
         }
         const uint32_t class_id = scan.values[COL_RUSTYDB_COMMENT_CLASSOID].u32;
         const bool is_large = class_id == COMMENT_ON_LARGE_OBJECT;
-        if (comment_is_shared(class_id) == of_shared && !(is_large && key_count == 1)) {
+        if (comment_is_shared(class_id) == of_shared && !(is_large && key_count == 1) &&
+            scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.size > 0) {
             struct value *v = view_rows_add(rows);
             memcpy(v, scan.values, 3 * sizeof(*v));
             if (is_large) {

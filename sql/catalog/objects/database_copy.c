@@ -368,15 +368,13 @@ write_row(const struct copying *c, const struct source_row *row, struct buf *rel
     return catalog__insert_unheld(c->to, table, v);
 }
 
-/* Comments and statistics of built-in objects stay with the database `postgres`. */
+/* Statistics of built-in objects stay with the database `postgres`. */
 static bool
 is_copied(const struct copying *c, const struct catalog_scan *scan)
 {
     uint32_t id = scan->values[0].u32, table = scan->table->id.v;
     return catalog__scan_database(scan) == c->from->database_id &&
-           ((table != RUSTYDB_COMMENT_OID && table != PG_STATISTIC_OID) ||
-            id >= CATALOG_OBJECT_ID_END || id == SCHEMA_PUBLIC ||
-            is_large_comment(scan->table, scan->values));
+           (table != PG_STATISTIC_OID || id >= CATALOG_OBJECT_ID_END);
 }
 
 /* Only the database `postgres` can have other privileges on these than their first. */

@@ -9,6 +9,8 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/operator_class.h"
+#include "sql/func/system/object_address.h"
 #include "sql/types/array.h"
 
 #define EXTENSIONS_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -219,6 +221,20 @@ catalog_put_extension(struct sql_context *cx, struct installed_extension *extens
     return catalog__finish_change(cx);
 }
 
+/* Its access method, operator classes and families have ids like those of built-in objects. */
+static enum status
+drop_fixed_comments(struct sql_context *cx, const struct extension *code)
+{
+    TRY(code->method == NULL
+            ? STATUS_OK
+            : catalog__drop_class_comment(cx, CLASS_ACCESS_METHOD, code->method->oid));
+    for (unsigned i = 0; i < code->class_count; i++) {
+        TRY(catalog__drop_class_comment(cx, CLASS_OPERATOR_CLASS, code->classes[i].oid));
+        TRY(catalog__drop_class_comment(cx, CLASS_OPERATOR_FAMILY, code->classes[i].family));
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog_drop_extension(struct sql_context *cx, uint32_t id)
 {
@@ -237,5 +253,11 @@ catalog_drop_extension(struct sql_context *cx, uint32_t id)
     TRY(wrapper == NULL ? STATUS_OK : catalog_drop_foreign(cx, wrapper->id));
     TRY(catalog__drop_securable(cx, id));
     TRY(catalog__drop_comments(cx, id));
+    const struct extension *code =
+        extension != NULL ? extension_by_name(extension->name) : NULL;
+    TRY(code == NULL ? STATUS_OK : drop_fixed_comments(cx, code));
+    txn_next_command(cx->txn); /* most of what DEPENDS ON it has gone with its rows */
+    const struct value key = value_oid(id);
+    TRY(catalog__delete_where(cx, DEPEND_REFERENCE_INDEX, &key, 1));
     return delete_row(cx, id);
 }

@@ -71,9 +71,6 @@ MUST_CHECK enum status catalog__mark_triggers(struct sql_context *cx, struct obj
 /* ---- trigger.c, text/trigger_text.c ---- */
 MUST_CHECK enum status catalog__load_triggers(struct sql_context *cx,
                                               struct cached_table *table);
-/* In cx->arena; NULL: there is none. */
-MUST_CHECK enum status catalog__find_trigger(struct sql_context *cx, uint32_t id,
-                                             struct trigger_def **trigger_out);
 /* A hook of sql/func/func_catalog.h. */
 MUST_CHECK enum status catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty,
                                              struct buf *out, bool *found_out);
@@ -106,6 +103,9 @@ MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx, bool of
                                                  const struct value *object,
                                                  struct view_rows *rows);
 MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t object);
+/* For an id that an object of another class may have, too. */
+MUST_CHECK enum status catalog__drop_class_comment(struct sql_context *cx, uint32_t class_id,
+                                                   uint32_t object);
 MUST_CHECK enum status catalog__drop_large_comment(struct sql_context *cx, uint32_t object);
 /* Writes the row with the first comment of the schema `public`. */
 MUST_CHECK enum status catalog__add_public_comment(struct sql_context *cx);

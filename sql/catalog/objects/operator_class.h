@@ -8,6 +8,10 @@
 #include "sql/catalog/catalog.h"
 #include "sql/func/operator_class.h"
 
+/* The only access method of tables. */
+#define HEAP_METHOD_OID 2U
+#define HEAP_METHOD_NAME "heap"
+
 /* One that is built in, or of an extension that the database has. 42704, 0A000. */
 MUST_CHECK enum status index_method_find(struct sql_context *cx, const char *name,
                                          const struct index_method **method_out);

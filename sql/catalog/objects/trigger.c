@@ -166,7 +166,7 @@ catalog__load_triggers(struct sql_context *cx, struct cached_table *table)
 }
 
 enum status
-catalog__find_trigger(struct sql_context *cx, uint32_t id, struct trigger_def **trigger_out)
+catalog_trigger_by_id(struct sql_context *cx, uint32_t id, struct trigger_def **trigger_out)
 {
     return read_triggers(cx, TRIGGER_OID_INDEX, id, cx->arena, trigger_out);
 }
@@ -182,7 +182,7 @@ catalog_triggers_over(struct sql_context *cx, struct object_id relation, unsigne
     for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(struct object_id); i++) {
         if (catalog__id_at(&ids, i).v != last) {
             last = catalog__id_at(&ids, i).v;
-            status = catalog__find_trigger(cx, last, list_out);
+            status = catalog_trigger_by_id(cx, last, list_out);
             list_out = *list_out != NULL ? &(*list_out)->next : list_out;
         }
     }
@@ -326,7 +326,7 @@ catalog_drop_trigger(struct sql_context *cx, struct object_id id)
     struct trigger_def *trigger;
     struct buf partitions = BUF_EMPTY;
     TRY(thread_check_stack(cx->diag));
-    TRY(catalog__find_trigger(cx, id.v, &trigger));
+    TRY(catalog_trigger_by_id(cx, id.v, &trigger));
     if (trigger == NULL) {
         return STATUS_OK; /* it went with its parent */
     }

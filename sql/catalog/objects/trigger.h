@@ -127,3 +127,6 @@ MUST_CHECK enum status catalog_drop_triggers_from(struct sql_context *cx,
 MUST_CHECK enum status catalog_triggers_over(struct sql_context *cx, struct object_id relation,
                                              unsigned attribute_no,
                                              struct trigger_def **list_out);
+/* In cx->arena; NULL: there is none. */
+MUST_CHECK enum status catalog_trigger_by_id(struct sql_context *cx, uint32_t id,
+                                             struct trigger_def **trigger_out);

@@ -37,6 +37,14 @@ read_rule(struct sql_context *cx, struct object_id view, struct arena *arena, ui
 }
 
 enum status
+catalog_rule_id(struct sql_context *cx, struct object_id view, const char *name,
+                uint32_t *id_out)
+{
+    *id_out = 0;
+    return strcmp(name, RULE_NAME) == 0 ? read_rule(cx, view, NULL, id_out, NULL) : STATUS_OK;
+}
+
+enum status
 catalog__load_view(struct sql_context *cx, struct cached_table *table)
 {
     uint32_t rule;
@@ -236,6 +244,9 @@ catalog_add_view(struct sql_context *cx, uint32_t schema, const struct new_view 
 enum status
 catalog__drop_view(struct sql_context *cx, struct object_id view)
 {
+    uint32_t rule;
+    TRY(read_rule(cx, view, NULL, &rule, NULL));
+    TRY(catalog__drop_comments(cx, rule));
     TRY(drop_rule(cx, view));
     return catalog__delete_relation_rows(cx, view.v);
 }

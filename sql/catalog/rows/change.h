@@ -470,10 +470,14 @@ struct comment_place {
 /* `text` NULL: there is none any more. */
 MUST_CHECK enum status catalog_set_comment(struct sql_context *cx,
                                            const struct comment_place *place, const char *text);
-/* Appends it. class_id 0: whatever the object is. */
+/* Appends it; it is empty if the first text of a built-in object was removed. class_id 0:
+ * whatever the object is. */
 MUST_CHECK enum status catalog_comment(struct sql_context *cx,
                                        const struct comment_place *place, struct buf *out,
                                        bool *found_out);
+/* The rule of a view, if it has that name; else 0 (view.c). */
+MUST_CHECK enum status catalog_rule_id(struct sql_context *cx, struct object_id view,
+                                       const char *name, uint32_t *id_out);
 /* A constraint of any kind; 0: none. */
 MUST_CHECK enum status catalog_constraint_id(struct sql_context *cx, struct object_id table,
                                              const char *name, uint32_t *id_out);

@@ -15,6 +15,7 @@
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
+#include "sql/types/collation.h"
 
 /* ---- pieces of names ---- */
 
@@ -454,6 +455,20 @@ identify_operator_class(struct sql_context *cx, struct object_address at,
     return STATUS_OK;
 }
 
+static enum status
+identify_collation(struct sql_context *cx, struct object_address at,
+                   struct object_identity *out)
+{
+    const struct collation *collation = collation_by_oid(at.id);
+    if (collation != NULL) {
+        TRY(set_schema(cx, SCHEMA_PG_CATALOG, out));
+        out->name = collation->name;
+        qualify(cx, collation->name, out);
+        out->description = arena_printf(cx->arena, "collation %s", quoted(cx, collation->name));
+    }
+    return STATUS_OK;
+}
+
 /* ---- objects outside schemas ---- */
 
 static enum status
@@ -461,11 +476,14 @@ identify_method(struct sql_context *cx, struct object_address at, struct object_
 {
     const struct index_method *method;
     TRY(index_method_by_oid(cx, at.id, &method));
-    if (method != NULL) {
-        out->name = method->name;
-        add_name(cx, &out->names, method->name);
-        out->identity = quoted(cx, method->name);
-        out->description = arena_printf(cx->arena, "%s %s", out->type, method->name);
+    const char *name = method != NULL             ? method->name
+                       : at.id == HEAP_METHOD_OID ? HEAP_METHOD_NAME
+                                                  : NULL;
+    if (name != NULL) {
+        out->name = name;
+        add_name(cx, &out->names, name);
+        out->identity = quoted(cx, name);
+        out->description = arena_printf(cx->arena, "%s %s", out->type, name);
     }
     return STATUS_OK;
 }
@@ -561,6 +579,7 @@ static const struct object_class_entry {
     {CLASS_OPERATOR_CLASS, 0, "operator class", identify_operator_class},
     {CLASS_OPERATOR_FAMILY, 0, "operator family", identify_operator_class},
     {CLASS_ACCESS_METHOD, 0, "access method", identify_method},
+    {CLASS_COLLATION, 0, "collation", identify_collation},
     {CLASS_CONSTRAINT, 0, "constraint", identify_constraint},
     {CLASS_DEFAULT, 0, "default value", identify_default},
     {CLASS_RULE, 0, "rule", identify_rule},

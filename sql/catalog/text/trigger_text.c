@@ -96,7 +96,7 @@ catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty, struct 
 {
     struct trigger_def *trigger;
     const struct table_def *table;
-    TRY(catalog__find_trigger(cx, oid, &trigger));
+    TRY(catalog_trigger_by_id(cx, oid, &trigger));
     TRY(trigger == NULL ? catalog__find_key_trigger(cx, oid, &trigger) : STATUS_OK);
     *found_out = trigger != NULL;
     if (trigger == NULL) {

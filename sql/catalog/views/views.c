@@ -401,11 +401,12 @@ describe_objects(struct sql_context *cx, bool of_shared, const struct value *obj
         }
         struct comment_place place = {all[i].object, all[i].class_id, 0};
         struct buf ignored = BUF_EMPTY;
-        bool replaced = false; /* by COMMENT ON SCHEMA */
-        if (all[i].class_id == COMMENT_ON_SCHEMA) {
-            TRY(catalog_comment(cx, &place, &ignored, &replaced));
-            buf_deinit(&ignored);
-        }
+        bool replaced = false;
+        const enum status status = all[i].shared == of_shared
+                                       ? catalog_comment(cx, &place, &ignored, &replaced)
+                                       : STATUS_OK;
+        buf_deinit(&ignored);
+        TRY(status);
         if (all[i].shared == of_shared && !replaced) {
             struct value *v = view_rows_add(rows);
             v[COL_PG_DESCRIPTION_OBJOID] = value_oid(all[i].object);

@@ -21,7 +21,10 @@ view_access_methods(const struct table_def *table, struct sql_context *cx,
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    add_method(&rows, &(struct index_method){.oid = 2, .name = "heap", .handler = 3}, 't');
+    add_method(
+        &rows,
+        &(struct index_method){.oid = HEAP_METHOD_OID, .name = HEAP_METHOD_NAME, .handler = 3},
+        't');
     const struct index_method **one;
     TRY(index_method_list(cx, &one));
     for (; *one != NULL; one++) {

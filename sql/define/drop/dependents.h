@@ -42,6 +42,7 @@ struct dependents {
     uint32_t dropped;               /* the type or function that is; else 0 */
     uint32_t schema;                /* that is dropped; else 0 */
     const char *schema_text;        /* "schema s", which its members have as `needs` */
+    const struct automatic_object *automatic; /* see dependents__is_automatic() */
     unsigned count, capacity;
     struct dependent *items;
 };
@@ -106,6 +107,9 @@ MUST_CHECK enum status dependents__add_routines_over(struct dependents *d,
                                                      unsigned attribute_no, const char *needs);
 /* Locks an extension, and adds what needs one of its members. */
 MUST_CHECK enum status dependents__add_member_users(struct dependents *d, uint32_t extension);
+/* Does it DEPEND ON an extension that goes? It then needs no CASCADE, and no message names
+ * it. */
+bool dependents__is_automatic(const struct dependents *d, const struct dependent *one);
 /* Is the object a member of an extension that goes? */
 MUST_CHECK enum status dependents__has_member(const struct dependents *d, uint32_t id,
                                               bool *has_out);
@@ -129,6 +133,9 @@ MUST_CHECK enum status dependents__policy_name(struct sql_context *cx,
 MUST_CHECK enum status dependents__trigger_name(struct sql_context *cx,
                                                 const struct trigger_def *trigger,
                                                 const char **name_out);
+MUST_CHECK enum status dependents__add_trigger(struct dependents *d,
+                                               const struct trigger_def *trigger,
+                                               const char *needs);
 /* Triggers that name the column, or (`attribute_no` 0) another relation than their own. */
 MUST_CHECK enum status dependents__add_triggers_over(struct dependents *d,
                                                      struct object_id relation,

@@ -302,14 +302,19 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
         TRY(add_dependents_of(d, d->items[i]));
     }
     TRY(lock_all(d));
-    if (d->count > d->going_count) {
-        struct dependents others = *d;
-        others.items += d->going_count;
-        others.count -= d->going_count;
+    struct dependents others = {.session = d->session, .hint = d->hint};
+    for (unsigned i = d->going_count; i < d->count; i++) {
+        if (!dependents__is_automatic(d, &d->items[i])) {
+            dependents__push(&others, &d->items[i]);
+        }
+    }
+    if (others.count > 0) {
         if (!d->cascade) {
             return refuse(&others, d->going_count == 1 ? d->items[0].text : NULL);
         }
         tell(&others, sink);
+    }
+    if (d->count > d->going_count) {
         dependents__turn_around(d->items, d->count); /* the others go first */
     }
     return drop_as_dependents(d);

@@ -2,7 +2,9 @@
  * object. A member of an extension goes only with all of it. See dependents.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/objects/extension_needs.h"
 #include "sql/catalog/objects/operator_class.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/text/object_identity.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/foreign.h"
@@ -76,6 +78,134 @@ add_wrapper_users(struct dependents *d, uint32_t extension)
     return dependents__add_foreign_children(d, wrapper->id, name);
 }
 
+/* ---- DEPENDS ON EXTENSION ---- */
+
+struct automatic_object {
+    const struct automatic_object *next;
+    uint32_t id;
+};
+
+bool
+dependents__is_automatic(const struct dependents *d, const struct dependent *one)
+{
+    const uint32_t id = one->function != 0    ? one->function
+                        : one->trigger.v != 0 ? one->trigger.v
+                        : one->is_relation    ? one->table.v
+                                              : one->index.v;
+    const struct automatic_object *at = d->automatic;
+    while (at != NULL && at->id != id) {
+        at = at->next;
+    }
+    return at != NULL;
+}
+
+/* The index or trigger of a partition goes only with that of the parent. */
+static enum status
+refuse_attached(struct dependents *d, struct object_address object, struct object_id parent)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct object_identity own, needing;
+    if (dependents__is_automatic(d, &(struct dependent){.index = parent})) {
+        return STATUS_OK;
+    }
+    TRY(catalog_identify(cx, object, &own));
+    TRY(catalog_identify(cx, (struct object_address){object.class_id, parent.v, 0}, &needing));
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop %s because %s requires it", own.description, needing.description);
+    diag_hint(cx->diag, "You can drop %s instead.", needing.description);
+    return STATUS_INVALID;
+}
+
+/* An index or a materialized view. Either may go during the wait for its lock. */
+static enum status
+add_automatic_relation(struct dependents *d, struct object_address object, const char *needs)
+{
+    struct sql_context *cx = session_context(d->session);
+    const struct object_id id = {object.id};
+    const struct table_def *table;
+    const struct index_def *index;
+    TRY(catalog_index_by_id(cx, object.id, &table, &index));
+    TRY(ddl_lock(d->session, index != NULL ? table->id : id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_index_by_id(cx, object.id, &table, &index));
+    if (index != NULL && index->parent.v != 0) {
+        return refuse_attached(d, object, index->parent);
+    }
+    if (index != NULL) {
+        dependents__add(d, &(struct dependent){.text = dependents__index_name(cx, table, index),
+                                               .needs = needs,
+                                               .table = table->id,
+                                               .index = id});
+        return dependents__add_index(d, table, index);
+    }
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    if (table == NULL || dependents__has_relation(d, id)) {
+        return STATUS_OK;
+    }
+    const char *text =
+        arena_printf(cx->arena, "materialized view %s", dependents__name(cx, table));
+    dependents__push(
+        d, &(struct dependent){.text = text, .needs = needs, .table = id, .is_relation = true});
+    TRY(dependents__add_relation(d, table));
+    return dependents__add_views(d, &table, 1);
+}
+
+static enum status
+add_automatic(struct dependents *d, struct object_address object, const char *needs)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct user_function *routine;
+    struct trigger_def *trigger;
+    switch (object.class_id) {
+    case CLASS_ROUTINE:
+        TRY(catalog_find_functions(cx, &(struct function_search){.oid = object.id}, &routine));
+        return routine == NULL ? STATUS_OK : dependents__add_routine(d, routine, needs);
+    case CLASS_TRIGGER:
+        TRY(catalog_trigger_by_id(cx, object.id, &trigger));
+        return trigger == NULL          ? STATUS_OK
+               : trigger->parent.v != 0 ? refuse_attached(d, object, trigger->parent)
+                                        : dependents__add_trigger(d, trigger, needs);
+    default:
+        return add_automatic_relation(d, object, needs);
+    }
+}
+
+/* As in PostgreSQL, the index of a constraint still needs CASCADE. */
+static enum status
+mark_automatic(struct dependents *d, uint32_t id)
+{
+    struct sql_context *cx = session_context(d->session);
+    const struct table_def *table;
+    const struct index_def *index;
+    TRY(catalog_index_by_id(cx, id, &table, &index));
+    if (index == NULL || index->constraint == CONSTRAINT_NONE) {
+        struct automatic_object *one = arena_new(cx->arena, struct automatic_object);
+        *one = (struct automatic_object){d->automatic, id};
+        d->automatic = one;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+add_all_automatic(struct dependents *d, const struct installed_extension *extension)
+{
+    struct sql_context *cx = session_context(d->session);
+    const char *needs = arena_printf(cx->arena, "extension %s", extension->name);
+    struct buf found = BUF_EMPTY;
+    enum status status = catalog_extension_needers(cx, extension->id, &found);
+    const struct object_address *objects = (const void *)found.data;
+    const size_t count = found.size / sizeof(*objects);
+    for (size_t i = 0; status == STATUS_OK && i < count; i++) {
+        status = mark_automatic(d, objects[i].id);
+    }
+    for (size_t i = 0; status == STATUS_OK && i < count; i++) {
+        status = add_automatic(d, objects[i], needs);
+    }
+    buf_deinit(&found);
+    return status;
+}
+
+/* ---- members ---- */
+
 enum status
 dependents__add_member_users(struct dependents *d, uint32_t extension)
 {
@@ -87,6 +217,7 @@ dependents__add_member_users(struct dependents *d, uint32_t extension)
     if (installed == NULL) {
         return STATUS_OK;
     }
+    TRY(add_all_automatic(d, installed));
     TRY(catalog_extension_types(cx, installed, &types));
     for (unsigned i = 0; i < types.count; i++) {
         const struct type *type = types.items[i];

@@ -124,7 +124,7 @@ dependents__shown(const struct dependents *d, struct dependents *shown_out)
     }
     *shown_out = (struct dependents){.session = d->session, .hint = d->hint};
     for (unsigned i = 0; i < d->count; i++) {
-        if (!is_implied(d, &entries[i])) {
+        if (!is_implied(d, &entries[i]) && !dependents__is_automatic(d, entries[i].dependent)) {
             dependents__push(shown_out, entries[i].dependent);
         }
     }

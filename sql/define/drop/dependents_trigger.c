@@ -17,8 +17,9 @@ dependents__trigger_name(struct sql_context *cx, const struct trigger_def *trigg
     return STATUS_OK;
 }
 
-static enum status
-add_trigger(struct dependents *d, const struct trigger_def *trigger, const char *needs)
+enum status
+dependents__add_trigger(struct dependents *d, const struct trigger_def *trigger,
+                        const char *needs)
 {
     struct dependent one = {.needs = needs, .table = trigger->table, .trigger = trigger->id};
     if (trigger->parent.v != 0) {
@@ -43,7 +44,7 @@ dependents__add_triggers_over(struct dependents *d, struct object_id relation,
     for (; trigger != NULL; trigger = trigger->next) {
         bool goes_along = attribute_no == 0 &&
                           (trigger->table.v == relation.v || trigger->from.v == relation.v);
-        TRY(goes_along ? STATUS_OK : add_trigger(d, trigger, needs));
+        TRY(goes_along ? STATUS_OK : dependents__add_trigger(d, trigger, needs));
     }
     return STATUS_OK;
 }
@@ -57,7 +58,7 @@ dependents__add_triggers_naming(struct dependents *d, const struct table_def *ta
         const char *text = arena_printf(arena, STORED_FUNCTION_FORMAT " %s", one->function,
                                         one->condition != NULL ? one->condition : "");
         if (strstr(text, mentions[0]) != NULL || strstr(text, mentions[1]) != NULL) {
-            TRY(add_trigger(d, one, needs));
+            TRY(dependents__add_trigger(d, one, needs));
         }
     }
     return STATUS_OK;

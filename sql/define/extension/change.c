@@ -3,6 +3,7 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/named_object.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
@@ -46,6 +47,24 @@ lock_existing(struct sql_session *session, const char *name,
         return STATUS_NOT_FOUND;
     }
     return STATUS_OK;
+}
+
+enum status
+ddl__hold_extension(struct sql_session *session, const char *name,
+                    struct installed_extension **extension_out)
+{
+    struct sql_context *cx = session_context(session);
+    for (uint32_t locked = 0;; locked = (*extension_out)->id) {
+        TRY(catalog_extension_by_name(cx, name, extension_out));
+        if (*extension_out == NULL) {
+            (void)refuse_missing(cx, name);
+            return STATUS_NOT_FOUND;
+        }
+        if ((*extension_out)->id == locked || (*extension_out)->id < CATALOG_OBJECT_ID_END) {
+            return STATUS_OK;
+        }
+        TRY(ddl_lock_object(session, (*extension_out)->id, TABLE_LOCK_ACCESS_SHARE));
+    }
 }
 
 /* For an extension that every database has. */
@@ -172,15 +191,15 @@ statement_comment_extension(struct sql_session *session, struct run *run, struct
     struct sql_context *cx = session_context(session);
     struct installed_extension *installed;
     TRY(lock_existing(session, ast->name, &installed));
-    if (installed->id >= CATALOG_OBJECT_ID_END) {
-        const struct comment_place place = {installed->id, COMMENT_ON_EXTENSION, 0};
-        return catalog_set_comment(cx, &place, ast->comment);
+    bool can_store;
+    TRY(catalog_can_store_extensions(cx, &can_store));
+    if (!can_store && ast->comment != NULL &&
+        strcmp(ast->comment, extension_by_name(ast->name)->comment) == 0) {
+        return STATUS_OK; /* old dumps repeat the comment that plpgsql has */
     }
-    /* Old dumps repeat the comment that it has. */
-    const struct extension *extension = extension_by_name(ast->name);
-    return ast->comment != NULL && strcmp(ast->comment, extension->comment) == 0
-               ? STATUS_OK
-               : refuse_fixed(cx, "another comment on", ast->name);
+    TRY(catalog_require_extensions(cx, "COMMENT ON EXTENSION"));
+    const struct comment_place place = {installed->id, COMMENT_ON_EXTENSION, 0};
+    return catalog_set_comment(cx, &place, ast->comment);
 }
 
 /* Release 0.6.0 answers each DROP EXTENSION IF EXISTS with a notice. So the statement skips a

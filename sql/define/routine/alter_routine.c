@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
+#include "sql/define/named_object.h"
 #include "sql/define/routine/function.h"
 #include "sql/session/statements.h"
 
@@ -74,10 +75,16 @@ statement_comment_routine(struct sql_session *session, struct run *run, struct s
     const struct ast_create_function *ast = &run->compiled->ast->create_function;
     struct sql_context *cx = session_context(session);
     struct user_function *function;
-    TRY(ddl__lock_routine(session, &ast->signature, ROUTINE_ALTER, &function));
+    struct comment_place place = {.class_id = ast->signature.kind == ROUTINE_OPERATOR
+                                                  ? COMMENT_ON_OPERATOR
+                                                  : COMMENT_ON_FUNCTION};
+    TRY(ddl__find_builtin_routine(cx, &ast->signature, &place.object));
+    if (place.object != 0) {
+        TRY(ddl__require_builtin_owner(cx, &place, ast->signature.name.name));
+    } else {
+        TRY(ddl__lock_routine(session, &ast->signature, ROUTINE_ALTER, &function));
+        place.object = function->func.oid;
+    }
     TRY(catalog_require_routines(cx, "COMMENT on a routine or an operator"));
-    const struct comment_place place = {
-        function->func.oid,
-        function->kind == ROUTINE_OPERATOR ? COMMENT_ON_OPERATOR : COMMENT_ON_FUNCTION, 0};
     return catalog_set_comment(cx, &place, ast->comment);
 }

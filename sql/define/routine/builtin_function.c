@@ -44,26 +44,70 @@ find_builtin(struct sql_context *cx, struct builtin_search *search)
     return STATUS_OK;
 }
 
+/* builtin->found becomes 0 if the name means the function of a user, which is then *own_out. */
+static enum status
+find_any(struct sql_context *cx, struct builtin_search *builtin, struct user_function **own_out)
+{
+    struct builtin_proc proc;
+    TRY(find_builtin(cx, builtin));
+    TRY(ddl__find_function(cx, builtin->ast, builtin->found != 0, own_out));
+    struct user_function *own = *own_out;
+    bool are_rivals = own != NULL && builtin_proc_find(builtin->found, &proc) &&
+                      user_function_like(own, &proc.func) != own;
+    if (builtin->is_ambiguous || are_rivals) {
+        return ddl__refuse_ambiguous(cx, builtin->ast);
+    }
+    builtin->found = own != NULL && own->hides_builtin ? 0 : builtin->found;
+    return STATUS_OK;
+}
+
 enum status
 ddl__find_any_function(struct sql_context *cx, const struct ast_signature *ast,
                        uint32_t *oid_out)
 {
     struct builtin_search builtin = {.ast = ast};
-    struct builtin_proc proc;
     struct user_function *own;
-    TRY(find_builtin(cx, &builtin));
-    TRY(ddl__find_function(cx, ast, builtin.found != 0, &own));
-    bool are_rivals = own != NULL && builtin_proc_find(builtin.found, &proc) &&
-                      user_function_like(own, &proc.func) != own;
-    if (builtin.is_ambiguous || are_rivals) {
-        return ddl__refuse_ambiguous(cx, ast);
-    }
-    bool is_own = own != NULL && (builtin.found == 0 || own->hides_builtin);
-    if (!is_own && builtin.is_aggregate) { /* pg_dump would not find its steps */
+    TRY(find_any(cx, &builtin, &own));
+    if (builtin.found != 0 && builtin.is_aggregate) { /* pg_dump would not find its steps */
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "GRANT or REVOKE on a built-in aggregate is not supported");
     }
-    *oid_out = is_own ? own->func.oid : builtin.found;
+    *oid_out = builtin.found == 0 && own != NULL ? own->func.oid : builtin.found;
+    return STATUS_OK;
+}
+
+static enum status
+find_builtin_operator(struct sql_context *cx, const struct ast_signature *ast,
+                      uint32_t *oid_out)
+{
+    const struct type *operands[2];
+    const struct func wanted = {.args = operands, .arg_count = MIN(ast->parameters.count, 2U)};
+    for (unsigned i = 0; i < wanted.arg_count; i++) {
+        TRY(ddl__signature_type(cx, &ast->parameters.items[i].type, &operands[i]));
+    }
+    TRY(ddl__find_any_operator(cx, &ast->name, wanted, oid_out));
+    *oid_out = *oid_out < CATALOG_OBJECT_ID_END ? *oid_out : 0;
+    return STATUS_OK;
+}
+
+enum status
+ddl__find_builtin_routine(struct sql_context *cx, const struct ast_signature *ast,
+                          uint32_t *oid_out)
+{
+    struct builtin_search builtin = {.ast = ast};
+    struct user_function *own;
+    struct builtin_proc proc;
+    if (ast->kind == ROUTINE_OPERATOR) {
+        return find_builtin_operator(cx, ast, oid_out);
+    }
+    TRY(find_any(cx, &builtin, &own));
+    *oid_out = builtin.found;
+    if (ast->kind == ROUTINE_AGGREGATE && !builtin.is_aggregate &&
+        builtin_proc_find(builtin.found, &proc)) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "function %s is not an aggregate",
+                         ddl__written_signature(cx, ast, &proc.func));
+    }
     return STATUS_OK;
 }
 

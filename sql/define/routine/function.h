@@ -35,6 +35,10 @@ MUST_CHECK enum status ddl__describe_any_function(struct sql_context *cx, uint32
 MUST_CHECK enum status ddl__check_plain_builtin(struct sql_context *cx,
                                                 const struct user_function *function,
                                                 const char *what);
+/* *oid_out is 0 unless the name means a built-in function, aggregate or operator. */
+MUST_CHECK enum status ddl__find_builtin_routine(struct sql_context *cx,
+                                                 const struct ast_signature *ast,
+                                                 uint32_t *oid_out);
 /* "f(integer, text)", with the name of `ast` and the types of `func`. */
 const char *ddl__written_signature(struct sql_context *cx, const struct ast_signature *ast,
                                    const struct func *func);

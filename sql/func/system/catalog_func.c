@@ -442,13 +442,29 @@ describe(struct func_call *call, uint32_t object, struct slice class_name, bool 
     static const struct {
         const char *name;
         uint32_t id;
-    } classes[] = {
-        {"pg_database", 1262},   {"pg_namespace", 2615},      {"pg_proc", 1255},
-        {"pg_class", 1259},      {"pg_type", 1247},           {"pg_constraint", 2606},
-        {"pg_authid", 1260},     {"pg_policy", 3256},         {"pg_trigger", 2620},
-        {"pg_operator", 2617},   {"pg_extension", 3079},      {"pg_event_trigger", 3466},
-        {"pg_tablespace", 1213}, {"pg_foreign_server", 1417}, {"pg_foreign_data_wrapper", 2328},
-        {"pg_cast", 2605},       {"pg_largeobject", 2613}};
+    } classes[] = {{"pg_database", 1262},
+                   {"pg_namespace", 2615},
+                   {"pg_proc", 1255},
+                   {"pg_class", 1259},
+                   {"pg_type", 1247},
+                   {"pg_constraint", 2606},
+                   {"pg_authid", 1260},
+                   {"pg_policy", 3256},
+                   {"pg_trigger", 2620},
+                   {"pg_operator", 2617},
+                   {"pg_extension", 3079},
+                   {"pg_event_trigger", 3466},
+                   {"pg_tablespace", 1213},
+                   {"pg_foreign_server", 1417},
+                   {"pg_foreign_data_wrapper", 2328},
+                   {"pg_cast", 2605},
+                   {"pg_largeobject", 2613},
+                   {"pg_language", 2612},
+                   {"pg_collation", 3456},
+                   {"pg_am", 2601},
+                   {"pg_opclass", 2616},
+                   {"pg_opfamily", 2753},
+                   {"pg_rewrite", 2618}};
     uint32_t class_id = 0;
     for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
         if (slice_equal(class_name, slice_from_text(classes[i].name))) {
@@ -461,7 +477,7 @@ describe(struct func_call *call, uint32_t object, struct slice class_name, bool 
         struct buf text = BUF_EMPTY;
         bool found = false;
         TRY(hooks->comment(call->cx, object, class_id, 0, &text, &found));
-        take_text(call, &text, found, out);
+        take_text(call, &text, text.size > 0, out);
         if (found) {
             return STATUS_OK;
         }
@@ -493,7 +509,7 @@ comment_text(struct func_call *call, uint32_t object, uint32_t class_id, int att
     if (hooks->comment != NULL && attribute_no >= 0) {
         TRY(hooks->comment(call->cx, object, class_id, (unsigned)attribute_no, &text, &found));
     }
-    take_text(call, &text, found, out);
+    take_text(call, &text, text.size > 0, out);
     return STATUS_OK;
 }
 DEFINE_ROWS(col_description, 2)

@@ -220,9 +220,12 @@ statements__not_built__are_named(void **state)
          "ERROR 0A000: CREATE TEXT SEARCH PARSER is not supported\n"},
         {"ALTER TABLE a DISABLE RULE r",
          "ERROR 0A000: ALTER TABLE .. DISABLE RULE is not supported\n"},
-        {"ALTER COLLATION c OWNER TO postgres",
-         "ERROR 0A000: ALTER COLLATION .. OWNER TO is not supported\n"},
-        {"COMMENT ON RULE r ON t IS NULL", "ERROR 0A000: COMMENT ON RULE is not supported\n"},
+        {"ALTER CONVERSION c OWNER TO postgres",
+         "ERROR 0A000: ALTER CONVERSION .. OWNER TO is not supported\n"},
+        {"ALTER COLLATION \"C\" OWNER TO pg_monitor",
+         "ERROR 0A000: another owner for a built-in object is not supported\n"},
+        {"COMMENT ON STATISTICS s IS NULL",
+         "ERROR 0A000: COMMENT ON STATISTICS is not supported\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);

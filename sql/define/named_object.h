@@ -1,0 +1,31 @@
+/* named_object.h: finds an object of any kind by its written name, for its owner.
+ * Thread: the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/rows/change.h"
+#include "sql/define/define.h"
+
+struct installed_extension;
+
+/* Also locks it, so that it cannot be dropped (comment.c). */
+MUST_CHECK enum status ddl__lock_named_object(struct sql_session *session,
+                                              const struct ast_comment *ast,
+                                              struct comment_place *place);
+/* The same for an extension of any owner (extension/change.c). */
+MUST_CHECK enum status ddl__hold_extension(struct sql_session *session, const char *name,
+                                           struct installed_extension **extension_out);
+
+/* ---- builtin_object.c: languages, collations, access methods, operator classes and families.
+ * They are built in, or come with an extension, which is then locked. ---- */
+MUST_CHECK enum status ddl__find_builtin_object(struct sql_session *session,
+                                                const struct ast_comment *name,
+                                                struct comment_place *place_out);
+/* 42501 unless the current role owns it, or is a superuser for an access method. */
+MUST_CHECK enum status ddl__require_builtin_owner(struct sql_context *cx,
+                                                  const struct comment_place *place,
+                                                  const char *name);
+/* OWNER TO. Only a language can get another owner; else 0A000. */
+MUST_CHECK enum status ddl__change_builtin_owner(struct sql_session *session,
+                                                 const struct ast_comment *name,
+                                                 const char *role);
