@@ -127,6 +127,9 @@ for statement in "ALTER DATABASE postgres RENAME TO first" "GRANT SELECT ON pg_a
 done
 
 say "a session that only a replica knows of keeps its database, until FORCE ends it"
+in_db shop "$R" "CREATE TYPE word; CREATE FUNCTION word_in(cstring) RETURNS word LANGUAGE internal IMMUTABLE STRICT AS 'textin';
+    CREATE FUNCTION word_out(word) RETURNS cstring LANGUAGE internal IMMUTABLE STRICT AS 'textout';
+    CREATE TYPE word (INPUT = word_in, OUTPUT = word_out)" 2>/dev/null
 in_db shop "$R" "CREATE DATABASE copy TEMPLATE shop" # its own session does not count
 same_dumps shop copy
 for database in shop copy; do in_db $database "$R" "DROP TABLE numbers"; done

@@ -332,6 +332,24 @@ renumber_class_row(const struct copying *c, struct value old_limit, struct value
                : renumber_text(c, true, &v[COL_PG_CLASS_RELPARTBOUND].bytes);
 }
 
+/* A type that is no domain has no default. Its column has the labels of an enum, or the name of
+ * a model with the ids of functions behind it (struct type_row in type.c). */
+static struct value
+renumbered_code(const struct copying *c, struct value code)
+{
+    const char *text =
+        code.is_null ? "" : arena_strndup(c->to->arena, code.bytes.data, code.bytes.size);
+    const char *ids = text[0] == '{' ? NULL : strchr(text, ':');
+    if (ids != NULL) {
+        struct buf out = BUF_EMPTY;
+        buf_append(&out, text, (size_t)(ids - text));
+        put_renumbered(c, ids, ids + strlen(ids), &out);
+        code.bytes = arena_copy(c->to->arena, buf_slice(&out));
+        buf_deinit(&out);
+    }
+    return code;
+}
+
 /* Its row has the id of the database, and the OID of the object, which stays (comment.c). */
 static bool
 is_large_comment(const struct table_def *table, const struct value *v)
@@ -360,6 +378,9 @@ write_row(const struct copying *c, const struct source_row *row, struct buf *rel
         TRY(catalog__body_form(old) != BODY_QUOTED
                 ? renumber_value(c, TYPE_TEXT, &v[COL_RUSTYDB_FUNCTION_PROSRC])
                 : STATUS_OK);
+    } else if (table->id.v == RUSTYDB_TYPE_OID && old[COL_RUSTYDB_TYPE_TYPBASETYPE].u32 == 0) {
+        v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] =
+            renumbered_code(c, old[COL_RUSTYDB_TYPE_TYPDEFAULTBIN]);
     } else if (table->id.v == PG_CLASS_OID) {
         const struct copied_relation relation = {{old[0].u32}, {v[0].u32}};
         TRY(renumber_class_row(c, old[COL_PG_CLASS_RELDISABLEDKEYS], v));
