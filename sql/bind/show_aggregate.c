@@ -82,14 +82,23 @@ show_name(struct shower *s, const struct expr *call)
     return STATUS_OK;
 }
 
+/* The grammar has no VARIADIC after DISTINCT, so such a call has collected its array. A stored
+ * text passes that without the keyword. Other texts list the elements, where PostgreSQL prints
+ * a call that it cannot read. */
 static enum status
 show_arguments(struct shower *s, const struct expr *call, unsigned count)
 {
-    if (!aggregate_is_variadic(call->op.aggregate)) {
+    if (!aggregate_is_variadic(call->op.aggregate) ||
+        (call->op.distinct && s->form == EXPR_TEXT_STORED)) {
         return show__list(s, call->args, count);
     }
     TRY(show__list(s, call->args, count - 1));
-    buf_append_text(s->out, count > 1 ? ", VARIADIC " : "VARIADIC ");
+    buf_append_text(s->out, count > 1 ? ", " : "");
+    const struct expr *array = call->args[count - 1];
+    if (call->op.distinct && array->kind == EXPR_ARRAY) {
+        return show__list(s, array->args, array->arg_count);
+    }
+    buf_append_text(s->out, "VARIADIC ");
     return show__list(s, call->args + count - 1, 1);
 }
 

@@ -11,6 +11,8 @@ SELECT listed(DISTINCT '/', a, b), listed('/', a, b ORDER BY b DESC) FILTER (WHE
 CREATE VIEW v AS SELECT a, lowest(a, b), listed('/', a, b ORDER BY b) FROM t GROUP BY a;
 CREATE VIEW w AS SELECT listed('-', a, 1) OVER (ORDER BY a) FROM t;
 TABLE w;
+CREATE VIEW d AS SELECT listed(DISTINCT '/', a, b), lowest(DISTINCT a) FROM t;
+TABLE d;
 SELECT pg_get_viewdef('v');
 SELECT * FROM v ORDER BY a;
 SELECT proname, provariadic::regtype, pg_get_function_arguments(oid), pg_get_function_identity_arguments(oid) FROM pg_proc
@@ -22,6 +24,7 @@ SELECT listed('/', VARIADIC a) FROM t;
 SELECT listed(DISTINCT '/', a, b ORDER BY a) FROM t;
 CREATE AGGREGATE listed(text, numeric) (SFUNC = pair_step, STYPE = text);
 SELECT listed('/', a), listed('/', a, b) FROM t;
+DROP VIEW d;
 DROP AGGREGATE lowest(VARIADIC anyarray);
 -- many parameters
 SELECT format('CREATE FUNCTION wide_step(int, %s) RETURNS int STRICT RETURN $1 + $2 + $100', types),

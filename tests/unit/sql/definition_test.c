@@ -256,6 +256,23 @@ temporary_function__in_a_definition__0a000(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* PostgreSQL shows DISTINCT VARIADIC ARRAY[..], which is a syntax error. */
+static void
+variadic_aggregate__distinct_in_a_view__shown_as_written(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE AGGREGATE joined(VARIADIC anycompatiblearray) (SFUNC = array_cat, "
+         "STYPE = anycompatiblearray)",
+         "CREATE AGGREGATE\n"},
+        {"CREATE VIEW once AS SELECT joined(DISTINCT 1, 2)", "CREATE VIEW\n"},
+        {"SELECT pg_get_viewdef('once') AS text",
+         "[text]\n SELECT joined(DISTINCT 1, 2) AS joined;\nSELECT 1\n"},
+    };
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    EXPECT_ALL(&f->a, cases);
+}
+
 static void
 standard_body__what_cannot_be_kept__0a000(void **state)
 {
@@ -510,6 +527,7 @@ main(void)
         CASE(polymorphic_call__domain_refuses_literal__base_type),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
+        CASE(variadic_aggregate__distinct_in_a_view__shown_as_written),
         CASE(standard_body__what_cannot_be_kept__0a000),
         CASE(function__with_the_arguments_of_an_aggregate__0a000),
         CASE(record__system_column_outside_triggers__0a000),
