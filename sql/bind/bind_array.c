@@ -14,34 +14,54 @@ no_array_type(struct binder *b, const struct type *element, int position)
 /* Elements that are arrays make an array of more dimensions, which has their type. */
 static enum status
 bind_elements(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-              const struct type *element, struct expr *expr, bool *nested_out)
+              const struct type *element, int32_t typmod, struct expr *expr, bool *nested_out)
 {
     *nested_out = false;
     for (unsigned i = 0; i < ast->args.count; i++) {
         const struct ast_expr *item = ast->args.items[i];
-        TRY(item->kind == AST_ARRAY ? bind__array(b, scope, item, element, &expr->args[i])
-                                    : bind__expr(b, scope, item, &expr->args[i]));
+        TRY(item->kind == AST_ARRAY
+                ? bind__array(b, scope, item, element, typmod, &expr->args[i])
+                : bind__expr(b, scope, item, &expr->args[i]));
         *nested_out |=
             item->kind == AST_ARRAY || type_named(expr->args[i]->type) != expr->args[i]->type;
     }
     return STATUS_OK;
 }
 
+/* ARRAY[..]::int[] casts each element. The caller applies the type modifier to the whole array,
+ * unless the cast of a user takes part, whose function may need it. */
+static enum status
+cast_elements(struct binder *b, const struct ast_expr *ast, const struct type *type,
+              int32_t typmod, struct expr *expr)
+{
+    for (unsigned i = 0; expr->typmod != typmod && i < expr->arg_count; i++) {
+        const struct expr *item = expr->args[i];
+        const struct user_function *own;
+        TRY(bind__find_user_cast(b, item->type, type,
+                                 cast_find(item->type, type, CAST_EXPLICIT), &own));
+        if (own != NULL || (ast->args.items[i]->kind == AST_ARRAY && item->typmod == typmod)) {
+            expr->typmod = typmod;
+        }
+    }
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        TRY(bind__coerce(b, expr->args[i], type, expr->typmod, CAST_EXPLICIT, ast->position,
+                         &expr->args[i]));
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__array(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-            const struct type *element, struct expr **expr_out)
+            const struct type *element, int32_t typmod, struct expr **expr_out)
 {
     struct expr *expr = bind__new(b, EXPR_ARRAY, TYPE_INVALID, ast->position);
     bool nested;
     expr->arg_count = ast->args.count;
     expr->args = arena_array(b->arena, struct expr *, ast->args.count);
-    TRY(bind_elements(b, scope, ast, element, expr, &nested));
-    if (element != TYPE_INVALID) { /* ARRAY[..]::int[]: each element is cast */
+    TRY(bind_elements(b, scope, ast, element, typmod, expr, &nested));
+    if (element != TYPE_INVALID) {
         expr->type = element->array_type;
-        for (unsigned i = 0; i < expr->arg_count; i++) {
-            TRY(bind__coerce(b, expr->args[i], nested ? element->array_type : element, -1,
-                             CAST_EXPLICIT, ast->position, &expr->args[i]));
-        }
+        TRY(cast_elements(b, ast, nested ? element->array_type : element, typmod, expr));
     } else if (expr->arg_count == 0) {
         enum status status =
             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INDETERMINATE_DATATYPE,
@@ -63,9 +83,9 @@ bind__array(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 
 enum status
 bind__array_as(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-               const struct type *type, struct expr **expr_out)
+               const struct type *type, int32_t typmod, struct expr **expr_out)
 {
-    TRY(bind__array(b, scope, ast, type->element_type, expr_out));
+    TRY(bind__array(b, scope, ast, type->element_type, typmod, expr_out));
     if (!type_is_array(type)) {
         struct cast cast = {CAST_FUNC, func_behind_syntax("vector_of_array")};
         *expr_out = bind__convert(b, *expr_out, type, -1, cast, true);

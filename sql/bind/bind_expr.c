@@ -826,7 +826,7 @@ bind_cast(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         return bind__stored_value(b, arg_ast, type, expr_out);
     }
     if (arg_ast->kind == AST_ARRAY && (type_is_array(type) || is_vector)) {
-        TRY(bind__array_as(b, scope, arg_ast, type, &arg));
+        TRY(bind__array_as(b, scope, arg_ast, type, typmod, &arg));
     } else {
         TRY(bind__expr(b, scope, arg_ast, &arg));
     }
@@ -898,7 +898,7 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     case AST_COLUMN:
         return bind__column_or_variable(b, scope, ast, expr_out);
     case AST_ARRAY:
-        return bind__array(b, scope, ast, TYPE_INVALID, expr_out);
+        return bind__array(b, scope, ast, TYPE_INVALID, -1, expr_out);
     case AST_ROW:
         return bind__row(b, scope, ast, expr_out);
     case AST_VALUE_FUNC:

@@ -502,11 +502,11 @@ MUST_CHECK enum status bind__text_over(struct binder *b, struct query *query, co
 void bind__simplify_row_tests(struct expr *where);
 MUST_CHECK enum status bind__array(struct binder *b, struct scope *scope,
                                    const struct ast_expr *ast, const struct type *element,
-                                   struct expr **expr_out);
+                                   int32_t typmod, struct expr **expr_out);
 /* ARRAY[..]::type, where the type is an array, oidvector or int2vector. */
 MUST_CHECK enum status bind__array_as(struct binder *b, struct scope *scope,
                                       const struct ast_expr *ast, const struct type *type,
-                                      struct expr **expr_out);
+                                      int32_t typmod, struct expr **expr_out);
 const char *bind__column_name(const struct ast_expr *ast); /* "?column?" if nothing better */
 const char *bind__clause_name(enum clause clause);
 

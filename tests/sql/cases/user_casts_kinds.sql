@@ -46,6 +46,8 @@ CREATE CAST (size AS numeric) WITH FUNCTION scaled;
 CREATE CAST (size AS int) WITH FUNCTION wrong(size, text);
 CREATE CAST (size AS int) WITH FUNCTION wrong(size, int, int);
 SELECT e::varchar, e::varchar(3), e::numeric, e::numeric(2, 1) FROM (VALUES ('small'::size)) v (e);
+CREATE VIEW listed AS SELECT ARRAY[e, 'abcd']::varchar(3)[] AS a, ARRAY[[e], [NULL]]::varchar(20)[] AS b FROM (VALUES ('small'::size)) v (e);
+TABLE listed;
 CREATE TABLE u (e size, s varchar(20) DEFAULT 'large'::size, n int DEFAULT 'ab'::bytea::int);
 INSERT INTO u VALUES ('small', 'small'::size, 'abcd'::bytea), ('large', DEFAULT, DEFAULT);
 CREATE VIEW v AS SELECT e::varchar(30) AS a, e::numeric AS b, e::jsonb AS c, s, n, s::bytea AS d, n::bigint::varchar AS f FROM u;
