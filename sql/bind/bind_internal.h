@@ -416,11 +416,11 @@ struct expr *bind__logic(struct binder *b, enum expr_kind kind, struct expr *fir
                          struct expr *second);
 MUST_CHECK enum status bind__in_values(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, struct expr **expr_out);
-/* An operator over bound operands; `left` NULL: prefix. */
 /* Fails unless the operator of ANY or ALL gives a boolean, and `without_array` is NULL. */
 MUST_CHECK enum status bind__check_quantified(struct binder *b, const struct ast_expr *ast,
                                               const struct type *result,
                                               const struct type *without_array);
+/* An operator over bound operands; `left` NULL: prefix. */
 MUST_CHECK enum status bind__operator(struct binder *b, const char *schema, const char *name,
                                       struct expr *left, struct expr *right, int position,
                                       struct expr **expr_out);

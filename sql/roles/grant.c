@@ -253,9 +253,10 @@ grant_on_named(struct sql_context *cx, const struct granting *g,
         TRY(catalog_get_table(cx, name->schema, name->name, &table));
         return grant_on_relation(cx, g, table);
     }
-    TRY(ref.kind == ACL_TYPE       ? find_type(cx, name, g->ast->of_domains, &ref.id)
-        : ref.kind == ACL_FUNCTION ? ddl__find_any_function(cx, object, &ref.id)
-                                   : securable_find(cx, ref.kind, name->name, &ref.id));
+    TRY(ref.kind == ACL_TYPE ? find_type(cx, name, g->ast->of_domains, &ref.id)
+        : ref.kind == ACL_FUNCTION
+            ? ddl__find_any_function(cx, object, "GRANT or REVOKE", &ref.id)
+            : securable_find(cx, ref.kind, name->name, &ref.id));
     if (ref.kind == ACL_LANGUAGE && !language_is_trusted(ref.id)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "language \"%s\" is not trusted", name->name);

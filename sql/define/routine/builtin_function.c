@@ -63,14 +63,14 @@ find_any(struct sql_context *cx, struct builtin_search *builtin, struct user_fun
 
 enum status
 ddl__find_any_function(struct sql_context *cx, const struct ast_signature *ast,
-                       uint32_t *oid_out)
+                       const char *statement, uint32_t *oid_out)
 {
     struct builtin_search builtin = {.ast = ast};
     struct user_function *own;
     TRY(find_any(cx, &builtin, &own));
     if (builtin.found != 0 && builtin.is_aggregate) { /* pg_dump would not find its steps */
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "GRANT or REVOKE on a built-in aggregate is not supported");
+                         "%s with a built-in aggregate is not supported", statement);
     }
     *oid_out = builtin.found == 0 && own != NULL ? own->func.oid : builtin.found;
     return STATUS_OK;

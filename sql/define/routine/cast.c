@@ -107,7 +107,7 @@ read_function(struct sql_context *cx, const struct ast_signature *ast,
               const struct type *const *types, struct user_function **function_out)
 {
     uint32_t oid;
-    TRY(ddl__find_any_function(cx, ast, &oid));
+    TRY(ddl__find_any_function(cx, ast, "CREATE CAST", &oid));
     TRY(ddl__describe_any_function(cx, oid, function_out));
     const struct user_function *function = *function_out;
     TRY(check_function(cx, function, types));

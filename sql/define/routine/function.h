@@ -24,10 +24,11 @@ MUST_CHECK enum status ddl__lock_commented_cast(struct sql_session *session,
 MUST_CHECK enum status ddl__drop_cast(struct sql_session *session,
                                       const struct ast_drop *statement, struct sql_sink *sink,
                                       bool *found_out);
-/* The same over built-in functions and those of users together (builtin_function.c). */
+/* Finds a built-in function or one of a user (builtin_function.c). A built-in aggregate gets
+ * 0A000, whose message names `statement`. */
 MUST_CHECK enum status ddl__find_any_function(struct sql_context *cx,
                                               const struct ast_signature *ast,
-                                              uint32_t *oid_out);
+                                              const char *statement, uint32_t *oid_out);
 /* The definition of what that has found. */
 MUST_CHECK enum status ddl__describe_any_function(struct sql_context *cx, uint32_t oid,
                                                   struct user_function **function_out);

@@ -22,7 +22,7 @@ read_function(struct sql_context *cx, const struct ast_create_function *ast,
     for (unsigned i = 0; i < out->func.arg_count; i++) {
         TRY(access_require_type(cx, out->func.args[i], RIGHT_USAGE));
     }
-    TRY(ddl__find_any_function(cx, &signature, &out->parts.function));
+    TRY(ddl__find_any_function(cx, &signature, "CREATE OPERATOR", &out->parts.function));
     TRY(access_require(cx, ACL_FUNCTION, out->parts.function, RIGHT_EXECUTE));
     TRY(ddl__describe_any_function(cx, out->parts.function, &function));
     if (function->kind != ROUTINE_FUNCTION || function->returns_set) {

@@ -211,6 +211,8 @@ statements__not_built__are_named(void **state)
     static const struct sql_case cases[] = {
         {"CREATE OPERATOR !! (FUNCTION = setseed, RIGHTARG = float8)",
          "ERROR 0A000: an operator over the built-in function setseed is not supported\n"},
+        {"CREATE OPERATOR !! (FUNCTION = sum, RIGHTARG = int)",
+         "ERROR 0A000: CREATE OPERATOR with a built-in aggregate is not supported\n"},
         {"CREATE CAST (int AS date) WITHOUT FUNCTION",
          "ERROR 0A000: WITHOUT FUNCTION for a cast from type integer to type date is not "
          "supported\n"},
