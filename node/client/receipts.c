@@ -130,12 +130,20 @@ may_be_logged(struct slice answers)
 }
 
 static bool
+is_sync_next(const struct client *client)
+{
+    return client->in_used < client->in.size && client->in.data[client->in_used] == 'S';
+}
+
+static bool
 ends_unit(const struct client *client, const char *tag)
 {
     if (tag == NULL) {
         return false;
     }
-    return client->script != NULL ? client->script_left == 0 : tag[0] == '\0';
+    return client->script != NULL
+               ? client->script_left == 0
+               : tag[0] == '\0' || (strcmp(tag, "COMMIT") == 0 && is_sync_next(client));
 }
 
 /* sql_write_receipt_fn */
@@ -161,10 +169,10 @@ write_receipt(void *arg, const char *tag, struct buf *receipt_out)
 void
 receipts_name_unit(struct client *client, uint64_t name, uint64_t term)
 {
-    client->named = (struct named_unit){.name = name,
-                                        .is_open = true,
-                                        .out_size = client->out.size,
-                                        .session_state = session_state(client->session)};
+    const uint64_t state =
+        client->named.is_open ? client->named.session_state : session_state(client->session);
+    client->named = (struct named_unit){
+        .name = name, .is_open = true, .out_size = client->out.size, .session_state = state};
     sql_leave_receipts(client->session, write_receipt, term);
 }
 

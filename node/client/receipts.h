@@ -48,7 +48,7 @@ struct named_unit {
     bool is_open;           /* its ReadyForQuery is still to come */
     bool has_sent;          /* some of its answers have left `out` */
     size_t out_size;        /* before its first answer */
-    uint64_t session_state; /* a digest of it, before the unit */
+    uint64_t session_state; /* a digest of it, before the unit's first part */
 };
 
 /* ---- on the router's node ---- */

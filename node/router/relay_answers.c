@@ -174,6 +174,10 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
     char type = (char)message->data[0];
     attempt->has_heard = true;
     attempt->has_run |= !relay->has_heard_image;
+    if (type == 'S' && message_is(message, "rustydb.gtid")) {
+        attempt->has_heard_gtid = true;
+        attempt->has_tag_behind_gtid = false;
+    }
     attempt->keeps_changes |= type == 'S' && message_is(message, "rustydb.changes_session");
     if (keep_answer(relay, message, attempt)) {
         return;
@@ -183,6 +187,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
     attempt->ends_with_commit = type == 'C' && message_is(message, "COMMIT");
     if (type == 'C') {
         attempt->completed++;
+        attempt->has_tag_behind_gtid = true;
         attempt->committed |= attempt->ends_with_commit;
         relay->changes_session &= !attempt->ends_with_commit; /* the changes were reported */
         attempt->rolled_back = message_is(message, "ROLLBACK");

@@ -1,4 +1,4 @@
-/* relay_attempt.h: one try of a unit on the primary, for relay_there.c and relay_answers.c.
+/* relay_attempt.h: one try of a unit on the primary, for the files that send or judge it.
  * Thread:   the client's runner.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -21,6 +21,7 @@ struct attempt {
     char last_control;         /* B, C or R: the last tag that was BEGIN, COMMIT or ROLLBACK */
     bool is_skipped;           /* an earlier part has failed */
     bool checks_copy;          /* CopyInResponse only says that the COPY goes on */
+    bool ends_copy;            /* it is the end of a COPY's data, and has no `unit` */
     unsigned due;              /* of a part: answers still to come before it has ended */
     bool pushed;              /* answers are on their way to the client: not to be taken back */
     bool committed;           /* a COMMIT of it has ended well */
@@ -31,6 +32,8 @@ struct attempt {
     bool rolled_back;         /* the newest command tag is ROLLBACK */
     bool keeps_changes;       /* rustydb.changes_session has come since that tag */
     bool has_heard;           /* any message has come */
+    bool has_heard_gtid;      /* as it does before a commit */
+    bool has_tag_behind_gtid; /* a command tag has followed the newest one */
     bool has_run;             /* one has come before the session there sent its image */
     bool was_warned;          /* of a crash, while the data of a COPY was sent */
     bool is_cancelled;        /* the client's cancel request was passed on */
@@ -44,3 +47,6 @@ void relay__take_answer(struct relay *relay, const struct buf *message,
 /* Passes answers on until the unit has ended. STATUS_IO: the link is lost. */
 MUST_CHECK enum status relay__pass_answers(struct relay *relay, struct attempt *attempt,
                                            struct diag *diag);
+/* Appends the answers that a committed unit lacks. False: they cannot be rebuilt. */
+bool relay__rebuild_answers(const struct attempt *attempt, const struct receipt *receipt,
+                            struct buf *out);

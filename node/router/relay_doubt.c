@@ -10,7 +10,7 @@
 #include "base/crash_context.h"
 #include "base/errors.h"
 #include "node/client/frontend.h"
-#include "node/router/relay_internal.h"
+#include "node/router/relay_attempt.h"
 #include "proto/ids.h"
 #include "sql/sql_move.h"
 
@@ -87,20 +87,26 @@ relay__await_receipt(struct relay *relay, struct receipt *receipt_out)
     return OUTCOME_UNKNOWN;
 }
 
-/* The gtid is the primary's last word before a commit, so all earlier answers came with it. */
+/* The gtid is the primary's last word before a commit, so all earlier answers came with it. But
+ * a Flush in a block brings one, too, so the answers to extended messages are counted. */
 bool
-relay__rebuild_answers(const struct relay *relay, const struct receipt *receipt, bool has_heard,
+relay__rebuild_answers(const struct attempt *attempt, const struct receipt *receipt,
                        struct buf *out)
 {
-    bool has_earlier = relay->gtid[0] != '\0';
-    if (receipt->commit_count > 1 || receipt->changes_session ||
-        (!has_earlier && (has_heard || receipt->answers_size == 0))) {
+    const bool lacks_tag = receipt->tag[0] != '\0' && !attempt->has_tag_behind_gtid;
+    const bool is_extended =
+        attempt->unit.size > 0 && attempt->unit.data[0] != 'Q' && attempt->unit.data[0] != 'F';
+    const bool has_earlier =
+        attempt->has_heard_gtid && (!is_extended || attempt->succeeded + lacks_tag + 1 ==
+                                                        relay__answers_due(attempt->unit));
+    if (!receipt->ends_unit || receipt->commit_count > 1 || receipt->changes_session ||
+        (!has_earlier && (attempt->has_heard || receipt->answers_size == 0))) {
         return false;
     }
     if (!has_earlier) {
         buf_append(out, receipt->answers, receipt->answers_size);
     }
-    if (receipt->tag[0] != '\0') {
+    if (lacks_tag) {
         wire_complete(out, receipt->tag);
     }
     wire_ready(out, SQL_TXN_IDLE);

@@ -363,10 +363,6 @@ void relay__forget_name(struct relay *relay); /* fine if it has none */
 /* Waits until the log has said all about the named unit. COMMITTED: it has run to its end.
  * ABORTED: it has committed nothing, and never will. UNKNOWN: a part, or it cannot be told. */
 enum txn_outcome relay__await_receipt(struct relay *relay, struct receipt *receipt_out);
-/* Appends the answers that a committed unit lacks. `has_heard`: some have come. False: they
- * cannot be rebuilt. */
-bool relay__rebuild_answers(const struct relay *relay, const struct receipt *receipt,
-                            bool has_heard, struct buf *out);
 /* Before the hang-up: the lost primary has told that the unit has crashed it. Such a unit must
  * not be sent to the next one. */
 bool relay__was_warned(struct relay *relay);

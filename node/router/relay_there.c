@@ -219,6 +219,20 @@ note_unit(struct client *client, const struct attempt *attempt)
     }
 }
 
+/* The statements of a Query from its COPY on have run only now. */
+static void
+note_rest_of_query(struct client *client, unsigned done_count)
+{
+    struct relay *relay = client->relay;
+    struct sql_text text = {.session = client->session,
+                            .chars = (const char *)relay->copy_query.data};
+    if (relay->copy_query.size > 0 && done_count > 0) {
+        relay_note_there(client, &text, false, relay->copy_done_count, done_count);
+        relay->copy_done_count += done_count;
+    }
+    sql_text_deinit(&text);
+}
+
 /* The client relies on the answers that it gets, although the session there is gone. */
 static void
 note_lost_unit(struct client *client, const struct attempt *attempt, unsigned succeeded)
@@ -490,9 +504,26 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
     return UNIT_TOLD;
 }
 
+/* The router has all that the session needs behind the unit, which ends outside a block.
+ * relay_commit.c answers a COMMIT that is a unit by itself. */
+static bool
+may_rebuild(struct client *client, const struct attempt *attempt, unsigned said)
+{
+    const struct relay *relay = client->relay;
+    if (relay->keeps || relay->changes_session || relay->early_begin.size > 0 ||
+        attempt->follows_commit || attempt->is_part || attempt->not_primary ||
+        (said & SAYS_REOPENS) != 0) {
+        return false;
+    }
+    return attempt->block == SQL_TXN_IDLE ||
+           (attempt->block == SQL_TXN_BLOCK &&
+            (attempt->goes_on ||
+             relay__commit_form(client, attempt->unit) == COMMIT_FORM_OTHER));
+}
+
 /* Asks the log about a named unit whose link is lost. True: it has committed, and the client
- * has its answers. These are rebuilt only for a whole unit outside a block. A read is looked
- * up, too, because it runs again only if the log has no commit of it (rule 15). */
+ * has its answers. A read is looked up, too, because it runs again only if the log has no
+ * commit of it (rule 15). */
 static bool
 look_up(struct client *client, struct attempt *attempt, unsigned said)
 {
@@ -531,9 +562,8 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
     }
     log_waits_note_seen(client->services->log_waits, receipt.index);
     struct buf answers = BUF_EMPTY, message = BUF_EMPTY;
-    if (relay->keeps || attempt->goes_on || attempt->is_part || attempt->not_primary ||
-        attempt->block != SQL_TXN_IDLE ||
-        !relay__rebuild_answers(relay, &receipt, attempt->has_heard, &answers)) {
+    if (!may_rebuild(client, attempt, said) ||
+        !relay__rebuild_answers(attempt, &receipt, &answers)) {
         return false;
     }
     for (size_t at = 0; at < answers.size; at += message.size) {
@@ -544,6 +574,9 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
     buf_deinit(&message);
     buf_deinit(&answers);
     relay__resume_notes(relay, true);
+    if (attempt->ends_copy) {
+        note_rest_of_query(client, attempt->completed);
+    }
     note_unit(client, attempt);
     relay_hang_up(relay);
     return true;
@@ -551,12 +584,16 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
 
 /* A unit was sent, and has no end: for the reason `status`, or because it was refused. A cancel
  * must not leave its outcome open, so it waits for the log. One that has cost the link counts
- * as a loss of the primary if the unit may have committed, or if its block can be replayed. */
+ * as a loss of the primary if the unit may have committed, or if its block can be replayed.
+ * A lack of memory here is reported as such, unless the unit has or may have committed. */
 static enum verdict
 settle(struct client *client, struct attempt *attempt, unsigned said, enum status status,
        struct diag *diag)
 {
     struct relay *relay = client->relay;
+    const struct diag cause = *diag;
+    const bool lacks_memory =
+        status == STATUS_CANCELLED && atomic_load(&client->waiter.cancelled) == CANCEL_MEMORY;
     const bool deferred = waiter_defer_cancels(&client->waiter, true);
     if (status == STATUS_CANCELLED && !waiter_cancelled(&client->waiter) &&
         (relay->commits_part || may_have_committed(client, attempt, said) ||
@@ -566,6 +603,12 @@ settle(struct client *client, struct attempt *attempt, unsigned said, enum statu
     const bool is_answered =
         (status == STATUS_IO || attempt->not_primary) && look_up(client, attempt, said);
     relay__forget_name(relay);
+    if (lacks_memory && !is_answered &&
+        (attempt->is_looked_up ? attempt->outcome == OUTCOME_ABORTED
+                               : !may_have_committed(client, attempt, said))) {
+        status = STATUS_CANCELLED;
+        *diag = cause;
+    }
     const enum verdict verdict =
         is_answered ? UNIT_TOLD : judge(client, attempt, said, status, diag);
     UNUSED(waiter_defer_cancels(&client->waiter, deferred));
@@ -783,20 +826,6 @@ relay__may_copy(struct client *client)
     return status == STATUS_OK;
 }
 
-/* The statements of a Query from its COPY on have run only now. */
-static void
-note_rest_of_query(struct client *client, unsigned done_count)
-{
-    struct relay *relay = client->relay;
-    struct sql_text text = {.session = client->session,
-                            .chars = (const char *)relay->copy_query.data};
-    if (relay->copy_query.size > 0 && done_count > 0) {
-        relay_note_there(client, &text, false, relay->copy_done_count, done_count);
-        relay->copy_done_count += done_count;
-    }
-    sql_text_deinit(&text);
-}
-
 /* Reads the answer to a COPY at once: it decides whether the next messages are skipped. */
 static void
 await_copy(struct client *client, bool checks)
@@ -810,6 +839,7 @@ await_copy(struct client *client, bool checks)
                               .goes_on = true,
                               .follows_commit = relay->has_committed_part,
                               .checks_copy = checks,
+                              .ends_copy = !checks,
                               .out_size = client->out.size};
     if (is_part) {
         relay__send_empty(relay, 'H');

@@ -361,9 +361,9 @@ must "$replica" "CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql AS
     'BEGIN PERFORM pg_sleep(seconds) FROM pauses WHERE started = pg_postmaster_start_time(); RETURN NULL; END';
     CREATE TABLE pauses (started timestamptz, seconds int);
     CREATE CONSTRAINT TRIGGER pause AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION pause()"
-for round in committed aborted; do
+for round in committed submitted aborted; do
     choose_nodes
-    [ $round = committed ] || must "$(port_of "$primary")" "INSERT INTO pauses VALUES (pg_postmaster_start_time(), 60)"
+    [ $round = committed ] || [ $round = submitted ] || must "$(port_of "$primary")" "INSERT INTO pauses VALUES (pg_postmaster_start_time(), 60)"
     PYTHONPATH=$ROOT/tests/cluster python3 -B - "$round" "$replica" "$WORK" "$(node_pid "$primary")" "$(port_of "$primary")" <<'PY' || fail "see above"
 import os, pathlib, signal, sys, time
 from conversations_client import encode
@@ -376,7 +376,11 @@ CASES = [(f"Q {COPY}", "G", f"d {ROUND}|c", "COPY 1 I"),
          ("Q BEGIN; SELECT 1", "Z", f"Q {ADD}; COMMIT", "INSERT 0 1 COMMIT I"),
          ("Q BEGIN; SELECT 1", "Z", f"P {ADD}|R|P COMMIT|R|S", "INSERT 0 1 COMMIT I"),
          (f"Q BEGIN; {ADD}", "Z", "P COMMIT|R|P:s SELECT 1|S", "COMMIT I"),
-         (f"P BEGIN|R|P {ADD}|R|P:c COMMIT|B:c@p|S", "Z", "E@p|S", "COMMIT I")]
+         (f"P BEGIN|R|P {ADD}|R|P:c COMMIT|B:c@p|S", "Z", "E@p|S", "COMMIT I"),
+         ("Q SELECT", "Z", f"P BEGIN|R|P {ADD} RETURNING 7|R|P COMMIT|R|S", "BEGIN 7 INSERT 0 1 COMMIT I"),
+         ("Q BEGIN; SET work_mem = '7MB'; SELECT", "Z", f"Q {ADD}; COMMIT", "INSERT 0 1 COMMIT I"),
+         ("Q BEGIN; SELECT", "Z", f"P {ADD}|R|P COMMIT AND CHAIN|R|S", "INSERT 0 1 COMMIT T"),
+         (f"P {ADD} RETURNING set_config('work_mem', '7MB', false)|R|H", "C", "S", "I")]
 clients, watcher = [Client(PORT) for _ in CASES], Client(PRIMARY)
 for client, (first, awaited, _, _) in zip(clients, CASES):
     client.socket.sendall(b"".join(map(encode, first.split("|"))))
@@ -384,10 +388,12 @@ for client, (first, awaited, _, _) in zip(clients, CASES):
         pass
 if ROUND == "committed":
     (WORK / "rustydb.gtid").touch()
+if ROUND in ("committed", "submitted"):
     (WORK / "rustydb.position").touch()
 for client, case in zip(clients, CASES):
     client.socket.sendall(b"".join(map(encode, case[2].split("|"))))
-COUNT = "t WHERE note = 'committed'" if ROUND == "committed" else "pg_stat_activity WHERE wait_event = 'PgSleep'"
+IS_COMMITTED = ROUND in ("committed", "submitted")
+COUNT = f"t WHERE note = '{ROUND}'" if IS_COMMITTED else "pg_stat_activity WHERE wait_event = 'PgSleep'"
 while watcher.query("SELECT count(*) FROM " + COUNT) != f"{len(CASES)} SELECT 1 I":
     time.sleep(0.05)
 os.kill(PID, signal.SIGKILL)
@@ -395,8 +401,13 @@ for path in WORK.glob("rustydb.*"):
     path.unlink()
 for client, (first, _, last, wanted) in zip(clients, CASES):
     said = client.until_ready()
-    is_told = said.endswith("ERROR 08007 I") and "was committed" in client.error
-    assert is_told if ROUND == "committed" else said == wanted, f"{first}|{last}: {said}"
+    if IS_COMMITTED and ("CHAIN" in last or "P:s" in last or "set_config" in first):  # More than the commit is lost.
+        assert "ERROR 08007" in said, f"{first}|{last}: {said}"
+    elif ROUND == "committed" and said != wanted:  # The log has only short answers without rows.
+        assert said.endswith("ERROR 08007 I") and "was committed" in client.error, f"{first}|{last}: {said}"
+    else:
+        assert said == wanted, f"{first}|{last}: {said}"
+assert clients[-3].query("SHOW work_mem") == "7MB SHOW I"
 said = clients[0].query(f"SELECT count(*) FROM t WHERE note = '{ROUND}'")
 assert said == f"{len(CASES)} SELECT 1 I", said
 PY
