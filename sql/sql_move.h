@@ -234,10 +234,10 @@ bool sql_transaction_outlasts_primary(struct sql_session *session);
 bool sql_has_read_in_pipeline(const struct sql_session *session);
 /* One is open that has written or locked something, so it can go on nowhere else. */
 bool sql_has_written_in_pipeline(const struct sql_session *session);
-/* A transaction is open that has written or locked something, in a block or outside. */
-bool sql_has_written(const struct sql_session *session);
 /* The session is outside a block, and has a portal that an Execute may still run. */
 bool sql_has_portal_in_pipeline(struct sql_session *session);
 /* Any thread: the running statement only reads and would outlast a change of the primary, or it
  * waits for an advisory lock. */
 bool sql_only_reads_or_waits(const struct sql_session *session);
+/* The running statement only reads, and names no function of a user that could change that. */
+bool sql_will_only_read(const struct sql_session *session);

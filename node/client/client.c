@@ -113,6 +113,20 @@ client_flush(void *arg)
     watch(client);
 }
 
+/* With `mu` held. Changing the buffers spares a copy, but `out` must then grow anew. */
+static void
+move_out(struct client *client, bool may_change_buffers)
+{
+    if (may_change_buffers && client->flushing.size == 0) {
+        struct buf empty = client->flushing;
+        client->flushing = client->out;
+        client->out = empty;
+    } else {
+        buf_append(&client->flushing, client->out.data, client->out.size);
+        buf_clear(&client->out);
+    }
+}
+
 /* Lane, client not busy: all of `out` goes to the stream. */
 static void
 send_out(struct client *client)
@@ -124,14 +138,7 @@ send_out(struct client *client)
     client->answers_sent = client->named.has_sent = true;
     replay_before_sending(client);
     mutex_lock(&client->mu);
-    if (client->flushing.size == 0) {
-        struct buf empty = client->flushing;
-        client->flushing = client->out;
-        client->out = empty;
-    } else {
-        buf_append(&client->flushing, client->out.data, client->out.size);
-        buf_clear(&client->out);
-    }
+    move_out(client, true);
     flush_locked(client);
     mutex_unlock(&client->mu);
 }
@@ -145,8 +152,7 @@ queue_out(struct client *client, bool *is_full_out)
     client->answers_sent = client->named.has_sent = true;
     replay_before_sending(client);
     mutex_lock(&client->mu);
-    buf_append(&client->flushing, client->out.data, client->out.size);
-    buf_clear(&client->out);
+    move_out(client, client->out.size > 2 * WIRE_PART_BYTES);
     *is_full_out = client->flushing.size > CLIENT_OUT_BYTES_MAX;
     if (*is_full_out) {
         waiter_arm(&client->waiter);
@@ -244,6 +250,21 @@ awaits_flush(const struct client *client)
            !relay_copies_in(client);
 }
 
+/* The notices of a COPY FROM are one answer, also if its data comes with pauses. The client has
+ * had all answers before them. */
+static bool
+keeps_notices(struct client *client)
+{
+    if (!client_is(client, CLIENT_COPYING) || client->out.size == 0 ||
+        replay_answers_at(client) > 0) {
+        return false;
+    }
+    struct memory_account *before = memory_swap_account(client->memory);
+    const bool keeps = replay_keeps_answers_here(client);
+    UNUSED(memory_swap_account(before));
+    return keeps;
+}
+
 /* Lane: the client is nobody's now; what came meanwhile is dealt with. */
 static void
 after_run(struct client *client)
@@ -260,7 +281,7 @@ after_run(struct client *client)
     if (client_awaits_notifications(client) && unsent_bytes(client) <= CLIENT_OUT_BYTES_MAX) {
         client_pass_notifications(client);
     }
-    if (!client_is(client, CLIENT_WAITING) && !awaits_flush(client)) {
+    if (!client_is(client, CLIENT_WAITING) && !awaits_flush(client) && !keeps_notices(client)) {
         send_out(client); /* else one write for all, with what is awaited */
     }
     if (UNLIKELY(client->wants_tls)) {

@@ -30,7 +30,7 @@ void replay_note_ready(struct client *client, enum sql_txn_status txn_status);
 void replay_note_pause(struct client *client);
 /* True: a long answer of the primary is to stay in `out` for now, because a unit cannot run
  * again once its client has had a part of an answer. That ends at rustydb.replay_limit, or when
- * the memory for clients is used up. */
+ * the memory for clients is not plentiful. */
 bool replay_keeps_answers(struct client *client);
 /* The same for the session here, if a change of the primary can still fail what it runs. */
 bool replay_keeps_answers_here(struct client *client);

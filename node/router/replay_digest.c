@@ -1,5 +1,6 @@
 /* replay_digest.c: the digest of what a client is told, for the record of replay.c.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
 #include "node/router/replay_internal.h"
 #include "sql/sql_move.h"
 
@@ -90,18 +91,19 @@ replay_keeps_answers(struct client *client)
     if (!replay_is_recording(client) || replay->has_sent || replay->is_unrepeatable) {
         return false;
     }
-    replay->has_long_answer = client->out.size >= replay->out_at + replay->limit_bytes ||
-                              !buf_try_reserve(&client->out, WIRE_PART_BYTES);
+    replay->has_long_answer =
+        client->out.size >= replay->out_at + replay->limit_bytes || !memory_is_plentiful();
     return !replay->has_long_answer;
 }
 
-/* A lone statement that has only read runs to its end on a deposed primary, so its client need
- * not wait for the first rows. */
+/* A statement that only reads runs to its end on a deposed primary, so its client need
+ * not wait for the first rows. In a pipeline it then becomes an answered part, but not in a
+ * Query of several statements. */
 bool
 replay_keeps_answers_here(struct client *client)
 {
     return replay_is_recording(client) && client->replay->term != 0 &&
-           (sql_has_written(client->session) ||
+           (!sql_will_only_read(client->session) ||
             (client->script != NULL && sql_script_count(client->script) > 1)) &&
            replay_keeps_answers(client);
 }

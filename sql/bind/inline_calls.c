@@ -47,6 +47,14 @@ note_user_call(void *found, struct expr *expr, unsigned depth)
 }
 
 bool
+query_calls_user_function(const struct query *query)
+{
+    bool found = false;
+    query_walk(query, 0, note_user_call, &found);
+    return found;
+}
+
+bool
 expr_calls_user_function(const struct expr *expr)
 {
     bool found = false;

@@ -23,6 +23,7 @@ MUST_CHECK enum status inline_calls(struct sql_context *cx, const struct table_d
                                     const struct user_function **untrue_out,
                                     struct expr **expr_out);
 bool expr_calls_user_function(const struct expr *expr); /* NULL is fine */
+bool query_calls_user_function(const struct query *query);
 /* As in PostgreSQL, a simple function in SQL is judged by its body, whatever its mark says. */
 enum volatility inlined_volatility(struct sql_context *cx, const struct expr *expr);
 

@@ -10,6 +10,7 @@
  *        VALUE_IS_CONFIRMED of the login with VALUE_IS_SUPERUSER (1 byte)
  *   'G'  see superuser_settings.c
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/inline_calls.h"
 #include "sql/session/portal.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
@@ -499,12 +500,6 @@ sql_has_written_in_pipeline(const struct sql_session *session)
 }
 
 bool
-sql_has_written(const struct sql_session *session)
-{
-    return session->transaction.txn != NULL && !has_only_read(session);
-}
-
-bool
 sql_has_portal_in_pipeline(struct sql_session *session)
 {
     return sql_txn_status(session) == SQL_TXN_IDLE && has_live_portal(session, false);
@@ -533,6 +528,14 @@ session__read_outlasts_primary(struct sql_session *session, const struct run *ru
     default:
         return sql_block_may_stay(session) || block_may_move(session, true);
     }
+}
+
+bool
+sql_will_only_read(const struct sql_session *session)
+{
+    return atomic_load(&session->only_reads) &&
+           (session->reader->unit == NULL ||
+            !query_calls_user_function(session->reader->unit->query));
 }
 
 bool

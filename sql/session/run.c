@@ -889,6 +889,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     session->sink = sink;
     struct crash_context scope;
     crash_scope_of_statement(session, prepared, run->compiled, &scope);
+    session->reader = run;
     note_reading(session, outer_sink == NULL && session__read_outlasts_primary(session, run));
     step(session, run, row_limit, sink, result);
     note_reading(session, false);

@@ -1,6 +1,8 @@
 """cut_answers_client.py COMMAND ROUND PRIMARY PORTS SHELL: clients that never retry, for cut_answers_test.sh.
 
 cases   sends the units of CASES to each port, and runs the shell command when they all wait behind a long answer
+copy    a COPY on the primary has raised notices when the shell command runs
+crowd   many clients read long answers at once
 kill    the shell command kills the primary while that has sent half a message
 crash   the statement crashes the primary at such a moment
 """
@@ -18,9 +20,12 @@ FILLER = "repeat('x', 100000)"
 NEW_ITEM = "INSERT INTO item (k) VALUES ({k}) RETURNING id, " + FILLER
 NEW_ITEMS = "INSERT INTO item (k) SELECT {k} FROM generate_series(1, 15) RETURNING id, " + FILLER
 ITEMS = f"SELECT id, {FILLER} FROM item WHERE k = {{k}} ORDER BY id"
+IDS = "SELECT id FROM item WHERE k = {k} ORDER BY id"
 OPENED = ["BEGIN", NEW_ITEMS]
 PIPELINE = f"P {NEW_ITEM}|" + "R|" * 15 + f"P {WAIT}|R|S"
 NOTICES = f"DO $$BEGIN FOR i IN 1..15 LOOP RAISE NOTICE '%', {FILLER}; END LOOP; {WAIT}; END$$"
+LATE_CALL = (f"SELECT id, {FILLER}, CASE WHEN place = 15 THEN wait() END "
+             f"FROM unnest(ARRAY({IDS})) WITH ORDINALITY u (id, place)")
 
 # The units before the loss, the unit that it meets, and how the answer ends. The rows in it must be the stored ones.
 CASES = {
@@ -31,6 +36,7 @@ CASES = {
     "pipeline in a block": (["BEGIN"], PIPELINE, "INSERT 0 1 INSERT 0 1 T"),
     "pipeline alone": ([], PIPELINE, "INSERT 0 1 INSERT 0 1 I"),
     "notices": (OPENED, f"{NOTICES}; {ITEMS}", "SELECT 15 T"),
+    "a function in the last row": ([NEW_ITEMS], LATE_CALL, "SELECT 15 I"),
     "beyond the limit": (["SET rustydb.replay_limit = '512kB'", "BEGIN"], f"{NEW_ITEMS}; {WAIT}", "ERROR 40001 E"),
 }
 
@@ -87,6 +93,28 @@ def cases(first_k, primary, ports, shell):
         sys.exit("\n".join(filter(None, (one.result() for one in running))) or 0)
 
 
+def copy(port, shell):
+    client = Client(port)
+    assert ask(client, "COPY noisy FROM STDIN") == "copy"
+    for _ in range(3):
+        client.send("d", b"1\n" * 2000)
+        time.sleep(0.2)
+    subprocess.run(shell, shell=True, check=True, stdout=subprocess.DEVNULL)
+    said = ask(client, "d 1|c")
+    assert said == "COPY 6001 I", said
+
+
+def crowd(port):
+    def work(k):
+        client = Client(port)
+        must(client, "BEGIN")
+        rows = must(client, "SELECT i, repeat('x', 3000), CASE WHEN i % 50 = 0 THEN pg_sleep(0.02) END "
+                            "FROM generate_series(1, 1000) i", k)
+        assert rows.endswith("SELECT 1000 T"), rows
+    with ThreadPoolExecutor(16) as pool:
+        list(pool.map(work, range(32)))
+
+
 def half_a_message(k, port, shell, unit, end):
     client = Client(port)
     must(client, "BEGIN")
@@ -99,6 +127,10 @@ command, round_no, primary_port, port_list, shell_command = sys.argv[1:]
 all_ports = list(map(int, port_list.split()))
 if command == "cases":
     cases(int(round_no) * 1000, int(primary_port), all_ports, shell_command)
+elif command == "copy":
+    copy(int(primary_port), shell_command)
+elif command == "crowd":
+    crowd(all_ports[0])
 elif command == "kill":
     half_a_message(int(round_no) * 1000, all_ports[0], shell_command, NEW_ITEMS + ", cbrt(3)", "INSERT 0 15 T")
 else:

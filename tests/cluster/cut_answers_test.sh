@@ -32,7 +32,10 @@ double cbrt(double x) {
 }
 C
 LD_PRELOAD=$WORK/fault.so up 3
-must "$P" "CREATE TABLE item (id serial PRIMARY KEY, k int); CREATE TABLE locked (k int)"
+must "$P" "CREATE TABLE item (id serial PRIMARY KEY, k int); CREATE TABLE locked (k int); CREATE TABLE noisy (k int);
+    CREATE FUNCTION wait() RETURNS int LANGUAGE plpgsql AS 'BEGIN INSERT INTO locked VALUES (0); RETURN 0; END';
+    CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE NOTICE ''row''; RETURN NEW; END';
+    CREATE TRIGGER shout BEFORE INSERT ON noisy FOR EACH ROW EXECUTE FUNCTION shout()"
 
 choose_nodes() {
     wait_for 60 all_healthy
@@ -59,6 +62,9 @@ say "the primary is deposed"
 choose_nodes
 client cases 2 "$own" "$others $own" "$BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR 2>&1"
 
+choose_nodes
+client copy 0 "$own" "$own" "until $BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR 2>&1; do sleep 0.2; done"
+
 # half_messages ROUND
 half_messages() {
     say "the primary is killed in the middle of a message"
@@ -82,3 +88,11 @@ LD_PRELOAD=$WORK/fault.so up_again
 half_messages 5
 equal "crashes" 2 "$(cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by')"
 expect_one_hash
+
+say "kept answers do not use up the memory for clients"
+choose_nodes
+replica=$(node_names | grep -vx "$primary" | head -n 1)
+cluster local stop "$replica" >/dev/null || fail "local stop"
+RUSTYDB_SERVER_CLIENT_MEMORY_MB=80 cluster local start "$replica" >/dev/null || fail "local start"
+wait_for 60 all_healthy
+client crowd 0 "$own" "$(port_of "$replica")" true
