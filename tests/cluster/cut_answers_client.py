@@ -108,11 +108,11 @@ def crowd(port):
     def work(k):
         client = Client(port)
         must(client, "BEGIN")
-        rows = must(client, "SELECT i, repeat('x', 3000), CASE WHEN i % 50 = 0 THEN pg_sleep(0.02) END "
+        rows = must(client, "SELECT i, repeat('x', 3000), CASE WHEN i % 50 = 0 THEN pg_sleep(0.05) END "
                             "FROM generate_series(1, 1000) i", k)
         assert rows.endswith("SELECT 1000 T"), rows
-    with ThreadPoolExecutor(16) as pool:
-        list(pool.map(work, range(32)))
+    with ThreadPoolExecutor(20) as pool:
+        list(pool.map(work, range(40)))
 
 
 def half_a_message(k, port, shell, unit, end):

@@ -93,6 +93,6 @@ say "kept answers do not use up the memory for clients"
 choose_nodes
 replica=$(node_names | grep -vx "$primary" | head -n 1)
 cluster local stop "$replica" >/dev/null || fail "local stop"
-RUSTYDB_SERVER_CLIENT_MEMORY_MB=80 cluster local start "$replica" >/dev/null || fail "local start"
+RUSTYDB_SERVER_CLIENT_MEMORY_MB=64 cluster local start "$replica" >/dev/null || fail "local start"
 wait_for 60 all_healthy
 client crowd 0 "$own" "$(port_of "$replica")" true
