@@ -89,7 +89,7 @@ for kind, body in (("P", b"\0SELECT pg_try_advisory_lock(2) FROM generate_series
     fetches.send(kind, body)
 while fetches.message()[0] != "s":
     pass
-streams = Client(REPLICAS[0][1])  # The same in the middle of a long answer.
+streams = Client(REPLICAS[0][1], options="-c rustydb.replay_limit=512kB")  # The same in the middle of a long answer.
 streams.send("Q", b"""SELECT pg_try_advisory_lock(6), repeat('x', 100000), pg_sleep(i / 30 * 60)
                       FROM generate_series(1, 30) i\0""")
 while streams.message()[0] != "D":
