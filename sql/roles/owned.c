@@ -331,9 +331,13 @@ refuse_language(struct sql_context *cx, const struct securable *language)
 {
     const char *name;
     TRY(securable_describe(cx, language, &name));
+    if (language->ref.id != LANGUAGE_PLPGSQL_OID) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+                         "cannot drop %s because it is required by the database system", name);
+    }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
-              "cannot drop %s because it is required by the database system", name);
-    diag_hint(cx->diag, "Use REASSIGN OWNED first.");
+              "cannot drop %s because extension plpgsql requires it", name);
+    diag_hint(cx->diag, "You can drop extension plpgsql instead.");
     return STATUS_INVALID;
 }
 

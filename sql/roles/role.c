@@ -241,6 +241,44 @@ statement_rename_role(struct sql_session *session, struct run *run, struct sql_s
 }
 
 static enum status
+check_droppable(struct sql_context *cx, const struct role *role)
+{
+    if (role->id == sql_role(cx) || role->id == sql_session_role(cx)) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
+                         "%s user cannot be dropped",
+                         role->id == sql_role(cx) ? "current" : "session");
+    }
+    if (role->flags[ROLE_SUPERUSER]) {
+        TRY(access_require_attribute(cx, ROLE_SUPERUSER,
+                                     "must be superuser to drop superusers"));
+    }
+    if (role->id < CATALOG_OBJECT_ID_END) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+                         "cannot drop role %s because it is required by the database system",
+                         role->name);
+    }
+    return STATUS_OK;
+}
+
+/* Looks again after the wait, because the caller may lack roles__lock(). The id becomes 0 if
+ * there is no such role. */
+static enum status
+lock_droppable(struct sql_session *session, const char *name, bool if_exists,
+               struct role *role_out)
+{
+    struct sql_context *cx = session_context(session);
+    for (uint32_t locked = 0;; locked = role_out->id) {
+        TRY(if_exists ? catalog_role_by_name(cx, name, role_out)
+                      : catalog_require_role(cx, name, role_out));
+        TRY(role_out->id == 0 ? STATUS_OK : check_droppable(cx, role_out));
+        if (role_out->id == 0 || role_out->id == locked) {
+            return STATUS_OK;
+        }
+        TRY(ddl_lock_object(session, role_out->id, ROLE_LOCK_DROP));
+    }
+}
+
+static enum status
 drop_role(struct sql_session *session, const char *name, bool if_exists, struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
@@ -249,29 +287,28 @@ drop_role(struct sql_session *session, const char *name, bool if_exists, struct 
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "cannot use special role specifier in DROP ROLE");
     }
-    TRY(if_exists ? catalog_role_by_name(cx, name, &role)
-                  : catalog_require_role(cx, name, &role));
+    TRY(lock_droppable(session, name, if_exists, &role));
     if (role.id == 0) {
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                        "role \"%s\" does not exist, skipping", name);
         return STATUS_OK;
     }
-    if (role.id == sql_role(cx) || role.id == sql_session_role(cx)) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
-                         "%s user cannot be dropped",
-                         role.id == sql_role(cx) ? "current" : "session");
-    }
-    if (role.flags[ROLE_SUPERUSER]) {
-        TRY(access_require_attribute(cx, ROLE_SUPERUSER,
-                                     "must be superuser to drop superusers"));
-    }
-    if (role.id < CATALOG_OBJECT_ID_END) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
-                         "cannot drop role %s because it is required by the database system",
-                         name);
-    }
     TRY(roles__check_unused(session, &role));
     return catalog_drop_role(cx, role.id);
+}
+
+/* Goes without the lock if its holder waits for this transaction, as after a DROP OWNED. That
+ * is safe: a drop makes no cycle of memberships, and a new membership holds its two roles. */
+static enum status
+lock_unless_deadlocked(struct sql_session *session)
+{
+    struct diag *diag = session_context(session)->diag;
+    const enum status status = roles__lock(session);
+    if (status == STATUS_OK || strcmp(diag->sqlstate, SQLSTATE_DEADLOCK_DETECTED) != 0) {
+        return status;
+    }
+    diag_clear(diag);
+    return session_refresh_latest(session, diag);
 }
 
 enum status
@@ -282,7 +319,7 @@ statement_drop_role(struct sql_session *session, struct run *run, struct sql_sin
     UNUSED(result);
     const struct ast_drop_role *ast = &run->compiled->ast->drop_role;
     TRY(access_require_attribute(cx, ROLE_CREATEROLE, "permission denied to drop role"));
-    TRY(roles__lock(session));
+    TRY(lock_unless_deadlocked(session));
     for (unsigned i = 0; i < ast->roles.count; i++) {
         TRY(txn_check(session_txn(session), cx->diag));
         TRY(drop_role(session, ast->roles.names[i], ast->if_exists, sink));

@@ -66,3 +66,20 @@ beside "CREATE ROLE newcomer" "DROP OWNED BY leaver; DROP ROLE leaver" "GRANT SE
 must "$P" "CREATE ROLE leaver; GRANT SELECT ON first TO leaver"
 beside "ALTER ROLE leaver RENAME TO stayer" "GRANT DELETE ON first TO cy"
 equal "a GRANT after a rename" "{bob=arwdDxt/bob,cy=wd/bob,stayer=r/bob}" "$(acl_of first)"
+
+say "a DROP beside a GRANT"
+must "$P" "CREATE TABLE going (); CREATE FUNCTION going() RETURNS int RETURN 1"
+beside "GRANT SELECT ON going TO cy" "DROP TABLE going"
+beside "GRANT EXECUTE ON FUNCTION going TO cy" "DROP FUNCTION going"
+
+say "a membership keeps its role from a DROP ROLE that passes the lock of all roles"
+must "$P" "CREATE ROLE leaver"
+ask 1 "BEGIN; LOCK first"
+ask 2 "BEGIN; GRANT leaver TO cy"
+send 2 "TABLE first"
+wait_for 30 says "$P" "SELECT count(*) FROM pg_locks WHERE NOT granted" 1
+ask 1 "DROP ROLE leaver"
+[[ $GOT == *deadlock* ]] || fail "DROP ROLE: $GOT"
+ask 1 "ROLLBACK"
+answer 2
+ask 2 "COMMIT"

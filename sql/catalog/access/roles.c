@@ -190,6 +190,8 @@ catalog_drop_membership(struct sql_context *cx, uint32_t role, uint32_t member)
 enum status
 catalog_set_membership(struct sql_context *cx, const struct role_member *membership)
 {
+    TRY(catalog_hold_role(cx, membership->role));
+    TRY(catalog_hold_role(cx, membership->member));
     TRY(catalog_drop_membership(cx, membership->role, membership->member));
     struct value values[] = {value_oid(membership->role), value_oid(membership->member),
                              value_oid(membership->grantor), value_bool(membership->is_admin)};
