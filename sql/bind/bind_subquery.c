@@ -45,6 +45,7 @@ bind_in(struct binder *b, const struct ast_expr *ast, struct expr *left, struct 
         bind__new(b, EXPR_IN_SUBQUERY, TYPE_BOOL, bind__leftmost(ast->position, 1, &left));
     expr->op.func = func;
     expr->op.negated = ast->kind == AST_ALL_SUBQUERY;
+    expr->op.sql_syntax = expr->op.negated; /* which NOT IN lacks */
     expr->op.subquery = query;
     expr->arg_count = 1;
     expr->args = arena_array(b->arena, struct expr *, 1);
@@ -270,6 +271,7 @@ bind_quantified(struct binder *b, struct scope *scope, const struct ast_expr *as
     }
     const struct ast_expr as_array = {.kind = AST_ARRAY_SUBQUERY, .position = ast->position};
     TRY(bind_scalar_subquery(b, &as_array, query, &array));
+    array->op.sql_syntax = true;
     return bind__any_of_array(b, scope, ast, left, array, expr_out);
 }
 

@@ -253,8 +253,11 @@ is_clear(const struct expr *expr, const struct expr *parent)
     case EXPR_NOT:
         return is_kept_apart(parent) || parent->kind == EXPR_OR || parent->kind == EXPR_AND;
     case EXPR_IN_LIST:
-    case EXPR_ANY_ARRAY:
         return false;
+    case EXPR_ANY_ARRAY:
+        return show__quantified_query(expr) != NULL &&
+               (parent->kind == EXPR_AND || parent->kind == EXPR_OR ||
+                parent->kind == EXPR_NOT);
     default:
         return true;
     }
@@ -748,35 +751,6 @@ show_column(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
-/* ---- queries inside expressions ---- */
-/* NOT IN is a NOT around it, as PostgreSQL reads it. */
-static enum status
-show_sublink(struct shower *s, const struct expr *expr)
-{
-    bool negated = expr->kind == EXPR_IN_SUBQUERY && expr->op.negated;
-    if (expr->kind == EXPR_SUBQUERY || expr->kind == EXPR_ARRAY_SUBQUERY) {
-        buf_append_text(s->out, expr->kind == EXPR_SUBQUERY ? "" : "ARRAY");
-        return show__subquery(s, expr->op.subquery);
-    }
-    if (negated) {
-        show__open(s);
-        buf_append_text(s->out, "NOT ");
-    }
-    buf_append_text(s->out, "(");
-    if (expr->kind == EXPR_EXISTS) {
-        buf_append_text(s->out, "EXISTS ");
-    } else {
-        TRY(show__inside(s, expr->args[0], true, expr));
-        buf_append_text(s->out, " IN ");
-    }
-    TRY(show__subquery(s, expr->op.subquery));
-    buf_append_text(s->out, ")");
-    if (negated) {
-        show__close(s);
-    }
-    return STATUS_OK;
-}
-
 enum status
 show__collated(struct shower *s, const struct expr *expr, const char *collation)
 {
@@ -883,7 +857,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_IN_LIST:
         return show_in_list(s, expr);
     case EXPR_ANY_ARRAY:
-        return show__any_array(s, expr);
+        return show__quantified(s, expr);
     case EXPR_CASE:
         return expr->op.orders_rows ? show__row_order(s, expr) : show_case(s, expr);
     case EXPR_COALESCE:
@@ -906,7 +880,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_EXISTS:
     case EXPR_IN_SUBQUERY:
     case EXPR_ARRAY_SUBQUERY:
-        return show_sublink(s, expr);
+        return show__sublink(s, expr);
     default: /* parameters */
         show__parameter(s, expr);
         return STATUS_OK;

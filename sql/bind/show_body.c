@@ -486,7 +486,7 @@ show__parameter(struct shower *s, const struct expr *expr)
         return;
     }
     const struct show_frame *frame = s->frames;
-    while (frame != NULL && frame->query->range_count == 0) {
+    while (frame != NULL && (frame->query->range_count == 0 || frame->query->compares_rows)) {
         frame = frame->outer;
     }
     if (frame != NULL) {

@@ -16,6 +16,7 @@ struct show_frame {
     const struct show_frame *outer;
     const struct query *query;
     const char **names; /* of its ranges: no two of the frames around it are the same */
+    bool is_of_row;     /* it is around a row that is compared with a query, and not written */
 };
 
 struct shower {
@@ -123,6 +124,13 @@ MUST_CHECK enum status show__find_rival(struct shower *s, struct function_search
 /* The parentheses around a form, which a pretty text lacks. */
 void show__open(struct shower *s);
 void show__close(struct shower *s);
+
+/* ---- show_sublink.c ---- */
+MUST_CHECK enum status show__sublink(struct shower *s, const struct expr *expr);
+/* Of an EXPR_ANY_ARRAY. NULL: it was written with an array. */
+const struct query *show__quantified_query(const struct expr *expr);
+/* An EXPR_ANY_ARRAY, with its query or its array. */
+MUST_CHECK enum status show__quantified(struct shower *s, const struct expr *expr);
 
 /* ---- show_body.c ---- */
 /* The INSERT, UPDATE or DELETE of a WITH query. */

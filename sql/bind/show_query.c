@@ -206,7 +206,8 @@ show__range_column(struct shower *s, const struct expr *expr)
         buf_printf(s->out, "\"$%u.%u.%u\"", level_in_text(s, frame), range_no, no);
         return STATUS_OK;
     }
-    const bool is_top_of_policy = s->table != NULL && s->frames->outer == NULL;
+    const struct show_frame *written = s->frames->is_of_row ? s->frames->outer : s->frames;
+    const bool is_top_of_policy = s->table != NULL && written->outer == NULL;
     if (!is_top_of_policy && !s->is_unqualified) {
         catalog_quote_identifier(frame->names[range_no], s->out);
         buf_append_text(s->out, ".");

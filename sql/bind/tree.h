@@ -90,7 +90,7 @@ struct expr {
             bool distinct;                     /* aggregate: count(DISTINCT x) */
             bool negated;
             bool is_ascii;         /* FUNC, ANY_ARRAY, SET_CALL: see collate.h */
-            bool sql_syntax;       /* FUNC: was written EXTRACT(a FROM b) or the like */
+            bool sql_syntax;       /* written as EXTRACT(a FROM b), or as ANY or ALL (query) */
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
             unsigned added_count;  /* FUNC: last fields of a stored row that its text lacks */
