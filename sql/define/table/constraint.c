@@ -1,6 +1,7 @@
 /* constraint.c: constraints of tables. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/stored.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
@@ -197,18 +198,29 @@ ddl__check_constraint_name(struct sql_context *cx, const struct table_def *table
                            table->name);
 }
 
-/* The name that was given, or one of PostgreSQL's making: with the column if there is just
- * one. */
+/* expr_visit_fn */
+static void
+note_whole_row(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_FUNC && expr->op.is_whole_row;
+}
+
+/* The name that was given, or one of PostgreSQL's making: with the column if the condition
+ * reads nothing else. */
 static enum status
 check_name(struct sql_session *session, const struct table_def *table,
-           const struct ast_constraint *constraint, const struct stored_expr *stored,
-           const char **name_out)
+           const struct ast_constraint *constraint, const struct expr *condition,
+           const struct stored_expr *stored, const char **name_out)
 {
     struct sql_context *cx = session_context(session);
     *name_out = constraint->name;
     if (constraint->name == NULL) {
-        const char *column =
-            stored->column_count == 1 ? table->columns[stored->attributes[0] - 1].name : NULL;
+        bool reads_row = false;
+        expr_walk(condition, 0, note_whole_row, &reads_row);
+        const char *column = stored->column_count == 1 && !reads_row
+                                 ? table->columns[stored->attributes[0] - 1].name
+                                 : NULL;
         return ddl__make_constraint_name(session, table, column, "check", name_out);
     }
     return ddl__check_constraint_name(cx, table, constraint->name);
@@ -245,7 +257,7 @@ ddl__add_check(struct sql_session *session, struct object_id table_id,
     if (is_merged) {
         return STATUS_OK;
     }
-    TRY(check_name(session, table, constraint, &stored, &added.name));
+    TRY(check_name(session, table, constraint, condition, &stored, &added.name));
     bool has_rows = false;
     TRY(relation_stores_rows(table) ? ddl__has_rows(cx, table_id, &has_rows) : STATUS_OK);
     TRY(catalog_add_constraint(cx, table, &added)); /* first: its functions may write rows */
