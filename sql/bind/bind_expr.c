@@ -326,6 +326,7 @@ bind_row_order(struct binder *b, struct scope *scope, const struct ast_expr *ast
         TRY(bind__operator(b, NULL, "=", rows.left[i], rows.right[i], ast->position, &equal));
         TRY(bind__repeat(b, equal, 1));
         struct expr *decide = bind__new(b, EXPR_CASE, TYPE_BOOL, equal->position);
+        decide->op.sql_syntax = true;
         decide->arg_count = 3;
         decide->args = arena_array(b->arena, struct expr *, 3);
         decide->args[0] = equal;

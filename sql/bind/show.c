@@ -692,6 +692,11 @@ show_case(struct shower *s, const struct expr *expr)
     if (tableoid != NULL) {
         return show__range_column(s, tableoid);
     }
+    bool is_shown;
+    TRY(show__ordered_rows(s, expr, &is_shown));
+    if (is_shown) {
+        return STATUS_OK;
+    }
     bool has_operand = expr->op.has_operand;
     new_line(s, "CASE");
     s->indent += CASE_INDENT;

@@ -127,6 +127,9 @@ void show__close(struct shower *s);
 
 /* ---- show_sublink.c ---- */
 MUST_CHECK enum status show__sublink(struct shower *s, const struct expr *expr);
+/* A CASE that was written as ROW(..) < ROW(..). *is_shown_out false: it is another one. */
+MUST_CHECK enum status show__ordered_rows(struct shower *s, const struct expr *expr,
+                                          bool *is_shown_out);
 /* Of an EXPR_ANY_ARRAY. NULL: it was written with an array. */
 const struct query *show__quantified_query(const struct expr *expr);
 /* An EXPR_ANY_ARRAY, with its query or its array. */

@@ -1,4 +1,4 @@
-/* show_sublink.c: queries inside expressions as SQL text.
+/* show_sublink.c: queries inside expressions, and comparisons of rows, as SQL text.
  *
  * The binder rewrites comparisons with a query (bind_subquery.c). They are shown as they were
  * written. Before `finalize`, a stored text has the rewritten form, as those of 0.6.0 have.
@@ -27,7 +27,7 @@ find_bare_sign(struct shower *s, const struct expr *expr, const char **sign_out)
 
 /* ---- rows ---- */
 
-/* The comparisons of the fields of a row with the columns of a query. */
+/* A comparison of two rows, by the comparisons of their fields. */
 struct row_test {
     struct expr *const *fields;
     unsigned count;
@@ -35,14 +35,59 @@ struct row_test {
 };
 
 static bool
-compares_with_column(const struct expr *field, unsigned no)
+is_order_step(const struct expr *expr)
 {
-    if (field->kind != EXPR_FUNC || field->arg_count != 2) {
-        return false;
+    return expr->kind == EXPR_CASE && expr->op.sql_syntax;
+}
+
+/* (a, b) <= (c, d) is CASE WHEN a = c THEN b <= d ELSE a < c END. */
+static struct row_test
+ordered_fields(struct arena *arena, const struct expr *order)
+{
+    unsigned count = 1;
+    for (const struct expr *step = order; is_order_step(step); step = step->args[1]) {
+        count++;
     }
-    const struct expr *right = show__without_implicit_casts(field->args[1]);
-    return right->kind == EXPR_COLUMN && right->column.level == 0 &&
-           right->column.range_no == 0 && right->column.column_no == no;
+    struct expr **fields = arena_array(arena, struct expr *, count);
+    for (unsigned i = 0; i + 1 < count; i++, order = order->args[1]) {
+        fields[i] = order->args[2];
+        fields[i + 1] = order->args[1];
+    }
+    return (struct row_test){.fields = fields, .count = count};
+}
+
+/* `all` has to be the binder's form of a comparison of rows. */
+static enum status
+find_fields(struct shower *s, const struct expr *all, struct row_test *test_out)
+{
+    const bool is_list = all->kind == EXPR_AND || all->kind == EXPR_OR;
+    *test_out = is_list ? (struct row_test){.fields = all->args, .count = all->arg_count}
+                : is_order_step(all) ? ordered_fields(s->cx->arena, all)
+                                     : (struct row_test){0};
+    for (unsigned i = 0; i < test_out->count; i++) {
+        const struct expr *field = test_out->fields[i];
+        test_out->sign = NULL;
+        TRY(field->kind == EXPR_FUNC && field->arg_count == 2
+                ? find_bare_sign(s, field, &test_out->sign)
+                : STATUS_OK);
+        if (test_out->sign == NULL) {
+            break;
+        }
+    }
+    return STATUS_OK;
+}
+
+static bool
+compares_with_columns(const struct row_test *test, const struct range *range)
+{
+    for (unsigned i = 0; i < test->count; i++) {
+        const struct expr *right = show__without_implicit_casts(test->fields[i]->args[1]);
+        if (right->kind != EXPR_COLUMN || right->column.level != 0 ||
+            right->column.range_no != 0 || right->column.column_no != i) {
+            return false;
+        }
+    }
+    return test->count == range->column_count;
 }
 
 static enum status
@@ -52,31 +97,39 @@ find_row_test(struct shower *s, const struct query *query, struct row_test *test
     if (!query->compares_rows || !shows_as_written(s)) {
         return STATUS_OK;
     }
-    const struct expr *all = query->target_count > 0 ? query->targets[0].expr : query->where;
-    if ((all->kind != EXPR_AND && all->kind != EXPR_OR) ||
-        all->arg_count != query->ranges[0].column_count) {
-        return STATUS_OK;
+    TRY(find_fields(s, query->target_count > 0 ? query->targets[0].expr : query->where,
+                    test_out));
+    if (test_out->sign != NULL && !compares_with_columns(test_out, &query->ranges[0])) {
+        test_out->sign = NULL;
     }
-    const char *wanted = all->kind == EXPR_AND ? "=" : "<>";
-    for (unsigned i = 0; i < all->arg_count; i++) {
-        const char *sign = NULL;
-        TRY(compares_with_column(all->args[i], i) ? find_bare_sign(s, all->args[i], &sign)
-                                                  : STATUS_OK);
-        if (sign == NULL || strcmp(sign, wanted) != 0) {
-            return STATUS_OK;
-        }
-    }
-    *test_out = (struct row_test){all->args, all->arg_count, wanted};
     return STATUS_OK;
 }
 
 static enum status
-show_fields(struct shower *s, const struct row_test *test)
+show_fields(struct shower *s, const struct row_test *test, unsigned side)
 {
     for (unsigned i = 0; i < test->count; i++) {
         buf_append_text(s->out, i == 0 ? "(" : ", ");
-        TRY(show__item(s, test->fields[i]->args[0], true));
+        TRY(show__item(s, test->fields[i]->args[side], true));
     }
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
+/* Stored texts over a table keep the CASE: they are compared with those of other releases. */
+enum status
+show__ordered_rows(struct shower *s, const struct expr *expr, bool *is_shown_out)
+{
+    struct row_test test = {0};
+    TRY(s->frames != NULL && shows_as_written(s) ? find_fields(s, expr, &test) : STATUS_OK);
+    *is_shown_out = test.sign != NULL;
+    if (test.sign == NULL) {
+        return STATUS_OK;
+    }
+    buf_append_text(s->out, "(ROW");
+    TRY(show_fields(s, &test, 0));
+    buf_printf(s->out, " %s ROW", test.sign);
+    TRY(show_fields(s, &test, 1));
     buf_append_text(s->out, ")");
     return STATUS_OK;
 }
@@ -92,7 +145,7 @@ show_row_test(struct shower *s, const struct query *query, const struct row_test
     *around = *query;
     show__name_ranges(s, &frame);
     s->frames = &frame;
-    enum status status = show_fields(s, test);
+    enum status status = show_fields(s, test, 0);
     buf_printf(s->out, " %s ", words);
     around->is_wrapper = true;
     frame.is_of_row = false;

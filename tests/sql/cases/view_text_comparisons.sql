@@ -16,10 +16,14 @@ SELECT * FROM of_values ORDER BY a;
 SELECT * FROM of_rows ORDER BY a;
 SELECT * FROM filtered ORDER BY a;
 SELECT * FROM grouped ORDER BY a;
+CREATE VIEW paged AS SELECT a, (a, b) > (2, 'one') AS later, (c, a, b) <= (3, c, 'z') AS earlier, (a, c) >= (SELECT x, z FROM r WHERE x = 3) AS rest,
+  (a, b) < ALL (SELECT x, y FROM r WHERE x > 1) AS first FROM l WHERE (a, 1) < ((SELECT max(x) + 1 FROM r), 2);
+SELECT pg_get_viewdef('paged');
+SELECT * FROM paged ORDER BY a;
 CREATE POLICY p ON l USING ((a, b) IN (SELECT x, y FROM r WHERE z = c));
 SELECT qual FROM pg_policies WHERE tablename = 'l';
 CREATE FUNCTION has(i int, t text) RETURNS boolean RETURN (i, t) IN (SELECT x, y FROM r WHERE x >= i);
 SELECT has(1, 'one'), has(1, 'two'), pg_get_function_sqlbody('has'::regproc);
 DROP FUNCTION has;
-DROP VIEW of_values, of_rows, filtered, grouped;
+DROP VIEW of_values, of_rows, filtered, grouped, paged;
 DROP TABLE l, r;
