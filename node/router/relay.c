@@ -21,6 +21,7 @@
 #define ATTEMPT_NS (2000 * MS) /* of a link that is being made, for each of its answers */
 #define CANCEL_NS (5000 * MS)  /* of passing a cancel request on */
 #define LOOK_NS (40 * MS)      /* who waits looks that often who the primary is */
+#define IDLE_BYTES_MAX ((size_t)64 << 10) /* of `in` and of `out`, kept between units */
 
 /* ---- lane ---- */
 
@@ -247,6 +248,14 @@ relay_send(struct relay *relay, struct slice bytes)
     loop_post(relay->client->lane->loop, &relay->write_call);
 }
 
+/* mu held. An idle session must not keep the memory of its longest message. */
+static void
+trim_buffers(struct relay *relay)
+{
+    buf_trim(&relay->in, IDLE_BYTES_MAX);
+    buf_trim(&relay->out, IDLE_BYTES_MAX);
+}
+
 void
 relay_hang_up(struct relay *relay)
 {
@@ -263,6 +272,7 @@ relay_hang_up(struct relay *relay)
     relay->in_used = 0;
     relay->in_full = false;
     buf_clear(&relay->out);
+    trim_buffers(relay);
     mutex_unlock(&relay->mu);
     relay->txn_status = SQL_TXN_IDLE;
     relay->lost_kept = relay->lost_kept || relay->keeps;
@@ -295,6 +305,9 @@ take_message(struct relay *relay, struct buf *message_out)
         if (relay->in_used >= left) {
             buf_consume(&relay->in, relay->in_used);
             relay->in_used = 0;
+        }
+        if (message_out->data[0] == 'Z') {
+            trim_buffers(relay);
         }
     }
     bool read_on = relay->in_full && (!whole || left < IN_BYTES_MAX / 4);
