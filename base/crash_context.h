@@ -34,6 +34,7 @@ struct crash_context *crash_context_current(void);
 #define CRASH_WITNESS_BUSY (-2)  /* a message is being written */
 #define CRASH_WITNESS_TAKEN (-3) /* by the signal handler: nobody else may write any more */
 #define CRASH_WARNING_TYPE '!'   /* the first byte of the warning; no message begins with it */
+#define CRASH_WARNING_PATIENCE_MS 1000U /* then a process ends without having warned */
 /* For crashes on this thread, or in a copy of its context. NULL: there is none. The witness is
  * borrowed until the next call. */
 void crash_set_witness(atomic_int *fd);

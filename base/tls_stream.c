@@ -474,6 +474,12 @@ tls_refusal(struct stream *stream)
 }
 
 bool
+tls_ends_in_record(struct stream *stream)
+{
+    return tls_encrypts(stream) && SSL_has_pending(of(stream)->ssl) == 1;
+}
+
+bool
 tls_peer_is_member(struct stream *stream, const char *node_name)
 {
     return tls_encrypts(stream) &&

@@ -8,8 +8,6 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-#define PATIENCE_MS 1000U
-
 /* False: the time is used up. */
 static bool
 rest(unsigned *left_ms_io)
@@ -37,7 +35,7 @@ void
 crash_warn_router(void)
 {
     static const uint8_t warning[] = {CRASH_WARNING_TYPE, 0, 0, 1, 0};
-    unsigned left_ms = PATIENCE_MS;
+    unsigned left_ms = CRASH_WARNING_PATIENCE_MS;
     int fd = crash_witness_take();
     while (fd == CRASH_WITNESS_BUSY && rest(&left_ms)) {
         fd = crash_witness_take();

@@ -5,8 +5,9 @@
  *           message that never ends, and is no TLS record. So a router can tell it from the end
  *           of a node that was killed, even in the middle of an answer.
  * Fails:    there is no warning if the router does not take the earlier answers in a second.
+ *           The link then ends in the middle of a message, as a rule.
  * Thread:   the one that has crashed, in its signal handler.
- * See:      crash_set_witness() in base/crash_context.h, and relay__was_warned().
+ * See:      crash_set_witness() in base/crash_context.h, and relay__suspects_crash().
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

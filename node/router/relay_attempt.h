@@ -35,7 +35,7 @@ struct attempt {
     bool has_heard_gtid;      /* as it does before a commit */
     bool has_tag_behind_gtid; /* a command tag has followed the newest one */
     bool has_run;             /* one has come before the session there sent its image */
-    bool was_warned;          /* of a crash, while the data of a COPY was sent */
+    bool suspects_crash;      /* while the data of a COPY was sent */
     bool is_cancelled;        /* the client's cancel request was passed on */
     bool is_looked_up;        /* it has a name, and the log was asked about it */
     enum txn_outcome outcome; /* what the log has said then */

@@ -136,21 +136,29 @@ relay__is_plain(struct slice unit, unsigned said)
     return plain;
 }
 
-/* See node/crash/crash_warning.h. A node that is killed may leave a part of any message. */
+/* See node/crash/crash_warning.h. A node that is killed may leave a part of any message. So may
+ * one that has crashed and could not deliver its warning, but only after it has waited for
+ * that. A node that hangs does not end its link. */
 bool
-relay__was_warned(struct relay *relay)
+relay__suspects_crash(struct relay *relay)
 {
     struct wire_message message;
     struct slice whole;
+    const int64_t age_ms =
+        (clock_monotonic_ns(relay->client->services->env.clock) - relay->sent_ns) / 1000000;
     mutex_lock(&relay->mu);
+    const bool may_have_given_up =
+        relay->link_state == RELAY_BROKEN && age_ms >= CRASH_WARNING_PATIENCE_MS;
     struct unit_reader unread = {
         slice_make(relay->in.data + relay->in_used, relay->in.size - relay->in_used)};
     while (unread.rest.size > 0 && relay__next_message(&unread, &message, &whole)) {
     }
-    bool was_warned = (unread.rest.size > 0 && unread.rest.data[0] == CRASH_WARNING_TYPE) ||
-                      relay->tls_failure != NULL;
+    const bool is_warned =
+        (unread.rest.size > 0 && unread.rest.data[0] == CRASH_WARNING_TYPE) ||
+        relay->tls_failure != NULL;
+    const bool is_cut = unread.rest.size > 0 || relay->ends_in_record;
     mutex_unlock(&relay->mu);
-    return was_warned;
+    return is_warned || (is_cut && may_have_given_up);
 }
 
 /* ---- a transaction with a gtid ---- */

@@ -114,6 +114,7 @@ struct relay {
     struct awaited_receipt awaited; /* of that unit */
     uint32_t primary_release;       /* of its binary; 0: unknown */
     int64_t attempt_end_ns;         /* of making a link */
+    int64_t sent_ns;                /* when the unit under way, or its first part, was sent */
     int64_t deposed_ns;        /* since when the primary of a unit under way leads no more; 0 */
     int64_t patience_end_ns;   /* when the client of the unit under way must hear of a loss */
     int64_t idle_timeout_ns;   /* of the block there, as told */
@@ -136,6 +137,7 @@ struct relay {
     size_t in_used;          /* of `in`: taken out */
     bool in_full;            /* the rest of the answers stays in the kernel for now */
     bool runner_waits;       /* for room in `out` */
+    bool ends_in_record;     /* the link has broken in the middle of a TLS record */
     const char *tls_failure; /* static; why TLS failed on the last link; NULL: it did not */
 };
 
@@ -363,9 +365,9 @@ void relay__forget_name(struct relay *relay); /* fine if it has none */
 /* Waits until the log has said all about the named unit. COMMITTED: it has run to its end.
  * ABORTED: it has committed nothing, and never will. UNKNOWN: a part, or it cannot be told. */
 enum txn_outcome relay__await_receipt(struct relay *relay, struct receipt *receipt_out);
-/* Before the hang-up: the lost primary has told that the unit has crashed it. Such a unit must
- * not be sent to the next one. */
-bool relay__was_warned(struct relay *relay);
+/* Before the hang-up: the lost primary has told that the unit has crashed it, or may have been
+ * unable to. Such a unit must not be sent to the next one. */
+bool relay__suspects_crash(struct relay *relay);
 /* BEGIN and its like without anything else to them: they cannot have ended the server that ran
  * them. Of everything else that is not certain. */
 bool relay__is_plain(struct slice unit, unsigned said);

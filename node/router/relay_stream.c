@@ -27,6 +27,7 @@ static void
 note_broken(struct relay *relay)
 {
     relay->tls_failure = tls_refusal(relay->stream);
+    relay->ends_in_record = tls_ends_in_record(relay->stream);
     relay__move_link(relay, LINK_ON_FAILURE);
 }
 

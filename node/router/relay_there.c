@@ -127,6 +127,7 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     }
     if (!attempt->goes_on) {
         sql_locks_forget_logged(relay->client->session);
+        relay->sent_ns = clock_monotonic_ns(relay->client->services->env.clock);
     }
     attempt->is_cancelled = hold_hands_cancel_on(relay->client);
     relay__send_unit(relay, attempt->unit, attempt->is_cancelled);
@@ -363,7 +364,7 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     relay__adopt_locks(relay);
     loss.only_unlocks = attempt->block == SQL_TXN_IDLE && !attempt->is_part &&
                         !attempt->goes_on && !loss.refused && loss.is_undone &&
-                        !relay__was_warned(relay) &&
+                        !relay__suspects_crash(relay) &&
                         relay__repeats_unlock(relay, attempt->unit);
     relay->lost_kept |= !loss.refused && sql_lock_stamp(client->session) != 0 &&
                         (loss.cancelled || !relay__may_retake_locks(relay));
@@ -375,7 +376,8 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
                    relay->lost_count == 0 &&
                    (loss.refused || attempt->outcome == OUTCOME_ABORTED);
     bool may_replay = loss.leaves_nothing && (loss.in_block || resumes);
-    bool may_have_crashed = loss.refused ? attempt->was_warned : relay__was_warned(relay);
+    bool may_have_crashed =
+        loss.refused ? attempt->suspects_crash : relay__suspects_crash(relay);
     loss.kind = may_have_crashed ? LOSS_SUSPECT : may_replay ? LOSS_THERE : LOSS_MIDWAY;
     return loss;
 }
@@ -819,7 +821,7 @@ relay__may_copy(struct client *client)
                                   .is_part = relay->there == THERE_PART_COPY,
                                   .goes_on = true,
                                   .out_size = client->out.size,
-                                  .was_warned = relay__was_warned(relay),
+                                  .suspects_crash = relay__suspects_crash(relay),
                                   .not_primary = true};
         UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
     }

@@ -1,10 +1,12 @@
 """cut_answers_client.py COMMAND ROUND PRIMARY PORTS SHELL: clients that never retry, for cut_answers_test.sh.
 
-cases   sends the units of CASES to each port, and runs the shell command when they all wait behind a long answer
-copy    a COPY on the primary has raised notices when the shell command runs
-crowd   many clients read long answers at once
-kill    the shell command kills the primary while that has sent half a message
-crash   the statement crashes the primary at such a moment
+cases           sends the units of CASES to each port, and runs the shell command when all wait behind a long answer
+copy            a COPY on the primary has raised notices when the shell command runs
+crowd           many clients read long answers at once
+kill            the shell command kills the primary while that has sent half a message
+crash           the statement crashes the primary at such a moment
+unwarned_crash  the same, and the primary cannot complete that message
+crash_in_copy   a row of a COPY crashes the primary while the router sends more
 """
 import re
 import subprocess
@@ -106,8 +108,7 @@ def copy(port, shell):
 
 def crowd(port):
     def work(k):
-        client = Client(port)
-        must(client, "BEGIN")
+        client = in_block(port)
         rows = must(client, "SELECT i, repeat('x', 3000), CASE WHEN i % 50 = 0 THEN pg_sleep(0.05) END "
                             "FROM generate_series(1, 1000) i", k)
         assert rows.endswith("SELECT 1000 T"), rows
@@ -115,25 +116,48 @@ def crowd(port):
         list(pool.map(work, range(40)))
 
 
-def half_a_message(k, port, shell, unit, end):
+def in_block(port):
     client = Client(port)
     must(client, "BEGIN")
+    return client
+
+
+def kill(k, port, shell):
+    client = in_block(port)
     with subprocess.Popen(shell, shell=True) as fault:
-        check(client, k, ask(client, unit, k), end)
+        began = time.monotonic()
+        said = ask(client, NEW_ITEMS + ", cbrt(3)", k)
+        # A kill that a busy machine delays by a second looks like a crash whose warning is lost.
+        looks_like_crash = "ERROR" in said and time.monotonic() - began >= 1
+        check(client, k, said, "ERROR 40001 E" if looks_like_crash else "INSERT 0 15 T")
     assert fault.returncode == 0, "no message was half written"
+
+
+def crash(k, port, mode):
+    client = in_block(port)
+    unit = f"SELECT cbrt({mode}), {FILLER} FROM generate_series(1, 3); SELECT cbrt(1) AS round{k}_{mode}"
+    check(client, k, ask(client, unit), "ERROR 40001 E")
+
+
+def crash_in_copy(k, port):
+    client = in_block(port)
+    must(client, f"CREATE TABLE fatal{k} (x float8 CHECK (x = 0 OR cbrt(x) > 0))")
+    assert ask(client, f"COPY fatal{k} FROM STDIN") == "copy"
+    client.send("d", b"0\n" * 50000 + b"4\n")
+    for _ in range(20):
+        client.send("d", b"0\n" * 50000)
+    check(client, k, ask(client, "d 0|c"), "ERROR 40001 E")
 
 
 command, round_no, primary_port, port_list, shell_command = sys.argv[1:]
 all_ports = list(map(int, port_list.split()))
-if command == "cases":
-    cases(int(round_no) * 1000, int(primary_port), all_ports, shell_command)
-elif command == "copy":
-    copy(int(primary_port), shell_command)
-elif command == "crowd":
-    crowd(all_ports[0])
-elif command == "kill":
-    half_a_message(int(round_no) * 1000, all_ports[0], shell_command, NEW_ITEMS + ", cbrt(3)", "INSERT 0 15 T")
-else:
-    half_a_message(int(round_no) * 1000, all_ports[0], shell_command,
-                   f"SELECT cbrt(2), {FILLER} FROM generate_series(1, 3); SELECT cbrt(1) AS round{round_no}",
-                   "ERROR 40001 E")
+key, first_port = int(round_no) * 1000, all_ports[0]
+{
+    "cases": lambda: cases(key, int(primary_port), all_ports, shell_command),
+    "copy": lambda: copy(int(primary_port), shell_command),
+    "crowd": lambda: crowd(first_port),
+    "kill": lambda: kill(key, first_port, shell_command),
+    "crash": lambda: crash(key, first_port, 2),
+    "unwarned_crash": lambda: crash(key, first_port, 3),
+    "crash_in_copy": lambda: crash_in_copy(key, first_port),
+}[command]()

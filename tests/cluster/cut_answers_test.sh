@@ -2,8 +2,8 @@
 # cut_answers_test.sh: a statement whose primary is lost in the middle of a long answer runs again, and its client gets each row
 # once. It does not run again if it has crashed that primary, or if the answer is beyond rustydb.replay_limit. A preloaded library
 # is the fault point. After its cbrt(2) long writes are slow, and after cbrt(3) they stop, both in the middle of a message.
-# Its cbrt(1) crashes during such a write.
-source "$(dirname "$0")/lib.sh"
+# Its cbrt(1) crashes during such a write, and its cbrt(4) at once.
+source "$(dirname "$0")/replay_lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
 ulimit -c 0
 
@@ -26,7 +26,7 @@ ssize_t send(int fd, const void *data, size_t size, int flags) {
 }
 double cbrt(double x) {
     while (x == 1 && calls < 2) usleep(1000);
-    if (x == 1) *(volatile int *)8 = 0;
+    if (x == 1 || x == 4) *(volatile int *)8 = 0;
     if (access(WORK "/half", F_OK) != 0) mode = x;
     return x;
 }
@@ -37,19 +37,10 @@ must "$P" "CREATE TABLE item (id serial PRIMARY KEY, k int); CREATE TABLE locked
     CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE NOTICE ''row''; RETURN NEW; END';
     CREATE TRIGGER shout BEFORE INSERT ON noisy FOR EACH ROW EXECUTE FUNCTION shout()"
 
-choose_nodes() {
-    wait_for 60 all_healthy
+client() {
+    python3 -B "$ROOT/tests/cluster/cut_answers_client.py" "$@" || fail "cut_answers_client.py $1 $2"
     rm -f "$WORK/half"
-    primary=$(primary_name)
-    own=$(port_of "$primary")
-    others=$(all_ports | grep -vx "$own" | xargs)
 }
-restart_primary() {
-    wait_for 30 stopped "$primary"
-    rm -f "$DIR/$primary/run/crashes"
-    LD_PRELOAD=$WORK/fault.so cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
-}
-client() { python3 -B "$ROOT/tests/cluster/cut_answers_client.py" "$@" || fail "cut_answers_client.py $1 $2"; }
 count() { must "${others% *}" "SELECT value::int FROM v\$metrics WHERE name = 'replays_$1_total'"; }
 
 say "the primary is killed"
@@ -72,11 +63,14 @@ half_messages() {
     client kill "$1" "$own" "${others% *}" "timeout 30 sh -c 'until [ -e $WORK/half ]; do sleep 0.05; done' && kill -9 $(node_pid "$primary")"
     restart_primary
 
-    say "the statement crashes the primary in the middle of a message"
-    choose_nodes
-    client crash $(($1 + 1)) "$own" "${others% *}" true
-    equal "transactions with a crash" 1 "$(count crashed)"
-    restart_primary
+    for kind in crash unwarned_crash crash_in_copy; do
+        say "the statement crashes the primary: $kind"
+        choose_nodes
+        before=$(count crashed)
+        client $kind $(($1 + 1)) "$own" "${others% *}" true
+        equal "transactions with a crash" $((before + 1)) "$(count crashed)"
+        restart_primary
+    done
     wait_for 60 all_healthy
 }
 half_messages 3
@@ -86,7 +80,7 @@ configure_tls
 export PGSSLROOTCERT=$DIR/ca/ca.crt
 LD_PRELOAD=$WORK/fault.so up_again
 half_messages 5
-equal "crashes" 2 "$(cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by')"
+equal "crashes" 6 "$(cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by')"
 expect_one_hash
 
 say "kept answers do not use up the memory for clients"
@@ -96,3 +90,16 @@ cluster local stop "$replica" >/dev/null || fail "local stop"
 RUSTYDB_SERVER_CLIENT_MEMORY_MB=64 cluster local start "$replica" >/dev/null || fail "local start"
 wait_for 60 all_healthy
 client crowd 0 "$own" "$(port_of "$replica")" true
+
+say "a row that is beyond that memory costs its statement, and idle sessions do not keep the memory of long messages"
+port=$(port_of "$replica")
+long_row() { echo "INSERT INTO item (k) VALUES (0) RETURNING repeat('x', $1) AS long \\gset \\\\"; }
+open_session 9 "$port"
+expect 9 "BEGIN; $(long_row 70000000)" "BEGIN; ERROR:  53200"
+expect 9 "ROLLBACK" ROLLBACK
+for n in $(seq 8); do
+    open_session "$n" "$port"
+    ask "$n" "$(long_row 5000000) INSERT INTO item (k) VALUES (length(:'long'))"
+done
+equal "long values" 8 "$(must "$port" "SELECT count(*) FROM item WHERE k = 5000000")"
+for n in $(seq 9 -1 1); do close_session "$n"; done

@@ -468,15 +468,8 @@ equal "the ledger" "$(sort -n "$WORK/acknowledged")" \
 expect_one_hash
 
 say "over TLS, too, the router tells a crash from a kill"
-id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
-cluster local down --dir "$DIR" >/dev/null || fail "local down"
-for name in $(node_names); do
-    cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "$WORK/ca" --node "$name=localhost" >/dev/null || fail "init"
-    mkdir -p "$DIR/$name/conf/secrets/tls"
-    cp "$WORK/ca/node-$name"/server.* "$WORK/ca/ca.crt" "$DIR/$name/conf/secrets/tls"
-    printf '[tls]\nenabled = true\n' >>"$DIR/$name/conf/rustydb.toml"
-done
-export PGSSLMODE=verify-full PGSSLROOTCERT=$WORK/ca/ca.crt
+configure_tls
+export PGSSLMODE=verify-full PGSSLROOTCERT=$DIR/ca/ca.crt
 LD_PRELOAD=$WORK/fault.so up_again
 crash_stays 2 "INSERT INTO t (note) SELECT cbrt(1)"
 choose_nodes

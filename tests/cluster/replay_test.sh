@@ -2,7 +2,7 @@
 # replay_test.sh: open transactions whose primary is killed or deposed go on if their replay gives the same answers, and get
 # 40001 otherwise. Their clients are at the next primary, at another replica and at the deposed one. A preloaded library is
 # the fault point: its cbrt(1) crashes, and its cbrt(2) crashes while the report of that crash is being written.
-source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/replay_lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
 ulimit -c 0
 
@@ -27,17 +27,6 @@ must "$P" "CREATE TABLE account (k int PRIMARY KEY, n int); CREATE TABLE locked 
     CREATE TABLE item (id serial PRIMARY KEY, k int, at timestamptz DEFAULT now(), chance float8 DEFAULT random(),
                        token uuid DEFAULT gen_random_uuid())"
 
-choose_nodes() {
-    wait_for 60 all_healthy
-    primary=$(primary_name)
-    own=$(port_of "$primary")
-    others=$(all_ports | grep -vx "$own" | xargs)
-}
-restart_primary() {
-    wait_for 30 stopped "$primary"
-    rm -f "$DIR/$primary/run/crashes"
-    LD_PRELOAD=$WORK/fault.so cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
-}
 client() { python3 -B "$ROOT/tests/cluster/replay_client.py" "$@" || fail "replay_client.py $1 $2"; }
 # counts PORT FATE...
 counts() {
