@@ -89,6 +89,9 @@ bool sql_locks_were_missed(const struct sql_session *session);
 bool sql_block_has_locks(const struct sql_session *session);
 
 /* ---- settings ---- */
+/* Rises when a statement changes what the settings or the roles will be after a commit. SET
+ * LOCAL and the SET clause of a routine do not. */
+uint64_t sql_lasting_changes(const struct sql_session *session);
 /* The commit of the open transaction will leave another role, or a setting that only
  * sql_each_configured() tells of. */
 bool sql_block_configures(const struct sql_session *session);

@@ -96,12 +96,8 @@ static uint64_t
 session_state(struct sql_session *session)
 {
     const struct sql_series series = sql_series(session);
-    const uint64_t words[] = {sql_settings_version(session),
-                              sql_role_changes(session),
-                              sql_channels_version(session),
-                              series.words[0],
-                              series.words[1],
-                              sql_lock_stamp(session)};
+    const uint64_t words[] = {sql_lasting_changes(session), sql_channels_version(session),
+                              series.words[0], series.words[1], sql_lock_stamp(session)};
     return hash64(slice_make(words, sizeof(words)), 0);
 }
 

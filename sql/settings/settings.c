@@ -470,6 +470,7 @@ push_undo(struct settings *settings, size_t slot, bool is_local)
                                                                   sizeof(*settings->undo));
         ASSERT(settings->undo != NULL);
     }
+    settings->lasting_changes += !is_local;
     settings->undo[settings->undo_count++] =
         (struct setting_undo){.slot = slot,
                               .is_local = is_local,
@@ -690,6 +691,7 @@ settings_rollback(struct settings *settings, size_t mark)
     bool changed = settings->undo_count > mark;
     while (settings->undo_count > mark) {
         struct setting_undo *undo = &settings->undo[--settings->undo_count];
+        settings->lasting_changes += !undo->is_local;
         replace_value(settings, undo->slot, undo->value);
     }
     if (changed) {

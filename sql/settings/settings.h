@@ -76,7 +76,8 @@ struct settings {
     uint64_t style_changes;        /* those of them that only change how a literal is read */
     uint64_t detour_count;         /* see settings_begin_call() */
     uint64_t role_changes;
-    uint64_t change_count; /* rises when any value may have changed */
+    uint64_t change_count;    /* rises when any value may have changed */
+    uint64_t lasting_changes; /* rises when a statement sets or undoes one without LOCAL */
     /* read on every statement */
     struct session_roles roles;
     const char *search_path; /* borrowed from its slot */

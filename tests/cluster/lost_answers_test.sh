@@ -31,7 +31,9 @@ ssize_t send(int fd, const void *data, size_t size, int flags) {
 double cbrt(double x) { return x == 1 ? *(volatile int *)8 : x; }
 C
 LD_PRELOAD=$WORK/fault.so up 3
-must "$P" "CREATE TABLE t (id serial, note text); CREATE TABLE ledger (client int, n int)"
+must "$P" "CREATE TABLE t (id serial, note text); CREATE TABLE ledger (client int, n int);
+    CREATE FUNCTION definer(note text) RETURNS text LANGUAGE plpgsql SECURITY DEFINER SET search_path = public
+        AS \$\$BEGIN PERFORM set_config('app.tenant', '1', true); RETURN note; END\$\$"
 
 choose_nodes() {
     wait_for 60 all_healthy
@@ -108,10 +110,13 @@ for round in position gtid; do
     talk "$round-bound" "$replica" "P:s $(insert bound)" R:s S
     talk "$round-rows" "$replica" "Q $(insert rows) RETURNING 7"
     talk "$round-sets" "$replica" "Q $(insert sets); SET work_mem = '7MB'"
+    talk "$round-local" "$replica" "Q BEGIN; SET LOCAL ROLE postgres; SET LOCAL work_mem = '7MB'; $(insert local); COMMIT" "W Z" \
+        "Q SELECT current_setting('work_mem') = '7MB', current_setting('role')"
+    talk "$round-clause" "$replica" "Q INSERT INTO t (note) VALUES (definer('$round-clause'))"
     talk "$round-function" "$replica" "F $((++object))"
     touch "$WORK/rustydb.position" "$WORK/rustydb.$round"
     go
-    wait_for 30 has_rows 6
+    wait_for 30 has_rows 8
     wait_for 30 has_object $object
     pause_pids "$(node_pid "$primary")"
     rm -f "$WORK"/rustydb.*
@@ -121,6 +126,8 @@ for round in position gtid; do
     heard "$round-split" "C[INSERT 0 1] $GOES_ON"
     heard "$round-block" "C[BEGIN] C[INSERT 0 1] C[COMMIT] $GOES_ON"
     heard "$round-bound" "1 2 C[INSERT 0 1] $GOES_ON"
+    heard "$round-local" "C[BEGIN] C[SET] C[SET] C[INSERT 0 1] C[COMMIT] Z[I] T D[f|none] C[SELECT 1] $GOES_ON"
+    heard "$round-clause" "C[INSERT 0 1] $GOES_ON"
     grep -q '^E\[08007\]' "$WORK/$round-sets" || fail "a session whose setting is lost heard: $(cat "$WORK/$round-sets")"
     if [ $round = position ]; then
         heard "$round-rows" "T D[7] C[INSERT 0 1] $GOES_ON"
@@ -129,7 +136,7 @@ for round in position gtid; do
         began_with "$round-function" "E[08007]"
         grep -q '^E\[08007\]' "$WORK/$round-rows" || fail "a client whose rows are lost heard: $(cat "$WORK/$round-rows")"
     fi
-    has_rows 6 || fail "a statement has run twice"
+    has_rows 8 || fail "a statement has run twice"
     restart_primary
 done
 

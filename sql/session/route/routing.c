@@ -66,6 +66,12 @@ sql_role_changes(const struct sql_session *session)
     return session->settings.role_changes;
 }
 
+uint64_t
+sql_lasting_changes(const struct sql_session *session)
+{
+    return session->settings.lasting_changes;
+}
+
 void
 sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX])
 {
