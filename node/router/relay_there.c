@@ -468,6 +468,9 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (!shows_commit) {
         note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
     }
+    if (diag->status == STATUS_OUTCOME_UNKNOWN) { /* it may have drawn newer values */
+        sql_discard_sequences(client->session);
+    }
     tell_loss(client, attempt, said, diag);
     return UNIT_TOLD;
 }

@@ -80,6 +80,8 @@ over_cut_link() {
 }
 add() { echo "INSERT INTO t (note) VALUES ('$1')"; }
 over_cut_link rustydb.gtid committed-alone "C[INSERT 0 1]" "Q $(add committed-alone)"
+over_cut_link "" stale "C[INSERT 0 1] Z[I] E[08007] Z[I] E[55000] Z[I] C[INSERT 0 1]" "Q $(add earlier)" "W Z" \
+    "! touch $WORK/cut-rustydb.gtid" "Q $(add lost) RETURNING id" "W Z" "Q DO 'BEGIN PERFORM lastval(); END'" "W Z" "Q $(add stale)"
 over_cut_link unsent unsent-alone "C[INSERT 0 1]" "Q /* unsent */ $(add unsent-alone)"
 over_cut_link unsent block "C[BEGIN] C[INSERT 0 1] Z[T] C[COMMIT]" "Q BEGIN; $(add block)" "W Z" "Q COMMIT /* unsent */"
 over_cut_link unsent moved "1 2 D[1] C[SELECT 1] 1 2 C[INSERT 0 1]" "P SELECT 1" R H "W C" "P /* unsent */ $(add moved)" R S
