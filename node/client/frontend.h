@@ -38,7 +38,7 @@ void lanes_close_port(struct frontend *frontend, int64_t patience_ns, int64_t en
 /* The node's place among the members, which makes its pids differ from theirs. */
 void frontend_set_rank(struct frontend *frontend, unsigned rank);
 
-/* What became of an open transaction that has lost its primary (node/router/replay.h). */
+/* What became of a transaction that has lost its primary (node/router/replay.h). */
 enum replay_fate {
     REPLAY_CARRIED,
     REPLAY_DIFFERED,

@@ -18,7 +18,7 @@ note_event(const struct carried *carried, const char *node_name, struct history 
     const uint64_t count = carried->told[REPLAY_CARRIED] - carried->before[REPLAY_CARRIED];
     struct buf cost = BUF_EMPTY;
     char what[64];
-    snprintf(what, sizeof(what), "carried over %" PRIu64 " open transaction%s", count,
+    snprintf(what, sizeof(what), "carried over %" PRIu64 " transaction%s", count,
              count == 1 ? "" : "s");
     for (unsigned fate = REPLAY_CARRIED + 1; fate < REPLAY_FATES; fate++) {
         if (carried->told[fate] > carried->before[fate]) {

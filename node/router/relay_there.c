@@ -14,6 +14,7 @@
  *                                  replay.c may take the 40001 of a block back
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "node/client/frontend.h"
 #include "node/router/relay_attempt.h"
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
@@ -397,6 +398,47 @@ has_one_commit(struct client *client, const struct attempt *attempt, unsigned sa
             (attempt->block == SQL_TXN_IDLE && said == SQL_SAYS_OTHER));
 }
 
+/* Why a transaction that no replay takes up ends with an error. */
+static enum replay_fate
+fate_of(const struct relay *relay, const struct attempt *attempt, const struct loss *loss,
+        enum txn_outcome outcome)
+{
+    if (loss->kind == LOSS_SUSPECT) {
+        return REPLAY_CRASHED;
+    }
+    if (outcome == OUTCOME_IN_PROGRESS) {
+        return REPLAY_DIFFERED; /* no primary was found */
+    }
+    return attempt->pushed         ? REPLAY_OVER_LIMIT
+           : relay->lost_count > 1 ? REPLAY_LOST_AGAIN
+                                   : REPLAY_UNREPEATABLE;
+}
+
+/* The unit ends with an error, which a replay may still take back. */
+static void
+describe_failure(struct client *client, const struct attempt *attempt, unsigned said,
+                 const struct loss *loss, enum txn_outcome outcome, struct diag *diag)
+{
+    struct relay *relay = client->relay;
+    const bool in_doubt = loss->in_doubt && outcome != OUTCOME_ABORTED,
+               is_outside = attempt->block == SQL_TXN_IDLE;
+    if (!loss->cancelled && !in_doubt &&
+        (loss->in_block ||
+         (is_outside && (attempt->goes_on || leaves_failed_block(attempt, said))))) {
+        replay_note_loss(client, loss->kind);
+    } else if ((!loss->cancelled || in_doubt) && attempt->block != SQL_TXN_FAILED) {
+        frontend_count_replay(client->frontend, fate_of(relay, attempt, loss, outcome));
+    }
+    if ((is_outside ? attempt->outcome : outcome) == OUTCOME_COMMITTED) {
+        relay__describe_lost_answer(diag);
+    } else if (!loss->cancelled || in_doubt) { /* a cancel does not tell the outcome */
+        diag_clear(diag);
+        bool alone =
+            !loss->refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
+        relay__describe_loss(relay, in_doubt, alone, diag);
+    }
+}
+
 /* A unit that was not answered to its end, for the reason `status`; or was not sent, and is as
  * if the other side had refused it. */
 static enum verdict
@@ -435,6 +477,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (outcome == OUTCOME_COMMITTED && one_commit &&
         relay__answer_commit(client, attempt->unit)) {
         note_lost_unit(client, attempt, UINT_MAX);
+        frontend_count_replay(client->frontend, REPLAY_CARRIED);
         return UNIT_TOLD;
     }
     /* What has committed may have taken more locks than the list has. */
@@ -449,22 +492,12 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (loss.moves_block || (is_outside && may_run_again)) {
         if (attempt->is_looked_up && (attempt->is_part || leaves_failed_block(attempt, said))) {
             replay_note_repeat(client);
+        } else if (attempt->is_looked_up) {
+            frontend_count_replay(client->frontend, REPLAY_CARRIED);
         }
         return UNIT_AGAIN;
     }
-    if (!loss.cancelled && !in_doubt &&
-        (loss.in_block ||
-         (is_outside && (attempt->goes_on || leaves_failed_block(attempt, said))))) {
-        replay_note_loss(client, loss.kind);
-    }
-    if ((is_outside ? attempt->outcome : outcome) == OUTCOME_COMMITTED) {
-        relay__describe_lost_answer(diag);
-    } else if (!loss.cancelled || in_doubt) { /* a cancel does not tell the outcome */
-        diag_clear(diag);
-        bool alone =
-            !loss.refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
-        relay__describe_loss(relay, in_doubt, alone, diag);
-    }
+    describe_failure(client, attempt, said, &loss, outcome, diag);
     if (!shows_commit) {
         note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
     }
@@ -584,6 +617,7 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
     }
     note_unit(client, attempt);
     relay_hang_up(relay);
+    frontend_count_replay(client->frontend, REPLAY_CARRIED);
     return true;
 }
 

@@ -102,6 +102,10 @@ touch "$WORK/cut-NOTICE"
 equal "ALTER SYSTEM that has committed" ok "$(sqlstate_of "$replica" "ALTER SYSTEM RESET maintenance.auto_vacuum")"
 equal "links that were left to cut" "" "$(find "$WORK" -name 'cut-*')"
 equal "the primary" "$primary" "$(primary_name)"
+fates() {
+    must "$replica" "SELECT name, value::int FROM v\$metrics WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
+}
+equal "the fates" "replays_carried_total|9 replays_lost_again_total|1 replays_unrepeatable_total|1" "$(fates)"
 
 for round in position gtid; do
     say "committed, and nothing has come from the $round on"
@@ -113,7 +117,7 @@ for round in position gtid; do
     talk "$round-rows" "$replica" "Q $(insert rows) RETURNING 7"
     talk "$round-sets" "$replica" "Q $(insert sets); SET work_mem = '7MB'"
     talk "$round-local" "$replica" "Q BEGIN; SET LOCAL ROLE postgres; SET LOCAL work_mem = '7MB'; $(insert local); COMMIT" "W Z" \
-        "Q SELECT current_setting('work_mem') = '7MB', current_setting('role')"
+        "Q SELECT (current_setting('work_mem') = '7MB') || ',' || current_setting('role')"
     talk "$round-clause" "$replica" "Q INSERT INTO t (note) VALUES (definer('$round-clause'))"
     talk "$round-function" "$replica" "F $((++object))"
     touch "$WORK/rustydb.position" "$WORK/rustydb.$round"
@@ -128,7 +132,7 @@ for round in position gtid; do
     heard "$round-split" "C[INSERT 0 1] $GOES_ON"
     heard "$round-block" "C[BEGIN] C[INSERT 0 1] C[COMMIT] $GOES_ON"
     heard "$round-bound" "1 2 C[INSERT 0 1] $GOES_ON"
-    heard "$round-local" "C[BEGIN] C[SET] C[SET] C[INSERT 0 1] C[COMMIT] Z[I] T D[f|none] C[SELECT 1] $GOES_ON"
+    heard "$round-local" "C[BEGIN] C[SET] C[SET] C[INSERT 0 1] C[COMMIT] Z[I] T D[false,none] C[SELECT 1] $GOES_ON"
     heard "$round-clause" "C[INSERT 0 1] $GOES_ON"
     grep -q '^E\[08007\]' "$WORK/$round-sets" || fail "a session whose setting is lost heard: $(cat "$WORK/$round-sets")"
     if [ $round = position ]; then

@@ -99,7 +99,7 @@ def check_switchover():
     for block in blocks:
         block.communicate("SELECT 1; COMMIT;", timeout=60)
     page.wait("the failed transactions", lambda: page.row("History", "Event", "failed: 1 other answers, 1 not repeatable"), refresh=True)
-    equal("those that went on", True, f"{here} carried over 1 open transaction" in page.row("History", "Event", "failed:")["Event"])
+    equal("those that went on", True, f"{here} carried over 1 transaction" in page.row("History", "Event", "failed:")["Event"])
     screenshot("history")
 
 
