@@ -4,7 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "storage/page/pages_versions.h"
 
-#define QUANTIFIED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define OPERATOR_FORMS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -126,8 +126,15 @@ note_expr(void *newest_io, struct expr *expr, unsigned depth)
         note(newest, "a cast of void", VOID_CASTS_SINCE);
     }
     if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL &&
-        expr->op.user_call->is_quantified) {
-        note(newest, "a user-defined operator with ANY or ALL", QUANTIFIED_CALLS_SINCE);
+        expr->op.user_call->form != CALL_PLAIN) {
+        note(newest,
+             expr->op.user_call->form == CALL_QUANTIFIED
+                 ? "a user-defined operator with IN, ANY or ALL"
+                 : "a user-defined operator with NULLIF or IS DISTINCT FROM",
+             OPERATOR_FORMS_SINCE);
+    }
+    if (case_has_user_operator(expr)) {
+        note(newest, "a user-defined operator with CASE", OPERATOR_FORMS_SINCE);
     }
     if (expr->kind == EXPR_FUNC && expr->op.via_scalar) {
         note(newest, "a field of a sub-query's record", SUBQUERY_FIELDS_SINCE);

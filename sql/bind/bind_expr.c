@@ -231,12 +231,6 @@ new_logic(struct binder *b, enum expr_kind kind, struct expr *first, struct expr
     return expr;
 }
 
-/* Both rows, column by column. */
-struct row_pair {
-    unsigned count;
-    struct expr **left, **right;
-};
-
 struct expr *
 bind__logic(struct binder *b, enum expr_kind kind, struct expr *first, struct expr *second)
 {
@@ -267,16 +261,21 @@ bind_row_pair(struct binder *b, struct scope *scope, const struct ast_expr *left
 
 /* (a, b) = (c, d) is a = c AND b = d; <> the opposite. */
 static enum status
-bind_row_equality(struct binder *b, struct scope *scope, const struct ast_expr *left,
-                  const struct ast_expr *right, int position, bool negated,
-                  struct expr **expr_out)
+bind_row_equality(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                  const struct ast_expr *right, bool negated, struct expr **expr_out)
 {
+    const struct comparison how = {scope, ast->op.schema, negated ? "<>" : "=", ast->position,
+                                   NULL};
     struct row_pair rows;
-    TRY(bind_row_pair(b, scope, left, right, position, &rows));
+    TRY(bind_row_pair(b, scope, ast->args.items[0], right, ast->position, &rows));
+    TRY(bind__compare_without_family(b, &how, &rows, true, expr_out));
+    if (*expr_out != NULL) {
+        return STATUS_OK;
+    }
     struct logic_list all = {.kind = negated ? EXPR_OR : EXPR_AND};
     for (unsigned i = 0; i < rows.count; i++) {
         struct expr *equal = NULL;
-        TRY(bind__operator(b, NULL, negated ? "<>" : "=", rows.left[i], rows.right[i], position,
+        TRY(bind__operator(b, NULL, how.name, rows.left[i], rows.right[i], ast->position,
                            &equal));
         logic_list_add(&all, b->arena, equal);
     }
@@ -311,6 +310,11 @@ bind_row_order(struct binder *b, struct scope *scope, const struct ast_expr *ast
     TRY(begin_copies(b, 3, ast->position, &copies));
     TRY(bind_row_pair(b, scope, ast->args.items[0], ast->args.items[1], ast->position, &rows));
     b->copies = copies;
+    const struct comparison how = {scope, ast->op.schema, ast->op.name, ast->position, NULL};
+    TRY(bind__compare_without_family(b, &how, &rows, true, expr_out));
+    if (*expr_out != NULL) {
+        return STATUS_OK;
+    }
     unsigned last = rows.count - 1;
     TRY(bind__operator(b, NULL, ast->op.name, rows.left[last], rows.right[last], ast->position,
                        expr_out));
@@ -337,21 +341,14 @@ bind_row_order(struct binder *b, struct scope *scope, const struct ast_expr *ast
     return STATUS_OK;
 }
 
-/* An operator that the columns lack is missed first. */
 static enum status
-refuse_row_operator(struct binder *b, struct scope *scope, const struct ast_expr *ast)
+bind_other_row_operator(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                        struct expr **expr_out)
 {
+    const struct comparison how = {scope, ast->op.schema, ast->op.name, ast->position, NULL};
     struct row_pair rows;
-    struct expr *one = NULL;
     TRY(bind_row_pair(b, scope, ast->args.items[0], ast->args.items[1], ast->position, &rows));
-    TRY(bind__operator(b, ast->op.schema, ast->op.name, rows.left[0], rows.right[0],
-                       ast->position, &one));
-    enum status status = diag_fail(
-        b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
-        "could not determine interpretation of row comparison operator %s", ast->op.name);
-    diag_hint(b->cx->diag,
-              "Row comparison operators must be associated with btree operator families.");
-    return bind__fail_at(b, ast->position, status);
+    return bind__compare_without_family(b, &how, &rows, false, expr_out);
 }
 
 static enum status
@@ -371,9 +368,9 @@ bind_operator_ast(struct binder *b, struct scope *scope, const struct ast_expr *
             return bind_row_order(b, scope, ast, expr_out);
         }
         if (!negated && strcmp(name, "=") != 0) {
-            return refuse_row_operator(b, scope, ast);
+            return bind_other_row_operator(b, scope, ast, expr_out);
         }
-        return bind_row_equality(b, scope, first, last, ast->position, negated, expr_out);
+        return bind_row_equality(b, scope, ast, last, negated, expr_out);
     }
     struct expr *left = NULL, *right = NULL;
     if (ast->args.count == 2) {
@@ -489,14 +486,31 @@ bind_boolean_test(struct binder *b, struct scope *scope, const struct ast_expr *
 }
 
 static enum status
-new_distinct(struct binder *b, const char *schema, struct expr *left, struct expr *right,
-             int position, struct expr **expr_out)
+new_distinct(struct binder *b, const struct comparison *how, struct expr *left,
+             struct expr *right, struct expr **expr_out)
 {
     const struct func *func = NULL;
-    TRY(bind__operator_of(b, schema, "=", &left, &right, position, &func));
+    TRY(bind__equate_by_user(b, how, EXPR_DISTINCT, left, right, expr_out));
+    if (*expr_out != NULL) {
+        return STATUS_OK;
+    }
+    TRY(bind__operator_of(b, how->schema, "=", &left, &right, how->position, &func));
     *expr_out = new_logic(b, EXPR_DISTINCT, left, right);
     (*expr_out)->op.func = func;
     return STATUS_OK;
+}
+
+/* Beside a plain NULL no "=" is called, so a definition must not depend on that of a user. */
+static void
+pass_over_user_operator(struct binder *b, struct expr *left, struct expr *right,
+                        struct comparison *how_io)
+{
+    const struct user_function *own = NULL;
+    if (bind__comparing_operator(b, how_io, left, right, &own) != STATUS_OK) {
+        diag_clear(b->cx->diag); /* the comparison fails in the same way */
+    } else if (own != NULL) {
+        how_io->schema = "pg_catalog";
+    }
 }
 
 /* Rows are distinct if any of their columns are. */
@@ -504,9 +518,9 @@ static enum status
 bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
               struct expr **expr_out)
 {
-    const char *schema;
-    const struct ast_expr *first = bind__compared(ast->args.items[0], &schema),
-                          *second = ast->args.items[1];
+    struct comparison how = {scope, NULL, "=", ast->position, "IS DISTINCT FROM"};
+    const struct ast_expr *first = bind__compared(ast->args.items[0], &how.schema);
+    const struct ast_expr *second = bind__compared_with(b, ast->args.items[1], &how);
     struct expr *left = NULL, *right = NULL;
     if (first->kind == AST_ROW && second->kind == AST_ROW) {
         struct row_pair rows;
@@ -514,15 +528,19 @@ bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         struct logic_list any = {.kind = EXPR_OR};
         for (unsigned i = 0; i < rows.count; i++) {
             struct expr *one = NULL;
-            TRY(new_distinct(b, schema, rows.left[i], rows.right[i], ast->position, &one));
+            TRY(new_distinct(b, &how, rows.left[i], rows.right[i], &one));
             logic_list_add(&any, b->arena, one);
         }
         *expr_out = any.expr;
     } else {
         TRY(bind__expr(b, scope, first, &left));
         TRY(bind__expr(b, scope, second, &right));
-        enum status status = new_distinct(b, schema, left, right, ast->position, expr_out);
-        if (status == STATUS_INVALID && (first->kind == AST_NULL || second->kind == AST_NULL)) {
+        const bool has_null = first->kind == AST_NULL || second->kind == AST_NULL;
+        if (has_null && !type_is_row(left->type) && !type_is_row(right->type)) {
+            pass_over_user_operator(b, left, right, &how);
+        }
+        enum status status = new_distinct(b, &how, left, right, expr_out);
+        if (status == STATUS_INVALID && has_null) {
             diag_clear(b->cx->diag); /* beside a plain NULL, no equality operator is needed */
             *expr_out =
                 new_logic(b, EXPR_IS_NOT_NULL, first->kind == AST_NULL ? right : left, NULL);
@@ -537,13 +555,17 @@ bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 }
 
 static enum status
-bind_between_pair(struct binder *b, struct expr *value, struct expr *low, struct expr *high,
-                  const struct ast_expr *ast, struct expr **expr_out)
+bind_between_pair(struct binder *b, const struct scope *scope, struct expr *value,
+                  struct expr *low, struct expr *high, const struct ast_expr *ast,
+                  struct expr **expr_out)
 {
     bool negated = ast->op.negated;
+    struct comparison how = {scope, NULL, negated ? "<" : ">=", ast->position,
+                             negated ? "OR" : "AND"};
     struct expr *above = NULL, *below = NULL;
-    TRY(bind__operator(b, NULL, negated ? "<" : ">=", value, low, ast->position, &above));
-    TRY(bind__operator(b, NULL, negated ? ">" : "<=", value, high, ast->position, &below));
+    TRY(bind__compare(b, &how, value, low, &above));
+    how.name = negated ? ">" : "<=";
+    TRY(bind__compare(b, &how, value, high, &below));
     *expr_out = new_logic(b, negated ? EXPR_OR : EXPR_AND, above, below);
     return STATUS_OK;
 }
@@ -564,6 +586,7 @@ bind_row_between(struct binder *b, struct scope *scope, const struct ast_expr *a
                                 .args = {.count = 2, .items = operands}};
         test.op.name = operators[ast->op.negated][i];
         TRY(bind_operator_ast(b, scope, &test, &tests[i]));
+        TRY(bind__require(b, tests[i], TYPE_BOOL, ast->op.negated ? "OR" : "AND", &tests[i]));
     }
     *expr_out = new_logic(b, ast->op.negated ? EXPR_OR : EXPR_AND, tests[0], tests[1]);
     return STATUS_OK;
@@ -590,9 +613,9 @@ bind_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(i == 0 || ast->op.symmetric ? bind__repeat(b, args[i], 1) : STATUS_OK);
     }
     b->copies = copies;
-    TRY(bind_between_pair(b, args[0], args[1], args[2], ast, expr_out));
+    TRY(bind_between_pair(b, scope, args[0], args[1], args[2], ast, expr_out));
     if (ast->op.symmetric) {
-        TRY(bind_between_pair(b, args[0], args[2], args[1], ast, &other));
+        TRY(bind_between_pair(b, scope, args[0], args[2], args[1], ast, &other));
         *expr_out = new_logic(b, ast->op.negated ? EXPR_AND : EXPR_OR, *expr_out, other);
     }
     return STATUS_OK;
@@ -613,8 +636,7 @@ bind_in_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         if (ast->args.items[i]->kind != AST_ROW) {
             return unsupported(b, "IN of a row and a single value is", ast->position);
         }
-        TRY(bind_row_equality(b, scope, ast->args.items[0], ast->args.items[i], ast->position,
-                              negated, &one));
+        TRY(bind_row_equality(b, scope, ast, ast->args.items[i], negated, &one));
         logic_list_add(&any, b->arena, one);
     }
     *expr_out = any.expr;
@@ -724,8 +746,9 @@ bind_case_condition(struct binder *b, struct scope *scope, struct expr *operand,
         return bind__condition(b, scope, when, "CASE/WHEN", expr_out);
     }
     struct expr *value = NULL;
-    TRY(bind__expr(b, scope, when, &value));
-    return bind__operator(b, schema, "=", operand, value, ast->position, expr_out);
+    struct comparison how = {scope, schema, "=", ast->position, "CASE/WHEN"};
+    TRY(bind__expr(b, scope, bind__compared_with(b, when, &how), &value));
+    return bind__compare(b, &how, operand, value, expr_out);
 }
 
 static enum status
@@ -800,10 +823,14 @@ bind_nullif(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     struct expr *left = NULL, *right = NULL;
     const struct func *func = NULL;
-    const char *schema;
-    TRY(bind__expr(b, scope, bind__compared(ast->args.items[0], &schema), &left));
-    TRY(bind__expr(b, scope, ast->args.items[1], &right));
-    TRY(bind__operator_of(b, schema, "=", &left, &right, ast->position, &func));
+    struct comparison how = {scope, NULL, "=", ast->position, "NULLIF"};
+    TRY(bind__expr(b, scope, bind__compared(ast->args.items[0], &how.schema), &left));
+    TRY(bind__expr(b, scope, bind__compared_with(b, ast->args.items[1], &how), &right));
+    TRY(bind__equate_by_user(b, &how, EXPR_NULLIF, left, right, expr_out));
+    if (*expr_out != NULL) {
+        return STATUS_OK;
+    }
+    TRY(bind__operator_of(b, how.schema, "=", &left, &right, ast->position, &func));
     *expr_out = new_logic(b, EXPR_NULLIF, left, right);
     (*expr_out)->type = left->type;
     (*expr_out)->typmod = left->typmod;

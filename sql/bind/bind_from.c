@@ -465,8 +465,8 @@ add_using_condition(struct binder *b, struct expr *left, struct expr *right,
                     struct logic_list *on)
 {
     struct expr *equal = NULL;
-    TRY(bind__operator(b, NULL, "=", bind__copy(b, left, 0), bind__copy(b, right, 0), 0,
-                       &equal));
+    const struct comparison how = {.name = "=", .form = "JOIN/USING"};
+    TRY(bind__compare(b, &how, bind__copy(b, left, 0), bind__copy(b, right, 0), &equal));
     logic_list_add(on, b->arena, equal);
     return STATUS_OK;
 }

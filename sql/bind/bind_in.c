@@ -23,13 +23,13 @@ in_as_comparisons(struct binder *b, struct expr **args, unsigned count,
 /* The "=" of an IN list. Where the search path does not lead to the operator of an extension's
  * type, the list gets the type of the operator that is found. */
 static enum status
-resolve_list_operator(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
+resolve_list_operator(struct binder *b, const struct ast_expr *ast,
                       const struct type **common_io, struct func_match *match_out)
 {
     struct expr common = {.type = *common_io}, *pair[] = {&common, &common};
     bool is_member = common.type->extras != NULL;
-    TRY(bind__member_operator(b, NULL, ast->op.negated && !is_member ? "<>" : "=",
-                              is_member ? pair : args, ast->position, match_out));
+    TRY(is_member ? bind__member_operator(b, NULL, "=", pair, ast->position, match_out)
+                  : STATUS_OK);
     if (is_member && match_out->func != NULL) {
         return STATUS_OK;
     }
@@ -81,7 +81,7 @@ in_common_type(struct binder *b, struct expr **args, unsigned count, const struc
         TRY(bind__coerce(b, args[i], common, -1, CAST_EXPLICIT, ast->position, &args[i]));
     }
     common = widens ? TYPE_FLOAT8 : common;
-    TRY(resolve_list_operator(b, ast, args, &common, &match));
+    TRY(resolve_list_operator(b, ast, &common, &match));
     for (unsigned i = 0; i < count; i++) {
         /* A literal is read as the common type, such as regclass, not as the operator's. */
         if (i > 0 && args[i]->type == TYPE_UNKNOWN && common->category != 'S') {
@@ -325,6 +325,79 @@ in_as_postgres(struct binder *b, struct expr **args, unsigned count, const struc
     return status;
 }
 
+/* ---- operators of users ---- */
+
+/* An operator that is missing is left to the rules above, which accept more. */
+static enum status
+note_user_operator(struct binder *b, const struct comparison *how, struct expr *left,
+                   struct expr *right, bool *found_io)
+{
+    const struct user_function *own = NULL;
+    const enum status status = bind__comparing_operator(b, how, left, right, &own);
+    if (status != STATUS_OK) {
+        TRY(is_about_types_or_values(b->cx->diag) ? STATUS_OK : status);
+        diag_clear(b->cx->diag);
+    }
+    *found_io |= own != NULL;
+    return STATUS_OK;
+}
+
+/* x = ANY (ARRAY[..]), or x <> ALL (ARRAY[..]). */
+static enum status
+in_array(struct binder *b, const struct comparison *how, const struct in_parts *parts,
+         const struct type *common, bool negated, struct expr **expr_out)
+{
+    const struct ast_expr ast = {.kind = negated ? AST_ALL_ARRAY : AST_ANY_ARRAY,
+                                 .position = how->position,
+                                 .op.name = how->name};
+    struct expr *array = bind__new(b, EXPR_ARRAY, common->array_type, how->position);
+    array->arg_count = parts->listed_count - 1;
+    array->args = parts->listed + 1;
+    for (unsigned i = 0; i < array->arg_count; i++) {
+        TRY(bind__coerce(b, array->args[i], common, -1, CAST_IMPLICIT, how->position,
+                         &array->args[i]));
+    }
+    TRY(bind__merge_collations(b, array));
+    TRY(bind__any_of_array(b, how->scope, &ast, parts->listed[0], array, expr_out));
+    return bind__merge_collations(b, *expr_out);
+}
+
+/* Only PostgreSQL's rules count here, because they decide which operators are called and how
+ * often args[0] is computed. *expr_out NULL: they find no operator of a user. */
+static enum status
+in_by_user_operators(struct binder *b, const struct comparison *how, struct expr **args,
+                     unsigned count, bool negated, struct expr **expr_out)
+{
+    struct in_parts parts = split_values(b, args, count);
+    const struct type *common = common_type_of(b, parts.listed, parts.listed_count);
+    const bool has_array =
+        common != TYPE_INVALID && common != TYPE_RECORD && common->array_type != TYPE_INVALID;
+    bool found = false;
+    if (has_array) {
+        TRY(note_user_operator(b, how, args[0], &(struct expr){.type = common}, &found));
+    } else {
+        parts.compared = args;
+        parts.compared_count = count;
+    }
+    for (unsigned i = 1; !found && i < parts.compared_count; i++) {
+        TRY(note_user_operator(b, how, args[0], parts.compared[i], &found));
+    }
+    if (!found) {
+        return STATUS_OK;
+    }
+    struct logic_list all = {.kind = negated ? EXPR_AND : EXPR_OR};
+    struct expr *one = NULL;
+    TRY(bind__repeat(b, args[0], parts.compared_count + has_array - 2));
+    TRY(has_array ? in_array(b, how, &parts, common, negated, &one) : STATUS_OK);
+    logic_list_add(&all, b->arena, one);
+    for (unsigned i = 1; i < parts.compared_count; i++) {
+        TRY(bind__compare(b, how, args[0], parts.compared[i], &one));
+        logic_list_add(&all, b->arena, one);
+    }
+    *expr_out = all.expr;
+    return STATUS_OK;
+}
+
 /* A stored text has IN only where the list had a common type when the definition was made, and
  * an index may depend on that. */
 enum status
@@ -335,6 +408,17 @@ bind__in_values(struct binder *b, struct scope *scope, const struct ast_expr *as
     struct expr **args = arena_array(b->arena, struct expr *, count);
     for (unsigned i = 0; i < count; i++) {
         TRY(bind__expr(b, scope, ast->args.items[i], &args[i]));
+    }
+    const struct comparison how = {scope, NULL, ast->op.negated ? "<>" : "=", ast->position,
+                                   "IN"};
+    const struct function_search search = {.name = how.name, .of_operators = true};
+    struct user_function *of_users = NULL;
+    *expr_out = NULL;
+    TRY(b->no_positions ? STATUS_OK : user_functions_find(b->cx, &search, &of_users));
+    TRY(of_users != NULL ? in_by_user_operators(b, &how, args, count, ast->op.negated, expr_out)
+                         : STATUS_OK);
+    if (*expr_out != NULL) {
+        return STATUS_OK;
     }
     return bind__is_stored_text(b) || b->seeks_0_6_0_index
                ? in_common_type(b, args, count, ast, expr_out)

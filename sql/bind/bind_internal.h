@@ -249,8 +249,7 @@ MUST_CHECK enum status bind__find_user_operator(struct binder *b, const struct s
 MUST_CHECK enum status bind__call_for(struct binder *b, const struct user_function *made,
                                       struct expr *const *given, struct expr **expr_out);
 MUST_CHECK enum status bind__apply_user_operator(struct binder *b,
-                                                 const struct user_function *own,
-                                                 const struct ast_expr *ast,
+                                                 const struct user_function *own, int position,
                                                  struct expr *const *args,
                                                  struct expr **expr_out);
 /* left op ANY (array), or ALL. */
@@ -259,6 +258,42 @@ MUST_CHECK enum status bind__quantify_user_operator(struct binder *b,
                                                     const struct ast_expr *ast,
                                                     struct expr *left, struct expr *array,
                                                     struct expr **expr_out);
+/* An operator that a form such as BETWEEN or CASE finds by its name. */
+struct comparison {
+    const struct scope *scope; /* may be NULL */
+    const char *schema, *name;
+    int position;
+    const char *form; /* that needs a boolean, for the message; NULL: any result will do */
+};
+/* *operator_out NULL: the operator is built in, or is bound as a built-in one. */
+MUST_CHECK enum status bind__comparing_operator(struct binder *b, const struct comparison *how,
+                                                struct expr *left, struct expr *right,
+                                                const struct user_function **operator_out);
+/* By any operator, also that of a user. */
+MUST_CHECK enum status bind__compare(struct binder *b, const struct comparison *how,
+                                     struct expr *left, struct expr *right,
+                                     struct expr **expr_out);
+/* `kind` is EXPR_DISTINCT or EXPR_NULLIF. *expr_out NULL: "=" is not that of a user. */
+MUST_CHECK enum status bind__equate_by_user(struct binder *b, const struct comparison *how,
+                                            enum expr_kind kind, struct expr *left,
+                                            struct expr *right, struct expr **expr_out);
+/* Both rows, column by column. */
+struct row_pair {
+    unsigned count;
+    struct expr **left, **right;
+};
+/* Compares rows by an operator that belongs to no B-tree family, so they must have one field.
+ * With the name of an order or an equality, *expr_out is NULL unless a user's is meant. */
+MUST_CHECK enum status bind__compare_without_family(struct binder *b,
+                                                    const struct comparison *how,
+                                                    const struct row_pair *rows,
+                                                    bool has_family_name,
+                                                    struct expr **expr_out);
+/* The right operand of CASE, NULLIF or IS DISTINCT FROM. If it has the mark that
+ * show__compared_with() writes, how_io->schema leads to the operator that the mark names. */
+const struct ast_expr *bind__compared_with(const struct binder *b,
+                                           const struct ast_expr *operand,
+                                           struct comparison *how_io);
 /* bind_user_cast.c */
 /* The cast that takes the place of `built_in`, whatever its context; NULL: none does. */
 MUST_CHECK enum status bind__find_user_cast(struct binder *b, const struct type *from,
@@ -288,7 +323,7 @@ MUST_CHECK enum status bind__common_type(struct binder *b, const struct type *co
 MUST_CHECK enum status bind__user_operator(struct binder *b, struct scope *scope,
                                            const struct ast_expr *ast, struct expr **args,
                                            struct expr **expr_out);
-/* For comparisons that are not written as an operator between its operands. match_out->func
+/* For comparisons that rely on what the operator means. match_out->func
  * is the operator of an extension, or NULL if a built-in one is meant. 0A000 for a user's. */
 MUST_CHECK enum status bind__member_operator(struct binder *b, const char *schema,
                                              const char *name, struct expr *const *args,

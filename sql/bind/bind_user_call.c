@@ -396,7 +396,8 @@ call_chosen(struct binder *b, struct scope *scope, const struct candidate *chose
     }
     TRY(check_place(b, scope));
     return chosen->seen.kind == ROUTINE_OPERATOR
-               ? bind__apply_user_operator(b, chosen->call.function, ast, args, expr_out)
+               ? bind__apply_user_operator(b, chosen->call.function, ast->position, args,
+                                           expr_out)
                : make_call(b, scope, chosen, ast, args, expr_out);
 }
 
@@ -501,6 +502,10 @@ bind__find_user_operator(struct binder *b, const struct scope *scope,
                              : 0;
     TRY(oid != 0 ? user_function_get(b->cx, oid, &stored)
                  : choose_operator(b, &between, args, &chosen, &(struct func_match){0}));
+    if (stored != NULL && (stored->kind != ROUTINE_OPERATOR || stored->func.arg_count != 2)) {
+        return diag_fail(b->cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
+                         "binary operator with OID %u does not exist", oid);
+    }
     *operator_out = chosen != NULL && batch_func(b, chosen->call.function) == NULL
                         ? chosen->call.function
                         : stored;

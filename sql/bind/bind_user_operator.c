@@ -117,11 +117,10 @@ refuse_shell(struct binder *b, const struct user_function *own, int position)
 }
 
 enum status
-bind__apply_user_operator(struct binder *b, const struct user_function *own,
-                          const struct ast_expr *ast, struct expr *const *args,
-                          struct expr **expr_out)
+bind__apply_user_operator(struct binder *b, const struct user_function *own, int position,
+                          struct expr *const *args, struct expr **expr_out)
 {
-    TRY(refuse_shell(b, own, ast->position));
+    TRY(refuse_shell(b, own, position));
     return bind__call_for(b, own, args, expr_out);
 }
 
@@ -151,8 +150,174 @@ bind__quantify_user_operator(struct binder *b, const struct user_function *own,
         return STATUS_OK;
     }
     const struct user_call written = {
-        .function = callee.function, .by_operator = own, .is_quantified = true};
+        .function = callee.function, .by_operator = own, .form = CALL_QUANTIFIED};
     args[2] = bind__bool(b, is_all);
     *expr_out = call_of_user(b, &written, "user_quantifier", args, 3);
     return STATUS_OK;
+}
+
+/* ---- forms that find an operator by its name ---- */
+
+enum status
+bind__comparing_operator(struct binder *b, const struct comparison *how, struct expr *left,
+                         struct expr *right, const struct user_function **operator_out)
+{
+    const struct ast_expr ast = {.kind = AST_OPERATOR,
+                                 .position = how->position,
+                                 .op = {.schema = how->schema, .name = how->name}};
+    return bind__find_user_operator(b, how->scope, &ast, (struct expr *[]){left, right},
+                                    operator_out);
+}
+
+enum status
+bind__compare(struct binder *b, const struct comparison *how, struct expr *left,
+              struct expr *right, struct expr **expr_out)
+{
+    const struct user_function *own;
+    TRY(bind__comparing_operator(b, how, left, right, &own));
+    if (own == NULL) {
+        return bind__operator(b, how->schema, how->name, left, right, how->position, expr_out);
+    }
+    TRY(bind__apply_user_operator(b, own, how->position, (struct expr *[]){left, right},
+                                  expr_out));
+    TRY(bind__merge_collations(b, *expr_out));
+    return how->form != NULL ? bind__require(b, *expr_out, TYPE_BOOL, how->form, expr_out)
+                             : STATUS_OK;
+}
+
+enum status
+bind__equate_by_user(struct binder *b, const struct comparison *how, enum expr_kind kind,
+                     struct expr *left, struct expr *right, struct expr **expr_out)
+{
+    const bool is_nullif = kind == EXPR_NULLIF;
+    const struct user_function *own;
+    *expr_out = NULL;
+    TRY(bind__comparing_operator(b, how, left, right, &own));
+    if (own == NULL) {
+        return STATUS_OK;
+    }
+    struct expr **args = arena_array(b->arena, struct expr *, 2);
+    struct callee callee;
+    args[0] = left;
+    args[1] = right;
+    TRY(refuse_shell(b, own, how->position));
+    TRY(find_callee(b, own->parts.function, args, &callee));
+    const struct func *func = &callee.function->func;
+    for (unsigned i = 0; i < 2; i++) {
+        TRY(bind__coerce(b, args[i], func->args[i], -1, CAST_IMPLICIT, how->position,
+                         &args[i]));
+    }
+    if (func->result != TYPE_BOOL) {
+        return bind__fail_at(b, how->position,
+                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                                       "%s requires = operator to yield boolean", how->form));
+    }
+    if (callee.builtin != NULL) {
+        TRY(call_of_builtin(b, &callee, kind, args, expr_out));
+        (*expr_out)->op.user_operator = own;
+    } else {
+        const struct user_call written = {.function = callee.function,
+                                          .by_operator = own,
+                                          .form = is_nullif ? CALL_NULLIF : CALL_DISTINCT};
+        *expr_out =
+            call_of_user(b, &written, is_nullif ? "user_nullif" : "user_distinct", args, 2);
+    }
+    if (is_nullif) {
+        (*expr_out)->type = args[0]->type;
+        (*expr_out)->typmod = args[0]->typmod;
+    }
+    return bind__merge_collations(b, *expr_out);
+}
+
+enum status
+bind__compare_without_family(struct binder *b, const struct comparison *how,
+                             const struct row_pair *rows, bool has_family_name,
+                             struct expr **expr_out)
+{
+    const struct user_function *own = NULL;
+    struct diag *diag = b->cx->diag;
+    *expr_out = NULL;
+    for (unsigned i = 0; has_family_name && own == NULL && i < rows->count; i++) {
+        TRY(bind__comparing_operator(b, how, rows->left[i], rows->right[i], &own));
+    }
+    if (has_family_name && own == NULL) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < rows->count; i++) {
+        TRY(bind__compare(b, how, rows->left[i], rows->right[i], expr_out));
+        if ((*expr_out)->type != TYPE_BOOL) {
+            diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                      "row comparison operator must yield type boolean, not type %s",
+                      bind__type_text(b, (*expr_out)->type));
+            return bind__fail_at(b, how->position, STATUS_INVALID);
+        }
+    }
+    if (rows->count == 1) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "could not determine interpretation of row comparison operator %s", how->name);
+    diag_hint(diag,
+              "Row comparison operators must be associated with btree operator families.");
+    return bind__fail_at(b, how->position, STATUS_INVALID);
+}
+
+static bool
+is_qualified_prefix(const struct ast_expr *ast)
+{
+    return ast->kind == AST_OPERATOR && ast->args.count == 1 && ast->op.schema != NULL;
+}
+
+const struct ast_expr *
+bind__compared_with(const struct binder *b, const struct ast_expr *operand,
+                    struct comparison *how_io)
+{
+    const char *schema;
+    const struct ast_expr *mark = bind__compared(operand, &schema);
+    if (!is_qualified_prefix(mark) ||
+        (schema == NULL &&
+         (!b->no_positions || stored_function_oid("$f", mark->op.schema) == 0))) {
+        return operand;
+    }
+    how_io->schema = mark->op.schema;
+    return mark->args.items[0];
+}
+
+/* ---- CASE x WHEN ---- */
+
+static bool
+has_oid_first(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.user_call != NULL;
+}
+
+const struct expr *
+case_comparison(const struct expr *condition)
+{
+    while (condition->kind == EXPR_CAST ||
+           (condition->kind == EXPR_FUNC && condition->op.user_cast != NULL)) {
+        condition = condition->args[has_oid_first(condition)];
+    }
+    return condition;
+}
+
+struct expr *const *
+case_operands(const struct expr *condition)
+{
+    const struct expr *equal = case_comparison(condition);
+    const unsigned first = has_oid_first(equal);
+    return equal->arg_count == first + 2 ? equal->args + first : NULL;
+}
+
+bool
+case_has_user_operator(const struct expr *expr)
+{
+    bool has = false;
+    for (unsigned i = 0;
+         expr->kind == EXPR_CASE && expr->op.has_operand && i + 1 < expr->arg_count; i += 2) {
+        const struct expr *equal = case_comparison(expr->args[i]);
+        has |= has_oid_first(equal) ||
+               (equal->kind == EXPR_FUNC && equal->op.user_operator != NULL);
+    }
+    return has;
 }

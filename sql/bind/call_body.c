@@ -29,7 +29,7 @@ bind_body(struct sql_context *quiet, const struct expr *call, bool may_have_from
     const struct user_function *function = call->op.user_call->function;
     struct parsed_script script;
     struct query *query = NULL;
-    if (quiet->txn == NULL || call->op.user_call->is_quantified ||
+    if (quiet->txn == NULL || call->op.user_call->form != CALL_PLAIN ||
         !runs_as_its_caller(quiet, function) ||
         (quiet->style != NULL && quiet->style->escapes_strings) ||
         parse_script(function->body, quiet->arena, &script, quiet->diag) != STATUS_OK ||

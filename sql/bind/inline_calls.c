@@ -253,8 +253,9 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
         .arg_sizes = arena_array(cx.arena, unsigned, call->arg_count)};
     cx.search_path = function->search_path != NULL ? &function->search_path : cx.search_path;
     TRY(cx.catalog_hooks->require(&cx, ACL_FUNCTION, function->func.oid, RIGHT_EXECUTE));
-    TRY(call->op.user_call->is_quantified
-            ? refuse(&frame, "Its operator stands before ANY or ALL.")
+    TRY(call->op.user_call->form != CALL_PLAIN
+            ? refuse(&frame,
+                     "Its operator is used by IN, ANY, ALL, NULLIF or IS DISTINCT FROM.")
             : check_function(&frame));
     for (unsigned i = 0; i + 1 < call->arg_count; i++) { /* the first is the function's oid */
         unsigned before = totals->size;
@@ -322,6 +323,11 @@ replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_ou
     totals->work++;
     if (is_user_call(expr)) {
         TRY(expand_call(frame, expr, expr_out));
+    } else if (case_has_user_operator(expr)) { /* a body need not be a comparison */
+        struct expr *searched = arena_new(frame->cx->arena, struct expr);
+        *searched = *expr;
+        searched->op.has_operand = false;
+        TRY(copy_in(frame, searched, expr_out));
     } else if (is_epoch_of_moment(frame, expr)) {
         TRY(epoch_in_utc(frame, expr, expr_out));
     } else if (expr->kind == EXPR_PARAM && frame->function != NULL) {

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
 #include "sql/bind/show_internal.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/user_function.h"
 
@@ -233,7 +234,7 @@ is_clear(const struct expr *expr, const struct expr *parent)
     switch (expr->kind) {
     case EXPR_FUNC:
         return sign_of(expr) == NULL ||
-               ((expr->op.user_call == NULL || !expr->op.user_call->is_quantified) &&
+               ((expr->op.user_call == NULL || expr->op.user_call->form != CALL_QUANTIFIED) &&
                 is_clear_operator(expr, parent));
     case EXPR_CAST:
         return expr->op.words != NULL || expr->op.cast.method == CAST_FUNC ||
@@ -286,8 +287,8 @@ enum status
 show__inside(struct shower *s, const struct expr *expr, bool implicit_too,
              const struct expr *parent)
 {
-    bool clear = s->form != EXPR_TEXT_PRETTY ||
-                 (written_collation(s, expr) == NULL && is_clear(expr, parent));
+    bool clear = s->form != EXPR_TEXT_PRETTY || (written_collation(s, expr) == NULL &&
+                                                 is_clear(show__as_form(s, expr), parent));
     buf_append_text(s->out, clear ? "" : "(");
     TRY(show__expr(s, expr, implicit_too));
     buf_append_text(s->out, clear ? "" : ")");
@@ -475,6 +476,10 @@ show_user_call(struct shower *s, const struct expr *expr)
 static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
+    const struct expr *form = show__as_form(s, expr);
+    if (form != expr) {
+        return show__expr(s, form, true);
+    }
     const char *sign = sign_of(expr);
     struct expr written;
     if (s->form != EXPR_TEXT_STORED && call_ascii_case_func(expr) != NULL) {
@@ -596,7 +601,8 @@ show_test(struct shower *s, const struct expr *expr)
     TRY(is_marked ? STATUS_OK : show__inside(s, expr->args[0], of_null, expr));
     buf_append_text(s->out, words[expr->kind]);
     if (expr->kind == EXPR_DISTINCT) {
-        TRY(show__inside(s, expr->args[1], true, expr));
+        TRY(show__compared_with(s, expr->op.user_operator, expr->args[1], &is_marked));
+        TRY(is_marked ? STATUS_OK : show__inside(s, expr->args[1], true, expr));
     }
     show__close(s);
     return STATUS_OK;
@@ -685,6 +691,17 @@ show__without_implicit_casts(const struct expr *expr)
     return expr;
 }
 
+/* A stored text marks the collation in each call, and CASE x WHEN has no place for that. */
+static bool
+has_collated_comparison(const struct expr *expr)
+{
+    bool has = false;
+    for (unsigned i = 0, no; i + 1 < expr->arg_count; i += 2) {
+        has |= call_written_collation(case_comparison(expr->args[i]), true, &no) != NULL;
+    }
+    return has;
+}
+
 static enum status
 show_case(struct shower *s, const struct expr *expr)
 {
@@ -697,12 +714,21 @@ show_case(struct shower *s, const struct expr *expr)
     if (is_shown) {
         return STATUS_OK;
     }
-    bool has_operand = expr->op.has_operand;
+    const bool repeats_operand = s->form == EXPR_TEXT_STORED && case_has_user_operator(expr) &&
+                                 has_collated_comparison(expr);
+    if (repeats_operand && expr__is_volatile(case_operands(expr->args[0])[0])) {
+        return diag_fail(
+            s->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "a volatile operand of CASE under the collation \"C\" with a user-defined "
+            "operator is not supported in a definition");
+    }
+    const bool has_operand = expr->op.has_operand && !repeats_operand;
     new_line(s, "CASE");
     s->indent += CASE_INDENT;
     if (has_operand) {
         buf_append_text(s->out, " ");
-        const struct expr *operand = show__without_implicit_casts(expr->args[0]->args[0]);
+        const struct expr *operand =
+            show__without_implicit_casts(case_operands(expr->args[0])[0]);
         bool is_marked;
         TRY(show__compared(s, expr, operand, &is_marked));
         TRY(is_marked ? STATUS_OK : show__expr(s, operand, true));
@@ -724,12 +750,8 @@ show_case(struct shower *s, const struct expr *expr)
 static enum status
 show_listed(struct shower *s, const struct expr *expr, const char *begin, const char *end)
 {
-    bool is_marked = false;
     buf_append_text(s->out, begin);
-    TRY(expr->kind == EXPR_NULLIF ? show__compared(s, expr, expr->args[0], &is_marked)
-                                  : STATUS_OK);
-    buf_append_text(s->out, is_marked ? ", " : "");
-    TRY(show__list(s, expr->args + is_marked, expr->arg_count - is_marked));
+    TRY(show__list(s, expr->args, expr->arg_count));
     buf_append_text(s->out, end);
     if (expr->kind == EXPR_ARRAY && expr->arg_count == 0) {
         TRY(append_type(s, expr->type, -1));
@@ -872,7 +894,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_LEAST:
         return show_listed(s, expr, "LEAST(", ")");
     case EXPR_NULLIF:
-        return show_listed(s, expr, "NULLIF(", ")");
+        return show__nullif(s, expr);
     case EXPR_ARRAY:
         return show_listed(s, expr, "ARRAY[", "]");
     case EXPR_AGGREGATE:

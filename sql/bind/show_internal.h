@@ -48,8 +48,14 @@ const struct expr *show__without_implicit_casts(const struct expr *expr);
  * gets the mark OPERATOR("$".=). *is_marked_out false: it needs none, and nothing was shown. */
 MUST_CHECK enum status show__compared(struct shower *s, const struct expr *form,
                                       const struct expr *operand, bool *is_marked_out);
+/* The same for the right operand, whose mark names a user's operator. `own` may be NULL. */
+MUST_CHECK enum status show__compared_with(struct shower *s, const struct user_function *own,
+                                           const struct expr *operand, bool *is_marked_out);
+/* The form that a call behind syntax was written as, such as NULLIF; else `expr` itself. */
+const struct expr *show__as_form(struct shower *s, const struct expr *expr);
+MUST_CHECK enum status show__nullif(struct shower *s, const struct expr *expr);
 /* The value after WHEN, from its comparison with the operand of CASE. */
-MUST_CHECK enum status show__case_value(struct shower *s, const struct expr *comparison);
+MUST_CHECK enum status show__case_value(struct shower *s, const struct expr *condition);
 /* A comma between them. */
 MUST_CHECK enum status show__list(struct shower *s, struct expr *const *args, unsigned count);
 MUST_CHECK enum status show__collated(struct shower *s, const struct expr *expr,

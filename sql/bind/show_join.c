@@ -51,7 +51,7 @@ static const char *
 common_name(const struct shower *s, const struct from_item *join, const struct expr *equal)
 {
     if (equal->kind != EXPR_FUNC || equal->arg_count != 2 || equal->op.user_call != NULL ||
-        equal->op.func->origin != NULL) {
+        equal->op.user_operator != NULL || equal->op.func->origin != NULL) {
         return NULL;
     }
     const char *left = name_in(s, equal->args[0], join->left);

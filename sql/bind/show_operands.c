@@ -42,7 +42,7 @@ compares_by_member(const struct expr *form)
     }
     bool found = false;
     for (unsigned i = 0; i + 1 < form->arg_count; i += 2) {
-        found |= form->args[i]->op.func->origin != NULL;
+        found |= case_comparison(form->args[i])->op.func->origin != NULL;
     }
     return found;
 }
@@ -51,8 +51,14 @@ enum status
 show__compared(struct shower *s, const struct expr *form, const struct expr *operand,
                bool *is_marked_out)
 {
-    *is_marked_out =
-        s->cx->shows_for_parser && s->form != EXPR_TEXT_STORED && compares_by_member(form);
+    *is_marked_out = false;
+    if (s->cx->shows_for_parser && s->form != EXPR_TEXT_STORED) {
+        const struct function_search search = {.name = "=", .of_operators = true};
+        const struct expr *equal =
+            form->kind == EXPR_CASE ? case_comparison(form->args[0]) : form;
+        TRY(show__find_rival(s, search, equal->op.func, NULL, is_marked_out));
+        *is_marked_out |= compares_by_member(form);
+    }
     if (*is_marked_out) {
         buf_append_text(s->out, "OPERATOR(\"" MEMBER_OPERATORS_SCHEMA "\".=) (");
         TRY(show__expr(s, operand, true));
@@ -61,11 +67,73 @@ show__compared(struct shower *s, const struct expr *form, const struct expr *ope
     return STATUS_OK;
 }
 
+enum status
+show__compared_with(struct shower *s, const struct user_function *own,
+                    const struct expr *operand, bool *is_marked_out)
+{
+    const bool is_stored = s->form == EXPR_TEXT_STORED;
+    *is_marked_out = own != NULL && (is_stored || s->cx->shows_for_parser);
+    if (!*is_marked_out) {
+        return STATUS_OK;
+    }
+    if (is_stored) {
+        buf_append_text(s->out, "(OPERATOR(");
+        TRY(show__routine(s, own->func.oid, NULL));
+    } else {
+        buf_append_text(s->out, "OPERATOR(\"" MEMBER_OPERATORS_SCHEMA "\".=) (OPERATOR(");
+        catalog_quote_identifier(own->schema_name, s->out);
+    }
+    buf_append_text(s->out, ".=) (");
+    TRY(show__expr(s, operand, !is_stored));
+    buf_append_text(s->out, "))");
+    return STATUS_OK;
+}
+
+const struct expr *
+show__as_form(struct shower *s, const struct expr *expr)
+{
+    const bool is_nullif =
+        expr_calls(expr, "user_nullif_stable") || expr_calls(expr, "user_nullif_volatile");
+    if (!is_nullif && !expr_calls(expr, "user_distinct_stable") &&
+        !expr_calls(expr, "user_distinct_volatile")) {
+        return expr;
+    }
+    struct expr *form = arena_new(s->cx->arena, struct expr);
+    *form = (struct expr){
+        .kind = is_nullif ? EXPR_NULLIF : EXPR_DISTINCT,
+        .type = expr->type,
+        .typmod = expr->typmod,
+        .op = {.func = expr->op.func, .user_operator = show__user_operator_of(expr)},
+        .arg_count = 2,
+        .args = expr->args + 1};
+    return form;
+}
+
+enum status
+show__nullif(struct shower *s, const struct expr *expr)
+{
+    bool is_marked;
+    buf_append_text(s->out, "NULLIF(");
+    TRY(show__compared(s, expr, expr->args[0], &is_marked));
+    TRY(is_marked ? STATUS_OK : show__expr(s, expr->args[0], true));
+    buf_append_text(s->out, ", ");
+    TRY(show__compared_with(s, expr->op.user_operator, expr->args[1], &is_marked));
+    TRY(is_marked ? STATUS_OK : show__expr(s, expr->args[1], true));
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
 /* Without its cast, a value of an extension's type could find that type's "=" next time. */
 enum status
-show__case_value(struct shower *s, const struct expr *comparison)
+show__case_value(struct shower *s, const struct expr *condition)
 {
-    const struct expr *value = comparison->args[1];
+    const struct expr *comparison = case_comparison(condition);
+    const struct expr *value = case_operands(condition)[1];
+    bool is_marked;
+    TRY(show__compared_with(s, show__user_operator_of(comparison), value, &is_marked));
+    if (is_marked) {
+        return STATUS_OK;
+    }
     const struct type *own = type_without_domain(show__without_implicit_casts(value)->type);
     bool is_parsed = s->form == EXPR_TEXT_STORED || s->cx->shows_for_parser;
     return show__expr(s, value,

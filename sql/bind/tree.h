@@ -111,7 +111,7 @@ struct expr {
             unsigned window_no;                    /* in the query's list */
             const struct user_call *user_call;     /* FUNC, SET_CALL; NULL: it is built in */
             const struct user_function *user_cast; /* FUNC, CAST: that it carries out */
-            /* FUNC, ANY_ARRAY: that of a user, which stood for the built-in `func` */
+            /* FUNC, ANY_ARRAY, DISTINCT, NULLIF: that stood for the built-in `func` */
             const struct user_function *user_operator;
             const struct set_func *set_func;
             unsigned set_column; /* SET_CALL: which column of its rows */
@@ -125,6 +125,14 @@ struct expr {
     struct expr **args;
 };
 
+/* What a call does with the function of a user. Its first argument is the function's oid. */
+enum call_form {
+    CALL_PLAIN,
+    CALL_QUANTIFIED, /* the left operand, the array, and whether it is ALL follow */
+    CALL_DISTINCT,   /* IS DISTINCT FROM: the two operands follow */
+    CALL_NULLIF,
+};
+
 /* How the call of a user's function was written. The values for a VARIADIC parameter count as
  * one argument. */
 struct user_call {
@@ -132,15 +140,20 @@ struct user_call {
     const struct user_function *by_operator; /* that stood for the function; else NULL */
     unsigned count, positional_count;        /* the other arguments are named */
     uint8_t places[FUNC_ARGS_MAX];           /* the input parameter of each argument */
-    /* Of an operator with ANY or ALL. The arguments are the oid, the left operand, the array,
-     * and whether it is ALL. */
-    bool is_quantified;
+    enum call_form form;
 };
 /* Is it built in, or defined as an extension defines one of that name? Only then does the name
  * tell what it computes: a user's max() need not follow the order of its type. */
 bool aggregate_is_as_named(const struct aggregate *aggregate);
 /* The user's function that `expr` calls, if that has output parameters; else NULL. */
 const struct user_function *expr_function_with_outputs(const struct expr *expr);
+
+/* The "=" in a condition of CASE x WHEN, below the conversion of its result to boolean. */
+const struct expr *case_comparison(const struct expr *condition);
+/* The two operands of that "="; NULL: the planner has replaced it. */
+struct expr *const *case_operands(const struct expr *condition);
+/* Is it a CASE x WHEN that compares by the operator of a user? */
+bool case_has_user_operator(const struct expr *expr);
 
 /* An AND or OR that grows by one operand at a time. It stays flat: a chain of pairs would be as
  * deep as the list is long. */

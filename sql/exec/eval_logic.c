@@ -253,6 +253,9 @@ eval_distinct(struct execution *ex, const struct px *px, const struct batch *in,
         bool a = vector_is_null(&args[0], i), b = vector_is_null(&args[1], i);
         bool distinct = a || b ? a != b : logic_at(&equal, i) != LOGIC_TRUE;
         data[i] = distinct != px->negated;
+        if (!a && !b && vector_is_null(&equal, i)) { /* the "=" of a user may not know */
+            vector_nulls(out, in->row_count, arena)[i] = true;
+        }
     }
     return STATUS_OK;
 }

@@ -241,6 +241,32 @@ DEFINE_ROWS_OF(user_quantifier, 4)
     return STATUS_OK;
 }
 
+/* In the next two, the arguments are the oid of the function of "=" and both operands. The
+ * function never sees a NULL, even if it is not strict. */
+DEFINE_ROWS(user_distinct, 3)
+{
+    if (v[1].is_null || v[2].is_null) {
+        *out = (struct value){.b = v[1].is_null != v[2].is_null};
+        return STATUS_OK;
+    }
+    TRY(user_call_row(call, v, out));
+    out->b = !out->is_null && !out->b;
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(user_nullif, 3)
+{
+    struct value equal = {.is_null = true};
+    struct func_call of_operator = *call;
+    of_operator.result_type = TYPE_BOOL;
+    const enum status status =
+        v[1].is_null || v[2].is_null ? STATUS_OK : user_call_row(&of_operator, v, &equal);
+    call->state = of_operator.state;
+    *out = v[1];
+    out->is_null |= !equal.is_null && equal.b;
+    return status;
+}
+
 const struct set_func user_function_rows = {
     .func = {.name = "user_function_rows",
              .result = TYPE_ANY,

@@ -18,7 +18,7 @@ struct operand {
 static const struct expr *
 operand_of(const struct expr *condition)
 {
-    const struct expr *expr = condition->args[0];
+    const struct expr *expr = case_operands(condition)[0];
     while (expr->kind == EXPR_CAST && !expr->op.cast_explicit) {
         expr = expr->args[0];
     }
@@ -43,8 +43,8 @@ put_slot(void *arg, const struct expr *expr, unsigned depth)
 bool
 plan__case_is_volatile(const struct expr *expr)
 {
-    return expr->kind == EXPR_CASE && expr->op.has_operand && expr->args[0]->arg_count == 2 &&
-           expr__is_volatile(operand_of(expr->args[0]));
+    return expr->kind == EXPR_CASE && expr->op.has_operand &&
+           case_operands(expr->args[0]) != NULL && expr__is_volatile(operand_of(expr->args[0]));
 }
 
 enum status

@@ -92,9 +92,9 @@ roles__stale_snapshot_or_missing_feature__is_refused(void **state)
     expect(&a, "ALTER ROLE postgres NOLOGIN", "0A000");
     expect(&a, "REVOKE ALL ON FUNCTION sum(int) FROM PUBLIC", "0A000");
     expect(&a,
-           "CREATE FUNCTION same(json, json) RETURNS bool LANGUAGE sql AS 'SELECT true'; "
-           "CREATE OPERATOR = (FUNCTION = same, LEFTARG = json, RIGHTARG = json); SELECT "
-           "'1'::json IN ('1', '2')",
+           "CREATE FUNCTION same(json[], json[]) RETURNS bool LANGUAGE sql AS 'SELECT true'; "
+           "CREATE OPERATOR = (FUNCTION = same, LEFTARG = json[], RIGHTARG = json[]); "
+           "SELECT '{}'::json[] IN (SELECT '{}'::json[])",
            "0A000");
     expect(&a, "REVOKE ALL ON TYPE int4 FROM PUBLIC", "0A000");
     expect(&a, "GRANT SET ON PARAMETER work_mem TO x", "0A000");
