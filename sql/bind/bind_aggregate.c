@@ -263,6 +263,41 @@ bind_parts(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
+/* Makes the two parts of a user's ordered-set aggregate out of its call. */
+static enum status
+split_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+           struct expr **call_io)
+{
+    const struct expr *call = *call_io;
+    const unsigned direct_count = ast->args.count;
+    struct expr **args = arena_array(b->arena, struct expr *, direct_count + 1);
+    struct expr *first = args[0] = arena_new(b->arena, struct expr);
+    *first = *call;
+    first->op.aggregate = user_aggregate_first_part(b->arena, call->op.aggregate);
+    first->op.order_count = 0;
+    first->type = first->op.aggregate->result;
+    first->arg_count -= direct_count;
+    first->args += direct_count;
+    for (unsigned i = 0; i < first->arg_count; i++) {
+        TRY(bind__check_comparable(b, first->args[i], true, first->args[i]->position));
+    }
+    TRY(bind__place_aggregate(b, scope, ast, &args[0]));
+    if (args[0] != first) {
+        return bind__fail_at(
+            b, ast->position,
+            diag_fail(
+                b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "a user-defined ordered-set aggregate of an outer query is not supported"));
+    }
+    memcpy(args + 1, call->args, direct_count * sizeof(*args));
+    *call_io = bind__syntax_call(b, user_aggregate_second_part(call->op.aggregate), call->type,
+                                 direct_count + 1, args);
+    (*call_io)->op.aggregate = call->op.aggregate;
+    (*call_io)->op.order_count = call->op.order_count;
+    (*call_io)->op.order = call->op.order;
+    return STATUS_OK;
+}
+
 enum status
 bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 struct expr **expr_out)
@@ -312,5 +347,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
         TRY(bind_filter(b, scope, ast, &expr->op.filter));
     }
     *expr_out = expr;
-    return bind__place_aggregate(b, scope, ast, expr_out);
+    return !is_built_in && ast->op.within_group
+               ? split_call(b, scope, ast, expr_out)
+               : bind__place_aggregate(b, scope, ast, expr_out);
 }

@@ -15,14 +15,17 @@ static bool
 collects(const struct user_function *function, const struct ast_expr *ast)
 {
     return function->kind == ROUTINE_AGGREGATE && function->variadic_element != NULL &&
-           !ast->op.variadic && ast->args.count >= function->func.arg_count &&
+           !ast->op.variadic && !ast->op.within_group &&
+           ast->args.count >= function->func.arg_count &&
            stored_function_oid(ast->op.schema, ast->op.name) == 0;
 }
 
 bool
 bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast)
 {
-    while (list != NULL && list->func.arg_count != ast->args.count && !collects(list, ast)) {
+    while (list != NULL && (ast->op.within_group ? list->kind != ROUTINE_AGGREGATE
+                                                 : list->func.arg_count != ast->args.count &&
+                                                       !collects(list, ast))) {
         list = list->next;
     }
     return list != NULL && list->kind == ROUTINE_AGGREGATE;
@@ -164,6 +167,17 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     }
     const struct user_function *function =
         CONTAINER_OF(match_out->func, const struct aggregate_candidate, seen.func)->function;
+    if (ast->op.within_group && function->aggregate_kind != AGGREGATE_PLAIN &&
+        function->direct_count != ast->args.count) {
+        status = func_is_missing(ast->op.name, types, count, b->cx->diag);
+        b->cx->diag->hint[0] = '\0'; /* casts do not help here */
+        diag_hint(b->cx->diag,
+                  "There is an ordered-set aggregate %s, but it requires %u direct argument%s, "
+                  "not %u.",
+                  ast->op.name, function->direct_count, function->direct_count == 1 ? "" : "s",
+                  ast->args.count);
+        return bind__fail_at(b, ast->position, status);
+    }
     TRY(pass_arguments(b, ast, args, types, &function));
     match_out->kind = FUNC_KIND_AGGREGATE;
     match_out->result = function->func.result;

@@ -89,9 +89,30 @@ show__compared_with(struct shower *s, const struct user_function *own,
     return STATUS_OK;
 }
 
+static const struct expr *
+whole_aggregate(struct arena *arena, const struct expr *end)
+{
+    const struct expr *first = end->args[0];
+    const unsigned direct_count = end->arg_count - 1;
+    struct expr *call = arena_new(arena, struct expr);
+    *call = *first;
+    call->op.aggregate = end->op.aggregate;
+    call->op.order_count = end->op.order_count;
+    call->op.order = end->op.order;
+    call->arg_count += direct_count;
+    call->args = arena_array(arena, struct expr *, call->arg_count);
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        call->args[i] = i < direct_count ? end->args[i + 1] : first->args[i - direct_count];
+    }
+    return call;
+}
+
 const struct expr *
 show__as_form(struct shower *s, const struct expr *expr)
 {
+    if (expr_ends_aggregate(expr) && expr->args[0]->kind == EXPR_AGGREGATE) {
+        return whole_aggregate(s->cx->arena, expr);
+    }
     const bool is_nullif =
         expr_calls(expr, "user_nullif_stable") || expr_calls(expr, "user_nullif_volatile");
     if (!is_nullif && !expr_calls(expr, "user_distinct_stable") &&

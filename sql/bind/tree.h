@@ -83,7 +83,7 @@ struct expr {
         } column;
         struct {
             const struct func *func;
-            const struct aggregate *aggregate;
+            const struct aggregate *aggregate; /* FUNC: see expr_ends_aggregate() */
             struct cast cast;
             bool cast_explicit;
             const struct domain_check *domain; /* of CAST_DOMAIN; of a SET_CALL or NULL */
@@ -500,6 +500,13 @@ struct query {
     const char *effect; /* of a SELECT that is not: "nextval()", "SELECT FOR UPDATE" */
 };
 
+/* Is it the second part of a user's ordered-set aggregate (user_aggregate.h)? args[0] is the
+ * first part, and the direct arguments follow. It keeps the ORDER BY for its text. */
+static inline bool
+expr_ends_aggregate(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.aggregate != NULL;
+}
 /* Is it a call of that function behind syntax (func_behind_syntax())? */
 bool expr_calls(const struct expr *expr, const char *name);
 /* ROW(..) or a whole row: args[0] holds the names of the fields, and the fields follow. */

@@ -80,6 +80,7 @@ px__run(struct execution *ex, const struct px *px, const struct func *func,
         .typmod = px->kind == EXPR_CAST ? px->typmod : -1,
         .is_ascii = px->is_ascii,
         .callee = px->user_function,
+        .aggregate = px->aggregate,
         .state = ex->func_states[px->state_no],
         .state_arena = &ex->run_arena,
     };

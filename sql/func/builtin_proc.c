@@ -293,14 +293,17 @@ builtin_proc_describe(const struct builtin_proc *proc, struct arena *arena)
                                                proc->set->columns[i].type, PARAMETER_OUT, NULL};
     }
     struct user_function *function = arena_new(arena, struct user_function);
-    *function =
-        (struct user_function){.func = *func,
-                               .schema_name = "pg_catalog",
-                               .kind = proc->kind == 'a' ? ROUTINE_AGGREGATE : ROUTINE_FUNCTION,
-                               .body = proc->kind == 'a' ? "aggregate_dummy" : func->name,
-                               .returns_set = proc->set != NULL && !proc->set->is_scalar,
-                               .aggregate_kind = proc->aggregate_kind,
-                               .parallel = proc->parallel};
+    *function = (struct user_function){
+        .func = *func,
+        .schema_name = "pg_catalog",
+        .kind = proc->kind == 'a' ? ROUTINE_AGGREGATE : ROUTINE_FUNCTION,
+        .body = proc->kind == 'a' ? "aggregate_dummy" : func->name,
+        .returns_set = proc->set != NULL && !proc->set->is_scalar,
+        .aggregate_kind = proc->aggregate_kind,
+        .direct_count = proc->aggregate_kind == AGGREGATE_PLAIN
+                            ? 0
+                            : func->arg_count - (proc->aggregate_kind == AGGREGATE_ORDERED_SET),
+        .parallel = proc->parallel};
     const struct marks *marks = bsearch(&func->oid, planner_marks, ARRAY_SIZE(planner_marks),
                                         sizeof(*marks), compare_oids);
     if (marks != NULL) {

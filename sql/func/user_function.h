@@ -110,7 +110,8 @@ struct user_function {
     struct type_field *outputs;          /* the name of a single one may be "" */
     const struct type *variadic_element; /* NULL: the last input is not VARIADIC */
     bool returns_set;
-    enum aggregate_kind aggregate_kind; /* of a built-in aggregate */
+    enum aggregate_kind aggregate_kind;
+    unsigned direct_count; /* of an ordered-set aggregate: the parameters before ORDER BY */
     const char *body;
     enum body_form body_form;
     /* The extension with the code that `body` names; "" in the language internal; or NULL. */

@@ -25,6 +25,9 @@ struct ast_aggregate_steps {
 struct ast_aggregate {
     struct ast_aggregate_steps plain, moving;
     struct ast_relation inverse, combine, serial, deserial, sort_operator;
+    bool is_ordered;       /* its parameters have an ORDER BY */
+    unsigned direct_count; /* of the parameters before that */
+    struct ast_option hypothetical;
 };
 
 /* Each part is without a name if it is left out. */

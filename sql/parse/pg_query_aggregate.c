@@ -129,6 +129,9 @@ read_option(struct reader *reader, const PgQuery__DefElem *option, bool is_old_f
     if (has_value && part != NULL) {
         return parse__option_name(reader, option, part);
     }
+    if (strcmp(name, "hypothetical") == 0) {
+        return parse__option_flag(reader, option, &aggregate->hypothetical);
+    }
     if (has_value && is_old_form && strcmp(name, "basetype") == 0) {
         return read_base_type(reader, option, create);
     }
@@ -185,7 +188,10 @@ parse__create_aggregate(struct reader *reader, const PgQuery__DefineStmt *node,
     parse__last_names(reader, node->n_defnames, node->defnames, &create->signature.name);
     /* args: the list of parameters, and how many precede ORDER BY or else -1 */
     if (!node->oldstyle && node->args[1]->integer->ival >= 0) {
-        return parse__unsupported(reader, "an ordered-set aggregate of a user", -1);
+        struct ast_aggregate *aggregate = &create->aggregate;
+        aggregate->is_ordered = true;
+        aggregate->direct_count = (unsigned)node->args[1]->integer->ival;
+        aggregate->plain.final_modify = aggregate->moving.final_modify = 'w';
     }
     if (!node->oldstyle && node->args[0]->node_case == PG_QUERY__NODE__NODE_LIST) {
         const PgQuery__List *list = node->args[0]->list;

@@ -346,6 +346,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
     px->negated = expr->op.negated;
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
+        px->aggregate = expr->op.aggregate;
         px->is_ascii = call_is_ascii(pl->cx, expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
             px->user_function = expr->op.user_call->function;

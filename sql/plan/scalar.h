@@ -37,6 +37,7 @@ struct px {
     struct value constant;
     const struct func *func;
     const struct user_function *user_function; /* that `func` calls; else NULL */
+    const struct aggregate *aggregate;         /* whose final function it calls; else NULL */
     struct cast cast;
     const struct px_domain *domain; /* of CAST_DOMAIN */
     struct subplan *subplan;

@@ -150,11 +150,14 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     return now == seen ? STATUS_OK : catalog__report_outdated(cx);
 }
 
+/* Only such a row may name a temporary function. That of a routine begins with its oid. */
 static bool
-is_temporary_trigger(uint32_t table, const struct value *values)
+is_of_temporary_caller(uint32_t table, const struct value *values)
 {
-    return table == RUSTYDB_TRIGGER_OID &&
-           object_is_temporary((struct object_id){values[COL_RUSTYDB_TRIGGER_TGRELID].u32});
+    const bool is_trigger = table == RUSTYDB_TRIGGER_OID;
+    return (is_trigger || table == RUSTYDB_FUNCTION_OID || table == FUNCTION_CONFIG_OID) &&
+           object_is_temporary(
+               (struct object_id){values[is_trigger ? COL_RUSTYDB_TRIGGER_TGRELID : 0].u32});
 }
 
 static bool
@@ -259,7 +262,7 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
             (before != NULL && before[column->no].u32 == values[column->no].u32)) {
             continue;
         }
-        TRY(column->kind == &function_kind && !is_temporary_trigger(table, values)
+        TRY(column->kind == &function_kind && !is_of_temporary_caller(table, values)
                 ? temporary_refuse_function(cx, values[column->no].u32)
                 : STATUS_OK);
         struct reference reference = reference_of(cx, column, values);

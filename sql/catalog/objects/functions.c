@@ -150,6 +150,11 @@ read_later_parts(struct sql_context *cx, const struct value *path, struct user_f
         out->parts.merges = row[COL_RUSTYDB_FUNCTION_CONFIG_OPRCANMERGE].b;
         out->parts.hashes = row[COL_RUSTYDB_FUNCTION_CONFIG_OPRCANHASH].b;
     }
+    const struct value *kind = &row[COL_RUSTYDB_FUNCTION_CONFIG_AGGKIND];
+    if (!kind->is_null) {
+        out->aggregate_kind = kind->b == 'h' ? AGGREGATE_HYPOTHETICAL : AGGREGATE_ORDERED_SET;
+        out->direct_count = (unsigned)row[COL_RUSTYDB_FUNCTION_CONFIG_AGGNUMDIRECTARGS].i16;
+    }
     return read_hints(cx, row, &out->hints);
 }
 
@@ -469,8 +474,10 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
     }
     const struct aggregate_hints *hints = &function->hints;
     const struct operator_parts *parts = &function->parts;
+    const bool is_ordered = function->aggregate_kind != AGGREGATE_PLAIN;
     const char *what =
-        parts->commutator != 0 || parts->negator != 0 || parts->merges || parts->hashes
+        is_ordered ? "an ordered-set aggregate"
+        : parts->commutator != 0 || parts->negator != 0 || parts->merges || parts->hashes
             ? "an operator with these attributes"
         : aggregate_has_hints(hints) ? "an aggregate with these attributes"
         : user_function_has_other_settings(function)
@@ -503,6 +510,11 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
         [COL_RUSTYDB_FUNCTION_CONFIG_OPRNEGATE] = value_oid(parts->negator),
         [COL_RUSTYDB_FUNCTION_CONFIG_OPRCANMERGE] = value_bool(parts->merges),
         [COL_RUSTYDB_FUNCTION_CONFIG_OPRCANHASH] = value_bool(parts->hashes),
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGKIND] =
+            is_ordered
+                ? value_char(function->aggregate_kind == AGGREGATE_HYPOTHETICAL ? 'h' : 'o')
+                : (struct value){.is_null = true},
+        [COL_RUSTYDB_FUNCTION_CONFIG_AGGNUMDIRECTARGS] = value_i16((int)function->direct_count),
     };
     return catalog__insert(cx, FUNCTION_CONFIG_OID, row);
 }

@@ -181,7 +181,7 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
 }
 
 /* pg_aggregate and pg_depend read this view in place of rustydb_function_config, which is
- * missing until finalize. Behind the oid, its columns are a run of that table's. */
+ * missing until finalize. Behind the oid, its columns are two runs of that table's. */
 enum status
 view_aggregate_hints(const struct table_def *table, struct sql_context *cx,
                      struct value **values_out, unsigned *row_count_out)
@@ -202,7 +202,9 @@ view_aggregate_hints(const struct table_def *table, struct sql_context *cx,
         v[COL_RUSTYDB_AGGREGATE_HINT_OID] = scan.values[COL_RUSTYDB_FUNCTION_CONFIG_OID];
         memcpy(&v[COL_RUSTYDB_AGGREGATE_HINT_AGGCOMBINEFN],
                &scan.values[COL_RUSTYDB_FUNCTION_CONFIG_AGGCOMBINEFN],
-               (rows.column_count - 1) * sizeof(*v));
+               COL_RUSTYDB_AGGREGATE_HINT_AGGMINITVAL * sizeof(*v));
+        memcpy(&v[COL_RUSTYDB_AGGREGATE_HINT_AGGKIND],
+               &scan.values[COL_RUSTYDB_FUNCTION_CONFIG_AGGKIND], 2 * sizeof(*v));
         if (!initial->is_null) {
             initial->bytes = arena_copy(rows.arena, initial->bytes);
         }

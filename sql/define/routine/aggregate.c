@@ -55,7 +55,7 @@ find_final(struct sql_context *cx, const struct user_function *function,
                                       : option_bool(cx, &ast->final_extra, &has_extra));
     TRY(has_extra ? catalog_require_routines(cx, "FINALFUNC_EXTRA") : STATUS_OK);
     TRY(find_step(cx, function, &ast->final,
-                  user_aggregate_step_signature(cx->arena, function, has_extra), step_out));
+                  user_aggregate_final_signature(cx->arena, function, has_extra), step_out));
     return has_extra && step_out->strict
                ? invalid(cx, "final function with extra arguments must not be declared STRICT")
                : STATUS_OK;
@@ -74,7 +74,7 @@ read_steps(struct sql_context *cx, const struct ast_aggregate_steps *ast,
     TRY(access_require_type(cx, steps->state_type, RIGHT_USAGE));
     TRY(added_check_type(cx, steps->state_type));
     TRY(find_state_step(cx, function, &ast->transition,
-                        user_aggregate_step_signature(cx->arena, function, true), "transition",
+                        user_aggregate_step_signature(cx->arena, function), "transition",
                         &step));
     *is_strict_out = step.strict;
     steps->transition = step.oid;
@@ -98,8 +98,8 @@ read_moving_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     moving.steps = (struct aggregate_steps){0};
     TRY(read_steps(cx, &ast->moving, &moving, &is_strict));
     TRY(find_state_step(cx, &moving, &ast->inverse,
-                        user_aggregate_step_signature(cx->arena, &moving, true),
-                        "inverse transition", &inverse));
+                        user_aggregate_step_signature(cx->arena, &moving), "inverse transition",
+                        &inverse));
     if (inverse.strict != is_strict) {
         return invalid(cx, "strictness of aggregate's forward and inverse transition functions "
                            "must match");
@@ -165,6 +165,35 @@ read_hints(struct sql_context *cx, const struct ast_aggregate *ast,
                : STATUS_OK;
 }
 
+static enum status
+read_kind(struct sql_context *cx, const struct ast_aggregate *ast,
+          struct user_function *function)
+{
+    bool is_hypothetical = false;
+    TRY(ast->hypothetical.name == NULL ? STATUS_OK
+                                       : option_bool(cx, &ast->hypothetical, &is_hypothetical));
+    if (!ast->is_ordered) {
+        return is_hypothetical ? invalid(cx, "only ordered-set aggregates can be hypothetical")
+                               : STATUS_OK;
+    }
+    if (function->variadic_element != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a variadic ordered-set aggregate must use VARIADIC type ANY");
+    }
+    const struct func *func = &function->func;
+    const unsigned sorted_count = func->arg_count - ast->direct_count;
+    bool matches = ast->direct_count >= sorted_count;
+    for (unsigned i = ast->direct_count; matches && i < func->arg_count; i++) {
+        matches = func->args[i]->oid == func->args[i - sorted_count]->oid;
+    }
+    function->aggregate_kind = is_hypothetical ? AGGREGATE_HYPOTHETICAL : AGGREGATE_ORDERED_SET;
+    function->direct_count = ast->direct_count;
+    return matches || !is_hypothetical
+               ? STATUS_OK
+               : invalid(cx, "a hypothetical-set aggregate must have direct arguments matching "
+                             "its aggregated arguments");
+}
+
 /* Reading a value checks no domain, and a cast does. Only a type of a user can hold one. */
 static enum status
 check_initial_state(struct sql_session *session, const struct aggregate_steps *steps)
@@ -212,6 +241,7 @@ statement_create_aggregate(struct sql_session *session, struct run *run, struct 
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_ARGUMENTS,
                          "aggregates cannot have more than %d arguments", FUNC_ARGS_MAX - 1);
     }
+    TRY(read_kind(cx, &ast->aggregate, &function));
     if (function.variadic_element != NULL ||
         function.func.arg_count >= FUNC_ARGS_DECLARED_MAX) {
         TRY(catalog_require_routines(cx, "an aggregate with VARIADIC or so many parameters"));

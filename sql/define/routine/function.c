@@ -259,6 +259,26 @@ compare_signatures(struct sql_context *cx, const struct user_function *old,
 }
 
 static enum status
+check_same_aggregate_kind(struct sql_context *cx, const struct user_function *old,
+                          const struct user_function *new)
+{
+    static const char *const kinds[] = {[AGGREGATE_PLAIN] = "an ordinary aggregate function",
+                                        [AGGREGATE_ORDERED_SET] = "an ordered-set aggregate",
+                                        [AGGREGATE_HYPOTHETICAL] =
+                                            "a hypothetical-set aggregate"};
+    if (old->aggregate_kind != new->aggregate_kind) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "cannot change routine kind");
+        diag_detail(cx->diag, "\"%s\" is %s.", old->func.name, kinds[old->aggregate_kind]);
+        return STATUS_INVALID;
+    }
+    return old->direct_count == new->direct_count
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                           "cannot change number of direct arguments of an aggregate function");
+}
+
+static enum status
 check_replacement(struct sql_context *cx, const struct user_function *old,
                   const struct user_function *new)
 {
@@ -273,6 +293,7 @@ check_replacement(struct sql_context *cx, const struct user_function *old,
                                                      : "a function");
         return STATUS_INVALID;
     }
+    TRY(check_same_aggregate_kind(cx, old, new));
     TRY(dependents__function_name(cx, old, &name));
     enum status status = compare_signatures(cx, old, new);
     if (status != STATUS_OK) {
@@ -421,10 +442,9 @@ ddl__place_routine(struct sql_session *session, const struct ast_signature *ast,
 {
     struct sql_context *cx = session_context(session);
     TRY(ddl__schema(session, &ast->name, schema_out));
-    if (schema_is_temporary(*schema_out) &&
-        (ast->kind == ROUTINE_AGGREGATE || ast->kind == ROUTINE_OPERATOR)) {
+    if (schema_is_temporary(*schema_out) && ast->kind == ROUTINE_OPERATOR) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "aggregates and operators in a temporary schema are not supported");
+                         "operators in a temporary schema are not supported");
     }
     return check_name(cx, ast);
 }

@@ -22,6 +22,8 @@ struct user_aggregate {
     struct aggregate aggregate;
     struct step steps[STEP_COUNT];
     struct value initial;
+    const struct type *state_type;
+    unsigned direct_count;
     bool is_ascii; /* for struct func_call */
     bool is_variadic;
     bool modifies_state;                 /* its final function is not declared READ_ONLY */
@@ -207,24 +209,38 @@ user_aggregate_remove(struct func_call *call, void **states, const struct vector
     return step_through(call, states, args, count, has_given_up_out);
 }
 
+/* `given` has the state and the direct arguments. FINALFUNC_EXTRA adds NULLs. */
 static enum status
-finish(struct func_call *call, const void *bytes, struct value *value_out)
+call_final(struct func_call *call, const struct value *given, struct value *value_out)
 {
     const struct user_aggregate *own = own_of(call->aggregate);
     const struct func *final = &own->steps[STEP_FINAL].func;
-    const struct group_state *state = bytes;
-    const struct value last = state->has_value ? state->value : own->initial;
     TRY(begin_steps(call));
-    *value_out = final->oid == 0 ? last : (struct value){.is_null = true};
-    if (final->oid == 0 || (final->strict && (last.is_null || final->arg_count > 1))) {
+    *value_out = final->oid == 0 ? given[0] : (struct value){.is_null = true};
+    if (final->oid == 0) {
         return STATUS_OK;
     }
     struct value *values = arena_array(call->arena, struct value, final->arg_count);
-    values[0] = last;
-    for (unsigned i = 1; i < final->arg_count; i++) { /* FINALFUNC_EXTRA */
-        values[i].is_null = true;
+    bool has_null = false;
+    for (unsigned i = 0; i < final->arg_count; i++) {
+        values[i] = i <= own->direct_count ? given[i] : (struct value){.is_null = true};
+        has_null |= values[i].is_null;
     }
-    return call_step(call, STEP_FINAL, values, value_out);
+    return final->strict && has_null ? STATUS_OK
+                                     : call_step(call, STEP_FINAL, values, value_out);
+}
+
+static enum status
+finish(struct func_call *call, const void *bytes, struct value *value_out)
+{
+    const struct group_state *state = bytes;
+    return call_final(
+        call, state->has_value ? &state->value : &own_of(call->aggregate)->initial, value_out);
+}
+
+DEFINE_ROWS(user_final, call->arg_count)
+{
+    return call_final(call, v, out);
 }
 
 static void
@@ -414,22 +430,44 @@ user_aggregate_find_step(struct sql_context *cx, const char *schema, const struc
     return STATUS_OK;
 }
 
-struct func
-user_aggregate_step_signature(struct arena *arena, const struct user_function *function,
-                              bool with_inputs)
+/* The state, and `count` of the aggregate's parameters. */
+static struct func
+signature_of(struct arena *arena, const struct user_function *function, unsigned first,
+             unsigned count)
 {
-    const struct type **args =
-        arena_array(arena, const struct type *, function->func.arg_count + 1);
-    struct func signature = {.arg_count = 1, .args = args};
+    const struct type **args = arena_array(arena, const struct type *, count + 1);
     args[0] = function->steps.state_type;
-    for (unsigned i = 0; with_inputs && i < function->func.arg_count; i++) {
-        args[signature.arg_count++] = function->func.args[i];
+    for (unsigned i = 0; i < count; i++) {
+        args[i + 1] = function->func.args[first + i];
     }
-    return signature;
+    return (struct func){.arg_count = count + 1, .args = args};
+}
+
+struct func
+user_aggregate_step_signature(struct arena *arena, const struct user_function *function)
+{
+    return signature_of(arena, function, function->direct_count,
+                        function->func.arg_count - function->direct_count);
+}
+
+struct func
+user_aggregate_final_signature(struct arena *arena, const struct user_function *function,
+                               bool has_extra)
+{
+    return signature_of(arena, function, 0,
+                        has_extra ? function->func.arg_count : function->direct_count);
+}
+
+/* A final function may take only the first of these parameters. */
+static struct func
+widest_signature(struct arena *arena, const struct user_function *function, enum step_role role)
+{
+    return role == STEP_FINAL ? user_aggregate_final_signature(arena, function, true)
+                              : user_aggregate_step_signature(arena, function);
 }
 
 /* A built-in function is resolved again, which gives a polymorphic one its types. A final
- * function with more than one parameter was named with FINALFUNC_EXTRA. */
+ * function with more than the state and the direct parameters has FINALFUNC_EXTRA. */
 static enum status
 load_step(struct sql_context *cx, const struct user_function *function, enum step_role role,
           struct step *step_out)
@@ -437,7 +475,7 @@ load_step(struct sql_context *cx, const struct user_function *function, enum ste
     const uint32_t oids[] = {[STEP_TRANSITION] = function->steps.transition,
                              [STEP_FINAL] = function->steps.final,
                              [STEP_INVERSE] = function->hints.inverse};
-    struct func wanted = user_aggregate_step_signature(cx->arena, function, true);
+    struct func wanted = widest_signature(cx->arena, function, role);
     struct builtin_proc builtin;
     struct user_function *own;
     if (oids[role] == 0) {
@@ -445,8 +483,9 @@ load_step(struct sql_context *cx, const struct user_function *function, enum ste
     }
     if (builtin_proc_find(oids[role], &builtin)) {
         wanted.name = builtin.func.name;
-        wanted.arg_count =
-            role == STEP_FINAL && builtin.func.arg_count == 1 ? 1 : wanted.arg_count;
+        if (role == STEP_FINAL && builtin.func.arg_count == 1 + function->direct_count) {
+            wanted.arg_count = builtin.func.arg_count;
+        }
         return user_aggregate_find_step(cx, "pg_catalog", &wanted, &step_out->func);
     }
     TRY(user_function_get(cx, oids[role], &own));
@@ -485,9 +524,9 @@ static enum status
 check_instance(struct sql_context *cx, const struct user_function *function,
                const struct user_aggregate *own)
 {
-    const struct func wanted = user_aggregate_step_signature(cx->arena, function, true);
     bool fit = true;
     for (unsigned i = 0; i < STEP_COUNT; i++) {
+        const struct func wanted = widest_signature(cx->arena, function, (enum step_role)i);
         fit &= own->steps[i].func.oid == 0 ||
                has_types(&own->steps[i].func, &wanted,
                          i == STEP_FINAL ? function->func.result : function->steps.state_type);
@@ -521,8 +560,8 @@ user_aggregate_check_start(const struct user_function *function, const struct fu
                            struct diag *diag)
 {
     const struct func *func = &function->func;
-    bool takes_first =
-        func->arg_count > 0 && is_value_of(func->args[0], function->steps.state_type);
+    bool takes_first = func->arg_count > 0 && is_value_of(func->args[function->direct_count],
+                                                          function->steps.state_type);
     return takes_first || !transition->strict || function->steps.initial != NULL
                ? STATUS_OK
                : diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
@@ -536,7 +575,8 @@ load_steps(struct sql_context *cx, const struct user_function *function, unsigne
            struct user_aggregate *own)
 {
     const struct func *func = &function->func;
-    own->aggregate = (struct aggregate){.oid = func->oid,
+    own->aggregate = (struct aggregate){.kind = function->aggregate_kind,
+                                        .oid = func->oid,
                                         .name = func->name,
                                         .result = func->result,
                                         .arg_count = func->arg_count,
@@ -546,6 +586,8 @@ load_steps(struct sql_context *cx, const struct user_function *function, unsigne
                                         .init = init,
                                         .update = update,
                                         .finish = finish};
+    own->state_type = function->steps.state_type;
+    own->direct_count = function->direct_count;
     own->is_variadic = function->variadic_element != NULL;
     for (unsigned i = 0; i < step_count; i++) {
         TRY(load_step(cx, function, (enum step_role)i, &own->steps[i]));
@@ -586,6 +628,27 @@ user_aggregate_prepare(struct sql_context *cx, const struct user_function *funct
     own->moving = moving;
     moving->modifies_state = function->hints.moving_final_modify != 0;
     return load_steps(cx, with_moving_steps(cx->arena, function), STEP_COUNT, moving);
+}
+
+const struct aggregate *
+user_aggregate_first_part(struct arena *arena, const struct aggregate *aggregate)
+{
+    struct user_aggregate *part = arena_new(arena, struct user_aggregate);
+    *part = *own_of(aggregate);
+    part->aggregate.kind = AGGREGATE_PLAIN;
+    part->aggregate.result = part->state_type;
+    part->aggregate.arg_count -= part->direct_count;
+    part->direct_count = 0;
+    part->steps[STEP_FINAL] = (struct step){0};
+    return &part->aggregate;
+}
+
+const char *
+user_aggregate_second_part(const struct aggregate *aggregate)
+{
+    const struct func *final = &own_of(aggregate)->steps[STEP_FINAL].func;
+    return final->oid != 0 && final->volatility == VOLATILITY_VOLATILE ? "user_final_volatile"
+                                                                       : "user_final_stable";
 }
 
 const struct aggregate *

@@ -17,11 +17,13 @@
 MUST_CHECK enum status user_aggregate_find_step(struct sql_context *cx, const char *schema,
                                                 const struct func *wanted,
                                                 struct func *step_out);
-/* The parameters of a step: the state, and the aggregate's own unless it is a final function
- * without FINALFUNC_EXTRA. */
+/* The parameters of a transition function: the state and the aggregated ones. */
 struct func user_aggregate_step_signature(struct arena *arena,
-                                          const struct user_function *function,
-                                          bool with_inputs);
+                                          const struct user_function *function);
+/* Those of a final function: the state and the direct ones, and with FINALFUNC_EXTRA all. */
+struct func user_aggregate_final_signature(struct arena *arena,
+                                           const struct user_function *function,
+                                           bool has_extra);
 /* 42P13 if a strict transition function has no first state. */
 MUST_CHECK enum status user_aggregate_check_start(const struct user_function *function,
                                                   const struct func *transition,
@@ -31,6 +33,14 @@ MUST_CHECK enum status user_aggregate_prepare(struct sql_context *cx,
                                               const struct user_function *function,
                                               bool is_in_window,
                                               const struct aggregate **aggregate_out);
+/* An ordered-set aggregate runs in two parts, because its final function needs the direct
+ * arguments also for a group without rows. This is the first: a plain aggregate of the other
+ * arguments, whose result is the state. As in PostgreSQL, nothing sorts its rows. */
+const struct aggregate *user_aggregate_first_part(struct arena *arena,
+                                                  const struct aggregate *aggregate);
+/* The function behind syntax for the second part. It takes the state and the direct arguments,
+ * and finds the aggregate in func_call.aggregate. */
+const char *user_aggregate_second_part(const struct aggregate *aggregate);
 /* Chooses between the plain steps and those for moving frames, as PostgreSQL does. 0A000 if the
  * final function that is chosen may change the state. */
 MUST_CHECK enum status user_aggregate_for_window(struct sql_context *cx, bool prefers_moving,

@@ -38,8 +38,7 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
         if ((one->mode == PARAMETER_TABLE) != (list == LIST_TABLE)) {
             continue;
         }
-        bool is_sorted =
-            proc->aggregate_kind == AGGREGATE_ORDERED_SET && i + 1 == proc->parameter_count;
+        bool is_sorted = proc->aggregate_kind != AGGREGATE_PLAIN && i == proc->direct_count;
         buf_append_text(out, shown++ == 0 ? "" : is_sorted ? " " : ", ");
         buf_append_text(out, is_sorted ? "ORDER BY " : "");
         buf_append_text(out, one->mode == PARAMETER_OUT        ? "OUT "
@@ -59,7 +58,8 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
                                                    false, out, &found));
         }
     }
-    if (proc->aggregate_kind == AGGREGATE_HYPOTHETICAL) {
+    if (proc->aggregate_kind != AGGREGATE_PLAIN &&
+        proc->direct_count == proc->parameter_count) {
         buf_append_text(out, " ORDER BY VARIADIC \"any\"");
     }
     return STATUS_OK;
