@@ -193,9 +193,11 @@ infer_any_arbiters(struct binder *b, struct scope *scope, const struct ast_confl
         b->seeks_0_6_0_index = false;
         TRY(status);
     }
-    return clause->arbiter_count > 0 || bind__is_only_shown(b)
-               ? STATUS_OK
-               : conflict_lacks_arbiter(b->cx->diag);
+    /* A body that CREATE FUNCTION checks does not run, and the index may come later. */
+    const bool will_run =
+        !bind__is_only_shown(b) && (b->params == NULL || !b->params->is_definition);
+    return clause->arbiter_count > 0 || !will_run ? STATUS_OK
+                                                  : conflict_lacks_arbiter(b->cx->diag);
 }
 
 static enum status
