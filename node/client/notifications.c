@@ -38,16 +38,11 @@ write_notification(void *arg, const struct sql_notification *notification)
 void
 client_notify_before_ready(struct client *client)
 {
-    static const uint8_t ready[] = {'Z', 0, 0, 0, 5, SQL_TXN_IDLE};
-    struct buf *out = &client->out;
-    if (!sql_has_notifications(client->session) || out->size < sizeof(ready) ||
-        memcmp(out->data + out->size - sizeof(ready), ready, sizeof(ready)) != 0) {
-        return;
+    if (sql_has_notifications(client->session) && client_take_back_ready(client)) {
+        /* A listener that has missed one hears of that when it is at rest. */
+        UNUSED(sql_take_notifications(client->session, write_notification, client));
+        wire_ready(&client->out, SQL_TXN_IDLE);
     }
-    out->size -= sizeof(ready);
-    /* A listener that has missed one hears of that when it is at rest. */
-    UNUSED(sql_take_notifications(client->session, write_notification, client));
-    buf_append(out, ready, sizeof(ready));
 }
 
 bool

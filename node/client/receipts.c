@@ -153,6 +153,7 @@ write_receipt(void *arg, const char *tag, struct buf *receipt_out)
     buf_u8(receipt_out, (uint8_t)((is_last ? ENDS_UNIT : 0) | (changes ? CHANGES_SESSION : 0)));
     wire_cstring(receipt_out, is_last && !client->calls_function ? tag : "");
     relay_tell_sequences(client);
+    relay_tell_custom_settings(client);
     if (is_last && !changes && !client->named.has_sent) {
         struct slice answers = slice_make(client->out.data + client->named.out_size,
                                           client->out.size - client->named.out_size);

@@ -139,6 +139,8 @@ void relay_tell_position(struct client *client);
 void relay_tell_gtid(struct client *client, const char *gtid);
 /* Tells a router the values of currval() and lastval() that it lacks. */
 void relay_tell_sequences(struct client *client);
+/* The same for the names of new custom settings, which outlast even a SET LOCAL. */
+void relay_tell_custom_settings(struct client *client);
 /* Lane: ends the connection; relay_delete() comes later, from the loop. NULL is fine. */
 void relay_close(struct relay *relay);
 void relay_delete(struct relay *relay); /* takes relay; NULL is fine */

@@ -806,8 +806,8 @@ pass_configured(void *arg, const char *text)
     }
 }
 
-static void
-tell_custom_settings(struct client *client)
+void
+relay_tell_custom_settings(struct client *client)
 {
     struct buf text = BUF_EMPTY;
     while (client->is_relayed &&
@@ -821,7 +821,7 @@ tell_custom_settings(struct client *client)
 void
 relay__tell_configured(struct client *client)
 {
-    tell_custom_settings(client);
+    relay_tell_custom_settings(client);
     sql_report_configured(client->session, pass_configured, client);
 }
 
@@ -832,7 +832,7 @@ relay_pass_configured(struct client *client)
     const bool is_too_early = client->is_relayed && !client->router_repeats &&
                               sql_txn_status(client->session) != SQL_TXN_IDLE;
     if (!is_too_early && sql_setting_changes(client->session) == 0) {
-        tell_custom_settings(client);
+        relay_tell_custom_settings(client);
         sql_each_configured(client->session, pass_configured, client);
     }
 }

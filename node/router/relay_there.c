@@ -400,13 +400,12 @@ has_one_commit(struct client *client, const struct attempt *attempt, unsigned sa
 
 /* Why a transaction that no replay takes up ends with an error. */
 static enum replay_fate
-fate_of(const struct relay *relay, const struct attempt *attempt, const struct loss *loss,
-        enum txn_outcome outcome)
+fate_of(const struct relay *relay, const struct attempt *attempt, const struct loss *loss)
 {
     if (loss->kind == LOSS_SUSPECT) {
         return REPLAY_CRASHED;
     }
-    if (outcome == OUTCOME_IN_PROGRESS) {
+    if (clock_monotonic_ns(relay->client->services->env.clock) >= relay->patience_end_ns) {
         return REPLAY_DIFFERED; /* no primary was found */
     }
     return attempt->pushed         ? REPLAY_OVER_LIMIT
@@ -427,7 +426,7 @@ describe_failure(struct client *client, const struct attempt *attempt, unsigned 
          (is_outside && (attempt->goes_on || leaves_failed_block(attempt, said))))) {
         replay_note_loss(client, loss->kind);
     } else if ((!loss->cancelled || in_doubt) && attempt->block != SQL_TXN_FAILED) {
-        frontend_count_replay(client->frontend, fate_of(relay, attempt, loss, outcome));
+        frontend_count_replay(client->frontend, fate_of(relay, attempt, loss));
     }
     if ((is_outside ? attempt->outcome : outcome) == OUTCOME_COMMITTED) {
         relay__describe_lost_answer(diag);
@@ -617,6 +616,10 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
     }
     note_unit(client, attempt);
     relay_hang_up(relay);
+    if (client_take_back_ready(client)) { /* the client may have been told of local settings */
+        client_report_settings(client);
+        wire_ready(&client->out, SQL_TXN_IDLE);
+    }
     frontend_count_replay(client->frontend, REPLAY_CARRIED);
     return true;
 }

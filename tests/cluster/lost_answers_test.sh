@@ -82,6 +82,8 @@ add() { echo "INSERT INTO t (note) VALUES ('$1')"; }
 over_cut_link rustydb.gtid committed-alone "C[INSERT 0 1]" "Q $(add committed-alone)"
 over_cut_link "" stale "C[INSERT 0 1] Z[I] E[08007] Z[I] E[55000] Z[I] C[INSERT 0 1]" "Q $(add earlier)" "W Z" \
     "! touch $WORK/cut-rustydb.gtid" "Q $(add lost) RETURNING id" "W Z" "Q DO 'BEGIN PERFORM lastval(); END'" "W Z" "Q $(add stale)"
+over_cut_link "" reported "C[BEGIN] C[SET] Z[T] C[INSERT 0 1] C[COMMIT]" "Q BEGIN; SET LOCAL standard_conforming_strings = off" "W Z" \
+    "! touch $WORK/cut-rustydb.gtid" "Q $(add reported); COMMIT"
 over_cut_link unsent unsent-alone "C[INSERT 0 1]" "Q /* unsent */ $(add unsent-alone)"
 over_cut_link unsent block "C[BEGIN] C[INSERT 0 1] Z[T] C[COMMIT]" "Q BEGIN; $(add block)" "W Z" "Q COMMIT /* unsent */"
 over_cut_link unsent moved "1 2 D[1] C[SELECT 1] 1 2 C[INSERT 0 1]" "P SELECT 1" R H "W C" "P /* unsent */ $(add moved)" R S
@@ -105,7 +107,7 @@ equal "the primary" "$primary" "$(primary_name)"
 fates() {
     must "$replica" "SELECT name, value::int FROM v\$metrics WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
 }
-equal "the fates" "replays_carried_total|9 replays_lost_again_total|1 replays_unrepeatable_total|1" "$(fates)"
+equal "the fates" "replays_carried_total|10 replays_lost_again_total|1 replays_unrepeatable_total|1" "$(fates)"
 
 for round in position gtid; do
     say "committed, and nothing has come from the $round on"
@@ -118,7 +120,8 @@ for round in position gtid; do
     talk "$round-sets" "$replica" "Q $(insert sets); SET work_mem = '7MB'"
     talk "$round-local" "$replica" "Q BEGIN; SET LOCAL ROLE postgres; SET LOCAL work_mem = '7MB'; $(insert local); COMMIT" "W Z" \
         "Q SELECT (current_setting('work_mem') = '7MB') || ',' || current_setting('role')"
-    talk "$round-clause" "$replica" "Q INSERT INTO t (note) VALUES (definer('$round-clause'))"
+    talk "$round-clause" "$replica" "Q INSERT INTO t (note) VALUES (definer('$round-clause'))" "W Z" \
+        "Q SELECT length(current_setting('app.tenant'))"
     talk "$round-function" "$replica" "F $((++object))"
     touch "$WORK/rustydb.position" "$WORK/rustydb.$round"
     go
@@ -133,7 +136,7 @@ for round in position gtid; do
     heard "$round-block" "C[BEGIN] C[INSERT 0 1] C[COMMIT] $GOES_ON"
     heard "$round-bound" "1 2 C[INSERT 0 1] $GOES_ON"
     heard "$round-local" "C[BEGIN] C[SET] C[SET] C[INSERT 0 1] C[COMMIT] Z[I] T D[false,none] C[SELECT 1] $GOES_ON"
-    heard "$round-clause" "C[INSERT 0 1] $GOES_ON"
+    heard "$round-clause" "C[INSERT 0 1] Z[I] T D[0] C[SELECT 1] $GOES_ON"
     grep -q '^E\[08007\]' "$WORK/$round-sets" || fail "a session whose setting is lost heard: $(cat "$WORK/$round-sets")"
     if [ $round = position ]; then
         heard "$round-rows" "T D[7] C[INSERT 0 1] $GOES_ON"
