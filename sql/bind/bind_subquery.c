@@ -21,10 +21,11 @@ check_width(struct binder *b, const struct query *query, unsigned count, int pos
                                                          : "subquery has too few columns");
 }
 
-/* left = ANY (query), which is IN; or left <> ALL (query), which is NOT IN. */
+/* left = ANY (query), which is IN; or left <> ALL (query), which is NOT IN. `schema` is that of
+ * the operator, or NULL. */
 static enum status
-bind_in(struct binder *b, const struct ast_expr *ast, struct expr *left, struct query *query,
-        struct expr **expr_out)
+bind_in(struct binder *b, const struct ast_expr *ast, const char *schema, struct expr *left,
+        struct query *query, struct expr **expr_out)
 {
     TRY(check_width(b, query, 1, ast->position));
     /* Types meet by a stand-in for the column, so that a cast of it can be hung on the query.
@@ -33,7 +34,7 @@ bind_in(struct binder *b, const struct ast_expr *ast, struct expr *left, struct 
     column->typmod = query->targets[0].expr->typmod;
     struct expr *as_operand = column;
     const struct func *func = NULL;
-    TRY(bind__operator_of(b, NULL, "=", &left, &as_operand, ast->position, &func));
+    TRY(bind__operator_of(b, schema, "=", &left, &as_operand, ast->position, &func));
     if (as_operand != column) {
         if (!bind__targets_are_free(query)) {
             query = bind__wrap(b, query);
@@ -258,7 +259,7 @@ bind_quantified(struct binder *b, struct scope *scope, const struct ast_expr *as
     struct expr *left = NULL, *array = NULL;
     if (ast->args.items[0]->kind == AST_ROW || (!is_in && !fits_array)) {
         TRY(compare_rows(b, scope, ast, &query));
-        return bind_in(b, ast, bind__bool(b, is_any), query, expr_out);
+        return bind_in(b, ast, NULL, bind__bool(b, is_any), query, expr_out);
     }
     TRY(bind__expr(b, scope, ast->args.items[0], &left));
     const struct user_function *own = NULL;
@@ -267,7 +268,7 @@ bind_quantified(struct binder *b, struct scope *scope, const struct ast_expr *as
         TRY(bind__find_user_operator(b, scope, ast, (struct expr *[]){left, &column}, &own));
     }
     if (is_in && own == NULL) {
-        return bind_in(b, ast, left, query, expr_out);
+        return bind_in(b, ast, ast->op.schema, left, query, expr_out);
     }
     const struct ast_expr as_array = {.kind = AST_ARRAY_SUBQUERY, .position = ast->position};
     TRY(bind_scalar_subquery(b, &as_array, query, &array));

@@ -156,6 +156,12 @@ show_row_test(struct shower *s, const struct query *query, const struct row_test
 
 /* ---- all of them ---- */
 
+static bool
+is_shown_with_all(const struct shower *s, const struct expr *expr)
+{
+    return expr->kind == EXPR_IN_SUBQUERY && expr->op.sql_syntax && shows_as_written(s);
+}
+
 /* What stands between the left operand and the query. */
 static const char *
 words_of(struct shower *s, const struct expr *expr, const char *sign)
@@ -163,14 +169,14 @@ words_of(struct shower *s, const struct expr *expr, const char *sign)
     if (expr->kind == EXPR_SUBQUERY) {
         return sign;
     }
-    const bool is_all = expr->kind == EXPR_IN_SUBQUERY && expr->op.sql_syntax;
+    const bool is_all = is_shown_with_all(s, expr);
     return !is_all && strcmp(sign, "=") == 0
                ? "IN"
                : arena_printf(s->cx->arena, "%s %s", sign, is_all ? "ALL" : "ANY");
 }
 
 static enum status
-show_test(struct shower *s, const struct expr *expr, const struct row_test *row, bool is_all)
+show_test(struct shower *s, const struct expr *expr, const struct row_test *row)
 {
     if (row->sign != NULL) {
         return show_row_test(s, expr->op.subquery, row, words_of(s, expr, row->sign));
@@ -178,8 +184,12 @@ show_test(struct shower *s, const struct expr *expr, const struct row_test *row,
     if (expr->kind == EXPR_EXISTS) {
         buf_append_text(s->out, "EXISTS ");
     } else {
+        const char *sign = is_shown_with_all(s, expr) ? "<>" : "=";
+        const bool is_of_extension = expr->op.func->origin != NULL;
         TRY(show__inside(s, expr->args[0], true, expr));
-        buf_append_text(s->out, is_all ? " <> ALL " : " IN ");
+        TRY(is_of_extension && s->form != EXPR_TEXT_STORED ? show__qualify_sign(s, expr, &sign)
+                                                           : STATUS_OK);
+        buf_printf(s->out, " %s ", words_of(s, expr, sign));
     }
     return show__subquery(s, expr->op.subquery);
 }
@@ -195,15 +205,14 @@ show__sublink(struct shower *s, const struct expr *expr)
         buf_append_text(s->out, expr->kind == EXPR_SUBQUERY ? "" : "ARRAY");
         return show__subquery(s, expr->op.subquery);
     }
-    const bool is_in = expr->kind == EXPR_IN_SUBQUERY;
-    const bool is_all = is_in && expr->op.sql_syntax && shows_as_written(s);
-    const bool has_not = is_in && expr->op.negated && !is_all;
+    const bool has_not =
+        expr->kind == EXPR_IN_SUBQUERY && expr->op.negated && !is_shown_with_all(s, expr);
     if (has_not) {
         show__open(s);
         buf_append_text(s->out, "NOT ");
     }
     buf_append_text(s->out, "(");
-    TRY(show_test(s, expr, &row, is_all));
+    TRY(show_test(s, expr, &row));
     buf_append_text(s->out, ")");
     if (has_not) {
         show__close(s);
