@@ -275,7 +275,7 @@ bind_row_equality(struct binder *b, struct scope *scope, const struct ast_expr *
     struct logic_list all = {.kind = negated ? EXPR_OR : EXPR_AND};
     for (unsigned i = 0; i < rows.count; i++) {
         struct expr *equal = NULL;
-        TRY(bind__operator(b, NULL, how.name, rows.left[i], rows.right[i], ast->position,
+        TRY(bind__operator(b, how.schema, how.name, rows.left[i], rows.right[i], ast->position,
                            &equal));
         logic_list_add(&all, b->arena, equal);
     }
@@ -316,18 +316,19 @@ bind_row_order(struct binder *b, struct scope *scope, const struct ast_expr *ast
         return STATUS_OK;
     }
     unsigned last = rows.count - 1;
-    TRY(bind__operator(b, NULL, ast->op.name, rows.left[last], rows.right[last], ast->position,
-                       expr_out));
+    TRY(bind__operator(b, how.schema, how.name, rows.left[last], rows.right[last],
+                       ast->position, expr_out));
     for (unsigned i = last; i-- > 0;) {
         if (expr__is_volatile(rows.left[i]) || expr__is_volatile(rows.right[i])) {
-            TRY(bind__order_once(b, rows.left[i], rows.right[i], strictly[0] == '<',
+            TRY(bind__order_once(b, how.schema, rows.left[i], rows.right[i], strictly[0] == '<',
                                  ast->position, expr_out));
             continue;
         }
         struct expr *differs = NULL, *equal = NULL;
-        TRY(bind__operator(b, NULL, strictly, rows.left[i], rows.right[i], ast->position,
+        TRY(bind__operator(b, how.schema, strictly, rows.left[i], rows.right[i], ast->position,
                            &differs));
-        TRY(bind__operator(b, NULL, "=", rows.left[i], rows.right[i], ast->position, &equal));
+        TRY(bind__operator(b, how.schema, "=", rows.left[i], rows.right[i], ast->position,
+                           &equal));
         TRY(bind__repeat(b, equal, 1));
         struct expr *decide = bind__new(b, EXPR_CASE, TYPE_BOOL, equal->position);
         decide->op.sql_syntax = true;

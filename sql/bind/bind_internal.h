@@ -591,8 +591,9 @@ MUST_CHECK enum status bind__make_row(struct binder *b, bool or_null, const char
 struct expr *bind__composite_field(struct binder *b, struct expr *row, unsigned no);
 /* Orders two rows by a pair of fields of which one is volatile. If they are equal,
  * *expr_io decides. */
-MUST_CHECK enum status bind__order_once(struct binder *b, struct expr *left, struct expr *right,
-                                        bool is_less, int position, struct expr **expr_io);
+MUST_CHECK enum status bind__order_once(struct binder *b, const char *schema, struct expr *left,
+                                        struct expr *right, bool is_less, int position,
+                                        struct expr **expr_io);
 /* As bind__try_coerce(), of ROW(..) or a whole row to a composite type. */
 MUST_CHECK enum status bind__row_to_composite(struct binder *b, const struct expr *row,
                                               const struct type *type,

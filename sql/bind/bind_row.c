@@ -403,8 +403,8 @@ bind__stored_row(struct binder *b, struct scope *scope, const struct ast_expr *a
 
 /* The volatile field becomes the operand of a CASE, which is computed once. */
 enum status
-bind__order_once(struct binder *b, struct expr *left, struct expr *right, bool is_less,
-                 int position, struct expr **expr_io)
+bind__order_once(struct binder *b, const char *schema, struct expr *left, struct expr *right,
+                 bool is_less, int position, struct expr **expr_io)
 {
     static const char *const operators[] = {"=", "<", ">"};
     bool swaps = expr__is_volatile(right);
@@ -420,7 +420,7 @@ bind__order_once(struct binder *b, struct expr *left, struct expr *right, bool i
     decide->arg_count = 7;
     decide->args = arena_array(b->arena, struct expr *, decide->arg_count);
     for (size_t i = 0; i < ARRAY_SIZE(operators); i++) {
-        TRY(bind__operator(b, NULL, operators[i], swaps ? right : left, swaps ? left : right,
+        TRY(bind__operator(b, schema, operators[i], swaps ? right : left, swaps ? left : right,
                            position, &decide->args[2 * i]));
     }
     decide->args[1] = *expr_io;

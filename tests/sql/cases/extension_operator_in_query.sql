@@ -13,6 +13,11 @@ SELECT 'CREATE VIEW public.restored AS ' || pg_get_viewdef('public.compared') \g
 SELECT * FROM public.compared ORDER BY c;
 SELECT * FROM public.restored ORDER BY c;
 SELECT c, c IN (SELECT c FROM public.known) FROM public.asked ORDER BY c;
+SELECT c, ROW(c, c) OPERATOR(public.<) ROW('a'::public.citext, 'a'::public.citext) AS below,
+    ROW(c, c) OPERATOR(public.>=) ANY (SELECT c, c FROM public.known) AS at_least,
+    ROW(c, c) OPERATOR(public.=) ANY (SELECT c, c FROM public.known) AS is_in FROM public.asked ORDER BY c;
+SELECT ROW(CASE WHEN random() < 2 THEN c END, c) OPERATOR(public.<) ROW('a'::public.citext, c) FROM public.asked ORDER BY c;
+SELECT ROW(1, 2) OPERATOR(pg_catalog.<) ROW(1, 3);
 RESET search_path;
 SELECT c, c OPERATOR(pg_catalog.=) ANY (SELECT c FROM known) FROM asked ORDER BY c;
 DROP VIEW compared, restored;
