@@ -268,10 +268,11 @@ void client_put_back(struct client *client, struct slice bytes);
 /* ReadyForQuery of this node's session, behind the settings that have changed. */
 void client_say_ready(struct client *client, enum sql_txn_status txn_status);
 void client_report_settings(struct client *client);
-/* True: `out` has ended with ReadyForQuery outside a block, which the caller must add again. */
-bool client_take_back_ready(struct client *client);
 /* The same before a ReadyForQuery that the router passes on. */
 void client_report_parameters(struct client *client, const struct parameters *of_primary);
+/* Removes a ReadyForQuery outside a block from the end of `out`, so that messages can go before
+ * it. True: there was one, and the caller must add it again. */
+bool client_take_back_ready(struct client *client);
 
 /* ---- client_encoding.c; runner ---- */
 /* Converts the SQL text and the names of a message to UTF8, and its string literals to the
