@@ -746,6 +746,7 @@ client_delete(struct client *client)
     client_login_abandon(client);
     clients_remove(&client->frontend->clients, client);
     relay_close(client->relay);
+    replay_count_fate(client);
     parameters_deinit(&client->told);
     if (client->script != NULL) {
         sql_script_close(client->script);

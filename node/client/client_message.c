@@ -111,6 +111,11 @@ report_failure(struct client *client, const struct diag *diag)
     if (diag->status == STATUS_NOT_LEADER) {
         sql_fail_by_loss(client->session);
     }
+    if (!client->is_relayed && diag->status == STATUS_OUTCOME_UNKNOWN) {
+        replay_note_fate(client, REPLAY_NO_PRIMARY);
+    } else if (!client->is_relayed && is_certain && diag->status == STATUS_NOT_LEADER) {
+        replay_note_fate(client, REPLAY_UNREPEATABLE);
+    }
     if ((is_certain && diag->status == STATUS_NOT_LEADER) ||
         (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
         diag_clear(&refusal);

@@ -46,6 +46,8 @@ enum replay_fate {
     REPLAY_OVER_LIMIT,
     REPLAY_CRASHED,
     REPLAY_LOST_AGAIN,
+    REPLAY_NO_PRIMARY,
+    REPLAY_SESSION_ENDED,
     REPLAY_FATES
 };
 void frontend_count_replay(struct frontend *frontend, enum replay_fate fate); /* any thread */

@@ -10,7 +10,9 @@ static const char *const failures[REPLAY_FATES] = {
     [REPLAY_UNREPEATABLE] = "not repeatable",
     [REPLAY_OVER_LIMIT] = "beyond rustydb.replay_limit",
     [REPLAY_CRASHED] = "may have crashed the primary",
-    [REPLAY_LOST_AGAIN] = "lost a second primary"};
+    [REPLAY_LOST_AGAIN] = "lost a second primary",
+    [REPLAY_NO_PRIMARY] = "found no primary",
+    [REPLAY_SESSION_ENDED] = "lost their session"};
 
 static void
 note_event(const struct carried *carried, const char *node_name, struct history *history)

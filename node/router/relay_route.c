@@ -517,6 +517,7 @@ relay_before_anew(struct client *client, struct diag *diag)
     const enum status status = sql_restore_prepared(client->session, diag);
     relay_block_ended(client, false); /* notes the names of routines as they are now */
     TRY(status);
+    replay_note_move(client, false);
     /* If it leads again, it is about to take writes; if it has just stepped down, its role is
      * about to change. Until then the statement would be refused again and again. */
     return cluster_leader_id(client->services->cluster) == client->services->identity.id ||

@@ -14,7 +14,6 @@
  *                                  replay.c may take the 40001 of a block back
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/client/frontend.h"
 #include "node/router/relay_attempt.h"
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
@@ -315,6 +314,10 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
     if (tells_termination(client, diag)) {
         return;
     }
+    if (diag->status == STATUS_TIMEOUT &&
+        strcmp(diag->sqlstate, SQLSTATE_CANNOT_CONNECT_NOW) == 0) {
+        replay_note_fate(client, REPLAY_NO_PRIMARY);
+    }
     said = attempt->is_skipped ? SQL_SAYS_OTHER : said;
     bool in_block =
         (leaves_failed_block(attempt, said) && (said & SQL_SAYS_ROLLBACK) == 0) ||
@@ -342,6 +345,7 @@ struct loss {
     bool is_undone;      /* nor has it got any */
     bool moves_block, in_block;
     bool only_unlocks;
+    bool had_link;
     enum replay_loss kind;
 };
 
@@ -350,6 +354,7 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
 {
     struct relay *relay = client->relay;
     struct loss loss = {.cancelled = status == STATUS_CANCELLED || status == STATUS_LIMIT};
+    loss.had_link = !relay_is_down(relay);
     loss.refused = attempt->not_primary && !loss.cancelled;
     loss.in_doubt = relay->commits_part || relay->has_committed_part ||
                     attempt->outcome == OUTCOME_COMMITTED ||
@@ -406,7 +411,7 @@ fate_of(const struct relay *relay, const struct attempt *attempt, const struct l
         return REPLAY_CRASHED;
     }
     if (clock_monotonic_ns(relay->client->services->env.clock) >= relay->patience_end_ns) {
-        return REPLAY_DIFFERED; /* no primary was found */
+        return REPLAY_NO_PRIMARY;
     }
     return attempt->pushed         ? REPLAY_OVER_LIMIT
            : relay->lost_count > 1 ? REPLAY_LOST_AGAIN
@@ -426,7 +431,7 @@ describe_failure(struct client *client, const struct attempt *attempt, unsigned 
          (is_outside && (attempt->goes_on || leaves_failed_block(attempt, said))))) {
         replay_note_loss(client, loss->kind);
     } else if ((!loss->cancelled || in_doubt) && attempt->block != SQL_TXN_FAILED) {
-        frontend_count_replay(client->frontend, fate_of(relay, attempt, loss));
+        replay_note_fate(client, fate_of(relay, attempt, loss));
     }
     if ((is_outside ? attempt->outcome : outcome) == OUTCOME_COMMITTED) {
         relay__describe_lost_answer(diag);
@@ -476,7 +481,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (outcome == OUTCOME_COMMITTED && one_commit &&
         relay__answer_commit(client, attempt->unit)) {
         note_lost_unit(client, attempt, UINT_MAX);
-        frontend_count_replay(client->frontend, REPLAY_CARRIED);
+        replay_note_fate(client, REPLAY_CARRIED);
         return UNIT_TOLD;
     }
     /* What has committed may have taken more locks than the list has. */
@@ -485,15 +490,17 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (!is_outside && !loss.moves_block &&
         ((!loss.in_block && gives_up_block(client, attempt, said)) ||
          (may_run_again && works_behind_rollback(client, attempt, said)))) {
+        if (works_behind_rollback(client, attempt, said)) {
+            replay_note_move(client, loss.had_link);
+        }
         sql_enter_failed_block(client->session, relay->modes.after_loss);
         return UNIT_HERE;
     }
     if (loss.moves_block || (is_outside && may_run_again)) {
         if (attempt->is_looked_up && (attempt->is_part || leaves_failed_block(attempt, said))) {
             replay_note_repeat(client);
-        } else if (attempt->is_looked_up) {
-            frontend_count_replay(client->frontend, REPLAY_CARRIED);
         }
+        replay_note_move(client, loss.had_link);
         return UNIT_AGAIN;
     }
     describe_failure(client, attempt, said, &loss, outcome, diag);
@@ -518,6 +525,7 @@ relay__end_session(struct client *client)
     diag_detail(&end,
                 "The session's held cursors, temporary tables and advisory locks are gone, "
                 "and so are the role, settings and LISTEN of its last transaction.");
+    replay_note_fate(client, REPLAY_SESSION_ENDED);
     client_fail(client, "FATAL", &end);
 }
 
@@ -620,7 +628,7 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
         client_report_settings(client);
         wire_ready(&client->out, SQL_TXN_IDLE);
     }
-    frontend_count_replay(client->frontend, REPLAY_CARRIED);
+    replay_note_fate(client, REPLAY_CARRIED);
     return true;
 }
 

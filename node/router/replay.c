@@ -508,14 +508,13 @@ replay_note_loss(struct client *client, enum replay_loss loss)
     replay->is_due = replay->stage == STAGE_RECORDING;
     replay->loss = loss;
     if (!replay->is_due) {
-        frontend_count_replay(client->frontend, replay->fate);
+        replay_note_fate(client, replay->fate);
     }
 }
 
 void
 replay_note_repeat(struct client *client)
 {
-    frontend_count_replay(client->frontend, REPLAY_CARRIED);
     drop_record(client, REPLAY_LOST_AGAIN);
 }
 
@@ -582,7 +581,7 @@ run_next_unit(struct client *client)
             waiter_owe_cancel(&client->waiter, CANCEL_USER);
         }
         client_put_back(client, unit_at_hand(replay));
-        frontend_count_replay(client->frontend, REPLAY_CARRIED);
+        replay_note_fate(client, REPLAY_CARRIED);
         drop_record(client, REPLAY_LOST_AGAIN);
         return;
     }
@@ -690,7 +689,7 @@ begin_replay(struct client *client)
     replay->answered_bytes += replay->part_bytes;
     if (!is_settled || replay->has_sent || !replay_is_recording(client) ||
         !await_start(client)) {
-        frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
+        replay_note_fate(client, REPLAY_UNREPEATABLE);
         drop_record(client, REPLAY_UNREPEATABLE);
         return;
     }
@@ -765,7 +764,7 @@ report_failure(struct client *client)
     struct replay *replay = client->replay;
     struct diag diag = {0};
     replay_statements__restore(client);
-    frontend_count_replay(client->frontend, replay->fate);
+    replay_note_fate(client, replay->fate);
     drop_record(client, replay->fate);
     if (replay->was_block_failed) {
         sql_enter_failed_block(client->session, replay->block_modes);
@@ -837,6 +836,9 @@ static void
 end_unit(struct client *client, char txn_status)
 {
     struct replay *replay = client->replay;
+    if (!replay_runs(client)) {
+        replay_count_fate(client);
+    }
     if (replay->stage != STAGE_COMPARING) {
         sql_trace_set_second_run(client->session, false);
     }

@@ -14,6 +14,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "node/client/frontend.h"
 #include "node/client/wire.h"
 
 struct client;
@@ -62,6 +63,16 @@ void replay_complete_begin(struct client *client);
 uint64_t replay_lock_term(const struct client *client);
 /* Recorded units are being run again. */
 bool replay_runs(const struct client *client);
+
+/* ---- the counts for operators ---- */
+/* Notes what a loss has done to the unit at hand. The first failure stands, and replaces
+ * REPLAY_CARRIED. */
+void replay_note_fate(struct client *client, enum replay_fate fate);
+/* The unit at hand is tried again, with its block if it has one. That counts as carried if it
+ * leaves a primary: the one of a link, or this node. */
+void replay_note_move(struct client *client, bool had_link);
+/* Counts the noted fate, if any, because the unit or the session has ended. */
+void replay_count_fate(struct client *client);
 
 /* ---- in a handover, between two units; the router's turn comes first ---- */
 /* The open block of the session here is recorded, by this node or by its client's router. */

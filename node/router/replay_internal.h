@@ -4,7 +4,6 @@
 #pragma once
 
 #include "base/hash.h"
-#include "node/client/frontend.h"
 #include "node/router/relay_internal.h"
 #include "node/router/replay.h"
 #include "node/router/replay_statements.h"
@@ -69,6 +68,8 @@ struct replay {
     bool has_mishap;       /* an error that would not come again */
     bool is_due;           /* it is lost, and a replay may begin */
     enum replay_loss loss; /* how */
+    bool has_unit_fate;    /* it has met a loss that is not counted yet */
+    enum replay_fate unit_fate;
 
     /* a replay */
     size_t unit_at, message_at;           /* of the unit that it runs */

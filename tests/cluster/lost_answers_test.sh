@@ -98,6 +98,8 @@ over_cut_link unsent rest "C[BEGIN] C[DELETE 0] Z[T] C[ROLLBACK] C[INSERT 0 1]" 
 touch "$WORK/cut-NOTICE"
 over_cut_link unsent rest-twice "C[BEGIN] C[DELETE 0] Z[T] C[ROLLBACK] E[40001] Z[I] C[INSERT 0 1]" \
     "Q BEGIN; DELETE FROM t WHERE false" "W Z" "Q ROLLBACK; /* unsent NOTICE */ $(add rest-twice)" "W Z" "Q $(add rest-twice)"
+touch "$WORK/cut-NOTICE"
+over_cut_link unsent twice "E[40001] Z[I] C[INSERT 0 1]" "Q /* unsent NOTICE */ $(add twice)" "W Z" "Q $(add twice)"
 touch "$WORK/cut-unsent"
 equal "ALTER SYSTEM" ok "$(sqlstate_of "$replica" "ALTER SYSTEM /* unsent */ SET maintenance.auto_vacuum = off")"
 touch "$WORK/cut-NOTICE"
@@ -107,7 +109,8 @@ equal "the primary" "$primary" "$(primary_name)"
 fates() {
     must "$replica" "SELECT name, value::int FROM v\$metrics WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
 }
-equal "the fates" "replays_carried_total|10 replays_lost_again_total|1 replays_unrepeatable_total|1" "$(fates)"
+# Each of the 14 transactions that have lost a link is counted once.
+equal "the fates" "replays_carried_total|11 replays_lost_again_total|2 replays_unrepeatable_total|1" "$(fates)"
 
 for round in position gtid; do
     say "committed, and nothing has come from the $round on"

@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# fates_test.sh: the metrics and the history count each transaction that a change of the primary has met, once and with its
+# reason. These are the fates that need no replay; replay_test.sh and lost_answers_test.sh check the others.
+source "$(dirname "$0")/replay_lib.sh"
+up 3
+must "$P" "CREATE TABLE t (n int)"
+
+fates() {
+    must "$1" "SELECT substring(name, 'replays_(.*)_total'), value::int FROM v\$metrics
+                WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
+}
+has_fates() { [ "$(fates "$1")" = "$2" ]; }
+has_failure() { [ "$(sql "$1" "SELECT count(*) FROM v_cluster_history WHERE kind = 'transactions' AND cost = 'failed: $2'")" = 1 ]; }
+are_asleep() { [ "$(sql "$own" "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")" = 2 ]; }
+
+say "a switchover carries a block that has only read, and a statement that it cuts off"
+choose_nodes
+replica=${others% *}
+next=$(node_names | grep -vx "$primary" | tail -n 1)
+for n in 1 3; do open_session $n "$own"; done
+for n in 2 4; do open_session $n "$replica"; done
+for n in 1 2; do expect $n "BEGIN; SELECT count(*) FROM t" "BEGIN; count; 0"; done
+for n in 3 4; do
+    send $n "DO 'BEGIN WHILE inet_server_port() = $own AND NOT pg_is_in_recovery() LOOP PERFORM pg_sleep(0.2); END LOOP; INSERT INTO t VALUES (1); END'"
+done
+wait_for 30 are_asleep
+cluster switchover --drain-timeout 0 --to "$next" --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
+for n in 3 4; do
+    answer $n
+    equal "the answer of statement $n" DO "$GOT"
+done
+for n in 1 2; do expect $n "SELECT count(*) FROM t; COMMIT" "count; 2"; done
+for n in 1 2 3 4; do close_session $n; done
+for port in $own $replica; do equal "the fates at port $port" "carried|2" "$(fates "$port")"; done
+
+say "a failover ends a session with a temporary table"
+open_session 1 "$replica"
+expect 1 "CREATE TEMP TABLE own (n int)" "CREATE TABLE"
+kill -9 "$(node_pid "$next")"
+wait_for 60 sql "$own" "INSERT INTO t VALUES (2)"
+send 1 "SELECT FROM own"
+wait_for 30 has_fates "$replica" "carried|2 session_ended|1"
+wait_for 30 has_failure "$replica" "1 lost their session"
+
+say "a statement finds no primary"
+kill -9 "$(node_pid "$primary")"
+[ "$(sqlstate_of "$replica" "INSERT INTO t VALUES (3)")" != ok ] || fail "a write without a majority"
+cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
+wait_for 60 has_failure "$own" "1 found no primary"
+equal "the fates" "carried|2 no_primary|1 session_ended|1" "$(fates "$replica")"
