@@ -16,8 +16,8 @@
 struct totals {
     unsigned size; /* operations of the result so far */
     unsigned work; /* operations that were looked at, also in arguments that no body reads */
-    enum volatility outside;            /* of the operations outside the bodies */
-    const struct user_function *untrue; /* the first that is wrongly marked IMMUTABLE */
+    enum volatility outside;    /* of the operations outside the bodies */
+    const struct diag *refusal; /* of the first IMMUTABLE function that gives no key */
     enum status status;
 };
 
@@ -72,6 +72,13 @@ inline_refuse(struct sql_context *cx, const struct user_function *function, cons
     diag_detail(cx->diag, "%s", why);
     diag_hint(cx->diag, "Index a generated column that calls the function.");
     return STATUS_UNSUPPORTED;
+}
+
+const char *
+inline_refusal_text(struct arena *arena, const struct diag *refusal)
+{
+    return arena_printf(arena, "Its keys cannot be computed: %s.%s%s", refusal->message,
+                        refusal->detail[0] != '\0' ? " " : "", refusal->detail);
 }
 
 static enum status
@@ -199,10 +206,7 @@ note_mutable(const struct frame *frame, enum volatility volatility)
         totals->outside = MAX(totals->outside, volatility);
         return STATUS_OK;
     }
-    totals->untrue = totals->untrue != NULL ? totals->untrue : frame->marked;
-    return frame->marked != NULL
-               ? STATUS_OK
-               : refuse(frame, "Its body has an operation that is not immutable.");
+    return refuse(frame, "Its body has an operation that is not immutable.");
 }
 
 /* Is it an operation that is STABLE by its mark alone? */
@@ -228,6 +232,20 @@ check_operation(const struct frame *frame, const struct expr *expr)
     return note_mutable(frame, is_volatile ? VOLATILITY_VOLATILE : VOLATILITY_STABLE);
 }
 
+/* A schema may create an index before the objects that its function names. */
+static bool
+names_missing_object(const struct diag *diag)
+{
+    static const char *const codes[] = {SQLSTATE_UNDEFINED_TABLE, SQLSTATE_UNDEFINED_COLUMN,
+                                        SQLSTATE_UNDEFINED_FUNCTION, SQLSTATE_UNDEFINED_OBJECT,
+                                        SQLSTATE_INVALID_SCHEMA_NAME};
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
+        found |= strcmp(diag->sqlstate, codes[i]) == 0;
+    }
+    return found;
+}
+
 static struct expr *replace(void *arg, const struct expr *expr, unsigned depth);
 
 static enum status
@@ -237,6 +255,31 @@ copy_in(struct frame *frame, const struct expr *expr, struct expr **copy_out)
     return frame->totals->status;
 }
 
+static enum status
+expand_body(struct frame *frame, const struct expr *call, struct expr **expr_out)
+{
+    struct sql_context *cx = frame->cx;
+    const struct func *func = &frame->function->func;
+    struct expr *body = NULL;
+    TRY(call->op.user_call->form != CALL_PLAIN
+            ? refuse(frame, "Its operator is used by IN, ANY, ALL, NULLIF or IS DISTINCT FROM.")
+            : check_function(frame));
+    cx->now_was_read = false;
+    const enum status status = bind_body(frame, call_is_ascii(cx, call), &body);
+    if (status != STATUS_OK && names_missing_object(cx->diag)) {
+        const char *why = arena_printf(cx->arena, "In its body, %s.", cx->diag->message);
+        diag_clear(cx->diag);
+        return refuse(frame, why);
+    }
+    TRY(status);
+    TRY(cx->now_was_read ? note_mutable(frame, VOLATILITY_STABLE) : STATUS_OK);
+    TRY(copy_in(frame, body, &body));
+    *expr_out = func->strict && func->arg_count > 0 ? make_strict(frame, body) : body;
+    return STATUS_OK;
+}
+
+/* The refusal of an IMMUTABLE function is only noted, because the rest of the expression still
+ * decides whether an index may have it. */
 static enum status
 expand_call(struct frame *caller, const struct expr *call, struct expr **expr_out)
 {
@@ -253,23 +296,21 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
         .arg_sizes = arena_array(cx.arena, unsigned, call->arg_count)};
     cx.search_path = function->search_path != NULL ? &function->search_path : cx.search_path;
     TRY(cx.catalog_hooks->require(&cx, ACL_FUNCTION, function->func.oid, RIGHT_EXECUTE));
-    TRY(call->op.user_call->form != CALL_PLAIN
-            ? refuse(&frame,
-                     "Its operator is used by IN, ANY, ALL, NULLIF or IS DISTINCT FROM.")
-            : check_function(&frame));
     for (unsigned i = 0; i + 1 < call->arg_count; i++) { /* the first is the function's oid */
         unsigned before = totals->size;
         TRY(copy_in(caller, call->args[i + 1], &frame.args[i]));
         frame.arg_sizes[i] = totals->size - before;
         totals->size = before;
     }
-    struct expr *body = NULL;
-    cx.now_was_read = false;
-    TRY(bind_body(&frame, call_is_ascii(&cx, call), &body));
-    TRY(cx.now_was_read ? note_mutable(&frame, VOLATILITY_STABLE) : STATUS_OK);
-    TRY(copy_in(&frame, body, &body));
-    bool is_strict = function->func.strict && function->func.arg_count > 0;
-    *expr_out = is_strict ? make_strict(&frame, body) : body;
+    const enum status status = expand_body(&frame, call, expr_out);
+    if (status != STATUS_UNSUPPORTED || frame.marked == NULL || caller->marked != NULL) {
+        return status;
+    }
+    if (totals->refusal == NULL) {
+        totals->refusal = memcpy(arena_new(cx.arena, struct diag), cx.diag, sizeof(*cx.diag));
+    }
+    diag_clear(cx.diag);
+    *expr_out = bind__null(&(struct binder){.cx = &cx, .arena = cx.arena}, call->type);
     return STATUS_OK;
 }
 
@@ -371,7 +412,7 @@ inlined_volatility(struct sql_context *cx, const struct expr *expr)
 
 enum status
 inline_calls(struct sql_context *cx, const struct table_def *table, struct expr *expr,
-             struct buf *text, const struct user_function **untrue_out, struct expr **expr_out)
+             struct buf *text, const char **omitted_out, struct expr **expr_out)
 {
     *expr_out = expr;
     if (!expr_calls_user_function(expr)) {
@@ -382,12 +423,13 @@ inline_calls(struct sql_context *cx, const struct table_def *table, struct expr 
         cx->diag->position = 0; /* it would be one in a body */
         return totals.status;
     }
-    if (totals.untrue != NULL && untrue_out == NULL) {
-        return inline_refuse(cx, totals.untrue,
-                             "Its body has an operation that is not immutable.");
+    if (totals.refusal != NULL && omitted_out == NULL) {
+        *cx->diag = *totals.refusal;
+        cx->diag->position = 0;
+        return STATUS_UNSUPPORTED;
     }
-    if (totals.untrue != NULL) {
-        *untrue_out = totals.untrue;
+    if (totals.refusal != NULL) {
+        *omitted_out = inline_refusal_text(cx->arena, totals.refusal);
         *expr_out = bind__null(&(struct binder){.cx = cx, .arena = cx->arena}, expr->type);
     }
     struct sql_context stored = sql_context_of_stored_text(cx);

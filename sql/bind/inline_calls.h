@@ -16,12 +16,13 @@
 
 /* Gives `expr` itself if it is NULL or calls no function of a user. Otherwise it appends the
  * result to `text` as a stored text over `table`.
- * If a function is wrongly marked IMMUTABLE, no stored key could be right. The result is then a
- * NULL, and *untrue_out becomes that function. If `untrue_out` is NULL, that is 0A000. */
+ * If an IMMUTABLE function cannot be computed without a session, the result is a NULL, and
+ * *omitted_out says why. If `omitted_out` is NULL, that is 0A000. */
 MUST_CHECK enum status inline_calls(struct sql_context *cx, const struct table_def *table,
                                     struct expr *expr, struct buf *text,
-                                    const struct user_function **untrue_out,
-                                    struct expr **expr_out);
+                                    const char **omitted_out, struct expr **expr_out);
+/* Returns an error as the detail of the warning that an index has no keys. */
+const char *inline_refusal_text(struct arena *arena, const struct diag *refusal);
 bool expr_calls_user_function(const struct expr *expr); /* NULL is fine */
 bool query_calls_user_function(const struct query *query);
 /* As in PostgreSQL, a simple function in SQL is judged by its body, whatever its mark says. */

@@ -8,6 +8,8 @@
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/zone.h"
 
+#define OMISSION_MARK '!' /* in key_basis.inlined: docs/format/key_program.md */
+
 /* ---- CREATE INDEX ---- */
 static enum status
 check_immutable(struct sql_context *cx, struct expr *expr, const char *what)
@@ -19,7 +21,7 @@ check_immutable(struct sql_context *cx, struct expr *expr, const char *what)
 }
 
 /* A key program reads the bodies of functions without the settings of a session. They must mean
- * the same in the session that creates the index. */
+ * the same in the session that creates the index, if both can compute them. */
 static enum status
 check_user_calls(struct sql_context *cx, const struct table_def *table, struct expr *expr)
 {
@@ -30,7 +32,7 @@ check_user_calls(struct sql_context *cx, const struct table_def *table, struct e
     stored.diag = &(struct diag){0};
     TRY(index_exprs_inline(cx, table, &here, &text_here));
     if (index_exprs_inline(&stored, table, &everywhere, &text) == STATUS_OK &&
-        slice_equal(text, text_here)) {
+        (slice_equal(text, text_here) || here.omitted != NULL || everywhere.omitted != NULL)) {
         return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -148,16 +150,70 @@ index_exprs_inline(struct sql_context *cx, const struct table_def *table,
 {
     struct buf text = BUF_EMPTY;
     struct expr **inlined = arena_array(cx->arena, struct expr *, exprs->count + 1);
+    const char **omitted = exprs->may_omit_keys ? &exprs->omitted : NULL;
     enum status status =
-        inline_calls(cx, table, exprs->condition, &text, NULL, &exprs->condition);
+        inline_calls(cx, table, exprs->condition, &text, omitted, &exprs->condition);
     for (unsigned i = 0; status == STATUS_OK && i < exprs->count; i++) {
-        status = inline_calls(cx, table, exprs->exprs[i], &text,
-                              exprs->may_omit_keys ? &exprs->untrue : NULL, &inlined[i]);
+        status = inline_calls(cx, table, exprs->exprs[i], &text, omitted, &inlined[i]);
     }
     exprs->exprs = inlined;
     *text_out = arena_copy(cx->arena, buf_slice(&text));
     buf_deinit(&text);
     return status;
+}
+
+static struct expr *
+without_user_calls(struct sql_context *cx, struct expr *expr)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    return expr_calls_user_function(expr) ? bind__null(&b, expr->type) : expr;
+}
+
+void
+index_exprs_omit(struct sql_context *cx, struct index_exprs *exprs, struct slice *text_io)
+{
+    struct expr **kept = arena_array(cx->arena, struct expr *, exprs->count + 1);
+    for (unsigned i = 0; i < exprs->count; i++) {
+        kept[i] = without_user_calls(cx, exprs->exprs[i]);
+    }
+    exprs->exprs = kept;
+    exprs->condition = without_user_calls(cx, exprs->condition);
+    *text_io = slice_from_text(arena_printf(cx->arena, "%.*s%c%s", (int)text_io->size,
+                                            (const char *)text_io->data, OMISSION_MARK,
+                                            inline_refusal_text(cx->arena, cx->diag)));
+}
+
+/* Inlines the bodies of today. False: they are not those that `stored` records. */
+static bool
+inline_as_stored(struct sql_context *cx, const struct table_def *table, struct slice stored,
+                 struct index_exprs *exprs)
+{
+    struct sql_context quiet = *cx;
+    struct slice text;
+    quiet.diag = &(struct diag){0};
+    if (index_exprs_inline(&quiet, table, exprs, &text) != STATUS_OK) {
+        return false;
+    }
+    if (stored.size > text.size && stored.data[text.size] == OMISSION_MARK) {
+        exprs->omitted =
+            arena_strndup(cx->arena, stored.data + text.size + 1, stored.size - text.size - 1);
+        stored.size = text.size;
+    }
+    return slice_equal(text, stored);
+}
+
+const char *
+index_program_omission(struct sql_context *cx, const struct table_def *table,
+                       const struct index_exprs *exprs, struct slice program)
+{
+    struct sql_context everywhere = sql_context_of_stored_text(cx);
+    struct reader in = reader_make(program);
+    struct index_exprs inlined = *exprs;
+    struct key_basis basis;
+    return program.size > 0 && key_basis_read(&in, cx->arena, &basis) &&
+                   inline_as_stored(&everywhere, table, basis.inlined, &inlined)
+               ? inlined.omitted
+               : NULL;
 }
 
 static void
@@ -187,15 +243,14 @@ stored_index_staleness(struct sql_context *cx, const struct table_def *table,
     if (reader_done(&program) || !key_basis_read(&program, cx->arena, &stored)) {
         return STALE_NOT; /* index_usable() decides about these */
     }
-    struct sql_context quiet = *cx;
     struct index_exprs inlined = *exprs;
-    struct slice text;
-    quiet.diag = &(struct diag){0};
-    if (index_exprs_inline(&quiet, table, &inlined, &text) != STATUS_OK ||
-        !slice_equal(text, stored.inlined)) {
+    if (!inline_as_stored(cx, table, stored.inlined, &inlined)) {
         return STALE_OUTDATED;
     }
-    exprs->untrue = inlined.untrue;
+    exprs->omitted = inlined.omitted;
+    if (exprs->omitted != NULL) {
+        return STALE_NOT; /* no query reads its keys */
+    }
     struct key_basis here = stored;
     for (unsigned i = 0; i < inlined.count; i++) {
         expr_add_key_basis(inlined.exprs[i], &here);

@@ -18,10 +18,10 @@ struct index_exprs {
     struct expr *condition; /* NULL: every row is in the index */
     unsigned read_count;    /* columns that all of these read, from 0, each once */
     uint16_t *reads;
-    /* An index that is not unique may store NULL for a key whose function is wrongly marked
-     * IMMUTABLE. Inlining notes that function, and no query may then search the index. */
+    /* An index that is not unique may take NULL for a key or condition whose function cannot
+     * be computed. Inlining notes the reason, and no query may then search the index. */
     bool may_omit_keys;
-    const struct user_function *untrue;
+    const char *omitted;
 };
 
 /* A key column that is no plain column, as CREATE INDEX has it; and WHERE. 42P17 if it is not
@@ -46,6 +46,13 @@ MUST_CHECK enum status stored_bind_index(struct sql_context *cx, const struct ta
  * for key_basis.inlined. */
 MUST_CHECK enum status index_exprs_inline(struct sql_context *cx, const struct table_def *table,
                                           struct index_exprs *exprs_io, struct slice *text_out);
+/* For bodies that no key program can hold. It puts NULL in place of each expression that calls
+ * one, and adds the error in cx->diag to the text of index_exprs_inline(). */
+void index_exprs_omit(struct sql_context *cx, struct index_exprs *exprs_io,
+                      struct slice *text_io);
+/* Returns why `program`, which was made of `exprs`, omits keys; NULL: it has all. */
+const char *index_program_omission(struct sql_context *cx, const struct table_def *table,
+                                   const struct index_exprs *exprs, struct slice program);
 bool index_exprs_call_user_function(const struct index_exprs *exprs);
 
 /* Adds what the results of its calls depend on in this process. `expr` may be NULL. */
@@ -53,7 +60,7 @@ void expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io);
 /* Whether queries on this node compute `exprs` as the program of the index does, in the
  * generation that the transaction reads. Storage cannot tell that alone, because a program
  * holds only the result of a call with constant arguments, and a function can be replaced.
- * It sets exprs->untrue. */
+ * It sets exprs->omitted. */
 enum index_staleness stored_index_staleness(struct sql_context *cx,
                                             const struct table_def *table,
                                             const struct index_def *index,

@@ -145,6 +145,14 @@ compile(struct sql_context *cx, const struct key_program_source *source, struct 
                             "this expression in an index is not supported");
 }
 
+static struct key_program_source
+with_exprs(struct key_program_source source, const struct index_exprs *exprs)
+{
+    source.exprs = exprs->exprs;
+    source.condition = exprs->condition;
+    return source;
+}
+
 enum status
 key_program_make(struct sql_context *cx, const struct key_program_source *source,
                  struct slice *bytes_out)
@@ -154,12 +162,18 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
                                 .exprs = (struct expr **)source->exprs,
                                 .condition = source->condition,
                                 .may_omit_keys = source->may_omit_keys};
+    struct index_exprs inlined = exprs;
     struct slice text;
-    TRY(index_exprs_inline(&stored, source->table, &exprs, &text));
-    struct key_program_source inlined = *source;
-    inlined.exprs = exprs.exprs;
-    inlined.condition = exprs.condition;
-    return compile(cx, &inlined, text, bytes_out);
+    TRY(index_exprs_inline(&stored, source->table, &inlined, &text));
+    struct key_program_source plain = with_exprs(*source, &inlined);
+    const enum status status = compile(cx, &plain, text, bytes_out);
+    if (status != STATUS_UNSUPPORTED || !source->may_omit_keys || text.size == 0) {
+        return status;
+    }
+    index_exprs_omit(cx, &exprs, &text);
+    diag_clear(cx->diag);
+    plain = with_exprs(*source, &exprs);
+    return compile(cx, &plain, text, bytes_out);
 }
 
 /* ---- machines ---- */

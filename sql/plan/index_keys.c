@@ -60,7 +60,7 @@ load_computed(struct planner *pl, const struct key_source *source, struct index_
     quiet.diag = &ignored;
     if (!bind_once(&quiet, pl->plan, source, index, &exprs) ||
         stored_index_staleness(&quiet, source->table, index, &exprs) != STALE_NOT ||
-        exprs.untrue != NULL) {
+        exprs.omitted != NULL) {
         return false;
     }
     unsigned next = 0;

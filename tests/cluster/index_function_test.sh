@@ -4,7 +4,7 @@
 source "$(dirname "$0")/runbook_lib.sh"
 
 by_index() { must "$1" "SET enable_seqscan = off; $2"; }
-uses() { grep -qw by_outer <<<"$(by_index "$1" "EXPLAIN $2")"; }
+uses() { grep -qw "${3:-by_outer}" <<<"$(by_index "$1" "EXPLAIN $2")"; }
 health_says() { must "$1" "SELECT status || ': ' || message FROM v_database_health WHERE component = 'storage'" | grep -qE "$2"; }
 found() { echo "SELECT string_agg(n::text, ' ' ORDER BY n) FROM numbers WHERE public.outer_of(n) = $1"; }
 # define NAME BODY [LANGUAGE]
@@ -33,25 +33,33 @@ for port in $(all_ports); do
     equal "after the rebuild" 2 "$(by_index "$port" "$(found 6)")"
 done
 
-say "a function that no index can have"
-must "$P" "$(define inner_of 'BEGIN PERFORM 1; RETURN n; END' plpgsql); INSERT INTO numbers VALUES (6)"
-wait_for 60 health_says "$primary" '^degraded.*public.by_outer.*statement PERFORM'
+say "a function that no unique index can have"
+must "$P" "CREATE TABLE singles (n int); CREATE UNIQUE INDEX once ON singles (outer_of(n))"
+must "$P" "$(define inner_of 'BEGIN EXECUTE $$SELECT 1$$; RETURN n; END' plpgsql); INSERT INTO numbers VALUES (6)"
+wait_for 60 health_says "$primary" '^degraded.*public.once.*statement EXECUTE'
 for port in $(all_ports); do
     equal "the third body" "6 6" "$(by_index "$port" "$(found 6)")"
 done
 must "$P" "DROP FUNCTION public.inner_of; INSERT INTO numbers VALUES (2); $(define inner_of 'SELECT n * 3')"
 wait_for 60 health_says "$primary" '^healthy'
 for port in $(all_ports); do
-    uses "$port" "$(found 6)" || fail "the index is not used with its body again"
+    wait_for 60 uses "$port" "$(found 6)"
     equal "the second body again" "2 2" "$(by_index "$port" "$(found 6)")"
 done
 
-say "refusals"
-for body in 'SELECT bad(n)' 'SELECT (SELECT n)' 'SELECT max(n)' \
-    'SELECT n FROM numbers' 'SELECT 1; SELECT n'; do
+say "functions that give no keys"
+must "$P" "CREATE DOMAIN positive AS int CHECK (VALUE > 0)"
+for body in 'SELECT CASE WHEN n > 0 THEN bad(n - 1) + 1 ELSE 0 END' 'SELECT max(bad.n) FROM numbers' 'SELECT n::positive'; do
     must "$P" "$(define bad 'SELECT 1'); $(define bad "$body")"
-    equal "$body" 0A000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers (bad(n))")"
+    for keys in '(bad(n))' '(n) WHERE bad(n) = 3'; do
+        equal "$body, unique" 0A000 "$(sqlstate_of "$P" "CREATE UNIQUE INDEX ON numbers $keys")"
+        grep -q 'WARNING.*will not use index "by_bad"' <<<"$(must "$P" "CREATE INDEX by_bad ON numbers $keys" 2>&1)" || fail "no warning: $body"
+        equal "$body" 3 "$(by_index "$primary" "SELECT n FROM numbers WHERE bad(n) = 3 AND n > 0")"
+        must "$P" "REINDEX INDEX by_bad; DROP INDEX by_bad"
+    done
 done
+must "$P" "$(define early 'BEGIN RETURN late(n); END' plpgsql); CREATE INDEX by_early ON singles (early(n)); $(define late 'SELECT n')"
+wait_for 60 uses "$primary" "SELECT FROM singles WHERE early(n) = 1" by_early
 must "$P" "$(define twice 'SELECT n + n')"
 equal "a body that doubles" 54000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers ($(printf 'twice(%.0s' {1..40})n$(printf ')%.0s' {1..40}))")"
 
@@ -76,7 +84,6 @@ must "$P" "CREATE INDEX by_age ON numbers (aged(n))" 2>&1 | grep -q 'WARNING.*wi
 must "$P" "INSERT INTO numbers VALUES (77); REINDEX INDEX by_age"
 equal "its rows" 77 "$(by_index "$primary" "SELECT n FROM numbers WHERE aged(n) = 77")"
 equal "its unique keys" 0A000 "$(sqlstate_of "$P" "CREATE UNIQUE INDEX ON numbers (aged(n))")"
-equal "its condition" 0A000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers (n) WHERE aged(n) > 0")"
 
 say "a VOLATILE function in SQL"
 must "$P" "CREATE FUNCTION unmarked(n int) RETURNS int LANGUAGE sql AS 'SELECT -n'; CREATE INDEX by_sign ON numbers (unmarked(n))"

@@ -11,7 +11,6 @@
 #include "sql/define/tablespace.h"
 #include "sql/exec/key_program.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/func/user_function.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
@@ -242,19 +241,16 @@ add_includes(struct index_maker *m)
     return STATUS_OK;
 }
 
-static enum status
+static void
 warn_of_omitted_keys(struct index_maker *m, struct sql_sink *sink)
 {
-    struct index_exprs exprs = m->exprs;
-    struct slice text;
-    TRY(index_exprs_inline(session_context(m->session), m->table, &exprs, &text));
-    if (exprs.untrue != NULL) {
-        session_notice(m->session, sink, "WARNING", SQLSTATE_WARNING,
-                       "queries will not use index \"%s\", because function %s is marked "
-                       "IMMUTABLE but depends on more than its arguments",
-                       m->index.name, exprs.untrue->func.name);
+    const char *why = index_program_omission(session_context(m->session), m->table, &m->exprs,
+                                             m->program.code);
+    if (why != NULL) {
+        session_notice_detail(m->session, sink,
+                              &(struct notice){"WARNING", SQLSTATE_WARNING, why},
+                              "queries will not use index \"%s\"", m->index.name);
     }
-    return STATUS_OK;
 }
 
 /* What the index computes, in its three forms. */
@@ -382,7 +378,7 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
     if (taken) {
         return STATUS_OK;
     }
-    TRY(warn_of_omitted_keys(m, sink));
+    warn_of_omitted_keys(m, sink);
     struct work work = {.kind = WORK_BUILD_INDEX_CONCURRENTLY, .table = m->table->id};
     if (job == NULL) {
         TRY(catalog_add_index(cx, m->table, &m->index, &work.index));
