@@ -2,6 +2,7 @@
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/bind/query_steps.h"
 #include "sql/bind/show.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
@@ -9,9 +10,6 @@
 #include "sql/parse/escape_strings.h"
 
 #include <strings.h>
-
-/* More operations than a key program has room for. Nested calls can multiply their number. */
-#define OPERATIONS_MAX 30000U
 
 struct totals {
     unsigned size; /* operations of the result so far */
@@ -145,7 +143,8 @@ only_where(struct binder *b, struct expr *condition, struct expr *value)
 static enum status
 bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
 {
-    const char *const other_form = "Its body is not one SELECT of an expression.";
+    const char *const other_form =
+        frame->marked != NULL ? "Its body is not one SELECT." : "It is not IMMUTABLE.";
     const struct func *func = &frame->function->func;
     struct sql_context *cx = frame->cx;
     struct parsed_script script;
@@ -158,7 +157,7 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
     }
     TRY(parse_script(function.body, cx->arena, &script, cx->diag));
     if (script.count != 1 || script.statements[0]->kind != AST_SELECT ||
-        script.statements[0]->select.from.count > 0) {
+        (frame->marked == NULL && script.statements[0]->select.from.count > 0)) {
         return refuse(frame, other_form);
     }
     struct bind_params params = bind_params_of_routine(frame->function, cx->arena);
@@ -168,7 +167,8 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
     if (!query_is_one_expression(query) ||
         (type_is_row(type_without_domain(func->result)) &&
          !type_is_row(type_without_domain(query->targets[0].expr->type)))) {
-        return refuse(frame, other_form);
+        return frame->marked != NULL ? query_steps_call(cx, frame->function, query, body_out)
+                                     : refuse(frame, other_form);
     }
     struct binder b = {.cx = cx, .arena = cx->arena};
     TRY(bind__coerce(&b, query->targets[0].expr, func->result, -1, CAST_ASSIGNMENT, 0,
@@ -378,11 +378,11 @@ replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_ou
         TRY(check_operation(frame, expr));
         totals->size++;
     }
-    return MAX(totals->size, totals->work) <= OPERATIONS_MAX
+    return MAX(totals->size, totals->work) <= KEY_OPERATIONS_MAX
                ? STATUS_OK
                : diag_fail(frame->cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                            "the functions of an index expression have more than %u operations",
-                           OPERATIONS_MAX);
+                           KEY_OPERATIONS_MAX);
 }
 
 /* expr_replace_fn. After a failure it enters nothing more. */

@@ -23,6 +23,7 @@ struct key_machine {
     struct execution *ex;
     struct scratch scratch;
     struct vector *columns;
+    struct key_frame *frame; /* of the innermost call of steps; NULL: none */
 };
 
 /* Makes a call of `key_step` that has just been read ready to run. False: it is malformed. */

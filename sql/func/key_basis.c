@@ -2,6 +2,7 @@
 #include "sql/func/key_basis.h"
 #include "sql/context.h"
 #include "sql/func/implement.h"
+#include "sql/func/key_step.h"
 
 #include <gnu/libc-version.h>
 #include <string.h>
@@ -26,6 +27,9 @@ static const struct {
 void
 key_basis_add(struct key_basis *basis, const struct func *func)
 {
+    if (func == &key_step) { /* it may call regexp_matches(), which 0.6.0 had in no index */
+        basis->release = MAX(basis->release, KEY_BASIS_SINCE);
+    }
     for (size_t i = 0; func != NULL && i < ARRAY_SIZE(dependencies); i++) {
         if (dependencies[i].run == func->run) {
             basis->release = MAX(basis->release, dependencies[i].corrected_in);

@@ -49,7 +49,8 @@ done
 
 say "functions that give no keys"
 must "$P" "CREATE DOMAIN positive AS int CHECK (VALUE > 0)"
-for body in 'SELECT CASE WHEN n > 0 THEN bad(n - 1) + 1 ELSE 0 END' 'SELECT max(bad.n) FROM numbers' 'SELECT n::positive'; do
+for body in 'SELECT CASE WHEN n > 0 THEN bad(n - 1) + 1 ELSE 0 END' 'SELECT max(bad.n) FROM numbers' 'SELECT n::positive' \
+    'SELECT n FROM generate_series(1, 2) a, generate_series(1, 2) b' 'SELECT max(n) FROM pg_get_keywords()'; do
     must "$P" "$(define bad 'SELECT 1'); $(define bad "$body")"
     for keys in '(bad(n))' '(n) WHERE bad(n) = 3'; do
         equal "$body, unique" 0A000 "$(sqlstate_of "$P" "CREATE UNIQUE INDEX ON numbers $keys")"
@@ -73,9 +74,25 @@ for port in $(all_ports); do
     equal "a loop" 1000 "$(by_index "$port" "SET rustydb.read_consistency = strong; $(found 3000)")"
 done
 for body in 'LOOP END LOOP' 'LOOP BEGIN n := 1 / (n - n); EXCEPTION WHEN others THEN END; END LOOP' \
-    'LOOP n := length(repeat(n::text, 500000)); END LOOP'; do
+    'LOOP n := length(repeat(n::text, 500000)); END LOOP' 'PERFORM generate_series(1, 9e18::bigint)' \
+    'PERFORM count(*) FROM generate_series(1, 9999) a, generate_series(1, 9999) b' \
+    'PERFORM array_agg(repeat(i::text, 99999)) FROM generate_series(1, 9999) i' \
+    'WITH RECURSIVE r AS (SELECT 1 UNION ALL TABLE r) SELECT count(*) INTO n FROM r'; do
     must "$P" "$(define endless "BEGIN $body; END" plpgsql)"
     equal "$body" 54000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers (endless(n))")"
+done
+
+say "a query, through a replica and across a restart"
+replica=$(node_names | tr ' ' '\n' | grep -vx "$(primary_name)" | tail -1)
+must "$(port_of "$replica")" "$(define inner_of 'SELECT sum(DISTINCT i) FROM generate_series(1, n) i'); INSERT INTO numbers VALUES (4)"
+wait_for 60 uses "$(port_of "$replica")" "$(found 10)"
+equal "a row beyond the bound" 54000 "$(sqlstate_of "$(port_of "$replica")" "INSERT INTO numbers VALUES (2000000000)")"
+kill_node "$replica"
+must "$primary" "INSERT INTO numbers VALUES (4)"
+up_again
+for port in $(all_ports); do
+    wait_for 60 uses "$port" "$(found 10)"
+    equal "a query" "4 4" "$(by_index "$port" "SET rustydb.read_consistency = strong; $(found 10)")"
 done
 
 say "a function that reads the clock"
