@@ -2,8 +2,10 @@
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/bind/operator_steps.h"
 #include "sql/bind/query_steps.h"
 #include "sql/bind/show.h"
+#include "sql/catalog/access/securable.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/key_step.h"
@@ -97,11 +99,12 @@ check_function(const struct frame *frame)
     if (function->library != NULL) {
         return refuse(frame, "Its language is neither SQL nor PL/pgSQL.");
     }
-    if (frame->marked == NULL && (function->is_plpgsql || function->setting_count > 0)) {
+    if (frame->marked == NULL &&
+        (function->is_plpgsql || function->security_definer || function->setting_count > 0)) {
         return refuse(frame, "It is not IMMUTABLE.");
     }
-    if (function->security_definer || user_function_has_other_settings(function)) {
-        return refuse(frame, "It is SECURITY DEFINER, or sets more than search_path.");
+    if (user_function_has_other_settings(function)) {
+        return refuse(frame, "It sets more than search_path.");
     }
     return type_named(function->func.result)->category == 'P'
                ? refuse(frame, "It returns a pseudo-type.")
@@ -232,13 +235,15 @@ check_operation(const struct frame *frame, const struct expr *expr)
     return note_mutable(frame, is_volatile ? VOLATILITY_VOLATILE : VOLATILITY_STABLE);
 }
 
-/* A schema may create an index before the objects that its function names. */
+/* A schema may create an index before the objects that its function names. The last code is
+ * that of a record which is read in an earlier line than the query that fills it. */
 static bool
 names_missing_object(const struct diag *diag)
 {
-    static const char *const codes[] = {SQLSTATE_UNDEFINED_TABLE, SQLSTATE_UNDEFINED_COLUMN,
-                                        SQLSTATE_UNDEFINED_FUNCTION, SQLSTATE_UNDEFINED_OBJECT,
-                                        SQLSTATE_INVALID_SCHEMA_NAME};
+    static const char *const codes[] = {
+        SQLSTATE_UNDEFINED_TABLE,     SQLSTATE_UNDEFINED_COLUMN,
+        SQLSTATE_UNDEFINED_FUNCTION,  SQLSTATE_UNDEFINED_OBJECT,
+        SQLSTATE_INVALID_SCHEMA_NAME, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE};
     bool found = false;
     for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
         found |= strcmp(diag->sqlstate, codes[i]) == 0;
@@ -261,9 +266,13 @@ expand_body(struct frame *frame, const struct expr *call, struct expr **expr_out
     struct sql_context *cx = frame->cx;
     const struct func *func = &frame->function->func;
     struct expr *body = NULL;
-    TRY(call->op.user_call->form != CALL_PLAIN
-            ? refuse(frame, "Its operator is used by IN, ANY, ALL, NULLIF or IS DISTINCT FROM.")
-            : check_function(frame));
+    TRY(check_function(frame));
+    if (frame->function
+            ->security_definer) { /* its owner's role finds and calls what it names */
+        struct securable object;
+        TRY(securable_load(cx, (struct object_ref){ACL_FUNCTION, func->oid, 0}, &object));
+        cx->acting = (struct acting){.role = object.owner, .is_definer = true};
+    }
     cx->now_was_read = false;
     const enum status status = bind_body(frame, call_is_ascii(cx, call), &body);
     if (status != STATUS_OK && names_missing_object(cx->diag)) {
@@ -362,7 +371,9 @@ replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_ou
     struct totals *totals = frame->totals;
     TRY(thread_check_stack(frame->cx->diag));
     totals->work++;
-    if (is_user_call(expr)) {
+    if (is_user_call(expr) && expr->op.user_call->form != CALL_PLAIN) {
+        TRY(copy_in(frame, operator_steps(frame->cx, expr), expr_out));
+    } else if (is_user_call(expr)) {
         TRY(expand_call(frame, expr, expr_out));
     } else if (case_has_user_operator(expr)) { /* a body need not be a comparison */
         struct expr *searched = arena_new(frame->cx->arena, struct expr);

@@ -67,6 +67,10 @@ CREATE FUNCTION letters(t text) RETURNS text[] IMMUTABLE RETURN (SELECT array_ag
 SELECT keys('text', $$SELECT max(array_to_string(sorted(letters((SELECT x || n))), '')) FROM unnest(sorted(a)) x$$);
 SELECT keys('mood', $$SELECT max(m) FROM unnest(sorted(('{sad,fine,sad}'::mood[])[n:])) m$$);
 SELECT keys('pair', $$SELECT max(k), sum(v)::int FROM unnest(ARRAY[(a[1], n), ('a', 1)]::pair[])$$);
+CREATE FUNCTION has_size(t text, n int) RETURNS bool IMMUTABLE SECURITY DEFINER RETURN length(t) = n;
+CREATE OPERATOR = (LEFTARG = text, RIGHTARG = int, FUNCTION = has_size);
+SELECT keys('text', $$SELECT format('%s,%s,%s,%s,%s', a[1] IN (n, 5), a[1] = ANY (ARRAY[n, NULL]), a[1] = ALL (('{2,1}'::int[])[nullif(n, 4):]), nullif(a[1], n), a[1] IS DISTINCT FROM nullif(n, 4))$$);
+DROP OPERATOR = (text, int);
 -- PL/pgSQL
 SELECT keys('text', $$DECLARE t text := 'old'; BEGIN SELECT x, n + o INTO t, n FROM unnest(a) WITH ORDINALITY u(x, o) ORDER BY x; RETURN concat(t, n, FOUND); END$$, 'plpgsql');
 SELECT keys('text', $$DECLARE t text; BEGIN SELECT x INTO STRICT t FROM unnest(a) x WHERE x > 'a'; RETURN t; EXCEPTION WHEN others THEN RETURN SQLSTATE; END$$, 'plpgsql');
@@ -87,5 +91,5 @@ UPDATE docs SET j = '[1]' WHERE id = 5;
 EXPLAIN (COSTS OFF) SELECT id FROM docs WHERE names(j) @> '{y}';
 SELECT id, g FROM docs WHERE names(j) @> '{y}' ORDER BY id;
 DROP TABLE docs;
-DROP FUNCTION keys, sorted, letters, names;
+DROP FUNCTION keys, sorted, letters, names, has_size;
 DROP TYPE mood, pair;

@@ -1,5 +1,6 @@
 /* fake_catalog.c: see fake_catalog.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/bind/fake_catalog.h"
+#include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
@@ -314,4 +315,13 @@ shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
     UNUSED(column_no);
     *rule_no_out = 0;
     return NULL;
+}
+
+enum status
+securable_load(struct sql_context *cx, struct object_ref ref, struct securable *out)
+{
+    UNUSED(cx);
+    UNUSED(ref);
+    *out = (struct securable){.owner = BOOTSTRAP_ROLE};
+    return STATUS_OK;
 }
