@@ -235,20 +235,16 @@ check_operation(const struct frame *frame, const struct expr *expr)
     return note_mutable(frame, is_volatile ? VOLATILITY_VOLATILE : VOLATILITY_STABLE);
 }
 
-/* A schema may create an index before the objects that its function names. The last code is
- * that of a record which is read in an earlier line than the query that fills it. */
+/* Errors of names and types, which a call reports only if it reaches the statement. A schema
+ * may also create an index before the objects that its function names. */
 static bool
-names_missing_object(const struct diag *diag)
+is_unresolved(const struct diag *diag)
 {
-    static const char *const codes[] = {
-        SQLSTATE_UNDEFINED_TABLE,     SQLSTATE_UNDEFINED_COLUMN,
-        SQLSTATE_UNDEFINED_FUNCTION,  SQLSTATE_UNDEFINED_OBJECT,
-        SQLSTATE_INVALID_SCHEMA_NAME, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE};
-    bool found = false;
-    for (size_t i = 0; i < ARRAY_SIZE(codes); i++) {
-        found |= strcmp(diag->sqlstate, codes[i]) == 0;
-    }
-    return found;
+    const char *code = diag->sqlstate;
+    return (strncmp(code, "42", 2) == 0 &&
+            strcmp(code, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) ||
+           strcmp(code, SQLSTATE_INVALID_SCHEMA_NAME) == 0 ||
+           strcmp(code, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE) == 0;
 }
 
 static struct expr *replace(void *arg, const struct expr *expr, unsigned depth);
@@ -275,7 +271,7 @@ expand_body(struct frame *frame, const struct expr *call, struct expr **expr_out
     }
     cx->now_was_read = false;
     const enum status status = bind_body(frame, call_is_ascii(cx, call), &body);
-    if (status != STATUS_OK && names_missing_object(cx->diag)) {
+    if (status != STATUS_OK && is_unresolved(cx->diag)) {
         const char *why = arena_printf(cx->arena, "In its body, %s.", cx->diag->message);
         diag_clear(cx->diag);
         return refuse(frame, why);

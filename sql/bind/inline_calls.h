@@ -5,8 +5,8 @@
  *           that need no session. Equal texts mean equal results.
  * Owns:     results lie in cx->arena.
  * Thread:   the session's; needs a transaction in cx->txn.
- * Fails:    0A000 for a body that reads a table or is not immutable; a function in PL/pgSQL, with a
- *           query or with a SET clause must be IMMUTABLE, or be called by one that is;
+ * Fails:    0A000 for a body that reads a table or is not immutable; a function in PL/pgSQL,
+ *           with a query or with a SET clause must be IMMUTABLE, or be called by one that is;
  *           42501 without the privilege EXECUTE on one of them.
  * See:      docs/adr/0017-computed-index-keys.md.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -86,29 +86,83 @@ take_in(struct step_builder *b, const struct subquery *q, struct expr *left)
     take_test(b, q, step_if(b, q->rows.each, is_equal));
 }
 
+/* Returns the outermost query around, during which all that was translated after operation
+ * `start` keeps its value. NULL: it reads the rows of `s`. */
+static const struct step_scope *
+constant_during(const struct step_scope *s, unsigned start)
+{
+    const struct step_scope *found = NULL;
+    for (; s->query != NULL && s->read_at <= start; s = s->outer) {
+        found = s;
+    }
+    return found;
+}
+
+/* The sub-query runs at most once in each run of `during`, unless that is NULL. */
+static struct expr *
+result_of(struct step_builder *b, const struct subquery *q, const struct step_scope *during)
+{
+    struct expr *value = step_new(b, STEP_VALUE, q->result);
+    value->type = step_get(b, q->result)->type;
+    if (during == NULL) {
+        return step_add(b, value, q->list);
+    }
+    const unsigned is_due = step_keep(b, during->setup, step_bool(b, true));
+    struct expr *once = step_add(b, step_if(b, value, step_get(b, is_due)), q->list);
+    step_set(b, once, is_due, step_bool(b, false));
+    return value;
+}
+
+static void
+take_array(const struct step_scope *s, const struct subquery *q, const struct type *type)
+{
+    struct step_scope around = {
+        .b = s->b, .status = s->status, .setup = q->setup, .list = q->list};
+    step_set(s->b, q->list, q->result, steps__array(&around, &q->rows, type));
+}
+
+/* Rows that stay the same are kept as an array, which is searched much faster than they are
+ * made. */
+static struct expr *
+in_value(struct step_scope *s, struct subquery *q, const struct step_scope *during)
+{
+    struct step_builder *b = s->b;
+    struct expr *left = steps__value(s, q->expr->args[0]);
+    const struct type *array = type_without_domain(q->rows.columns[0]->type)->array_type;
+    if (during == NULL || array == TYPE_INVALID || array->column_kind == 0) {
+        take_in(b, q, left);
+        return result_of(b, q, NULL);
+    }
+    step_begin_with(b, q->result, step_null(b, array));
+    q->rows.is_unordered = false;
+    take_array(s, q, array);
+    struct expr *any = step_add(b, step_test(b, EXPR_ANY_ARRAY, left), result_of(b, q, during));
+    any->op.func = q->expr->op.func;
+    return q->expr->op.negated ? step_test(b, EXPR_NOT, any) : any;
+}
+
 static struct expr *
 subquery_value(struct step_scope *s, const struct expr *expr)
 {
     struct step_builder *b = s->b;
+    const unsigned start = b->operation_count;
     struct subquery q = {
         .expr = expr, .label = ++b->label_count, .result = step_variable(b, expr->type)};
-    struct expr *value = step_new(b, STEP_VALUE, q.result);
-    value->type = expr->type;
-    q.list = step_into(b, value, STEP_LIST, q.label);
+    q.list = step_new(b, STEP_LIST, q.label);
     q.setup = step_into(b, q.list, STEP_LIST, STEP_NO_LABEL);
     q.rows = steps__query(s, q.list, expr->op.subquery);
+    const struct step_scope *during = constant_during(s, start);
+    if (expr->kind == EXPR_IN_SUBQUERY) {
+        return in_value(s, &q, during);
+    }
     if (expr->kind == EXPR_SUBQUERY) {
         take_scalar(b, &q);
     } else if (expr->kind == EXPR_EXISTS) {
         take_test(b, &q, q.rows.each);
-    } else if (expr->kind == EXPR_IN_SUBQUERY) {
-        take_in(b, &q, steps__value(s, expr->args[0]));
     } else {
-        struct step_scope around = {
-            .b = b, .status = s->status, .setup = q.setup, .list = q.list};
-        step_set(b, q.list, q.result, steps__array(&around, &q.rows, expr->type));
+        take_array(s, &q, expr->type);
     }
-    return value;
+    return result_of(b, &q, during);
 }
 
 /* ---- expressions ---- */
@@ -125,6 +179,7 @@ column_value(struct step_scope *s, const struct expr *column)
         steps__refuse(s, "an aggregate of an outer query");
         return step_null(s->b, column->type);
     }
+    s->read_at = s->b->operation_count;
     s->feeds_set_call[column->column.range_no] |= is_in_set_call;
     return s->columns[column->column.range_no][column->column.column_no];
 }

@@ -188,6 +188,7 @@ working_rows(struct step_scope *s, struct expr *list, const struct with_query *w
     while (s->query->recursion != with) {
         s = s->outer;
     }
+    s->read_at = s->b->operation_count;
     return steps__scan_part(s, list, s->working.buffer, step_get(s->b, s->working.first),
                             step_get(s->b, s->working.last));
 }

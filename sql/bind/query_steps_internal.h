@@ -32,6 +32,7 @@ struct step_scope {
     const struct known_value *known;
     bool *feeds_set_call; /* by range: the arguments of a set-returning call have read it */
     bool is_in_set_call;
+    unsigned read_at; /* b->operation_count when one of its rows was last read */
     struct { /* of a recursive UNION: the variables that bound the rows of the last round */
         struct step_buffer buffer;
         unsigned first, last;

@@ -227,6 +227,9 @@ steps__query(struct step_scope *outer, struct expr *list, const struct query *qu
                             : operation == SET_UNION || operation == SET_UNION_ALL
                                 ? union_rows(&s)
                                 : compared_rows(&s);
+    if (query->distinct_on_count > 0 && query->sort_count <= query->distinct_on_count) {
+        steps__require_order(&s, &rows); /* no sort key chooses the row that is kept */
+    }
     if (query->sort_count > 0 && !rows.is_single) {
         rows = sorted_rows(&s, &rows);
     }

@@ -251,7 +251,8 @@ run_fail(struct key_frame *f, struct key_statement step)
 }
 
 /* `shape` has a letter for each argument that a step needs: s a statement, e an expression,
- * c a constant text, i a constant integer, v one that names a variable. `more` is the same for the further ones, and repeats. */
+ * c a constant text, i a constant integer, v one that names a variable. `more` is the same
+ * for the further ones, and repeats. */
 static const struct {
     key_statement_fn *run;
     const char *shape, *more;
@@ -341,6 +342,7 @@ give_variable(struct func_call *call, const struct vector *variable, struct vect
         vector_nulls(result, 1, call->arena);
     } else if (call->result_type->physical == PHYSICAL_BYTES) {
         value.bytes = arena_copy(call->arena, value.bytes);
+        UNUSED(waiter_work(value.bytes.size / BYTES_OF_STEP));
     }
     vector_set(result, 0, &value);
 }

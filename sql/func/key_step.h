@@ -25,15 +25,15 @@ enum key_step_kind {
     /* A statement, then pairs of a text and a handler. The text lists beginnings of SQLSTATEs,
      * each before a comma. Unless the number is 0, that variable gets the code. */
     STEP_TRY,
-    STEP_FAIL, /* SQLSTATE, detail, hint, and the parts of the message. */
-    STEP_VALUE, /* A statement. It is an expression, and gives the variable after the statement. */
-    /* The others work on a buffer of rows. The variable with the number counts its rows, and the
-     * variables behind that one have the types of its columns. Rows are counted from 1. */
+    STEP_FAIL,  /* SQLSTATE, detail, hint, and the parts of the message. */
+    STEP_VALUE, /* A statement. As an expression, it then gives the variable. */
+    /* The others work on a buffer of rows. The variable with the number counts its rows, and
+     * the variables behind that one have the types of its columns. Rows are counted from 1. */
     STEP_CLEAR,  /* The number of columns. It makes the buffer, or empties it. */
     STEP_APPEND, /* The values of a row. */
-    STEP_FIND, /* A variable for the number of the row, and its values. A new row is appended. */
-    STEP_FETCH, /* A variable with a number. The columns' variables get that row, or NULLs. */
-    STEP_SORT,  /* Of each key: the column, and 1 or 0 for DESC and for NULLS FIRST. */
+    STEP_FIND,   /* A variable for the row's number, and its values. A new row is appended. */
+    STEP_FETCH,  /* A variable with a number. The columns' variables get that row, or NULLs. */
+    STEP_SORT,   /* Of each key: the column, and 1 or 0 for DESC and for NULLS FIRST. */
     /* The oid of a set-returning function, 1 or 0 for func_call.is_ascii, and the arguments. It
      * appends the rows of the call. */
     STEP_EXPAND,

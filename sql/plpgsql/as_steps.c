@@ -36,6 +36,31 @@ new_failure(struct translation *t, const char *condition, const char *hint, cons
 
 /* ---- expressions ---- */
 
+/* expr_replace_fn. A record is NULL until a query fills it, and has no fields then. */
+static struct expr *
+check_record(void *translation, const struct expr *expr, unsigned depth)
+{
+    struct translation *t = translation;
+    struct step_builder *b = t->b;
+    UNUSED(depth);
+    if (!expr_calls(expr, "record_field") || expr->args[0]->kind != EXPR_PARAM ||
+        expr->args[0]->type != TYPE_RECORD) {
+        return NULL;
+    }
+    const unsigned no = expr->args[0]->param_no - 1;
+    struct diag error = {0};
+    variable_report_unassigned(&error, pl__variable(t->program, no)->declared.name);
+    struct expr *field = expr_copy(&(struct tree_copy){.arena = t->cx->arena}, expr, 0);
+    struct expr *failure = step_new(b, STEP_VALUE, no);
+    failure->type = TYPE_RECORD;
+    step_add(b, failure,
+             new_failure(t, "object_not_in_prerequisite_state", "",
+                         arena_strdup(t->cx->arena, error.message)));
+    field->args[0] = step_add(
+        b, step_add(b, step_expr(b, EXPR_COALESCE, TYPE_RECORD), field->args[0]), failure);
+    return field;
+}
+
 static enum status
 bind_select(struct translation *t, const struct pl_sql *sql, struct query **query_out)
 {
@@ -46,6 +71,7 @@ bind_select(struct translation *t, const struct pl_sql *sql, struct query **quer
     t->variables.names = sql->variables.names;
     t->variables.conflict = sql->variables.conflict;
     TRY(bind_query(t->cx, sql->tree, &t->params, query_out));
+    *query_out = query_copy(&(struct tree_copy){t->cx->arena, check_record, t}, *query_out, 0);
     (*query_out)->limit = sql->limit != NULL ? NULL : (*query_out)->limit;
     return STATUS_OK;
 }
@@ -170,7 +196,15 @@ add_row_store(struct translation *t, const struct pl_target *target, const struc
     const struct type *type = type_without_domain(first->declared.type);
     if (target->next == NULL && target->field == NULL && type_is_row(type)) {
         struct expr *record = NULL;
-        TRY(query_steps_record(t->b, query, row, &record));
+        struct step_rows fields = *row;
+        fields.columns = arena_array(t->cx->arena, struct expr *, row->width + 1);
+        for (unsigned i = 0; i < row->width; i++) {
+            fields.columns[i] = row->columns[i];
+            TRY(i < type->field_count ? convert(t, &fields.columns[i], type->fields[i].type,
+                                                type->fields[i].typmod)
+                                      : STATUS_OK);
+        }
+        TRY(query_steps_record(t->b, query, &fields, &record));
         if (!first->is_dynamic) {
             return row->width == type->field_count
                        ? add_set(t, row->each, first, record)
@@ -215,6 +249,15 @@ set_found(struct translation *t, struct expr *list, struct expr *value)
     step_set(t->b, list, t->program->found->no, value);
 }
 
+/* Such a SELECT is an assignment, which also reads a literal as the type of its target. */
+static bool
+assigns_one_value(const struct pl_statement *s, const struct query *query)
+{
+    return s->targets != NULL && s->targets->next == NULL && query_is_one_expression(query) &&
+           query->where == NULL &&
+           !type_is_row(type_without_domain(s->targets->variable->declared.type));
+}
+
 /* SELECT .. INTO and PERFORM. The query may read the targets, so they change after it. */
 static enum status
 add_query(struct translation *t, struct expr *list, const struct pl_statement *s)
@@ -222,11 +265,16 @@ add_query(struct translation *t, struct expr *list, const struct pl_statement *s
     struct step_builder *b = t->b;
     struct query *query = NULL;
     struct step_rows row;
-    const unsigned label = ++b->label_count, found = step_keep(b, list, step_bool(b, false));
     TRY(bind_select(t, s->sql, &query));
     TRY(s->kind == PL_PERFORM || s->targets != NULL
             ? STATUS_OK
             : step_refuse(t->b, "a SELECT without INTO"));
+    if (assigns_one_value(s, query)) {
+        TRY(add_assignment(t, list, s));
+        set_found(t, list, step_bool(b, true));
+        return STATUS_OK;
+    }
+    const unsigned label = ++b->label_count, found = step_keep(b, list, step_bool(b, false));
     struct expr *setup = step_into(b, list, STEP_LIST, STEP_NO_LABEL);
     TRY(query_steps_loop(b, step_into(b, list, STEP_LIST, label), query, &row));
     for (unsigned i = 0; i < row.width; i++) {

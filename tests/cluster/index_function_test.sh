@@ -50,7 +50,8 @@ done
 say "functions that give no keys"
 must "$P" "CREATE DOMAIN positive AS int CHECK (VALUE > 0)"
 for body in 'SELECT CASE WHEN n > 0 THEN bad(n - 1) + 1 ELSE 0 END' 'SELECT max(bad.n) FROM numbers' 'SELECT n::positive' \
-    'SELECT n FROM generate_series(1, 2) a, generate_series(1, 2) b' 'SELECT max(n) FROM pg_get_keywords()'; do
+    'SELECT n FROM generate_series(1, 2) a, generate_series(1, 2) b' 'SELECT max(n) FROM pg_get_keywords()' \
+    'SELECT DISTINCT ON (a) n FROM generate_series(1, 2) a, generate_series(1, 2) b'; do
     must "$P" "$(define bad 'SELECT 1'); $(define bad "$body")"
     for keys in '(bad(n))' '(n) WHERE bad(n) = 3'; do
         equal "$body, unique" 0A000 "$(sqlstate_of "$P" "CREATE UNIQUE INDEX ON numbers $keys")"
@@ -59,6 +60,8 @@ for body in 'SELECT CASE WHEN n > 0 THEN bad(n - 1) + 1 ELSE 0 END' 'SELECT max(
         must "$P" "REINDEX INDEX by_bad; DROP INDEX by_bad"
     done
 done
+must "$P" "CREATE VIEW shown AS SELECT relname FROM pg_class, numbers; $(define counted 'SELECT count(*) FROM shown, pg_tables');
+           CREATE INDEX ON numbers (counted(n))"
 must "$P" "$(define early 'BEGIN RETURN late(n); END' plpgsql); CREATE INDEX by_early ON singles (early(n)); $(define late 'SELECT n')"
 wait_for 60 uses "$primary" "SELECT FROM singles WHERE early(n) = 1" by_early
 must "$P" "$(define twice 'SELECT n + n')"

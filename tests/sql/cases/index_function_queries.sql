@@ -55,6 +55,9 @@ SELECT keys('text[]', $$SELECT ARRAY(SELECT x || (SELECT count(*) FROM unnest(a)
 SELECT keys('text', $$SELECT (SELECT unnest(a))$$);
 SELECT keys('int', $$SELECT sum(v) FROM (SELECT x, x::int AS v FROM unnest(a) x) s WHERE x ~ '^\d'$$);
 SELECT keys('int', $$SELECT count(*) FROM jsonb_array_elements(j->0) WHERE jsonb_typeof(j->0) = 'array'$$);
+-- A sub-query runs again only if the rows that it reads have changed.
+SELECT keys('int', $$SELECT count(*) FROM generate_series(1, 1000) i WHERE i < (SELECT avg(k) FROM generate_series(n, 1000) k) AND i NOT IN (SELECT generate_series(1, 1000, n))$$);
+SELECT keys('text', $$SELECT string_agg((SELECT concat(sum((SELECT length(x))), x IN (SELECT unnest(a[2:3]))) FROM unnest(a)), ',') FROM unnest(a) x$$);
 -- joins and WITH
 SELECT keys('text', $$SELECT string_agg(key || value, ',') FROM jsonb_array_elements(j) t(e), jsonb_each_text(e)$$);
 SELECT keys('text', $$SELECT string_agg(coalesce(y, x), ',' ORDER BY o) FROM unnest(a) WITH ORDINALITY t(x, o) LEFT JOIN (VALUES ('b', 'bee'), ('z', 'zed')) v(x, y) USING (x) WHERE y IS DISTINCT FROM 'zed'$$);
@@ -81,6 +84,8 @@ SELECT keys('int', $$BEGIN PERFORM FROM unnest(a) x WHERE x = 'z'; IF FOUND OR E
 SELECT keys('text', $$DECLARE t text := FOUND; BEGIN <<b>> BEGIN FOR i IN 2..n LOOP EXIT b WHEN i = 3; END LOOP; END; t := t || FOUND; FOREACH n IN ARRAY ('{1}'::int[])[n:] LOOP END LOOP; RETURN t || FOUND; END$$, 'plpgsql');
 SELECT keys('text', $$DECLARE t text NOT NULL := 'old'; BEGIN t := a[1]; RETURN t; EXCEPTION WHEN null_value_not_allowed THEN RETURN t; END$$, 'plpgsql');
 SELECT keys('int', $$BEGIN BEGIN ASSERT n < 3, 'large'; RETURN n; EXCEPTION WHEN others THEN RETURN 0; END; EXCEPTION WHEN assert_failure THEN RETURN -1; END$$, 'plpgsql');
+SELECT keys('text', $$DECLARE r record; BEGIN IF n > 2 THEN SELECT 1 AS x INTO r; END IF; RETURN r.x; EXCEPTION WHEN others THEN RETURN SQLSTATE; END$$, 'plpgsql');
+SELECT keys('text[]', $$DECLARE p pair; BEGIN SELECT n, a[4] INTO p; SELECT '{a}' INTO a; RETURN a || p.k || p.v::text; END$$, 'plpgsql');
 -- GIN, partial and unique indexes, and a generated column
 CREATE FUNCTION names(jsonb) RETURNS text[] IMMUTABLE LANGUAGE sql AS $$SELECT ARRAY(SELECT e->>'name' FROM jsonb_array_elements($1) e)$$;
 CREATE INDEX by_names ON docs USING gin (names(j));
