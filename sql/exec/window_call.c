@@ -61,30 +61,61 @@ start_state(struct window_call *call, uint32_t first)
     call->has_value = false;
 }
 
-/* Up to BATCH_ROWS_MAX rows that FILTER leaves, of those that lie together; goes on at
- * *place. */
-static const struct rows *
-pick_rows(const struct window_call *call, struct window_rows *in, uint32_t *place, uint32_t end,
-          uint32_t *numbers, unsigned *count_out)
+/* Some of the kept rows that lie together. */
+struct picked_rows {
+    const struct rows *rows;
+    unsigned count;
+    uint32_t numbers[BATCH_ROWS_MAX];
+};
+
+/* Gathers a column of the rows, or computes it if it is not kept. */
+static enum status
+read_column(struct window_call *call, const struct window_rows *in,
+            const struct picked_rows *picked, unsigned column, struct vector *vector_out)
+{
+    struct arena *arena = &call->feed.arena;
+    if (column < in->input_count + in->plan->kept_count) {
+        rows__gather(picked->rows, column, picked->numbers, picked->count, vector_out, arena);
+        return STATUS_OK;
+    }
+    const struct px *px = in->plan->values[column - in->input_count];
+    struct batch batch = {.row_count = picked->count,
+                          .column_count = in->input_count,
+                          .columns = arena_array(arena, struct vector, in->input_count + 1)};
+    for (unsigned i = 0; i < px->slot_count; i++) {
+        rows__gather(picked->rows, px->slots[i], picked->numbers, picked->count,
+                     &batch.columns[px->slots[i]], arena);
+    }
+    return px__eval(call->ex, px, &batch, arena, vector_out);
+}
+
+/* Takes rows from the start of a part that is not empty, and gives those that FILTER leaves. */
+static enum status
+pick_rows(struct window_call *call, struct window_rows *in, struct frame_part *part,
+          struct picked_rows *out)
 {
     uint32_t number, together;
-    const struct rows *rows = window_rows__find(in, *place, &number, &together);
-    *count_out = 0;
-    if (rows == NULL) {
-        return NULL;
+    out->count = 0;
+    out->rows = window_rows__find(in, part->first, &number, &together);
+    if (out->rows == NULL) {
+        return in->status;
     }
-    for (end = MIN(end, *place + together); *place < end && *count_out < BATCH_ROWS_MAX;
-         ++*place) {
-        struct value passes = {.b = true};
-        (void)window_rows__find(in, *place, &number, &together);
-        if (call->plan->filter >= 0) {
-            rows__value(rows, (unsigned)call->plan->filter, number, &passes);
-        }
-        if (!passes.is_null && passes.b) {
-            numbers[(*count_out)++] = number;
+    const unsigned count = MIN(MIN(part->end - part->first, together), BATCH_ROWS_MAX);
+    while (out->count < count) {
+        (void)window_rows__find(in, part->first++, &out->numbers[out->count++], &together);
+    }
+    if (call->plan->filter < 0) {
+        return STATUS_OK;
+    }
+    struct vector passes;
+    TRY(read_column(call, in, out, (unsigned)call->plan->filter, &passes));
+    out->count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        if (!vector_is_null(&passes, i) && VECTOR_AT(&passes, uint8_t, i) != 0) {
+            out->numbers[out->count++] = out->numbers[i];
         }
     }
-    return rows;
+    return STATUS_OK;
 }
 
 /* Adds the rows to `state`, or takes them out if there is a `has_given_up`. */
@@ -92,19 +123,16 @@ static enum status
 pass_rows(struct window_call *call, struct window_rows *in, void *state, struct frame_part part,
           bool *has_given_up)
 {
-    uint32_t numbers[BATCH_ROWS_MAX];
+    struct picked_rows picked;
     void *states[BATCH_ROWS_MAX];
     while (part.first < part.end && (has_given_up == NULL || !*has_given_up)) {
-        unsigned count;
-        const struct rows *rows = pick_rows(call, in, &part.first, part.end, numbers, &count);
-        if (rows == NULL) {
-            return in->status;
-        }
         scratch__reset(&call->feed);
+        TRY(pick_rows(call, in, &part, &picked));
+        const unsigned count = picked.count;
         struct arena *arena = &call->feed.arena;
         struct vector *args = arena_array(arena, struct vector, call->plan->arg_count + 1);
-        for (unsigned i = 0; i < call->plan->arg_count; i++) {
-            rows__gather(rows, call->plan->args[i], numbers, count, &args[i], arena);
+        for (unsigned i = 0; count > 0 && i < call->plan->arg_count; i++) {
+            TRY(read_column(call, in, &picked, call->plan->args[i], &args[i]));
         }
         for (unsigned i = 0; i < count; i++) {
             states[i] = state;

@@ -72,6 +72,17 @@ struct value_list {
     unsigned capacity;
 };
 
+/* Does the aggregate compute its arguments and its filter only as it takes the rows? That is
+ * also needed if a row may lie in no frame, because they may fail for such a row. */
+static bool
+computes_as_it_takes(const struct plan_window *window, const struct plan_window_call *call)
+{
+    const bool may_skip_rows = window->start.bound == BOUND_FOLLOWING ||
+                               window->end.bound == BOUND_PRECEDING ||
+                               window->exclusion != EXCLUDE_NOTHING;
+    return call->is_volatile || (call->aggregate != NULL && may_skip_rows);
+}
+
 static enum status
 keep(struct value_list *list, const struct expr *expr, unsigned *column_out)
 {
@@ -182,12 +193,13 @@ static enum status
 compile_taken_values(struct value_list *list, const struct expr *expr,
                      struct plan_window_call *call)
 {
+    const bool takes_all = computes_as_it_takes(list->window, call);
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (call->is_volatile || is_taken_value(expr, i)) {
+        if (takes_all || is_taken_value(expr, i)) {
             TRY(keep(list, expr->args[i], &call->args[i]));
         }
     }
-    return call->is_volatile ? compile_filter(list, expr->op.filter, call) : STATUS_OK;
+    return takes_all ? compile_filter(list, expr->op.filter, call) : STATUS_OK;
 }
 
 /* expr_visit_fn. Finds a sub-query that PostgreSQL would run for each row. */
@@ -227,7 +239,7 @@ compile_call(struct value_list *list, const struct expr *expr, struct plan_windo
         .state_no = list->pl->plan->state_count++,
         .is_volatile = is_volatile_aggregate(expr),
     };
-    if (call->is_volatile) {
+    if (computes_as_it_takes(list->window, call)) {
         return STATUS_OK;
     }
     for (unsigned i = 0; i < expr->arg_count; i++) {
