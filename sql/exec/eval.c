@@ -85,7 +85,8 @@ px__run(struct execution *ex, const struct px *px, const struct func *func,
         .state_arena = &ex->run_arena,
     };
     enum status status = func->run(&call, args, rows, out);
-    ex->func_states[px->state_no] = call.state;
+    /* A call that has failed may be repeated, and its state may be half built. */
+    ex->func_states[px->state_no] = status == STATUS_OK ? call.state : NULL;
     TRY(check_row(ex, arena, 0)); /* whatever the function says: it may have given up */
     out->type = type;
     return status;

@@ -113,8 +113,11 @@ exec__open_in_pipeline(struct execution *ex, const struct plan_node *plan,
 enum status
 exec__open_node(struct execution *ex, const struct plan_node *plan, struct node **node_out)
 {
-    return pipeline__is_worth_sharing(ex, plan) ? gather__open(ex, plan, node_out)
-                                                : open_operator(ex, plan, false, node_out);
+    struct node *node; /* a repeated scalar must not find one that is half open */
+    TRY(pipeline__is_worth_sharing(ex, plan) ? gather__open(ex, plan, &node)
+                                             : open_operator(ex, plan, false, &node));
+    *node_out = node;
+    return STATUS_OK;
 }
 
 void

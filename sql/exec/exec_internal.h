@@ -56,6 +56,7 @@ struct node {
     unsigned expected; /* rows that the next batch of an index scan should have; 0: any */
     bool has_begun;    /* since it was started; only kept while the run is measured */
     bool has_failed;   /* at a row behind its last batch: the next call reports `failure` */
+    bool is_cut;       /* a join's left input ends with `failure` behind the rows in hand */
     bool is_shared;    /* clones read what it has built, so that stays when `left` ends */
     struct diag *failure;
 };
@@ -106,9 +107,21 @@ MUST_CHECK enum status exec__filter_rows(struct node *node, const struct batch *
                                          uint16_t *rows_out, unsigned *count_out);
 MUST_CHECK enum status exec__project_rows(struct node *node, const struct batch *in,
                                           unsigned row_count);
+/* As px__eval() and px__select(). If a row fails, they may postpone its error and shorten `in`
+ * to the rows before it. The first leaves at least one row. */
+MUST_CHECK enum status exec__eval_good_rows(struct node *node, struct px *px, struct batch *in,
+                                            struct arena *arena, struct vector *out);
+MUST_CHECK enum status exec__select_good_rows(struct node *node, struct px *px,
+                                              struct batch *in, struct arena *arena,
+                                              uint16_t *rows_out, unsigned *count_out);
+/* Moves the current error into the node, which must report it after the rows that it has.
+ * Returns `status` if the error cannot wait. */
+MUST_CHECK enum status exec__postpone_failure(struct node *node, enum status status);
+/* Returns `status`. If that is an error that can wait, the node goes on reporting it. */
+MUST_CHECK enum status exec__remember_failure(struct node *node, enum status status);
 MUST_CHECK enum status exec__report_failure(struct node *node);
 /* One of the scalars has just failed. True: the caller may clear the error, and go on. */
-bool exec__prepare_repeat(struct execution *ex, struct px *const *exprs, unsigned count);
+bool exec__may_repeat(const struct execution *ex, struct px *const *exprs, unsigned count);
 
 /* ---- exec.c ---- */
 MUST_CHECK enum status exec__open_node(struct execution *ex, const struct plan_node *plan,
@@ -125,7 +138,7 @@ exec__restart(struct node *node)
 {
     node->bound = ROWS_UNBOUNDED;
     node->expected = 0;
-    node->has_begun = node->has_failed = node->is_shared = false;
+    node->has_begun = node->has_failed = node->is_cut = node->is_shared = false;
     node->ops->restart(node);
 }
 /* The reader will probably stop after so many rows, so the first batches should be small. */
@@ -264,6 +277,7 @@ MUST_CHECK enum status hashed_list__find(struct execution *ex, const struct px *
 /* ---- with_scan.c ---- */
 /* Changes of a WITH list are made to their end, whatever was read of them. */
 MUST_CHECK enum status with__finish_changes(struct execution *ex);
+bool with__has_failed_change(const struct execution *ex);
 void with__forget(struct with_state *state); /* rows of an older run */
 void with__close(struct with_state *state);
 

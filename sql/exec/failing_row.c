@@ -1,80 +1,73 @@
 /* failing_row.c: a row that fails does not take the rows before it along.
  *
  * PostgreSQL computes row by row, so LIMIT, EXISTS or a cursor may stop before a bad row. Here
- * the whole batch fails. The rows before the bad one are then found by bisection and given out,
- * and the operator keeps the error for its next call. Batches that succeed pay nothing.
+ * the whole batch fails. Its rows are then tried one by one, those before the bad one are given
+ * out, and the operator keeps the error until more are wanted. Batches that succeed pay
+ * nothing. Scalars that must not be repeated get single rows from the start (plan/pace.c).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 
-/* The targets of a projection, or the one condition of a filter. */
-struct computation {
-    struct node *node;
-    struct px *const *exprs;
-    unsigned count;
-    uint16_t *rows; /* those that a filter selects; NULL for a projection */
-    unsigned row_count;
-};
-
-/* Forgets what functions have kept from the failed call. Returns false if `px` cannot be
- * repeated, because it has effects or may run a query. */
+/* A value can cause a data exception, violate a domain, give a sub-query several rows, be one
+ * that a function does not support, as NaN as an integer, or exceed a limit. */
 static bool
-reset_for_repeat(struct execution *ex, const struct px *px)
+belongs_to_row(const struct diag *diag)
 {
-    bool can = px_is_repeatable(px) && thread_check_stack(NULL) == STATUS_OK;
-    if (can && (px->func != NULL || px->kind == EXPR_CAST)) {
-        ex->func_states[px->state_no] = NULL;
-    }
-    for (unsigned i = 0; can && i < px->arg_count; i++) {
-        can = reset_for_repeat(ex, px->args[i]);
-    }
-    return can;
+    return strncmp(diag->sqlstate, "22", 2) == 0 ||
+           (strncmp(diag->sqlstate, "23", 2) == 0 && diag->data_type_name[0] != '\0') ||
+           strcmp(diag->sqlstate, SQLSTATE_CARDINALITY_VIOLATION) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_PROGRAM_LIMIT_EXCEEDED) == 0;
 }
 
-/* A value can cause a data exception, be one that a function does not support, as NaN as an
- * integer, or exceed a limit, as the length of a text. */
+/* Only a rollback may get rid of an error that has left a change half done. That can be a
+ * change in WITH, or one in a routine, whose errors have a context: even a STABLE function may
+ * call one that writes. */
 static bool
-belongs_to_row(const char *sqlstate)
-{
-    return strncmp(sqlstate, "22", 2) == 0 ||
-           strcmp(sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED) == 0 ||
-           strcmp(sqlstate, SQLSTATE_PROGRAM_LIMIT_EXCEEDED) == 0;
-}
-
-/* An error with a context comes out of a statement of a routine, which may have done half of
- * its work: also a STABLE function may call one that writes. Only a rollback may get rid of
- * that error. */
-bool
-exec__prepare_repeat(struct execution *ex, struct px *const *exprs, unsigned count)
+may_postpone(const struct execution *ex)
 {
     const struct diag *diag = ex->cx->diag;
-    bool can = diag != NULL && belongs_to_row(diag->sqlstate) && diag->while_chain[0] == '\0';
-    for (unsigned i = 0; can && i < count; i++) {
-        can = reset_for_repeat(ex, exprs[i]);
-    }
-    return can;
+    return diag != NULL && belongs_to_row(diag) && diag->while_chain[0] == '\0' &&
+           !with__has_failed_change(ex);
 }
 
-static inline enum status
-compute(struct computation *c, const struct batch *in, unsigned row_count)
+bool
+exec__may_repeat(const struct execution *ex, struct px *const *exprs, unsigned count)
 {
-    struct node *node = c->node;
-    struct batch first = *in;
-    c->row_count = first.row_count = row_count;
-    return c->rows != NULL
-               ? px__select(node->ex, c->exprs[0], &first, &node->scratch.arena, c->rows,
-                            &c->row_count)
-               : px__eval_all(node->ex, c->exprs, c->count, node->plan->project.by_row, &first,
-                              &node->scratch.arena, node->out.columns);
+    bool may = may_postpone(ex);
+    for (unsigned i = 0; may && i < count; i++) {
+        may = !px_needs_pacing(exprs[i]);
+    }
+    return may;
 }
 
 static void
-keep_failure(struct node *node)
+copy_failure(struct node *node)
 {
     if (node->failure == NULL) {
         node->failure = arena_new(&node->ex->arena, struct diag);
     }
     *node->failure = *node->ex->cx->diag;
+}
+
+enum status
+exec__postpone_failure(struct node *node, enum status status)
+{
+    if (!may_postpone(node->ex)) {
+        return status;
+    }
+    copy_failure(node);
     diag_clear(node->ex->cx->diag);
+    return STATUS_OK;
+}
+
+enum status
+exec__remember_failure(struct node *node, enum status status)
+{
+    if (status != STATUS_OK && may_postpone(node->ex)) {
+        copy_failure(node);
+        node->has_failed = true;
+    }
+    return status;
 }
 
 enum status
@@ -84,54 +77,118 @@ exec__report_failure(struct node *node)
     return node->failure->status;
 }
 
-/* The first `bad` rows have failed with `status`. */
+/* Scalars that have failed for a batch. */
+struct failed_scalars {
+    struct px *const *exprs;
+    unsigned count;
+    bool is_condition; /* its outermost AND stops at NULL */
+    struct arena *arena;
+};
+
 static enum status
-compute_good_rows(struct computation *c, const struct batch *in, unsigned bad,
-                  enum status status)
+try_row(struct execution *ex, const struct failed_scalars *scalars, const struct batch *in,
+        uint16_t row_no)
 {
-    struct node *node = c->node;
-    struct arena_mark mark = arena_mark(&node->scratch.arena);
-    unsigned good = 0;
-    for (unsigned tried = bad;;) {
-        if (status == STATUS_OK) {
-            good = tried;
-        } else if (tried > 1 && exec__prepare_repeat(node->ex, c->exprs, c->count)) {
-            bad = tried;
-            keep_failure(node);
-        } else {
-            return status;
+    for (unsigned i = 0; i < scalars->count; i++) {
+        const struct px *px = scalars->exprs[i];
+        struct batch row;
+        struct vector value;
+        bool holds;
+        if (!scalars->is_condition) {
+            TRY(px__eval_rows(ex, px, in, &row_no, 1, scalars->arena, &value));
+            continue;
         }
-        if (tried + 1 == bad) {
-            node->has_failed = true;
-            return c->row_count > 0 ? STATUS_OK : exec__report_failure(node);
-        }
-        tried = (MIN(good, bad - 1) + bad) / 2;
-        arena_rewind(&node->scratch.arena, mark);
-        status = compute(c, in, tried);
+        static const unsigned no_slots[1];
+        batch__gather(&row, in, &row_no, 1, px->slots == NULL ? no_slots : px->slots,
+                      px->slot_count, scalars->arena);
+        TRY(px__holds(ex, px, &row, scalars->arena, &holds));
     }
+    return STATUS_OK;
+}
+
+/* Shortens the batch to the rows before the first bad one, and postpones that row's error. */
+static enum status
+cut_at_bad_row(struct node *node, const struct failed_scalars *scalars, enum status status,
+               struct batch *in)
+{
+    if (in->row_count == 1) {
+        in->row_count = 0;
+        return exec__postpone_failure(node, status);
+    }
+    if (!exec__may_repeat(node->ex, scalars->exprs, scalars->count)) {
+        return status;
+    }
+    TRY(exec__postpone_failure(node, status));
+    const struct arena_mark mark = arena_mark(scalars->arena);
+    for (unsigned row = 0; row < in->row_count; row++) {
+        status = try_row(node->ex, scalars, in, (uint16_t)row);
+        if (status != STATUS_OK) {
+            in->row_count = row;
+            return exec__postpone_failure(node, status);
+        }
+        arena_rewind(scalars->arena, mark);
+    }
+    return exec__report_failure(node);
+}
+
+enum status
+exec__eval_good_rows(struct node *node, struct px *px, struct batch *in, struct arena *arena,
+                     struct vector *out)
+{
+    const enum status status = px__eval(node->ex, px, in, arena, out);
+    if (LIKELY(status == STATUS_OK)) {
+        return status;
+    }
+    TRY(cut_at_bad_row(node, &(struct failed_scalars){&px, 1, false, arena}, status, in));
+    return in->row_count > 0 ? px__eval(node->ex, px, in, arena, out)
+                             : exec__report_failure(node);
+}
+
+enum status
+exec__select_good_rows(struct node *node, struct px *px, struct batch *in, struct arena *arena,
+                       uint16_t *rows_out, unsigned *count_out)
+{
+    const enum status status = px__select(node->ex, px, in, arena, rows_out, count_out);
+    if (LIKELY(status == STATUS_OK)) {
+        return status;
+    }
+    TRY(cut_at_bad_row(node, &(struct failed_scalars){&px, 1, true, arena}, status, in));
+    return in->row_count > 0 ? px__select(node->ex, px, in, arena, rows_out, count_out)
+                             : STATUS_OK;
 }
 
 enum status
 exec__filter_rows(struct node *node, const struct batch *in, uint16_t *rows_out,
                   unsigned *count_out)
 {
-    struct computation c = {node, &node->plan->filter, 1, rows_out, 0};
-    enum status status = compute(&c, in, in->row_count);
-    if (UNLIKELY(status != STATUS_OK)) {
-        status = compute_good_rows(&c, in, in->row_count, status);
-    }
-    *count_out = c.row_count;
-    return status;
+    struct batch good = *in;
+    TRY(exec__select_good_rows(node, node->plan->filter, &good, &node->scratch.arena, rows_out,
+                               count_out));
+    node->has_failed = good.row_count < in->row_count;
+    return node->has_failed && *count_out == 0 ? exec__report_failure(node) : STATUS_OK;
+}
+
+static enum status
+project(struct node *node, const struct batch *in)
+{
+    node->out.row_count = in->row_count;
+    return px__eval_all(node->ex, node->plan->project.targets, node->out.column_count,
+                        node->plan->project.by_row, in, &node->scratch.arena,
+                        node->out.columns);
 }
 
 enum status
 exec__project_rows(struct node *node, const struct batch *in, unsigned row_count)
 {
-    struct computation c = {node, node->plan->project.targets, node->out.column_count, NULL, 0};
-    enum status status = compute(&c, in, row_count);
-    if (UNLIKELY(status != STATUS_OK)) {
-        status = compute_good_rows(&c, in, row_count, status);
+    struct batch good = *in;
+    good.row_count = row_count;
+    const enum status status = project(node, &good);
+    if (LIKELY(status == STATUS_OK)) {
+        return status;
     }
-    node->out.row_count = c.row_count;
-    return status;
+    const struct failed_scalars targets = {node->plan->project.targets, node->out.column_count,
+                                           false, &node->scratch.arena};
+    TRY(cut_at_bad_row(node, &targets, status, &good));
+    node->has_failed = true;
+    return good.row_count > 0 ? project(node, &good) : exec__report_failure(node);
 }

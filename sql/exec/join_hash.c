@@ -293,8 +293,13 @@ filter_pairs(struct hash_join_node *join, unsigned *count)
     }
     uint16_t *rows = arena_alloc(&node->scratch.arena, *count * sizeof(*rows));
     unsigned kept;
-    TRY(px__select(node->ex, node->plan->join.on, join->pairs, &node->scratch.arena, rows,
-                   &kept));
+    TRY(exec__select_good_rows(node, node->plan->join.on, join->pairs, &node->scratch.arena,
+                               rows, &kept));
+    if (join->pairs->row_count < *count) { /* the left side ends at the pair that has failed */
+        TRY(join_input__is_on_part(&join->input) ? exec__report_failure(node) : STATUS_OK);
+        join->left_row = join->input.left.row_count = join->pair_left[join->pairs->row_count];
+        node->is_cut = true;
+    }
     for (unsigned i = 0; i < kept; i++) {
         join->pair_left[i] = join->pair_left[rows[i]];
         join->pair_right[i] = join->pair_right[rows[i]];

@@ -82,19 +82,26 @@ read_node(struct join_input *input, struct node *from, unsigned column_count,
     const struct plan_node *plan = input->node->plan;
     struct batch *batch;
     out->row_count = 0;
-    TRY(exec__next(from, &batch));
+    const bool is_left = from == input->node->left;
+    TRY(is_left && input->node->is_cut ? exec__report_failure(input->node)
+                                       : exec__next(from, &batch));
     if (batch == NULL) {
         return STATUS_OK;
     }
     scratch__reset(scratch);
     memcpy(out->columns, batch->columns, column_count * sizeof(*out->columns));
+    struct batch good = *batch;
     for (unsigned i = 0; i < plan->join.key_count; i++) {
-        TRY(px__eval(input->node->ex, keys[i], batch, &scratch->arena, &out->keys[i]));
-        vector__to_common(input->node->ex, &out->keys[i], key_type(plan, i), batch->row_count,
+        TRY(is_left
+                ? exec__eval_good_rows(input->node, keys[i], &good, &scratch->arena,
+                                       &out->keys[i])
+                : px__eval(input->node->ex, keys[i], &good, &scratch->arena, &out->keys[i]));
+        vector__to_common(input->node->ex, &out->keys[i], key_type(plan, i), good.row_count,
                           &scratch->arena);
     }
-    vector__hash_all(out->keys, plan->join.key_count, batch->row_count, out->hashes);
-    out->row_count = batch->row_count;
+    vector__hash_all(out->keys, plan->join.key_count, good.row_count, out->hashes);
+    out->row_count = good.row_count;
+    input->node->is_cut |= good.row_count < batch->row_count;
     return waiter_report_work(input->node->ex->cx->diag);
 }
 

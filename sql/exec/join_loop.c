@@ -17,7 +17,8 @@
 
 struct nest_loop_node {
     struct node node;
-    struct batch *outer; /* NULL: none yet, or at the end */
+    struct batch *outer;     /* NULL: none yet, or at the end */
+    struct batch good_outer; /* the rows of the left side's batch that `outer` stands for */
     unsigned outer_row;
     bool ended, kept, inner_open, matched;
     bool is_keeping; /* the inner rows of this outer row, for the next one */
@@ -95,18 +96,24 @@ next_outer_batch(struct nest_loop_node *loop)
 {
     struct node *node = &loop->node;
     const struct plan_node *plan = node->plan;
-    TRY(exec__next(node->left, &loop->outer));
+    TRY(node->is_cut ? exec__report_failure(node) : exec__next(node->left, &loop->outer));
     loop->outer_row = 0;
     loop->ended = loop->outer == NULL;
+    if (loop->ended) {
+        return STATUS_OK;
+    }
+    scratch__reset(&loop->outer_scratch);
+    loop->good_outer = *loop->outer;
+    for (unsigned i = 0; i < plan->join.set_count; i++) {
+        TRY(exec__eval_good_rows(node, plan->join.sets[i].px, &loop->good_outer,
+                                 &loop->outer_scratch.arena, &loop->set_vectors[i]));
+    }
+    node->is_cut = loop->good_outer.row_count < loop->outer->row_count;
+    loop->outer = &loop->good_outer;
     loop->next_runs = (struct next_runs){.sets = plan->join.sets,
                                          .values = loop->set_vectors,
                                          .set_count = plan->join.set_count,
-                                         .row_count = loop->ended ? 0 : loop->outer->row_count};
-    scratch__reset(&loop->outer_scratch);
-    for (unsigned i = 0; !loop->ended && i < plan->join.set_count; i++) {
-        TRY(px__eval(node->ex, plan->join.sets[i].px, loop->outer, &loop->outer_scratch.arena,
-                     &loop->set_vectors[i]));
-    }
+                                         .row_count = loop->outer->row_count};
     return STATUS_OK;
 }
 
@@ -376,13 +383,27 @@ give_unmatched(struct nest_loop_node *loop)
     give_pairs(loop, &row, 1);
 }
 
+/* The pairs that are selected by now are the last ones before the postponed error. */
+static void
+cut_outer(struct nest_loop_node *loop)
+{
+    loop->node.is_cut = true;
+    loop->good_outer.row_count = 0;
+}
+
 static enum status
 select_pairs(struct nest_loop_node *loop)
 {
     struct node *node = &loop->node;
     if (node->plan->join.on != NULL) {
-        return px__select(node->ex, node->plan->join.on, &loop->pair, &loop->pair_scratch.arena,
-                          loop->selected, &loop->selected_count);
+        const unsigned count = loop->pair.row_count;
+        TRY(exec__select_good_rows(node, node->plan->join.on, &loop->pair,
+                                   &loop->pair_scratch.arena, loop->selected,
+                                   &loop->selected_count));
+        if (loop->pair.row_count < count) {
+            cut_outer(loop);
+        }
+        return STATUS_OK;
     }
     loop->selected_count = loop->pair.row_count;
     for (unsigned i = 0; i < loop->selected_count; i++) {
@@ -421,7 +442,7 @@ join_some(struct nest_loop_node *loop)
     return STATUS_OK;
 }
 
-/* Pairs that a LIMIT would not reach must not be tested, for they might fail. */
+/* Pairs that a LIMIT would not reach are not worth testing. */
 static bool
 may_join_batch(const struct nest_loop_node *loop)
 {
@@ -534,7 +555,12 @@ nest_loop_next(struct node *node, struct batch **batch_out)
             loop->selected_at += count;
         } else if (loop->outer != NULL && loop->outer_row < loop->outer->row_count) {
             TRY(check_now_and_then(loop));
-            TRY(may_join_batch(loop) ? join_batch(loop) : join_some(loop));
+            const enum status status =
+                may_join_batch(loop) ? join_batch(loop) : join_some(loop);
+            if (UNLIKELY(status != STATUS_OK)) {
+                TRY(exec__postpone_failure(node, status));
+                cut_outer(loop);
+            }
         } else if (node->out.row_count > 0) {
             break;
         } else {

@@ -43,7 +43,7 @@ hash_keys(struct loop_arms *arms, unsigned arm_no, struct px *const *keys,
     for (unsigned i = 0, no = first; i < count; i++, no++) {
         const enum status status = px__eval(ex, keys[no], in, arena, &values[i]);
         if (status != STATUS_OK) {
-            arms->has_given_up = exec__prepare_repeat(ex, &keys[no], 1);
+            arms->has_given_up = exec__may_repeat(ex, &keys[no], 1);
             if (arms->has_given_up) {
                 diag_clear(ex->cx->diag);
             }

@@ -468,8 +468,12 @@ set_calls_next(struct node *node, struct batch **batch_out)
         }
         count += more;
         more = 0;
-        if (!is_whole && count < sets->rows_max) {
-            TRY(find_rows(sets, true, &more));
+        const enum status status =
+            !is_whole && count < sets->rows_max ? find_rows(sets, true, &more) : STATUS_OK;
+        if (UNLIKELY(status != STATUS_OK)) {
+            TRY(exec__postpone_failure(node, status));
+            node->has_failed = true;
+            break;
         }
     }
     if (count > 0) {

@@ -11,10 +11,10 @@
 
 struct subplan_state {
     struct node *root;
-    bool is_constant; /* as the subplan */
-    bool ran;         /* the answer below is of this run */
-    uint64_t run_no;
-    struct arena arena; /* of kept answers */
+    bool is_constant;       /* as the subplan */
+    bool ran;               /* the answer below is of this run */
+    uint64_t failed_run_no; /* the run in which an uncorrelated query has failed */
+    struct arena arena;     /* of kept answers */
     struct value answer;
     struct row_set rows; /* IN */
     uint64_t kept_at;    /* execution.moment when they were complete */
@@ -61,10 +61,11 @@ state_of(struct execution *ex, const struct subplan *subplan, struct subplan_sta
         if (ex->is_clone && subplan->is_constant) {
             return STATUS_UNSUPPORTED; /* the model has no answer yet, and runs it itself */
         }
-        *state = arena_new(&ex->arena, struct subplan_state);
-        (*state)->is_constant = subplan->is_constant;
         const struct node *checked = ex->newest;
-        TRY(exec__open_node(ex, subplan->root, &(*state)->root));
+        struct node *root;
+        TRY(exec__open_node(ex, subplan->root, &root));
+        *state = arena_new(&ex->arena, struct subplan_state);
+        **state = (struct subplan_state){.root = root, .is_constant = subplan->is_constant};
         TRY(ex->is_clone ? STATUS_OK : tid_range__warn_of_filters(ex, checked));
     }
     *state_out = *state;
@@ -233,6 +234,17 @@ eval_correlated(struct execution *ex, const struct px *px, struct node *root,
     return STATUS_OK;
 }
 
+/* An uncorrelated query that has failed does not run again when its scalar is repeated. */
+static enum status
+note_outcome(struct subplan_state *state, enum status status)
+{
+    if (status == STATUS_OK || !state->is_constant) {
+        return status;
+    }
+    state->failed_run_no = state->root->ex->run_no;
+    return exec__remember_failure(state->root, status);
+}
+
 static enum status
 eval_plain(struct execution *ex, const struct px *px, struct subplan_state *state,
            const struct batch *in, struct arena *arena, struct vector *out)
@@ -242,7 +254,7 @@ eval_plain(struct execution *ex, const struct px *px, struct subplan_state *stat
     }
     if (!state->ran) {
         arena_reset(&state->arena);
-        TRY(run_once(ex, px, state->root, &state->arena, &state->answer));
+        TRY(note_outcome(state, run_once(ex, px, state->root, &state->arena, &state->answer)));
         state->ran = true;
     }
     *out = vector__borrow(px->type, &state->answer);
@@ -319,7 +331,7 @@ eval_in_hashed(struct execution *ex, const struct px *px, struct subplan_state *
                const struct batch *in, struct arena *arena, struct vector *out)
 {
     if (!has_rows(ex, px->subplan, state)) {
-        TRY(keep_rows(ex, px, state));
+        TRY(note_outcome(state, keep_rows(ex, px, state)));
     }
     struct vector *fields = arena_array(arena, struct vector, px->arg_count);
     TRY(px__eval_all(ex, px->args, px->arg_count, false, in, arena, fields));
@@ -389,6 +401,9 @@ px__eval_subplan(struct execution *ex, const struct px *px, const struct batch *
 {
     struct subplan_state *state;
     TRY(state_of(ex, px->subplan, &state));
+    if (state->failed_run_no == ex->run_no && state->root->has_failed) {
+        return exec__report_failure(state->root);
+    }
     if (px->kind != EXPR_IN_SUBQUERY) {
         return eval_plain(ex, px, state, in, arena, out);
     }

@@ -39,9 +39,11 @@ state_of(struct execution *ex, const struct plan_with *with, struct with_state *
 {
     struct with_state **state = &ex->with[with->no];
     if (*state == NULL) {
+        struct node *root;
+        TRY(exec__open_node(ex, with->root, &root));
         *state = arena_new(&ex->arena, struct with_state);
+        (*state)->root = root;
         row_store__init(&(*state)->rows, ex, with->root->types, with->root->column_count);
-        TRY(exec__open_node(ex, with->root, &(*state)->root));
     }
     *state_out = *state;
     return STATUS_OK;
@@ -79,7 +81,7 @@ keep_more(struct with_state *state)
 {
     struct batch *batch;
     uint64_t changed = state->root->ex->changed;
-    TRY(exec__next(state->root, &batch));
+    TRY(exec__remember_failure(state->root, exec__next(state->root, &batch)));
     state->root->ex->changed = changed;
     state->is_complete = batch == NULL;
     return batch == NULL ? STATUS_OK
@@ -155,6 +157,18 @@ enum status
 with__finish_changes(struct execution *ex)
 {
     return finish(ex, ex->plan->with);
+}
+
+bool
+with__has_failed_change(const struct execution *ex)
+{
+    bool has = false;
+    for (const struct plan_with *with = ex->plan->with; with != NULL; with = with->next) {
+        const struct with_state *state = ex->with[with->no];
+        has |=
+            with->changes && state != NULL && state->begun_at != 0 && state->root->has_failed;
+    }
+    return has;
 }
 
 bool

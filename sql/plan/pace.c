@@ -1,7 +1,9 @@
 /* pace.c: volatile calls below a LIMIT get their rows one at a time, so that they run for no
  * row after the last one that is wanted: WHERE pg_try_advisory_lock(id) LIMIT 1 takes one lock.
- * The same holds in EXISTS, in cursors and in portals with a row limit.
+ * The same holds in EXISTS, in cursors and in portals with a row limit, and for the calls of
+ * routines, which may fail for a later row.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/user_function.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/prune.h"
 
@@ -20,6 +22,16 @@ has_volatile(struct px *const *exprs, unsigned count)
     bool found = false;
     for (unsigned i = 0; i < count; i++) {
         found |= exprs[i] != NULL && exprs[i]->is_volatile;
+    }
+    return found;
+}
+
+static bool
+needs_pacing(struct px *const *exprs, unsigned count)
+{
+    bool found = false;
+    for (unsigned i = 0; i < count; i++) {
+        found |= exprs[i] != NULL && px_needs_pacing(exprs[i]);
     }
     return found;
 }
@@ -69,6 +81,44 @@ runs_volatile(const struct plan_node *node)
     return node != NULL && (has_volatile(&node->filter, 1) || computes_volatile(node) ||
                             (node->kind == PLAN_WITH_SCAN && node->with.query->is_ordered) ||
                             runs_volatile(node->left) || runs_volatile(node->right));
+}
+
+static bool runs_routine(const struct plan_node *node);
+
+/* As computes_volatile(), for the calls of routines. */
+static bool
+computes_routine(const struct plan_node *node)
+{
+    bool found = false;
+    switch (node->kind) {
+    case PLAN_PROJECT:
+        return needs_pacing(node->project.targets, node->column_count);
+    case PLAN_FUNCTION_SCAN:
+    case PLAN_PROJECT_SET:
+        for (unsigned i = 0; i < node->sets.call_count; i++) {
+            const struct plan_set_call *call = &node->sets.calls[i];
+            found |= call->function == &user_function_rows || needs_pacing(&call->scalar, 1) ||
+                     needs_pacing(call->args, call->arg_count);
+        }
+        return found;
+    case PLAN_NEST_LOOP:
+    case PLAN_HASH_JOIN:
+        for (unsigned i = 0; i < node->join.set_count; i++) {
+            found |= node->join.sets[i].px->runs_routine;
+        }
+        return found || needs_pacing(&node->join.on, 1) ||
+               needs_pacing(node->join.left_keys, node->join.key_count) ||
+               (node->join.depends && runs_routine(node->right));
+    default:
+        return false;
+    }
+}
+
+static bool
+runs_routine(const struct plan_node *node)
+{
+    return node != NULL && (needs_pacing(&node->filter, 1) || computes_routine(node) ||
+                            runs_routine(node->left) || runs_routine(node->right));
 }
 
 enum join_side
@@ -123,19 +173,19 @@ one_by_one(struct pacing *pacing, struct plan_node *input)
     return plan__filter_above(pacing->pl, input, NULL);
 }
 
-/* A volatile condition of *link moves to an operator above it that gets single rows. Its terms
- * before the first volatile one stay, and keep their batches. */
+/* A condition of *link that needs pacing moves to an operator above it that gets single rows.
+ * Its terms before the first such one stay, and keep their batches. */
 static void
 lift_condition(struct pacing *pacing, struct plan_node **link, struct px **condition)
 {
-    if (!has_volatile(condition, 1) || gives_single_rows(*link)) {
+    if (!needs_pacing(condition, 1) || gives_single_rows(*link)) {
         return;
     }
     struct px *lifted = *condition;
     *condition = NULL;
     if (lifted->kind == EXPR_AND) {
         unsigned first = 0;
-        while (!lifted->args[first]->is_volatile) {
+        while (first + 1 < lifted->arg_count && !px_needs_pacing(lifted->args[first])) {
             first++;
         }
         *condition = plan__all_of(pacing->pl, lifted->args, first);
@@ -200,7 +250,7 @@ static void
 pace_pairs(struct pacing *pacing, struct plan_node *join)
 {
     pacing->has_changed = join->join.is_paced = true;
-    if (join->join.depends && has_volatile(&join->join.on, 1)) {
+    if (join->join.depends && needs_pacing(&join->join.on, 1)) {
         join->right = one_by_one(pacing, join->right);
     }
 }
@@ -238,7 +288,7 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
     if (is_join && node->join.kind == JOIN_INNER) {
         lift_condition(pacing, link, &node->join.on);
     }
-    if (node->kind == PLAN_FILTER && has_volatile(&node->filter, 1)) {
+    if (node->kind == PLAN_FILTER && needs_pacing(&node->filter, 1)) {
         node->left = one_by_one(pacing, node->left);
     } else {
         lift_condition(pacing, link, &node->filter);
@@ -246,7 +296,8 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
     if (node->kind == PLAN_VALUES_SCAN) {
         node->values.is_paced = true;
         pacing->has_changed |= computes_volatile(node);
-    } else if (computes_volatile(node) || shows_time_of_fetch(pacing, node)) {
+    } else if (computes_volatile(node) || computes_routine(node) ||
+               shows_time_of_fetch(pacing, node)) {
         node->left = one_by_one(pacing, node->left);
         if (is_join) {
             pace_pairs(pacing, node);

@@ -3,6 +3,7 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/user_function.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -288,6 +289,7 @@ px_note_slots(struct arena *arena, struct px *px)
         px->is_safe = px->is_safe && part->is_safe;
         px->is_volatile = px->is_volatile || part->is_volatile;
         px->is_ordered = px->is_ordered || part->is_ordered;
+        px->runs_routine = px->runs_routine || part->runs_routine;
         for (unsigned s = 0; s < part->slot_count; s++) {
             unsigned at = 0;
             while (at < px->slot_count && px->slots[at] != part->slots[s]) {
@@ -386,9 +388,36 @@ plan__domain(struct planner *pl, const struct domain_check *check, struct px *px
         TRY(plan__scalar(pl, check->checks[i].condition, &value, &domain->conditions[i]));
         px->is_ordered |= domain->conditions[i]->is_ordered;
         px->is_volatile |= px->is_ordered;
+        px->runs_routine |= domain->conditions[i]->runs_routine;
     }
     px->domain = domain;
     return STATUS_OK;
+}
+
+static bool
+is_routine_call(const struct expr *expr)
+{
+    return (expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
+           expr->op.user_call != NULL && expr->op.user_call->function->library == NULL;
+}
+
+/* expr_visit_fn */
+static void
+note_routine(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= is_routine_call(expr);
+}
+
+/* Does the operation call a routine, itself or in a sub-query that reads the row? */
+static bool
+calls_routine(const struct expr *expr, const struct px *px)
+{
+    bool found = is_routine_call(expr);
+    if (px->subplan != NULL && px->subplan->set_count > 0) {
+        query_walk(expr->op.subquery, 0, note_routine, &found);
+    }
+    return found;
 }
 
 static bool
@@ -451,6 +480,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
         TRY(compile_subquery(pl, expr, layout, px));
     }
     px_note_slots(pl->cx->arena, px);
+    px->runs_routine = px->slot_count > 0 && (px->runs_routine || calls_routine(expr, px));
     plan__order_operands(px);
     plan__fold(pl->cx, px);
     if (pl->query != NULL && has_hashable_list(px)) {

@@ -22,11 +22,12 @@ struct px {
     int32_t typmod;
     int position;
     enum physical physical;
-    bool is_safe;     /* cannot fail and is cheap: may be evaluated on rows nobody asks for */
-    bool is_volatile; /* two rows may differ though the arguments do not */
-    bool is_seeded;   /* a call of random() that continues the series of setseed() */
-    bool is_ordered;  /* volatile, and must run row by row: call_order.c */
-    bool of_executor; /* EXPR_PARAM */
+    bool is_safe;      /* cannot fail and is cheap: may be evaluated on rows nobody asks for */
+    bool is_volatile;  /* two rows may differ though the arguments do not */
+    bool is_seeded;    /* a call of random() that continues the series of setseed() */
+    bool is_ordered;   /* volatile, and must run row by row: call_order.c */
+    bool runs_routine; /* it calls a function in SQL or PL/pgSQL for each row */
+    bool of_executor;  /* EXPR_PARAM */
     bool cast_explicit, negated;
     bool is_ascii;         /* for struct func_call */
     bool has_operand;      /* CASE: the last argument is what the conditions read as a slot */
@@ -53,6 +54,14 @@ px_is_repeatable(const struct px *px)
 {
     return !px->is_volatile && px->subplan == NULL && px->domain == NULL &&
            (px->func == NULL || px->func->oid < CATALOG_OBJECT_ID_END);
+}
+
+/* It must not run twice for a row, nor for a row that nobody asks for. Even a routine that is
+ * not volatile may send notices, and its errors cannot be postponed. */
+static inline bool
+px_needs_pacing(const struct px *px)
+{
+    return px->is_volatile || px->runs_routine;
 }
 
 /* The constraints that CAST_DOMAIN checks. The conditions read the value as slot 0. */

@@ -256,7 +256,7 @@ function__fails_after_a_write__statement_fails(void **state)
         "CREATE FUNCTION steady(int) RETURNS int STABLE LANGUAGE sql AS "
         "'SELECT writes($1)'",
         NULL);
-    expect_state(&f->a, "SELECT a FROM t WHERE steady(a) >= 0 LIMIT 1", "22012");
+    expect_state(&f->a, "SELECT a FROM t WHERE a = 1 OR steady(3) >= 0 LIMIT 1", "22012");
 }
 
 /* Goal: the setting always names the path that statements go by. */
