@@ -91,6 +91,7 @@ bind__range_names(struct binder *b, const struct query *query, unsigned range_no
             names->columns[names->column_count++] = (struct visible_column){
                 .name = range->columns[i].name,
                 .expr = bind__shown_column(b, query, range_no, i),
+                .is_of_search = range->kind == RANGE_WORKING && i >= range->with->column_count,
             };
         }
     }

@@ -62,6 +62,9 @@ struct visible_column {
     const char *name;
     struct expr *expr; /* at level 0; copied when used */
     bool *is_read;     /* set when a column of a changed view is used; else NULL */
+    /* SEARCH or CYCLE adds it, and this is the recursive term. A star leaves it out. Another
+     * column of its name hides it, because release 0.6.0 accepts such a query. */
+    bool is_of_search;
 };
 
 struct visible_table {
@@ -687,6 +690,9 @@ MUST_CHECK enum status bind__refuse_optional_round(struct binder *b, const struc
 /* ---- bind_search.c: adds the columns of SEARCH and CYCLE to a bound WITH query ---- */
 MUST_CHECK enum status bind__search_and_cycle(struct binder *b, const struct ast_cte *cte,
                                               struct with_query *with);
+/* Adds the columns of SEARCH and CYCLE to the range that reads the last round. */
+MUST_CHECK enum status bind__add_search_columns(struct binder *b, const struct ast_cte *cte,
+                                                struct range *working);
 
 /* ---- bind_lock.c ---- */
 MUST_CHECK enum status bind__locks(struct binder *b, const struct ast_select *ast,

@@ -23,18 +23,26 @@ bind__copy(struct binder *b, const struct expr *expr, unsigned level)
     return copy;
 }
 
-const struct visible_column *
-bind__find_visible(const struct name_space *names, const char *name, unsigned *count_out)
+static const struct visible_column *
+find_among(const struct visible_column *columns, unsigned count, const char *name,
+           unsigned *count_out)
 {
     const struct visible_column *found = NULL;
     *count_out = 0;
-    for (unsigned i = 0; i < names->column_count; i++) {
-        if (strcmp(names->columns[i].name, name) == 0) {
-            found = &names->columns[i];
-            (*count_out)++;
+    for (unsigned i = 0; i < count; i++) {
+        const struct visible_column *column = &columns[i];
+        if (strcmp(column->name, name) == 0 && (found == NULL || !column->is_of_search)) {
+            *count_out += found == NULL || !found->is_of_search;
+            found = column;
         }
     }
     return found;
+}
+
+const struct visible_column *
+bind__find_visible(const struct name_space *names, const char *name, unsigned *count_out)
+{
+    return find_among(names->columns, names->column_count, name, count_out);
 }
 
 struct name_space *
@@ -356,14 +364,11 @@ qualified_column(struct binder *b, struct scope *scope, const struct ast_expr *a
     const struct visible_table *table;
     unsigned level;
     TRY(search_table(b, scope, schema, alias, ast->position, &table, &level));
-    const struct visible_column *found = NULL;
-    for (unsigned i = 0; i < table->column_count; i++) {
-        if (strcmp(table->columns[i].name, name) == 0) {
-            if (found != NULL) {
-                return ambiguous(b, name, ast->position);
-            }
-            found = &table->columns[i];
-        }
+    unsigned found_count;
+    const struct visible_column *found =
+        find_among(table->columns, table->column_count, name, &found_count);
+    if (found_count > 1) {
+        return ambiguous(b, name, ast->position);
     }
     if (found == NULL && strcmp(name, "tableoid") == 0) {
         const struct query *query = bind__query_at(scope, level);
@@ -531,6 +536,21 @@ bind__named_table(struct binder *b, struct scope *scope, const struct ast_expr *
                         table_out, level_out);
 }
 
+static const struct visible_column *
+expand_star(struct binder *b, const struct visible_column *columns, unsigned count,
+            unsigned *count_out)
+{
+    struct visible_column *kept = arena_array(b->arena, struct visible_column, count + 1);
+    *count_out = 0;
+    for (unsigned i = 0; i < count; i++) {
+        if (!columns[i].is_of_search) {
+            kept[(*count_out)++] = columns[i];
+        }
+    }
+    note_read(kept, *count_out);
+    return kept;
+}
+
 enum status
 bind__star(struct binder *b, struct scope *scope, const struct ast_expr *ast,
            const struct visible_column **columns_out, unsigned *count_out, unsigned *level_out)
@@ -543,15 +563,12 @@ bind__star(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                                  diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                                            "SELECT * with no tables specified is not valid"));
         }
-        *columns_out = scope->names->columns;
-        *count_out = scope->names->column_count;
-        note_read(*columns_out, *count_out);
+        *columns_out =
+            expand_star(b, scope->names->columns, scope->names->column_count, count_out);
         return STATUS_OK;
     }
     const struct visible_table *table;
     TRY(bind__named_table(b, scope, ast, &table, level_out));
-    *columns_out = table->columns;
-    *count_out = table->column_count;
-    note_read(*columns_out, *count_out);
+    *columns_out = expand_star(b, table->columns, table->column_count, count_out);
     return STATUS_OK;
 }

@@ -68,6 +68,40 @@ append_column(struct arena *arena, struct range_column **columns, unsigned *coun
     *columns = grown;
 }
 
+/* Binds the values after TO and DEFAULT, in their common type. */
+static enum status
+bind_marks(struct binder *b, const struct ast_cte *cte, struct expr **marks_out,
+           const struct type **type_out)
+{
+    struct scope constants = {.clause = CLAUSE_DEFAULT};
+    TRY(bind__expr(b, &constants, cte->marks[0], &marks_out[0]));
+    TRY(bind__expr(b, &constants, cte->marks[1], &marks_out[1]));
+    return bind__common(b, 2, marks_out, "CYCLE types", cte->position, type_out);
+}
+
+enum status
+bind__add_search_columns(struct binder *b, const struct ast_cte *cte, struct range *working)
+{
+    const struct type *path = TYPE_RECORD->array_type;
+    struct range_column added[3];
+    unsigned count = 0;
+    if (cte->search_by.count > 0) {
+        added[count++] = (struct range_column){cte->order_column,
+                                               cte->breadth_first ? TYPE_RECORD : path, -1};
+    }
+    if (cte->cycle_by.count > 0) {
+        struct expr *marks[2];
+        const struct type *type;
+        TRY(bind_marks(b, cte, marks, &type));
+        added[count++] = (struct range_column){cte->mark_column, type, -1};
+        added[count++] = (struct range_column){cte->path_column, path, -1};
+    }
+    for (unsigned i = 0; i < count; i++) {
+        append_column(b->arena, &working->columns, &working->column_count, added[i]);
+    }
+    return STATUS_OK;
+}
+
 /* Adds a column whose value is `start` in the first round, and stays the same in later ones. */
 static enum status
 add_column(struct search_rewrite *s, const char *what, const char *name, struct expr *start)
@@ -79,10 +113,9 @@ add_column(struct search_rewrite *s, const char *what, const char *name, struct 
                       "%s column name \"%s\" already used in WITH query column list", what,
                       name);
     }
-    struct range *working = &s->right->ranges[s->working_no], *passed = &s->next->ranges[0];
+    struct range *passed = &s->next->ranges[0];
     struct range_column column = {name, start->type, -1};
     append_column(b->arena, &s->with->columns, &s->with->column_count, column);
-    append_column(b->arena, &working->columns, &working->column_count, column);
     column.name = arena_printf(b->arena, "*%u", no + 1);
     append_column(b->arena, &passed->columns, &passed->column_count, column);
     struct query *queries[] = {s->with->query, s->first, s->right, s->next};
@@ -136,15 +169,12 @@ add_cycle(struct search_rewrite *s)
 {
     struct binder *b = s->b;
     unsigned mark_no = s->with->column_count;
-    struct scope constants = {.clause = CLAUSE_DEFAULT};
     const char *list;
     struct expr *mark = bind__new(b, EXPR_CASE, TYPE_INVALID, 0);
     mark->arg_count = 3;
     mark->args = arena_array(b->arena, struct expr *, mark->arg_count);
     TRY(list_columns(s, "cycle", &s->cte->cycle_by, &list));
-    TRY(bind__expr(b, &constants, s->cte->marks[0], &mark->args[1]));
-    TRY(bind__expr(b, &constants, s->cte->marks[1], &mark->args[2]));
-    TRY(bind__common(b, 2, &mark->args[1], "CYCLE types", s->cte->position, &mark->type));
+    TRY(bind_marks(b, s->cte, &mark->args[1], &mark->type));
     TRY(add_column(s, "cycle mark", s->cte->mark_column, mark->args[2]));
     TRY(add_path(s, "cycle path", s->cte->path_column, list));
     TRY(bind__operator(b, "pg_catalog", "<>", s->next->targets[mark_no].expr, mark->args[1], 0,

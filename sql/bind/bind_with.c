@@ -383,6 +383,7 @@ bind__from_with(struct binder *b, struct scope *scope, const struct ast_from *as
         memcpy(range.columns, with->columns, with->column_count * sizeof(*range.columns));
     }
     TRY(bind__alias_columns(b, &range, &ast->column_aliases));
+    TRY(is_itself ? bind__add_search_columns(b, entry->cte, &range) : STATUS_OK);
     *range_no_out = bind__add_range(b, scope->query, &range);
     return STATUS_OK;
 }
