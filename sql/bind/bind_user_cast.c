@@ -30,13 +30,37 @@ bind__choose(struct binder *b, struct func_choices choices, struct expr *const *
     return STATUS_OK;
 }
 
+/* Returns the row type among `types` to which all others convert as rows of its partitions or
+ * children, or NULL. */
+static const struct type *
+find_row_above(struct binder *b, const struct type *const *types, unsigned count)
+{
+    const struct type *best = TYPE_UNKNOWN;
+    for (unsigned i = 0; i < count; i++) {
+        const struct type *type = type_without_domain(types[i]);
+        best = best == TYPE_UNKNOWN || bind__is_row_below(b, best, type) ? type : best;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        const struct type *type = type_without_domain(types[i]);
+        if (type != TYPE_UNKNOWN && type != best && !bind__is_row_below(b, type, best)) {
+            return NULL;
+        }
+    }
+    return best;
+}
+
 enum status
 bind__common_type(struct binder *b, const struct type *const *types, unsigned count,
                   const char *what, const struct type **type_out)
 {
     struct user_function *casts;
     TRY(list_casts(b, &casts));
-    return type_common_by(casts, types, count, what, type_out, b->cx->diag);
+    if (type_common_by(casts, types, count, what, type_out, NULL) == STATUS_OK) {
+        return STATUS_OK;
+    }
+    *type_out = find_row_above(b, types, count);
+    return *type_out != NULL ? STATUS_OK
+                             : type_common_by(casts, types, count, what, type_out, b->cx->diag);
 }
 
 bool
