@@ -149,6 +149,11 @@ bind_range_edge(struct binder *b, struct window *window, struct frame_edge *edge
     TRY(bind__coerce(b, offset, as == TYPE_NUMERIC || as == TYPE_INT8 ? as : wanted, -1,
                      CAST_IMPLICIT, position, &step));
     TRY(sorted == TYPE_TIME || sorted == TYPE_TIMETZ ? drop_days(b, &step) : STATUS_OK);
+    if (as == TYPE_FLOAT8) {
+        struct expr *args[] = {window->range_key, step, bind__bool(b, is_down)};
+        edge->limit = bind__syntax_call(b, "frame_limit", as, ARRAY_SIZE(args), args);
+        return STATUS_OK;
+    }
     return bind__operator(b, "pg_catalog", is_down ? "-" : "+", window->range_key, step,
                           position, &edge->limit);
 }

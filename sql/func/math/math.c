@@ -250,3 +250,12 @@ gen_random_uuid(FUNC_PARAMETERS)
     func_note_chance(call->cx, result->data, UUID_BYTES, count);
     return STATUS_OK;
 }
+
+/* The key of a RANGE frame with its offset added or, if v[2], subtracted. Unlike the operators,
+ * it overflows to infinity. */
+DEFINE_ROWS(frame_limit, 3)
+{
+    UNUSED(call);
+    out->f64 = v[2].b ? v[0].f64 - v[1].f64 : v[0].f64 + v[1].f64;
+    return STATUS_OK;
+}
