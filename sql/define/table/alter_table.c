@@ -11,6 +11,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
@@ -112,6 +113,32 @@ compute_missing(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+/* An older snapshot may still see rows in a table that is empty now. Release 0.6.0 has accepted
+ * a default that fails there, so such a one gives no value. Nor does one that may call a user's
+ * function, also in a domain's CHECK, because that error could not be dropped. */
+static enum status
+compute_missing_if_possible(struct sql_context *cx, const struct table_def *table,
+                            struct new_column *column)
+{
+    struct expr *expr;
+    bool rewrites, is_long;
+    TRY(bind_new_default(cx, column, &expr));
+    if (expr__is_costly(expr) || column->type->base != NULL) {
+        return STATUS_OK;
+    }
+    /* An empty table must not keep its database from being a template. */
+    enum status status = catalog_check_copyable(cx, column->type);
+    status =
+        status == STATUS_OK ? compute_missing(cx, table, column, &rewrites, &is_long) : status;
+    const bool is_of_value = status == STATUS_INVALID || status == STATUS_NOT_FOUND ||
+                             status == STATUS_LIMIT || status == STATUS_UNSUPPORTED;
+    if (!is_of_value || cx->diag->while_chain[0] != '\0') {
+        return status;
+    }
+    diag_clear(cx->diag);
+    return STATUS_OK;
+}
+
 static enum status
 add_new_column(struct sql_session *session, const struct table_def *table,
                struct new_column *column, const struct ast_expr *generated,
@@ -137,6 +164,9 @@ add_new_column(struct sql_session *session, const struct table_def *table,
             !is_long; /* a volatile default may read the table, with the new column */
     } else if (column->default_sql != NULL && generated == NULL) {
         TRY(require_calls(cx, column));
+        TRY(relation_stores_rows(table) && !is_filled
+                ? compute_missing_if_possible(cx, table, column)
+                : STATUS_OK);
     }
     enum status status =
         is_filled && !begins_later ? rewrite_begin(cx, table, !is_long, &rewrite) : STATUS_OK;

@@ -205,6 +205,18 @@ polymorphic_call__domain_refuses_literal__base_type(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* PostgreSQL refuses these, and release 0.6.0 took them. */
+static void
+statements__taken_by_first_release__accepted(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, "CREATE TABLE t (); ALTER TABLE t ADD a int DEFAULT 1 / 0", NULL);
+    expect_state(&f->a,
+                 "WITH RECURSIVE r (i) AS (SELECT 1 UNION ALL SELECT path FROM r, "
+                 "(VALUES (2)) v (path)) CYCLE i SET looped USING path TABLE r",
+                 NULL);
+}
+
 static void
 statements__not_built__are_named(void **state)
 {
@@ -527,6 +539,7 @@ main(void)
         CASE(polymorphic_aggregate__call_that_does_not_fit__refused),
         CASE(unnest_of_domain__base_type_needed__accepted),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
+        CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
         CASE(variadic_aggregate__distinct_in_a_view__shown_as_written),
