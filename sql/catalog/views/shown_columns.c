@@ -11,11 +11,13 @@
 #include "sql/types/array.h"
 #include "sql/types/tid.h"
 
+#include <stdlib.h>
+
 struct showing {
     struct sql_context *cx;
     struct arena *arena;
     unsigned column_no;
-    const struct value *inputs; /* none is NULL */
+    const struct value *inputs; /* the first is not NULL */
 };
 
 /* ---- pg_attribute ---- */
@@ -110,12 +112,56 @@ show_file(const struct showing *s, struct value *value_io)
 
 /* ---- pg_constraint ---- */
 
+/* Returns how many different columns a stored condition names before its whole row, or -1 if it
+ * does not read that. */
+static int
+place_of_whole_row(const char *text)
+{
+    static const char whole_row[] = "\"$\".row_make()";
+    bool is_named[TUPLE_COLUMNS_MAX + 1] = {0};
+    int count = 0;
+    for (char quote = 0; *text != '\0'; text++) {
+        if (quote != 0) {
+            quote = (char)(*text == quote ? 0 : quote);
+        } else if (strncmp(text, whole_row, sizeof(whole_row) - 1) == 0) {
+            return count;
+        } else if (*text == '\'' || *text == '"') {
+            quote = *text;
+        } else if (*text == '$') {
+            const unsigned long no = strtoul(text + 1, NULL, 10);
+            if (no < ARRAY_SIZE(is_named) && !is_named[no]) {
+                is_named[no] = true;
+                count++;
+            }
+        }
+    }
+    return -1;
+}
+
+/* The whole row counts as column 0. */
 static enum status
 show_columns(const struct showing *s, struct value *value_io)
 {
-    UNUSED(s);
-    value_io->is_null =
-        value_io->is_null || array_open(TYPE_INT2_ARRAY, value_io->bytes).count == 0;
+    if (value_io->is_null) {
+        return STATUS_OK;
+    }
+    const struct value *condition = &s->inputs[1];
+    const int place = condition->is_null
+                          ? -1
+                          : place_of_whole_row(arena_strndup(s->arena, condition->bytes.data,
+                                                             condition->bytes.size));
+    struct array stored = array_open(TYPE_INT2_ARRAY, value_io->bytes);
+    if (place < 0) {
+        value_io->is_null = stored.count == 0;
+        return STATUS_OK;
+    }
+    struct array_builder shown;
+    struct value no;
+    array_begin(&shown, TYPE_INT2);
+    for (int i = 0; i == place || array_next(&stored, &no); i++) {
+        array_add(&shown, i == place ? &(struct value){0} : &no);
+    }
+    value_io->bytes = array_finish(&shown, s->arena);
     return STATUS_OK;
 }
 
@@ -197,7 +243,10 @@ static const struct rule {
     {PG_CLASS_OID, COL_PG_CLASS_RELFILENODE, show_file, {COL_PG_CLASS_RELKIND}},
     {PG_CLASS_OID, COL_PG_CLASS_RELPAGES, show_count, {COL_PG_CLASS_RELKIND}},
     {PG_CLASS_OID, COL_PG_CLASS_RELTUPLES, show_count, {COL_PG_CLASS_RELKIND}},
-    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONKEY, show_columns, {0}},
+    {PG_CONSTRAINT_OID,
+     COL_PG_CONSTRAINT_CONKEY,
+     show_columns,
+     {COL_PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN}},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPFEQOP, show_operators, OF_KEY},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPPEQOP, show_operators, OF_KEY},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFFEQOP, show_operators, OF_KEY},

@@ -101,11 +101,11 @@ static uint32_t
 subscript_handler(const struct type *type)
 {
     enum { OF_JSONB = 6098, OF_ARRAY = 6179, OF_RAW_ARRAY = 6180 };
-    return type->base != NULL                        ? 0
-           : type->category == 'A'                   ? OF_ARRAY
-           : type == TYPE_NAME || type == TYPE_POINT ? OF_RAW_ARRAY
-           : type == TYPE_JSONB                      ? OF_JSONB
-                                                     : 0;
+    return type->base != NULL                                            ? 0
+           : type->category == 'A'                                       ? OF_ARRAY
+           : type == TYPE_NAME || type == TYPE_POINT || type == TYPE_BOX ? OF_RAW_ARRAY
+           : type == TYPE_JSONB                                          ? OF_JSONB
+                                                                         : 0;
 }
 
 /* The oids are those of func/named_functions.def. A domain has that of its base type. */
@@ -148,7 +148,8 @@ add_type(void *arg, const struct type *type, uint32_t schema)
     v[COL_PG_TYPE_TYPDELIM] = value_char(array_delimiter(type_named(type)));
     v[COL_PG_TYPE_TYPRELID] = value_oid(type_is_of_relation(type) ? type->oid : 0);
     bool has_elements = type->category != 'R' && type->base == NULL;
-    v[COL_PG_TYPE_TYPELEM] = value_oid(has_elements ? type_oid(type->element_type) : 0);
+    const struct type *element = type == TYPE_BOX ? TYPE_POINT : type->element_type;
+    v[COL_PG_TYPE_TYPELEM] = value_oid(has_elements ? type_oid(element) : 0);
     v[COL_PG_TYPE_TYPARRAY] = value_oid(type_is_shell(type) ? 0 : type_oid(type->array_type));
     for (unsigned c = 0; c < ARRAY_SIZE(type->io); c++) {
         v[COL_PG_TYPE_TYPINPUT + c] = value_oid(type->io[c]); /* typinput .. typsend */
@@ -449,6 +450,19 @@ view_shared_descriptions(const struct table_def *table, struct sql_context *cx,
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+/* The oids are those of func/named_functions.def. The validators of internal, c and sql are
+ * numbered in the order of these languages. */
+static void
+show_handlers(uint32_t language, struct value *v)
+{
+    enum { INTERNAL_VALIDATOR = 2246, PLPGSQL_CALL = 16302, PLPGSQL_INLINE, PLPGSQL_VALIDATOR };
+    const bool is_plpgsql = language == LANGUAGE_PLPGSQL_OID;
+    v[COL_PG_LANGUAGE_LANPLCALLFOID] = value_oid(is_plpgsql ? PLPGSQL_CALL : 0);
+    v[COL_PG_LANGUAGE_LANINLINE] = value_oid(is_plpgsql ? PLPGSQL_INLINE : 0);
+    v[COL_PG_LANGUAGE_LANVALIDATOR] = value_oid(
+        is_plpgsql ? PLPGSQL_VALIDATOR : INTERNAL_VALIDATOR + language - LANGUAGE_INTERNAL_OID);
+}
+
 enum status
 view_languages(const struct table_def *table, struct sql_context *cx, struct value **values_out,
                unsigned *row_count_out)
@@ -465,8 +479,7 @@ view_languages(const struct table_def *table, struct sql_context *cx, struct val
                                         &v[COL_PG_LANGUAGE_LANACL]));
             v[COL_PG_LANGUAGE_LANISPL] = value_bool(one->id == LANGUAGE_PLPGSQL_OID);
             v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(language_is_trusted(one->id));
-            v[COL_PG_LANGUAGE_LANPLCALLFOID] = v[COL_PG_LANGUAGE_LANINLINE] =
-                v[COL_PG_LANGUAGE_LANVALIDATOR] = value_oid(0);
+            show_handlers(one->id, v);
         }
     }
     return view_rows_give(&rows, values_out, row_count_out);
