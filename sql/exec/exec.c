@@ -132,6 +132,8 @@ exec__set_bound(struct node *node, uint64_t rows)
         if (node->plan->filter == NULL ||
             node->plan->filters_once) { /* it only passes rows on */
             exec__set_bound(node->left, rows);
+        } else {
+            exec__expect_rows(node->left, rows);
         }
         return;
     case PLAN_NEST_LOOP:

@@ -1,5 +1,6 @@
 /* loop_memo.h: the inner rows that a nested loop has kept, by the values of its parameters
- * (sql/exec only). PostgreSQL's operator for this is Memoize.
+ * (sql/exec only). PostgreSQL's operator for this is Memoize. A correlated sub-query keeps its
+ * answers in the same way.
  *
  * Promises: values are the same only if their bytes are, so 1.0 and 1.00 differ. The memo and
  *           its rows take about a quarter of work_mem at most. A full memo starts anew, after a

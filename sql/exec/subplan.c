@@ -1,13 +1,16 @@
 /* subplan.c: queries inside scalars. One that reads no outer row runs once and its answer is
  * kept; the others run again for each row, with the row's values as parameters, unless an
- * earlier row of the batch had the same values.
+ * earlier row had the same values.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/loop_memo.h"
 #include "sql/exec/next_runs.h"
 #include "sql/exec/row_set.h"
 #include "sql/exec/same_rows.h"
 #include "sql/exec/tid_range.h"
 #include "sql/types/array.h"
 #include "sql/types/cross_type.h"
+
+#define MEMO_VALUE_BYTES_MAX ((size_t)4 << 10) /* of an answer that later batches may use */
 
 struct subplan_state {
     struct node *root;
@@ -16,8 +19,10 @@ struct subplan_state {
     uint64_t failed_run_no; /* the run in which an uncorrelated query has failed */
     struct arena arena;     /* of kept answers */
     struct value answer;
-    struct row_set rows; /* IN */
-    uint64_t kept_at;    /* execution.moment when they were complete */
+    struct row_set rows;   /* IN */
+    uint64_t kept_at;      /* execution.moment when they were complete */
+    struct loop_memo memo; /* of a correlated query: finds the rows of `answers` */
+    struct rows answers;
 };
 
 void
@@ -26,6 +31,8 @@ subplan__close(struct subplan_state *state)
     if (state != NULL && state->root != NULL) { /* else its answer is borrowed */
         arena_deinit(&state->arena);
         row_set__deinit(&state->rows);
+        loop_memo__deinit(&state->memo);
+        rows__deinit(&state->answers);
     }
 }
 
@@ -34,6 +41,7 @@ subplan__forget(struct subplan_state *state)
 {
     if (state != NULL) {
         state->ran = false;
+        loop_memo__restart(&state->memo);
     }
 }
 
@@ -54,8 +62,9 @@ subplan__borrow_answers(struct execution *clone, const struct execution *model)
 }
 
 static enum status
-state_of(struct execution *ex, const struct subplan *subplan, struct subplan_state **state_out)
+state_of(struct execution *ex, const struct px *px, struct subplan_state **state_out)
 {
+    const struct subplan *subplan = px->subplan;
     struct subplan_state **state = &ex->subplans[subplan->no];
     if (*state == NULL) {
         if (ex->is_clone && subplan->is_constant) {
@@ -66,6 +75,7 @@ state_of(struct execution *ex, const struct subplan *subplan, struct subplan_sta
         TRY(exec__open_node(ex, subplan->root, &root));
         *state = arena_new(&ex->arena, struct subplan_state);
         **state = (struct subplan_state){.root = root, .is_constant = subplan->is_constant};
+        rows__init(&(*state)->answers, ex, &px->type, 1);
         TRY(ex->is_clone ? STATUS_OK : tid_range__warn_of_filters(ex, checked));
     }
     *state_out = *state;
@@ -202,9 +212,32 @@ run_once(struct execution *ex, const struct px *px, struct node *root, struct ar
     }
 }
 
-/* Rows with the same parameters share one run, unless the query has effects. */
+static struct value
+recall(const struct subplan_state *state, struct kept_span span, struct arena *arena)
+{
+    struct vector answer;
+    struct value value;
+    rows__window(&state->answers, 0, span.first, &answer);
+    vector_get(&answer, 0, &value);
+    return value__copy(answer.type, &value, arena);
+}
+
 static enum status
-eval_correlated(struct execution *ex, const struct px *px, struct node *root,
+remember(struct subplan_state *state, const struct type *type, struct value *value)
+{
+    const struct vector answer = vector__borrow(type, value);
+    const uint32_t row = state->answers.count;
+    if (vectors__bytes(&answer, 1, 1) <= MEMO_VALUE_BYTES_MAX) {
+        TRY(rows__append_row(&state->answers, &answer, 0));
+        loop_memo__add(&state->memo, (struct kept_span){row, row + 1});
+    }
+    return STATUS_OK;
+}
+
+/* Rows with the same parameters share one run, unless the query has effects. An answer outlives
+ * its batch unless it may depend on a row further out, or on the round of a recursion. */
+static enum status
+eval_correlated(struct execution *ex, const struct px *px, struct subplan_state *state,
                 const struct batch *in, struct arena *arena, struct vector *out)
 {
     const struct subplan *subplan = px->subplan;
@@ -214,6 +247,8 @@ eval_correlated(struct execution *ex, const struct px *px, struct node *root,
         params != NULL && !px->is_volatile
             ? vectors__find_same(params, subplan->set_count, in->row_count, arena)
             : NULL;
+    const bool outlives_batch =
+        same != NULL && subplan->set_count == subplan->param_count && ex->plan->work_count == 0;
     struct next_runs runs = {.sets = subplan->sets,
                              .values = params,
                              .set_count = subplan->set_count,
@@ -221,13 +256,21 @@ eval_correlated(struct execution *ex, const struct px *px, struct node *root,
     vector_init(out, px->type, in->row_count, arena);
     for (unsigned i = 0; i < in->row_count; i++) {
         struct value value;
-        if (same != NULL && same[i] != i) {
+        struct kept_span span;
+        const bool repeats = same != NULL && same[i] != i;
+        const bool uses_memo =
+            !repeats && outlives_batch && loop_memo__serves(&state->memo, &state->answers);
+        if (repeats) {
             vector_get(out, same[i], &value);
+        } else if (uses_memo &&
+                   loop_memo__find(&state->memo, params, subplan->set_count, i, &span)) {
+            value = recall(state, span, arena);
         } else {
             TRY(txn_check(ex->cx->txn, ex->cx->diag));
-            TRY(next_runs__tell(&runs, root, i));
+            TRY(next_runs__tell(&runs, state->root, i));
             TRY(set_params(ex, subplan, in, i, arena));
-            TRY(run_once(ex, px, root, arena, &value));
+            TRY(run_once(ex, px, state->root, arena, &value));
+            TRY(uses_memo ? remember(state, px->type, &value) : STATUS_OK);
         }
         vector__set_any(out, i, &value, in->row_count, arena);
     }
@@ -250,7 +293,7 @@ eval_plain(struct execution *ex, const struct px *px, struct subplan_state *stat
            const struct batch *in, struct arena *arena, struct vector *out)
 {
     if (!px->subplan->is_constant) {
-        return eval_correlated(ex, px, state->root, in, arena, out);
+        return eval_correlated(ex, px, state, in, arena, out);
     }
     if (!state->ran) {
         arena_reset(&state->arena);
@@ -400,7 +443,7 @@ px__eval_subplan(struct execution *ex, const struct px *px, const struct batch *
                  struct arena *arena, struct vector *out)
 {
     struct subplan_state *state;
-    TRY(state_of(ex, px->subplan, &state));
+    TRY(state_of(ex, px, &state));
     if (state->failed_run_no == ex->run_no && state->root->has_failed) {
         return exec__report_failure(state->root);
     }

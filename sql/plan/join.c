@@ -209,9 +209,9 @@ make_loop(const struct join_request *request, struct rel *rel_out)
 }
 
 static enum status
-make_filter(const struct join_request *request, struct rel *rel_out)
+make_filter(const struct join_request *request, const struct expr *asked, struct rel *rel_out)
 {
-    const struct conjunct cond = {.expr = request->right->test->asked};
+    const struct conjunct cond = {.expr = asked};
     *rel_out = *request->left;
     rel_out->mask |= request->right->mask;
     return plan__filter(request->pl, &cond, 1, rel_out);
@@ -256,7 +256,7 @@ make_join(const struct join_request *request, const struct path *path, struct re
                                      : make_part_loop(request, path->inner, rel_out);
         break;
     case JOIN_BY_ASKING:
-        status = make_filter(request, rel_out);
+        status = make_filter(request, path->asked, rel_out);
         break;
     }
     TRY(status);

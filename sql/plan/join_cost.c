@@ -325,15 +325,16 @@ join_test(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
     count_leaders(sides, &path);
     price_hash(sides, &path);
     ways_out[0] = path;
-    if (!test->can_ask) {
-        return 1;
+    unsigned count = 1;
+    for (; test != NULL && test->can_ask; test = test->look_up) {
+        path.method = JOIN_BY_ASKING;
+        path.asked = test->asked;
+        path.start = left->start + test->once_cost + test->row_cost;
+        path.cost = left->cost + test->once_cost + left->rows * test->row_cost;
+        path.ordered = left->ordered;
+        ways_out[count++] = path;
     }
-    path.method = JOIN_BY_ASKING;
-    path.start = left->start + test->once_cost + test->row_cost;
-    path.cost = left->cost + test->once_cost + left->rows * test->row_cost;
-    path.ordered = left->ordered;
-    ways_out[1] = path;
-    return 2;
+    return count;
 }
 
 unsigned

@@ -2,6 +2,7 @@
  * the scan of a table.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
+#include "sql/plan/first_rows.h"
 #include "sql/plan/lateral_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -95,6 +96,7 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
         conjuncts__add(pl, &outside, with != NULL ? NULL : expr);
     }
     *conjuncts = outside;
+    query = query__limit_numbered(pl->cx->arena, query, conjuncts);
     TRY(plan__ordered_subquery(pl, query, &child, rel));
     if (rel->ordered == 0) {
         const bool joins = joins_as_ranges(pl, range, query);
@@ -102,7 +104,8 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
                                           query_may_lack_range(pl->query, range_no))
                       : query;
         pl->joined_child = joins ? query : NULL;
-        TRY(plan__child(pl, query, plan__starts_once(pl), &child, &rel->node));
+        TRY(plan__child_for_rows(pl, query, plan__starts_once(pl),
+                                 plan__rows_asked_of_range(pl, conjuncts), &child, &rel->node));
     }
     /* x > ANY (query) is asked for each row, but the query's effects happen once. */
     if ((pl->query->compares_rows || runs_apart) && !pl->runs_once && child.outer.count == 0 &&

@@ -1,11 +1,13 @@
 /* ordered_query.c: a sub-query gets the ORDER BY of the query around it, so that a LIMIT
- * further out ends its work early. The arms of a UNION ALL are then merged.
+ * further out ends its work early. The arms of a UNION are then merged.
  *
  *   FROM (SELECT .. FROM a UNION ALL SELECT .. FROM b) s JOIN c .. ORDER BY s.id LIMIT 9
  *   FROM ((SELECT .. FROM a ORDER BY id) merged with (SELECT .. FROM b ORDER BY id)) s ..
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
+
+#define SORTED_SHARE_MAX 0.25 /* of the rows of a UNION whose arms are merged */
 
 /* The query with an ORDER BY that begins with at least one of `keys`, which name its columns.
  * *count_io says how many. NULL: its own clauses do not allow that. */
@@ -97,23 +99,84 @@ plan_arm(struct planner *pl, const struct query *arm, double rows, struct plan_n
     return STATUS_OK;
 }
 
-enum status
-plan__merge_arms(struct planner *pl, struct plan_node **node_out)
+static enum status
+merge_all(struct planner *pl, double rows, struct plan_node **node_out)
 {
-    const struct query *query = pl->query;
-    const double rows = query->sort_count > 0 ? plan__rows_wanted(pl) : 0;
-    *node_out = NULL;
-    if (rows == 0 || query->set_operation != SET_UNION_ALL || query->recursion != NULL ||
-        pl->plan->node_count > NODES_BEFORE_TRIAL_MAX || query_has_effects(query)) {
-        return STATUS_OK;
-    }
     struct plan_node *left, *right;
-    TRY(plan_arm(pl, query->left, rows, &left));
-    TRY(plan_arm(pl, query->right, rows, &right));
+    TRY(plan_arm(pl, pl->query->left, rows, &left));
+    TRY(plan_arm(pl, pl->query->right, rows, &right));
     struct plan_node *node = *node_out = plan__sort_columns(pl, left);
     node->kind = PLAN_MERGE_APPEND;
     node->right = right;
     node->rows = left->rows + right->rows;
     node->cost = left->cost + right->cost;
     return STATUS_OK;
+}
+
+/* The other columns follow the keys of ORDER BY, so that equal rows are neighbours. Returns NULL
+ * if a column has no order. */
+static const struct query *
+ordered_by_all(struct arena *arena, const struct query *query)
+{
+    struct query *ordered = memcpy(arena_new(arena, struct query), query, sizeof(*query));
+    bool *is_key = arena_array(arena, bool, query->target_count);
+    ordered->sort_keys =
+        arena_array(arena, struct sort_key, query->sort_count + query->target_count);
+    for (unsigned i = 0; i < query->sort_count; i++) {
+        ordered->sort_keys[i] = query->sort_keys[i];
+        is_key[query->sort_keys[i].target_no] = true;
+    }
+    for (unsigned i = 0; i < query->target_count; i++) {
+        if (query->targets[i].expr->type->acts_as->operator_class == 0) {
+            return NULL;
+        }
+        if (!is_key[i]) {
+            ordered->sort_keys[ordered->sort_count++].target_no = i;
+        }
+    }
+    return ordered;
+}
+
+/* The duplicates are not known ahead, so no LIMIT bounds the sort of an arm. A hash table is
+ * cheaper unless most rows need no such sort. */
+static enum status
+merge_distinct(struct planner *pl, double rows, struct plan_node **node_out)
+{
+    const struct query *query = pl->query, *ordered = ordered_by_all(pl->cx->arena, query);
+    struct plan_node *merge;
+    if (ordered == NULL) {
+        return STATUS_OK;
+    }
+    pl->query = ordered;
+    const enum status status = merge_all(pl, rows, &merge);
+    pl->query = query;
+    TRY(status);
+    const double sorted = (starts_early(merge->left) ? 0 : merge->left->rows) +
+                          (starts_early(merge->right) ? 0 : merge->right->rows);
+    if (sorted > merge->rows * SORTED_SHARE_MAX) {
+        return STATUS_OK;
+    }
+    struct plan_node *node = *node_out = plan__filter_above(pl, merge, NULL);
+    node->kind = PLAN_DISTINCT;
+    node->distinct.key_count = node->column_count;
+    node->distinct.keys = arena_array(pl->cx->arena, unsigned, node->column_count);
+    for (unsigned i = 0; i < node->column_count; i++) {
+        node->distinct.keys[i] = i;
+    }
+    return STATUS_OK;
+}
+
+enum status
+plan__merge_arms(struct planner *pl, struct plan_node **node_out)
+{
+    const struct query *query = pl->query;
+    const double rows = query->sort_count > 0 ? plan__rows_wanted(pl) : 0;
+    *node_out = NULL;
+    if (rows == 0 || query->recursion != NULL ||
+        pl->plan->node_count > NODES_BEFORE_TRIAL_MAX || query_has_effects(query)) {
+        return STATUS_OK;
+    }
+    return query->set_operation == SET_UNION_ALL ? merge_all(pl, rows, node_out)
+           : query->set_operation == SET_UNION   ? merge_distinct(pl, rows, node_out)
+                                                 : STATUS_OK;
 }

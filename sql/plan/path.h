@@ -32,7 +32,8 @@ struct path {
     enum join_method method;
     const struct path *left; /* NULL: `right` by itself */
     const struct rel *right;
-    const struct rel *inner; /* JOIN_BY_PART: what runs in the place of `right` */
+    const struct rel *inner;  /* JOIN_BY_PART: what runs in the place of `right` */
+    const struct expr *asked; /* JOIN_BY_ASKING: the condition */
 };
 
 /* A join to be estimated. */

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/plan/first_rows.h"
 #include "sql/plan/lateral_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -170,12 +171,14 @@ plan_input(struct planner *pl, struct rel *rel_out)
     bool reads_rows = query->having == NULL || query->has_aggregates || query->group_count > 0;
     if (query->from_count > 0 && reads_rows) {
         bool is_planned;
+        pl->query = plan__order_by_groups(pl);
         plan__want_order(pl);
         TRY(plan__from_for_window(pl, rel_out, &is_planned));
         if (is_planned) {
             return STATUS_OK;
         }
         TRY(plan__from(pl, rel_out));
+        pl->query = rel_out->ordered > 0 ? pl->query : query; /* no sort is added in vain */
         pl->wants_order = ORDER_ANY;
         return plan__begin_segments(pl, rel_out);
     }

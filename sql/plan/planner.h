@@ -62,6 +62,7 @@ struct part_test {
     bool can_ask;
     double once_cost, row_cost; /* of that condition */
     const struct rel *distinct; /* its rows, each once: may be joined like others; NULL: no */
+    const struct part_test *look_up; /* an IN as an EXISTS that an index serves; or NULL */
 };
 
 /* The side of a LEFT JOIN that may have no row. What it adds to a row depends only on the
@@ -312,7 +313,7 @@ MUST_CHECK enum status plan__limit_scan(struct planner *pl, double rows, struct 
  * early that way. Then rel_io->ordered is above 0, and the node and *child_out are set. */
 MUST_CHECK enum status plan__ordered_subquery(struct planner *pl, const struct query *query,
                                               struct planner *child_out, struct rel *rel_io);
-/* pl->query is a set operation. *node_out: a MERGE_APPEND in the order of its ORDER BY, without
+/* pl->query is a set operation. *node_out: its arms merged in the order of ORDER BY, without
  * its LIMIT; NULL if that is impossible or of no use. */
 MUST_CHECK enum status plan__merge_arms(struct planner *pl, struct plan_node **node_out);
 

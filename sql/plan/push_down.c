@@ -44,9 +44,9 @@ static struct expr *
 put_in(void *arg, const struct expr *expr, unsigned depth)
 {
     const struct descent *down = arg;
-    if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth &&
+        expr->column.range_no == down->range_no) {
         ASSERT(depth == 0);
-        ASSERT(expr->column.range_no == down->range_no);
         return down->into->targets[query__target_of_column(down->into, expr->column.column_no)]
             .expr;
     }
@@ -91,6 +91,7 @@ is_kept_apart_by(const struct query *query, unsigned target_no)
 
 struct question {
     const struct query *into;
+    unsigned range_no; /* of `into` */
     unsigned nodes_added, operation_count;
     bool refused;
     bool needs_groups; /* so it belongs to HAVING */
@@ -122,7 +123,7 @@ ask(void *arg, struct expr *expr, unsigned depth)
             find_with(&question->refused, expr->op.subquery);
         }
     } else if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
-               into->set_operation == SET_NONE) {
+               expr->column.range_no == question->range_no && into->set_operation == SET_NONE) {
         unsigned target_no = query__target_of_column(into, expr->column.column_no);
         question->needs_groups |=
             into->group_count > 0 && !query__is_grouped_by(into, target_no);
@@ -152,11 +153,13 @@ may_fail_by_row(const struct expr *condition)
 
 /* Rows that the condition drops must have no part in those that stay. */
 static bool
-takes(const struct query *query, const struct expr *condition, bool *needs_groups_out)
+takes(const struct query *query, unsigned range_no, const struct expr *condition,
+      bool *needs_groups_out)
 {
     bool is_one_group =
         (query->has_aggregates || query->having != NULL) && query->group_count == 0;
-    struct question question = {.into = query, .needs_groups = is_one_group};
+    struct question question = {
+        .into = query, .range_no = range_no, .needs_groups = is_one_group};
     if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
         query->grouping_set_count > 0 || query->recursion != NULL ||
         query->set_operation == SET_EXCEPT || query->set_operation == SET_EXCEPT_ALL) {
@@ -176,7 +179,7 @@ static const struct query *
 push(struct descent down, const struct query *query, const struct expr *condition)
 {
     bool needs_groups;
-    if (!takes(query, condition, &needs_groups)) {
+    if (!takes(query, down.range_no, condition, &needs_groups)) {
         return NULL;
     }
     struct query *into = arena_new(down.arena, struct query);

@@ -54,6 +54,9 @@ bool query__has_row_tests(const struct query *query); /* among the conditions of
 /* EXISTS (.. WHERE x = outer.y) as (outer.y IN (SELECT x ..)) IS TRUE, whose query runs once.
  * NULL if it reads the outer row in another way, or has sub-queries. */
 struct expr *expr__exists_as_in(struct arena *arena, const struct expr *exists);
+/* x IN (SELECT y ..) as EXISTS (SELECT .. WHERE y = outer.x), which is true for the same rows.
+ * NULL if the condition has another form, or the query cannot take the comparison. */
+struct expr *expr__in_as_exists(struct arena *arena, const struct expr *condition);
 /* They become semi and anti joins of FROM. */
 void query__join_row_tests(struct arena *arena, struct query *query);
 
@@ -91,7 +94,7 @@ unsigned query__target_of_column(const struct query *query, unsigned column_no);
 bool query__is_grouped_by(const struct query *query, unsigned target_no);
 bool query__partitions_all_windows(const struct query *query, const struct expr *expr);
 /* `query`, a range of FROM, with `condition` of the query around it inside: NULL if it has to
- * stay outside. The condition reads no other range. */
+ * stay outside. Columns of other ranges become those of an outer row. */
 const struct query *query__push_down(struct arena *arena, const struct query *query,
                                      unsigned range_no, const struct expr *condition);
 /* `query` without the values that nobody reads: their targets are NULL. `wanted` is by the

@@ -294,6 +294,23 @@ query__join_row_tests(struct arena *arena, struct query *query)
     }
 }
 
+/* ---- an IN whose values are looked up ---- */
+
+struct expr *
+expr__in_as_exists(struct arena *arena, const struct expr *condition)
+{
+    const unsigned range_no = RANGES_MAX - 1; /* stands for the query */
+    const struct row_test test = expr__row_test(condition);
+    if (!in_is_link(&test) || test.query->with_count > 0 ||
+        (expr__mask(condition) >> range_no) != 0) {
+        return NULL;
+    }
+    struct expr *exists = operation(arena, EXPR_EXISTS, 0);
+    exists->op.subquery = (struct query *)query__push_down(
+        arena, test.query, range_no, in_condition(arena, &test, range_no));
+    return exists->op.subquery != NULL ? exists : NULL;
+}
+
 /* ---- an EXISTS that is no join: under OR, or in a target ---- */
 
 /* Puts true in the place of the first link among the conditions, and returns the link. */

@@ -3,6 +3,7 @@
  *
  *   - a hash join of all its rows, once;
  *   - the sub-query as it was written, run again for each row: with an index, or for few rows;
+ *     an IN gives its value to the sub-query, if an index can find it there;
  *   - its rows first, each once, and then a usual join: it may find the others by an index.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
@@ -15,6 +16,8 @@
 #define LOOK_UP_COST 1.3
 #define KEEP_COST 1.5
 #define HASHED_ASKS_MIN 20.0
+/* An IN with far more outer rows than estimated must not read much of its query for each. */
+#define LOOK_UP_SHARE_MAX 0.05
 #define SORTED_ROWS_MAX 2.0
 
 static enum status
@@ -34,6 +37,23 @@ price_asking(struct planner *pl, struct part_test *test)
     } else {
         test->row_cost = RUN_COST + node->cost / 2;
     }
+    return STATUS_OK;
+}
+
+static enum status
+price_looking_up(struct planner *pl, const struct rel *part, struct part_test *test)
+{
+    const double most = part->node->cost * LOOK_UP_SHARE_MAX;
+    const struct expr *exists = test->can_ask && most > RUN_COST
+                                    ? expr__in_as_exists(pl->cx->arena, test->asked)
+                                    : NULL;
+    if (exists == NULL) {
+        return STATUS_OK;
+    }
+    struct part_test *look_up = arena_new(pl->cx->arena, struct part_test);
+    look_up->asked = exists;
+    TRY(price_asking(pl, look_up));
+    test->look_up = look_up->can_ask && look_up->row_cost < most ? look_up : NULL;
     return STATUS_OK;
 }
 
@@ -143,6 +163,7 @@ plan__test(struct planner *pl, const struct from_item *item, const struct conjun
     *test = (struct part_test){
         .kind = item->join, .needs = expr__mask(item->asked), .asked = item->asked};
     TRY(price_asking(pl, test));
+    TRY(price_looking_up(pl, part, test));
     make_distinct(pl, part, conds, test);
     part->test = test;
     return STATUS_OK;
