@@ -294,48 +294,58 @@ set_outer_columns(struct nest_loop_node *loop)
     }
 }
 
-/* False: the values need more than a copy of 1, 4 or 8 bytes. */
-static bool
-give_plain(struct vector *out, unsigned at, const struct vector *from, const uint16_t *rows,
-           unsigned count, struct arena *arena)
+/* The size is a constant in each call, so that a value is copied by one instruction. */
+static inline void
+copy_sized(void *to, const struct vector *from, const uint16_t *rows, unsigned count,
+           size_t size)
 {
-    const unsigned size = physical_size(out->type->physical);
     const unsigned mask = from->is_constant ? 0 : UINT16_MAX;
-    if (size == sizeof(int32_t)) {
-        for (unsigned i = 0; i < count; i++) {
-            ((int32_t *)out->data)[at + i] = ((const int32_t *)from->data)[rows[i] & mask];
-        }
-    } else if (size == sizeof(int64_t)) {
-        for (unsigned i = 0; i < count; i++) {
-            ((int64_t *)out->data)[at + i] = ((const int64_t *)from->data)[rows[i] & mask];
-        }
-    } else if (size == sizeof(uint8_t)) {
-        for (unsigned i = 0; i < count; i++) {
-            ((uint8_t *)out->data)[at + i] = ((const uint8_t *)from->data)[rows[i] & mask];
-        }
-    } else {
-        return false;
+    const uint8_t *data = from->data;
+    for (unsigned i = 0; i < count; i++) {
+        memcpy((uint8_t *)to + i * size, data + (rows[i] & mask) * size, size);
     }
-    for (unsigned i = 0; from->nulls != NULL && i < count; i++) {
-        if (from->nulls[rows[i] & mask]) {
-            vector_nulls(out, BATCH_ROWS_MAX, arena)[at + i] = true;
-            memset((uint8_t *)out->data + (size_t)(at + i) * size, 0, size);
-        }
-    }
-    return true;
 }
 
-/* The same for bytes without NULLs. They are copied into `arena`, unless that is NULL. */
+/* Bytes are borrowed. */
 static void
-give_bytes(struct vector *out, unsigned at, const struct vector *from, const uint16_t *rows,
-           unsigned count, struct arena *arena)
+give_values(struct vector *out, unsigned at, const struct vector *from, const uint16_t *rows,
+            unsigned count, struct arena *arena)
 {
-    const unsigned mask = from->is_constant ? 0 : UINT16_MAX;
-    struct slice *to = (struct slice *)out->data + at;
-    for (unsigned i = 0; i < count; i++) {
-        const struct value value = {.bytes =
-                                        ((const struct slice *)from->data)[rows[i] & mask]};
-        to[i] = arena != NULL ? value__copy(out->type, &value, arena).bytes : value.bytes;
+    const size_t size = physical_size(out->type->physical);
+    uint8_t *to = (uint8_t *)out->data + at * size;
+    if (from->is_constant && vector_is_null(from, 0)) {
+        memset(vector_nulls(out, BATCH_ROWS_MAX, arena) + at, true, count);
+        memset(to, 0, count * size);
+        return;
+    }
+    if (size == sizeof(int32_t)) {
+        copy_sized(to, from, rows, count, sizeof(int32_t));
+    } else if (size == sizeof(int64_t)) {
+        copy_sized(to, from, rows, count, sizeof(int64_t));
+    } else if (size == sizeof(struct slice)) {
+        copy_sized(to, from, rows, count, sizeof(struct slice));
+    } else if (size == sizeof(int16_t)) {
+        copy_sized(to, from, rows, count, sizeof(int16_t));
+    } else {
+        ASSERT(size == sizeof(uint8_t));
+        copy_sized(to, from, rows, count, sizeof(uint8_t));
+    }
+    for (unsigned i = 0; !from->is_constant && from->nulls != NULL && i < count; i++) {
+        if (from->nulls[rows[i]]) {
+            vector_nulls(out, BATCH_ROWS_MAX, arena)[at + i] = true;
+            memset(to + i * size, 0, size);
+        }
+    }
+}
+
+static void
+own_bytes(struct vector *out, unsigned at, unsigned count, struct arena *arena)
+{
+    struct slice *bytes = out->data;
+    for (unsigned i = at; i < at + count; i++) {
+        if (!vector_is_null(out, i)) {
+            bytes[i] = value__copy(out->type, &(struct value){.bytes = bytes[i]}, arena).bytes;
+        }
     }
 }
 
@@ -349,22 +359,9 @@ give_pairs(struct nest_loop_node *loop, const uint16_t *rows, unsigned count)
     unsigned left_count = node->plan->left->column_count;
     for (unsigned c = 0; c < node->plan->column_count; c++) {
         struct vector *out = &node->out.columns[c];
-        if (give_plain(out, node->out.row_count, &loop->pair.columns[c], rows, count, arena)) {
-            continue;
-        }
-        bool is_bytes = out->type->physical == PHYSICAL_BYTES;
-        if (is_bytes && loop->pair.columns[c].nulls == NULL) {
-            give_bytes(out, node->out.row_count, &loop->pair.columns[c], rows, count,
-                       copies && c >= left_count ? arena : NULL);
-            continue;
-        }
-        for (unsigned i = 0; i < count; i++) {
-            struct value value;
-            vector_get(&loop->pair.columns[c], rows[i], &value);
-            if (is_bytes && copies && c >= left_count) {
-                value = value__copy(out->type, &value, arena);
-            }
-            vector__set_any(out, node->out.row_count + i, &value, BATCH_ROWS_MAX, arena);
+        give_values(out, node->out.row_count, &loop->pair.columns[c], rows, count, arena);
+        if (copies && c >= left_count && out->type->physical == PHYSICAL_BYTES) {
+            own_bytes(out, node->out.row_count, count, arena);
         }
     }
     node->out.row_count += count;
