@@ -114,6 +114,7 @@ plan__carry_values(struct planner *pl, const struct conjuncts *left, const struc
             on->list[i].placed ? NULL : with_value(pl, on->list[i].expr, left);
         if (equal != NULL && (expr__mask(equal) & ~right_mask) == 0) {
             conjuncts__add(pl, right, equal);
+            on->list[i].is_implied = true;
         }
     }
 }
@@ -142,6 +143,36 @@ plan__limit_distinct_on(struct planner *pl)
     first->distinct_on_count = 0;
     first->limit = plan__row_count(pl->cx->arena, 1);
     pl->query = first;
+}
+
+void
+plan__drop_fixed_keys(struct planner *pl)
+{
+    const struct query *query = pl->query;
+    if (query->sort_count < 2 || query->set_operation != SET_NONE ||
+        query->distinct_on_count > 0 || query->grouping_set_count > 0 ||
+        query->window_count > 0 || plan__rows_wanted(pl) == 0) {
+        return;
+    }
+    struct conjuncts conds = {0};
+    conjuncts__add(pl, &conds, query->where);
+    struct sort_key *keys = arena_array(pl->cx->arena, struct sort_key, query->sort_count);
+    unsigned count = 0;
+    for (unsigned i = 0; i < query->sort_count; i++) {
+        const struct expr *key = query->targets[query->sort_keys[i].target_no].expr;
+        if (key->kind != EXPR_CONST &&
+            (!is_own_column(key) || known_value(&conds, key) == NULL)) {
+            keys[count++] = query->sort_keys[i];
+        }
+    }
+    if (count > 0 && count < query->sort_count) {
+        struct query *less =
+            memcpy(arena_new(pl->cx->arena, struct query), query, sizeof(*less));
+        less->sort_keys = keys;
+        less->sort_count = count;
+        less->implied_sort_count = 0;
+        pl->query = less;
+    }
 }
 
 /* ---- sets of equal columns ---- */

@@ -7,6 +7,7 @@
 #define HASH_BUILD_COST 1.5
 #define HASH_PROBE_COST 1.2
 #define PAIR_COST 0.1
+#define REPEAT_COST 4.0 /* of an outer row that gets the inner rows of the one before */
 #define TURNED_ROWS_LEAST 10000.0 /* of the right side of a LEFT JOIN that is not hashed */
 #define HALF_FITS 0.5
 #define SINGLE_ROWS_MAX 1.5 /* an estimate below this stands for one row */
@@ -123,6 +124,9 @@ share_of_all_pairs(const struct join_sides *sides)
     double share = 1, share_of_key = 1;
     unsigned key_count = 0;
     for (unsigned i = 0; i < sides->count; i++) {
+        if (sides->conds[i].is_implied) {
+            continue;
+        }
         const uint64_t own = tables_of_key(sides, &sides->conds[i]);
         tables = tables == 0 ? own : tables;
         const bool is_of_key = own != 0 && own == tables;
@@ -252,6 +256,36 @@ price_loop(const struct join_sides *sides, bool depends, struct path *path)
     path->ordered = left->ordered;
 }
 
+/* Do the conditions read only what a row of the first part determines? */
+static bool
+follows_leader(const struct join_sides *sides)
+{
+    uint64_t read = sides->right->depends;
+    for (unsigned i = 0; i < sides->count; i++) {
+        read |= sides->conds[i].mask;
+    }
+    return (read & sides->left->mask & ~sides->left->single) == 0;
+}
+
+/* Neighbouring rows with the same values share one run of the right side. In an ordered path,
+ * the rows of one leader are neighbours, and so are those that agree in the first key. */
+static double
+count_runs(const struct join_sides *sides)
+{
+    const struct path *left = sides->left;
+    const struct query *query = sides->pl->query;
+    if (left->ordered == 0) {
+        return left->rows;
+    }
+    const struct expr *key = query->targets[query->sort_keys[0].target_no].expr;
+    const double runs = follows_leader(sides) ? MIN(left->leaders, left->rows) : left->rows;
+    const double values = sides->count == 1 && (expr__mask(key) & left->mask) != 0 &&
+                                  plan__equated_column(sides->conds[0].expr, key) != NULL
+                              ? plan__distinct_values(sides->pl, key)
+                              : 0;
+    return values > 0 ? MIN(runs, values) : runs;
+}
+
 static bool
 price_index(const struct join_sides *sides, struct path *path)
 {
@@ -268,7 +302,10 @@ price_index(const struct join_sides *sides, struct path *path)
         return false;
     }
     path->start = sides->left->start + look_up;
-    path->cost = sides->left->cost + sides->left->rows * look_up;
+    const double runs = count_runs(sides);
+    const double repeat = MIN(REPEAT_COST + path->rows / MAX(sides->left->rows, 1), look_up);
+    path->look_up = look_up;
+    path->cost = sides->left->cost + runs * look_up + (sides->left->rows - runs) * repeat;
     path->ordered = sides->left->ordered;
     return true;
 }
@@ -297,11 +334,7 @@ static void
 count_leaders(const struct join_sides *sides, struct path *path)
 {
     const struct path *left = sides->left;
-    uint64_t read = sides->right->depends;
-    for (unsigned i = 0; i < sides->count; i++) {
-        read |= sides->conds[i].mask;
-    }
-    const bool is_determined = (read & left->mask & ~left->single) == 0;
+    const bool is_determined = follows_leader(sides);
     const double factor = path->rows / MAX(left->rows, 1);
     path->leaders = MIN(left->leaders * (is_determined ? MIN(factor, 1) : 1), path->rows);
     path->single =

@@ -21,10 +21,9 @@ is_dense(const struct planner *pl, const struct path *path, const struct expr *k
     const struct path *left = path->left;
     const struct rel *right = path->right;
     const double values = plan__distinct_values(pl, key);
-    const double look_up = (path->cost - left->cost) / MAX(left->rows, 1);
     const double pass =
         right->is_leaf ? pl->total_rows[right->range_no] * FETCH_COST : right->node->cost * 2;
-    return pass < MIN(values, left->rows) * look_up;
+    return pass < MIN(values, left->rows) * path->look_up;
 }
 
 /* Behind a condition or a join, the next row may lie any distance ahead. */

@@ -5,17 +5,20 @@
  *   SELECT (SELECT id FROM t ORDER BY id DESC LIMIT 1)
  *
  * A condition may make the search long: it is only done if the same index answers the
- * condition. A UNION ALL counts as indexed if each of its arms is.
+ * condition, or if many rows fit it. A UNION ALL counts as indexed if each of its arms is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
-#include "sql/plan/planner.h"
+#include "sql/plan/access.h"
 #include "sql/plan/rewrite.h"
+
+#define COMMON_SHARE_LEAST 0.05 /* of the rows, for a condition that many fit */
 
 struct ends {
     struct arena *arena;
     const struct query *query;
     const struct table_def *table; /* NULL: FROM is a UNION ALL */
     bool possible;
+    bool fits_many; /* WHERE */
 };
 
 static bool
@@ -74,7 +77,7 @@ has_index(const struct ends *ends, unsigned column_no)
                is_fixed(ends->query->where, index->columns[first].column_no)) {
             first++;
         }
-        if (index->columns[first].column_no == column_no && !read.others &&
+        if (index->columns[first].column_no == column_no && (!read.others || ends->fits_many) &&
             !index_is_inverted(index) && ends->table->indexes[i].condition == NULL) {
             return true;
         }
@@ -234,15 +237,49 @@ reads_whole_union(const struct query *query)
            query->where == NULL;
 }
 
-const struct query *
-query__find_ends(struct arena *arena, const struct query *query)
+/* Only statistics count. A range does not, because its rows often lie together at one end, as
+ * the recent ones do. */
+static double
+known_share(struct planner *pl, const struct expr *condition)
 {
+    if (condition->kind == EXPR_AND) {
+        double share = 1;
+        for (unsigned i = 0; i < condition->arg_count; i++) {
+            share *= known_share(pl, condition->args[i]);
+        }
+        return share;
+    }
+    const struct expr *tested = condition->arg_count > 0 ? condition->args[0] : condition;
+    return plan__column_stats(pl, tested) != NULL && !expr__has_query_inside(condition) &&
+                   (condition->kind != EXPR_FUNC || plan__is_hashable(condition))
+               ? plan__selectivity(pl, condition)
+               : 0;
+}
+
+static bool
+fits_many_rows(const struct planner *pl, const struct table_def *table)
+{
+    if (table == NULL || pl->query->where == NULL) {
+        return false;
+    }
+    struct planner estimator = *pl;
+    double rows = access__table_rows(&estimator, table);
+    estimator.total_rows = &rows;
+    return known_share(&estimator, pl->query->where) >= COMMON_SHARE_LEAST;
+}
+
+const struct query *
+plan__find_ends(const struct planner *pl)
+{
+    struct arena *arena = pl->cx->arena;
+    const struct query *query = pl->query;
     if (!query->has_aggregates || !reads_one_range(query) ||
         !(is_stored_table(&query->ranges[0]) || reads_whole_union(query))) {
         return query;
     }
     const struct range *range = &query->ranges[0];
-    struct ends ends = {arena, query, range->kind == RANGE_TABLE ? range->table : NULL, true};
+    const struct table_def *table = range->kind == RANGE_TABLE ? range->table : NULL;
+    struct ends ends = {arena, query, table, true, fits_many_rows(pl, table)};
     for (unsigned i = 0; i < query->target_count; i++) {
         expr_walk(query->targets[i].expr, 0, visit_aggregate, &ends);
     }

@@ -121,10 +121,25 @@ plan__is_final_order(const struct planner *pl, unsigned ordered)
     return ordered == pl->query->sort_count && gives_rows_as_they_come(pl->query);
 }
 
+/* DISTINCT gives each new row at once. It has at least as many as any target has values. */
+static double
+share_for_distinct(const struct planner *pl, double rows)
+{
+    double values = 1;
+    for (unsigned i = 0; i < pl->query->target_count; i++) {
+        values = MAX(values, plan__distinct_values(pl, pl->query->targets[i].expr));
+    }
+    return MIN(pl->rows_wanted / MIN(values, rows), 1);
+}
+
 double
 plan__share_read(const struct planner *pl, double rows, double leaders, unsigned ordered)
 {
     const struct query *query = pl->query;
+    if (pl->rows_wanted > 0 && query->distinct && query->sort_count == 0 &&
+        !query->has_aggregates && query->group_count == 0 && query->window_count == 0) {
+        return share_for_distinct(pl, rows);
+    }
     if (pl->rows_wanted == 0 || (ordered == 0 && !plan__is_final_order(pl, 0))) {
         return 1;
     }

@@ -80,7 +80,8 @@ order_by_index(struct planner *pl, const struct rel *part, struct path *path_out
     TRY(part->is_leaf ? plan__scan_in_order(pl, part, rel)
                       : loop_part__in_order(pl, part, rel));
     if (rel->ordered > 0) { /* its cost may be that of its first rows only */
-        rel->node->cost = MAX(rel->node->cost, part->node->cost + 1);
+        const double fetches = part->is_leaf ? 0 : part->node->rows * (FETCH_COST - 1);
+        rel->node->cost = MAX(rel->node->cost, part->node->cost + fetches + 1);
         *path_out = path__of_rel(rel);
         if (pl->may_segment && rel->node->filter != NULL) {
             path_out->start = MIN(rel->node->cost - part->node->cost, RISK_COST);

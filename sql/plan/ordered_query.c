@@ -113,8 +113,8 @@ merge_all(struct planner *pl, double rows, struct plan_node **node_out)
     return STATUS_OK;
 }
 
-/* The other columns follow the keys of ORDER BY, so that equal rows are neighbours. Returns NULL
- * if a column has no order. */
+/* The other columns follow the keys of ORDER BY, so that equal rows are neighbours. Returns
+ * NULL if a column has no order. */
 static const struct query *
 ordered_by_all(struct arena *arena, const struct query *query)
 {

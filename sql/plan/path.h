@@ -32,7 +32,8 @@ struct path {
     enum join_method method;
     const struct path *left; /* NULL: `right` by itself */
     const struct rel *right;
-    const struct rel *inner;  /* JOIN_BY_PART: what runs in the place of `right` */
+    const struct rel *inner; /* JOIN_BY_PART: what runs in the place of `right` */
+    double look_up; /* JOIN_BY_INDEX, JOIN_BY_PART: the cost of one run of the right side */
     const struct expr *asked; /* JOIN_BY_ASKING: the condition */
 };
 

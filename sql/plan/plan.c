@@ -782,9 +782,11 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
+    pl->query = plan__find_ends(pl);
     pl->query = query__measure_below(pl->cx->arena, pl->query);
     plan__drop_unused_joins(pl);
     plan__limit_distinct_on(pl);
+    plan__drop_fixed_keys(pl);
     unsigned with_count = pl->query->with_count;
     if (with_count > 0) {
         pl->with = arena_array(pl->cx->arena, struct with_plan, with_count);

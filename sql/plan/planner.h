@@ -48,6 +48,7 @@ struct conjunct {
     uint64_t inside;
     unsigned set_no; /* from 1: it says that two columns of a set are equal (equal.c) */
     bool placed;
+    bool is_implied; /* by the values of both sides, so it is expected to drop no pair */
 };
 struct conjuncts {
     unsigned count, capacity;
@@ -317,6 +318,10 @@ MUST_CHECK enum status plan__ordered_subquery(struct planner *pl, const struct q
  * its LIMIT; NULL if that is impossible or of no use. */
 MUST_CHECK enum status plan__merge_arms(struct planner *pl, struct plan_node **node_out);
 
+/* ---- min_max.c ---- */
+/* Returns pl->query with min() and max() by an index, if all of its aggregates are such. */
+const struct query *plan__find_ends(const struct planner *pl);
+
 /* ---- segments.c ---- */
 /* Cuts the rows of FROM into segments if they are ordered in part. rel->ordered is then 0. */
 MUST_CHECK enum status plan__begin_segments(struct planner *pl, struct rel *rel);
@@ -468,6 +473,8 @@ void plan__carry_values(struct planner *pl, const struct conjuncts *left,
 
 /* A DISTINCT ON becomes a LIMIT 1 if WHERE leaves one value to each of its keys. */
 void plan__limit_distinct_on(struct planner *pl);
+/* Drops the keys of ORDER BY that have one value, so that an index may serve the others. */
+void plan__drop_fixed_keys(struct planner *pl);
 
 /* ---- arms.c ---- */
 /* Adds what an OR over several ranges says about each of them. */

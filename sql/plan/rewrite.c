@@ -117,7 +117,7 @@ from__has_outer_join(const struct from_item *item)
 static bool
 has_something_to_do(const struct query *query)
 {
-    bool found = query__has_row_tests(query);
+    bool found = query->with_count > 0 || query__has_row_tests(query);
     for (unsigned i = 0; i < query->range_count; i++) {
         enum range_kind kind = query->ranges[i].kind;
         found = found || kind == RANGE_SUBQUERY || kind == RANGE_WITH;
@@ -126,28 +126,6 @@ has_something_to_do(const struct query *query)
         found = found || from__has_outer_join(query->from[i]);
     }
     return found;
-}
-
-/* A query of the own WITH list that is named once is a sub-query where it is named, unless it
- * has effects or is MATERIALIZED. Columns of outer queries are as far away from both places. */
-static void
-place_with(struct query *query)
-{
-    for (unsigned r = 0; r < query->range_count; r++) {
-        struct range *range = &query->ranges[r];
-        for (unsigned i = 0; range->kind == RANGE_WITH && i < query->with_count; i++) {
-            struct with_query *with = query->with[i];
-            if (with == range->with && with->use_count == 1 && with->rows != WITH_ROWS_KEPT &&
-                !with->is_recursive && !with->changes && with->query->reads_only &&
-                !query__is_volatile(with->query)) {
-                range->kind = RANGE_SUBQUERY;
-                range->subquery = with->query;
-                range->with = NULL;
-                range->is_unlocked = true;
-                with->use_count = 0;
-            }
-        }
-    }
 }
 
 static void
@@ -203,7 +181,7 @@ expr__duplicate(struct arena *arena, const struct expr *expr)
 static void
 rewrite(struct arena *arena, struct query *query)
 {
-    place_with(query);
+    query__place_with(arena, query);
     for (unsigned i = 0; i < query->range_count; i++) {
         if (query->ranges[i].kind == RANGE_SUBQUERY) {
             rewrite(arena, query->ranges[i].subquery);
@@ -223,10 +201,10 @@ query__rewrite(struct arena *arena, const struct query *query)
 {
     query = query__move_having(arena, query__balance_union(arena, query));
     if (!has_something_to_do(query)) {
-        return query__find_ends(arena, query);
+        return query;
     }
     const struct tree_copy copy = {.arena = arena, .replace = replace_nothing};
     struct query *ours = query_copy(&copy, query, 0);
     rewrite(arena, ours);
-    return query__find_ends(arena, ours);
+    return ours;
 }

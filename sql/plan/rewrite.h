@@ -19,6 +19,12 @@ const struct query *query__rewrite(struct arena *arena, const struct query *quer
 /* A long chain of UNIONs becomes a balanced tree with the same arms in the same order. */
 const struct query *query__balance_union(struct arena *arena, const struct query *query);
 
+/* ---- place_with.c ---- */
+/* May the query be planned anew for each range that names it? */
+bool with__may_inline(const struct with_query *with);
+/* Such queries of the own WITH list become sub-queries. Changes `query` at any depth. */
+void query__place_with(struct arena *arena, struct query *query);
+
 /* ---- pull_up.c ---- */
 /* Sub-queries of FROM that only filter, join and compute become part of `query`, which is
  * changed. */
@@ -50,7 +56,7 @@ struct expr *row_test__compare(struct arena *arena, const struct row_test *test,
 /* Are the query's rows just those of its FROM that pass its WHERE, in whatever order and
  * number? */
 bool row_test__is_plain(const struct row_test *test);
-bool query__has_row_tests(const struct query *query); /* among the conditions of WHERE */
+bool query__has_row_tests(const struct query *query); /* in WHERE, or an inner join's ON */
 /* EXISTS (.. WHERE x = outer.y) as (outer.y IN (SELECT x ..)) IS TRUE, whose query runs once.
  * NULL if it reads the outer row in another way, or has sub-queries. */
 struct expr *expr__exists_as_in(struct arena *arena, const struct expr *exists);
@@ -84,10 +90,6 @@ uint64_t expr__null_with(const struct expr *expr);
 bool query__locks_range(const struct query *query, const struct range *range);
 /* Sub-queries of FROM that were not pulled up lock their rows themselves. */
 void query__pass_locks(struct query *query);
-
-/* ---- min_max.c ---- */
-/* min() and max() by an index, if all aggregates of the query are such. */
-const struct query *query__find_ends(struct arena *arena, const struct query *query);
 
 /* ---- push_down.c ---- */
 unsigned query__target_of_column(const struct query *query, unsigned column_no);

@@ -51,10 +51,21 @@ has_row_test(struct expr *expr)
     return found;
 }
 
+static bool
+has_test_in_on(const struct from_item *item)
+{
+    return item->is_join && ((item->join == JOIN_INNER && has_row_test(item->on)) ||
+                             has_test_in_on(item->left) || has_test_in_on(item->right));
+}
+
 bool
 query__has_row_tests(const struct query *query)
 {
-    return has_row_test(query->where);
+    bool found = has_row_test(query->where);
+    for (unsigned i = 0; !found && i < query->from_count; i++) {
+        found = has_test_in_on(query->from[i]) && !query_has_effects(query);
+    }
+    return found;
 }
 
 /* ---- may it? ---- */
@@ -261,6 +272,21 @@ join_tests(const struct site *site)
     *site->condition = rest->arg_count > 1 ? rest : rest->arg_count == 1 ? rest->args[0] : NULL;
 }
 
+/* The ON of an inner join is a WHERE for its rows. */
+static void
+join_tests_of_on(struct arena *arena, struct query *query, struct from_item **place)
+{
+    struct from_item *item = *place;
+    if (!item->is_join) {
+        return;
+    }
+    join_tests_of_on(arena, query, &item->left);
+    join_tests_of_on(arena, query, &item->right);
+    if (item->join == JOIN_INNER && has_row_test(item->on) && !query_has_effects(query)) {
+        join_tests(&(struct site){arena, query, place, &item->on});
+    }
+}
+
 /* FROM as one item; of UPDATE and DELETE with the table that is changed. */
 static void
 join_all(struct arena *arena, struct query *query)
@@ -290,6 +316,7 @@ query__join_row_tests(struct arena *arena, struct query *query)
     bool has_rows = query->from_count > 0 || query->table != NULL;
     if (query__has_row_tests(query) && has_rows && query->current_of == NULL) {
         join_all(arena, query);
+        join_tests_of_on(arena, query, &query->from[0]);
         join_tests(&(struct site){arena, query, &query->from[0], &query->where});
     }
 }

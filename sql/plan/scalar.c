@@ -222,7 +222,8 @@ plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subque
     }
     unsigned round_scans_before = pl->plan->round_scan_count;
     unsigned row_locks_before = pl->plan->row_lock_count;
-    TRY(plan__child(pl, query, false, &child, &subplan->root));
+    const double rows = expr->kind == EXPR_EXISTS && !query_has_effects(query) ? 1 : 0;
+    TRY(plan__child_for_rows(pl, query, false, rows, &child, &subplan->root));
     if (expr->kind == EXPR_EXISTS) {
         plan__pace(pl, &subplan->root);
     }

@@ -1,5 +1,6 @@
 /* unused_join.c: a LEFT JOIN to at most one row or group whose columns nobody reads gives
  * each row of its other side once. Views and ORMs have many. The tables are still locked.
+ * A query that drops repeated rows needs no such join to a table, however many rows it finds.
  * As in PostgreSQL, the volatile functions of such a join are not called.
  *
  *   SELECT sale.id FROM sale LEFT JOIN product ON product.id = sale.product
@@ -13,6 +14,7 @@ struct uses {
     int step;
     int counts[RANGES_MAX];
     bool reads_outer_row;
+    bool counts_repeats; /* an aggregate does, having no DISTINCT */
 };
 
 /* expr_visit_fn */
@@ -23,6 +25,7 @@ count_use(void *arg, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
         uses->counts[expr->column.range_no] += uses->step;
     }
+    uses->counts_repeats |= expr->kind == EXPR_AGGREGATE && !expr->op.distinct;
     uses->reads_outer_row |= expr->kind == EXPR_COLUMN && expr->column.level > depth;
 }
 
@@ -99,6 +102,14 @@ finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
     return finds;
 }
 
+static bool
+drops_repeats(const struct query *query, const struct uses *uses)
+{
+    const bool is_grouped = query->has_aggregates || query->group_count > 0;
+    return (is_grouped ? !uses->counts_repeats : query->distinct && query->window_count == 0) &&
+           !query_has_effects(query);
+}
+
 /* `optional` is the side of `join` that may have no row. */
 static bool
 is_unused(struct planner *pl, const struct from_item *join, const struct from_item *optional,
@@ -114,8 +125,9 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
     rest.step = -1;
     expr_walk(join->on, 0, count_use, &rest);
     if (rest.counts[optional->range_no] > 0 ||
-        !(range->kind == RANGE_TABLE ? finds_one_row : finds_one_group)(pl, optional->range_no,
-                                                                        join->on)) {
+        !(range->kind == RANGE_TABLE ? drops_repeats(pl->query, uses) ||
+                                           finds_one_row(pl, optional->range_no, join->on)
+                                     : finds_one_group(pl, optional->range_no, join->on))) {
         return false;
     }
     *uses = rest;

@@ -1,5 +1,6 @@
 /* values.c: conditions with what is known of their values. A plan for one run has constants in
- * the place of parameters. In any plan, the arms of an OR that constants decide are gone.
+ * the place of parameters. In any plan, the arms of an OR or a CASE that constants decide are
+ * gone.
  *
  *   WHERE ($1 IS NULL OR guest = $1) AND ($2 IS NULL OR room = $2)   with 77 and NULL
  *   WHERE guest = 77
@@ -159,6 +160,64 @@ judge(struct planner *pl, struct expr **expr_io, enum truth *truth_out)
     return STATUS_OK;
 }
 
+/* A CASE becomes the result that constants choose, if they do. */
+static enum status
+choose_result(struct planner *pl, struct expr **expr_io)
+{
+    const struct expr *expr = *expr_io;
+    if (expr->kind != EXPR_CASE || expr->op.orders_rows || expr__has_query_inside(expr) ||
+        expr__is_volatile(expr)) {
+        return STATUS_OK;
+    }
+    enum truth truth = TRUTH_NEVER;
+    unsigned no = 0;
+    while (truth == TRUTH_NEVER && no + 1 < expr->arg_count) {
+        struct expr *when = expr->args[no];
+        TRY(give_values(pl, &when));
+        TRY(judge(pl, &when, &truth));
+        no += truth == TRUTH_NEVER ? 2 : 1;
+    }
+    struct expr *result =
+        no < expr->arg_count ? expr->args[no] : expr__null_like(pl->cx->arena, expr);
+    *expr_io = truth != TRUTH_OPEN && result->type == expr->type ? result : *expr_io;
+    return STATUS_OK;
+}
+
+/* Is it `(condition) = true`? A column or a call stays as it is, for an index may have it. */
+static bool
+equals_true(const struct expr *expr)
+{
+    if (expr->arg_count != 2 || expr->args[1]->type != TYPE_BOOL ||
+        expr->args[1]->kind != EXPR_CONST || !plan__is_hashable(expr)) {
+        return false;
+    }
+    const struct expr *tested = expr->args[0];
+    return !expr->args[1]->constant.is_null && expr->args[1]->constant.b &&
+           (tested->kind == EXPR_FUNC
+                ? func_operator_name(tested->op.func) != NULL
+                : tested->kind != EXPR_COLUMN && tested->kind != EXPR_CAST);
+}
+
+/* Uncovers the terms of a condition that stand in a CASE, or are compared with true. */
+static enum status
+uncover_terms(struct planner *pl, struct expr **expr_io)
+{
+    const struct expr *expr;
+    do {
+        expr = *expr_io;
+        *expr_io = equals_true(expr) ? expr->args[0] : *expr_io;
+        TRY(choose_result(pl, expr_io));
+    } while (*expr_io != expr);
+    for (unsigned i = 0;
+         (expr->kind == EXPR_AND || expr->kind == EXPR_OR) && i < expr->arg_count; i++) {
+        struct expr *arg = expr->args[i];
+        TRY(thread_check_stack(pl->cx->diag));
+        TRY(uncover_terms(pl, &arg));
+        *expr_io = expr__with_arg(pl->cx->arena, expr, *expr_io, i, arg);
+    }
+    return STATUS_OK;
+}
+
 /* *expr_io stays the same node if nothing is known. It becomes NULL if it is always true. */
 static enum status
 simplify(struct planner *pl, struct expr **expr_io)
@@ -169,6 +228,7 @@ simplify(struct planner *pl, struct expr **expr_io)
     }
     *expr_io = (struct expr *)plan__inline_calls(pl, *expr_io);
     TRY(give_values(pl, expr_io));
+    TRY(uncover_terms(pl, expr_io));
     const struct expr *lowered = expr_lower_nots(arena, *expr_io);
     if (lowered->kind != EXPR_AND && lowered->kind != EXPR_OR) {
         return STATUS_OK;
@@ -200,6 +260,31 @@ plan__condition(struct planner *pl, const struct expr *expr, const struct expr *
     return STATUS_OK;
 }
 
+/* ORDER BY CASE WHEN $1 = 'day' THEN day END lets the client choose the order. Groups and
+ * windows are found again by their expressions, which therefore stay. */
+static enum status
+choose_sort_keys(struct planner *pl, struct query *query)
+{
+    if (query->limit == NULL || query->has_aggregates || query->group_count > 0 ||
+        query->window_count > 0) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < query->sort_count; i++) {
+        const unsigned no = query->sort_keys[i].target_no;
+        struct expr *key = query->targets[no].expr;
+        TRY(choose_result(pl, &key));
+        if (key == query->targets[no].expr) {
+            continue;
+        }
+        if (query->targets == pl->query->targets) {
+            const size_t size = query->target_count * sizeof(*query->targets);
+            query->targets = memcpy(arena_alloc(pl->cx->arena, size), query->targets, size);
+        }
+        query->targets[no].expr = key;
+    }
+    return STATUS_OK;
+}
+
 /* WHERE is simplified before the rewrites, because it may then reduce outer joins. */
 enum status
 plan__give_values(struct planner *pl)
@@ -208,8 +293,9 @@ plan__give_values(struct planner *pl)
     TRY(query.range_count > 0 && query.table == NULL ? simplify(pl, &query.where) : STATUS_OK);
     TRY(query.limit != NULL ? give_values(pl, &query.limit) : STATUS_OK);
     TRY(query.offset != NULL ? give_values(pl, &query.offset) : STATUS_OK);
-    if (query.where != pl->query->where || query.limit != pl->query->limit ||
-        query.offset != pl->query->offset) {
+    TRY(choose_sort_keys(pl, &query));
+    if (query.targets != pl->query->targets || query.where != pl->query->where ||
+        query.limit != pl->query->limit || query.offset != pl->query->offset) {
         pl->query = memcpy(arena_new(pl->cx->arena, struct query), &query, sizeof(query));
     }
     return STATUS_OK;

@@ -10,6 +10,7 @@
  * columns from that much further away.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
 
 /* NOT MATERIALIZED plans a query for each range that names it, and such queries may name each
  * other: beyond this number their rows are kept. */
@@ -45,12 +46,8 @@ owner_of(struct planner *pl, const struct with_query *with, unsigned *index_out,
 static bool
 is_inlined(struct planner *pl, const struct with_query *with)
 {
-    if (with->rows == WITH_ROWS_KEPT || with->is_recursive || !with->query->reads_only ||
-        query__is_volatile(with->query)) {
-        return false;
-    }
-    return with->use_count == 1 ||
-           (with->rows == WITH_ROWS_NOT_KEPT && pl->plan->inlined_count++ < INLINED_MAX);
+    return with__may_inline(with) &&
+           (with->use_count == 1 || pl->plan->inlined_count++ < INLINED_MAX);
 }
 
 static void
