@@ -97,12 +97,44 @@ window_restart(struct node *node)
     row_sorter__reset(&window->in.sorter);
     row_store__reset(&window->in.store);
     window->in.status = STATUS_OK;
-    window->has_all = window->in.is_stored = false;
+    window->has_all = window->in.is_stored = window->in.has_bad_argument = false;
     window->in.count = 0;
     window->next = window->reached = window->in.first = window->in.end = 0;
 }
 
 /* ---- keeping and sorting ---- */
+
+static bool
+feeds_aggregate(const struct plan_window *plan, unsigned column)
+{
+    bool feeds = false;
+    for (const struct plan_window_call *call = plan->calls;
+         call < plan->calls + plan->call_count; call++) {
+        feeds |= call->filter == (int)column;
+        for (unsigned i = 0; call->aggregate != NULL && i < call->arg_count; i++) {
+            feeds |= call->args[i] == column;
+        }
+    }
+    return feeds;
+}
+
+static enum status
+compute_kept(struct window_node *window, unsigned no, const struct batch *in,
+             struct vector *out)
+{
+    const struct plan_window *plan = window->in.plan;
+    struct execution *ex = window->node.ex;
+    struct arena *arena = &window->input.arena;
+    const enum status status = px__eval(ex, plan->values[no], in, arena, out);
+    if (status == STATUS_OK || !feeds_aggregate(plan, window->in.input_count + no) ||
+        !exec__may_repeat(ex, plan->values, plan->kept_count)) {
+        return status;
+    }
+    diag_clear(ex->cx->diag);
+    window->in.has_bad_argument = true;
+    vector_set_constant(out, plan->values[no]->type, &(struct value){.is_null = true}, arena);
+    return STATUS_OK;
+}
 
 static enum status
 take_batch(struct window_node *window, const struct batch *in)
@@ -114,7 +146,7 @@ take_batch(struct window_node *window, const struct batch *in)
     struct vector *columns = arena_array(arena, struct vector, input_count + plan->kept_count);
     memcpy(columns, in->columns, input_count * sizeof(*columns));
     for (unsigned i = 0; i < plan->kept_count; i++) {
-        TRY(px__eval(window->node.ex, plan->values[i], in, arena, &columns[input_count + i]));
+        TRY(compute_kept(window, i, in, &columns[input_count + i]));
     }
     return plan->is_paced ? row_store__add(&window->in.store, columns, in->row_count)
                           : row_sorter__add(&window->in.sorter, columns, in->row_count);
@@ -371,8 +403,8 @@ static enum status
 end_results(struct window_node *window, unsigned count)
 {
     for (unsigned i = 0; i < window->in.plan->call_count; i++) {
-        TRY(window_call__end_batch(&window->calls[i], &window->in, count,
-                                   &window->node.scratch.arena, &results(window)[i]));
+        TRY(window_call__end_batch(&window->calls[i], &window->in, &window->node, count,
+                                   &results(window)[i]));
     }
     return STATUS_OK;
 }
@@ -432,7 +464,12 @@ give_batch(struct window_node *window)
     TRY(give_input(window, &count));
     begin_results(window, count);
     do {
-        TRY(give_values(window, ALL_CALLS, row, count));
+        const enum status status = give_values(window, ALL_CALLS, row, count);
+        if (UNLIKELY(status != STATUS_OK)) {
+            TRY(row > 0 ? exec__postpone_failure(&window->node, status) : status);
+            window->node.has_failed = true;
+            break;
+        }
         window->next++;
         if (++row < count) {
             find_frame(window);
@@ -453,8 +490,7 @@ give_function(struct window_node *window, unsigned no)
     TRY(window_call__compute_number(call, &window->in));
     TRY(read_ahead(window, (int)no));
     TRY(give_values(window, (int)no, 0, 1));
-    return window_call__end_batch(call, &window->in, 1, &window->node.scratch.arena,
-                                  &results(window)[no]);
+    return window_call__end_batch(call, &window->in, &window->node, 1, &results(window)[no]);
 }
 
 /* As in PostgreSQL, the functions come before the aggregates. */
@@ -463,6 +499,7 @@ give_single_row(struct window_node *window)
 {
     unsigned count;
     begin_results(window, 1);
+    window->node.out.row_count = 1;
     for (unsigned i = 0; i < window->in.plan->call_count; i++) {
         TRY(window->calls[i].plan->aggregate == NULL ? give_function(window, i) : STATUS_OK);
     }
@@ -473,7 +510,6 @@ give_single_row(struct window_node *window)
     TRY(give_values(window, AGGREGATES, 0, 1));
     TRY(give_input(window, &count));
     window->next++;
-    window->node.out.row_count = count;
     return STATUS_OK;
 }
 

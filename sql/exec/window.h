@@ -18,6 +18,9 @@ struct window_rows {
     struct row_sorter sorter; /* of the input's columns, then the kept plan->values */
     unsigned input_count;     /* columns */
     uint32_t count;
+    /* An argument of an aggregate has failed for some row, which may never be wanted. So the
+     * aggregates ignore their kept values, and compute them as they take the rows. */
+    bool has_bad_argument;
     /* Beyond the operator's memory, or if it is paced: the sorted rows, by place. */
     bool is_stored;
     struct row_store store;
@@ -116,8 +119,9 @@ bool window_call__looks_further(const struct window_call *call, struct window_ro
 MUST_CHECK enum status window_call__value(struct window_call *call, struct window_rows *in,
                                           const struct frame *frame, struct arena *arena,
                                           struct value *value_out);
+/* `result` has room for `capacity` rows. If one of them fails, node->out may end before it. */
 MUST_CHECK enum status window_call__end_batch(struct window_call *call, struct window_rows *in,
-                                              unsigned row_count, struct arena *arena,
+                                              struct node *node, unsigned capacity,
                                               struct vector *result);
 void window_call__deinit(struct window_call *call);
 /* Brings the volatile aggregates among all `calls` of the window to the frame, in PostgreSQL's

@@ -74,7 +74,7 @@ read_column(struct window_call *call, const struct window_rows *in,
             const struct picked_rows *picked, unsigned column, struct vector *vector_out)
 {
     struct arena *arena = &call->feed.arena;
-    if (column < in->input_count + in->plan->kept_count) {
+    if (column < in->input_count + (in->has_bad_argument ? 0 : in->plan->kept_count)) {
         rows__gather(picked->rows, column, picked->numbers, picked->count, vector_out, arena);
         return STATUS_OK;
     }
@@ -241,7 +241,7 @@ aggregate_value(struct window_call *call, struct window_rows *in, const struct f
 /* ---- arguments that are taken from one row: they may fail for the others ---- */
 
 /* NULL: the argument is a column of the kept rows. */
-static const struct px *
+static struct px *
 unkept_argument(const struct window_call *call, const struct window_rows *in, unsigned arg_no)
 {
     unsigned column = call->plan->args[arg_no];
@@ -292,31 +292,40 @@ gather_places(struct window_rows *in, const struct px *px, const struct taken_va
 }
 
 enum status
-window_call__end_batch(struct window_call *call, struct window_rows *in, unsigned row_count,
-                       struct arena *arena, struct vector *result)
+window_call__end_batch(struct window_call *call, struct window_rows *in, struct node *node,
+                       unsigned capacity, struct vector *result)
 {
+    struct arena *arena = &node->scratch.arena;
     const struct taken_value *all = (const void *)call->taken.data;
     size_t all_count = call->taken.size / sizeof(*all);
     for (unsigned arg_no = 0; all_count > 0 && arg_no < call->plan->arg_count; arg_no++) {
         struct taken_value taken[BATCH_ROWS_MAX];
         unsigned count = 0;
         for (size_t i = 0; i < all_count; i++) {
-            if (all[i].arg_no == arg_no) {
+            if (all[i].arg_no == arg_no && all[i].row < node->out.row_count) {
                 taken[count++] = all[i];
             }
         }
         if (count == 0) {
             continue;
         }
-        const struct px *px = unkept_argument(call, in, arg_no);
+        struct px *px = unkept_argument(call, in, arg_no);
         struct batch rows = gather_places(in, px, taken, count, arena);
         struct vector values;
         TRY(in->status);
-        TRY(px__eval(call->ex, px, &rows, arena, &values));
-        for (unsigned i = 0; i < count; i++) {
+        const enum status status = exec__eval_good_rows(node, px, &rows, arena, &values);
+        if (status != STATUS_OK) {
+            TRY(rows.row_count == 0 && taken[0].row > 0 ? exec__postpone_failure(node, status)
+                                                        : status);
+        }
+        if (rows.row_count < count) {
+            node->out.row_count = taken[rows.row_count].row;
+            node->has_failed = true;
+        }
+        for (unsigned i = 0; i < rows.row_count; i++) {
             struct value value;
             vector_get(&values, i, &value);
-            vector__set_any(result, taken[i].row, &value, row_count, arena);
+            vector__set_any(result, taken[i].row, &value, capacity, arena);
         }
     }
     return STATUS_OK;
