@@ -4,6 +4,7 @@
  * functions, and sequences are checked when they are used.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/authorize.h"
+#include "sql/bind/rules_internal.h"
 #include "sql/bind/stored.h"
 
 /* The privileges that a query needs on one relation. */
@@ -249,30 +250,41 @@ bind__authorize_child(void *arg, struct query *query)
     }
 }
 
+static bool
+is_exempt(const struct sql_context *cx, const struct table_def *table)
+{
+    return table->id.v == cx->acting.exempt[0] || table->id.v == cx->acting.exempt[1];
+}
+
 static enum status
 authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_locked)
 {
     const struct range *range = &query->ranges[no];
     struct relation_need need;
     bool is_changed = no == 0 && query->table != NULL;
-    const uint32_t *exempt = a->cx->acting.exempt;
-    if (range->table != NULL && exempt[0] != 0) { /* its text must still name the same tables */
-        return range->table->id.v == exempt[0] || range->table->id.v == exempt[1]
-                   ? STATUS_OK
-                   : diag_fail(a->cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                               "relation \"%s\" was concurrently replaced", range->table->name);
+    const struct query *change = is_changed ? query : no == 0 ? query->rows_of : NULL;
+    if (range->table != NULL && a->cx->acting.exempt[0] != 0) {
+        if (is_exempt(a->cx, range->table) && query->view_owner == 0) {
+            return STATUS_OK;
+        }
+        if (!a->has_actions) { /* its text must still name the same tables */
+            return diag_fail(a->cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                             "relation \"%s\" was concurrently replaced", range->table->name);
+        }
     }
     if (range->table == NULL || range->table->as_of != NULL || /* checked at its look-up */
         range->table->is_transition || /* REFRESH compares the old rows of its view: */
         (range->table->kind == RELATION_MATERIALIZED &&
          range->table->id.v == a->cx->refilled.v) ||
         (role_of(a, query) == BOOTSTRAP_ROLE && policy_role_of(a, query) == BOOTSTRAP_ROLE &&
-         query->view == NULL)) {
+         (change == NULL || change->view == NULL))) {
         return STATUS_OK;
     }
 
     if (is_changed) {
         TRY(check_change(a, query, &need));
+    } else if (change != NULL) { /* the privileges are those that the change needs */
+        need.rights = RIGHT_SELECT | (change->kind == QUERY_UPDATE ? RIGHT_UPDATE : 0);
     } else {
         need = new_need(a, query, range->table);
         need.range_no = no;
@@ -284,7 +296,7 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
         TRY(check_need(a, &need));
     }
     const struct query *naming = query; /* the table, maybe below views */
-    for (const struct changed_view *view = is_changed ? query->view : NULL; view != NULL;
+    for (const struct changed_view *view = change != NULL ? change->view : NULL; view != NULL;
          view = view->below) {
         naming = view->query;
     }
@@ -301,6 +313,7 @@ authorize(struct authorizer *a, struct query *query, bool is_locked)
     }
     query->is_authorized = true;
     TRY(thread_check_stack(a->cx->diag));
+    TRY(query->fired_by != NULL ? authorize(a, query->fired_by, false) : STATUS_OK);
     unsigned count =
         query->kind == QUERY_INSERT ? 1 : query->range_count; /* without EXCLUDED */
     for (unsigned i = 0; i < count; i++) {
@@ -332,7 +345,14 @@ enum status
 query_authorize(struct sql_context *cx, struct query *query)
 {
     struct authorizer a = {.cx = cx, .binder = {.cx = cx, .arena = cx->arena}};
-    enum status status = authorize(&a, query, false);
+    TRY(rules__apply(cx, query));
+    const struct rule_steps *steps = query->steps;
+    a.has_actions = steps != NULL && is_exempt(cx, query->table);
+    enum status status = steps == NULL ? authorize(&a, query, false) : STATUS_OK;
+    for (unsigned i = 0; steps != NULL && i < steps->count && status == STATUS_OK; i++) {
+        status = authorize(&a, steps->queries[i], false);
+    }
+    query->is_authorized = true;
     if (status == STATUS_OK && a.refused.id != 0) {
         status = access_refuse(cx, a.refused, ALL_PRIVILEGES);
     }

@@ -31,23 +31,23 @@ close_params(struct binder *b)
     return STATUS_OK;
 }
 
-static enum status
-bind_statement(struct binder *b, const struct ast_statement *statement,
-               struct query **query_out)
+enum status
+bind__statement(struct binder *b, struct scope *parent, const struct ast_statement *statement,
+                struct query **query_out)
 {
     struct diag *diag = b->cx->diag;
     switch (statement->kind) {
     case AST_SELECT:
-        TRY(bind__select(b, NULL, NULL, &statement->select, false, query_out));
+        TRY(bind__select(b, parent, NULL, &statement->select, false, query_out));
         break;
     case AST_INSERT:
-        TRY(bind__insert(b, NULL, &statement->insert, query_out));
+        TRY(bind__insert(b, parent, &statement->insert, query_out));
         break;
     case AST_UPDATE:
-        TRY(bind__update(b, NULL, &statement->update, query_out));
+        TRY(bind__update(b, parent, &statement->update, query_out));
         break;
     case AST_DELETE:
-        TRY(bind__delete(b, NULL, &statement->delete_from, query_out));
+        TRY(bind__delete(b, parent, &statement->delete_from, query_out));
         break;
     case AST_MERGE:
         TRY(bind__merge(b, &statement->merge, query_out));
@@ -69,14 +69,14 @@ static enum status
 bind_whole(struct binder *b, const void *statement, struct query **query_out)
 {
     if (b->params == NULL) {
-        return bind_statement(b, statement, query_out);
+        return bind__statement(b, NULL, statement, query_out);
     }
     const struct bind_params before = *b->params;
     const struct type **given = arena_array(b->arena, const struct type *, before.count + 1);
     for (unsigned i = 0; i < before.count; i++) {
         given[i] = before.types[i];
     }
-    enum status status = bind_statement(b, statement, query_out);
+    enum status status = bind__statement(b, NULL, statement, query_out);
     if (status == STATUS_OK && before.gives_result) {
         status = bind__cast_result(b, *query_out);
     }
@@ -153,8 +153,14 @@ bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
     if (status != STATUS_OK) {
         return wait_for_definitions(&b, status);
     }
-    for (const struct bound_table *table = b.tables; table != NULL; table = table->next) {
-        TRY(table_lock(cx->txn, table->id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+    return bind__lock_tables(&b);
+}
+
+enum status
+bind__lock_tables(const struct binder *b)
+{
+    for (const struct bound_table *table = b->tables; table != NULL; table = table->next) {
+        TRY(table_lock(b->cx->txn, table->id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, b->cx->diag));
     }
     return STATUS_OK;
 }

@@ -54,9 +54,9 @@ MUST_CHECK enum status bind_locked_query(struct sql_context *cx,
                                          struct bind_params *params, struct query **query_out);
 /* The error of an ON CONFLICT whose target fits no index. */
 MUST_CHECK enum status conflict_lacks_arbiter(struct diag *diag);
-/* Checks the current role's privileges and adds its policies, which the planner insists on. A
- * missing privilege is no failure here, because PREPARE succeeds without it: it becomes
- * query->refusal. */
+/* Applies rules, checks the current role's privileges and adds its policies, which the planner
+ * insists on. A missing privilege is no failure here, because PREPARE succeeds without it:
+ * it becomes query->refusal. */
 MUST_CHECK enum status query_authorize(struct sql_context *cx, struct query *query);
 /* Moves the error of cx->diag into cx->arena if it is 42501; else gives NULL. */
 const struct diag *query_take_refusal(struct sql_context *cx);
@@ -110,9 +110,9 @@ const struct table_def *bind_relation_as_type(const struct sql_context *cx,
  * NULL: they can. Views below it are not looked at. */
 const char *bind_view_fault(const struct query *query, bool needs_column);
 #define VIEW_FAULT_FORMAT "Views %s are not automatically updatable."
-/* Which columns can be written through the view? True if any can. */
-bool bind_view_is_updatable(struct sql_context *cx, const struct table_def *view,
-                            bool *columns_out);
+/* catalog_updatable_fn */
+unsigned bind_view_changes(struct sql_context *cx, const struct table_def *view,
+                           unsigned attribute_no, bool with_triggers);
 /* COPY .. FROM .. WHERE, over a row of the table (range 0). */
 MUST_CHECK enum status bind_copy_condition(struct sql_context *cx, const struct ast_expr *ast,
                                            const struct table_def *table,

@@ -168,6 +168,7 @@ struct binder {
     enum reading reading;                 /* see bind_reading.c */
     bool has_second_reading;              /* inside of bind__either_reading() */
     bool seeks_0_6_0_index;               /* see infer_any_arbiters() */
+    bool is_rule_action;                  /* any of its expressions may read OLD and NEW */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
 
@@ -177,6 +178,13 @@ MUST_CHECK enum status bind__no_such_function(struct binder *b, struct scope *sc
 /* 42601 if a name is repeated, or a positional argument follows a named one. */
 MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_expr_list *args,
                                              bool *named_out);
+
+/* ---- bind.c ---- */
+MUST_CHECK enum status bind__statement(struct binder *b, struct scope *parent,
+                                       const struct ast_statement *statement,
+                                       struct query **query_out);
+/* Locks the relations that it has found by name, and may wait. */
+MUST_CHECK enum status bind__lock_tables(const struct binder *b);
 
 /* ---- bind_sample.c ---- */
 MUST_CHECK enum status bind__sample(struct binder *b, struct scope *scope,

@@ -2,6 +2,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/bind/value_row.h"
 #include "sql/bind/written.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/func/func_catalog.h"
@@ -166,17 +167,6 @@ refuse_identity(struct binder *b, const struct column_def *column, const char *b
     return STATUS_INVALID;
 }
 
-static bool
-all_default(const struct ast_select *select, unsigned no)
-{
-    unsigned row = 0;
-    while (row < select->row_count && no < select->rows[row].count &&
-           select->rows[row].items[no]->kind == AST_DEFAULT) {
-        row++;
-    }
-    return row > 0 && row == select->row_count;
-}
-
 static enum status
 refuse_generated(struct binder *b, const struct column_def *column, const char *before,
                  const char *after)
@@ -187,12 +177,20 @@ refuse_generated(struct binder *b, const struct column_def *column, const char *
     return STATUS_INVALID;
 }
 
+/* `row` NULL: the values come from a query. */
+static bool
+is_default(const struct value_row *row, unsigned no)
+{
+    return row != NULL && row->items[no]->kind == AST_DEFAULT;
+}
+
 static enum status
-check_identity(struct binder *b, const struct ast_insert *ast, const struct query *query)
+check_identity(struct binder *b, const struct ast_insert *ast, const struct query *query,
+               const struct value_row *row)
 {
     for (unsigned i = 0; i < query->insert_column_count; i++) {
         const struct column_def *column = &query->table->columns[query->insert_columns[i]];
-        if (column->generated && !all_default(ast->source, i)) {
+        if (column->generated && !is_default(row, i)) {
             return refuse_generated(b, column, "cannot insert a non-DEFAULT value into ", "");
         }
     }
@@ -200,7 +198,7 @@ check_identity(struct binder *b, const struct ast_insert *ast, const struct quer
          i < query->insert_column_count && !ast->overriding_system && !ast->overriding_user;
          i++) {
         const struct column_def *column = &query->table->columns[query->insert_columns[i]];
-        if (column->identity == 'a' && !all_default(ast->source, i)) {
+        if (column->identity == 'a' && !is_default(row, i)) {
             enum status status =
                 refuse_identity(b, column, "cannot insert a non-DEFAULT value into ", "");
             diag_hint(b->cx->diag, "Use OVERRIDING SYSTEM VALUE to override.");
@@ -251,46 +249,16 @@ match_value_count(struct binder *b, const struct ast_insert *ast, struct query *
     return bind__insert_table_columns(b, ast, query);
 }
 
-/* A row of VALUES in which an item such as NEW.* stands once for each of its fields. */
-struct value_row {
-    unsigned count;
-    struct ast_expr **items;
-    struct expr **fields; /* what such an item is at that place; NULL: the row has none */
-};
-
+/* Parts of columns go by the places of the written values. */
 static enum status
 expand_row(struct binder *b, struct scope *scope, const struct ast_insert *insert, unsigned no,
            struct value_row *row)
 {
-    const struct ast_expr_list *list = &insert->source->rows[no];
-    *row = (struct value_row){.count = list->count, .items = list->items};
-    for (unsigned i = 0, at = 0; i < list->count && row->count <= TARGETS_MAX; i++) {
-        const struct ast_expr *ast = bind__star_of_variable(b, scope, list->items[i]);
-        struct row_fields inner;
-        if (ast->kind != AST_FIELD || !ast->op.star) {
-            at++;
-            continue;
-        }
-        TRY(bind__fields(b, scope, ast, &inner));
-        const struct value_row before = *row;
-        row->count = before.count + inner.count - 1;
-        row->items = arena_array(b->arena, struct ast_expr *, row->count + 1);
-        row->fields = arena_array(b->arena, struct expr *, row->count + 1);
-        for (unsigned k = 0; k < row->count; k++) {
-            unsigned from = k < at ? k : k < at + inner.count ? at : k + 1 - inner.count;
-            row->items[k] = before.items[from];
-            row->fields[k] = from == at              ? inner.exprs[k - at]
-                             : before.fields != NULL ? before.fields[from]
-                                                     : NULL;
-        }
-        at += inner.count;
-    }
+    TRY(bind__expand_row(b, scope, &insert->source->rows[no], row));
     for (unsigned i = 0; row->fields != NULL && i < row->count; i++) {
-        if (row->items[i]->kind == AST_DEFAULT ||
-            names_part(insert, i)) { /* they go by places */
-            return diag_fail(
-                b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                ".* in VALUES beside DEFAULT or a part of a column is not supported");
+        if (names_part(insert, i)) {
+            return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             ".* in VALUES beside a part of a column is not supported");
         }
     }
     return STATUS_OK;
@@ -306,8 +274,7 @@ bind_insert_value(struct binder *b, struct scope *scope, const struct query *ins
     if (ast->kind == AST_DEFAULT) {
         TRY(bind_default(b, insert, column_no, value_out));
     } else {
-        *value_out = row->fields != NULL ? row->fields[no] : NULL;
-        TRY(*value_out == NULL ? bind__expr(b, scope, ast, value_out) : STATUS_OK);
+        TRY(bind__row_value(b, scope, row, no, value_out));
         TRY(bind__assign(b, *value_out, column, value_out));
     }
     if (insert->overriding_user && column->identity != 0) {
@@ -368,6 +335,7 @@ bind_insert_values(struct binder *b, struct scope *outer, const struct ast_inser
         for (unsigned i = 0; i < count; i++) {
             TRY(bind_insert_value(b, &scope, insert, &row, i, &rows[r][i]));
         }
+        TRY(check_identity(b, ast, insert, &row));
     }
     insert->source = source;
     if (is_single) {
@@ -461,7 +429,7 @@ static void
 order_volatile_values(struct binder *b, struct query *insert)
 {
     struct query *source = insert->source;
-    bool moves = source->range_count == 0 && !source->has_set_calls;
+    bool moves = source->range_count == 0 && !source->has_set_calls && !b->is_rule_action;
     for (unsigned i = 0; moves && i < insert->insert_column_count; i++) {
         const struct expr *value = source->targets[i].expr;
         moves = !expr__is_volatile(value) || !expr__has_query_inside(value);
@@ -504,8 +472,8 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
         TRY(bind_insert_values(b, &scope, ast, query));
     } else {
         TRY(bind_insert_select(b, &scope, ast, query));
+        TRY(check_identity(b, ast, query, NULL));
     }
-    TRY(check_identity(b, ast, query));
     TRY(bind__join_insert(b, &scope, ast));
     query->view = view;
     TRY(bind_other_defaults(b, query));
@@ -551,7 +519,7 @@ bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_inser
         TRY(bind__set_part(b, scope, &part, &table->columns[no], whole, &values[no]));
     }
     TRY(bind__refuse_set_calls(b, scope, set_calls, "MERGE"));
-    TRY(check_identity(b, ast, &insert));
+    TRY(check_identity(b, ast, &insert, row));
     if (bind__is_only_shown(b)) {
         action->assignments = arena_array(b->arena, struct assignment, row->count + 1);
         for (unsigned i = 0; i < row->count; i++) {

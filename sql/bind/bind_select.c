@@ -2,6 +2,7 @@
 #include "base/release.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/bind/value_row.h"
 
 struct query *
 bind__new_query(struct binder *b, enum query_kind kind)
@@ -363,7 +364,10 @@ bind_value_rows(struct binder *b, struct scope *scope, const struct ast_select *
     range->row_count = ast->row_count;
     range->rows = arena_array(b->arena, struct expr **, ast->row_count);
     for (unsigned r = 0; r < ast->row_count; r++) {
-        const struct ast_expr_list *row = &ast->rows[r];
+        struct value_row expanded, *row = &expanded;
+        TRY(bind__expand_row(b, scope, &ast->rows[r], row));
+        TRY(check_target_count(b, row->count));
+        range->column_count = r == 0 ? row->count : range->column_count;
         if (row->count != range->column_count) {
             int position = row->count > 0 ? row->items[0]->position : 0;
             return bind__fail_at(b, position,
@@ -372,7 +376,7 @@ bind_value_rows(struct binder *b, struct scope *scope, const struct ast_select *
         }
         range->rows[r] = arena_array(b->arena, struct expr *, row->count);
         for (unsigned c = 0; c < row->count; c++) {
-            TRY(bind__expr(b, scope, row->items[c], &range->rows[r][c]));
+            TRY(bind__row_value(b, scope, row, c, &range->rows[r][c]));
         }
     }
     return STATUS_OK;
@@ -404,12 +408,10 @@ bind_values(struct binder *b, struct scope *scope, const struct ast_select *ast)
 {
     struct query *query = scope->query;
     query->kind = QUERY_VALUES;
-    struct range range = {
-        .kind = RANGE_VALUES, .alias = "*VALUES*", .column_count = ast->rows[0].count};
-    TRY(check_target_count(b, range.column_count));
-    range.columns = arena_array(b->arena, struct range_column, range.column_count);
+    struct range range = {.kind = RANGE_VALUES, .alias = "*VALUES*"};
     scope->clause = CLAUSE_VALUES;
     TRY(bind_value_rows(b, scope, ast, &range));
+    range.columns = arena_array(b->arena, struct range_column, range.column_count);
     TRY(find_value_types(b, &range));
     unsigned range_no = bind__add_range(b, query, &range);
     bind__add_from(b, query, bind__leaf(b, range_no));

@@ -2,13 +2,15 @@
  *
  * Range 0 of the statement is the table below all views. The names of the view's columns stand
  * for expressions over that range, and the conditions of the views join WHERE and the checks of
- * new rows. The planner sees a change of a table. A view with an INSTEAD OF trigger for the
- * statement stands in for that table.
+ * new rows. The planner sees a change of a table. A view with an INSTEAD OF trigger or an
+ * INSTEAD rule for the statement stands in for that table.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/rules_internal.h"
 #include "sql/bind/written.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/func/func_catalog.h"
 
 /* Of a column with those of lower views put in. This bounds its depth for walks of the tree. */
 #define COLUMN_NODES_MAX 1000U
@@ -67,8 +69,15 @@ check_updatable(struct binder *b, enum query_kind kind, const struct table_def *
 {
     const struct change_words *words = &change_words[kind];
     const char *fault = bind_view_fault(query, kind != QUERY_DELETE);
+    const struct rule_def *first = rules__next(b->cx, view->rules, kind);
+    for (const struct rule_def *rule = first; rule != NULL;
+         rule = rules__next(b->cx, rule->next, kind)) {
+        fault = rule->is_instead ? "with conditional DO INSTEAD rules" : fault;
+    }
     if (fault == NULL) {
-        return STATUS_OK;
+        return first == NULL ? STATUS_OK
+                             : rules__refuse(b, "a DO ALSO rule on a view that is updated "
+                                                "automatically is not supported");
     }
     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
               "cannot %s view \"%s\"", words->verb, view->name);
@@ -81,8 +90,14 @@ check_updatable(struct binder *b, enum query_kind kind, const struct table_def *
 }
 
 static bool
-has_instead_trigger(const struct table_def *view, enum query_kind kind)
+takes_change_itself(const struct binder *b, const struct table_def *view, enum query_kind kind)
 {
+    for (const struct rule_def *rule = rules__next(b->cx, view->rules, kind); rule != NULL;
+         rule = rules__next(b->cx, rule->next, kind)) {
+        if (rule_replaces(rule)) {
+            return true;
+        }
+    }
     unsigned event = kind == QUERY_INSERT   ? TRIGGER_INSERT
                      : kind == QUERY_UPDATE ? TRIGGER_UPDATE
                                             : TRIGGER_DELETE;
@@ -115,7 +130,7 @@ count_node(void *arg, struct expr *expr, unsigned depth)
 
 static enum status
 resolve(struct binder *b, enum query_kind kind, const struct table_def *def,
-        const struct query *query, bool with_triggers, const struct changed_view **view_out)
+        const struct query *query, const struct changed_view **view_out)
 {
     struct changed_view *view = arena_new(b->arena, struct changed_view);
     *view = (struct changed_view){.def = def, .query = query};
@@ -124,9 +139,8 @@ resolve(struct binder *b, enum query_kind kind, const struct table_def *def,
     TRY(check_updatable(b, kind, def, query));
     const struct range *from = &query->ranges[0];
     view->table = from->table;
-    if (from->kind == RANGE_SUBQUERY &&
-        !(with_triggers && has_instead_trigger(from->table, kind))) {
-        TRY(resolve(b, kind, from->table, from->subquery, with_triggers, &view->below));
+    if (from->kind == RANGE_SUBQUERY && !takes_change_itself(b, from->table, kind)) {
+        TRY(resolve(b, kind, from->table, from->subquery, &view->below));
         view->table = view->below->table;
     }
     struct substitution substitution = {b, view->below};
@@ -151,11 +165,11 @@ enum status
 bind__open_changed_view(struct binder *b, struct query *change, const struct table_def *view)
 {
     struct query *query;
-    if (bind__is_only_shown(b) || has_instead_trigger(view, change->kind)) {
+    if (bind__is_only_shown(b) || takes_change_itself(b, view, change->kind)) {
         return STATUS_OK;
     }
     TRY(bind__view(b, NULL, view, &query));
-    return resolve(b, change->kind, view, query, true, &change->view);
+    return resolve(b, change->kind, view, query, &change->view);
 }
 
 static void
@@ -294,22 +308,64 @@ bind__view_conditions(struct binder *b, struct query *change)
     return STATUS_OK;
 }
 
-bool
-bind_view_is_updatable(struct sql_context *cx, const struct table_def *view, bool *columns_out)
+/* The changes that the rules of a relation take, and perhaps its triggers. */
+static unsigned
+changes_taken(const struct table_def *def, bool with_triggers)
+{
+    static const struct {
+        enum rule_event event;
+        unsigned trigger, change;
+    } kinds[] = {{RULE_INSERT, TRIGGER_INSERT, CAN_INSERT},
+                 {RULE_UPDATE, TRIGGER_UPDATE, CAN_UPDATE},
+                 {RULE_DELETE, TRIGGER_DELETE, CAN_DELETE}};
+    unsigned changes = 0;
+    for (unsigned i = 0; i < ARRAY_SIZE(kinds); i++) {
+        bool takes =
+            with_triggers && table_has_trigger(def, TRIGGER_INSTEAD | kinds[i].trigger);
+        for (const struct rule_def *rule = def->rules; rule != NULL; rule = rule->next) {
+            takes |= rule->event == kinds[i].event && rule_replaces(rule);
+        }
+        changes |= takes ? kinds[i].change : 0;
+    }
+    return changes;
+}
+
+/* `attribute_no` 0: no column can be written, so only DELETE passes through. */
+static unsigned
+changes_of_column(const struct table_def *view, const struct query *query,
+                  unsigned attribute_no, bool with_triggers)
+{
+    const unsigned own = changes_taken(view, with_triggers);
+    if (bind_view_fault(query, false) != NULL) {
+        return own;
+    }
+    const struct range *from = &query->ranges[0];
+    const struct expr *expr = attribute_no > 0 ? query->targets[attribute_no - 1].expr : NULL;
+    const unsigned below =
+        expr != NULL && is_plain_column(expr) ? expr->column.column_no + 1 : 0;
+    unsigned passed = below > 0 ? CAN_INSERT | CAN_UPDATE | CAN_DELETE : CAN_DELETE;
+    if (from->kind == RANGE_SUBQUERY) {
+        passed &= changes_of_column(from->table, from->subquery, below, with_triggers);
+    }
+    return own | passed;
+}
+
+unsigned
+bind_view_changes(struct sql_context *cx, const struct table_def *view, unsigned attribute_no,
+                  bool with_triggers)
 {
     struct diag ignored;
     struct sql_context quiet = *cx;
     struct binder b = {.cx = &quiet, .arena = cx->arena};
     struct query *query;
-    const struct changed_view *changed = NULL;
-    bool any = false;
     diag_clear(&ignored);
     quiet.diag = &ignored;
-    bool is_simple = bind__view(&b, NULL, view, &query) == STATUS_OK &&
-                     resolve(&b, QUERY_DELETE, view, query, false, &changed) == STATUS_OK;
-    for (unsigned i = 0; i < view->column_count; i++) {
-        columns_out[i] = is_simple && is_plain_column(changed->columns[i]);
-        any |= columns_out[i];
+    if (bind__view(&b, NULL, view, &query) != STATUS_OK) {
+        return changes_taken(view, with_triggers);
     }
-    return any;
+    unsigned changes = changes_of_column(view, query, attribute_no, with_triggers);
+    for (unsigned no = 1; attribute_no == 0 && no <= view->column_count; no++) {
+        changes |= changes_of_column(view, query, no, with_triggers);
+    }
+    return changes;
 }

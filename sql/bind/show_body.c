@@ -168,12 +168,11 @@ show_rows(struct shower *s, const struct ast_select *ast, const struct query *in
         buf_append_text(s->out, " VALUES ");
     }
     for (unsigned row = 0; row < ast->row_count; row++) {
-        const struct ast_expr_list *written = &ast->rows[row];
+        struct ast_expr *const *items = written__find(s->notes, &ast->rows[row])->items;
         buf_append_text(s->out, row == 0 ? "(" : ", (");
         for (unsigned i = 0; i < count; i++) {
             buf_append_text(s->out, i == 0 ? "" : insert->has_values_row ? ", " : ",");
-            TRY(show_value(s, written->count == count ? written->items[i] : NULL,
-                           inserted_value(insert, row, i)));
+            TRY(show_value(s, items[i], inserted_value(insert, row, i)));
         }
         buf_append_text(s->out, ")");
     }
@@ -355,7 +354,7 @@ static enum status
 show_merge_insert(struct shower *s, const struct ast_insert *ast,
                   const struct merge_action *action)
 {
-    const struct ast_expr_list *written = ast->source->rows;
+    struct ast_expr *const *items = written__find(s->notes, ast->source->rows)->items;
     const unsigned count = action->assignment_count;
     unsigned *columns = arena_array(s->cx->arena, unsigned, count + 1);
     for (unsigned i = 0; i < count; i++) {
@@ -369,7 +368,7 @@ show_merge_insert(struct shower *s, const struct ast_insert *ast,
     }
     show__new_line(s, 5, "VALUES (");
     for (unsigned i = 0; i < count; i++) {
-        const struct ast_expr *item = written->count == count ? written->items[i] : NULL;
+        const struct ast_expr *item = items[i];
         buf_append_text(s->out, i == 0 ? "" : ", ");
         TRY(show_value(s, item,
                        inserted_place(ast, i) != NULL ? bound_of(s, item)
@@ -431,8 +430,8 @@ show_change(struct shower *s, const struct ast_statement *ast, const struct quer
     return show__returning(s, query, s->frames->outer != NULL);
 }
 
-static enum status
-show_statement(struct shower *s, const struct ast_statement *ast, const struct query *query)
+enum status
+show__statement(struct shower *s, const struct ast_statement *ast, const struct query *query)
 {
     bool is_return = s->form == EXPR_TEXT_LINE;
     if (query->table == NULL && !is_return) {
@@ -453,7 +452,7 @@ show_statement(struct shower *s, const struct ast_statement *ast, const struct q
 enum status
 show__with_change(struct shower *s, const struct with_query *with)
 {
-    return show_statement(s, written__find(s->notes, with)->statement, with->query);
+    return show__statement(s, written__find(s->notes, with)->statement, with->query);
 }
 
 enum status
@@ -468,7 +467,7 @@ body_statement_show(struct sql_context *cx, const struct body_statement *stateme
                        .notes = statement->notes,
                        .indent = 1,
                        .shown = true};
-    TRY(show_statement(&s, statement->ast, statement->query));
+    TRY(show__statement(&s, statement->ast, statement->query));
     return s.shown ? STATUS_OK
                    : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                                "this query is not supported in an unquoted SQL function body");

@@ -107,6 +107,7 @@ MUST_CHECK enum status show__with(struct shower *s, const struct query *query);
 /* RETURNING. `names_matter`: somebody can ask for its columns. */
 MUST_CHECK enum status show__returning(struct shower *s, const struct query *change,
                                        bool names_matter);
+MUST_CHECK enum status show__named_query(struct shower *s, const struct query *query);
 /* For columns whose names nobody can ask for. */
 MUST_CHECK enum status show__query(struct shower *s, const struct query *query);
 
@@ -142,6 +143,8 @@ const struct query *show__quantified_query(const struct expr *expr);
 MUST_CHECK enum status show__quantified(struct shower *s, const struct expr *expr);
 
 /* ---- show_body.c ---- */
+MUST_CHECK enum status show__statement(struct shower *s, const struct ast_statement *ast,
+                                       const struct query *query);
 /* The INSERT, UPDATE or DELETE of a WITH query. */
 MUST_CHECK enum status show__with_change(struct shower *s, const struct with_query *with);
 void show__parameter(struct shower *s, const struct expr *expr);

@@ -866,6 +866,12 @@ show__returning(struct shower *s, const struct query *change, bool names_matter)
 }
 
 enum status
+show__named_query(struct shower *s, const struct query *query)
+{
+    return show_query(s, query, &(struct place){.names_matter = true});
+}
+
+enum status
 show__query(struct shower *s, const struct query *query)
 {
     return show_query(s, query, &(struct place){.names_matter = s->form == EXPR_TEXT_STORED});

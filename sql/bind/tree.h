@@ -419,6 +419,16 @@ struct merge_action {
 
 struct variable_field;
 
+/* The statements that run, in this order, for a change of a relation with rules. What is left
+ * of that change is one of them. */
+struct rule_steps {
+    unsigned count;
+    struct query **queries;
+    const struct query *counted; /* gives the number in the command tag; NULL: that is 0 */
+    /* Gives the rows of RETURNING. Without that clause it is the last SELECT, or NULL. */
+    const struct query *answering;
+};
+
 /* show_query.c writes each field of a SELECT, for views are kept as text. */
 struct query {
     enum query_kind kind;
@@ -496,6 +506,11 @@ struct query {
     struct merge_action *actions;
     unsigned returning_count;
     struct target *returning; /* over range 0 (new row; DELETE: old row) and FROM */
+    /* Rules, which query_authorize() applies. No walk enters these. */
+    bool has_met_rules; /* of a whole statement: it or one of its WITH queries has */
+    const struct rule_steps *steps; /* they run in place of this statement; or NULL */
+    struct query *fired_by;         /* of an action: the change whose rule it belongs to */
+    const struct query *rows_of;    /* of a SELECT: range 0 is the target of that change */
     bool reads_only;    /* no change, no lock, no function with effects: may run on a replica */
     const char *effect; /* of a SELECT that is not: "nextval()", "SELECT FOR UPDATE" */
 };

@@ -167,6 +167,8 @@ struct table_def {
     unsigned reference_count; /* foreign keys of any table that refer to this one, by id */
     struct constraint_def *references;
     bool row_security, forces_row_security;
+    bool has_had_rules;              /* pg_class.relhasrules */
+    struct rule_def *rules;          /* sql/catalog/objects/rule.h; a list, by name */
     struct policy_def *policies;     /* sql/catalog/access/policy.h; a list, by name */
     struct trigger_def *triggers;    /* sql/catalog/objects/trigger.h; a list, by name */
     struct table_definition storage; /* kinds of the columns */

@@ -840,6 +840,7 @@ catalog_func_hooks(void)
         .view_definition = view_definition,
         .partition_key = catalog__partition_key_text,
         .trigger_definition = catalog__trigger_text,
+        .rule_definition = catalog__rule_text,
         .identify = catalog_identify,
         .partition_constraint = catalog__partition_constraint_text,
         .partition_member = catalog__partition_member,

@@ -324,6 +324,11 @@ open_query(struct sql_session *session, const struct ast_statement *ast,
         struct query *query = NULL;
         struct plan *plan = NULL;
         TRY(run_plan_query(session, ast, &query, &plan));
+        if (query->steps != NULL && query->steps->count != 1) {
+            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "COPY of a statement is not supported unless its rules make one "
+                             "statement of it");
+        }
         if (query->table != NULL && query->returning_count == 0) {
             return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "COPY query must have a RETURNING clause");

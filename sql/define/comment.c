@@ -4,6 +4,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/large_object.h"
+#include "sql/catalog/objects/rule.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
@@ -36,12 +37,11 @@ static enum status
 find_rule(struct sql_context *cx, const char *name, const struct table_def *view,
           struct comment_place *place)
 {
-    TRY(catalog_rule_id(cx, view->id, name, &place->object));
+    const struct rule_def *rule = rule_by_name(view, name);
+    place->object = rule != NULL ? rule->id.v : 0;
+    TRY(rule != NULL ? STATUS_OK : catalog_rule_id(cx, view->id, name, &place->object));
     place->class_id = CLASS_RULE;
-    return place->object != 0
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                           "rule \"%s\" for relation \"%s\" does not exist", name, view->name);
+    return place->object != 0 ? STATUS_OK : rule_refuse_name(cx, name, view);
 }
 
 static enum status

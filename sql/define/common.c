@@ -136,6 +136,20 @@ check_other_table(struct sql_context *cx, struct object_id written, bool only_in
     return STATUS_OK;
 }
 
+static enum status
+check_other_tables(struct sql_context *cx, const struct query *query, uint32_t object)
+{
+    for (unsigned i = 0; i < query->with_count; i++) {
+        TRY(check_other_tables(cx, query->with[i]->query, object));
+    }
+    for (unsigned i = 0; query->steps != NULL && i < query->steps->count; i++) {
+        TRY(check_other_tables(cx, query->steps->queries[i], object));
+    }
+    return query->table == NULL
+               ? STATUS_OK
+               : check_other_table(cx, query->table->id, query->kind == QUERY_INSERT, object);
+}
+
 /* A statement that called a function goes on writing by the definitions that it began with. Its
  * rows would escape a constraint that the function adds. */
 enum status
@@ -149,13 +163,7 @@ ddl_check_not_being_changed(struct sql_session *session, uint32_t object)
         }
     }
     for (const struct run *run = NULL; (run = run_next_open(session, run)) != NULL;) {
-        const struct query *query = run->unit->query;
-        for (unsigned i = 0; i <= query->with_count; i++) {
-            const struct query *part = i < query->with_count ? query->with[i]->query : query;
-            TRY(part->table == NULL ? STATUS_OK
-                                    : check_other_table(cx, part->table->id,
-                                                        part->kind == QUERY_INSERT, object));
-        }
+        TRY(check_other_tables(cx, run->unit->query, object));
     }
     return STATUS_OK;
 }

@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/pipeline.h"
+#include "sql/exec/spool.h"
 #include "sql/exec/tid_range.h"
 #include "sql/exec/view_look_up.h"
 #include "sql/host.h"
@@ -242,14 +243,16 @@ execution_open(struct sql_context *cx, const struct plan *plan,
     TRY(plan_check_allowed(plan, cx->diag));
     struct execution *ex = execution__make(cx, plan);
     enum status status = lock_tables(ex);
-    if (status == STATUS_OK) {
+    if (status == STATUS_OK && plan->steps == NULL) {
         status = exec__open_node(ex, plan->root, &ex->root);
     }
     if (status != STATUS_OK) {
         execution_close(ex);
         return status;
     }
-    exec__restart(ex->root);
+    if (ex->root != NULL) {
+        exec__restart(ex->root);
+    }
     *execution_out = ex;
     return STATUS_OK;
 }
@@ -262,6 +265,9 @@ execution_next(struct execution *ex, struct batch **batch_out)
         return STATUS_OK;
     }
     TRY(txn_check(ex->cx->txn, ex->cx->diag));
+    if (ex->plan->steps != NULL) {
+        return rule_steps__next(ex, batch_out);
+    }
     if (ex->begun_run_no != ex->run_no) {
         ex->begun_run_no = ex->run_no;
         TRY(tid_range__warn_of_filters(ex, NULL));
@@ -342,6 +348,8 @@ execution_stop(struct execution *ex)
             node->ops->stop(node);
         }
     }
+    spool_delete(ex->answer);
+    ex->answer = NULL;
     ex->late.from = NULL;
     ex->done = true;
 }
@@ -395,7 +403,9 @@ execution_restart(struct execution *ex, struct sql_context *cx)
     execution_stop(ex);
     execution__renew(ex, cx);
     TRY(lock_tables(ex));
-    exec__restart(ex->root);
+    if (ex->root != NULL) {
+        exec__restart(ex->root);
+    }
     ex->done = false;
     return STATUS_OK;
 }

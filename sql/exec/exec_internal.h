@@ -89,6 +89,7 @@ struct execution {
     bool has_tried_chain;
     uint64_t begun_run_no;      /* the last run that was asked for rows */
     struct late_rows late;      /* plan->late */
+    struct spool *answer;       /* of plan->steps; NULL: they have given no row */
     struct plan_counts *counts; /* by operator; NULL: nobody measures */
     struct clock *clock;
     bool done;
@@ -122,6 +123,9 @@ MUST_CHECK enum status exec__remember_failure(struct node *node, enum status sta
 MUST_CHECK enum status exec__report_failure(struct node *node);
 /* One of the scalars has just failed. True: the caller may clear the error, and go on. */
 bool exec__may_repeat(const struct execution *ex, struct px *const *exprs, unsigned count);
+
+/* ---- rule_steps.c: execution_next() of a plan with steps ---- */
+MUST_CHECK enum status rule_steps__next(struct execution *ex, struct batch **batch_out);
 
 /* ---- exec.c ---- */
 MUST_CHECK enum status exec__open_node(struct execution *ex, const struct plan_node *plan,

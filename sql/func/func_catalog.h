@@ -132,6 +132,8 @@ struct func_catalog_hooks {
                                          struct buf *out, bool *found_out);
     enum status (*trigger_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                       struct buf *out, bool *found_out);
+    enum status (*rule_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
+                                   struct buf *out, bool *found_out);
     /* pg_identify_object() and its like. The texts lie in cx->arena. */
     enum status (*identify)(struct sql_context *cx, struct object_address address,
                             struct object_identity *out);

@@ -54,6 +54,9 @@ struct row_taker {
 struct user_function;
 
 struct func_session_hooks {
+    /* Between two statements that rules have made of one: checks foreign keys, runs AFTER
+     * triggers, and lets the same snapshot show the changes so far. */
+    enum status (*end_rule_step)(struct sql_context *cx);
     /* A volatile function without FUNC_REPEATS is about to run. */
     void (*note_unrepeatable)(struct sql_context *cx);
     /* The id of the transaction is given out, so its commit has to last. */

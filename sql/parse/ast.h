@@ -543,6 +543,7 @@ struct ast_drop_kind {
 };
 
 #include "sql/parse/ast_routine.h"
+#include "sql/parse/ast_rule.h"
 #include "sql/parse/ast_trigger.h"
 
 /* ALTER .. OWNER TO of what is no relation. */
@@ -600,6 +601,8 @@ enum ast_alter_kind {
     AST_ALTER_DISABLE_TRIGGER,
     AST_ALTER_ENABLE_ALL_TRIGGERS,
     AST_ALTER_DISABLE_ALL_TRIGGERS,
+    AST_ALTER_ENABLE_RULE, /* `name`. `number`: pg_rewrite.ev_enabled */
+    AST_ALTER_DISABLE_RULE,
     AST_ALTER_REPLICA_IDENTITY, /* `number`: pg_class.relreplident; `name`: the index */
     AST_ALTER_CLUSTER_ON,       /* `name` */
     AST_ALTER_WITHOUT_CLUSTER,
@@ -947,6 +950,7 @@ struct ast_statement {
         struct ast_grant grant;
         struct ast_policy policy;
         struct ast_trigger trigger;
+        struct ast_rule rule;
         struct ast_foreign foreign;
         struct ast_extension extension;
         struct ast_event_trigger event_trigger;

@@ -124,6 +124,9 @@ MUST_CHECK enum status parse__extension_statement(struct reader *reader,
                                                   const PgQuery__Node *node,
                                                   struct ast_statement *statement);
 
+/* pg_query_rule.c; STATUS_NOT_FOUND: the statement is not about a rule. */
+MUST_CHECK enum status parse__rule_statement(struct reader *reader, const PgQuery__Node *node,
+                                             struct ast_statement *statement);
 /* pg_query_policy.c; STATUS_NOT_FOUND: the statement is not about a policy. */
 MUST_CHECK enum status parse__policy_statement(struct reader *reader, const PgQuery__Node *node,
                                                struct ast_statement *statement);

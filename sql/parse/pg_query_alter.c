@@ -101,6 +101,10 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableTrigUser, AST_ALTER_DISABLE_TRIGGER},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableTrigAll, AST_ALTER_ENABLE_ALL_TRIGGERS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableTrigAll, AST_ALTER_DISABLE_ALL_TRIGGERS},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableRule, AST_ALTER_ENABLE_RULE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableAlwaysRule, AST_ALTER_ENABLE_RULE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableReplicaRule, AST_ALTER_ENABLE_RULE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableRule, AST_ALTER_DISABLE_RULE},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ReplicaIdentity, AST_ALTER_REPLICA_IDENTITY},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ClusterOn, AST_ALTER_CLUSTER_ON},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DropCluster, AST_ALTER_WITHOUT_CLUSTER},
@@ -142,6 +146,22 @@ read_add_constraint(struct reader *reader, const PgQuery__Constraint *node,
     return STATUS_OK;
 }
 
+/* As pg_trigger.tgenabled. */
+static char
+enabled_letter(PgQuery__AlterTableType type)
+{
+    switch (type) {
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_EnableAlwaysTrig:
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_EnableAlwaysRule:
+        return 'A';
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_EnableReplicaTrig:
+    case PG_QUERY__ALTER_TABLE_TYPE__AT_EnableReplicaRule:
+        return 'R';
+    default:
+        return 'O';
+    }
+}
+
 static enum status
 read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
                    const char *table_name, struct ast_alter_command *command)
@@ -164,10 +184,8 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
     case AST_ALTER_COLUMN_DEFAULT:
         return parse__expr(reader, node->def, &command->expr);
     case AST_ALTER_ENABLE_TRIGGER:
-        command->number = node->subtype == PG_QUERY__ALTER_TABLE_TYPE__AT_EnableAlwaysTrig ? 'A'
-                          : node->subtype == PG_QUERY__ALTER_TABLE_TYPE__AT_EnableReplicaTrig
-                              ? 'R'
-                              : 'O';
+    case AST_ALTER_ENABLE_RULE:
+        command->number = enabled_letter(node->subtype);
         return STATUS_OK;
     case AST_ALTER_REPLICA_IDENTITY:
         command->number = node->def->replica_identity_stmt->identity_type[0];

@@ -227,11 +227,34 @@ write_plan(struct explainer *e, const struct child_plan *plan)
     e->out->indent = indent;
 }
 
+/* Rules have made these statements of one. */
+static enum status
+explain_steps(struct sql_context *cx, const struct plan *plan, struct explain_options options,
+              struct explain_output *out)
+{
+    if (plan->steps->count == 0 && out->format == EXPLAIN_TEXT) {
+        buf_append_text(&out->text, "Query rewrites to nothing\n");
+    }
+    for (unsigned i = 0; i < plan->steps->count; i++) {
+        if (i > 0) {
+            explain_next_query(out);
+        }
+        TRY(plan_explain(cx, plan->step_plans[i], &options, out));
+        if (options.counts != NULL) {
+            options.counts += plan->step_plans[i]->node_count;
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 plan_explain(struct sql_context *cx, const struct plan *plan,
              const struct explain_options *options, struct explain_output *out)
 {
     TRY(plan_check_allowed(plan, cx->diag));
+    if (plan->steps != NULL) {
+        return explain_steps(cx, plan, *options, out);
+    }
     struct explainer e = {
         .cx = cx,
         .plan = plan,

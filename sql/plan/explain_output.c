@@ -129,6 +129,14 @@ explain_begin(struct explain_output *out)
 }
 
 void
+explain_next_query(struct explain_output *out)
+{
+    explain_close(out, &query_group);
+    buf_append_text(&out->text, out->format == EXPLAIN_TEXT ? "\n" : "");
+    explain_open(out, &query_group);
+}
+
+void
 explain_end(struct explain_output *out)
 {
     explain_close(out, &query_group);

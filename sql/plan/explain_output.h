@@ -25,6 +25,7 @@ struct explain_group {
 };
 
 void explain_begin(struct explain_output *out);
+void explain_next_query(struct explain_output *out); /* rules can make several of one */
 void explain_end(struct explain_output *out);
 void explain_open(struct explain_output *out, const struct explain_group *group);
 void explain_close(struct explain_output *out, const struct explain_group *group);

@@ -449,6 +449,8 @@ struct scanned_index {
 struct plan {
     const struct diag *refusal; /* of query_authorize(); then there are no operators */
     struct plan_node *root;
+    const struct rule_steps *steps; /* of its query; then it has no root, but a plan for each */
+    struct plan **step_plans;
     unsigned late_count;
     struct plan_late *late;
     unsigned node_count, param_count, state_count, subplan_count, with_count, work_count;

@@ -777,6 +777,7 @@ with_old_row(struct arena *arena, const struct query *query)
 static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
+    plan__lock_fired(pl, pl->query->fired_by);
     pl->query = query__heed_unused_with(pl->cx->arena, pl->query);
     pl->query = plan__inline_functions(pl, pl->query);
     TRY(plan__drop_dead_operands(pl));
@@ -822,6 +823,10 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
         plan->refusal = query->refusal;
         *plan_out = plan;
         return STATUS_OK;
+    }
+    if (query->steps != NULL) {
+        *plan_out = plan;
+        return plan__rule_steps(&pl, general);
     }
     enum status status = plan_any(&pl, &plan->root);
     if (status != STATUS_OK) {

@@ -557,3 +557,8 @@ bool plan__own_calls_need_order(const struct plan_node *node);
 /* Returns whether one call in the scalars may advance a sequence that another call uses.
  * Elements of `exprs` may be NULL. */
 bool px__needs_order(struct px *const *exprs, unsigned count);
+
+/* ---- rule_steps.c ---- */
+/* Locks the relation of a change whose rules have fired, and of those that have led to it. */
+void plan__lock_fired(struct planner *pl, const struct query *change);
+MUST_CHECK enum status plan__rule_steps(struct planner *pl, const struct plan *general);

@@ -6,6 +6,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
+#include "sql/bind/stored_rule.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/stamp.h"
@@ -64,8 +65,9 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     catalogs_set_expressions(engine->catalogs, stored_show);
     catalogs_set_index_keys(engine->catalogs, stored_show_index_key);
     catalogs_set_partitions(engine->catalogs, stored_show_partition);
+    catalogs_set_rules(engine->catalogs, stored_rule_show);
     catalogs_set_keys(engine->catalogs, index_key_text);
-    catalogs_set_views(engine->catalogs, stored_show_view, bind_view_is_updatable);
+    catalogs_set_views(engine->catalogs, stored_show_view, bind_view_changes);
     engine->accounting = accounting_new(options->env->clock, options->origin);
     engine->plan_shelf = plan_shelf_new();
     engine->zones = zones_open(vfs_system(), ZONE_DIRECTORY);

@@ -276,16 +276,19 @@ static void
 describe_unit(struct plan_unit *unit)
 {
     const struct query *query = unit->query;
+    unit->has_result = query->table == NULL || query->returning_count > 0;
+    unit->has_rule_rows =
+        !unit->has_result && query->steps != NULL && query->steps->answering != NULL;
+    query = unit->has_rule_rows ? query->steps->answering : query;
     bool changes = query->table != NULL;
     unsigned count = changes ? query->returning_count : query->target_count;
     const struct target *targets = changes ? query->returning : query->targets;
-    unit->has_result = count > 0 || !changes;
     unit->columns = arena_array(&unit->arena, struct sql_column, count + 1);
     for (unsigned i = 0; i < count; i++) {
         if (targets[i].junk || targets[i].hidden) {
             continue;
         }
-        unit->columns[unit->column_count++] =
+        unit->columns[unit->has_result ? unit->column_count++ : unit->rule_column_count++] =
             (struct sql_column){.name = targets[i].name,
                                 .table_id = targets[i].table_id,
                                 .attribute_no = targets[i].attribute_no,

@@ -57,6 +57,9 @@ struct plan_unit {
     unsigned vain_count;      /* of the last such units, how many had no other plan */
     bool is_direct;           /* plan_is_direct(), of the expression of a routine */
     bool has_result;          /* it returns rows, possibly without columns */
+    /* It has none, but the simple protocol gets the rows of a rule's SELECT, with `columns`. */
+    bool has_rule_rows;
+    unsigned rule_column_count;
     unsigned column_count;
     struct sql_column *columns;
     struct sql_column *outputs; /* of the procedure of a CALL; NULL: it has none */

@@ -132,6 +132,9 @@ enum status
 session_check_changed_tables(const struct sql_session *session, struct sql_context *cx,
                              const struct query *query)
 {
+    for (unsigned i = 0; query->steps != NULL && i < query->steps->count; i++) {
+        TRY(session_check_changed_tables(session, cx, query->steps->queries[i]));
+    }
     for (unsigned i = 0; session->transaction.repeatable_read && i <= query->with_count; i++) {
         const struct query *part = i < query->with_count ? query->with[i]->query : query;
         if (changes_rows(part)) {
@@ -447,7 +450,8 @@ static enum status
 pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sql_sink *sink,
      struct sql_result *result)
 {
-    bool has_result = run->unit->has_result;
+    const bool has_rule_rows = run->unit->has_rule_rows && run == &session->script_run;
+    bool has_result = run->unit->has_result || has_rule_rows;
     TRY(row_limit != 0 ? run_pace(run) : STATUS_OK);
     run->earlier_row_count += run->row_count;
     run->row_count = 0; /* the tag counts the rows of this call, as PostgreSQL's does */
@@ -458,7 +462,9 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             TRY(look_at_keys(session, run, result));
             if (has_result && !run->sent_columns) {
                 run->sent_columns = true;
-                sink->columns(sink, run->unit->columns, run->unit->column_count);
+                sink->columns(sink, run->unit->columns,
+                              has_rule_rows ? run->unit->rule_column_count
+                                            : run->unit->column_count);
                 TRY(run->batch == NULL ? check_names(session, run, sink) : STATUS_OK);
             }
             if (run->batch == NULL) {

@@ -677,6 +677,7 @@ session__hooks(void)
     static const struct func_session_hooks hooks = {
         .notice = tell_client,
         .note_shown_id = session__note_shown_id,
+        .end_rule_step = session__end_rule_step,
         .note_unrepeatable = trace_unrepeatable,
         .note_chance = trace_chance,
         .sequence_check = currval_check,

@@ -264,3 +264,6 @@ MUST_CHECK enum status session__export_snapshot(struct sql_context *cx, struct a
                                                 const char **identifier_out);
 MUST_CHECK enum status session__import_snapshot(struct sql_session *session,
                                                 const char *identifier);
+
+/* ---- rule_step.c: for func_session_hooks ---- */
+MUST_CHECK enum status session__end_rule_step(struct sql_context *cx);

@@ -324,9 +324,12 @@ enum status
 shapes_plan_model(struct sql_context *cx, struct sql_prepared *model, struct plan_unit *unit)
 {
     struct shapes *shapes = cx->session->cache.shapes;
-    unit->lifted = lifted_make(cx, model->text, unit->query);
+    /* Rules have copied the literals into other statements. */
+    unit->lifted =
+        unit->query->has_met_rules ? NULL : lifted_make(cx, model->text, unit->query);
     enum status status = plan_query(cx, unit->query, &unit->plan);
-    if (status != STATUS_OK && status != STATUS_CANCELLED) { /* it may need the values */
+    if (status != STATUS_OK && status != STATUS_CANCELLED &&
+        unit->lifted != NULL) { /* it may need the values */
         lifted_undo(unit->lifted);
         unit->lifted = NULL;
         diag_clear(cx->diag);

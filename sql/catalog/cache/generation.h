@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/list.h"
+#include "sql/catalog/objects/rule.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/change.h"
 
@@ -68,6 +69,7 @@ struct catalogs {
     catalog_index_key_fn show_index_key;
     catalog_key_fn show_key;
     catalog_view_fn show_view;
+    catalog_rule_fn show_rule;
     catalog_partition_fn show_partition;
     catalog_updatable_fn view_is_updatable;
     _Atomic(uint64_t) next_version;

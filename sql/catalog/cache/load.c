@@ -370,6 +370,9 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
         (table->def.kind == RELATION_TABLE || table->def.kind == RELATION_VIEW)) {
         status = catalog__load_triggers(cx, table);
     }
+    if (status == STATUS_OK && table->def.has_had_rules) {
+        status = catalog__load_rules(cx, table);
+    }
     if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
         status = catalog__load_inheritance(cx, table);
     }
@@ -402,6 +405,7 @@ table_from_class_row(const struct value *values)
     def->owner = values[COL_PG_CLASS_RELOWNER].u32;
     def->storage.tablespace = values[COL_PG_CLASS_RELTABLESPACE].u32;
     def->of_type.v = values[COL_PG_CLASS_RELOFTYPE].u32;
+    def->has_had_rules = values[COL_PG_CLASS_RELHASRULES].b != 0;
     def->row_security = values[COL_PG_CLASS_RELROWSECURITY].b != 0;
     def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
     def->kind = catalog__kind_of(values);

@@ -34,8 +34,8 @@ struct source_row {
 
 /* The columns that hold stored expressions or queries. */
 static const char *const stored_columns[] = {
-    "adbin",        "conbin",    "indexprs",      "indpred",        "ev_action", "polqual",
-    "polwithcheck", "partexprs", "typdefaultbin", "proargdefaults", "tgqual"};
+    "adbin",   "conbin",       "indexprs",  "indpred",       "ev_action",      "ev_qual",
+    "polqual", "polwithcheck", "partexprs", "typdefaultbin", "proargdefaults", "tgqual"};
 
 /* A value of a composite type has the oid of each field's type. */
 static bool

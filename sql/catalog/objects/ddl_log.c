@@ -205,6 +205,7 @@ add_needs(struct ddl_log *log, uint32_t table_id, const struct value *v)
         {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN, true},
         {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS, true},
         {PG_INDEX_OID, COL_PG_INDEX_INDPRED, true},
+        {PG_REWRITE_OID, COL_PG_REWRITE_EV_QUAL, true},
         {PG_REWRITE_OID, COL_PG_REWRITE_EV_ACTION, true},
         {PG_REWRITE_OID, COL_PG_REWRITE_EV_CLASS, false},
         {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL, true},

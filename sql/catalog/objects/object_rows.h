@@ -68,7 +68,20 @@ MUST_CHECK enum status catalog__delete_constraint(struct sql_context *cx, struct
 /* Sets pg_class.relhastriggers, without which psql looks for no triggers and foreign keys. */
 MUST_CHECK enum status catalog__mark_triggers(struct sql_context *cx, struct object_id table);
 
+/* ---- rule.c, text/rule_text.c ---- */
+MUST_CHECK enum status catalog__load_rules(struct sql_context *cx, struct cached_table *table);
+/* A rule without an id gets one. `needs` NULL: its rows of pg_depend are there already. */
+MUST_CHECK enum status catalog__add_rule_rows(struct sql_context *cx,
+                                              const struct rule_def *rule,
+                                              const struct buf *needs);
+MUST_CHECK enum status catalog__rule_text(struct sql_context *cx, uint32_t oid, bool pretty,
+                                          struct buf *out, bool *found_out);
+
 /* ---- trigger.c, text/trigger_text.c ---- */
+/* The relation of a trigger or a rule. A pretty text has its schema only if that is needed. */
+MUST_CHECK enum status catalog__append_owning_table(struct sql_context *cx,
+                                                    const struct table_def *table, bool pretty,
+                                                    struct buf *out);
 MUST_CHECK enum status catalog__load_triggers(struct sql_context *cx,
                                               struct cached_table *table);
 /* A hook of sql/func/func_catalog.h. */

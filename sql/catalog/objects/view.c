@@ -7,11 +7,10 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/rule.h"
 #include "sql/catalog/rows/rows.h"
 
 #include <stdlib.h>
-
-#define RULE_NAME "_RETURN"
 
 /* ---- reading ---- */
 /* The rule of a view: its id (0: none), and its query in `arena` unless that is NULL. */
@@ -19,7 +18,7 @@ static enum status
 read_rule(struct sql_context *cx, struct object_id view, struct arena *arena, uint32_t *id_out,
           const char **query_out)
 {
-    struct value keys[] = {value_oid(view.v), value_text(RULE_NAME)};
+    struct value keys[] = {value_oid(view.v), value_text(VIEW_RULE_NAME)};
     struct catalog_scan scan;
     *id_out = 0;
     TRY(catalog__scan(cx, REWRITE_RELATION_INDEX, keys, 2, &scan));
@@ -41,7 +40,8 @@ catalog_rule_id(struct sql_context *cx, struct object_id view, const char *name,
                 uint32_t *id_out)
 {
     *id_out = 0;
-    return strcmp(name, RULE_NAME) == 0 ? read_rule(cx, view, NULL, id_out, NULL) : STATUS_OK;
+    return strcmp(name, VIEW_RULE_NAME) == 0 ? read_rule(cx, view, NULL, id_out, NULL)
+                                             : STATUS_OK;
 }
 
 enum status
@@ -74,7 +74,9 @@ view_of_rule(struct sql_context *cx, struct object_id rule, struct object_id *vi
     TRY(catalog__scan(cx, REWRITE_OID_INDEX, &key, 1, &scan));
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
-    view_out->v = status == STATUS_OK && found ? scan.values[COL_PG_REWRITE_EV_CLASS].u32 : 0;
+    found =
+        status == STATUS_OK && found && scan.values[COL_PG_REWRITE_EV_TYPE].b == RULE_SELECT;
+    view_out->v = found ? scan.values[COL_PG_REWRITE_EV_CLASS].u32 : 0;
     catalog__scan_close(&scan);
     return status;
 }
@@ -168,24 +170,14 @@ static enum status
 add_rule(struct sql_context *cx, struct object_id view, struct object_id id,
          const struct new_view *new_view)
 {
-    if (id.v == 0) {
-        TRY(catalog__part_id(cx, view, &id));
-    }
-    struct catalog_row row;
-    catalog__row_init(cx->catalog->catalogs, &row, PG_REWRITE_OID);
-    row.values[COL_PG_REWRITE_OID] = value_oid(id.v);
-    row.values[COL_PG_REWRITE_RULENAME] = value_text(RULE_NAME);
-    row.values[COL_PG_REWRITE_EV_CLASS] = value_oid(view.v);
-    row.values[COL_PG_REWRITE_EV_TYPE] = value_char('1'); /* ev_type: SELECT */
-    row.values[COL_PG_REWRITE_EV_ENABLED] = value_char('O');
-    row.values[COL_PG_REWRITE_IS_INSTEAD] = value_bool(true);
-    row.values[COL_PG_REWRITE_EV_QUAL] = value_text("<>");
-    row.values[COL_PG_REWRITE_EV_ACTION] = value_text(new_view->query);
-    TRY(catalog__insert(cx, PG_REWRITE_OID, row.values));
-    struct dependency owned = {
-        .class_id = PG_REWRITE_OID, .object = id.v, .relation = view, .type = 'i'};
-    TRY(catalog__add_dependency(cx, &owned));
-    return catalog__add_needs(cx, PG_REWRITE_OID, id.v, new_view->needs);
+    const struct rule_def rule = {.id = id,
+                                  .table = view,
+                                  .name = VIEW_RULE_NAME,
+                                  .event = RULE_SELECT,
+                                  .enabled = 'O',
+                                  .is_instead = true,
+                                  .actions = new_view->query};
+    return catalog__add_rule_rows(cx, &rule, new_view->needs);
 }
 
 static enum status

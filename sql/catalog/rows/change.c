@@ -8,6 +8,7 @@
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/rule.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/objects/toast.h"
 #include "sql/catalog/objects/trigger.h"
@@ -818,6 +819,9 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
     }
     for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
         TRY(catalog_drop_trigger(cx, one->id));
+    }
+    for (const struct rule_def *one = table->rules; one != NULL; one = one->next) {
+        TRY(catalog_drop_rule(cx, one->id));
     }
     TRY(catalog_drop_triggers_from(cx, table->id));
     TRY(references_check_others(cx, table->id.v, 0, table->name));

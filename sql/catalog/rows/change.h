@@ -68,9 +68,9 @@ void catalogs_set_keys(struct catalogs *catalogs, catalog_key_fn show);
 /* The query of a view, as pg_get_viewdef() shows it. */
 typedef enum status (*catalog_view_fn)(struct sql_context *cx, const struct table_def *view,
                                        bool pretty, struct buf *out);
-/* Which of its columns can be written; true if any can. */
-typedef bool (*catalog_updatable_fn)(struct sql_context *cx, const struct table_def *view,
-                                     bool *columns_out);
+/* Returns the bits of enum possible_change for one of its columns, or with 0 for any. */
+typedef unsigned (*catalog_updatable_fn)(struct sql_context *cx, const struct table_def *view,
+                                         unsigned attribute_no, bool with_triggers);
 void catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show,
                         catalog_updatable_fn is_updatable);
 /* What functions ask of the catalog: for sql_context.catalog_hooks. */

@@ -24,9 +24,9 @@ append_events(const struct table_def *table, const struct trigger_def *trigger, 
 }
 
 /* The pretty form has no schema where the search path finds the table. */
-static enum status
-append_table(struct sql_context *cx, const struct table_def *table, bool pretty,
-             struct buf *out)
+enum status
+catalog__append_owning_table(struct sql_context *cx, const struct table_def *table, bool pretty,
+                             struct buf *out)
 {
     const struct table_def *found = NULL;
     TRY(pretty ? catalog_find_table(cx, NULL, table->name, &found) : STATUS_OK);
@@ -46,7 +46,7 @@ append_constraint(struct sql_context *cx, const struct trigger_def *trigger, str
         const struct table_def *from;
         TRY(catalog_table_by_id(cx, trigger->from, &from));
         buf_append_text(out, " FROM ");
-        TRY(append_table(cx, from, true, out));
+        TRY(catalog__append_owning_table(cx, from, true, out));
     }
     buf_printf(out, " %sDEFERRABLE INITIALLY %s", trigger->deferrable ? "" : "NOT ",
                trigger->deferred ? "DEFERRED" : "IMMEDIATE");
@@ -108,7 +108,7 @@ catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty, struct 
     catalog_quote_identifier(trigger->name, out);
     append_events(table, trigger, out);
     buf_append_text(out, " ON ");
-    TRY(append_table(cx, table, pretty, out));
+    TRY(catalog__append_owning_table(cx, table, pretty, out));
     TRY(trigger->is_constraint ? append_constraint(cx, trigger, out) : STATUS_OK);
     append_transitions(trigger, out);
     buf_printf(out, " FOR EACH %s", (trigger->type & TRIGGER_ROW) != 0 ? "ROW" : "STATEMENT");

@@ -6,7 +6,6 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/object_rows.h"
-#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/dimensions.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/updatable.h"
@@ -527,39 +526,22 @@ view_sequence(const struct table_def *table, struct sql_context *cx, struct valu
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
-/* Can rows of the table or view be written, and which columns? */
-static bool
-is_updatable(struct sql_context *cx, const struct table_def *def, bool **columns_out)
-{
-    *columns_out = arena_array(cx->arena, bool, def->column_count + 1);
-    memset(*columns_out, def->kind == RELATION_TABLE, def->column_count);
-    return relation_is_user_view(def)
-               ? cx->catalog->catalogs->view_is_updatable(cx, def, *columns_out)
-               : def->kind == RELATION_TABLE;
-}
-
 enum status
 catalog__possible_changes(struct sql_context *cx, uint32_t relation, unsigned attribute_no,
                           bool with_triggers, unsigned *changes_out)
 {
     const char *schema, *name;
     const struct table_def *def = NULL;
-    bool *columns;
     TRY(catalog_relation_name(cx, relation, &schema, &name));
     uint32_t schema_id = 0; /* information_schema also asks without USAGE on the schema */
     TRY(name == NULL ? STATUS_OK : catalog_schema_id(cx, schema, &schema_id));
     TRY(schema_id == 0 ? STATUS_OK : catalog_find_table_in(cx, schema_id, name, &def));
-    bool is_writable = def != NULL && attribute_no <= def->column_count &&
-                       is_updatable(cx, def, &columns) &&
-                       (attribute_no == 0 || columns[attribute_no - 1]);
-    *changes_out = is_writable ? CAN_UPDATE | CAN_INSERT | CAN_DELETE : 0;
-    for (const struct trigger_def *trigger = with_triggers && def != NULL ? def->triggers
-                                                                          : NULL;
-         trigger != NULL; trigger = trigger->next) {
-        unsigned type = (trigger->type & TRIGGER_INSTEAD) != 0 ? trigger->type : 0;
-        *changes_out |= ((type & TRIGGER_UPDATE) != 0 ? CAN_UPDATE : 0U) |
-                        ((type & TRIGGER_INSERT) != 0 ? CAN_INSERT : 0U) |
-                        ((type & TRIGGER_DELETE) != 0 ? CAN_DELETE : 0U);
+    *changes_out = 0;
+    if (def != NULL && attribute_no <= def->column_count && def->kind == RELATION_TABLE) {
+        *changes_out = CAN_UPDATE | CAN_INSERT | CAN_DELETE;
+    } else if (def != NULL && attribute_no <= def->column_count && relation_is_user_view(def)) {
+        *changes_out =
+            cx->catalog->catalogs->view_is_updatable(cx, def, attribute_no, with_triggers);
     }
     return STATUS_OK;
 }

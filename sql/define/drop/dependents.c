@@ -267,6 +267,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
         TRY(add_policy(d, policy, needs));
     }
     TRY(dependents__add_triggers_over(d, relation, attribute_no, needs));
+    TRY(dependents__add_rules_over(d, relation, attribute_no, needs));
     TRY(dependents__add_routines_over(d, relation, attribute_no, needs));
     dependents__turn_around(d->items + first, d->count - first);
     enum status status = catalog_view_users(cx, relation, attribute_no, &views);
@@ -671,6 +672,7 @@ static enum status
 add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     const struct type_mentions *names = arg;
+    TRY(dependents__add_rules_naming(names->d, table, names->numbers, names->needs));
     if (table->view_query != NULL) {
         bool uses = names_type(names, table->view_query);
         for (unsigned i = 0; i < table->column_count; i++) {

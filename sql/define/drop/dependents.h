@@ -28,6 +28,7 @@ struct dependent {
     uint32_t event_trigger;   /* else 0 */
     struct object_id policy;  /* else 0 */
     struct object_id trigger; /* else 0 */
+    struct object_id rule;    /* else 0 */
     struct object_id index;   /* else 0 */
 };
 
@@ -170,3 +171,18 @@ MUST_CHECK enum status dependents__release(struct dependents *d, const char *wha
 MUST_CHECK enum status dependents__drop_together(struct dependents *d,
                                                  const struct securable_list *list,
                                                  struct sql_sink *sink);
+
+/* ---- dependents_rule.c ---- */
+/* "rule r on table t" */
+MUST_CHECK enum status dependents__rule_name(struct sql_context *cx,
+                                             const struct rule_def *rule,
+                                             const char **name_out);
+/* Adds the rules that name the relation, or that column of it. */
+MUST_CHECK enum status dependents__add_rules_over(struct dependents *d,
+                                                  struct object_id relation,
+                                                  unsigned attribute_no, const char *needs);
+/* Adds the rules of the table whose stored texts have one of the `mentions`. */
+MUST_CHECK enum status dependents__add_rules_naming(struct dependents *d,
+                                                    const struct table_def *table,
+                                                    const char *const mentions[2],
+                                                    const char *needs);

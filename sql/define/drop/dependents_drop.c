@@ -6,6 +6,7 @@
 #include "sql/catalog/objects/event_trigger.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/objects/rule.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
@@ -124,6 +125,9 @@ drop(const struct dependents *d, const struct dependent *one)
     TRY(catalog_table_by_id(cx, one->table, &table));
     if (one->policy.v != 0) {
         return catalog_drop_policy(cx, one->policy);
+    }
+    if (one->rule.v != 0) {
+        return catalog_drop_rule(cx, one->rule);
     }
     if (one->trigger.v != 0) {
         return catalog_drop_trigger(cx, one->trigger);

@@ -9,6 +9,7 @@
 #include "sql/bind/stored_index.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/rule.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/views/system_attributes.h"
@@ -661,6 +662,22 @@ refuse_routines(struct sql_context *cx, const struct table_def *table, unsigned 
     return STATUS_UNSUPPORTED;
 }
 
+static enum status
+refuse_rules(struct sql_context *cx, const struct table_def *table, unsigned no)
+{
+    struct rule_def *rule;
+    const char *name;
+    TRY(catalog_rules_over(cx, table->id, no + 1, &rule));
+    if (rule == NULL) {
+        return STATUS_OK;
+    }
+    TRY(dependents__rule_name(cx, rule, &name));
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used by a view or rule");
+    diag_detail(cx->diag, "%s depends on column \"%s\"", name, table->columns[no].name);
+    return STATUS_INVALID;
+}
+
 /* The columns of a view have the types that they had when it was made. */
 static enum status
 refuse_views(struct sql_context *cx, const struct table_def *table, unsigned no)
@@ -719,6 +736,7 @@ begin_change(struct type_change *change, struct object_id table_id)
     TRY(ddl_find_column(session, table_id, change->command->name, &change->old, &change->no));
     TRY(partition__check_not_key(cx, change->old, change->no, "alter"));
     TRY(refuse_views(cx, change->old, change->no));
+    TRY(refuse_rules(cx, change->old, change->no));
     TRY(refuse_policies(cx, change->old, change->no));
     TRY(refuse_triggers(cx, change->old, change->no));
     TRY(refuse_routines(cx, change->old, change->no));

@@ -525,6 +525,8 @@ static const struct {
                                        "ENABLE TRIGGER ALL"},
     [AST_ALTER_DISABLE_ALL_TRIGGERS] = {PASS_PROPERTY, ddl__switch_all_triggers, "rf",
                                         "DISABLE TRIGGER ALL"},
+    [AST_ALTER_ENABLE_RULE] = {PASS_PROPERTY, ddl__switch_rule, "r", "ENABLE RULE"},
+    [AST_ALTER_DISABLE_RULE] = {PASS_PROPERTY, ddl__switch_rule, "r", "DISABLE RULE"},
     [AST_ALTER_REPLICA_IDENTITY] = {PASS_PROPERTY, ddl__set_replica_identity, "rm",
                                     "REPLICA IDENTITY"},
     [AST_ALTER_CLUSTER_ON] = {PASS_PROPERTY, ddl__set_cluster, "rm", "CLUSTER ON"},

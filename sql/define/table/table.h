@@ -188,3 +188,8 @@ MUST_CHECK enum status temporary__check_on_commit(struct sql_context *cx, uint32
                                                   enum ast_on_commit on_commit);
 void temporary__note(struct sql_session *session, struct object_id table,
                      enum ast_on_commit on_commit);
+
+/* ---- rule.c ---- */
+MUST_CHECK enum status ddl__switch_rule(struct sql_session *session, struct object_id id,
+                                        const struct ast_alter_command *command,
+                                        struct sql_sink *sink);

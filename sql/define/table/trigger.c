@@ -11,6 +11,7 @@
 #include "sql/define/foreign.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/table_part.h"
 #include "sql/define/table/trigger.h"
 #include "sql/func/func_catalog.h"
 #include "sql/parse/parse.h"
@@ -25,27 +26,6 @@ unsupported(struct sql_context *cx, const char *message)
 {
     return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED, "%s",
                      message);
-}
-
-/* Looks again after the wait, in which the name may have gone to another relation. */
-static enum status
-lock_table(struct sql_session *session, const struct ast_relation *name, uint32_t right,
-           enum table_lock_mode mode, const struct table_def **table_out)
-{
-    struct sql_context *cx = session_context(session);
-    for (uint32_t locked = 0;; locked = (*table_out)->id.v) {
-        TRY(catalog_get_table(cx, name->schema, name->name, table_out));
-        const struct table_def *table = *table_out;
-        if (table->id.v < CATALOG_OBJECT_ID_END) {
-            return access_deny(cx, "permission denied: \"%s\" is a system catalog",
-                               table->name);
-        }
-        TRY(access_require(cx, ACL_RELATION, table->id.v, right));
-        if (table->id.v == locked) {
-            return STATUS_OK;
-        }
-        TRY(ddl_lock(session, table->id, mode));
-    }
 }
 
 static enum status
@@ -295,7 +275,7 @@ lock_from(struct sql_session *session, const struct ast_relation *name,
     }
     TRY(catalog_get_table(cx, name->schema, name->name, &from));
     if (from->id.v >= CATALOG_OBJECT_ID_END) {
-        TRY(lock_table(session, name, RIGHT_TRIGGER, TABLE_LOCK_ACCESS_SHARE, &from));
+        TRY(ddl__lock_for_part(session, name, RIGHT_TRIGGER, TABLE_LOCK_ACCESS_SHARE, &from));
     }
     if (from->id.v < CATALOG_OBJECT_ID_END || from->kind == RELATION_INDEX ||
         from->kind == RELATION_COMPOSITE) {
@@ -427,8 +407,8 @@ statement_create_trigger(struct sql_session *session, struct run *run, struct sq
     const struct table_def *table;
     struct trigger_def trigger = {.mode = TRIGGER_ON_ORIGIN};
     TRY(catalog_require_triggers(cx, "CREATE TRIGGER"));
-    TRY(lock_table(session, &ast->table, RIGHT_TRIGGER, TABLE_LOCK_SHARE_ROW_EXCLUSIVE,
-                   &table));
+    TRY(ddl__lock_for_part(session, &ast->table, RIGHT_TRIGGER, TABLE_LOCK_SHARE_ROW_EXCLUSIVE,
+                           &table));
     TRY(check_kind(cx, table, ast));
     TRY(read_transitions(cx, table, ast, &trigger));
     struct object_id id = table->id;
@@ -558,7 +538,8 @@ statement_alter_trigger(struct sql_session *session, struct run *run, struct sql
     struct sql_context *cx = session_context(session);
     const struct ast_trigger *ast = &run->compiled->ast->trigger;
     const struct table_def *table;
-    TRY(lock_table(session, &ast->table, RIGHT_OWNER, TABLE_LOCK_ACCESS_EXCLUSIVE, &table));
+    TRY(ddl__lock_for_part(session, &ast->table, RIGHT_OWNER, TABLE_LOCK_ACCESS_EXCLUSIVE,
+                           &table));
     const struct trigger_def *old = trigger_by_name(table, ast->name);
     if (old == NULL) {
         return trigger_refuse_name(cx, ast->name, table);
@@ -572,25 +553,10 @@ statement_alter_trigger(struct sql_session *session, struct run *run, struct sql
     return strcmp(ast->name, ast->new_name) == 0 ? STATUS_OK : rename_trigger(cx, table, ast);
 }
 
-/* *missing_out names the first part of the trigger's name that does not exist, or is NULL. */
-static enum status
-find_missing(struct sql_context *cx, const struct ast_trigger *ast, const char **missing_out)
+static bool
+has_trigger(const struct table_def *table, const char *name)
 {
-    const struct ast_relation *name = &ast->table;
-    const struct table_def *table = NULL;
-    uint32_t schema = SCHEMA_PUBLIC; /* any but none */
-    TRY(name->schema == NULL ? STATUS_OK : catalog_schema_id(cx, name->schema, &schema));
-    TRY(schema == 0 ? STATUS_OK : catalog_find_table(cx, name->schema, name->name, &table));
-    const char *written = name->schema == NULL
-                              ? name->name
-                              : arena_printf(cx->arena, "%s.%s", name->schema, name->name);
-    *missing_out =
-        schema == 0     ? arena_printf(cx->arena, "schema \"%s\"", name->schema)
-        : table == NULL ? arena_printf(cx->arena, "relation \"%s\"", written)
-        : trigger_by_name(table, ast->name) == NULL
-            ? arena_printf(cx->arena, "trigger \"%s\" for relation \"%s\"", ast->name, written)
-            : NULL;
-    return STATUS_OK;
+    return trigger_by_name(table, name) != NULL;
 }
 
 enum status
@@ -601,14 +567,14 @@ statement_drop_trigger(struct sql_session *session, struct run *run, struct sql_
     struct sql_context *cx = session_context(session);
     const struct ast_trigger *ast = &run->compiled->ast->trigger;
     const struct table_def *table;
-    const char *missing = NULL;
-    TRY(ast->if_exists ? find_missing(cx, ast, &missing) : STATUS_OK);
-    if (missing != NULL) {
-        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS, "%s does not exist, skipping",
-                       missing);
+    const struct named_part part = {"trigger", ast->name, &ast->table, has_trigger};
+    bool is_skipped = false;
+    TRY(ast->if_exists ? ddl__skip_missing_part(session, &part, sink, &is_skipped) : STATUS_OK);
+    if (is_skipped) {
         return STATUS_OK;
     }
-    TRY(lock_table(session, &ast->table, RIGHT_OWNER, TABLE_LOCK_ACCESS_EXCLUSIVE, &table));
+    TRY(ddl__lock_for_part(session, &ast->table, RIGHT_OWNER, TABLE_LOCK_ACCESS_EXCLUSIVE,
+                           &table));
     const struct trigger_def *trigger = trigger_by_name(table, ast->name);
     if (trigger != NULL) {
         return trigger->parent.v != 0 ? refuse_drop_of_copy(cx, table, trigger)

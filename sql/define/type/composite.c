@@ -6,6 +6,7 @@
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/objects/rule.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
@@ -90,6 +91,9 @@ check_values(void *arg, struct sql_context *cx, const struct table_def *table)
                 cx, use->relation,
                 arena_printf(cx->arena, "column \"%s.%s\"", table->name, column->name));
         }
+    }
+    for (const struct rule_def *rule = table->rules; rule != NULL; rule = rule->next) {
+        used |= is_used_in(use, rule->condition) || is_used_in(use, rule->actions);
     }
     for (unsigned i = 0; i < table->constraint_count; i++) {
         used |= is_used_in(use, table->constraints[i].condition);

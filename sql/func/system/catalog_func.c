@@ -573,12 +573,25 @@ DEFINE_ROWS(no_description_one, 1)
     out->is_null = true;
     return STATUS_OK;
 }
-DEFINE_ROWS(no_description_bool, 2)
+static enum status
+rule_definition(struct func_call *call, uint32_t oid, bool pretty, struct value *out)
 {
-    UNUSED(call);
-    UNUSED(v);
-    out->is_null = true;
-    return STATUS_OK;
+    struct buf text = BUF_EMPTY;
+    bool found = false;
+    if (hooks_of(call)->rule_definition == NULL) {
+        return func__unsupported(call, "pg_get_ruledef()");
+    }
+    enum status status = hooks_of(call)->rule_definition(call->cx, oid, pretty, &text, &found);
+    take_text(call, &text, found, out);
+    return status;
+}
+DEFINE_ROWS(get_ruledef, 1)
+{
+    return rule_definition(call, v[0].u32, false, out);
+}
+DEFINE_ROWS(get_ruledef_pretty, 2)
+{
+    return rule_definition(call, v[0].u32, v[1].b != 0, out);
 }
 /* typname[0]: a name is an array of bytes from 0, filled up with zeros. */
 DEFINE_ROWS(name_subscript, 2)
