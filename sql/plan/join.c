@@ -32,6 +32,7 @@ struct join_request {
     enum join_kind kind; /* INNER, LEFT, FULL, SEMI, ANTI */
     const struct conjunct *conds;
     unsigned count;
+    const struct path *left_path; /* that `left` was made from */
 };
 
 static struct rel
@@ -47,17 +48,34 @@ start_join(const struct join_request *request, enum plan_kind kind, const struct
     return rel;
 }
 
+/* Later joins only repeat the rows that these ranges have once all of them are joined. */
+static double
+rows_of_ranges(const struct path *path, uint64_t ranges)
+{
+    double rows = path->rows;
+    for (; path != NULL && (ranges & ~path->mask) == 0; path = path->left) {
+        rows = MIN(rows, path->rows);
+        if ((ranges & ~path->right->mask) == 0 && path->right->depends == 0) {
+            rows = MIN(rows, path->right->node->rows);
+        }
+    }
+    return rows;
+}
+
 /* Do the rows of the left side have each combination of these columns twice, on average? */
 static bool
 has_few_values(const struct join_request *request, const struct outer_refs *refs)
 {
     double count = 1;
+    uint64_t ranges = 0;
     for (unsigned i = 0; i < refs->count; i++) {
         struct expr column = {.kind = EXPR_COLUMN, .type = refs->refs[i].type, .typmod = -1};
         column.column.range_no = refs->refs[i].range_no;
         column.column.column_no = refs->refs[i].column_no;
         count *= plan__distinct_values(request->pl, &column);
+        ranges |= UINT64_C(1) << refs->refs[i].range_no;
     }
+    count = MIN(count, rows_of_ranges(request->left_path, ranges));
     return count > 0 && 2 * count <= request->left->node->rows;
 }
 
@@ -228,8 +246,9 @@ asks_right_first(const struct planner *pl, const struct plan_node *join)
 }
 
 static enum status
-make_join(const struct join_request *request, const struct path *path, struct rel *rel_out)
+make_join(struct join_request *request, const struct path *path, struct rel *rel_out)
 {
+    request->left_path = path->left;
     struct join_request swapped = *request;
     swapped.left = request->right;
     swapped.right = request->left;
@@ -288,7 +307,7 @@ make_path(struct planner *pl, const struct path *path, const struct conjuncts *c
     unsigned later_count;
     const struct join_sides sides =
         path__sides(pl, conds, path->left, path->right, list, &later_count);
-    const struct join_request request = {
+    struct join_request request = {
         .pl = pl,
         .left = &left,
         .right = path->right,
@@ -385,7 +404,7 @@ unplaced(struct planner *pl, const struct conjuncts *conds, uint64_t mask,
 }
 
 static enum status
-make_outer_join(const struct join_request *request, struct rel *rel_out)
+make_outer_join(struct join_request *request, struct rel *rel_out)
 {
     struct path left = path__of_rel(request->left), ways[JOIN_WAYS_MAX];
     struct join_sides sides = {
@@ -498,7 +517,7 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
     pl->wants_order = ORDER_ANY;
     TRY(plan_optional(pl, item, &left_conds, &right_rel));
     pl->wants_order = order;
-    const struct join_request request = {
+    struct join_request request = {
         .pl = pl,
         .left = &left_rel,
         .right = &right_rel,

@@ -51,5 +51,10 @@ SELECT DISTINCT (SELECT count(a.id)) FROM sale a LEFT JOIN sale b ON b.cents = a
 CREATE FUNCTION plan_of(query text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY EXECUTE 'EXPLAIN ' || query; END $$;
 SELECT substring(line FROM 'rows=\d+') FROM plan_of('SELECT * FROM sale a LEFT JOIN sale b ON b.shop = a.id WHERE a.id = 500') line LIMIT 1;
 SELECT bool_or(line LIKE '%Seq Scan%') FROM plan_of('SELECT a.shop, sum(b.cents) FROM sale a LEFT JOIN sale b ON b.id = a.shop GROUP BY 1 ORDER BY 1 LIMIT 300') line;
+
+\echo a loop remembers its look-ups if a product repeats the few rows of a large table
+SELECT within(800, 'SELECT count(c.cents), count(d.cents) FROM sale a JOIN sale b ON a.id <= 20 AND b.id <= 20
+    LEFT JOIN LATERAL (SELECT cents FROM sale WHERE shop = a.id OFFSET 0) c ON c.cents = b.id
+    LEFT JOIN LATERAL (SELECT cents FROM sale WHERE shop = b.id OFFSET 0) d ON d.cents = a.id');
 DROP TABLE sale;
 DROP FUNCTION within, plan_of;
