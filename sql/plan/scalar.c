@@ -388,7 +388,7 @@ plan__domain(struct planner *pl, const struct domain_check *check, struct px *px
         domain->names[i] = check->checks[i].constraint->name;
         TRY(plan__scalar(pl, check->checks[i].condition, &value, &domain->conditions[i]));
         px->is_ordered |= domain->conditions[i]->is_ordered;
-        px->is_volatile |= px->is_ordered;
+        px->is_volatile |= domain->conditions[i]->is_volatile;
         px->runs_routine |= domain->conditions[i]->runs_routine;
     }
     px->domain = domain;
@@ -402,12 +402,17 @@ is_routine_call(const struct expr *expr)
            expr->op.user_call != NULL && expr->op.user_call->function->library == NULL;
 }
 
-/* expr_visit_fn */
+/* expr_visit_fn. The volatile check of a domain counts as a routine that its cast calls. */
 static void
 note_routine(void *found, struct expr *expr, unsigned depth)
 {
-    UNUSED(depth);
+    const bool is_checked = expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN;
     *(bool *)found |= is_routine_call(expr);
+    for (unsigned i = 0; is_checked && i < expr->op.domain->check_count; i++) {
+        const struct expr *condition = expr->op.domain->checks[i].condition;
+        *(bool *)found |= expr__is_volatile(condition);
+        expr_walk(condition, depth, note_routine, found);
+    }
 }
 
 /* Does the operation call a routine, itself or in a sub-query that reads the row? */
