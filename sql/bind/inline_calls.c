@@ -279,6 +279,9 @@ expand_body(struct frame *frame, const struct expr *call, struct expr **expr_out
     TRY(status);
     TRY(cx->now_was_read ? note_mutable(frame, VOLATILITY_STABLE) : STATUS_OK);
     TRY(copy_in(frame, body, &body));
+    if (frame->function->is_plpgsql && query_steps_catch_row_errors(body)) {
+        return refuse(frame, "It handles the errors of a query, which depend on the plan.");
+    }
     *expr_out = func->strict && func->arg_count > 0 ? make_strict(frame, body) : body;
     return STATUS_OK;
 }

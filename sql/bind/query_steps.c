@@ -234,7 +234,60 @@ steps__value(struct step_scope *s, const struct expr *expr)
     return expr_copy(&(struct tree_copy){s->b->cx->arena, translate, s}, expr, 0);
 }
 
+/* ---- handlers around queries ---- */
+
+static bool
+is_step(const struct expr *expr, enum key_step_kind kind)
+{
+    return expr->kind == EXPR_FUNC && expr->op.func == &key_step &&
+           expr->args[0]->constant.i32 == (int32_t)kind;
+}
+
+/* expr_visit_fn. Rows come from FROM and WHERE, or from a buffer. */
+static void
+note_rows(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |=
+        is_step(expr, STEP_CLEAR) ||
+        (is_step(expr, STEP_LIST) && expr->args[1]->constant.i32 == (int32_t)STEP_FROM_LABEL);
+}
+
+/* The two errors of INTO STRICT follow from the number of rows, on which all plans agree. */
+static bool
+lists_only_strict_errors(struct slice codes)
+{
+    const size_t size = strlen("P0002,");
+    bool fits = codes.size % size == 0;
+    for (size_t at = 0; fits && at < codes.size; at += size) {
+        fits = memcmp(codes.data + at, "P0002,", size) == 0 ||
+               memcmp(codes.data + at, "P0003,", size) == 0;
+    }
+    return fits;
+}
+
+/* expr_visit_fn */
+static void
+note_handled_rows(void *found, struct expr *expr, unsigned depth)
+{
+    for (unsigned i = STEP_HEAD_COUNT + 1; is_step(expr, STEP_TRY) && i < expr->arg_count;
+         i += 2) {
+        if (!lists_only_strict_errors(expr->args[i]->constant.bytes)) {
+            expr_walk(expr->args[STEP_HEAD_COUNT], depth, note_rows, found);
+            return;
+        }
+    }
+}
+
 /* ---- entry points ---- */
+
+bool
+query_steps_catch_row_errors(const struct expr *steps)
+{
+    bool found = false;
+    expr_walk(steps, 0, note_handled_rows, &found);
+    return found;
+}
 
 enum status
 query_steps_value(struct step_builder *b, const struct expr *expr, struct expr **value_out)

@@ -35,6 +35,9 @@ MUST_CHECK enum status query_steps_buffered(struct step_builder *b, struct expr 
 MUST_CHECK enum status query_steps_record(struct step_builder *b, const struct query *query,
                                           const struct step_rows *rows,
                                           struct expr **record_out);
+/* Can a handler in these steps catch an error from the rows of a query? A plan decides which
+ * rows are computed, and in which order, so a session may then get another value. */
+bool query_steps_catch_row_errors(const struct expr *steps);
 /* Makes the call of a function in SQL, which gives the first row of `body`. */
 MUST_CHECK enum status query_steps_call(struct sql_context *cx,
                                         const struct user_function *function,

@@ -376,8 +376,10 @@ join_item(struct step_scope *s, const struct from_item *item, struct joined *joi
 struct step_rows
 steps__from(struct step_scope *s)
 {
-    struct joined joined = {.rows = {.each = step_into(s->b, s->list, STEP_LIST, STEP_NO_LABEL),
-                                     .is_single = true}};
+    const unsigned label =
+        s->query->from_count > 0 || s->query->where != NULL ? STEP_FROM_LABEL : STEP_NO_LABEL;
+    struct joined joined = {
+        .rows = {.each = step_into(s->b, s->list, STEP_LIST, label), .is_single = true}};
     add_terms(s, s->query->where, &joined);
     filter_early(s, &joined);
     for (unsigned i = 0; i < s->query->from_count; i++) {

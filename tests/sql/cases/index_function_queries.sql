@@ -76,7 +76,7 @@ SELECT keys('text', $$SELECT format('%s,%s,%s,%s,%s', a[1] IN (n, 5), a[1] = ANY
 DROP OPERATOR = (text, int);
 -- PL/pgSQL
 SELECT keys('text', $$DECLARE t text := 'old'; BEGIN SELECT x, n + o INTO t, n FROM unnest(a) WITH ORDINALITY u(x, o) ORDER BY x; RETURN concat(t, n, FOUND); END$$, 'plpgsql');
-SELECT keys('text', $$DECLARE t text; BEGIN SELECT x INTO STRICT t FROM unnest(a) x WHERE x > 'a'; RETURN t; EXCEPTION WHEN others THEN RETURN SQLSTATE; END$$, 'plpgsql');
+SELECT keys('text', $$DECLARE t text; BEGIN SELECT x INTO STRICT t FROM unnest(a) x WHERE x > 'a'; RETURN t; EXCEPTION WHEN no_data_found OR too_many_rows THEN RETURN SQLSTATE; END$$, 'plpgsql');
 SELECT keys('text[]', $$DECLARE x text := 'old'; BEGIN FOR x IN SELECT unnest(a) LOOP CONTINUE WHEN x = 'b'; EXIT WHEN x = 'z'; a := a || x; END LOOP; RETURN a || x || FOUND::text; END$$, 'plpgsql');
 SELECT keys('text', $$DECLARE r record; t text := ''; BEGIN FOR r IN SELECT * FROM jsonb_each_text(j->0) LOOP t := t || r.key || r.value; END LOOP; RETURN t; END$$, 'plpgsql');
 SELECT keys('text', $$DECLARE r record; p pair; BEGIN SELECT 1 AS one, max(x) INTO r FROM unnest(a) x; SELECT r.max, r.one INTO p; RETURN p.k || p.v; END$$, 'plpgsql');
