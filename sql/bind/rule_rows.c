@@ -57,6 +57,21 @@ inserted_value(const struct rule_rows *rows, const struct expr *column)
     return bind__null(rows->b, column->type);
 }
 
+static struct expr *value_of(struct rule_rows *rows, const struct expr *column);
+
+/* expr_replace_fn, for the expression of a generated column. */
+static struct expr *
+value_in_new_row(void *rows, const struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr->kind != EXPR_COLUMN) {
+        return NULL;
+    }
+    struct expr column = *expr;
+    column.column.range_no = RULE_RANGE_NEW;
+    return value_of(rows, &column);
+}
+
 /* What a column of OLD or NEW stands for in rows->query. The ranges of the change follow these
  * two, for its RETURNING. */
 static struct expr *
@@ -68,6 +83,12 @@ value_of(struct rule_rows *rows, const struct expr *column)
         return bind__range_column(rows->b, change, range_no - RULE_RANGE_COUNT, no);
     }
     rows->names_row = true;
+    for (unsigned i = 0; range_no == RULE_RANGE_NEW && i < change->check_count; i++) {
+        if (change->checks[i].constraint == NULL && change->checks[i].column_no == no) {
+            return expr_copy(&(struct tree_copy){rows->b->arena, value_in_new_row, rows},
+                             change->checks[i].condition, 0);
+        }
+    }
     if (change->kind == QUERY_INSERT) {
         return inserted_value(rows, column);
     }
@@ -319,11 +340,13 @@ join_rows(struct rule_rows *rows, struct query **query_io)
 
 struct returned_row {
     struct binder *b;
+    const struct table_def *table;
     const struct query *action;
     bool lacks_column;
 };
 
-/* expr_replace_fn, for RETURNING of the change. */
+/* expr_replace_fn, for RETURNING of the change. Since the rule was made, its relation may have
+ * gained a column, or a column may have changed its type. */
 static struct expr *
 returned_value(void *arg, const struct expr *expr, unsigned depth)
 {
@@ -332,7 +355,8 @@ returned_value(void *arg, const struct expr *expr, unsigned depth)
         return NULL;
     }
     const unsigned no = expr->column.column_no;
-    if (expr->column.range_no == 0 && no < row->action->returning_count) {
+    if (expr->column.range_no == 0 && no < row->action->returning_count &&
+        row->action->returning[no].expr->type->oid == row->table->columns[no].type->oid) {
         return expr_move(row->b->arena, row->action->returning[no].expr, (int)depth);
     }
     struct expr *other = expr_move(row->b->arena, expr, 1);
@@ -346,7 +370,7 @@ returned_value(void *arg, const struct expr *expr, unsigned depth)
 static enum status
 take_returning(struct binder *b, struct query *change, struct query *action)
 {
-    struct returned_row row = {b, action, false};
+    struct returned_row row = {b, change->table, action, false};
     const unsigned count = action->returning_count > 0 ? change->returning_count : 0;
     for (unsigned i = 0; i < count; i++) {
         struct expr **expr = &change->returning[i].expr;

@@ -148,7 +148,7 @@ check_with(struct binder *b, const struct buf *steps, size_t from)
 /* Appends the steps that run for `step`. The actions see the rows of an INSERT, and the rows
  * before an UPDATE or a DELETE. */
 static enum status
-expand(struct binder *b, struct step step, struct buf *steps)
+expand(struct binder *b, struct query *statement, struct step step, struct buf *steps)
 {
     struct query *change = step.query;
     TRY(thread_check_stack(b->cx->diag));
@@ -160,13 +160,16 @@ expand(struct binder *b, struct step step, struct buf *steps)
     const size_t from = steps->size;
     struct firing f = {.b = b, .change = change};
     step.query = f.rest = query_copy(&(struct tree_copy){.arena = b->arena}, change, 0);
+    struct fired_change *fired = arena_new(b->arena, struct fired_change);
+    *fired = (struct fired_change){statement->fired, change};
+    statement->fired = fired;
     enum status status = fire_all(&f);
     if (f.rest != NULL && change->kind == QUERY_INSERT) {
         buf_append(steps, &step, sizeof(step));
     }
     const struct step *actions = (const void *)f.actions.data;
     for (size_t i = 0; status == STATUS_OK && i < f.actions.size / sizeof(step); i++) {
-        status = expand(b, actions[i], steps);
+        status = expand(b, statement, actions[i], steps);
     }
     if (f.rest != NULL && change->kind != QUERY_INSERT) {
         buf_append(steps, &step, sizeof(step));
@@ -201,14 +204,15 @@ describe_steps(struct arena *arena, const struct query *change, const struct buf
 
 /* *steps_out NULL: no rule fires. */
 static enum status
-find_steps(struct binder *b, struct query *change, const struct rule_steps **steps_out)
+find_steps(struct binder *b, struct query *statement, struct query *change,
+           const struct rule_steps **steps_out)
 {
     *steps_out = NULL;
     if (change->table == NULL || change->table->rules == NULL) {
         return STATUS_OK;
     }
     struct buf list = BUF_EMPTY;
-    const enum status status = expand(b, (struct step){change, STEP_WRITTEN}, &list);
+    const enum status status = expand(b, statement, (struct step){change, STEP_WRITTEN}, &list);
     if (status == STATUS_OK && first_rule(b->cx, change) != NULL) {
         *steps_out = describe_steps(b->arena, change, &list);
     }
@@ -220,7 +224,7 @@ static enum status
 apply_in_with(struct binder *b, struct query *statement, struct with_query *with)
 {
     const struct rule_steps *steps;
-    TRY(find_steps(b, with->query, &steps));
+    TRY(find_steps(b, statement, with->query, &steps));
     if (steps == NULL) {
         return STATUS_OK;
     }
@@ -230,7 +234,6 @@ apply_in_with(struct binder *b, struct query *statement, struct with_query *with
                              "rules make one INSERT, UPDATE or DELETE of it");
     }
     with->query = steps->queries[0];
-    statement->has_met_rules = true;
     return STATUS_OK;
 }
 
@@ -242,7 +245,7 @@ rules__apply(struct sql_context *cx, struct query *statement)
     for (unsigned i = 0; i < statement->with_count; i++) {
         TRY(apply_in_with(&b, statement, statement->with[i]));
     }
-    TRY(find_steps(&b, statement, &steps));
+    TRY(find_steps(&b, statement, statement, &steps));
     if (steps != NULL && steps->counted == NULL && cx->acting.exempt[0] != 0) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
                   "referential integrity query on \"%s\" gave unexpected result",
@@ -251,6 +254,5 @@ rules__apply(struct sql_context *cx, struct query *statement)
         return STATUS_INVALID;
     }
     statement->steps = steps;
-    statement->has_met_rules |= steps != NULL;
     return STATUS_OK;
 }

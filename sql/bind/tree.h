@@ -429,6 +429,12 @@ struct rule_steps {
     const struct query *answering;
 };
 
+/* A change that has fired rules, even if they have left nothing of it. */
+struct fired_change {
+    const struct fired_change *next;
+    const struct query *change;
+};
+
 /* show_query.c writes each field of a SELECT, for views are kept as text. */
 struct query {
     enum query_kind kind;
@@ -507,10 +513,10 @@ struct query {
     unsigned returning_count;
     struct target *returning; /* over range 0 (new row; DELETE: old row) and FROM */
     /* Rules, which query_authorize() applies. No walk enters these. */
-    bool has_met_rules; /* of a whole statement: it or one of its WITH queries has */
-    const struct rule_steps *steps; /* they run in place of this statement; or NULL */
-    struct query *fired_by;         /* of an action: the change whose rule it belongs to */
-    const struct query *rows_of;    /* of a SELECT: range 0 is the target of that change */
+    const struct fired_change *fired; /* of a whole statement, its WITH and its actions */
+    const struct rule_steps *steps;   /* they run in place of this statement; or NULL */
+    struct query *fired_by;           /* of an action: the change whose rule it belongs to */
+    const struct query *rows_of;      /* of a SELECT: range 0 is the target of that change */
     bool reads_only;    /* no change, no lock, no function with effects: may run on a replica */
     const char *effect; /* of a SELECT that is not: "nextval()", "SELECT FOR UPDATE" */
 };

@@ -777,7 +777,7 @@ with_old_row(struct arena *arena, const struct query *query)
 static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
-    plan__lock_fired(pl, pl->query->fired_by);
+    plan__lock_fired(pl);
     pl->query = query__heed_unused_with(pl->cx->arena, pl->query);
     pl->query = plan__inline_functions(pl, pl->query);
     TRY(plan__drop_dead_operands(pl));

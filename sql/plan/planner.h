@@ -559,6 +559,6 @@ bool plan__own_calls_need_order(const struct plan_node *node);
 bool px__needs_order(struct px *const *exprs, unsigned count);
 
 /* ---- rule_steps.c ---- */
-/* Locks the relation of a change whose rules have fired, and of those that have led to it. */
-void plan__lock_fired(struct planner *pl, const struct query *change);
+/* Locks the relations whose rules have fired, so that those rules cannot change. */
+void plan__lock_fired(struct planner *pl);
 MUST_CHECK enum status plan__rule_steps(struct planner *pl, const struct plan *general);

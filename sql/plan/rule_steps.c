@@ -6,9 +6,10 @@
 #include "sql/plan/planner.h"
 
 void
-plan__lock_fired(struct planner *pl, const struct query *change)
+plan__lock_fired(struct planner *pl)
 {
-    for (; change != NULL; change = change->fired_by) {
+    for (const struct fired_change *at = pl->query->fired; at != NULL; at = at->next) {
+        const struct query *change = at->change;
         for (const struct changed_view *view = change->view; view != NULL; view = view->below) {
             plan__lock_table(pl, view->def->id, TABLE_LOCK_ROW_EXCLUSIVE);
         }
@@ -45,7 +46,7 @@ plan__rule_steps(struct planner *pl, const struct plan *general)
     const struct rule_steps *steps = plan->steps = pl->query->steps;
     plan->step_plans = arena_array(pl->cx->arena, struct plan *, steps->count + 1);
     plan->changes = true;
-    plan__lock_fired(pl, pl->query);
+    plan__lock_fired(pl);
     for (unsigned i = 0; i < steps->count; i++) {
         struct plan **step = &plan->step_plans[i];
         TRY(general == NULL ? plan_query(pl->cx, steps->queries[i], step)

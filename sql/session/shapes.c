@@ -326,7 +326,7 @@ shapes_plan_model(struct sql_context *cx, struct sql_prepared *model, struct pla
     struct shapes *shapes = cx->session->cache.shapes;
     /* Rules have copied the literals into other statements. */
     unit->lifted =
-        unit->query->has_met_rules ? NULL : lifted_make(cx, model->text, unit->query);
+        unit->query->fired != NULL ? NULL : lifted_make(cx, model->text, unit->query);
     enum status status = plan_query(cx, unit->query, &unit->plan);
     if (status != STATUS_OK && status != STATUS_CANCELLED &&
         unit->lifted != NULL) { /* it may need the values */

@@ -270,6 +270,19 @@ temporary_function__in_a_definition__0a000(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+static void
+rule__returns_column_of_former_type__0a000(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->a,
+                 "CREATE TABLE r (x int); CREATE TABLE s (x int); "
+                 "CREATE RULE r AS ON DELETE TO r DO INSTEAD DELETE FROM s RETURNING s.x; "
+                 "ALTER TABLE r ALTER x TYPE text",
+                 NULL);
+    expect_state(&f->a, "DELETE FROM r RETURNING length(x)", "0A000");
+}
+
 /* PostgreSQL shows DISTINCT VARIADIC ARRAY[..], which is a syntax error. */
 static void
 variadic_aggregate__distinct_in_a_view__shown_as_written(void **state)
@@ -542,6 +555,7 @@ main(void)
         CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
+        CASE(rule__returns_column_of_former_type__0a000),
         CASE(variadic_aggregate__distinct_in_a_view__shown_as_written),
         CASE(standard_body__what_cannot_be_kept__0a000),
         CASE(function__with_the_arguments_of_an_aggregate__0a000),
