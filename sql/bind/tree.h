@@ -315,6 +315,7 @@ struct target {
     bool junk;         /* only for ORDER BY or GROUP BY: not in the result */
     bool hidden;       /* for WHERE CURRENT OF: see bind_as_cursor() */
     bool is_converted; /* to the type of the set operation that its query is an arm of */
+    bool is_unbounded; /* by a cast such as price::numeric, which may leave no node in `expr` */
     uint32_t table_id; /* of a plain column, for RowDescription; 0 */
     uint16_t attribute_no;
     const char *collation; /* that the text of a view shows for this column; NULL: none */
