@@ -607,9 +607,9 @@ show_order(struct shower *s, const struct query *query)
 }
 
 static enum status
-show_values(struct shower *s, const struct range *range)
+show_value_rows(struct shower *s, const struct range *range)
 {
-    buf_append_text(s->out, " VALUES ");
+    buf_append_text(s->out, "VALUES ");
     for (unsigned r = 0; r < range->row_count; r++) {
         buf_append_text(s->out, r == 0 ? "(" : ", (");
         for (unsigned c = 0; c < range->column_count; c++) {
@@ -618,6 +618,28 @@ show_values(struct shower *s, const struct range *range)
         }
         buf_append_text(s->out, ")");
     }
+    return STATUS_OK;
+}
+
+/* VALUES cannot name its columns, so a view that has renamed one is shown as a SELECT. */
+static enum status
+show_values(struct shower *s, const struct query *query, const struct place *place)
+{
+    const struct range *range = &query->ranges[0];
+    bool is_renamed = false;
+    for (unsigned i = 0; place->names != NULL && i < range->column_count; i++) {
+        is_renamed |= strcmp(place->names[i], range->columns[i].name) != 0;
+    }
+    buf_append_text(s->out, " ");
+    if (!is_renamed) {
+        return show_value_rows(s, range);
+    }
+    buf_append_text(s->out, "SELECT");
+    TRY(show_targets(s, query, place));
+    show__new_line(s, 3, "FROM (");
+    TRY(show_value_rows(s, range));
+    buf_append_text(s->out, ") ");
+    catalog_quote_identifier(s->frames->names[0], s->out);
     return STATUS_OK;
 }
 
@@ -706,7 +728,7 @@ static enum status
 show_core(struct shower *s, const struct query *query, const struct place *place)
 {
     if (query->kind == QUERY_VALUES) {
-        return show_values(s, &query->ranges[0]);
+        return show_values(s, query, place);
     }
     buf_append_text(s->out, s->form == EXPR_TEXT_LINE ? "" : " ");
     buf_append_text(s->out, query->distinct ? "SELECT DISTINCT" : "SELECT");

@@ -19,14 +19,16 @@ static const struct sql_form {
     {"rtrim", "TRIM(TRAILING ", {" FROM "}, ")", {1, 0}},
 };
 
-/* The field of EXTRACT may be any string. Only a word may go without quotes. */
+/* The field of EXTRACT may be any string. Only a word may go without quotes. The parser folds
+ * capitals, so they keep their quotes in a text that has to give the same expression again. */
 static void
 append_field(const struct shower *s, struct slice field)
 {
+    const bool may_fold = s->form != EXPR_TEXT_STORED && !s->cx->shows_for_parser;
     bool is_word = field.size > 0;
     for (size_t i = 0; i < field.size; i++) {
-        is_word =
-            is_word && ((field.data[i] >= 'a' && field.data[i] <= 'z') || field.data[i] == '_');
+        const uint8_t c = field.data[i];
+        is_word &= (c >= 'a' && c <= 'z') || c == '_' || (may_fold && c >= 'A' && c <= 'Z');
     }
     if (is_word) {
         buf_append(s->out, field.data, field.size);
