@@ -11,6 +11,7 @@
 #define SEVERAL_LOCKS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define ID_AGE_SINCE RELEASE_NUMBER(0, 6, 1)
 #define AWAITED_ENDS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define FORK_SIZES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SAMPLES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -70,6 +71,9 @@ note_function(struct addition *newest, const struct func *func)
     }
     if (strcmp(func->name, "pg_terminate_backend") == 0 && func->arg_count == 2) {
         note(newest, "pg_terminate_backend() with a timeout", AWAITED_ENDS_SINCE);
+    }
+    if (strcmp(func->name, "pg_relation_size") == 0 && func->arg_count == 2) {
+        note(newest, "pg_relation_size() of a fork", FORK_SIZES_SINCE);
     }
 }
 

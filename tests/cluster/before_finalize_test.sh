@@ -29,6 +29,7 @@ WAITING=(
     "CREATE VIEW v9 AS SELECT ctid::text AS place FROM t"
     "SELECT xmin FROM t"
     "CREATE VIEW sampled AS SELECT s FROM t TABLESAMPLE SYSTEM (1)"
+    "CREATE VIEW forked AS SELECT pg_relation_size('t', 'main')"
     "CREATE VIEW aged AS SELECT age('5'::xid)"
     "CREATE VIEW ends AS SELECT pg_terminate_backend(0, 1)"
     "CREATE TABLE marks (s pg_snapshot)"

@@ -656,6 +656,24 @@ DEFINE_ROWS(relation_size_main, 1)
 {
     return relation_size(call, v[0].u32, SIZE_MAIN, out);
 }
+/* All pages of a relation count as its main fork, so PostgreSQL's other forks are empty. */
+DEFINE_ROWS(relation_size_fork, 2)
+{
+    static const char *const empty_forks[] = {"fsm", "vm", "init"};
+    TRY(relation_size(call, v[0].u32, SIZE_MAIN, out));
+    if (out->is_null || slice_equal(v[1].bytes, slice_from_text("main"))) {
+        return STATUS_OK;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(empty_forks); i++) {
+        if (slice_equal(v[1].bytes, slice_from_text(empty_forks[i]))) {
+            out->i64 = 0;
+            return STATUS_OK;
+        }
+    }
+    enum status status = func__invalid(call, "invalid fork name");
+    diag_hint(call->diag, "Name one of the forks main, fsm, vm and init.");
+    return status;
+}
 DEFINE_ROWS(relation_size_table, 1)
 {
     return relation_size(call, v[0].u32, SIZE_TABLE, out);
