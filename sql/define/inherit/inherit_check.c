@@ -38,6 +38,16 @@ inherit__expr_text(struct sql_context *cx, const struct table_def *table, const 
     return status;
 }
 
+/* Two checks of one name can become one if at least one of them comes from a parent. */
+static bool
+may_merge(const struct table_def *table, const struct constraint_def *own,
+          const struct constraint_def *added)
+{
+    return table->parent.v != 0
+               ? own->is_inherited
+               : table->parent_count > 0 && !(own->origin.is_local && added->origin.is_local);
+}
+
 enum status
 inherit__merge_check(struct sql_session *session, const struct table_def *table,
                      const struct constraint_def *added, bool *is_merged_out)
@@ -46,8 +56,7 @@ inherit__merge_check(struct sql_session *session, const struct table_def *table,
     const struct constraint_def *own = inherit__check_named(table, added->name);
     const char *own_text, *added_text;
     *is_merged_out = false;
-    if (own == NULL || table->parent_count == 0 ||
-        (own->origin.is_local && added->origin.is_local)) {
+    if (own == NULL || !may_merge(table, own, added)) {
         return STATUS_OK;
     }
     TRY(inherit__expr_text(cx, table, own->condition, &own_text));
@@ -67,6 +76,9 @@ inherit__merge_check(struct sql_session *session, const struct table_def *table,
     session_notice(session, session_sink(session), "NOTICE", SQLSTATE_SUCCESS,
                    "merging constraint \"%s\" with inherited definition", own->name);
     *is_merged_out = true;
+    if (table->parent.v != 0) {
+        return STATUS_OK; /* the check of a partition remains only its parent's */
+    }
     return catalog_set_check_origin(
         cx, own->id,
         (struct origin){own->origin.is_local || added->origin.is_local,

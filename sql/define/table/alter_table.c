@@ -228,6 +228,11 @@ add_constraint_if_allowed(struct sql_session *session, const struct table_def *t
         constraint->kind != AST_CONSTRAINT_FOREIGN && constraint->using_index == NULL) {
         TRY(access_require(session_context(session), ACL_SCHEMA, table->schema, RIGHT_CREATE));
     }
+    if (constraint->kind == AST_CONSTRAINT_CHECK && constraint->name != NULL &&
+        table->parent.v != 0) {
+        /* Only CREATE TABLE merges the check of a partition with its parent's. */
+        TRY(ddl__check_constraint_name(session_context(session), table, constraint->name));
+    }
     return ddl__add_constraint(session, table->id, constraint, sink);
 }
 

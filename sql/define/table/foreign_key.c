@@ -201,24 +201,36 @@ check_types(struct key_maker *m)
     return STATUS_OK;
 }
 
-/* ON DELETE SET NULL (a): columns of the key. */
+static bool
+is_among(uint16_t column, const uint16_t *columns, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (columns[i] == column) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ON DELETE SET NULL (a) names columns of the key. A repeated column counts once. */
 static enum status
 take_set_columns(struct key_maker *m)
 {
     struct sql_context *cx = session_context(m->session);
     const struct ast_name_list *names = &m->ast->references.set_columns;
-    TRY(take_columns(cx, m->child, names, &m->key.set_columns));
-    m->key.set_count = names->count;
+    uint16_t *named;
+    TRY(take_columns(cx, m->child, names, &named));
+    uint16_t *distinct = arena_array(cx->arena, uint16_t, names->count + 1);
+    m->key.set_columns = distinct;
     for (unsigned i = 0; i < names->count; i++) {
-        unsigned k = 0;
-        while (k < m->key.column_count && m->key.columns[k] != m->key.set_columns[i]) {
-            k++;
-        }
-        if (k == m->key.column_count) {
+        if (!is_among(named[i], m->key.columns, m->key.column_count)) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_COLUMN_REFERENCE,
                              "column \"%s\" referenced in ON DELETE SET action must be part of "
                              "foreign key",
                              names->items[i].name);
+        }
+        if (!is_among(named[i], distinct, m->key.set_count)) {
+            distinct[m->key.set_count++] = named[i];
         }
     }
     return STATUS_OK;
