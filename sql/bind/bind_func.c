@@ -103,6 +103,10 @@ try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
         }
     }
     TRY(catalog_find_type(b->cx, NULL, ast->op.name, &info));
+    if (info == NULL && postgres_has(POSTGRES_TYPE, ast->op.schema, ast->op.name)) {
+        return bind__fail_at(b, ast->position,
+                             postgres_refuse("type", ast->op.name, b->cx->diag));
+    }
     if (info == NULL || type_is_shell(info) || type_is_row(info) || type_is_row(arg->type) ||
         strcmp(info->name, ast->op.name) != 0) {
         return STATUS_OK;

@@ -625,7 +625,10 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
     TRY(cursor_find(cx->session, name, &portal, cx->diag));
     struct cursor *cursor = portal->cursor;
     if (cursor == NULL) {
-        return fail_state(cx->diag, "is not a simply updatable scan of", name, table->name);
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "WHERE CURRENT OF a portal of the protocol is not supported");
+        diag_hint(cx->diag, "Open the cursor with DECLARE.");
+        return STATUS_UNSUPPORTED;
     }
     if (cursor->postponed != NULL) {
         return fail_state(cx->diag, "is not a SELECT query", name, NULL);

@@ -377,6 +377,10 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,
                          "prepared statement \"%s\" already exists", prepare->name);
     }
+    if (prepare->statement->kind == AST_UNSUPPORTED) {
+        *cx->diag = *prepare->statement->unsupported;
+        return STATUS_UNSUPPORTED;
+    }
     if (!statement_is_query(prepare->statement)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "utility statements cannot be prepared");

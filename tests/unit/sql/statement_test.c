@@ -229,6 +229,33 @@ sync(struct lab_session *s, const char *answer)
     assert_string_equal((const char *)s->out.data, answer);
 }
 
+/* Goal: PREPARE names the feature that its query lacks. */
+static void
+prepare__missing_feature__is_named(void **state)
+{
+    struct fixture *f = *state;
+    expect(&f->a, "PREPARE p AS SELECT xmlconcat('<a/>')",
+           "ERROR 0A000: an XML expression is not supported\n");
+    expect(&f->a, "PREPARE p AS SELECT regoper('||/')",
+           "ERROR 0A000: type \"regoper\" is not supported\n");
+}
+
+/* Goal: a portal of the protocol has no row ids, so WHERE CURRENT OF it is refused by name. */
+static void
+portal__where_current_of__is_refused(void **state)
+{
+    struct fixture *f = *state;
+    struct diag diag = {0};
+    expect(&f->a, "BEGIN; CREATE TABLE one AS SELECT 1 AS n", "BEGIN\nSELECT 1\n");
+    assert_int_equal(sql_prepare(f->a.session, "s", "TABLE one", NULL, 0, &diag), STATUS_OK);
+    assert_int_equal(lab_bind(&f->a, "p", "s", NULL, 0, &diag), STATUS_OK);
+    assert_string_equal(execute(&f->a, "p", 1), "[n]\n1\nsuspended\n");
+    expect(&f->a, "DELETE FROM one WHERE CURRENT OF p",
+           "ERROR 0A000: WHERE CURRENT OF a portal of the protocol is not supported\n"
+           "HINT: Open the cursor with DECLARE.\n");
+    expect(&f->a, "ROLLBACK", "ROLLBACK\n");
+}
+
 /* Goal: a portal gives its rows in the pieces asked for, and ends with its transaction. */
 static void
 portal__row_limits__suspend_and_go_on(void **state)
@@ -827,6 +854,8 @@ main(void)
         CASE(copy__bad_input__fails_with_its_place),
         CASE(vacuum__in_and_out_of_blocks__counts_rows),
         CASE(grant__options_of_later_dumps__are_taken_or_refused),
+        CASE(prepare__missing_feature__is_named),
+        CASE(portal__where_current_of__is_refused),
         CASE(portal__row_limits__suspend_and_go_on),
         CASE(portal__suspended_while_others_run__keeps_its_snapshot),
         CASE(full_join__without_equality__keeps_both_sides),
