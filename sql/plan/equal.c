@@ -285,3 +285,49 @@ plan__link_equals(struct planner *pl, struct conjuncts *conds)
         link_set(pl, conds, &columns, i);
     }
 }
+
+/* Returns the side's column of COALESCE(a.x, b.x) if ON says that a.x = b.x; else NULL. */
+static struct expr *
+merged_column(struct arena *arena, const struct expr *expr, const struct expr *on,
+              uint64_t side_mask)
+{
+    if (expr->kind != EXPR_COALESCE || expr->arg_count != 2 || on == NULL) {
+        return NULL;
+    }
+    const unsigned no = (expr__mask(expr->args[0]) & side_mask) != 0 ? 0 : 1;
+    struct expr *own = expr->args[no], *other = expr->args[1 - no];
+    if (own->kind != EXPR_COLUMN || other->kind != EXPR_COLUMN || own->type != other->type ||
+        (expr__mask(own) & side_mask) == 0 || (expr__mask(other) & ~side_mask) == 0) {
+        return NULL;
+    }
+    const struct expr *terms = expr__flatten(arena, on, EXPR_AND);
+    for (unsigned i = 0; i < terms->arg_count; i++) {
+        const struct expr *equated = plan__equated_column(terms->args[i], own);
+        if (equated != NULL && expr_equal(equated, other)) {
+            return own;
+        }
+    }
+    return NULL;
+}
+
+/* Two partners pass or fail such a comparison together, so no row loses its partner. */
+void
+plan__split_merged(struct planner *pl, const struct conjuncts *conds, const struct expr *on,
+                   uint64_t side_mask, struct conjuncts *side)
+{
+    struct arena *arena = pl->cx->arena;
+    for (unsigned i = 0; i < conds->count; i++) {
+        const struct expr *term = conds->list[i].expr;
+        const bool compares = term->kind == EXPR_FUNC && term->arg_count == 2 &&
+                              func_comparison_name(term->op.func) != NULL &&
+                              !expr__is_costly(term);
+        for (unsigned k = 0; compares && k < 2; k++) {
+            struct expr *column = merged_column(arena, term->args[k], on, side_mask);
+            if (column != NULL && expr__mask(term->args[1 - k]) == 0 &&
+                !query_has_effects(pl->query)) {
+                conjuncts__add(pl, side,
+                               expr__with_arg(arena, term, (struct expr *)term, k, column));
+            }
+        }
+    }
+}

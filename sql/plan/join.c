@@ -321,6 +321,12 @@ make_path(struct planner *pl, const struct path *path, const struct conjuncts *c
     return STATUS_OK;
 }
 
+static bool
+is_never_true(const struct px *px)
+{
+    return px->kind == EXPR_CONST && (px->constant.is_null || !px->constant.b);
+}
+
 /* The terms of rel's filter that are the same for all rows become a filter of their own. If
  * they fail, nothing below it runs. */
 static void
@@ -348,6 +354,12 @@ ask_constants_once(struct planner *pl, struct rel *rel)
     }
     rel->node->filter = plan__all_of(pl, once, once_count);
     rel->node->filters_once = true;
+    for (unsigned i = 0; i < once_count; i++) {
+        if (is_never_true(once[i])) {
+            rel->node->rows = rel->node->cost = 1;
+            rel->start = 0;
+        }
+    }
 }
 
 enum status
@@ -361,8 +373,11 @@ plan__filter(struct planner *pl, const struct conjunct *conds, unsigned count, s
     node->rows = rel->node->rows;
     for (unsigned i = 0; i < count; i++) {
         exprs[i] = conds[i].expr;
-        node->rows =
-            MAX(node->rows * plan__share_after(pl, i > 0 ? exprs[i - 1] : NULL, exprs[i]), 1);
+        /* A term without columns keeps all rows in each run that has any. */
+        if (expr__mask(exprs[i]) != 0 || expr__is_volatile(exprs[i])) {
+            node->rows = MAX(
+                node->rows * plan__share_after(pl, i > 0 ? exprs[i - 1] : NULL, exprs[i]), 1);
+        }
     }
     node->left = rel->node;
     node->cost = rel->node->cost + rel->node->rows * 0.1;
@@ -437,7 +452,7 @@ keep_false_term(struct planner *pl, struct conjuncts *on, bool *found_out)
             continue;
         }
         TRY(plan__scalar(pl, term, &no_columns, &px));
-        if (px->kind == EXPR_CONST && (px->constant.is_null || !px->constant.b)) {
+        if (is_never_true(px)) {
             on->list[0] = on->list[i];
             on->count = 1;
             *found_out = true;
@@ -469,7 +484,7 @@ optional_side(const struct from_item *outer)
 }
 
 /* Plans that side of an outer join and gives it its option. `known` is true of all rows of the
- * other side that matter. */
+ * other side that matter, or of those of a FULL JOIN itself. */
 static enum status
 plan_optional(struct planner *pl, const struct from_item *outer, const struct conjuncts *known,
               struct rel *rel_out)
@@ -484,6 +499,8 @@ plan_optional(struct planner *pl, const struct from_item *outer, const struct co
         conjuncts__add(pl, &own, never_fits ? on.list[0].expr : NULL);
         move_conditions(pl, &on, from__mask(side), &own);
         plan__carry_values(pl, known, &on, from__mask(side), &own);
+    } else {
+        plan__split_merged(pl, known, outer->on, from__mask(side), &own);
     }
     struct part_source *source = loop_part__source(pl, side, &own);
     TRY(plan__group(pl, &side, 1, &own, rel_out));
@@ -509,13 +526,15 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
     struct conjuncts left_conds = {0};
     if (!full) {
         move_conditions(pl, conds, from__mask(left), &left_conds);
+    } else {
+        plan__split_merged(pl, conds, item->on, from__mask(left), &left_conds);
     }
     struct rel left_rel, right_rel;
     enum wanted_order order = pl->wants_order;
     pl->wants_order = full ? ORDER_ANY : order;
     TRY(plan__group(pl, &left, 1, &left_conds, &left_rel));
     pl->wants_order = ORDER_ANY;
-    TRY(plan_optional(pl, item, &left_conds, &right_rel));
+    TRY(plan_optional(pl, item, full ? conds : &left_conds, &right_rel));
     pl->wants_order = order;
     struct join_request request = {
         .pl = pl,

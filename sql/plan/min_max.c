@@ -1,4 +1,4 @@
-/* min_max.c: the least and the greatest value of an indexed column are found at the ends of the
+/* min_max.c: the least and the greatest value of an index's key are found at the ends of the
  * index.
  *
  *   SELECT max(id) FROM t
@@ -19,6 +19,7 @@ struct ends {
     const struct table_def *table; /* NULL: FROM is a UNION ALL */
     bool possible;
     bool fits_many; /* WHERE */
+    const struct planner *pl;
 };
 
 static bool
@@ -85,6 +86,27 @@ has_index(const struct ends *ends, unsigned column_no)
     return false;
 }
 
+/* Does an index begin with this expression? IS NOT NULL would test the fields of a row. */
+static bool
+has_computed_index(const struct ends *ends, const struct expr *expr)
+{
+    if (ends->table == NULL || (ends->query->where != NULL && !ends->fits_many) ||
+        type_is_row(expr->type)) {
+        return false;
+    }
+    struct planner reader = *ends->pl;
+    reader.index_keys = arena_new(ends->arena, struct index_keys **);
+    for (unsigned i = 0; i < ends->table->index_count; i++) {
+        const struct index_keys *keys = plan__index_keys(&reader, 0, i);
+        if (keys->is_known && keys->condition == NULL && keys->columns[0].expr != NULL &&
+            !index_is_inverted(&keys->index->storage) &&
+            expr_equal(keys->columns[0].expr, expr)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Does it give the rows of one range that fit its WHERE, or aggregate them? */
 static bool
 reads_one_range(const struct query *query)
@@ -93,13 +115,6 @@ reads_one_range(const struct query *query)
            query->group_count == 0 && query->having == NULL && query->grouping_set_count == 0 &&
            query->window_count == 0 && query->lock.mode == 0 && query->range_count == 1 &&
            query->from_count == 1 && !expr__is_volatile(query->where);
-}
-
-static bool
-is_stored_table(const struct range *range)
-{
-    return range->kind == RANGE_TABLE && range->table->view_rows == NULL &&
-           range->policy == NULL && range->sample == NULL;
 }
 
 /* Does each arm of a UNION ALL have an index for this column? The arms are then merged. */
@@ -117,7 +132,7 @@ arms_have_index(const struct query *query, unsigned column_no)
     }
     if (!reads_one_range(query) || query->has_aggregates || query->has_set_calls ||
         query->distinct || query->distinct_on_count > 0 ||
-        !is_stored_table(&query->ranges[0])) {
+        !range__is_stored_table(&query->ranges[0])) {
         return false;
     }
     const struct expr *column = query->targets[query__target_of_column(query, column_no)].expr;
@@ -133,9 +148,9 @@ is_end(const struct ends *ends, const struct expr *call)
     const struct expr *arg = call->arg_count == 1 ? call->args[0] : NULL;
     return (strcmp(name, "min") == 0 || strcmp(name, "max") == 0) &&
            aggregate_is_as_named(call->op.aggregate) && call->op.filter == NULL &&
-           arg != NULL && arg->kind == EXPR_COLUMN && arg->column.level == 0 &&
-           arg->type == call->type &&
-           (ends->table != NULL
+           arg != NULL && arg->type == call->type &&
+           (arg->kind != EXPR_COLUMN || arg->column.level != 0 ? has_computed_index(ends, arg)
+            : ends->table != NULL
                 ? has_index(ends, arg->column.column_no)
                 : arms_have_index(ends->query->ranges[0].subquery, arg->column.column_no));
 }
@@ -209,7 +224,8 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
     query->sort_keys[0] =
         (struct sort_key){.descending = descending, .nulls_first = descending};
     query->limit->constant.i64 = 1;
-    if (ends->table == NULL || !ends->table->columns[column->column.column_no].not_null ||
+    if (ends->table == NULL || column->kind != EXPR_COLUMN ||
+        !ends->table->columns[column->column.column_no].not_null ||
         ends->table->child_count > 0) { /* a child may have dropped NOT NULL */
         query->where = expr__both(arena, query->where, is_not_null(arena, column));
     }
@@ -274,12 +290,12 @@ plan__find_ends(const struct planner *pl)
     struct arena *arena = pl->cx->arena;
     const struct query *query = pl->query;
     if (!query->has_aggregates || !reads_one_range(query) ||
-        !(is_stored_table(&query->ranges[0]) || reads_whole_union(query))) {
+        !(range__is_stored_table(&query->ranges[0]) || reads_whole_union(query))) {
         return query;
     }
     const struct range *range = &query->ranges[0];
     const struct table_def *table = range->kind == RANGE_TABLE ? range->table : NULL;
-    struct ends ends = {arena, query, table, true, fits_many_rows(pl, table)};
+    struct ends ends = {arena, query, table, true, fits_many_rows(pl, table), pl};
     for (unsigned i = 0; i < query->target_count; i++) {
         expr_walk(query->targets[i].expr, 0, visit_aggregate, &ends);
     }

@@ -16,6 +16,7 @@ struct giver {
     struct arena *arena;
     const struct query *query;
     bool gives_all;
+    unsigned level; /* of `query`, as seen from the condition */
 };
 
 static void
@@ -53,7 +54,7 @@ only_value(const struct giver *giver, const struct query *inner, unsigned no)
 static struct expr *
 value_behind(const struct giver *giver, const struct expr *column)
 {
-    if (column->kind != EXPR_COLUMN || column->column.level != 0) {
+    if (column->kind != EXPR_COLUMN || column->column.level != giver->level) {
         return NULL;
     }
     const struct range *range = &giver->query->ranges[column->column.range_no];
@@ -105,11 +106,25 @@ without_in(const struct giver *giver, struct expr *condition)
                : condition;
 }
 
+/* The query of an IN may then read no outer row, so that its rows can come first. */
+static void
+give_to_in(const struct giver *giver, const struct expr *term)
+{
+    const struct row_test test = expr__row_test(term);
+    if (test.in != NULL && !query_has_effects(test.query)) {
+        const struct giver outer = {giver->arena, giver->query, .level = 1};
+        test.query->where = with_values(&outer, test.query->where, false);
+    }
+}
+
 /* `is_term`: the expression is the whole condition, or one of its terms under AND. */
 static struct expr *
 with_values(const struct giver *giver, struct expr *expr, bool is_term)
 {
-    expr = expr != NULL && is_term ? without_in(giver, expr) : expr;
+    if (expr != NULL && is_term) {
+        expr = without_in(giver, expr);
+        give_to_in(giver, expr);
+    }
     if (expr == NULL || expr_has_query(expr)) {
         return expr;
     }

@@ -31,16 +31,23 @@ plan__constant_rows(const struct expr *limit)
                                         : -1;
 }
 
+/* The rows that OFFSET skips and `limit` more; -1 if one of the two is not known. */
+static double
+rows_with_offset(const struct query *query, double limit)
+{
+    const double offset = query->offset == NULL ? 0 : plan__constant_rows(query->offset);
+    return limit < 0 || offset < 0 ? -1 : MAX(limit + offset, 1);
+}
+
 double
 plan__rows_wanted(const struct planner *pl)
 {
     const struct query *query = pl->query;
-    double limit = plan__constant_rows(query->limit);
-    double offset = query->offset == NULL ? 0 : plan__constant_rows(query->offset);
     if (query->limit == NULL) {
         return query->is_cursor && query->sort_count > 0 ? -1 : pl->rows_asked;
     }
-    return limit < 0 || offset < 0 ? -1 : MAX(limit + offset, 1);
+    const double limit = plan__constant_rows(query->limit);
+    return rows_with_offset(query, pl->rows_asked > 0 ? MIN(limit, pl->rows_asked) : limit);
 }
 
 static const struct expr *
@@ -168,12 +175,13 @@ double
 plan__first_rows(const struct planner *pl)
 {
     const struct query *query = pl->query;
-    const bool is_known =
-        query->limit != NULL && pl->rows_wanted > 0 && pl->rows_wanted <= FIRST_ROWS_MAX;
+    /* pl->rows_wanted may be a guess of the query around this one, so it bounds nothing. */
+    const double rows = rows_with_offset(query, plan__constant_rows(query->limit));
+    const bool is_known = pl->rows_wanted > 0 && rows > 0 && rows <= FIRST_ROWS_MAX;
     return is_known && pl->wants_order == ORDER_WELCOME && pl->may_segment &&
                    query->from_count == 1 && !query->from[0]->is_join &&
                    query->lock.mode == 0 && gives_rows_as_they_come(query)
-               ? pl->rows_wanted
+               ? rows
                : 0;
 }
 

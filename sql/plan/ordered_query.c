@@ -15,9 +15,10 @@ static const struct query *
 with_order(struct arena *arena, const struct query *query, const struct sort_key *keys,
            unsigned *count_io)
 {
-    if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
-        query->recursion != NULL || query_has_effects(query) ||
-        (query->sort_count == 0 && query->distinct_on_count > 0)) {
+    const bool picks_rows =
+        query->limit != NULL || query->offset != NULL || query->distinct_on_count > 0;
+    if (query->kind != QUERY_SELECT || query->recursion != NULL || query_has_effects(query) ||
+        (query->sort_count == 0 && picks_rows)) {
         return NULL;
     }
     struct query *ordered = arena_new(arena, struct query);
@@ -46,7 +47,8 @@ static bool
 starts_early(const struct plan_node *node)
 {
     while (node->kind == PLAN_PROJECT || node->kind == PLAN_FILTER ||
-           node->kind == PLAN_PROJECT_SET || node->kind == PLAN_DISTINCT) {
+           node->kind == PLAN_PROJECT_SET || node->kind == PLAN_DISTINCT ||
+           node->kind == PLAN_LIMIT) {
         node = node->left;
     }
     return node->kind == PLAN_MERGE_APPEND

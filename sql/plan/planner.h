@@ -132,10 +132,10 @@ struct planner {
     double *total_rows;       /* [range]: before any condition; once its leaf is planned */
     struct index_keys ***index_keys; /* [range][index]; made when they are asked for */
     enum wanted_order wants_order;
-    double rows_wanted;  /* by LIMIT; 0: all, < 0: some, it is not known yet */
-    double rows_asked;   /* the same, as the query around it guesses for a query without one */
-    unsigned order_keys; /* the leading keys of ORDER BY that a scan may serve */
-    bool may_segment;    /* an order by some of them is of use, too: segments.c */
+    double rows_wanted;     /* by LIMIT; 0: all, < 0: some, it is not known yet */
+    double rows_asked;      /* the same, as the query around it guesses */
+    unsigned order_keys;    /* the leading keys of ORDER BY that a scan may serve */
+    bool may_segment;       /* an order by some of them is of use, too: segments.c */
     bool has_window_order;  /* FROM gives its rows in the order of the only window */
     bool has_segments;      /* a SEGMENT waits for its INCREMENTAL */
     bool has_params;        /* of the client, in its conditions or its LIMIT */
@@ -470,6 +470,10 @@ void plan__link_equals(struct planner *pl, struct conjuncts *conds);
 void plan__carry_values(struct planner *pl, const struct conjuncts *left,
                         const struct conjuncts *on, uint64_t right_mask,
                         struct conjuncts *right);
+/* `conds` are true of the rows of a FULL JOIN. Those that compare a column of its USING with a
+ * value also hold for that column of each side, and are added to `side` in that form. */
+void plan__split_merged(struct planner *pl, const struct conjuncts *conds,
+                        const struct expr *on, uint64_t side_mask, struct conjuncts *side);
 
 /* A DISTINCT ON becomes a LIMIT 1 if WHERE leaves one value to each of its keys. */
 void plan__limit_distinct_on(struct planner *pl);

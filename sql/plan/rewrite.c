@@ -72,6 +72,13 @@ query__reads_outer_in_from(const struct query *query)
     return query__mask(&rest) != 0;
 }
 
+bool
+range__is_stored_table(const struct range *range)
+{
+    return range->kind == RANGE_TABLE && range->table->view_rows == NULL &&
+           range->policy == NULL && range->sample == NULL;
+}
+
 uint64_t
 from__mask(const struct from_item *item)
 {
@@ -206,5 +213,6 @@ query__rewrite(struct arena *arena, const struct query *query)
     const struct tree_copy copy = {.arena = arena, .replace = replace_nothing};
     struct query *ours = query_copy(&copy, query, 0);
     rewrite(arena, ours);
+    query__make_anti_joins(arena, ours);
     return ours;
 }

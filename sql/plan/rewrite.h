@@ -85,6 +85,10 @@ void query__reduce_outer_joins(struct query *query);
 /* Ranges of this query: if all columns of one of them are NULL, so is `expr`. */
 uint64_t expr__null_with(const struct expr *expr);
 
+/* ---- anti_join.c ---- */
+/* Changes WHERE and FROM of a query that will not be pulled up, so that its locks are known. */
+void query__make_anti_joins(struct arena *arena, struct query *query);
+
 /* ---- row_locks.c ---- */
 /* Does the query's FOR UPDATE apply to this range? */
 bool query__locks_range(const struct query *query, const struct range *range);
@@ -131,6 +135,8 @@ bool query__is_flat(const struct query *query);
 /* Does its FROM read rows of the query around it? A join with that query has no place for
  * them. */
 bool query__reads_outer_in_from(const struct query *query);
+/* Does the range give all rows of a stored table? */
+bool range__is_stored_table(const struct range *range);
 uint64_t from__mask(const struct from_item *item);
 bool from__has_outer_join(const struct from_item *item);
 /* What every row of the result fits: WHERE, and ON of inner joins. */

@@ -8,6 +8,7 @@
 #include "sql/types/cross_type.h"
 
 #define EQUAL_SELECTIVITY 0.005
+#define CODE_SELECTIVITY 0.1 /* a "char", such as relkind, names one of a few kinds */
 #define RANGE_SELECTIVITY 0.33
 #define OTHER_SELECTIVITY 0.33
 #define PREFIX_SELECTIVITY 0.02
@@ -183,7 +184,9 @@ equal_share(const struct planner *pl, const struct expr *column, const struct ex
     struct value constant;
     if (stats == NULL || distinct == 0) {
         const struct expr *text = normalized_text(column);
-        return text != NULL ? usual_share(pl, text) : EQUAL_SELECTIVITY;
+        return text != NULL                ? usual_share(pl, text)
+               : column->type == TYPE_CHAR ? CODE_SELECTIVITY
+                                           : EQUAL_SELECTIVITY;
     }
     const struct type *type = column_type(pl, column);
     if (!constant_of(pl, type, value, &constant)) {

@@ -1,6 +1,6 @@
 /* values.c: conditions with what is known of their values. A plan for one run has constants in
- * the place of parameters. In any plan, the arms of an OR or a CASE that constants decide are
- * gone.
+ * the place of parameters. In any plan, the terms, and the arms of an OR or a CASE, that
+ * constants decide are gone.
  *
  *   WHERE ($1 IS NULL OR guest = $1) AND ($2 IS NULL OR room = $2)   with 77 and NULL
  *   WHERE guest = 77
@@ -230,16 +230,13 @@ simplify(struct planner *pl, struct expr **expr_io)
     TRY(give_values(pl, expr_io));
     TRY(uncover_terms(pl, expr_io));
     const struct expr *lowered = expr_lower_nots(arena, *expr_io);
-    if (lowered->kind != EXPR_AND && lowered->kind != EXPR_OR) {
-        return STATUS_OK;
-    }
     const struct expr *terms = expr__flatten(arena, lowered, EXPR_AND);
     struct logic_list rest = {.kind = EXPR_AND};
     bool has_changed = false;
     for (unsigned i = 0; i < terms->arg_count; i++) {
         struct expr *term = terms->args[i];
         enum truth truth = TRUTH_OPEN;
-        TRY(term->kind == EXPR_OR ? judge(pl, &term, &truth) : STATUS_OK);
+        TRY(judge(pl, &term, &truth));
         if (truth != TRUTH_OPEN) {
             term = truth == TRUTH_NEVER ? constant_like(pl, term, (struct value){.b = false})
                                         : NULL;

@@ -56,5 +56,39 @@ SELECT bool_or(line LIKE '%Seq Scan%') FROM plan_of('SELECT a.shop, sum(b.cents)
 SELECT within(800, 'SELECT count(c.cents), count(d.cents) FROM sale a JOIN sale b ON a.id <= 20 AND b.id <= 20
     LEFT JOIN LATERAL (SELECT cents FROM sale WHERE shop = a.id OFFSET 0) c ON c.cents = b.id
     LEFT JOIN LATERAL (SELECT cents FROM sale WHERE shop = b.id OFFSET 0) d ON d.cents = a.id');
-DROP TABLE sale;
+
+\echo a term without columns keeps all rows, and an arm that is never true costs nothing
+DO $$ DECLARE plan json; BEGIN
+    EXECUTE 'EXPLAIN (FORMAT JSON) SELECT * FROM sale WHERE 1 = 1 AND now() = now()' INTO plan;
+    RAISE NOTICE '%', (plan #>> '{0,Plan,Plan Rows}')::float > 9000;
+END $$;
+SELECT within(80, 'SELECT max(id) FROM sale WHERE 1 = 1 AND cents IN (2, 3, 4, 5, 6, 7, 8)');
+SELECT within(80, 'SELECT cents FROM sale JOIN (SELECT 5 id UNION ALL SELECT cents FROM sale WHERE false) s USING (id)');
+
+\echo the first partner rules a row out
+SELECT within(200, 'SELECT a.id FROM sale a LEFT JOIN sale b ON b.shop > a.id AND b.cents > 0 WHERE b.id IS NULL AND a.id IN (1, 2, 3, 5000)');
+SELECT count(*) FROM sale a LEFT JOIN sale b ON b.shop = a.id AND a.cents > 5 WHERE b.shop IS NULL;
+SELECT count(*), count(b.cents) FROM sale a LEFT JOIN sale b ON b.shop = a.id WHERE b.id IS NULL;
+SELECT count(*) FROM sale a LEFT JOIN sale b ON b.shop > a.id AND b.id < 50 WHERE b.id IS NULL;
+SELECT count(*) FROM sale a LEFT JOIN sale b ON b.id < a.id WHERE b.shop IS NULL AND a.id < 35;
+
+\echo an index serves a LIMIT around a LIMIT, a constant row, USING of a FULL JOIN and max() of an expression
+SELECT within(80, 'SELECT id, cents FROM (SELECT * FROM sale ORDER BY id LIMIT 9000 OFFSET 2) s ORDER BY id LIMIT 2');
+SELECT within(120, 'SELECT sum(cents) FROM sale, (SELECT 7 n) v WHERE id IN (SELECT cents FROM sale WHERE shop = v.n)');
+SELECT within(80, 'SELECT id, a.cents, b.cents FROM sale a FULL JOIN (SELECT shop id, cents FROM sale) b USING (id) WHERE id = 3');
+SELECT count(*), count(a.id), count(b.id) FROM sale a FULL JOIN (SELECT shop id FROM sale) b USING (id) WHERE 5 > id;
+CREATE INDEX ON sale (abs(shop));
+SELECT within(80, 'SELECT min(abs(shop)), max(abs(shop)) FROM sale');
+
+\echo an outer LIMIT does not cut the partitions below a filter
+CREATE TABLE spread (id int PRIMARY KEY, cents int) PARTITION BY HASH (id);
+CREATE TABLE spread_0 PARTITION OF spread FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+CREATE TABLE spread_1 PARTITION OF spread FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+INSERT INTO spread SELECT id, cents FROM sale WHERE id < 3000;
+SELECT id FROM (SELECT * FROM spread ORDER BY id, cents LIMIT 500) s WHERE cents = 90 ORDER BY id LIMIT 2;
+
+\echo without statistics, many rows are expected to have one code, as pg_dump needs of contype
+CREATE TEMP TABLE coded AS SELECT id, 'f'::"char" kind FROM sale;
+SELECT within(2000, 'SELECT sum(cents) FROM coded JOIN sale USING (id) WHERE kind = ''f''');
+DROP TABLE sale, spread, coded;
 DROP FUNCTION within, plan_of;
