@@ -2,6 +2,7 @@
 # switchovers.sh [--rounds N (200)]: what clients notice of switchovers. pgbench runs on all three nodes and tries
 # nothing twice, while the primary moves round. The added latency of a switchover is the latency of the slowest
 # transaction that overlaps it, less the median of all transactions. The aims: no failure, and a p99 below 100 ms.
+# The same figure for a period in the middle of each pause shows the stalls that come without a switchover.
 source "$(dirname "$0")/../cluster/lib.sh"
 rounds=200
 [ "${1:-}" = --rounds ] && rounds=$2
@@ -53,11 +54,13 @@ for path in sys.argv[2:]:
         end = int(seconds) * 1000000 + int(micros)
         spans.append((end - int(latency), end))
 usual = statistics.median(end - begin for begin, end in spans)
-added = sorted((max(end - begin for begin, end in spans if begin < last and end > first) - usual) / 1000
-               for first, last in windows)
 print(f"{len(windows)} switchovers, {len(spans)} transactions, none failed; usual latency {usual / 1000:.1f} ms")
-print(f"added latency: median {statistics.median(added):.0f} ms, "
-      f"p99 {added[(len(added) * 99 + 99) // 100 - 1]:.0f} ms, worst {added[-1]:.0f} ms")
+controls = [(last + 100000, last + 100000 + min(last - first, 100000)) for first, last in windows]
+for name, periods in ("added latency", windows), ("between switchovers", controls):
+    added = sorted((max(end - begin for begin, end in spans if begin < last and end > first) - usual) / 1000
+                   for first, last in periods)
+    print(f"{name}: median {statistics.median(added):.0f} ms, "
+          f"p99 {added[(len(added) * 99 + 99) // 100 - 1]:.0f} ms, worst {added[-1]:.0f} ms")
 PYTHON
 for reader in "${readers[@]}"; do wait "$reader" || fail "a reader has failed: $(grep -h error "$WORK"/n?.*.log | head -n 3)"; done
 if grep -h 'failed transactions: [1-9]' "$WORK"/n?.*.log; then fail "a reader has met a conflict"; fi
