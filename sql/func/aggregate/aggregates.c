@@ -438,12 +438,14 @@ interval_avg_finish(FINISH_PARAMETERS)
 
 /* ---- min and max ---- */
 
-/* `sign` 1: max, -1: min. */
+/* `sign` 1: max, -1: min. Of equal values, such as 1.0 and 1.00, PostgreSQL gives the last one,
+ * except for the type character. */
 static enum status
 extreme_update(UPDATE_PARAMETERS, int sign)
 {
     const struct type *type = args[0].type;
     bool has_memory = type->physical == PHYSICAL_BYTES;
+    const int least_lead = type == TYPE_BPCHAR;
     EACH_VALUE(i)
     {
         struct extreme_state *s = states[i];
@@ -452,7 +454,7 @@ extreme_update(UPDATE_PARAMETERS, int sign)
         if (has_memory && waiter_pass(value.bytes.size)) {
             return waiter_report_work(call->diag);
         }
-        if (s->any && value_compare(type, &value, &s->value) * sign <= 0) {
+        if (s->any && value_compare(type, &value, &s->value) * sign < least_lead) {
             continue;
         }
         s->any = true;
