@@ -331,6 +331,11 @@ join_rows(struct rule_rows *rows, struct query **query_io)
     query = *query_io =
         query_copy(&(struct tree_copy){b->arena, column_beside_rows, rows}, query, 0);
     add_rows(rows, query);
+    const struct query *change = rows->change;
+    if (query->has_set_calls && change->has_values_row && change->source->has_set_calls) {
+        return rules__refuse(b, "set-returning functions in both VALUES and the action of a "
+                                "rule are not supported");
+    }
     if (is_set && (rows->names_row || rows->query->where != NULL)) {
         return rules__refuse(
             b, "conditional UNION/INTERSECT/EXCEPT statements are not implemented");

@@ -100,12 +100,12 @@ fire(struct firing *f, const struct rule_def *def)
         if (rule.ast.actions[i]->kind != AST_NOTIFY) {
             step.source = def->is_instead ? STEP_INSTEAD : STEP_ALSO;
             TRY(rule__join_action(f->b, f->change, &rule, i, &step.query));
+            step.query->fired_by = f->change;
         }
         if (step.query->returning_count > 0 && f->returns) {
             return rules__refuse(f->b, "cannot have RETURNING lists in multiple rules");
         }
         f->returns |= step.query->returning_count > 0;
-        step.query->fired_by = f->change;
         buf_append(&f->actions, &step, sizeof(step));
     }
     return STATUS_OK;

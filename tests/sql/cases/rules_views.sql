@@ -41,6 +41,11 @@ UPDATE contact SET name = (SELECT max(number) FROM phone);
 UPDATE contact SET name = 'one' WHERE id = 1;
 DELETE FROM contact;
 CREATE RULE mine AS ON INSERT TO contact DO INSTEAD NOTHING;
+-- A statement of which only a NOTIFY is left needs no privilege.
+SET ROLE rules_owner;
+CREATE RULE tell AS ON UPDATE TO phone DO INSTEAD NOTIFY phones;
+SET ROLE rules_clerk;
+UPDATE phone SET number = '';
 -- The rows of OLD are those that the writer's policies show. The action meets those of the owner.
 SET ROLE rules_owner;
 CREATE TABLE seen (id int);

@@ -283,6 +283,19 @@ rule__returns_column_of_former_type__0a000(void **state)
     expect_state(&f->a, "DELETE FROM r RETURNING length(x)", "0A000");
 }
 
+/* PostgreSQL runs the two calls side by side, where a join would give all pairs. */
+static void
+rule__sets_in_values_and_action__0a000(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->a,
+                 "CREATE TABLE r (x int); "
+                 "CREATE RULE r AS ON INSERT TO r DO SELECT NEW.x, generate_series(1, 2)",
+                 NULL);
+    expect_state(&f->a, "INSERT INTO r VALUES (generate_series(1, 2))", "0A000");
+}
+
 /* PostgreSQL shows DISTINCT VARIADIC ARRAY[..], which is a syntax error. */
 static void
 variadic_aggregate__distinct_in_a_view__shown_as_written(void **state)
@@ -556,6 +569,7 @@ main(void)
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
         CASE(rule__returns_column_of_former_type__0a000),
+        CASE(rule__sets_in_values_and_action__0a000),
         CASE(variadic_aggregate__distinct_in_a_view__shown_as_written),
         CASE(standard_body__what_cannot_be_kept__0a000),
         CASE(function__with_the_arguments_of_an_aggregate__0a000),
