@@ -79,6 +79,22 @@ index_finds_several(const struct partners *partners)
     return finds;
 }
 
+/* Does ON link the sides by a key and by something else? A LEFT JOIN then looks each key up
+ * once, where an anti join would look it up for each row. */
+static bool
+has_key_and_more(const struct partners *partners)
+{
+    const uint64_t own = UINT64_C(1) << partners->range_no;
+    bool has_key = false, has_more = false;
+    for (unsigned i = 0; i < partners->on->arg_count; i++) {
+        const struct expr *term = partners->on->args[i];
+        const bool links = (expr__mask(term) & own) != 0 && (expr__mask(term) & ~own) != 0;
+        has_key |= links && plan__is_hashable(term);
+        has_more |= links && !plan__is_hashable(term);
+    }
+    return has_key && has_more;
+}
+
 /* Is it an IS NULL that no partner fits? A child table may have dropped NOT NULL. */
 static bool
 refuses_partners(const struct partners *partners, const struct expr *term)
@@ -152,8 +168,8 @@ try_join(struct arena *arena, struct query *query, struct from_item *join)
         no++;
     }
     if (no == terms->arg_count || !index_finds_several(&partners) ||
-        expr__has_query_inside(join->on) || (expr__mask(join->on) & ~from__mask(join)) != 0 ||
-        query_has_effects(query)) {
+        has_key_and_more(&partners) || expr__has_query_inside(join->on) ||
+        (expr__mask(join->on) & ~from__mask(join)) != 0 || query_has_effects(query)) {
         return;
     }
     struct partners in_on = partners;

@@ -362,8 +362,9 @@ join_test(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
     for (; test != NULL && test->can_ask; test = test->look_up) {
         path.method = JOIN_BY_ASKING;
         path.asked = test->asked;
-        path.start = left->start + test->once_cost + test->row_cost;
         path.cost = left->cost + test->once_cost + left->rows * test->row_cost;
+        path.start =
+            test->may_pass_none ? path.cost : left->start + test->once_cost + test->row_cost;
         path.ordered = left->ordered;
         ways_out[count++] = path;
     }

@@ -63,6 +63,7 @@ struct part_test {
     bool can_ask;
     double once_cost, row_cost; /* of that condition */
     const struct rel *distinct; /* its rows, each once: may be joined like others; NULL: no */
+    bool may_pass_none; /* nothing tells how many rows pass, so a LIMIT may not end it early */
     const struct part_test *look_up; /* an IN as an EXISTS that an index serves; or NULL */
 };
 

@@ -52,6 +52,7 @@ price_looking_up(struct planner *pl, const struct rel *part, struct part_test *t
     }
     struct part_test *look_up = arena_new(pl->cx->arena, struct part_test);
     look_up->asked = exists;
+    look_up->may_pass_none = expr__row_test(test->asked).query->having != NULL;
     TRY(price_asking(pl, look_up));
     test->look_up = look_up->can_ask && look_up->row_cost < most ? look_up : NULL;
     return STATUS_OK;

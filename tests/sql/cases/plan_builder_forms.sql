@@ -67,6 +67,7 @@ SELECT within(80, 'SELECT cents FROM sale JOIN (SELECT 5 id UNION ALL SELECT cen
 
 \echo the first partner rules a row out
 SELECT within(200, 'SELECT a.id FROM sale a LEFT JOIN sale b ON b.shop > a.id AND b.cents > 0 WHERE b.id IS NULL AND a.id IN (1, 2, 3, 5000)');
+SELECT within(1500, 'SELECT a.id FROM sale a LEFT JOIN sale b ON b.shop = a.shop AND b.id > a.id WHERE b.id IS NULL ORDER BY 1 LIMIT 1 OFFSET 100');
 SELECT count(*) FROM sale a LEFT JOIN sale b ON b.shop = a.id AND a.cents > 5 WHERE b.shop IS NULL;
 SELECT count(*), count(b.cents) FROM sale a LEFT JOIN sale b ON b.shop = a.id WHERE b.id IS NULL;
 SELECT count(*) FROM sale a LEFT JOIN sale b ON b.shop > a.id AND b.id < 50 WHERE b.id IS NULL;

@@ -21,6 +21,7 @@ END $$;
 SELECT within(80, 'SELECT id FROM sale WHERE id IN (3, 4, 5000) AND id IN (SELECT shop FROM sale) ORDER BY 1');
 SELECT within(80, 'SELECT id FROM sale WHERE id IN (1, 30, 70) AND shop IN (SELECT id FROM sale UNION SELECT shop FROM sale WHERE cents > 50) ORDER BY 1');
 SELECT within(80, 'SELECT id FROM sale WHERE id IN (1, 9, 2000) AND id IN (SELECT shop FROM sale GROUP BY shop HAVING sum(cents) > 200) ORDER BY 1');
+SELECT within(4000, 'SELECT id FROM sale WHERE id IN (SELECT shop FROM sale GROUP BY shop HAVING sum(cents) > 9999) ORDER BY id LIMIT 2');
 SELECT id FROM sale WHERE id IN (1, 9) AND id IN (SELECT shop FROM sale ORDER BY id LIMIT 20);
 SELECT id FROM sale WHERE id IN (10, 11) AND id IN (SELECT DISTINCT ON (shop) id FROM sale ORDER BY shop, id);
 SELECT id FROM sale WHERE id IN (10, 11) AND id IN (SELECT min(id) FROM sale GROUP BY shop);
