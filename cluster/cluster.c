@@ -671,6 +671,7 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
     state_out->commit_index = cluster->role.commit_index;
     state_out->damaged = cluster->shown.damaged;
     state_out->last_primary = cluster->shown.last_primary;
+    state_out->former_primary = cluster->shown.former_primary;
     roster_copy_state(cluster->roster, state_out);
     mutex_unlock(&cluster->mu);
     state_out->leader = leading_term != 0 && leading_term == state_out->term &&

@@ -273,6 +273,8 @@ struct member_state {
 struct last_primary {
     char name[NODE_NAME_MAX]; /* "": none since this node started */
     int64_t heard_us;         /* wall clock */
+    int64_t served_us; /* the same; of this member itself, when it last heard a majority */
+    uint64_t term;
     bool handed_over, has_ended;
 };
 
@@ -286,6 +288,7 @@ struct cluster_state {
     uint64_t timeline;      /* how many forced recoveries the cluster has had */
     uint64_t lost_count;    /* commits that this run gave up for the last of those */
     struct last_primary last_primary;
+    struct last_primary former_primary; /* the one of an earlier term that it has replaced */
     unsigned member_count;
     struct member_state members[CLUSTER_MEMBERS_MAX];
 };

@@ -104,7 +104,7 @@ struct cluster {
     /* guarded by mu; written by the cluster loop */
     struct {
         bool damaged;
-        struct last_primary last_primary;
+        struct last_primary last_primary, former_primary;
     } shown;
 
     /* For cluster_read_index_now(): the index is stored before anybody can be told of what it

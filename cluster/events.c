@@ -54,13 +54,42 @@ show(struct cluster *cluster)
     mutex_unlock(&cluster->mu);
 }
 
+/* Returns the wall time since which a majority of the voters has been heard. */
+static int64_t
+majority_heard_us(const struct cluster *cluster, int64_t now_us)
+{
+    int64_t times[CLUSTER_MEMBERS_MAX];
+    unsigned count = 0;
+    for (unsigned row = 0; row < roster_count(cluster->roster); row++) {
+        const struct member_state *member = roster_member(cluster->roster, row);
+        const int64_t heard_us = member->self ? now_us : member->last_heard_us;
+        if (!member->member.voter) {
+            continue;
+        }
+        unsigned at = count++; /* the newest time comes first */
+        for (; at > 0 && times[at - 1] < heard_us; at--) {
+            times[at] = times[at - 1];
+        }
+        times[at] = heard_us;
+    }
+    return count > 0 && times[count / 2] != 0 ? times[count / 2] : now_us;
+}
+
 static void
 note_primary(struct cluster *cluster, const char *name, bool handed_over)
 {
-    struct last_primary primary = {.heard_us = clock_wall_us(cluster->env->clock),
-                                   .handed_over = handed_over};
+    const int64_t now_us = clock_wall_us(cluster->env->clock);
+    const bool is_self = cluster->role.led_term != 0;
+    struct last_primary primary = {
+        .heard_us = now_us,
+        .served_us = is_self ? majority_heard_us(cluster, now_us) : now_us,
+        .term = is_self ? cluster->role.led_term : core_term(cluster->core),
+        .handed_over = handed_over};
     snprintf(primary.name, sizeof(primary.name), "%s", name);
     mutex_lock(&cluster->mu);
+    if (cluster->shown.last_primary.term != primary.term) {
+        cluster->shown.former_primary = cluster->shown.last_primary;
+    }
     cluster->shown.last_primary = primary;
     mutex_unlock(&cluster->mu);
 }
@@ -70,9 +99,9 @@ lose_leadership(struct cluster *cluster)
 {
     log_info(cluster->env->log, "cluster", "no longer primary term=%" PRIu64,
              cluster->role.led_term);
-    cluster->role.led_term = 0;
     atomic_store(&cluster->sole_leader, false);
     note_primary(cluster, cluster->options.node_name, false);
+    cluster->role.led_term = 0;
     roster_abandon_change(cluster->roster);
     apply_lost(cluster->apply);
     read_index_fail_rounds(cluster->read_index, STATUS_NOT_LEADER);

@@ -102,7 +102,11 @@ leadership(void *arg, uint64_t term, bool leader)
         scheduler_wake(node->services->scheduler, TASK_SETTINGS);
     } else if (engine != NULL) {
         sql_locks_end_term(engine);
-        sql_engine_end_term(engine, sessions_may_move(node->services));
+        const unsigned ended_count =
+            sql_engine_end_term(engine, sessions_may_move(node->services));
+        for (unsigned i = 0; i < ended_count; i++) {
+            frontend_count_replay(node->frontend, REPLAY_SESSION_ENDED);
+        }
     }
 }
 

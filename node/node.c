@@ -541,6 +541,7 @@ end_work(struct node *node)
     dispatcher_stop(node->dispatcher);
     integrity_stop(node->integrity);
     if (node->cluster_runs) {
+        member_admin_stop(node->member_admin);
         if (quiet) {
             return_sequence_ranges(services);
         }

@@ -108,8 +108,9 @@ MUST_CHECK enum status sql_engine_examine_index(struct sql_engine *engine,
 
 /* This node is not the primary any more: sessions that still hold advisory locks end, for their
  * next statements would run elsewhere, without them. So do those with temporary tables, unless
- * they `may_move`. The others are woken, and ask sql_must_pack(). Any thread. */
-void sql_engine_end_term(struct sql_engine *engine, bool may_move);
+ * they `may_move`. The others are woken, and ask sql_must_pack(). Any thread.
+ * Returns how many sessions of this node's own clients it ends. */
+unsigned sql_engine_end_term(struct sql_engine *engine, bool may_move);
 
 /* One end of a client's connection. */
 struct sql_end {

@@ -111,7 +111,10 @@ report_failure(struct client *client, const struct diag *diag)
     if (diag->status == STATUS_NOT_LEADER) {
         sql_fail_by_loss(client->session);
     }
-    if (!client->is_relayed && diag->status == STATUS_OUTCOME_UNKNOWN) {
+    const bool lacks_primary = diag->status == STATUS_TIMEOUT &&
+                               strcmp(diag->sqlstate, SQLSTATE_CANNOT_CONNECT_NOW) == 0 &&
+                               cluster_leader_id(client->services->cluster) == 0;
+    if (!client->is_relayed && (lacks_primary || diag->status == STATUS_OUTCOME_UNKNOWN)) {
         replay_note_fate(client, REPLAY_NO_PRIMARY);
     } else if (!client->is_relayed && is_certain && diag->status == STATUS_NOT_LEADER) {
         replay_note_fate(client, REPLAY_UNREPEATABLE);

@@ -36,7 +36,7 @@ note_event(const struct carried *carried, const char *node_name, struct history 
                                          .position = carried->position,
                                          .weight = carried->weight,
                                          .what = what,
-                                         .reason = "their primary was lost",
+                                         .reason = "their primary was lost or changed",
                                          .cost = cost.size > 1 ? (const char *)cost.data : NULL,
                                          .pause_ms = -1});
     buf_deinit(&cost);
@@ -47,13 +47,13 @@ carried_watch(struct carried *carried, struct services *services, struct fronten
               struct history *history, const struct cluster_state *state)
 {
     const struct frontend_usage usage = frontend_usage(frontend);
-    if (state->leader_id == 0 ||
-        memcmp(usage.replays, carried->told, sizeof(carried->told)) == 0) {
+    const uint64_t term = state->term + (state->leader_id == 0); /* that ends the pause */
+    if (memcmp(usage.replays, carried->told, sizeof(carried->told)) == 0) {
         return;
     }
-    if (carried->term != state->term || carried->weight == UINT8_MAX) {
+    if (carried->term != term || carried->weight == UINT8_MAX) {
         memcpy(carried->before, carried->told, sizeof(carried->before));
-        carried->term = state->term;
+        carried->term = term;
         /* An earlier run of this node may have an event in this term. */
         carried->position = (uint64_t)clock_wall_us(services->env.clock);
         carried->weight = 0;

@@ -13,6 +13,8 @@
 #define HISTORY_NAME "history"
 #define HISTORY_MAGIC "RDBHIST1"
 #define TEXT_SIZE 201
+#define FAILOVER_COST "open transactions are replayed, or end with 40001"
+#define PAUSE_TOLERANCE_MS 250 /* two members' figures for one pause may differ by so much */
 
 enum text { TEXT_KIND, TEXT_SUBJECT, TEXT_WHAT, TEXT_REASON, TEXT_COST, TEXT_COUNT };
 
@@ -26,9 +28,10 @@ struct record {
 struct history {
     struct handover_counts inherited; /* fixed once it is open */
     struct services *services;
-    const char *dir;   /* NULL until it is opened */
-    uint64_t told_to;  /* watch task: a sum over the connections of its last round */
-    uint64_t timeline; /* watch task: the one whose lost commits it has noted */
+    const char *dir;      /* NULL until it is opened */
+    uint64_t told_to;     /* watch task: a sum over the connections of its last round */
+    uint64_t timeline;    /* watch task: the one whose lost commits it has noted */
+    uint64_t judged_term; /* watch task: the one behind which it has checked the pause */
     struct mutex mu;
     bool is_unsaved; /* guarded by mu, as all below */
     unsigned count;
@@ -124,6 +127,16 @@ history_receive(struct history *history, struct peer_caller caller, struct slice
     merge(history, body);
 }
 
+static void
+publish(struct history *history, const struct record *record)
+{
+    struct buf bytes = BUF_EMPTY;
+    encode(record, &bytes);
+    merge(history, buf_slice(&bytes));
+    peer_tell_all(history->services, PEER_CALL_HISTORY, buf_slice(&bytes));
+    buf_deinit(&bytes);
+}
+
 void
 history_note(struct history *history, const struct history_event *event)
 {
@@ -134,14 +147,16 @@ history_note(struct history *history, const struct history_event *event)
                             .term = event->term,
                             .position = event->position,
                             .weight = event->weight};
-    struct buf bytes = BUF_EMPTY;
     for (unsigned i = 0; i < TEXT_COUNT; i++) {
         snprintf(record.texts[i], TEXT_SIZE, "%s", texts[i]);
     }
-    encode(&record, &bytes);
-    merge(history, buf_slice(&bytes));
-    peer_tell_all(history->services, PEER_CALL_HISTORY, buf_slice(&bytes));
-    buf_deinit(&bytes);
+    publish(history, &record);
+}
+
+static const char *
+words_of_loss(const struct last_primary *lost)
+{
+    return lost->handed_over ? "handed over" : lost->has_ended ? "ended" : "fell silent";
 }
 
 void
@@ -156,21 +171,75 @@ history_note_primary(struct history *history, uint64_t term)
                                   .term = term,
                                   .what = "is the primary",
                                   .reason = reason,
-                                  .cost = "open transactions are replayed, or end with 40001",
+                                  .cost = FAILOVER_COST,
                                   .pause_ms = -1};
     if (last->name[0] != '\0') {
         snprintf(reason, sizeof(reason), "%s %s", last->name,
                  strcmp(last->name, event.subject) == 0
                      ? "lost its majority, and was elected again"
-                 : last->handed_over ? "handed over"
-                 : last->has_ended   ? "ended"
-                                     : "fell silent");
+                     : words_of_loss(last));
         event.pause_ms =
-            MAX(clock_wall_us(history->services->env.clock) - last->heard_us, 0) / 1000;
+            MAX(clock_wall_us(history->services->env.clock) - last->served_us, 0) / 1000;
     } else {
         event.cost = "unknown";
     }
     history_note(history, &event);
+}
+
+/* Finds the event of the first primary behind a term. */
+static bool
+find_next_primary(struct history *history, uint64_t term, struct record *record_out)
+{
+    const struct record *next = NULL;
+    mutex_lock(&history->mu);
+    for (unsigned i = 0; i < history->count; i++) {
+        const struct record *one = &history->records[i];
+        if (one->term > term && (next == NULL || one->term < next->term) &&
+            strcmp(one->texts[TEXT_KIND], "primary") == 0) {
+            next = one;
+        }
+    }
+    if (next != NULL) {
+        *record_out = *next;
+    }
+    mutex_unlock(&history->mu);
+    return next != NULL;
+}
+
+/* A new primary does not know when the pause began if it was down or hung at that time. The
+ * former primary knows, and any other member that has run since can tell more than nothing. */
+static void
+correct_pause(struct history *history, const struct cluster_state *state)
+{
+    const struct last_primary *lost = &state->former_primary;
+    const bool was_primary = strcmp(lost->name, history->services->settings.instance_name) == 0;
+    struct record record;
+    if (lost->term == history->judged_term ||
+        !find_next_primary(history, lost->term, &record)) {
+        return;
+    }
+    history->judged_term = lost->term; /* once, because a clock may be set later */
+    const struct member_state *winner = cluster_find(state, record.texts[TEXT_SUBJECT]);
+    if (winner == NULL || winner->self || record.weight == HISTORY_WEIGHT_COMMAND) {
+        return;
+    }
+    const int64_t pause_ms = (record.time_us - winner->clock_ahead_us - lost->served_us) / 1000;
+    const bool lacked_majority = (lost->heard_us - lost->served_us) / 1000 > PAUSE_TOLERANCE_MS;
+    if (pause_ms < 0 ||
+        (record.pause_ms >= 0 &&
+         !(lacked_majority && pause_ms > record.pause_ms + PAUSE_TOLERANCE_MS))) {
+        return;
+    }
+    unsigned weight = was_primary ? HISTORY_WEIGHT_DEPOSED : HISTORY_WEIGHT_WITNESS;
+    for (unsigned i = 0; !was_primary && i < state->member_count; i++) {
+        weight += state->members[i].member.id < state->id;
+    }
+    record.weight = (uint8_t)weight;
+    record.pause_ms = pause_ms;
+    snprintf(record.texts[TEXT_REASON], TEXT_SIZE, "%s %s", lost->name,
+             was_primary ? "lost its majority" : words_of_loss(lost));
+    snprintf(record.texts[TEXT_COST], TEXT_SIZE, "%s", FAILOVER_COST);
+    publish(history, &record);
 }
 
 static void
@@ -275,6 +344,7 @@ history_watch(struct history *history, const struct cluster_state *state)
     uint64_t connected = 0;
     note_version(history); /* a new data directory learns its past from the others */
     note_lost_commits(history, state);
+    correct_pause(history, state);
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *member = &state->members[i];
         connected += member->connected && member->has_answered && member->applied_index != 0

@@ -14,6 +14,14 @@ struct handover_counts;
 struct history;
 struct services;
 
+/* Of the reports about a change of the primary. That of the new primary has none. */
+enum {
+    HISTORY_WEIGHT_WITNESS =
+        1, /* plus the member's rank by id, so that all keep the same one */
+    HISTORY_WEIGHT_DEPOSED = HISTORY_WEIGHT_WITNESS + CLUSTER_MEMBERS_MAX,
+    HISTORY_WEIGHT_COMMAND /* of a switchover or a forced recovery */
+};
+
 /* Kind, subject, term and position name an event. Of two reports the one with more weight
  * stays: the old primary knows more of a switchover than the new one. Texts are cut to 200
  * bytes. */

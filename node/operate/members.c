@@ -91,6 +91,15 @@ const struct member_ops member_admin_ops = {.changed = changed,
                                             .must_rewind = must_rewind};
 
 void
+member_admin_stop(struct member_admin *member_admin)
+{
+    struct cluster_state state;
+    cluster_state(member_admin->services->cluster, &state);
+    carried_watch(&member_admin->carried, member_admin->services, member_admin->frontend,
+                  member_admin->history, &state);
+}
+
+void
 member_admin_watch(struct member_admin *member_admin)
 {
     struct services *services = member_admin->services;

@@ -16,6 +16,8 @@ struct switchover;
 /* ---- members.c ---- */
 struct member_admin *member_admin_new(struct services *services, struct frontend *frontend,
                                       struct history *history, struct switchover *switchover);
+/* Gives the history the last counts of transactions. The watch task must have ended. */
+void member_admin_stop(struct member_admin *member_admin);
 extern const struct member_ops member_admin_ops; /* their argument is a struct member_admin */
 /* cluster_change_members(), audited. With result_out->needs_hand_over this node has handed its
  * role over instead, and the new primary must be asked. `user` NULL: the holder of a token. */

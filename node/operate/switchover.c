@@ -469,7 +469,7 @@ run_and_report(struct switchover *switchover, const struct switchover_request *r
     history_note(switchover->history, &(struct history_event){.kind = "primary",
                                                               .subject = request->to,
                                                               .term = state.term,
-                                                              .weight = 1,
+                                                              .weight = HISTORY_WEIGHT_COMMAND,
                                                               .what = "is the primary",
                                                               .reason = reason,
                                                               .cost = cost,

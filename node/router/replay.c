@@ -764,7 +764,6 @@ report_failure(struct client *client)
     struct replay *replay = client->replay;
     struct diag diag = {0};
     replay_statements__restore(client);
-    replay_note_fate(client, replay->fate);
     drop_record(client, replay->fate);
     if (replay->was_block_failed) {
         sql_enter_failed_block(client->session, replay->block_modes);
@@ -775,7 +774,10 @@ report_failure(struct client *client)
         diag_detail(&diag, "The primary has changed, and the whole transaction is lost.");
     } else {
         relay__describe_change(client, &diag);
-        diag_detail(&diag, "Its statements could not be run again with the same results.");
+        replay_note_fate(client, replay->fate);
+        diag_detail(&diag, "Its statements could not be run again%s.",
+                    replay->unit_fate == REPLAY_NO_PRIMARY ? ", because no primary was found"
+                                                           : " with the same results");
     }
     client_fail(client, "ERROR", &diag);
     if (replay->was_unit_over) {

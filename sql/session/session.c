@@ -618,9 +618,10 @@ hook_has_session(struct sql_context *cx, uint64_t session_no, bool *has_out)
     return STATUS_OK;
 }
 
-void
+unsigned
 sql_engine_end_term(struct sql_engine *engine, bool may_move)
 {
+    unsigned ended_count = 0;
     sql_engine_leave_term(engine);
     mutex_lock(&engine->sessions_mu);
     LIST_EACH(it, &engine->sessions)
@@ -633,10 +634,11 @@ sql_engine_end_term(struct sql_engine *engine, bool may_move)
                           (sql_lock_stamp(session) == 0 || sql_locks_are_away(session));
         if ((atomic_load(&session->temporary.used) && !may_move) ||
             (atomic_load(&session->advisory.hold_count) > 0 && !is_awaited && !only_fails)) {
-            (void)interrupt(session, true);
+            ended_count += interrupt(session, true) && session->activity.router_id == 0;
         }
     }
     mutex_unlock(&engine->sessions_mu);
+    return ended_count;
 }
 
 static enum status

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # fates_test.sh: the metrics and the history count each transaction that a change of the primary has met, once and with its
 # reason. These are the fates that need no replay; replay_test.sh and lost_answers_test.sh check the others.
+# The history also has the pause of writes if the new primary was away at its beginning.
 source "$(dirname "$0")/replay_lib.sh"
 up 3
 must "$P" "CREATE TABLE t (n int)"
 
 fates() {
-    must "$1" "SELECT substring(name, 'replays_(.*)_total'), value::int FROM v\$metrics
+    PGOPTIONS="-c rustydb.read_consistency=local" must "$1" "SELECT substring(name, 'replays_(.*)_total'), value::int FROM v\$metrics
                 WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
 }
 has_fates() { [ "$(fates "$1")" = "$2" ]; }
@@ -45,6 +46,37 @@ wait_for 30 has_failure "$replica" "1 lost their session"
 say "a statement finds no primary"
 kill -9 "$(node_pid "$primary")"
 [ "$(sqlstate_of "$replica" "INSERT INTO t VALUES (3)")" != ok ] || fail "a write without a majority"
-cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
-wait_for 60 has_failure "$own" "1 found no primary"
 equal "the fates" "carried|2 no_primary|1 session_ended|1" "$(fates "$replica")"
+survivor=$(node_names | grep -vx -e "$primary" -e "$next")
+cluster local stop "$survivor" --dir "$DIR" >/dev/null || fail "local stop"
+up_again
+wait_for 60 has_failure "$own" "1 found no primary"
+
+# The new primary has not seen the beginning of these pauses. Their lower bound holds on any machine.
+has_long_pause() {
+    [ "$(sql "$own" "SELECT count(*) > 0 FROM v_cluster_history WHERE kind = 'primary' AND event_time > '$1' AND pause_ms >= 3000")" = t ]
+}
+is_deposed() { grep -c 'no longer primary' "$DIR/$primary/logs/rustydb.log" | grep -qvx "$1"; }
+for fault in STOP KILL; do
+    say "the primary loses its majority by $fault, and ends a session with an advisory lock"
+    choose_nodes
+    open_session 5 "$own"
+    ask 5 "SELECT pg_advisory_lock(1)"
+    ENDED="SELECT value::int FROM v\$metrics WHERE name = 'replays_session_ended_total'"
+    ended=$(must "$own" "$ENDED") since=$(must "$own" "SELECT now()")
+    depositions=$(grep -c 'no longer primary' "$DIR/$primary/logs/rustydb.log")
+    mapfile -t pids < <(node_names | grep -vx "$primary" | while read -r name; do node_pid "$name"; done)
+    if [ $fault = STOP ]; then pause_pids "${pids[@]}"; else kill -9 "${pids[@]}"; fi
+    wait_for 30 is_deposed "$depositions"
+    pause_pids "$(node_pid "$primary")" # so that another node wins
+    sleep 3
+    for name in $(node_names | grep -vx "$primary"); do
+        if [ $fault = STOP ]; then kill -CONT "$(node_pid "$name")"; else cluster local start "$name" --dir "$DIR" >/dev/null; fi
+    done
+    wait_for 60 sql "${others% *}" "INSERT INTO t VALUES (4)"
+    kill -CONT "$(node_pid "$primary")"
+    wait_for 60 all_healthy
+    wait_for 30 has_long_pause "$since"
+    equal "sessions that have ended" $((ended + 1)) "$(must "$own" "$ENDED")"
+    close_session 5
+done
