@@ -250,10 +250,26 @@ bind__authorize_child(void *arg, struct query *query)
     }
 }
 
-static bool
-is_exempt(const struct sql_context *cx, const struct table_def *table)
+/* query_visit_fn, for the query of a constraint as the server wrote it. The ranges that rules
+ * add later get no exemption, even if they name the same tables. */
+static void
+mark_exempt(void *arg, struct query *query)
 {
-    return table->id.v == cx->acting.exempt[0] || table->id.v == cx->acting.exempt[1];
+    struct authorizer *a = arg;
+    const uint32_t *exempt = a->cx->acting.exempt;
+    for (unsigned i = 0; i < query->range_count && a->status == STATUS_OK; i++) {
+        struct range *range = &query->ranges[i];
+        const struct table_def *table = range->table;
+        range->is_exempt =
+            table != NULL && (table->id.v == exempt[0] || table->id.v == exempt[1]);
+        if (table != NULL && !range->is_exempt) { /* its text must still name the same tables */
+            a->status = diag_fail(a->cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                                  "relation \"%s\" was concurrently replaced", table->name);
+        }
+    }
+    if (a->status == STATUS_OK) {
+        query_each_child(query, mark_exempt, a);
+    }
 }
 
 static enum status
@@ -263,14 +279,8 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
     struct relation_need need;
     bool is_changed = no == 0 && query->table != NULL;
     const struct query *change = is_changed ? query : no == 0 ? query->rows_of : NULL;
-    if (range->table != NULL && a->cx->acting.exempt[0] != 0) {
-        if (is_exempt(a->cx, range->table) && query->view_owner == 0) {
-            return STATUS_OK;
-        }
-        if (!a->has_actions) { /* its text must still name the same tables */
-            return diag_fail(a->cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                             "relation \"%s\" was concurrently replaced", range->table->name);
-        }
+    if (range->is_exempt) {
+        return STATUS_OK;
     }
     if (range->table == NULL || range->table->as_of != NULL || /* checked at its look-up */
         range->table->is_transition || /* REFRESH compares the old rows of its view: */
@@ -345,9 +355,12 @@ enum status
 query_authorize(struct sql_context *cx, struct query *query)
 {
     struct authorizer a = {.cx = cx, .binder = {.cx = cx, .arena = cx->arena}};
+    if (cx->acting.exempt[0] != 0) {
+        mark_exempt(&a, query);
+        TRY(a.status);
+    }
     TRY(rules__apply(cx, query));
     const struct rule_steps *steps = query->steps;
-    a.has_actions = steps != NULL && is_exempt(cx, query->table);
     enum status status = steps == NULL ? authorize(&a, query, false) : STATUS_OK;
     for (unsigned i = 0; steps != NULL && i < steps->count && status == STATUS_OK; i++) {
         status = authorize(&a, steps->queries[i], false);

@@ -11,7 +11,6 @@ struct authorizer {
     struct object_ref refused; /* the first relation with a missing privilege; id 0: none */
     struct binder
         binder; /* of all policies of the statement, so that its limits hold for the sum */
-    bool has_actions;               /* the statement of a foreign key has fired rules */
     const struct open_view *tables; /* whose policies are being expanded */
 };
 

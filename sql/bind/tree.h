@@ -255,6 +255,7 @@ struct range {
     bool has_alias; /* TABLE: `alias` was written */
     bool is_only;   /* TABLE: ONLY was written */
     bool by_key;    /* TABLE: columns are read beside GROUP BY, as its primary key is grouped */
+    bool is_exempt; /* TABLE: from privileges and policies, see `struct acting` */
     bool is_unlocked;    /* FOR UPDATE OF names others */
     bool is_tested;      /* the planner's: of EXISTS or IN; FOR UPDATE does not lock its rows */
     unsigned lock_order; /* FOR UPDATE locks the ranges in this order, then by their numbers */

@@ -1,0 +1,23 @@
+-- The action of a rule that a foreign key fires gets no access to the referenced table.
+CREATE ROLE holder;
+CREATE ROLE referrer;
+CREATE SCHEMA shared;
+GRANT ALL ON SCHEMA shared TO holder, referrer;
+SET search_path = shared;
+SET ROLE holder;
+CREATE TABLE parent (id int PRIMARY KEY, secret text);
+INSERT INTO parent VALUES (1, 'a'), (2, 'b');
+GRANT REFERENCES ON parent TO referrer;
+SET ROLE referrer;
+CREATE TABLE child (id int REFERENCES parent ON DELETE CASCADE);
+INSERT INTO child VALUES (1);
+CREATE TABLE copied (secret text);
+CREATE VIEW seen WITH (security_invoker) AS SELECT * FROM parent;
+CREATE RULE keep AS ON DELETE TO child DO ALSO INSERT INTO copied SELECT secret FROM seen;
+SET ROLE holder;
+DELETE FROM parent WHERE id = 1;
+RESET ROLE;
+SELECT * FROM copied;
+SET client_min_messages = error;
+DROP SCHEMA shared CASCADE;
+DROP ROLE holder, referrer;
