@@ -243,7 +243,7 @@ is_step(const struct expr *expr, enum key_step_kind kind)
            expr->args[0]->constant.i32 == (int32_t)kind;
 }
 
-/* expr_visit_fn. Rows come from FROM and WHERE, or from a buffer. */
+/* expr_visit_fn. Rows come from the clauses of a query, or from a buffer. */
 static void
 note_rows(void *found, struct expr *expr, unsigned depth)
 {

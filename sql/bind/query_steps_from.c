@@ -373,11 +373,19 @@ join_item(struct step_scope *s, const struct from_item *item, struct joined *joi
     filter_early(s, joined);
 }
 
+/* Only of such a query does every plan compute every expression. */
+static bool
+is_select_list(const struct query *query)
+{
+    return query->from_count == 0 && query->where == NULL && !query->has_aggregates &&
+           query->group_count == 0 && query->having == NULL && query->sort_count == 0 &&
+           !query->distinct && query->offset == NULL && query->limit == NULL;
+}
+
 struct step_rows
 steps__from(struct step_scope *s)
 {
-    const unsigned label =
-        s->query->from_count > 0 || s->query->where != NULL ? STEP_FROM_LABEL : STEP_NO_LABEL;
+    const unsigned label = is_select_list(s->query) ? STEP_NO_LABEL : STEP_FROM_LABEL;
     struct joined joined = {
         .rows = {.each = step_into(s->b, s->list, STEP_LIST, label), .is_single = true}};
     add_terms(s, s->query->where, &joined);

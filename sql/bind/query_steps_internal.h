@@ -8,7 +8,7 @@
 
 #include "sql/bind/query_steps.h"
 
-/* It marks the list of a FROM or WHERE, and no step leaves it. */
+/* It marks the rows of a query that is more than a select list. No step leaves it. */
 #define STEP_FROM_LABEL ((unsigned)INT32_MAX)
 
 /* Variable `no` counts its rows, and the `width` variables behind it hold one row. */

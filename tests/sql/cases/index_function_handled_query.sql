@@ -9,5 +9,9 @@ INSERT INTO lists VALUES ('{1,x}'), ('{x,1}');
 CREATE INDEX ON lists (number_or_zero(a));
 SET enable_seqscan = off;
 SELECT a FROM lists WHERE number_or_zero(a) = 1;
+CREATE FUNCTION sorts(a text[]) RETURNS text IMMUTABLE LANGUAGE plpgsql
+  AS $$BEGIN RETURN (SELECT 'yes' ORDER BY a[1]::int); EXCEPTION WHEN others THEN RETURN 'no'; END$$;
+CREATE INDEX ON lists (sorts(a));
+SELECT a FROM lists WHERE sorts(a) = 'no';
 DROP TABLE lists;
-DROP FUNCTION number_or_zero, first_number;
+DROP FUNCTION number_or_zero, first_number, sorts;
