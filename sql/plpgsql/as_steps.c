@@ -271,7 +271,9 @@ add_query(struct translation *t, struct expr *list, const struct pl_statement *s
             : step_refuse(t->b, "a SELECT without INTO"));
     if (assigns_one_value(s, query)) {
         TRY(add_assignment(t, list, s));
-        set_found(t, list, step_bool(b, true));
+        if (s->targets->variable != t->program->found) {
+            set_found(t, list, step_bool(b, true));
+        }
         return STATUS_OK;
     }
     const unsigned label = ++b->label_count, found = step_keep(b, list, step_bool(b, false));
@@ -283,21 +285,23 @@ add_query(struct translation *t, struct expr *list, const struct pl_statement *s
         row.columns[i] = step_get(b, no);
     }
     if (s->is_strict) {
-        step_add(b, step_if(b, row.each, step_get(b, found)),
+        struct expr *if_second = step_if(b, row.each, step_get(b, found));
+        struct expr *if_none = step_if(b, list, step_test(b, EXPR_NOT, step_get(b, found)));
+        set_found(t, if_second, step_bool(b, true));
+        step_add(b, if_second,
                  new_failure(t, "too_many_rows",
                              "Make sure the query returns a single row, or use LIMIT 1.",
                              "query returned more than one row"));
-        step_add(b, step_if(b, list, step_test(b, EXPR_NOT, step_get(b, found))),
-                 new_failure(t, "no_data_found", "", "query returned no rows"));
+        set_found(t, if_none, step_bool(b, false));
+        step_add(b, if_none, new_failure(t, "no_data_found", "", "query returned no rows"));
     }
     step_set(b, row.each, found, step_bool(b, true));
     if (s->targets != NULL && !s->is_strict) {
         step_into(b, row.each, STEP_LEAVE, label);
     }
     row.each = list;
-    TRY(s->targets != NULL ? add_row_store(t, s->targets, query, &row) : STATUS_OK);
     set_found(t, list, step_get(b, found));
-    return STATUS_OK;
+    return s->targets != NULL ? add_row_store(t, s->targets, query, &row) : STATUS_OK;
 }
 
 /* The key must not depend on a session, so plpgsql.check_asserts has no say. */

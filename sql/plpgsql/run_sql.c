@@ -639,6 +639,15 @@ struct first_row {
     struct buf bytes;
 };
 
+static void
+note_row_count(struct pl_frame *f, const struct pl_statement *s, uint64_t row_count)
+{
+    f->row_count = row_count;
+    if (!s->is_dynamic && statement_is_query(s->sql->prepared->statements[0].ast)) {
+        pl__set_found(f, row_count > 0);
+    }
+}
+
 static enum status
 take_first(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
 {
@@ -646,8 +655,10 @@ take_first(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
     bool wants_one = s->is_strict ||
                      (!s->is_dynamic && (rows->changes || pl__checks(f, EXTRA_TOO_MANY_ROWS)));
     if (rows->taken_count > 0) {
+        const enum status status = pl__report_row_count(f, rows);
         rows->is_done = true;
-        return pl__report_row_count(f, rows);
+        note_row_count(f, s, 2);
+        return status;
     }
     buf_append(&CONTAINER_OF(rows, struct first_row, rows)->bytes, row.value.bytes.data,
                row.value.bytes.size);
@@ -701,17 +712,14 @@ pl__run_sql(struct pl_frame *f, const struct pl_statement *s)
     adjust_limit(f, s);
     struct first_row first = {.rows = {s, s->targets != NULL ? take_first : NULL}};
     enum status status = pl__each_row(f, &first.rows);
-    if (status == STATUS_OK && s->targets != NULL) {
-        status = store_first(f, &first);
+    if (status == STATUS_OK) { /* INTO comes later: it may fail, or name FOUND */
+        note_row_count(f, s, first.rows.row_count);
+        status = s->targets != NULL ? store_first(f, &first) : STATUS_OK;
     }
     buf_deinit(&first.bytes);
     TRY(status);
     if (s->kind == PL_SQL && s->targets == NULL && first.rows.has_result) {
         return refuse_rows(f, s);
-    }
-    f->row_count = first.rows.row_count;
-    if (!s->is_dynamic && statement_is_query(s->sql->prepared->statements[0].ast)) {
-        pl__set_found(f, f->row_count > 0);
     }
     return STATUS_OK;
 }
