@@ -48,7 +48,7 @@ run_init(struct run *run, struct sql_session *session, struct sql_prepared *prep
     run->first_row = 0;
     run->started = run->finished = run->sent_columns = run->looks_at_keys = false;
     run->failed = run->is_inner = run->keeps_snapshot = false;
-    run->is_bound = run->is_paced = false;
+    run->is_bound = run->is_paced = run->is_of_script = false;
     run->row_count = run->earlier_row_count = 0;
     run->start_us = run->spent_ns = 0;
     run->copy_in = NULL;
@@ -450,7 +450,7 @@ static enum status
 pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sql_sink *sink,
      struct sql_result *result)
 {
-    const bool has_rule_rows = run->unit->has_rule_rows && run == &session->script_run;
+    const bool has_rule_rows = run->unit->has_rule_rows && run->is_of_script;
     bool has_result = run->unit->has_result || has_rule_rows;
     TRY(row_limit != 0 ? run_pace(run) : STATUS_OK);
     run->earlier_row_count += run->row_count;

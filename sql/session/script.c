@@ -108,6 +108,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
     arena_reset(&session->statement);
     struct run *run = &session->script_run;
     run_init(run, session, script->prepared, compiled, &session->statement);
+    run->is_of_script = true;
     run->start_us = script->start_us;
     session->cx.arena = &session->statement;
     session->query = script->prepared->text;

@@ -563,6 +563,7 @@ statement_execute(struct sql_session *session, struct run *run, struct sql_sink 
     TRY(run_init_execute(session, &run->compiled->ast->execute, &inner));
     if (inner.compiled != NULL) {
         inner.is_inner = true;
+        inner.is_of_script = run->is_of_script;
         run__step(session, &inner, 0, sink, result);
     } else {
         snprintf(result->tag, sizeof(result->tag), "EXECUTE");
