@@ -36,6 +36,9 @@ void sql_trace_aside(struct sql_session *session, void (*run)(void *arg), void *
 void sql_trace_set_second_run(struct sql_session *session, bool is_second);
 bool sql_trace_is_second_run(const struct sql_session *session);
 bool sql_trace_sets_sequences(const struct sql_session *session); /* by setval() */
+/* The error says that a second run would repeat what must not happen twice. False in a block
+ * that was lost before. */
+bool sql_trace_is_refusal(const struct sql_session *session, const struct diag *diag);
 /* The unit has committed nothing, and its trace has all that a rollback may leave. */
 bool sql_trace_is_repeatable(const struct sql_session *session);
 /* Moreover, a rollback leaves nothing. So a unit that has not answered may run anew. */

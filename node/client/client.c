@@ -525,6 +525,7 @@ void
 client_submitting(void *arg)
 {
     struct client *client = arg;
+    replay_note_submission(client);
     /* A driver shows only the error of a Query, and not the COMMIT before it. */
     if (client->script != NULL && client->script_left > 0 &&
         (!client->is_relayed || client->router_repeats)) {

@@ -114,10 +114,11 @@ report_failure(struct client *client, const struct diag *diag)
     const bool lacks_primary = diag->status == STATUS_TIMEOUT &&
                                strcmp(diag->sqlstate, SQLSTATE_CANNOT_CONNECT_NOW) == 0 &&
                                cluster_leader_id(client->services->cluster) == 0;
-    if (!client->is_relayed && (lacks_primary || diag->status == STATUS_OUTCOME_UNKNOWN)) {
-        replay_note_fate(client, REPLAY_NO_PRIMARY);
-    } else if (!client->is_relayed && is_certain && diag->status == STATUS_NOT_LEADER) {
-        replay_note_fate(client, REPLAY_UNREPEATABLE);
+    if (lacks_primary || diag->status == STATUS_OUTCOME_UNKNOWN) {
+        replay_note_own_fate(client, REPLAY_NO_PRIMARY);
+    } else if ((is_certain && diag->status == STATUS_NOT_LEADER) ||
+               sql_trace_is_refusal(client->session, diag)) {
+        replay_note_own_fate(client, REPLAY_UNREPEATABLE);
     }
     if ((is_certain && diag->status == STATUS_NOT_LEADER) ||
         (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
@@ -132,6 +133,8 @@ report_failure(struct client *client, const struct diag *diag)
             !sql_trace_sets_sequences(client->session);
         if (!client->is_relayed) {
             replay_note_loss(client, LOSS_HERE);
+        } else if (!by_router) {
+            replay_note_own_fate(client, REPLAY_UNREPEATABLE);
         }
         refusal = *diag;
         memcpy(refusal.sqlstate,

@@ -33,6 +33,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
     } else if (message_is(message, REPLAY_PARAMETER)) {
         replay_hear_trace(relay->client, value);
+    } else if (message_is(message, FATE_PARAMETER)) {
+        replay_hear_fate(relay->client, value);
     } else if (message_is(message, "rustydb.commits_part")) {
         relay->commits_part = true;
     } else if (message_is(message, "rustydb.signature") && !answers_own) {

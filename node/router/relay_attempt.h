@@ -13,6 +13,7 @@ struct attempt {
     bool goes_on;              /* a part of it was sent and answered before */
     bool is_fresh;             /* that part has ended with COMMIT, and left nothing open */
     bool follows_commit;       /* a procedure of an earlier part has committed */
+    bool is_late;              /* the term of the link was over before it began */
     size_t out_size;           /* of client->out, before the first answer */
     struct slice own;          /* of relay->sent_own: the messages that are not answered yet */
     unsigned succeeded;        /* how many of the client's extended messages have */

@@ -354,7 +354,8 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
 {
     struct relay *relay = client->relay;
     struct loss loss = {.cancelled = status == STATUS_CANCELLED || status == STATUS_LIMIT};
-    loss.had_link = !relay_is_down(relay);
+    loss.had_link =
+        !relay_is_down(relay) && !(attempt->is_late && attempt->block == SQL_TXN_IDLE);
     loss.refused = attempt->not_primary && !loss.cancelled;
     loss.in_doubt = relay->commits_part || relay->has_committed_part ||
                     attempt->outcome == OUTCOME_COMMITTED ||
@@ -753,6 +754,8 @@ try_unit(struct client *client, struct slice unit)
     } else if (!relay_is_up(relay)) {
         status = STATUS_CONFLICT; /* and with it what it had begun */
     }
+    attempt.is_late =
+        !attempt.goes_on && store_applied_term(client->services->store) > relay->primary_term;
     if (status == STATUS_OK && (status = relay__resume_there(relay, &diag)) != STATUS_OK) {
         if (status == STATUS_IO || strcmp(diag.sqlstate, SQLSTATE_NOT_PRIMARY) == 0) {
             relay__await_image(relay);

@@ -71,6 +71,12 @@ void replay_note_fate(struct client *client, enum replay_fate fate);
 /* The unit at hand is tried again, with its block if it has one. That counts as carried if it
  * leaves a primary: the one of a link, or this node. */
 void replay_note_move(struct client *client, bool had_link);
+/* The same for what the session of this node has met. A router's session tells its router. */
+void replay_note_own_fate(struct client *client, enum replay_fate fate);
+#define FATE_PARAMETER "rustydb.fate"
+void replay_hear_fate(struct client *client, const char *value);
+/* A commit goes to the log. It counts as carried if its unit ends in another term. */
+void replay_note_submission(struct client *client);
 /* Counts the noted fate, if any, because the unit or the session has ended. */
 void replay_count_fate(struct client *client);
 

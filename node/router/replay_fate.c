@@ -23,6 +23,43 @@ replay_note_move(struct client *client, bool had_link)
     }
 }
 
+/* A replay that runs into an error has a verdict of its own. */
+void
+replay_note_own_fate(struct client *client, enum replay_fate fate)
+{
+    if (client->is_relayed && client->router_repeats) {
+        wire_parameter(&client->out, FATE_PARAMETER, (char[]){(char)('0' + fate), '\0'});
+    } else if (!client->is_relayed && !replay_runs(client)) {
+        replay_note_fate(client, fate);
+    }
+}
+
+void
+replay_hear_fate(struct client *client, const char *value)
+{
+    if (value[0] >= '0' && value[0] < '0' + REPLAY_FATES) {
+        replay_note_own_fate(client, (enum replay_fate)(value[0] - '0'));
+    }
+}
+
+void
+replay_note_submission(struct client *client)
+{
+    if (client->replay != NULL) {
+        client->replay->submitted_term = role_term(client->services->role);
+    }
+}
+
+void
+replay__note_late_commit(struct client *client)
+{
+    const uint64_t term = client->replay->submitted_term;
+    client->replay->submitted_term = 0;
+    if (term != 0 && term != role_term(client->services->role)) {
+        replay_note_own_fate(client, REPLAY_CARRIED);
+    }
+}
+
 void
 replay_count_fate(struct client *client)
 {

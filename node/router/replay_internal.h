@@ -70,6 +70,7 @@ struct replay {
     enum replay_loss loss; /* how */
     bool has_unit_fate;    /* it has met a loss that is not counted yet */
     enum replay_fate unit_fate;
+    uint64_t submitted_term; /* of its last commit; 0: none */
 
     /* a replay */
     size_t unit_at, message_at;           /* of the unit that it runs */
@@ -86,3 +87,7 @@ bool replay__make_room(struct client *client, struct buf *buf, size_t size);
 struct hash128 replay__digest_with(struct hash128 digest, struct slice bytes);
 /* Adds the answers from `out_at` on to the digest at hand, and may take them out of `out`. */
 void replay__digest_answers(struct client *client, bool takes_out);
+
+/* ---- replay_fate.c ---- */
+/* The unit has ended. See replay_note_submission(). */
+void replay__note_late_commit(struct client *client);

@@ -46,6 +46,7 @@ replay_note_ready(struct client *client, enum sql_txn_status txn_status)
     if (replay == NULL) {
         return;
     }
+    replay__note_late_commit(client);
     if (!client->is_relayed) {
         replay->ready_status = (char)txn_status;
         return;

@@ -30,6 +30,7 @@
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
 
+#define REFUSAL_TEXT "could not finish the transaction: the primary has changed"
 #define LOCK_TERM_AT 8U
 #define REFUSALS_AT 16U
 #define ANSWERS_AT 20U
@@ -267,10 +268,16 @@ trace_unrepeatable(struct sql_context *cx)
 enum status
 trace_refuse(struct diag *diag, const char *detail)
 {
-    UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
-                     "could not finish the transaction: the primary has changed"));
+    UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE, REFUSAL_TEXT));
     diag_detail(diag, "%s", detail);
     return STATUS_CONFLICT;
+}
+
+bool
+sql_trace_is_refusal(const struct sql_session *session, const struct diag *diag)
+{
+    return !session->transaction.is_lost && diag->status == STATUS_CONFLICT &&
+           strcmp(diag->message, REFUSAL_TEXT) == 0;
 }
 
 /* ---- entries ---- */

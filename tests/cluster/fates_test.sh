@@ -12,7 +12,7 @@ fates() {
 }
 has_fates() { [ "$(fates "$1")" = "$2" ]; }
 has_failure() { [ "$(sql "$1" "SELECT count(*) FROM v_cluster_history WHERE kind = 'transactions' AND cost = 'failed: $2'")" = 1 ]; }
-are_asleep() { [ "$(sql "$own" "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")" = 2 ]; }
+are_asleep() { [ "$(sql "$(port_of "$1")" "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")" = 2 ]; }
 
 say "a switchover carries a block that has only read, and a statement that it cuts off"
 choose_nodes
@@ -24,7 +24,7 @@ for n in 1 2; do expect $n "BEGIN; SELECT count(*) FROM t" "BEGIN; count; 0"; do
 for n in 3 4; do
     send $n "DO 'BEGIN WHILE inet_server_port() = $own AND NOT pg_is_in_recovery() LOOP PERFORM pg_sleep(0.2); END LOOP; INSERT INTO t VALUES (1); END'"
 done
-wait_for 30 are_asleep
+wait_for 30 are_asleep "$primary"
 cluster switchover --drain-timeout 0 --to "$next" --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
 for n in 3 4; do
     answer $n
@@ -34,19 +34,37 @@ for n in 1 2; do expect $n "SELECT count(*) FROM t; COMMIT" "count; 2"; done
 for n in 1 2 3 4; do close_session $n; done
 for port in $own $replica; do equal "the fates at port $port" "carried|2" "$(fates "$port")"; done
 
+say "a session that was idle at a switchover is not counted, and failures are counted at the client's node"
+open_session 1 "$replica"
+expect 1 "CREATE TEMP TABLE own (n int)" "CREATE TABLE"
+must "$own" "CREATE SEQUENCE s"
+LOOP="WHILE NOT pg_is_in_recovery() LOOP PERFORM pg_sleep(0.2); END LOOP; INSERT INTO t VALUES (1);"
+sqlstate_of "$replica" "DO 'BEGIN PERFORM setval(''s'', 5); $LOOP END'" >"$WORK/setval" &
+waiting=($!)
+sqlstate_of "$replica" "DO 'BEGIN INSERT INTO t VALUES (1); COMMIT; $LOOP END'" >"$WORK/part" &
+waiting+=($!)
+wait_for 30 are_asleep "$next"
+cluster switchover --drain-timeout 0 --to "$primary" --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
+wait "${waiting[@]}"
+equal "the errors" "40001 08007" "$(cat "$WORK/setval" "$WORK/part" | xargs)"
+expect 1 "SELECT count(*) FROM own" "count; 0"
+close_session 1
+equal "the fates" "carried|2 unrepeatable|2" "$(fates "$replica")"
+cluster switchover --to "$next" --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
+
 say "a failover ends a session with a temporary table"
 open_session 1 "$replica"
 expect 1 "CREATE TEMP TABLE own (n int)" "CREATE TABLE"
 kill -9 "$(node_pid "$next")"
 wait_for 60 sql "$own" "INSERT INTO t VALUES (2)"
 send 1 "SELECT FROM own"
-wait_for 30 has_fates "$replica" "carried|2 session_ended|1"
+wait_for 30 has_fates "$replica" "carried|2 session_ended|1 unrepeatable|2"
 wait_for 30 has_failure "$replica" "1 lost their session"
 
 say "a statement finds no primary"
 kill -9 "$(node_pid "$primary")"
 [ "$(sqlstate_of "$replica" "INSERT INTO t VALUES (3)")" != ok ] || fail "a write without a majority"
-equal "the fates" "carried|2 no_primary|1 session_ended|1" "$(fates "$replica")"
+equal "the fates" "carried|2 no_primary|1 session_ended|1 unrepeatable|2" "$(fates "$replica")"
 survivor=$(node_names | grep -vx -e "$primary" -e "$next")
 cluster local stop "$survivor" --dir "$DIR" >/dev/null || fail "local stop"
 up_again
@@ -80,3 +98,20 @@ for fault in STOP KILL; do
     equal "sessions that have ended" $((ended + 1)) "$(must "$own" "$ENDED")"
     close_session 5
 done
+
+say "a commit outlasts the term of its primary"
+choose_nodes
+CARRIED="SELECT value::int FROM v\$metrics WHERE name = 'replays_carried_total'"
+carried=$(must "$own" "$CARRIED")
+open_session 6 "$own"
+expect 6 "BEGIN; INSERT INTO t VALUES (6)" "BEGIN; INSERT 0 1"
+depositions=$(grep -c 'no longer primary' "$DIR/$primary/logs/rustydb.log")
+mapfile -t pids < <(node_names | grep -vx "$primary" | while read -r name; do node_pid "$name"; done)
+pause_pids "${pids[@]}"
+send 6 "COMMIT"
+wait_for 30 is_deposed "$depositions"
+kill -CONT "${pids[@]}"
+answer 6
+equal "its answer" COMMIT "$GOT"
+close_session 6
+equal "transactions that were carried" $((carried + 1)) "$(must "$own" "$CARRIED")"
