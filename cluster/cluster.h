@@ -276,6 +276,7 @@ struct last_primary {
     int64_t served_us; /* the same; of this member itself, when it last heard a majority */
     uint64_t term;
     bool handed_over, has_ended;
+    bool met_later_term; /* this member itself: that made it step down, and no silence */
 };
 
 struct cluster_state {

@@ -84,7 +84,8 @@ note_primary(struct cluster *cluster, const char *name, bool handed_over)
         .heard_us = now_us,
         .served_us = is_self ? majority_heard_us(cluster, now_us) : now_us,
         .term = is_self ? cluster->role.led_term : core_term(cluster->core),
-        .handed_over = handed_over};
+        .handed_over = handed_over,
+        .met_later_term = is_self && core_term(cluster->core) != cluster->role.led_term};
     snprintf(primary.name, sizeof(primary.name), "%s", name);
     mutex_lock(&cluster->mu);
     if (cluster->shown.last_primary.term != primary.term) {

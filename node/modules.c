@@ -198,6 +198,7 @@ node__make_modules(struct node *node)
                                               .checkpointer = node->checkpointer,
                                               .crashed_statements = node->crashed_statements,
                                               .frontend = node->frontend,
+                                              .history = node->history,
                                               .integrity = node->integrity,
                                               .jobs = node->jobs,
                                               .login_history = node->login_history,

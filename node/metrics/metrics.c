@@ -9,6 +9,7 @@
 #include "node/backup/records.h"
 #include "node/client/frontend.h"
 #include "node/metrics/metrics_internal.h"
+#include "node/operate/history.h"
 #include "node/views/members.h"
 #include "node/views/troubles.h"
 #include "storage/buffer/pages_work.h"
@@ -33,6 +34,7 @@ struct sources {
     struct frontend_usage clients;
     struct login_counts logins;
     struct checkpointer_counts checkpoints;
+    struct write_pauses pauses;
 };
 
 static void
@@ -53,6 +55,7 @@ ask_sources(struct measurements *measurements, struct sources *s)
     s->clients = frontend_usage(measurements->of.frontend);
     s->logins = logins_counts(measurements->of.logins);
     s->checkpoints = checkpointer_counts(measurements->of.checkpointer);
+    s->pauses = history_pauses(measurements->of.history);
 }
 
 /* NAN for the time 0. */

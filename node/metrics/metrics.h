@@ -25,6 +25,7 @@ struct measured_modules {
     struct checkpointer *checkpointer;
     struct crashed_statements *crashed_statements;
     struct frontend *frontend;
+    struct history *history;
     struct integrity *integrity;
     struct jobs *jobs;
     struct login_history *login_history;

@@ -25,6 +25,13 @@ struct record {
     char texts[TEXT_COUNT][TEXT_SIZE];
 };
 
+/* The newest word of a primary about holding new transactions back. */
+struct write_hold {
+    uint64_t term, serial; /* of two words, that with the higher pair is the newer one */
+    bool holds;
+    int64_t since_us; /* by the wall clock of this node */
+};
+
 struct history {
     struct handover_counts inherited; /* fixed once it is open */
     struct services *services;
@@ -36,6 +43,10 @@ struct history {
     bool is_unsaved; /* guarded by mu, as all below */
     unsigned count;
     struct record *records; /* in no order */
+    struct write_hold hold;
+    struct write_pauses pauses; /* a better report may lower this sum */
+    int64_t shown_sum_ms;       /* the highest one that was read */
+    int64_t opened_us, last_pause_us;
 };
 
 /* ---- records ---- */
@@ -69,17 +80,26 @@ decode(struct reader *reader, struct record *out)
     return !reader->failed;
 }
 
+static bool
+has_kind(const struct record *record, const char *kind)
+{
+    return strcmp(record->texts[TEXT_KIND], kind) == 0;
+}
+
 /* Under mu. Where the record goes; NULL: it is known already, or too old. */
 static struct record *
-place_for(struct history *history, const struct record *record)
+place_for(struct history *history, const struct record *record, bool *is_known_out)
 {
+    const bool is_series = has_kind(record, HISTORY_KIND_ATTEMPTS);
     unsigned oldest = 0;
     for (unsigned i = 0; i < history->count; i++) {
         struct record *known = &history->records[i];
-        if (known->term == record->term && known->position == record->position &&
-            strcmp(known->texts[TEXT_KIND], record->texts[TEXT_KIND]) == 0 &&
+        if (known->term == record->term && (is_series || known->position == record->position) &&
+            has_kind(known, record->texts[TEXT_KIND]) &&
             strcmp(known->texts[TEXT_SUBJECT], record->texts[TEXT_SUBJECT]) == 0) {
-            return record->weight > known->weight ? known : NULL;
+            *is_known_out = true;
+            return record->weight > known->weight || record->position > known->position ? known
+                                                                                        : NULL;
         }
         oldest = known->time_us < history->records[oldest].time_us ? i : oldest;
     }
@@ -92,6 +112,49 @@ place_for(struct history *history, const struct record *record)
     return &history->records[history->count++];
 }
 
+/* How many pauses of writes the record stands for. */
+static uint64_t
+pauses_of(const struct record *record)
+{
+    if (record == NULL || record->pause_ms < 0) {
+        return 0;
+    }
+    return has_kind(record, HISTORY_KIND_ATTEMPTS) ? record->position
+                                                   : has_kind(record, "primary");
+}
+
+/* Under mu. `known` is the report that the record replaces, or NULL. */
+static void
+count_pauses(struct history *history, const struct record *record, const struct record *known)
+{
+    if (record->time_us < history->opened_us || pauses_of(record) == 0) {
+        return;
+    }
+    const bool is_series = has_kind(record, HISTORY_KIND_ATTEMPTS);
+    const bool was_counted =
+        pauses_of(known) > 0 && (is_series || known->time_us >= history->opened_us);
+    const uint64_t added = pauses_of(record) - (was_counted ? pauses_of(known) : 0);
+    const int64_t added_ms = record->pause_ms - (was_counted ? known->pause_ms : 0);
+    history->pauses.count += added;
+    history->pauses.sum_ms += added_ms;
+    if (record->time_us >= history->last_pause_us ||
+        (was_counted && known->time_us == history->last_pause_us)) {
+        history->last_pause_us = record->time_us;
+        history->pauses.last_ms =
+            is_series ? added_ms / (int64_t)MAX(added, UINT64_C(1)) : record->pause_ms;
+    }
+}
+
+struct write_pauses
+history_pauses(struct history *history)
+{
+    mutex_lock(&history->mu);
+    struct write_pauses pauses = history->pauses;
+    pauses.sum_ms = history->shown_sum_ms = MAX(history->shown_sum_ms, pauses.sum_ms);
+    mutex_unlock(&history->mu);
+    return pauses;
+}
+
 static void
 merge(struct history *history, struct slice bytes)
 {
@@ -99,8 +162,10 @@ merge(struct history *history, struct slice bytes)
     struct reader reader = reader_make(bytes);
     mutex_lock(&history->mu);
     for (unsigned i = 0; i < HISTORY_EVENTS_MAX && decode(&reader, &record); i++) {
-        struct record *place = place_for(history, &record);
+        bool is_known = false;
+        struct record *place = place_for(history, &record, &is_known);
         if (place != NULL) {
+            count_pauses(history, &record, is_known ? place : NULL);
             *place = record;
             history->is_unsaved = true;
         }
@@ -116,6 +181,80 @@ encode_all(struct history *history, struct buf *out)
         encode(&history->records[i], out);
     }
     mutex_unlock(&history->mu);
+}
+
+/* ---- held writes ---- */
+
+/* The members get the age of the hold, because their clocks may differ. */
+static void
+tell_hold(struct history *history, uint64_t term)
+{
+    struct buf bytes = BUF_EMPTY;
+    mutex_lock(&history->mu);
+    const struct write_hold hold = history->hold;
+    mutex_unlock(&history->mu);
+    if (term == 0 || hold.term != term) {
+        return;
+    }
+    buf_u64(&bytes, hold.term);
+    buf_u64(&bytes, hold.serial);
+    buf_u8(&bytes, hold.holds);
+    buf_u64(&bytes,
+            (uint64_t)MAX(clock_wall_us(history->services->env.clock) - hold.since_us, 0));
+    peer_tell_all(history->services, PEER_CALL_WRITES_HELD, buf_slice(&bytes));
+    buf_deinit(&bytes);
+}
+
+void
+history_note_hold(struct history *history, uint64_t term, bool holds)
+{
+    const int64_t now_us = clock_wall_us(history->services->env.clock);
+    mutex_lock(&history->mu);
+    history->hold = (struct write_hold){
+        .term = term, .serial = history->hold.serial + 1, .holds = holds, .since_us = now_us};
+    mutex_unlock(&history->mu);
+    tell_hold(history, term);
+}
+
+void
+history_hear_hold(struct history *history, struct peer_caller caller, struct slice body)
+{
+    struct reader reader = reader_make(body);
+    struct write_hold hold;
+    UNUSED(caller);
+    hold.term = read_u64(&reader);
+    hold.serial = read_u64(&reader);
+    hold.holds = read_u8(&reader) != 0;
+    hold.since_us = clock_wall_us(history->services->env.clock) -
+                    (int64_t)(read_u64(&reader) & (UINT64_MAX >> 8));
+    mutex_lock(&history->mu);
+    if (!reader.failed &&
+        (hold.term > history->hold.term ||
+         (hold.term == history->hold.term && hold.serial > history->hold.serial))) {
+        history->hold = hold;
+    }
+    mutex_unlock(&history->mu);
+}
+
+/* How the writes of a lost primary have ended. */
+struct pause_start {
+    int64_t time_us;
+    const char *occasion; /* to follow the words of the loss */
+    bool has_released;    /* its last hold had ended before */
+};
+
+static struct pause_start
+pause_start_of(struct history *history, const struct last_primary *lost)
+{
+    struct pause_start start = {.time_us = lost->served_us, .occasion = ""};
+    mutex_lock(&history->mu);
+    start.has_released = !history->hold.holds && history->hold.term == lost->term;
+    if (history->hold.holds && history->hold.term == lost->term) {
+        start.time_us = MIN(start.time_us, history->hold.since_us);
+        start.occasion = lost->handed_over ? "" : " during a switchover";
+    }
+    mutex_unlock(&history->mu);
+    return start;
 }
 
 /* ---- events ---- */
@@ -153,10 +292,24 @@ history_note(struct history *history, const struct history_event *event)
     publish(history, &record);
 }
 
+static bool
+lacked_majority(const struct last_primary *lost)
+{
+    return (lost->heard_us - lost->served_us) / 1000 > PAUSE_TOLERANCE_MS;
+}
+
 static const char *
 words_of_loss(const struct last_primary *lost)
 {
     return lost->handed_over ? "handed over" : lost->has_ended ? "ended" : "fell silent";
+}
+
+static const char *
+words_of_own_loss(const struct last_primary *lost)
+{
+    return lost->met_later_term && !lacked_majority(lost)
+               ? "was deposed by the candidacy of another member"
+               : "lost its majority";
 }
 
 void
@@ -174,12 +327,13 @@ history_note_primary(struct history *history, uint64_t term)
                                   .cost = FAILOVER_COST,
                                   .pause_ms = -1};
     if (last->name[0] != '\0') {
-        snprintf(reason, sizeof(reason), "%s %s", last->name,
-                 strcmp(last->name, event.subject) == 0
-                     ? "lost its majority, and was elected again"
-                     : words_of_loss(last));
+        const struct pause_start start = pause_start_of(history, last);
+        const bool is_self = strcmp(last->name, event.subject) == 0;
+        snprintf(reason, sizeof(reason), "%s %s%s%s", last->name,
+                 is_self ? words_of_own_loss(last) : words_of_loss(last), start.occasion,
+                 is_self ? ", and was elected again" : "");
         event.pause_ms =
-            MAX(clock_wall_us(history->services->env.clock) - last->served_us, 0) / 1000;
+            MAX(clock_wall_us(history->services->env.clock) - start.time_us, 0) / 1000;
     } else {
         event.cost = "unknown";
     }
@@ -195,7 +349,7 @@ find_next_primary(struct history *history, uint64_t term, struct record *record_
     for (unsigned i = 0; i < history->count; i++) {
         const struct record *one = &history->records[i];
         if (one->term > term && (next == NULL || one->term < next->term) &&
-            strcmp(one->texts[TEXT_KIND], "primary") == 0) {
+            has_kind(one, "primary")) {
             next = one;
         }
     }
@@ -206,8 +360,9 @@ find_next_primary(struct history *history, uint64_t term, struct record *record_
     return next != NULL;
 }
 
-/* A new primary does not know when the pause began if it was down or hung at that time. The
- * former primary knows, and any other member that has run since can tell more than nothing. */
+/* A new primary does not know when the pause began, or that a hold had ended, if it was down or
+ * hung at that time. The former primary knows, and any other member that has run since can tell
+ * more than nothing. */
 static void
 correct_pause(struct history *history, const struct cluster_state *state)
 {
@@ -223,11 +378,13 @@ correct_pause(struct history *history, const struct cluster_state *state)
     if (winner == NULL || winner->self || record.weight == HISTORY_WEIGHT_COMMAND) {
         return;
     }
-    const int64_t pause_ms = (record.time_us - winner->clock_ahead_us - lost->served_us) / 1000;
-    const bool lacked_majority = (lost->heard_us - lost->served_us) / 1000 > PAUSE_TOLERANCE_MS;
-    if (pause_ms < 0 ||
-        (record.pause_ms >= 0 &&
-         !(lacked_majority && pause_ms > record.pause_ms + PAUSE_TOLERANCE_MS))) {
+    const struct pause_start start = pause_start_of(history, lost);
+    const int64_t pause_ms = (record.time_us - winner->clock_ahead_us - start.time_us) / 1000;
+    const bool is_too_short =
+        lacked_majority(lost) && pause_ms > record.pause_ms + PAUSE_TOLERANCE_MS;
+    const bool is_too_long =
+        was_primary && start.has_released && pause_ms < record.pause_ms - PAUSE_TOLERANCE_MS;
+    if (pause_ms < 0 || (record.pause_ms >= 0 && !is_too_short && !is_too_long)) {
         return;
     }
     unsigned weight = was_primary ? HISTORY_WEIGHT_DEPOSED : HISTORY_WEIGHT_WITNESS;
@@ -236,8 +393,8 @@ correct_pause(struct history *history, const struct cluster_state *state)
     }
     record.weight = (uint8_t)weight;
     record.pause_ms = pause_ms;
-    snprintf(record.texts[TEXT_REASON], TEXT_SIZE, "%s %s", lost->name,
-             was_primary ? "lost its majority" : words_of_loss(lost));
+    snprintf(record.texts[TEXT_REASON], TEXT_SIZE, "%s %s%s", lost->name,
+             was_primary ? words_of_own_loss(lost) : words_of_loss(lost), start.occasion);
     snprintf(record.texts[TEXT_COST], TEXT_SIZE, "%s", FAILOVER_COST);
     publish(history, &record);
 }
@@ -272,7 +429,7 @@ note_version(struct history *history)
     mutex_lock(&history->mu);
     for (unsigned i = 0; i < history->count; i++) {
         const struct record *record = &history->records[i];
-        if (strcmp(record->texts[TEXT_KIND], event.kind) == 0 &&
+        if (has_kind(record, event.kind) &&
             strcmp(record->texts[TEXT_SUBJECT], event.subject) == 0 &&
             record->position >= event.position) {
             before = (uint32_t)record->term;
@@ -357,6 +514,7 @@ history_watch(struct history *history, const struct cluster_state *state)
         encode_all(history, &bytes);
         peer_tell_all(history->services, PEER_CALL_HISTORY, buf_slice(&bytes));
         buf_deinit(&bytes);
+        tell_hold(history, role_term(history->services->role));
     }
     save(history);
 }
@@ -366,6 +524,7 @@ history_new(struct services *services)
 {
     struct history *history = arena_new(&services->arena, struct history);
     history->services = services;
+    history->opened_us = INT64_MAX; /* the events of the file are not counted */
     mutex_init(&history->mu, LOCK_RANK_LEAF);
     return history;
 }
@@ -382,6 +541,7 @@ history_open(struct history *history, const struct handover_counts *inherited)
         merge(history, buf_slice(&bytes));
     }
     history->is_unsaved = false;
+    history->opened_us = clock_wall_us(history->services->env.clock);
     buf_deinit(&bytes);
     note_version(history);
 }

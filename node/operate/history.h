@@ -10,6 +10,11 @@
 
 #define HISTORY_EVENTS_MAX 1000U /* all fit into one request between nodes */
 
+/* The kind of a failed switchover. One such event stands for a series of attempts, so that a
+ * node that keeps trying pushes no other event out. Its position is no part of its name, but
+ * counts the attempts, and the report with more of them stays. Its pause is their sum. */
+#define HISTORY_KIND_ATTEMPTS "switchover"
+
 struct handover_counts;
 struct history;
 struct services;
@@ -40,3 +45,14 @@ void history_note(struct history *history, const struct history_event *event);
 void history_note_primary(struct history *history,
                           uint64_t term); /* this node has begun to serve */
 void history_watch(struct history *history, const struct cluster_state *state); /* watch task */
+
+/* Tells the members that this primary begins or ceases to hold new transactions back. If its
+ * term ends in between, the pause before the next primary counts from that beginning. */
+void history_note_hold(struct history *history, uint64_t term, bool holds);
+
+/* The pauses of writes in the events since this node was opened. Count and sum only rise. */
+struct write_pauses {
+    uint64_t count;
+    int64_t sum_ms, last_ms; /* the last one is known if there is any */
+};
+struct write_pauses history_pauses(struct history *history);

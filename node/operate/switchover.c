@@ -18,6 +18,7 @@
 #include "node/operate/history.h"
 #include "node/operate/switchover_internal.h"
 
+#include <inttypes.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -33,6 +34,8 @@
 #define AWAY_DRAIN_SECONDS 1.0
 #define AWAY_RETRY_NS ((int64_t)10 * 1000 * 1000 * 1000)
 #define TOLD_MS 100 /* two heartbeats: who else is in trouble is known by then */
+#define CUT_OFF_COST                                                                           \
+    "transactions still running after the drain timeout are replayed, or end with 40001"
 
 struct switchover *
 switchover_new(struct services *services, struct frontend *frontend, struct history *history,
@@ -272,23 +275,29 @@ id_of(struct switchover *switchover, const char *name)
     return member == NULL ? 0 : member->member.id;
 }
 
+/* What a switchover has cost the clients. */
+struct toll {
+    bool has_cut_off; /* transactions that outlasted the drain */
+    /* Of the last try. An earlier one has ended in an election, whose event has its pause. */
+    uint64_t term;
+    int64_t pause_ms;
+};
+
 static enum status
-hand_over(struct switchover *switchover, const struct switchover_request *request,
-          bool *drained_out, struct diag *diag)
+drain_and_transfer(struct switchover *switchover, const struct switchover_request *request,
+                   struct toll *toll_io, struct diag *diag)
 {
-    uint64_t term = role_term(switchover->services->role);
+    const uint64_t term = toll_io->term;
     struct lock_move locks = {.term = term, .target_id = id_of(switchover, request->to)};
-    hold_close(switchover->frontend);
-    *drained_out = hold_drain(switchover->frontend, request->drain_seconds);
-    if (!*drained_out && request->spares_transactions) {
-        hold_release(switchover->frontend);
+    const bool is_drained = hold_drain(switchover->frontend, request->drain_seconds);
+    if (!is_drained && request->spares_transactions) {
         return refuse_for_now(diag, request->from,
                               "stays the primary, because transactions are still running");
     }
     if (!lock_moves_begin(switchover->frontend, &locks)) {
-        hold_release(switchover->frontend);
         return refuse_for_now(diag, request->to, "has not taken the advisory locks");
     }
+    toll_io->has_cut_off |= !is_drained;
     if (hold_has_active_sessions(switchover->frontend)) {
         store_refuse_writers(switchover->services->store); /* what still runs gets 40001 */
     }
@@ -298,9 +307,32 @@ hand_over(struct switchover *switchover, const struct switchover_request *reques
         go_on_leading(switchover, term);
     }
     lock_moves_end(switchover->frontend, &locks);
-    hold_release(switchover->frontend);
     if (status == STATUS_OK && !moved) {
         status = refuse(diag, request->to, "has not taken over in time");
+    }
+    return status;
+}
+
+static bool
+still_leads(struct switchover *switchover, uint64_t term)
+{
+    return term != 0 && role_term(switchover->services->role) == term &&
+           !cluster_has_dropped_out(switchover->services->cluster);
+}
+
+static enum status
+hand_over(struct switchover *switchover, const struct switchover_request *request,
+          struct toll *toll_io, struct diag *diag)
+{
+    const int64_t start_ms = now_ms(switchover);
+    toll_io->term = role_term(switchover->services->role);
+    hold_close(switchover->frontend);
+    history_note_hold(switchover->history, toll_io->term, true);
+    enum status status = drain_and_transfer(switchover, request, toll_io, diag);
+    hold_release(switchover->frontend);
+    toll_io->pause_ms = now_ms(switchover) - start_ms;
+    if (still_leads(switchover, toll_io->term)) { /* else the pause lasts until the next one */
+        history_note_hold(switchover->history, toll_io->term, false);
     }
     return status;
 }
@@ -420,13 +452,10 @@ leads_again(struct switchover *switchover)
 /* A disk that stands still while votes are kept may cost the target its election. */
 static enum status
 hand_over_persistently(struct switchover *switchover, const struct switchover_request *request,
-                       bool *drained_out, struct diag *diag)
+                       struct toll *toll_io, struct diag *diag)
 {
-    *drained_out = true;
     for (unsigned tries = 1;; tries++) {
-        bool drained = false;
-        enum status status = hand_over(switchover, request, &drained, diag);
-        *drained_out = *drained_out && drained;
+        enum status status = hand_over(switchover, request, toll_io, diag);
         if (status != STATUS_CONFLICT || tries == TRIES || !leads_again(switchover)) {
             return status;
         }
@@ -435,13 +464,84 @@ hand_over_persistently(struct switchover *switchover, const struct switchover_re
     }
 }
 
+/* `failure` is NULL if the switchover has succeeded. */
+static void
+write_reason(const struct switchover_request *request, const char *failure, struct buf *out)
+{
+    buf_printf(out, "switchover from %s%s %s", request->from,
+               request->reason != NULL ? ":" : " by",
+               request->reason != NULL ? request->reason
+               : request->user != NULL ? request->user
+                                       : "itself");
+    if (failure != NULL) {
+        buf_printf(out, "; %s", failure);
+    }
+    buf_u8(out, 0);
+}
+
+static void
+note_success(struct switchover *switchover, const struct switchover_request *request,
+             const struct toll *toll)
+{
+    struct cluster_state state;
+    struct buf reason = BUF_EMPTY;
+    write_reason(request, NULL, &reason);
+    cluster_state(switchover->services->cluster, &state);
+    history_note(switchover->history,
+                 &(struct history_event){.kind = "primary",
+                                         .subject = request->to,
+                                         .term = state.term,
+                                         .weight = HISTORY_WEIGHT_COMMAND,
+                                         .what = "is the primary",
+                                         .reason = (const char *)reason.data,
+                                         .cost = toll->has_cut_off ? CUT_OFF_COST : NULL,
+                                         .pause_ms = toll->pause_ms});
+    buf_deinit(&reason);
+}
+
+/* The attempts that a primary repeats by itself share one event. If the attempt has cost this
+ * node its role, the event of the next primary has the pause. */
+static void
+note_failure(struct switchover *switchover, const struct switchover_request *request,
+             const struct toll *toll, const char *failure)
+{
+    struct failed_attempts *failed = &switchover->failed;
+    const bool leads = still_leads(switchover, toll->term);
+    const uint64_t shared_term = leads && request->user == NULL ? toll->term : 0;
+    struct buf reason = BUF_EMPTY;
+    char what[64] = "did not become the primary";
+    if (shared_term == 0 || failed->term != shared_term ||
+        strcmp(failed->to, request->to) != 0) {
+        *failed = (struct failed_attempts){
+            .term = shared_term, .first_us = clock_wall_us(switchover->services->env.clock)};
+        snprintf(failed->to, sizeof(failed->to), "%s", request->to);
+    }
+    failed->count++;
+    failed->pause_ms += toll->pause_ms;
+    failed->has_cut_off |= toll->has_cut_off;
+    if (failed->count > 1) {
+        snprintf(what, sizeof(what), "did not become the primary in %" PRIu64 " attempts",
+                 failed->count);
+    }
+    write_reason(request, failure, &reason);
+    history_note(switchover->history,
+                 &(struct history_event){.kind = HISTORY_KIND_ATTEMPTS,
+                                         .subject = request->to,
+                                         .term = (uint64_t)failed->first_us, /* names it */
+                                         .position = failed->count,
+                                         .what = what,
+                                         .reason = (const char *)reason.data,
+                                         .cost = failed->has_cut_off ? CUT_OFF_COST : NULL,
+                                         .pause_ms = leads ? failed->pause_ms : -1});
+    buf_deinit(&reason);
+}
+
 static enum status
 run_and_report(struct switchover *switchover, const struct switchover_request *request,
                char *report_out, size_t report_size, struct diag *diag)
 {
-    struct cluster_state state;
-    char reason[DIAG_TEXT_MAX];
-    bool drained = false, has_indexes = false;
+    struct toll toll = {0};
+    bool has_indexes = false;
     TRY(check(switchover, request, diag));
     TRY(wait_for_indexes(switchover, request, &has_indexes, diag));
     const char *caveat =
@@ -452,28 +552,16 @@ run_and_report(struct switchover *switchover, const struct switchover_request *r
         return STATUS_OK;
     }
     int64_t start_ms = now_ms(switchover);
-    TRY(hand_over_persistently(switchover, request, &drained, diag));
-    int64_t pause_ms = now_ms(switchover) - start_ms;
-    const char *cost = drained ? NULL
-                               : "transactions still running after the drain timeout are "
-                                 "replayed, or end with 40001";
+    enum status status = hand_over_persistently(switchover, request, &toll, diag);
+    if (status != STATUS_OK) {
+        note_failure(switchover, request, &toll, diag->message);
+        return status;
+    }
     snprintf(report_out, report_size,
-             "\"%s\" is the primary now; new transactions waited %lld ms%s%s%s", request->to,
-             (long long)pause_ms, drained ? "" : "; ", drained ? "" : cost, caveat);
-    snprintf(reason, sizeof(reason), "switchover from %s%s %s", request->from,
-             request->reason != NULL ? ":" : " by",
-             request->reason != NULL ? request->reason
-             : request->user != NULL ? request->user
-                                     : "itself");
-    cluster_state(switchover->services->cluster, &state);
-    history_note(switchover->history, &(struct history_event){.kind = "primary",
-                                                              .subject = request->to,
-                                                              .term = state.term,
-                                                              .weight = HISTORY_WEIGHT_COMMAND,
-                                                              .what = "is the primary",
-                                                              .reason = reason,
-                                                              .cost = cost,
-                                                              .pause_ms = pause_ms});
+             "\"%s\" is the primary now; new transactions waited %lld ms%s%s", request->to,
+             (long long)(now_ms(switchover) - start_ms),
+             toll.has_cut_off ? "; " CUT_OFF_COST : "", caveat);
+    note_success(switchover, request, &toll);
     log_info(&switchover->services->log, "cluster", "switchover: %s", report_out);
     return STATUS_OK;
 }

@@ -8,12 +8,22 @@
 #include <limits.h>
 #include <stdatomic.h>
 
+/* The failed attempts that share the newest event of the kind HISTORY_KIND_ATTEMPTS. */
+struct failed_attempts {
+    uint64_t term; /* in which further ones may join them; 0: none may */
+    char to[NODE_NAME_MAX];
+    int64_t first_us, pause_ms;
+    uint64_t count;
+    bool has_cut_off;
+};
+
 struct switchover {
     struct services *services;
     struct frontend *frontend;
     struct history *history;
     struct checkpointer *checkpointer;
     atomic_bool is_running;
+    struct failed_attempts failed; /* of the thread that has set is_running */
     int64_t away_ns; /* the watch task's: when it last tried to leave a failing disk */
     atomic_uint ranks[CLUSTER_MEMBERS_MAX]; /* by seat; 0: none. See preference.h. */
 };
