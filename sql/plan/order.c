@@ -9,12 +9,23 @@
 #define LEADERS_LEAST 4.0  /* a lower estimate is often too low */
 #define FIRST_ROWS_MAX 1e9 /* a double holds this exactly */
 
-/* Each row of FROM is one of the result, in the same order. */
+bool
+query__sorts_by_sets(const struct query *query)
+{
+    bool found = false;
+    for (unsigned i = 0; query->has_set_calls && !found && i < query->sort_count; i++) {
+        found = expr__has_set_call(query->targets[query->sort_keys[i].target_no].expr);
+    }
+    return found;
+}
+
+/* The result has the order of FROM. Each row of FROM is one of the result, unless set-returning
+ * calls make any number of rows of it. */
 static bool
 gives_rows_as_they_come(const struct query *query)
 {
     return !query->has_aggregates && query->group_count == 0 && query->having == NULL &&
-           !query->has_set_calls && query->window_count == 0 && !query->distinct &&
+           !query__sorts_by_sets(query) && query->window_count == 0 && !query->distinct &&
            !query->with_ties && query->set_operation == SET_NONE;
 }
 
@@ -84,8 +95,9 @@ plan__want_order(struct planner *pl)
     const struct query *query = pl->query;
     const bool is_direct = gives_rows_as_they_come(query);
     pl->rows_wanted = plan__rows_wanted(pl);
-    pl->may_segment = pl->rows_wanted != 0 && query->sort_count > 0 && !query->has_set_calls &&
-                      query->grouping_set_count == 0 && !query__is_volatile(query);
+    pl->may_segment = pl->rows_wanted != 0 && query->sort_count > 0 &&
+                      (is_direct || !query->has_set_calls) && query->grouping_set_count == 0 &&
+                      !query__is_volatile(query);
     pl->order_keys = is_direct ? query->sort_count : 0;
     while (pl->may_segment && pl->order_keys < query->sort_count &&
            keeps_rows_apart(query, sort_key(query, pl->order_keys))) {
@@ -180,7 +192,8 @@ plan__first_rows(const struct planner *pl)
     const bool is_known = pl->rows_wanted > 0 && rows > 0 && rows <= FIRST_ROWS_MAX;
     return is_known && pl->wants_order == ORDER_WELCOME && pl->may_segment &&
                    query->from_count == 1 && !query->from[0]->is_join &&
-                   query->lock.mode == 0 && gives_rows_as_they_come(query)
+                   query->lock.mode == 0 && !query->has_set_calls &&
+                   gives_rows_as_they_come(query)
                ? rows
                : 0;
 }

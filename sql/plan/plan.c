@@ -400,16 +400,6 @@ sort_rows(struct planner *pl, struct rel *rel)
     return STATUS_OK;
 }
 
-static bool
-sorts_by_sets(const struct query *query)
-{
-    bool found = false;
-    for (unsigned i = 0; query->has_set_calls && !found && i < query->sort_count; i++) {
-        found = expr__has_set_call(query->targets[query->sort_keys[i].target_no].expr);
-    }
-    return found;
-}
-
 /* By target: whether the sort needs it. All set-returning targets advance in step, so a sort
  * by one of them needs all. */
 static bool *
@@ -417,7 +407,7 @@ targets_before_sort(struct planner *pl)
 {
     const struct query *query = pl->query;
     bool *is_before = arena_array(pl->cx->arena, bool, query->target_count + 1);
-    bool needs_sets = sorts_by_sets(query);
+    bool needs_sets = query__sorts_by_sets(query);
     for (unsigned i = 0; needs_sets && i < query->target_count; i++) {
         is_before[i] = expr__has_set_call(query->targets[i].expr);
     }
@@ -430,7 +420,7 @@ targets_before_sort(struct planner *pl)
 /* Whether some targets wait until ORDER BY and DISTINCT ON are done, as in PostgreSQL. A
  * volatile target is computed for rows in order, and for none that DISTINCT ON or LIMIT drops.
  * So is one that locks rows, if some rows may never be read. A set-returning target is expanded
- * after DISTINCT ON, and a costly one is computed after a LIMIT has chosen the rows. None of
+ * after both, and a costly one is computed after a LIMIT has chosen the rows. None of
  * this holds for a target that the sort needs. If that is volatile, it is computed once for all
  * rows of a set. */
 static bool
@@ -442,17 +432,15 @@ sorts_first(struct planner *pl)
         (query->distinct && query->distinct_on_count == 0)) {
         return false;
     }
+    if (query->has_set_calls && !query__sorts_by_sets(query)) {
+        return true;
+    }
     const bool *is_before = targets_before_sort(pl);
-    const bool expands_later = query->has_set_calls && !sorts_by_sets(query);
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
-        if (is_before[i] && expands_later && expr__is_volatile(target)) {
-            return true;
-        }
         if (!is_before[i] &&
             (expr__is_volatile(target) || (may_stop && expr__locks_rows(target)) ||
-             (query->limit != NULL && expr__is_costly(target)) ||
-             (query->distinct && expr__has_set_call(target)))) {
+             (query->limit != NULL && expr__is_costly(target)))) {
             return true;
         }
     }

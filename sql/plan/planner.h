@@ -289,6 +289,8 @@ void plan__lock_table(struct planner *pl, struct object_id table, enum table_loc
 enum table_lock_mode plan__lock_mode(const struct planner *pl, unsigned range_no);
 
 /* ---- order.c: what ORDER BY and LIMIT want of FROM ---- */
+/* Has a key of ORDER BY a set-returning call? Else the calls are made behind the sort. */
+bool query__sorts_by_sets(const struct query *query);
 /* As the field rows_wanted. */
 double plan__rows_wanted(const struct planner *pl);
 /* Sets the planner's wants_order, rows_wanted, order_keys and may_segment. */

@@ -157,13 +157,21 @@ is_next_call(const struct layout *layout, const struct expr *target)
     return is_next;
 }
 
+/* A target that is grouped by is a column of the groups, whose calls were made below them. */
+static bool
+is_computed(const struct layout *layout, const struct expr *target)
+{
+    return layout__find_expr(layout, target) >= 0;
+}
+
 /* Are the next calls the last ones, and is each of them a whole target? */
 static bool
 ends_select_list(const struct query *query, const struct layout *layout)
 {
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
-        if (has_open_call(layout, target) && !is_next_call(layout, target)) {
+        if (!is_computed(layout, target) && has_open_call(layout, target) &&
+            !is_next_call(layout, target)) {
             return false;
         }
     }
@@ -174,7 +182,7 @@ static bool
 is_beside(const struct layout *layout, const struct expr *target)
 {
     return expr__has_effects(target) && !has_open_call(layout, target) &&
-           layout__find_expr(layout, target) < 0;
+           !is_computed(layout, target);
 }
 
 /* The columns of the calls come behind those of `rel`. */
@@ -227,7 +235,7 @@ plan__set_calls(struct planner *pl, const bool *is_wanted, struct rel *rel)
         unsigned beside_count = 0;
         for (unsigned i = 0; i < query->target_count; i++) {
             const struct expr *target = query->targets[i].expr;
-            if (is_wanted != NULL && !is_wanted[i]) {
+            if ((is_wanted != NULL && !is_wanted[i]) || is_computed(&rel->layout, target)) {
                 continue;
             }
             expr_walk(target, 0, note_call, &parts);
