@@ -31,8 +31,8 @@ bind_elements(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 /* ARRAY[..]::int[] casts each element. The caller applies the type modifier to the whole array,
  * unless the cast of a user takes part, whose function may need it. */
 static enum status
-cast_elements(struct binder *b, const struct ast_expr *ast, const struct type *type,
-              int32_t typmod, struct expr *expr)
+cast_elements(struct binder *b, const struct scope *scope, const struct ast_expr *ast,
+              const struct type *type, int32_t typmod, struct expr *expr)
 {
     for (unsigned i = 0; expr->typmod != typmod && i < expr->arg_count; i++) {
         const struct expr *item = expr->args[i];
@@ -46,6 +46,7 @@ cast_elements(struct binder *b, const struct ast_expr *ast, const struct type *t
     for (unsigned i = 0; i < expr->arg_count; i++) {
         TRY(bind__coerce(b, expr->args[i], type, expr->typmod, CAST_EXPLICIT, ast->position,
                          &expr->args[i]));
+        expr->args[i] = typmod < 0 ? bind__bare_cast(b, scope, expr->args[i]) : expr->args[i];
     }
     return STATUS_OK;
 }
@@ -61,7 +62,7 @@ bind__array(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     TRY(bind_elements(b, scope, ast, element, typmod, expr, &nested));
     if (element != TYPE_INVALID) {
         expr->type = element->array_type;
-        TRY(cast_elements(b, ast, nested ? element->array_type : element, typmod, expr));
+        TRY(cast_elements(b, scope, ast, nested ? element->array_type : element, typmod, expr));
     } else if (expr->arg_count == 0) {
         enum status status =
             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INDETERMINATE_DATATYPE,

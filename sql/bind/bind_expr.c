@@ -860,6 +860,7 @@ bind_cast(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(bind__expr(b, scope, arg_ast, &arg));
     }
     TRY(bind__coerce(b, arg, type, typmod, CAST_EXPLICIT, ast->position, expr_out));
+    *expr_out = typmod < 0 ? bind__bare_cast(b, scope, *expr_out) : *expr_out;
     int position = bind__leftmost(ast->position, 1, &arg);
     if ((*expr_out)->kind == EXPR_CAST && *expr_out != arg) {
         (*expr_out)->position = b->no_positions ? 0 : position;

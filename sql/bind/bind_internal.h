@@ -388,6 +388,8 @@ MUST_CHECK enum status bind__common(struct binder *b, unsigned count, struct exp
 /* The typmod that all have, else -1. */
 int32_t bind__common_typmod(unsigned count, struct expr *const *exprs);
 struct expr *bind__forget_typmod(struct binder *b, struct expr *expr);
+/* Ends a written cast to a type without a length or precision; `expr` has that type. */
+struct expr *bind__bare_cast(struct binder *b, const struct scope *scope, struct expr *expr);
 /* Value for a column, 42804 with the column's name. */
 MUST_CHECK enum status bind__assign(struct binder *b, struct expr *expr,
                                     const struct column_def *column, struct expr **expr_out);

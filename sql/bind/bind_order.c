@@ -96,7 +96,7 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     TRY(bind__resolve_unknown(b, &expr));
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
-        if (expr_equal(target, expr) &&
+        if (expr_equal(target, expr) && expr_is_bare_cast(target) == expr_is_bare_cast(expr) &&
             (ignores_collate || expr_collated_alike(target, expr))) {
             *target_no_out = i;
             return STATUS_OK;

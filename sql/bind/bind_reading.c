@@ -4,7 +4,8 @@
  * bind, it is bound once more as 0.6.0 read it, so that what that release accepted still runs.
  * The differences are the type of frozen ids (bind_frozen_ids.c), the types of parameters in an
  * IN list (bind_in.c), the domain of a polymorphic result (bind_domain.c), t.* in VALUES
- * (value_row.c), and a name that is both a system column and a parameter or variable.
+ * (value_row.c), a cast that only drops a length or precision (bind_type.c), and a name that is
+ * both a system column and a parameter or variable.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 

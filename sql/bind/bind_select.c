@@ -53,23 +53,7 @@ add_target(struct binder *b, struct target_builder *builder, struct target targe
     builder->targets[builder->count++] = target;
 }
 
-/* Returns whether a sub-query or WITH query has cast a column's length or precision away. */
-static bool
-gives_unbounded(const struct range *range, unsigned column_no)
-{
-    const struct query *source = range->kind == RANGE_WITH       ? range->with->query
-                                 : range->kind == RANGE_SUBQUERY ? range->subquery
-                                                                 : NULL;
-    if (source == NULL) {
-        return false;
-    }
-    return source->table != NULL
-               ? column_no < source->returning_count &&
-                     source->returning[column_no].is_unbounded
-               : column_no < source->target_count && source->targets[column_no].is_unbounded;
-}
-
-/* A target that plainly is a column takes over what is known about that column. */
+/* The table column that a target plainly is, for clients. */
 static void
 note_origin(const struct query *query, struct target *target)
 {
@@ -83,8 +67,6 @@ note_origin(const struct query *query, struct target *target)
     if (range->table != NULL) {
         target->table_id = (uint32_t)range->table->id.v;
         target->attribute_no = range->table->columns[expr->column.column_no].attribute_no;
-    } else if (gives_unbounded(range, expr->column.column_no)) {
-        target->is_unbounded = true;
     }
 }
 
@@ -145,9 +127,7 @@ bind__targets(struct binder *b, struct scope *scope, const struct ast_target_lis
             TRY(add_fields(b, scope, expr, &builder));
             continue;
         }
-        struct target target = {.name = ast->name,
-                                .is_unbounded =
-                                    expr->kind == AST_CAST && expr->type.modifier_count == 0};
+        struct target target = {.name = ast->name};
         TRY(ast->place != NULL ? bind__set_variable_part(b, scope, ast, &target.expr)
                                : bind__expr(b, scope, expr, &target.expr));
         if (target.name == NULL) {
@@ -326,7 +306,6 @@ join_branches(struct binder *b, const struct ast_select *ast, struct query *quer
         }
         typmod = types[0] == types[1] ? typmod : -1;
         query->targets[i].name = left->name;
-        query->targets[i].is_unbounded = left->is_unbounded || right->is_unbounded;
         query->targets[i].expr = bind__null(b, type);
         query->targets[i].expr->typmod = typmod;
         if (query->set_operation != SET_UNION_ALL) {

@@ -316,6 +316,26 @@ bind__forget_typmod(struct binder *b, struct expr *expr)
     return expr->typmod < 0 ? expr : bind__convert(b, expr, expr->type, -1, same, false);
 }
 
+/* Can a type modifier in this clause become that of a column, or must the clause match the
+ * select list? Elsewhere a bare cast has no effect. Definitions of tables and indexes must not
+ * keep one, because their texts are compared with those that release 0.6.0 has stored. */
+static bool
+shapes_result(enum clause clause)
+{
+    return clause == CLAUSE_TARGETS || clause == CLAUSE_VALUES || clause == CLAUSE_RETURNING ||
+           clause == CLAUSE_FROM || clause == CLAUSE_GROUP_BY || clause == CLAUSE_ORDER_BY;
+}
+
+struct expr *
+bind__bare_cast(struct binder *b, const struct scope *scope, struct expr *expr)
+{
+    if (expr->typmod < 0 || !shapes_result(scope->clause) || b->reading == READING_AS_0_6_0) {
+        return expr;
+    }
+    b->reading = READING_AS_POSTGRES;
+    return bind__convert(b, expr, expr->type, -1, (struct cast){.method = CAST_RELABEL}, true);
+}
+
 enum status
 bind__assign(struct binder *b, struct expr *expr, const struct column_def *column,
              struct expr **expr_out)

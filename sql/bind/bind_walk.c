@@ -199,12 +199,49 @@ expr_constant(const struct expr *expr)
 }
 
 bool
+expr_is_bare_cast(const struct expr *expr)
+{
+    return expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL &&
+           expr->op.cast_explicit && expr->typmod < 0 && expr->args[0]->type == expr->type;
+}
+
+const struct expr *
+expr_without_bare_casts(const struct expr *expr)
+{
+    while (expr_is_bare_cast(expr)) {
+        expr = expr->args[0];
+    }
+    return expr;
+}
+
+/* Does its type modifier only follow from its operands, where a bare cast may change it? */
+static bool
+inherits_typmod(const struct expr *expr)
+{
+    switch (expr->kind) {
+    case EXPR_CASE:
+    case EXPR_COALESCE:
+    case EXPR_NULLIF:
+    case EXPR_GREATEST:
+    case EXPR_LEAST:
+    case EXPR_ARRAY:
+        return true;
+    case EXPR_FUNC:
+        return expr->op.user_cast == NULL;
+    default:
+        return false;
+    }
+}
+
+bool
 expr_equal(const struct expr *a, const struct expr *b)
 {
+    a = expr_without_bare_casts(a);
+    b = expr_without_bare_casts(b);
     if (a == b) {
         return true;
     }
-    if (a->type != b->type || a->typmod != b->typmod) {
+    if (a->type != b->type || (a->typmod != b->typmod && !inherits_typmod(a))) {
         return false;
     }
     if (a->kind != b->kind) { /* the stored text of IN over varchar has casts of its literals */

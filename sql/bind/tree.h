@@ -316,7 +316,6 @@ struct target {
     bool junk;         /* only for ORDER BY or GROUP BY: not in the result */
     bool hidden;       /* for WHERE CURRENT OF: see bind_as_cursor() */
     bool is_converted; /* to the type of the set operation that its query is an arm of */
-    bool is_unbounded; /* by a cast such as price::numeric, which may leave no node in `expr` */
     uint32_t table_id; /* of a plain column, for RowDescription; 0 */
     uint16_t attribute_no;
     const char *collation; /* that the text of a view shows for this column; NULL: none */
@@ -540,6 +539,10 @@ struct expr *row_field_as_typed(struct arena *arena, const struct expr *row, uns
 struct expr *set_call_column(struct arena *arena, const struct expr *call, unsigned no);
 /* Do they mean the same, for one row? Sub-queries are compared by `subquery_text`. */
 bool expr_equal(const struct expr *a, const struct expr *b);
+/* Does it only take the length or precision from its operand's type, as price::numeric does?
+ * expr_equal() looks through such a cast, because the value stays the same. */
+bool expr_is_bare_cast(const struct expr *expr);
+const struct expr *expr_without_bare_casts(const struct expr *expr);
 /* The value of a constant, also behind casts that keep its bytes; NULL: it is none. */
 const struct value *expr_constant(const struct expr *expr);
 /* The aggregate of `query` that `expr`, `depth` queries further in, stands for; or NULL. */

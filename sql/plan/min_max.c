@@ -135,7 +135,8 @@ arms_have_index(const struct query *query, unsigned column_no)
         !range__is_stored_table(&query->ranges[0])) {
         return false;
     }
-    const struct expr *column = query->targets[query__target_of_column(query, column_no)].expr;
+    const struct expr *column =
+        expr_without_bare_casts(query->targets[query__target_of_column(query, column_no)].expr);
     return column->kind == EXPR_COLUMN && column->column.level == 0 &&
            has_index(&(struct ends){.query = query, .table = query->ranges[0].table},
                      column->column.column_no);
@@ -145,7 +146,8 @@ static bool
 is_end(const struct ends *ends, const struct expr *call)
 {
     const char *name = call->op.aggregate->name;
-    const struct expr *arg = call->arg_count == 1 ? call->args[0] : NULL;
+    const struct expr *arg =
+        call->arg_count == 1 ? expr_without_bare_casts(call->args[0]) : NULL;
     return (strcmp(name, "min") == 0 || strcmp(name, "max") == 0) &&
            aggregate_is_as_named(call->op.aggregate) && call->op.filter == NULL &&
            arg != NULL && arg->type == call->type &&

@@ -762,6 +762,27 @@ with_old_row(struct arena *arena, const struct query *query)
     return copy;
 }
 
+/* A bare cast only describes a column of the result. Without it, a target is seen to be the
+ * column that an index orders by. */
+static const struct query *
+without_bare_casts(struct arena *arena, const struct query *query)
+{
+    struct query *copy = NULL;
+    for (unsigned i = 0; i < query->target_count; i++) {
+        const struct expr *target = query->targets[i].expr;
+        if (!expr_is_bare_cast(target) || target->collation != NULL) {
+            continue;
+        }
+        if (copy == NULL) {
+            copy = memcpy(arena_new(arena, struct query), query, sizeof(*query));
+            copy->targets = memcpy(arena_array(arena, struct target, query->target_count),
+                                   query->targets, query->target_count * sizeof(struct target));
+        }
+        copy->targets[i].expr = target->args[0];
+    }
+    return copy != NULL ? copy : query;
+}
+
 static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
@@ -771,6 +792,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
+    pl->query = without_bare_casts(pl->cx->arena, pl->query);
     pl->query = plan__find_ends(pl);
     pl->query = query__measure_below(pl->cx->arena, pl->query);
     plan__drop_unused_joins(pl);

@@ -31,7 +31,7 @@ columns_of(struct sql_context *cx, const struct ast_create_as *ast, const struct
         columns[count] = (struct new_column){
             .name = count < ast->columns.count ? ast->columns.items[count].name : target->name,
             .type = target->expr->type,
-            .typmod = target->is_unbounded ? -1 : target->expr->typmod,
+            .typmod = target->expr->typmod,
             .collation = query_column_collation(query, i),
         };
         TRY(ddl__check_new_column(cx, columns, count));

@@ -186,6 +186,24 @@ unnest_of_domain__base_type_needed__accepted(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* PostgreSQL refuses these. Release 0.6.0 dropped the cast, and made the view as it is here. */
+static void
+bare_cast__column_itself_needed__accepted(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE TABLE t (k varchar(2) PRIMARY KEY, p numeric(5, 2)); "
+         "INSERT INTO t VALUES ('a', 1); CREATE VIEW v AS SELECT p FROM t",
+         "CREATE TABLE\nINSERT 0 1\nCREATE VIEW\n"},
+        {"CREATE OR REPLACE VIEW v AS SELECT p::numeric FROM t; UPDATE v SET p = 2",
+         "CREATE VIEW\nUPDATE 1\n"},
+        {"SELECT p FROM t GROUP BY p::numeric", "[p]\n2.00\nSELECT 1\n"},
+        {"SELECT p FROM t GROUP BY k::varchar", "[p]\n2.00\nSELECT 1\n"},
+        {"SELECT DISTINCT p::numeric FROM t ORDER BY t.p", "[p]\n2.00\nSELECT 1\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
 /* PostgreSQL refuses the empty texts, and release 0.6.0 took them. The updates have one shape,
  * but must not share a plan. */
 static void
@@ -564,6 +582,7 @@ main(void)
         CASE(definitions__not_built__0a000),
         CASE(polymorphic_aggregate__call_that_does_not_fit__refused),
         CASE(unnest_of_domain__base_type_needed__accepted),
+        CASE(bare_cast__column_itself_needed__accepted),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
         CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),

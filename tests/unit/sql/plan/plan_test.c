@@ -24,6 +24,11 @@ setup(void **state)
                 "create index t_gh on t (g, h desc);"
                 "create table u (id bigint primary key, t_id int, note text);"
                 "create index u_t on u (t_id);"
+                "create table v (code varchar(9), price numeric(6, 1), note text);"
+                "create index v_price on v (price);"
+                "create index v_code on v (code);"
+                "create index v_lower on v (lower(code));"
+                "insert into v select i, i, 'n' from generate_series(1, 3000) i;"
                 "insert into t select i, i % 100, i % 7, 'n' from generate_series(1, 3000) i;"
                 "insert into u select i, i, 'n' from generate_series(1, 3000) i;");
     assert_string_equal(made, "");
@@ -173,6 +178,14 @@ static const struct {
     {"select * from t join u on (name = note and h = 1) or (name = note and t_id = 2)",
      "Hash Join; Seq Scan on t; Seq Scan on u"},
     {"select * from t where (g, h) in ((1, 2), (1, 3), (1, 4))", "Index Scan using t_gh on t"},
+    {"select id, generate_series(1, g) from t order by id limit 3",
+     "Limit; ProjectSet; Index Scan using t_pkey on t"},
+    /* a cast that only drops a length hides no index */
+    {"select code::varchar, note from v order by 1 limit 1",
+     "Limit; Index Scan using v_code on v"},
+    {"select max(price) from (select price::numeric from v) s", "Result"},
+    {"select * from (select lower(code::varchar) l from v) s where l = '1'",
+     "Index Scan using v_lower on v"},
     {"select max(id) from t where h = 3", "Aggregate; Seq Scan on t"},
     {"select g, count(*) from t group by g", "HashAggregate; Seq Scan on t"},
     {"select 1 union select 2", "HashAggregate; Append; Result; Result"},
