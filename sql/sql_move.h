@@ -229,6 +229,12 @@ void sql_fail_by_loss(struct sql_session *session);
 void sql_leave_block(struct sql_session *session);
 /* The transaction is READ ONLY, and may go on here when this node is a replica. */
 bool sql_block_may_stay(const struct sql_session *session);
+/* The open block has only read, and can go on reading here when this node is a replica. */
+bool sql_block_may_read_on(struct sql_session *session);
+/* The same, and it cannot move. So it stays on a former primary until it writes or ends. */
+bool sql_block_stays(struct sql_session *session);
+/* The open transaction has run a statement with a snapshot. */
+bool sql_has_read(const struct sql_session *session);
 /* The commit of the open transaction may fail even if that has written nothing. */
 bool sql_commit_checks_reads(const struct sql_session *session);
 /* Between two messages: a change of the primary would not harm the open transaction. */

@@ -137,8 +137,9 @@ struct client {
         work_since_ns;           /* of what a restart would harm; 0: none. Any thread reads */
     _Atomic(uint32_t) shown_pid; /* that of its router's client, or `pid` */
     _Atomic(bool) keeps_here;    /* sql_session_keeps() between two units; a drain reads it */
-    int64_t pause_end_ns;        /* for a restart that has waited for it */
-    bool is_relayed;             /* the other end is a replica's router */
+    _Atomic(int64_t) stays_since_ns; /* of a block that stays, and may yet write; 0: none */
+    int64_t pause_end_ns;            /* for a restart that has waited for it */
+    bool is_relayed;                 /* the other end is a replica's router */
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
     bool has_committed_part;       /* a statement of the running unit has, or is about to */
@@ -149,6 +150,7 @@ struct client {
     uint64_t role_changes_told;
     size_t customs_told;               /* how many of the custom settings the router knows */
     _Atomic(bool) keeps_told;          /* to it: sql_session_keeps(); a drain reads it */
+    _Atomic(bool) stays_told;          /* to it: sql_block_stays(); a drain reads it */
     bool has_sent_image;               /* to it: relay_image.c */
     _Atomic(uint64_t) lock_stamp_told; /* to it: sql_lock_stamp(); any thread reads */
     struct buf block_told;           /* to it: the record of sql_describe_block(), or nothing */

@@ -227,6 +227,7 @@ client_statement_ended(struct client *client)
         break;
     case SQL_SUSPENDED:
         tell_router_before_answer(client);
+        relay_tell_stay(client);
         wire_empty(&client->out, 's');
         break;
     case SQL_COPY_IN:

@@ -364,6 +364,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     TRY(take_place(client, startup, diag));
     struct sql_session_options options = client_session_options(client);
     options.notified = startup->router_id != 0 ? NULL : options.notified;
+    options.ask_primary = startup->router_id != 0 ? NULL : options.ask_primary;
     if (startup->router_id == 0) {
         tls_describe(client->stream, client->tls);
     } else if (startup->tls != NULL) {

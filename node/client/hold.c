@@ -15,6 +15,11 @@
 #define DRAIN_POLL_US 1000
 /* A short read is waited for, because its unit may go on with a write. */
 #define SHORT_READ_NS (INT64_C(20) * 1000 * 1000)
+/* So is a young block that has only read and cannot move. If it writes after the change, it is
+ * replayed, and fails if its rows have changed. */
+#define GRACE_NS (INT64_C(40) * 1000 * 1000)
+#define YOUNG_NS (INT64_C(1000) * 1000 * 1000)
+#define NOBODY_IS_YOUNG INT64_MAX
 /* A client with one long statement after another must leave a restart its chance. */
 #define PAUSE_AFTER_LONG_WORK_NS (INT64_C(5000) * 1000 * 1000)
 #define MOVES_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -70,6 +75,13 @@ waits_for_router_handover(const struct client *client)
 }
 
 static bool
+has_grace(const struct client *client)
+{
+    return atomic_load(&client->stays_since_ns) >
+           atomic_load(&client->frontend->hold.young_since_ns);
+}
+
+static bool
 admits(struct client *client)
 {
     struct hold *hold = &client->frontend->hold;
@@ -90,7 +102,8 @@ admits(struct client *client)
     bool ends = before == HOLD_AT_REST && atomic_load(&hold->stops) &&
                 (unit_state == UNIT_NOT_KEPT || atomic_load(&hold->stage) == HANDOVER_NONE);
     if (!ends && !(atomic_load(&hold->held) &&
-                   (before == HOLD_AT_REST || sessions_may_move(client->services)))) {
+                   (before == HOLD_AT_REST ||
+                    (sessions_may_move(client->services) && !has_grace(client))))) {
         return true;
     }
     atomic_store(&client->hold_state, before);
@@ -151,13 +164,16 @@ hold_hands_cancel_on(struct client *client)
     return is_handed_on;
 }
 
-/* A replay would give a READ ONLY block a later snapshot, and its client expects no 40001. A
- * block on another node goes on with its link. */
+/* A replay would give a reader later snapshots, and its client expects no 40001. A block on
+ * another node goes on with its link. */
 static bool
 would_lose_block(struct client *client)
 {
     if (sql_txn_status(client->session) != SQL_TXN_BLOCK) {
         return false;
+    }
+    if (sql_has_read(client->session) && relay_block_stays(client)) {
+        return true;
     }
     return replay_may_save(client) ? sql_has_read_only_snapshot(client->session)
                                    : !sql_block_may_move(client->session);
@@ -185,6 +201,17 @@ note_unit_end(struct client *client)
     }
 }
 
+static void
+note_pause(struct client *client, enum hold_state state)
+{
+    const bool may_write = state == HOLD_PAUSED && relay_block_stays(client) &&
+                           !sql_block_may_stay(client->session);
+    if (may_write != (atomic_load(&client->stays_since_ns) != 0)) {
+        atomic_store(&client->stays_since_ns, may_write ? MAX(now_ns(client), 1) : 0);
+    }
+    atomic_store(&client->hold_state, state);
+}
+
 void
 hold_note_step(struct client *client)
 {
@@ -198,17 +225,20 @@ hold_note_step(struct client *client)
     /* A drain may have passed over a long read, and the rest of its unit must not write now. A
      * router repeats the whole unit instead. */
     bool is_at_pause = client->at_unit_end || relay_in_block(client) ||
+                       (client->at_flush && relay_block_stays(client)) ||
                        (!client->is_relayed && atomic_load(&client->frontend->hold.held));
     if (client_is_at_rest(client)) {
-        atomic_store(&client->hold_state, HOLD_AT_REST);
+        note_pause(client, HOLD_AT_REST);
     } else if (is_at_pause && relay_may_pause(client)) {
-        atomic_store(&client->hold_state, HOLD_PAUSED);
+        note_pause(client, HOLD_PAUSED);
     }
 }
 
 void
 hold_close(struct frontend *frontend)
 {
+    const int64_t start_ns = clock_monotonic_ns(frontend->services->env.clock);
+    atomic_store(&frontend->hold.young_since_ns, MAX(start_ns - YOUNG_NS, 0));
     atomic_store(&frontend->hold.held, true);
 }
 
@@ -281,14 +311,15 @@ delays_stop(const struct client *client)
 static bool
 is_active(const struct client *client)
 {
-    return atomic_load(&client->hold_state) == HOLD_ACTIVE;
+    return atomic_load(&client->hold_state) == HOLD_ACTIVE || has_grace(client);
 }
 
 /* Who waits for an advisory lock does so in vain, unless the holder is waited for anyway. */
 static bool
 would_be_harmed(const struct client *client)
 {
-    return is_active(client) && !sql_only_reads_or_waits(client->session);
+    return has_grace(client) ||
+           (is_active(client) && !sql_only_reads_or_waits(client->session));
 }
 
 /* The sessions are counted first, so that one that leaves its job meanwhile hides no other. */
@@ -305,7 +336,8 @@ is_drained(struct frontend *frontend, bool is_for_stop, int64_t waited_ns)
     return count <= (is_for_stop ? 0 : jobs_count_waiting_sessions(frontend->jobs));
 }
 
-/* It looks twice, because a session that has left may have woken one that was passed over. */
+/* It looks twice, because a session that has left may have woken one that was passed over. The
+ * grace ends before the last look, so that nothing is admitted behind it. */
 static bool
 drain(struct frontend *frontend, bool is_for_stop, double seconds)
 {
@@ -313,11 +345,16 @@ drain(struct frontend *frontend, bool is_for_stop, double seconds)
     int64_t start_ns = clock_monotonic_ns(clock);
     for (unsigned good_looks = 0; good_looks < 2;) {
         int64_t waited_ns = clock_monotonic_ns(clock) - start_ns;
-        if (is_drained(frontend, is_for_stop, waited_ns)) {
+        const bool is_good = is_drained(frontend, is_for_stop, waited_ns),
+                   is_late = waited_ns >= (int64_t)(seconds * 1e9);
+        if (!is_for_stop && (is_good || is_late || waited_ns >= GRACE_NS)) {
+            atomic_store(&frontend->hold.young_since_ns, NOBODY_IS_YOUNG);
+        }
+        if (is_good) {
             good_looks++;
             continue;
         }
-        if (waited_ns >= (int64_t)(seconds * 1e9)) {
+        if (is_late) {
             return is_drained(frontend, is_for_stop, INT64_MAX);
         }
         good_looks = 0;

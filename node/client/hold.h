@@ -2,6 +2,7 @@
  *
  * Promises: while held, a session does not start another statement if it is outside a
  *           transaction, or in one that the change does not harm; other transactions go on.
+ *           So does, for a short grace, a young block that has only read and cannot move.
  *           Releasing makes every session look at its input again. Once the node stops, a
  *           session ends in place of its next transaction.
  * Thread:   lanes; frontend.h has the functions for other threads.
@@ -35,6 +36,8 @@ enum unit_state {
 struct hold {
     _Atomic(enum handover_stage) stage;
     _Atomic(bool) held;
+    _Atomic(int64_t)
+        young_since_ns;       /* a block that stays goes on while held, if it is younger */
     _Atomic(bool) stops;      /* unset only when a restart goes back to waiting */
     _Atomic(bool) interrupts; /* a restart waits no longer */
     _Atomic(bool) packs;      /* and this primary has no successor, so its sessions pack */

@@ -62,12 +62,13 @@ restart_await_long_work(struct frontend *frontend, int64_t end_ns)
 
 /* ---- freezing ---- */
 
-/* A router's block on a former primary is lost already. */
+/* A router's block on a former primary is lost already, unless it stays there. */
 static bool
 is_worth_finishing(const struct client *client)
 {
     return atomic_load(&client->hold_state) != HOLD_AT_REST && !has_long_work(client) &&
-           (atomic_load(&client->router_id) == 0 || role_is_primary(client->services->role));
+           (atomic_load(&client->router_id) == 0 || client->stays_told ||
+            role_is_primary(client->services->role));
 }
 
 static bool

@@ -276,7 +276,7 @@ relay_hang_up(struct relay *relay)
     mutex_unlock(&relay->mu);
     relay->txn_status = SQL_TXN_IDLE;
     relay->lost_kept = relay->lost_kept || relay->keeps;
-    relay->keeps = relay->has_heard_image = relay->has_fetched = false;
+    relay->keeps = relay->has_heard_image = relay->has_fetched = relay->stays = false;
     relay->idle_timeout_ns = 0;
     relay__move_there(relay, THERE_ON_HANG_UP);
     relay__forget_name(relay);
@@ -804,8 +804,8 @@ relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag)
 bool
 relay_is_up(struct relay *relay)
 {
-    return link_of(relay) == RELAY_UP && !relay__primary_moved(relay) &&
-           !relay->has_heard_image;
+    return link_of(relay) == RELAY_UP && !relay->has_heard_image &&
+           (!relay__primary_moved(relay) || relay__stays_behind(relay));
 }
 
 bool

@@ -76,6 +76,10 @@ bool relay_claim_locks(struct client *client);
 /* Runner, between two messages: the open transaction would not be harmed if this node ceased
  * to be the primary. */
 bool relay_may_pause(struct client *client);
+/* The block of the session here would read on after a change of the primary (relay_stay.c). */
+bool relay_block_stays(struct client *client);
+/* On the primary, before an answer behind which a router may wait: tells it that. */
+void relay_tell_stay(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not
  * understand that. */
 bool relay_tell_locks(struct client *client);

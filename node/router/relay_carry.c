@@ -182,6 +182,10 @@ relay__take_carried(struct client *client, struct slice record)
         waiter_owe_cancel(&client->waiter, CANCEL_USER);
         return reader_done(&reader);
     }
+    if (kind == RECORD_LEAVE) {
+        relay__tell_stays(client, false);
+        return reader_done(&reader);
+    }
     if (kind == RECORD_PARTS) {
         replay_expect_parts(client);
         return reader_done(&reader);

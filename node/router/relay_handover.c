@@ -195,6 +195,7 @@ relay_describe(struct client *client, struct buf *out)
     describe_values(client, out);
     relay__describe_statements(relay, out);
     buf_bytes(out, buf_slice(&relay->early_begin));
+    buf_u8(out, relay->stays);
 }
 
 void
@@ -208,6 +209,7 @@ relay_resume(struct client *client, struct slice description)
     relay__resume_statements(relay, &in);
     struct slice early_begin = read_bytes(&in);
     buf_append(&relay->early_begin, early_begin.data, early_begin.size);
+    relay->stays = read_u8(&in) != 0 && !relay_is_down(relay);
     client->restart_took_block = relay_is_down(relay) && relay->txn_status != SQL_TXN_IDLE;
     if (relay_is_down(relay) && relay->txn_status == SQL_TXN_IDLE && !relay->keeps) {
         relay_hang_up(relay); /* else the next unit finds the link lost */

@@ -18,6 +18,7 @@
 #define RECORD_CANCEL 'X'      /* the client has cancelled the unit: hold.h */
 #define RECORD_PARTS 'H'       /* the unit comes in parts: replay.h */
 #define RECORD_IMAGE 'I'       /* with an image: relay_image.c */
+#define RECORD_LEAVE 'E'       /* the unit goes on behind its block: relay_stay.c */
 #define MESSAGE_IMAGE 'k'      /* the same, from a former primary to a router */
 
 /* A statement that the client has made with Parse: relay_statements.c. */
@@ -96,6 +97,7 @@ struct relay {
     struct buf block; /* the record that continues the block there; empty: it cannot move */
     struct block_modes modes;       /* of the block there */
     struct block_modes heard_modes; /* since the end of the last statement; else 0 */
+    bool stays;                     /* the block there reads on if its node ceases to lead */
     bool moves_block;               /* `steps` continue the client's block */
     struct buf early_begin; /* the text of a BEGIN that only the router has answered so far */
     struct buf sequences;   /* the values of rustydb.sequences, until they are adopted */
@@ -144,7 +146,8 @@ struct relay {
 struct relay *relay_new(struct client *client);
 struct relay *relay_of(struct client *client);                  /* made if need be */
 void relay__attach(struct relay *relay, struct stream *stream); /* lane: the link is made */
-bool relay_is_up(struct relay *relay);   /* and goes to the primary, as far as is known */
+/* And goes to the primary, as far as is known, or to a block that stays on a former one. */
+bool relay_is_up(struct relay *relay);
 bool relay_is_down(struct relay *relay); /* there is no session there, nor will be soon */
 /* Runner: a session on the primary that is ready for a query, primed with settings.
  * STATUS_AGAIN: this node is the primary now. STATUS_CONFLICT: the link is gone, and with it
@@ -336,6 +339,14 @@ void relay__write_roles(struct relay *relay, struct buf *out);
 /* With a `snapshot`, the Close spares a portal that has this snapshot. */
 void relay__write_portal_close(struct buf *out, const char *name, const uint64_t *snapshot);
 
+/* ---- relay_stay.c ---- */
+#define STAYS_PARAMETER "rustydb.stays"
+void relay__tell_stays(struct client *client, bool stays); /* to a router, if that is news */
+/* A router's session on a former primary may run the next message. */
+bool relay__serves_stay(struct client *client);
+/* Appends the record that goes before a unit which must not stay, or returns false. */
+bool relay__write_leave(struct relay *relay, struct slice unit, struct buf *out);
+
 /* ---- relay_there.c ---- */
 void relay__send_empty(struct relay *relay, char type);
 /* One unit on the primary, whoever that is by then. False: it is to run here: this node is the
@@ -463,7 +474,9 @@ void relay__note_parameter(struct relay *relay, struct slice body);
 bool relay__shares_setting(const struct relay *relay, const char *name);
 
 /* ---- relay_wait.c ---- */
-bool relay__primary_moved(const struct relay *relay);       /* as far as this node knows */
+bool relay__primary_moved(const struct relay *relay); /* as far as this node knows */
+/* It has, but the block there stays, and its node is heard. */
+bool relay__stays_behind(const struct relay *relay);
 int64_t relay__primary_heard_ns(const struct relay *relay); /* last; 0: it is no member */
 void relay__extend_attempt(struct relay *relay, int64_t duration_ns); /* from now, at least */
 bool relay__is_given_up(struct relay *relay, enum relay_wait wait);

@@ -268,7 +268,7 @@ refuse_as_replica(struct client *client, const struct wire_message *message)
     if (text != NULL && !block_is_here(client) && relay_is_session_text(client, text)) {
         return false;
     }
-    return strchr("QFPBE", message->type) != NULL;
+    return strchr("QFPBE", message->type) != NULL && !relay__serves_stay(client);
 }
 
 static bool
@@ -425,14 +425,18 @@ relay_follow_primary(struct client *client)
                sessions_may_move(client->services)) {
         relay__release_block(client);
     }
+    if (sql_block_may_read_on(client->session) || sql_block_may_stay(client->session)) {
+        replay_note_stay(client, false);
+    }
     return true;
 }
 
 bool
 relay_may_pause(struct client *client)
 {
-    return relay_in_block(client) ? relay_is_between_units(client)
-                                  : sql_transaction_outlasts_primary(client->session);
+    return relay_in_block(client)
+               ? relay_is_between_units(client)
+               : sql_transaction_outlasts_primary(client->session) || relay_block_stays(client);
 }
 
 bool
@@ -898,6 +902,7 @@ relay_tell_position(struct client *client)
     if (client->router_repeats && block_is_here(client)) {
         relay__tell_block(client);
     }
+    relay_tell_stay(client);
     sql_locks_expect_release(client->session, false);
     bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session) ||
                  sql_has_configured(client->session) ||

@@ -11,6 +11,7 @@
 #include "base/memory.h"
 #include "base/release.h"
 #include "node/router/relay_note.h"
+#include "node/router/replay.h"
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
 
@@ -277,6 +278,9 @@ relay__note_parameter(struct relay *relay, struct slice body)
     if (value != NULL && strcmp(name, "rustydb.block") == 0) {
         relay__hear_bytes(value, &relay->block); /* also behind a BEGIN of the router */
     }
+    if (value != NULL && strcmp(name, STAYS_PARAMETER) == 0) {
+        relay->stays = strcmp(value, "on") == 0;
+    }
     if (value != NULL && strcmp(name, "rustydb.lock_list") == 0) {
         relay__hear_lock_list(relay, value); /* also behind a claim */
     }
@@ -421,6 +425,7 @@ bool
 relay_block_ended(struct client *client, bool committed)
 {
     relay__note_routines(client);
+    replay_note_block_end(client, committed);
     struct relay *relay = client->relay;
     bool has_all = true;
     if (relay == NULL) {

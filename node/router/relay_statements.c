@@ -637,6 +637,39 @@ before_execute_there(void *arg, const struct sql_part *part)
     }
 }
 
+static void
+add_records(struct relay *relay, struct sending *sending, struct slice unit, bool is_cancelled)
+{
+    if (relay__write_block_check(relay, &sending->bytes)) {
+        count_message(sending, true);
+    }
+    if (relay__write_leave(relay, unit, &sending->bytes)) {
+        count_message(sending, true);
+    }
+    if (relay__write_name(relay, &sending->bytes)) {
+        count_message(sending, true);
+    }
+    if (relay__write_trace(relay, &sending->bytes)) {
+        count_message(sending, true);
+    }
+    if (relay__write_parts(relay, unit, &sending->bytes)) {
+        count_message(sending, true);
+    }
+    if (relay__write_second_run(relay, &sending->bytes)) {
+        count_message(sending, true);
+    }
+    if (is_cancelled) {
+        relay__write_record(&sending->bytes, slice_make(&(uint8_t){RECORD_CANCEL}, 1));
+        count_message(sending, true);
+    }
+    if (relay__write_series(relay, &sending->bytes)) {
+        count_message(sending, true);
+    }
+    if (relay__write_channels(relay, &sending->bytes)) {
+        count_message(sending, true);
+    }
+}
+
 void
 relay__send_unit(struct relay *relay, struct slice unit, bool is_cancelled)
 {
@@ -650,31 +683,7 @@ relay__send_unit(struct relay *relay, struct slice unit, bool is_cancelled)
     buf_clear(&relay->routine_effects);
     buf_clear(&relay->literals);
     relay->signatures_noted = 0;
-    if (relay__write_block_check(relay, &sending.bytes)) {
-        count_message(&sending, true);
-    }
-    if (relay__write_name(relay, &sending.bytes)) {
-        count_message(&sending, true);
-    }
-    if (relay__write_trace(relay, &sending.bytes)) {
-        count_message(&sending, true);
-    }
-    if (relay__write_parts(relay, unit, &sending.bytes)) {
-        count_message(&sending, true);
-    }
-    if (relay__write_second_run(relay, &sending.bytes)) {
-        count_message(&sending, true);
-    }
-    if (is_cancelled) {
-        relay__write_record(&sending.bytes, slice_make(&(uint8_t){RECORD_CANCEL}, 1));
-        count_message(&sending, true);
-    }
-    if (relay__write_series(relay, &sending.bytes)) {
-        count_message(&sending, true);
-    }
-    if (relay__write_channels(relay, &sending.bytes)) {
-        count_message(&sending, true);
-    }
+    add_records(relay, &sending, unit, is_cancelled);
     add_placeholders(&sending, unit);
     add_listings(&sending);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {

@@ -136,7 +136,12 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     relay__move_there(relay, is_query           ? THERE_ON_QUERY
                              : attempt->is_part ? THERE_ON_PART
                                                 : THERE_ON_SYNC);
-    return relay__pass_answers(relay, attempt, diag);
+    const bool stays = relay->stays;
+    const enum status status = relay__pass_answers(relay, attempt, diag);
+    if (stays && relay__primary_moved(relay)) {
+        replay_note_stay(relay->client, true);
+    }
+    return status;
 }
 
 /* Notes the `succeeded` first messages of a unit and the next one, which has failed; the rest

@@ -35,6 +35,13 @@ relay__primary_heard_ns(const struct relay *relay)
     return 0;
 }
 
+bool
+relay__stays_behind(const struct relay *relay)
+{
+    return relay->stays && relay__primary_moved(relay) &&
+           now(relay) - relay__primary_heard_ns(relay) < SILENCE_NS_MAX;
+}
+
 /* It has applied an entry of a later primary, so it will answer each unit by itself. */
 static bool
 former_primary_follows(const struct relay *relay)
@@ -67,7 +74,7 @@ relay__is_given_up(struct relay *relay, enum relay_wait wait)
 {
     if (wait == RELAY_WAIT_LINK) { /* a cancel request is as patient as its unit */
         struct relay *own = relay->client->relay;
-        return (relay == own ? relay__primary_moved(relay)
+        return (relay == own ? relay__primary_moved(relay) && !relay__stays_behind(relay)
                              : relay__is_given_up(own, RELAY_WAIT_ANSWER)) ||
                now(relay) >= relay->attempt_end_ns;
     }

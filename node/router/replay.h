@@ -77,6 +77,10 @@ void replay_note_own_fate(struct client *client, enum replay_fate fate);
 void replay_hear_fate(struct client *client, const char *value);
 /* A commit goes to the log. It counts as carried if its unit ends in another term. */
 void replay_note_submission(struct client *client);
+/* The open block has read on at a node that does not lead: that of a link, or this one. If it
+ * began on a primary, it counts as carried when it commits there. */
+void replay_note_stay(struct client *client, bool has_link);
+void replay_note_block_end(struct client *client, bool committed);
 /* Counts the noted fate, if any, because the unit or the session has ended. */
 void replay_count_fate(struct client *client);
 

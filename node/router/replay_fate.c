@@ -61,11 +61,33 @@ replay__note_late_commit(struct client *client)
 }
 
 void
+replay_note_stay(struct client *client, bool has_link)
+{
+    struct replay *replay = client->replay;
+    if (replay != NULL && (has_link || replay->term != 0)) {
+        replay->has_stayed = true;
+    }
+}
+
+/* Its fate is open until then, because it may still write. */
+void
+replay_note_block_end(struct client *client, bool committed)
+{
+    struct replay *replay = client->replay;
+    if (replay != NULL && replay->has_stayed) {
+        replay->has_stayed = false;
+        if (committed) {
+            replay_note_fate(client, REPLAY_CARRIED);
+        }
+    }
+}
+
+void
 replay_count_fate(struct client *client)
 {
     struct replay *replay = client->replay;
     if (replay != NULL && replay->has_unit_fate) {
-        replay->has_unit_fate = false;
+        replay->has_unit_fate = replay->has_stayed = false;
         frontend_count_replay(client->frontend, replay->unit_fate);
     }
 }

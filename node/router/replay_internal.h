@@ -42,6 +42,7 @@ struct replay {
     bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
     bool begins_with_rest;    /* of a Query, whose first statements are yet to be noted */
     bool has_failed;          /* a unit of it has, within a savepoint */
+    bool has_stayed;          /* on a former primary, and is not counted yet */
     bool is_lost_to_router; /* of a router's session: its block would not outlast a handover */
     size_t router_bytes;    /* about the size of that record, without dropped statements */
 

@@ -479,6 +479,29 @@ sql_block_may_stay(const struct sql_session *session)
            sql_lock_stamp(session) == 0 && !temporary_used(&session->cx);
 }
 
+/* Only the primary can check the reads of SERIALIZABLE against the writers. What the session
+ * has beside its block must reach the next primary, and moves only between transactions. */
+bool
+sql_block_may_read_on(struct sql_session *session)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    return (transaction->block == BLOCK_OPEN || transaction->block == BLOCK_FAILED) &&
+           has_only_read(session) && !txn_is_serializable(transaction->txn) &&
+           sql_lock_stamp(session) == 0 && !sql_session_keeps(session);
+}
+
+bool
+sql_block_stays(struct sql_session *session)
+{
+    return sql_block_may_read_on(session) && !block_may_move(session, false);
+}
+
+bool
+sql_has_read(const struct sql_session *session)
+{
+    return session->transaction.has_read;
+}
+
 bool
 sql_transaction_outlasts_primary(struct sql_session *session)
 {
@@ -526,7 +549,8 @@ session__read_outlasts_primary(struct sql_session *session, const struct run *ru
     case BLOCK_IMPLICIT:
         return has_only_read(session) && !txn_is_serializable(session->transaction.txn);
     default:
-        return sql_block_may_stay(session) || block_may_move(session, true);
+        return sql_block_may_stay(session) || sql_block_may_read_on(session) ||
+               block_may_move(session, true);
     }
 }
 

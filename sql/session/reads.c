@@ -56,10 +56,14 @@ staleness_of(const struct sql_session *session, enum settings_reads level)
                                              : STALENESS_UNBOUNDED;
 }
 
-/* A client that comes from another node expects to see what it has committed there. */
+/* A client that comes from another node expects to see what it has committed there. A former
+ * primary does not know what has been seen through the node of a router. */
 static enum status
 await_level(struct sql_session *session, enum settings_reads level, struct diag *diag)
 {
+    if (session->activity.router_id != 0 && session__in_recovery(&session->cx)) {
+        return await(session, 0, diag);
+    }
     if (!session->has_caught_up && level == SETTINGS_READS_SESSION && !session->is_of_node) {
         session->has_caught_up = true;
         UNUSED(session__catch_up(session));

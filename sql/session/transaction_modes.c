@@ -102,6 +102,16 @@ transaction_modes_level_named(const char *name)
     return AST_ISOLATION_DEFAULT;
 }
 
+/* A block that has stayed on a former primary gets the mode in its replay. */
+static enum status
+refuse_for_router(const struct sql_session *session, struct diag *diag)
+{
+    return session->activity.router_id == 0
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                           "this node is not the primary any more");
+}
+
 static enum status
 refuse_mode(struct diag *diag, const char *message)
 {
@@ -138,6 +148,7 @@ set_isolation(struct sql_session *session, enum ast_isolation isolation, struct 
     }
     if (serializable && session->transaction.block == BLOCK_OPEN &&
         txn_read_only(session->transaction.txn) && session__in_recovery(&session->cx)) {
+        TRY(refuse_for_router(session, diag));
         diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "cannot use serializable mode in a hot standby");
         diag_hint(diag,
@@ -167,6 +178,7 @@ check_read_write(struct sql_session *session, struct diag *diag)
     if (!session__in_recovery(&session->cx)) {
         return STATUS_OK;
     }
+    TRY(refuse_for_router(session, diag));
     diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "cannot set transaction read-write mode during recovery");
     diag_hint(diag, "A transaction that begins with BEGIN READ WRITE runs on the primary.");

@@ -110,9 +110,9 @@ equal "their rows" 3 "$(must "$(port_of "$primary")" "SELECT count(*) FROM t WHE
 
 say "a block that could not follow is waited for, and a holder ends if a failover comes before its claim"
 for n in 1 7; do expect $n "BEGIN" "BEGIN"; done # Outside a block, their nodes would claim the locks for them.
-expect 4 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t" "BEGIN; count"
+expect 4 "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM t" "BEGIN; count"
 said=$(cluster switchover --from "$primary" --to "${nodes[1]}" --drain-timeout 0 2>&1)
-[[ $said == *40001* ]] || fail "REPEATABLE READ was not waited for: $said"
+[[ $said == *40001* ]] || fail "SERIALIZABLE was not waited for: $said"
 must "$P" "INSERT INTO t DEFAULT VALUES" # so that its replay differs
 expect 4 "INSERT INTO t DEFAULT VALUES" "ERROR:  40001"
 kill_node "${nodes[1]}"

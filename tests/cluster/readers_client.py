@@ -1,0 +1,104 @@
+"""readers_client.py CASES|SEQUELS PRIMARY PORTS SHELL: blocks that have only read, for readers_test.sh.
+
+Opens those blocks at each port, runs the shell command, changes the row of each block from 0 to 1, and goes on.
+"""
+import subprocess
+import sys
+
+from conversations_client import encode
+from protocol_client import Client
+
+REPEATABLE = "BEGIN ISOLATION LEVEL REPEATABLE READ"
+READ = "SELECT n FROM t WHERE k = {k}"
+OLD, NEW = (READ, "0 SELECT 1 T"), (READ, "1 SELECT 1 T")
+OTHER = "SELECT count(*) FROM t WHERE k = {k}"
+WRITE = "INSERT INTO written VALUES ({k})"
+WRITTEN = "SELECT count(*) FROM written WHERE k = {k}"
+COMMIT = ("COMMIT", "COMMIT I")
+LOST = [(WRITE, "ERROR 40001 E"), ("ROLLBACK", "ROLLBACK I"), (WRITTEN, "0 SELECT 1 I")]
+ONCE = (WRITTEN, "1 SELECT 1 I")
+ROWS = "SELECT n + i FROM t, generate_series(1, 3) i WHERE k = {k}"
+
+# A unit is a Query, or steps of conversations_client.py with "|" between them.
+# The second list has units with their answers.
+CASES = {
+    "snapshot": ([REPEATABLE, READ], [OLD, (f"P {READ}|R|S", OLD[1]), COMMIT, (WRITE, "INSERT 0 1 I")]),
+    "local setting": (["BEGIN", "SET LOCAL rustydb.read_consistency = session", READ], [NEW, COMMIT]),
+    "tenant": (["BEGIN", "SELECT set_config('app.t', 'a', true)", READ],
+               [NEW, ("SHOW app.t", "a SHOW T"), ("P COMMIT|R|S", "COMMIT I"), ("SHOW app.t", " SHOW I")]),
+    "savepoint": (["BEGIN", "SAVEPOINT a", READ, "SELECT 1 / 0"],
+                  [("ROLLBACK TO a", "ROLLBACK T"), NEW, ("RELEASE a; COMMIT", "RELEASE COMMIT I")]),
+    "cursor": (["BEGIN", f"DECLARE c CURSOR FOR {ROWS}", "FETCH c"], [("FETCH c", "2 FETCH 1 T"), NEW, COMMIT]),
+    "moves later": (["BEGIN", "SAVEPOINT a", READ],
+                    [("RELEASE a", "RELEASE T"), (WRITE, "INSERT 0 1 T"), COMMIT, ONCE]),
+    "session": (["BEGIN", "SET work_mem = 777", "SELECT set_config('app.u', 'b', false)", READ],
+                [("PREPARE p AS SELECT 5", "PREPARE T"), COMMIT, ("EXECUTE p", "5 SELECT 1 I"),
+                 ("SELECT current_setting('work_mem') || current_setting('app.u') FROM t WHERE k = {k} FOR UPDATE",
+                  "777kBb SELECT 1 I")]),
+    "writes": ([REPEATABLE, OTHER], [(OTHER, "1 SELECT 1 T"), (WRITE, "INSERT 0 1 T"), COMMIT, ONCE]),
+    "writes behind its end": ([REPEATABLE, OTHER], [(f"COMMIT; {WRITE}", "COMMIT INSERT 0 1 I"), ONCE]),
+    "the same in a pipeline": ([REPEATABLE, OTHER], [(f"P COMMIT|R|P {WRITE}|R|S", "COMMIT INSERT 0 1 I"), ONCE]),
+    "writes too late": ([REPEATABLE, READ], [OLD, *LOST]),
+    "locks too late": ([REPEATABLE, READ], [(READ + " FOR SHARE", "ERROR 40001 E")]),
+    "becomes serializable": (["BEGIN", "SET LOCAL work_mem = 777"],
+                             [("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "SET T"),
+                              ("SELECT pg_is_in_recovery() FROM t WHERE k = {k}", "f SELECT 1 T"), COMMIT]),
+}
+SEQUELS = {
+    "held cursor": ([REPEATABLE, READ],
+                    [(f"DECLARE c CURSOR WITH HOLD FOR {ROWS}", "DECLARE CURSOR T"), COMMIT,
+                     ("FETCH c", "1 FETCH 1 I")]),
+    "chain": ([REPEATABLE, READ], [("COMMIT AND CHAIN", "COMMIT T"), NEW, (WRITE, "INSERT 0 1 T"), COMMIT, ONCE]),
+    "next block": ([REPEATABLE, READ],
+                   [("P COMMIT|R|P BEGIN|R|S", "COMMIT BEGIN T"), (WRITE, "INSERT 0 1 T"), COMMIT, ONCE]),
+}
+
+
+def send(client, unit):
+    client.socket.sendall(b"".join(map(encode, unit.split("|") if "|S" in unit or "|H" in unit else ["Q " + unit])))
+
+
+def run(client, unit):
+    send(client, unit)
+    return client.until_ready()
+
+
+def suspend(port, k):
+    """A driver that fetches rows in portions, and waits behind a Flush."""
+    client = Client(port)
+    run(client, "BEGIN")
+    send(client, f"P {ROWS.format(k=k)}|B|H")
+    client.send("E", b"\0\0\0\0\1")
+    client.send("H")
+    while client.message()[0] != "s":
+        pass
+    return client
+
+
+def main(cases, primary, ports, shell):
+    admin = Client(primary)
+    admin.query("TRUNCATE written; UPDATE t SET n = 0")
+    blocks = [(name, port, Client(port), after) for port in ports for name, (_, after) in cases.items()]
+    for k, (name, _, client, _) in enumerate(blocks):
+        for unit in cases[name][0]:
+            run(client, unit.format(k=k))
+    suspended = [suspend(port, 0) for port in ports]
+    said = subprocess.check_output(shell, shell=True, stderr=subprocess.STDOUT, text=True)
+    assert "40001" not in said, "the switchover has waited in vain: " + said
+    assert admin.query("UPDATE t SET n = 1") == "UPDATE 100 I"
+    wrong = []
+    for k, (name, port, client, after) in enumerate(blocks):
+        for unit, wanted in after:
+            got = run(client, unit.format(k=k))
+            if got != wanted:
+                wrong.append(f"{name} at port {port}: {unit}: {got}, not {wanted}")
+    for client in suspended:
+        client.send("E", bytes(5))
+        client.send("S")
+        got = client.until_ready(), client.query("COMMIT")
+        if got != ("2 3 SELECT 2 T", "COMMIT I"):
+            wrong.append(f"the suspended portal: {got}")
+    sys.exit("\n".join(wrong) or None)
+
+
+main(globals()[sys.argv[1]], int(sys.argv[2]), [int(port) for port in sys.argv[3].split()], sys.argv[4])
