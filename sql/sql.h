@@ -355,7 +355,7 @@ uint8_t sql_modes_after_loss(const struct sql_session *session);
  * failed, and waits for ROLLBACK. A chain keeps those `flags`, and at least the defaults. */
 void sql_enter_failed_block(struct sql_session *session, uint8_t flags);
 /* ---- for the router of a replica: routing.c ---- */
-/* Has it what outlasts a transaction and lives only in this very session: cursors WITH HOLD? */
+/* Earlier transactions have left held cursors or temporary objects, which live only here. */
 bool sql_session_keeps(struct sql_session *session);
 /* A text does not show what its calls of set_config() set. Between transactions, this calls
  * `each` (NULL is fine) for those settings with a statement that gives another session their

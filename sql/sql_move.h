@@ -78,7 +78,7 @@ bool sql_locks_outlasted_term(const struct sql_session *session, uint64_t term,
 /* On the primary, before each unit of a router; needs cluster version 0.6.1. A commit of the
  * unit carries the session's stamp if that has changed, as it may in a deferred trigger. The
  * commit of a block carries a stamp that no session has if the unit has made
- * sql_block_configures() true. */
+ * sql_block_configures() true. So does any commit that leaves the first temporary object. */
 void sql_locks_begin_unit(struct sql_session *session);
 /* In the router's session: before a unit is sent; and after its loss, whether one of its
  * commits has carried another stamp than the router knows. */
@@ -130,6 +130,10 @@ void sql_discard_sequences(struct sql_session *session);
 void sql_engine_leave_term(struct sql_engine *engine);
 /* The session has some from a term that has ended. */
 bool sql_must_pack(struct sql_session *session);
+/* The session has had no temporary object before the open transaction, which has made one. A
+ * replay makes it again, so sql_session_keeps() counts it only behind the commit. Within the
+ * commit this is false if ON COMMIT DROP has left none. */
+bool sql_makes_first_temporary(const struct sql_session *session);
 /* Takes them out of the session, and appends them to `image`. An open transaction fails. After
  * an error they are lost: 54000 beyond the bound, 0A000 for the child of a permanent table. */
 MUST_CHECK enum status sql_pack(struct sql_session *session, struct buf *image,

@@ -107,7 +107,7 @@ changes_session(struct client *client)
     struct sql_session *session = client->session;
     return session_state(session) != client->named.session_state ||
            sql_changes_channels(session) || sql_session_keeps(session) ||
-           sql_has_routine_effects(session);
+           sql_makes_first_temporary(session) || sql_has_routine_effects(session);
 }
 
 /* Rows and notices stay out of the log: they may show what no table holds. */

@@ -861,6 +861,7 @@ relay_tell_session(struct client *client)
     }
     if (client->router_repeats) {
         tell_committed(client);
+        tell_keeps(client, client->keeps_told || sql_session_keeps(client->session));
     }
     if (!block_is_here(client)) {
         return;
@@ -875,6 +876,14 @@ relay_tell_session(struct client *client)
     if (sql_has_configured(client->session)) {
         tell_keeps(client, true);
     }
+}
+
+/* Before `finalize` the log would not tell a router that a commit has left the object. */
+static bool
+hides_temporary(const struct client *client)
+{
+    return sql_makes_first_temporary(client->session) &&
+           !(client->router_repeats && sessions_may_move(client->services));
 }
 
 void
@@ -905,7 +914,7 @@ relay_tell_position(struct client *client)
     relay_tell_stay(client);
     sql_locks_expect_release(client->session, false);
     bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session) ||
-                 sql_has_configured(client->session) ||
+                 hides_temporary(client) || sql_has_configured(client->session) ||
                  sql_has_routine_effects(client->session);
     tell_keeps(client, keeps);
     tell_block_gtid(client);

@@ -2,7 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/router/replay_internal.h"
+#include "proto/ids.h"
 #include "sql/sql_move.h"
+
+#define COLUMN_BYTES 18U /* in a RowDescription, behind the name; the table's id comes first */
 
 struct hash128
 replay__digest_with(struct hash128 digest, struct slice bytes)
@@ -49,6 +52,27 @@ is_call(struct slice message)
     return message.data[0] == 'C' && (strcmp(tag, "CALL") == 0 || strcmp(tag, "DO") == 0);
 }
 
+/* A temporary table that a replay makes again has another id, so the digest leaves that out. */
+static struct hash128
+digest_answer(struct hash128 digest, struct slice message)
+{
+    const uint8_t *rest = message.data, *end = message.data + message.size;
+    if (message.data[0] == 'T') {
+        struct reader body = reader_make(slice_make(message.data + 5, message.size - 5));
+        for (unsigned left = read_be16(&body); left > 0 && read_cstring(&body) != NULL;
+             left--) {
+            const struct slice column = read_slice(&body, COLUMN_BYTES);
+            if (!body.failed &&
+                object_is_temporary((struct object_id){get_be32(column.data)})) {
+                digest =
+                    replay__digest_with(digest, slice_make(rest, (size_t)(column.data - rest)));
+                rest = column.data + sizeof(uint32_t);
+            }
+        }
+    }
+    return replay__digest_with(digest, slice_make(rest, (size_t)(end - rest)));
+}
+
 void
 replay__digest_answers(struct client *client, bool takes_out)
 {
@@ -60,7 +84,7 @@ replay__digest_answers(struct client *client, bool takes_out)
             slice_make(out->data + at, 1 + (size_t)get_be32(out->data + at + 1));
         bool is_answer = !is_news(message);
         if (is_answer) {
-            replay->digest = replay__digest_with(replay->digest, message);
+            replay->digest = digest_answer(replay->digest, message);
         }
         replay->has_call |= is_call(message);
         replay->has_mishap |= is_answer && is_mishap(message);

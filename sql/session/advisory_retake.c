@@ -160,7 +160,9 @@ advisory_add_stamp(struct sql_session *session, struct diag *diag)
     const struct advisory_owner *owner = &session->advisory;
     const bool configures_unseen = session->transaction.block == BLOCK_OPEN &&
                                    !owner->unit_configures && sql_block_configures(session);
-    const uint64_t stamp = configures_unseen ? STAMP_OF_NOBODY : sql_lock_stamp(session);
+    const uint64_t stamp = configures_unseen || sql_makes_first_temporary(session)
+                               ? STAMP_OF_NOBODY
+                               : sql_lock_stamp(session);
     if (stamp == 0 || stamp == owner->unit_stamp || !owner->logs_stamps ||
         !txn_has_redo(session->transaction.txn)) {
         return STATUS_OK;

@@ -25,12 +25,20 @@ bool
 sql_must_pack(struct sql_session *session)
 {
     const uint64_t ended_terms = atomic_load(&session->engine->ended_terms);
-    if (session->ended_terms != ended_terms && !sql_session_keeps(session)) {
+    if (session->ended_terms != ended_terms && !sql_session_keeps(session) &&
+        !sql_makes_first_temporary(session)) {
         session->ended_terms = ended_terms;
     }
     /* The store refuses writes before the engine hears that the term has ended. */
-    return session->ended_terms != ended_terms ||
-           (sql_session_keeps(session) && store_writer_term(session->cx.store) == 0);
+    return sql_session_keeps(session) &&
+           (session->ended_terms != ended_terms || store_writer_term(session->cx.store) == 0);
+}
+
+bool
+sql_makes_first_temporary(const struct sql_session *session)
+{
+    return temporary_used(&session->cx) && session->temporary.was_unused &&
+           !session->temporary.discarded;
 }
 
 bool

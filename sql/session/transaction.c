@@ -580,12 +580,13 @@ sql_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
     gtid_format(txn_gtid(session->transaction.commit->txn), text_out);
 }
 
-/* Notifications are logged only then, and the query of a cursor WITH HOLD may write. */
+/* Notifications are logged only then, and the query of a cursor WITH HOLD may write. So may a
+ * deferred trigger of a temporary table. */
 static bool
 commit_may_write(struct sql_session *session)
 {
     return needs_entry(session) || !list_empty(&session->notify.actions) ||
-           cursors_next_to_hold(session) != NULL;
+           cursors_next_to_hold(session) != NULL || sql_makes_first_temporary(session);
 }
 
 bool

@@ -238,6 +238,33 @@ expect 9 "SELECT current_user = session_user AS v" "v; t"
 for n in 1 3 4 5 6 7 8 9; do close_session $n; done
 has_rows 5 || fail "the rows of these blocks"
 
+say "a lost COMMIT ends its session only if it has left a temporary table"
+round=staging
+choose_nodes
+for n in 1 2 3 4; do open_session $n "$replica"; done
+expect 1 "BEGIN; CREATE TEMP TABLE x (i serial) ON COMMIT DROP; $(insert dropped)" BEGIN
+expect 2 "BEGIN; CREATE TEMP TABLE x (i serial); $(insert kept)" BEGIN
+expect 3 "BEGIN; CREATE TEMP TABLE x AS SELECT 3 AS n" BEGIN
+expect 4 "BEGIN; CREATE TEMP TABLE x (i int) ON COMMIT DROP; $(insert undelivered)" BEGIN
+touch "$WORK/rustydb.position"
+for n in 3 1 2; do send $n COMMIT; done
+wait_for 30 has_rows 2
+pause_pids "$(node_pid "$primary")"
+rm -f "$WORK"/rustydb.*
+send 4 COMMIT
+for n in 1 3 4; do
+    answer $n
+    equal "the COMMIT of session $n" COMMIT "$GOT"
+done
+kill -CONT "$(node_pid "$primary")"
+expect 1 "SELECT FROM x" "ERROR:  42P01"
+expect 3 "TABLE x" "n; 3"
+send 2 "SELECT 'went on'"
+last_words 2
+[[ $GOT == *"FATAL:  57P01"* && $GOT != *"went on"* ]] || fail "a session without its table: $GOT"
+for n in 1 3 4; do close_session $n; done
+has_rows 3 || fail "the rows of these blocks"
+
 say "a lost COMMIT that opens the next block is answered, and that block outlives another primary"
 choose_nodes
 PYTHONPATH=$ROOT/tests/cluster python3 -B - "$WORK" "$(node_pid "$primary")" "$BIN/rusty-db-cluster" "$DIR" \

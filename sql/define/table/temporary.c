@@ -145,7 +145,9 @@ run_between_statements(struct sql_session *session, enum status (*work)(struct s
 enum status
 ddl_run_on_commit(struct sql_session *session, struct diag *diag)
 {
-    const struct temporary *temporary = session_context(session)->temporary;
+    struct temporary *temporary = session_context(session)->temporary;
+    /* A rollback to a savepoint may have taken back all that the transaction has made. */
+    temporary->discarded |= temporary->was_unused && !txn_has_writes(session_txn(session));
     if ((session_on_commit(session)->size == 0 && !temporary->may_refer &&
          !temporary->may_be_empty) ||
         !txn_has_writes(session_txn(session))) {

@@ -57,7 +57,8 @@ is_serializable_by_default(const struct sql_session *session,
 bool
 sql_session_keeps(struct sql_session *session)
 {
-    return portal__held_count(session) > 0 || temporary_used(&session->cx);
+    return portal__held_count(session) > 0 ||
+           (temporary_used(&session->cx) && !session->temporary.was_unused);
 }
 
 uint64_t
