@@ -53,6 +53,6 @@ void history_note_hold(struct history *history, uint64_t term, bool holds);
 /* The pauses of writes in the events since this node was opened. Count and sum only rise. */
 struct write_pauses {
     uint64_t count;
-    int64_t sum_ms, last_ms; /* the last one is known if there is any */
+    int64_t sum_ms, last_ms; /* the last one is 0 before the first */
 };
 struct write_pauses history_pauses(struct history *history);
