@@ -1,0 +1,21 @@
+-- A rebuild computes keys with the privileges of the table's owner, whoever runs it.
+CREATE ROLE indexer;
+CREATE SCHEMA own AUTHORIZATION indexer;
+CREATE FUNCTION guarded(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 + 777; END';
+REVOKE ALL ON FUNCTION guarded FROM PUBLIC;
+SET ROLE indexer;
+CREATE FUNCTION own.key(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1; END';
+CREATE TABLE own.t (n int);
+INSERT INTO own.t VALUES (1);
+CREATE UNIQUE INDEX ON own.t (own.key(n));
+CREATE OR REPLACE FUNCTION own.key(int) RETURNS int IMMUTABLE LANGUAGE plpgsql
+  AS 'BEGIN RETURN public.guarded($1); END';
+RESET ROLE;
+\set SHOW_CONTEXT never
+REINDEX TABLE own.t;
+GRANT EXECUTE ON FUNCTION guarded TO indexer;
+REINDEX TABLE own.t;
+SET client_min_messages = error;
+DROP SCHEMA own CASCADE;
+DROP FUNCTION guarded;
+DROP ROLE indexer;
