@@ -84,6 +84,10 @@ open_static(struct pl_frame *f, const struct pl_statement *s, const struct ast_d
         TRY(pl__set(f, argument, value));
         argument = argument->next;
     }
+    if (s->arguments != NULL) { /* PostgreSQL computes them by a SELECT INTO */
+        f->row_count = 1;
+        pl__set_found(f, true);
+    }
     TRY(mark_as_cursor(f, s->sql->prepared));
     if (!s->sql->prepared->statements[0].is_cursor) {
         TRY(pl__describe_static(f, s->sql));

@@ -23,3 +23,5 @@ SELECT n FROM counts WHERE found_after(n) = 'false false true';
 SELECT n FROM counts WHERE found_after(n) = 'true true true';
 DROP TABLE counts;
 DROP FUNCTION found_after;
+-- The arguments of a cursor are computed by such a query.
+DO $$DECLARE c CURSOR (n int) FOR SELECT n; BEGIN OPEN c(1); RAISE NOTICE '%', found; END$$;
