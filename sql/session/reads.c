@@ -10,6 +10,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 
 enum settings_reads
 session__read_level(struct sql_session *session)
@@ -36,11 +37,21 @@ is_write(const struct ast_statement *ast)
 
 /* ---- waiting before the snapshot ---- */
 
+/* A block that has stayed on a former primary goes by the newest privileges and policies, as it
+ * would on the primary. So it waits although it has its snapshot. */
+static bool
+has_stayed(struct sql_session *session)
+{
+    return session__in_recovery(&session->cx) && sql_block_may_read_on(session) &&
+           !txn_read_only(session->transaction.txn);
+}
+
 static enum status
 await(struct sql_session *session, int64_t max_staleness_ns, struct diag *diag)
 {
     const struct sql_options *options = &session->engine->options;
-    if (options->host->await_read == NULL || keeps_snapshot(session) ||
+    if (options->host->await_read == NULL ||
+        (keeps_snapshot(session) && !has_stayed(session)) ||
         session__read_level(session) == SETTINGS_READS_LOCAL) {
         return STATUS_OK;
     }

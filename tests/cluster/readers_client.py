@@ -20,7 +20,7 @@ ONCE = (WRITTEN, "1 SELECT 1 I")
 ROWS = "SELECT n + i FROM t, generate_series(1, 3) i WHERE k = {k}"
 
 # A unit is a Query, or steps of conversations_client.py with "|" between them.
-# The second list has units with their answers.
+# The second list has units with their answers. One that begins with "@" comes from a client of another node.
 CASES = {
     "snapshot": ([REPEATABLE, READ], [OLD, (f"P {READ}|R|S", OLD[1]), COMMIT, (WRITE, "INSERT 0 1 I")]),
     "local setting": (["BEGIN", "SET LOCAL rustydb.read_consistency = session", READ], [NEW, COMMIT]),
@@ -44,7 +44,10 @@ CASES = {
                              [("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "SET T"),
                               ("SELECT pg_is_in_recovery() FROM t WHERE k = {k}", "f SELECT 1 T"), COMMIT]),
 }
+REVOKED = [("@REVOKE SELECT ON t FROM reader", "REVOKE I"), (READ, "ERROR 42501 E"), ("ROLLBACK TO a", "ROLLBACK T"),
+           ("@GRANT SELECT ON t TO reader", "GRANT I"), OLD]
 SEQUELS = {
+    "privileges": ([REPEATABLE, "SET LOCAL ROLE reader", READ, "SAVEPOINT a"], REVOKED * 5),
     "held cursor": ([REPEATABLE, READ],
                     [(f"DECLARE c CURSOR WITH HOLD FOR {ROWS}", "DECLARE CURSOR T"), COMMIT,
                      ("FETCH c", "1 FETCH 1 I")]),
@@ -86,10 +89,10 @@ def main(cases, primary, ports, shell):
     said = subprocess.check_output(shell, shell=True, stderr=subprocess.STDOUT, text=True)
     assert "40001" not in said, "the switchover has waited in vain: " + said
     assert admin.query("UPDATE t SET n = 1") == "UPDATE 100 I"
-    wrong = []
+    wrong, other = [], Client(ports[-1])
     for k, (name, port, client, after) in enumerate(blocks):
         for unit, wanted in after:
-            got = run(client, unit.format(k=k))
+            got = run(other if unit[0] == "@" else client, unit.lstrip("@").format(k=k))
             if got != wanted:
                 wrong.append(f"{name} at port {port}: {unit}: {got}, not {wanted}")
     for client in suspended:

@@ -3,7 +3,8 @@
 # at the former primary although its rows change, and its first write replays it. Its client may be at any node.
 source "$(dirname "$0")/replay_lib.sh"
 up 3
-must "$P" "CREATE TABLE t AS SELECT k, 0 AS n FROM generate_series(0, 99) k; CREATE TABLE written (k int)"
+must "$P" "CREATE TABLE t AS SELECT k, 0 AS n FROM generate_series(0, 99) k; CREATE TABLE written (k int);
+    CREATE ROLE reader; GRANT SELECT ON t TO reader"
 client() {
     choose_nodes
     python3 -B "$ROOT/tests/cluster/readers_client.py" "$1" "$own" "$own $others" \
