@@ -349,6 +349,7 @@ struct loss {
     bool leaves_nothing; /* but for that, and for answers that the client has got */
     bool is_undone;      /* nor has it got any */
     bool moves_block, in_block;
+    bool has_heard_all; /* that its commit has left, because the session's image has followed */
     bool only_unlocks;
     bool had_link;
     enum replay_loss kind;
@@ -368,6 +369,8 @@ assess(struct client *client, const struct attempt *attempt, unsigned said, enum
     if (loss.refused) {
         relay__await_image(relay);
     }
+    loss.has_heard_all =
+        loss.refused && attempt->committed && relay->has_heard_image && !relay->commits_part;
     loss.leaves_nothing = !attempt->pushed && !loss.cancelled && !attempt->committed &&
                           !relay->has_changed_locks &&
                           !(attempt->has_run && relay->has_fetched);
@@ -482,8 +485,9 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     const bool in_doubt = loss.in_doubt && outcome != OUTCOME_ABORTED;
     relay->is_in_doubt |=
         in_doubt && outcome != OUTCOME_COMMITTED && sessions_may_move(client->services);
-    relay->lost_kept |= (changes_session && in_doubt) ||
-                        (loss.in_doubt && sql_locks_were_missed(client->session));
+    relay->lost_kept |=
+        (changes_session && in_doubt) ||
+        (loss.in_doubt && !loss.has_heard_all && sql_locks_were_missed(client->session));
     if (outcome == OUTCOME_COMMITTED && one_commit &&
         relay__answer_commit(client, attempt->unit)) {
         note_lost_unit(client, attempt, UINT_MAX);
