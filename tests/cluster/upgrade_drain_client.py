@@ -94,12 +94,13 @@ def waits():
     copies = {node: Session(node).begin(LONG_COPY) for node in PORTS}
     dumps = [Session(node, "BEGIN", "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY",
                      "COPY counter TO STDOUT") for node in PORTS]
+    dumps += [Session(node, "BEGIN ISOLATION LEVEL REPEATABLE READ", "SELECT n FROM counter") for node in PORTS]
     temporary = [Session(node, "CREATE TEMP TABLE mine AS SELECT 1 AS n", "BEGIN", "UPDATE mine SET n = n + 1",
                          f"INSERT INTO log VALUES ('{node}')") for node in PORTS]
     reporters = [Session(node) for node in PORTS]
     sleepers = [Session(node).begin("SELECT 'slept' FROM pg_sleep(12)") for node in PORTS]
     admin.expect("UPDATE counter SET n = 1", "UPDATE 1 I")
-    for session in dumps[:1] + blocks:
+    for session in dumps[:1] + dumps[-1:] + blocks:
         wait_for(last, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {session.pid}", "1")
     tool = change_version()
     reports = [ThreadPoolExecutor().submit(report_until_end, session, tool) for session in reporters]
