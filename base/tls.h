@@ -97,7 +97,7 @@ bool tls_encrypts(const struct stream *stream);
 bool tls_has_failed(struct stream *stream, struct diag *diag);
 /* The same reason as a static text; NULL: the stream is sound, or has only ended. */
 const char *tls_refusal(struct stream *stream);
-/* Of a stream that was read to its end. True: only a part of its last record has come. */
+/* Of a stream that has no more to read. True: only a part of its last record has come. */
 bool tls_ends_in_record(struct stream *stream);
 /* Has the other end shown the certificate of this member of our cluster? */
 bool tls_peer_is_member(struct stream *stream, const char *node_name);

@@ -139,7 +139,7 @@ struct relay {
     size_t in_used;          /* of `in`: taken out */
     bool in_full;            /* the rest of the answers stays in the kernel for now */
     bool runner_waits;       /* for room in `out` */
-    bool ends_in_record;     /* the link has broken in the middle of a TLS record */
+    bool ends_in_record;     /* only a part of the last TLS record has come */
     const char *tls_failure; /* static; why TLS failed on the last link; NULL: it did not */
 };
 

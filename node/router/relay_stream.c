@@ -27,7 +27,6 @@ static void
 note_broken(struct relay *relay)
 {
     relay->tls_failure = tls_refusal(relay->stream);
-    relay->ends_in_record = tls_ends_in_record(relay->stream);
     relay__move_link(relay, LINK_ON_FAILURE);
 }
 
@@ -50,6 +49,7 @@ fill_in(struct relay *relay, size_t limit_bytes)
         relay->in.size += got;
     }
     UNUSED(memory_swap_account(before));
+    relay->ends_in_record = tls_ends_in_record(relay->stream);
     return status;
 }
 

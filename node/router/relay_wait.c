@@ -66,9 +66,21 @@ relay__extend_attempt(struct relay *relay, int64_t duration_ns)
     relay->attempt_end_ns = MAX(relay->attempt_end_ns, end_ns);
 }
 
+/* For a runner that has taken all whole messages. */
+static bool
+has_half_message(struct relay *relay)
+{
+    mutex_lock(&relay->mu);
+    const bool has = relay->in.size > relay->in_used || relay->ends_in_record;
+    mutex_unlock(&relay->mu);
+    return has;
+}
+
 /* While a link is made nothing is lost by trying another node. A former primary that is alive
  * says soon what became of a unit: one waits until it is silent, for it hangs or is cut off;
- * but not for long unless it follows the new one, for it may be heard and hear nothing. */
+ * but not for long unless it follows the new one, for it may be heard and hear nothing.
+ * One that is silent in the middle of a message gets that time, too. It may have crashed, which
+ * only the end of its link shows (relay__suspects_crash()). */
 bool
 relay__is_given_up(struct relay *relay, enum relay_wait wait)
 {
@@ -89,7 +101,8 @@ relay__is_given_up(struct relay *relay, enum relay_wait wait)
     return (now(relay) - relay->deposed_ns >= DEPOSED_NS_MAX &&
             !former_primary_follows(relay)) ||
            (relay__primary_moved(relay) &&
-            now(relay) - relay__primary_heard_ns(relay) >= SILENCE_NS_MAX);
+            now(relay) - relay__primary_heard_ns(relay) >= SILENCE_NS_MAX &&
+            !has_half_message(relay));
 }
 
 /* An exchange of the router's own that is broken off costs the link, and all that the session

@@ -6,6 +6,7 @@ crowd           many clients read long answers at once
 kill            the shell command kills the primary while that has sent half a message
 crash           the statement crashes the primary at such a moment
 unwarned_crash  the same, and the primary cannot complete that message
+slow_crash      the same, and another node is elected before the process has ended
 crash_in_copy   a row of a COPY crashes the primary while the router sends more
 """
 import re
@@ -159,5 +160,6 @@ key, first_port = int(round_no) * 1000, all_ports[0]
     "kill": lambda: kill(key, first_port, shell_command),
     "crash": lambda: crash(key, first_port, 2),
     "unwarned_crash": lambda: crash(key, first_port, 3),
+    "slow_crash": lambda: crash(key, first_port, 5),
     "crash_in_copy": lambda: crash_in_copy(key, first_port),
 }[command]()

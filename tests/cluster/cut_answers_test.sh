@@ -2,7 +2,8 @@
 # cut_answers_test.sh: a statement whose primary is lost in the middle of a long answer runs again, and its client gets each row
 # once. It does not run again if it has crashed that primary, or if the answer is beyond rustydb.replay_limit. A preloaded library
 # is the fault point. After its cbrt(2) long writes are slow, and after cbrt(3) they stop, both in the middle of a message.
-# Its cbrt(1) crashes during such a write, and its cbrt(4) at once.
+# Its cbrt(1) crashes during such a write, and its cbrt(4) at once. After cbrt(5) no write succeeds from that moment on,
+# and the crash takes longer than an election.
 source "$(dirname "$0")/replay_lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
 ulimit -c 0
@@ -15,6 +16,7 @@ cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "bu
 #include <unistd.h>
 static atomic_int mode, calls;
 ssize_t send(int fd, const void *data, size_t size, int flags) {
+    if (mode == 5 && calls > 1) return usleep(2000), errno = EAGAIN, -1;
     if (mode != 0 && size > 2001 && (mode == 3 || calls < 20)) {
         const int call = calls++;
         usleep(2000);
@@ -26,6 +28,7 @@ ssize_t send(int fd, const void *data, size_t size, int flags) {
 }
 double cbrt(double x) {
     while (x == 1 && calls < 2) usleep(1000);
+    if (x == 1 && mode == 5) usleep(1500000);
     if (x == 1 || x == 4) *(volatile int *)8 = 0;
     if (access(WORK "/half", F_OK) != 0) mode = x;
     return x;
@@ -63,7 +66,7 @@ half_messages() {
     client kill "$1" "$own" "${others% *}" "timeout 30 sh -c 'until [ -e $WORK/half ]; do sleep 0.05; done' && kill -9 $(node_pid "$primary")"
     restart_primary
 
-    for kind in crash unwarned_crash crash_in_copy; do
+    for kind in crash unwarned_crash slow_crash crash_in_copy; do
         say "the statement crashes the primary: $kind"
         choose_nodes
         before=$(count crashed)
@@ -80,7 +83,7 @@ configure_tls
 export PGSSLROOTCERT=$DIR/ca/ca.crt
 LD_PRELOAD=$WORK/fault.so up_again
 half_messages 5
-equal "crashes" 6 "$(cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by')"
+equal "crashes" 8 "$(cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by')"
 expect_one_hash
 
 say "kept answers do not use up the memory for clients"
