@@ -128,10 +128,22 @@ count_node(void *arg, struct expr *expr, unsigned depth)
     ++*(unsigned *)arg;
 }
 
+/* A column behind a cast such as price::numeric can be written, as in release 0.6.0. */
+static void
+drop_bare_casts(struct query *query)
+{
+    for (unsigned i = 0; i < query->target_count; i++) {
+        while (expr_is_bare_cast(query->targets[i].expr)) {
+            query->targets[i].expr = query->targets[i].expr->args[0];
+        }
+    }
+}
+
 static enum status
 resolve(struct binder *b, enum query_kind kind, const struct table_def *def,
-        const struct query *query, const struct changed_view **view_out)
+        struct query *query, const struct changed_view **view_out)
 {
+    drop_bare_casts(query);
     struct changed_view *view = arena_new(b->arena, struct changed_view);
     *view = (struct changed_view){.def = def, .query = query};
     *view_out = view;

@@ -196,6 +196,8 @@ bare_cast__column_itself_needed__accepted(void **state)
          "CREATE TABLE\nINSERT 0 1\nCREATE VIEW\n"},
         {"CREATE OR REPLACE VIEW v AS SELECT p::numeric FROM t; UPDATE v SET p = 2",
          "CREATE VIEW\nUPDATE 1\n"},
+        {"CREATE VIEW w AS SELECT p::numeric FROM t; UPDATE w SET p = 2.001",
+         "CREATE VIEW\nUPDATE 1\n"},
         {"SELECT p FROM t GROUP BY p::numeric", "[p]\n2.00\nSELECT 1\n"},
         {"SELECT p FROM t GROUP BY k::varchar", "[p]\n2.00\nSELECT 1\n"},
         {"SELECT DISTINCT p::numeric FROM t ORDER BY t.p", "[p]\n2.00\nSELECT 1\n"},
