@@ -122,12 +122,14 @@ session__await_read(struct sql_session *session, const struct ast_statement *ast
         (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) == 0) {
         return STATUS_OK;
     }
+    const bool runs_routine =
+        ast->kind == AST_DO || ast->kind == AST_CALL; /* it may only read */
     enum settings_reads level = session__read_level(session);
     if (!session__in_recovery(&session->cx)) {
         if (level == SETTINGS_READS_STRONG) {
             return STATUS_OK;
         }
-    } else if (is_write(ast) &&
+    } else if (is_write(ast) && !(runs_routine && has_stayed(session)) &&
                !(session->transaction.txn != NULL && txn_read_only(session->transaction.txn))) {
         return STATUS_OK; /* a former primary refuses the write at once */
     }

@@ -44,8 +44,9 @@ CASES = {
                              [("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "SET T"),
                               ("SELECT pg_is_in_recovery() FROM t WHERE k = {k}", "f SELECT 1 T"), COMMIT]),
 }
-REVOKED = [("@REVOKE SELECT ON t FROM reader", "REVOKE I"), (READ, "ERROR 42501 E"), ("ROLLBACK TO a", "ROLLBACK T"),
-           ("@GRANT SELECT ON t TO reader", "GRANT I"), OLD]
+REVOKED = [step for read in (READ, "DO 'BEGIN PERFORM FROM t; END'") for step in (
+    ("@REVOKE SELECT ON t FROM reader", "REVOKE I"), (read, "ERROR 42501 E"), ("ROLLBACK TO a", "ROLLBACK T"),
+    ("@GRANT SELECT ON t TO reader", "GRANT I"), OLD)]
 SEQUELS = {
     "privileges": ([REPEATABLE, "SET LOCAL ROLE reader", READ, "SAVEPOINT a"], REVOKED * 5),
     "held cursor": ([REPEATABLE, READ],
