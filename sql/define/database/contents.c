@@ -106,7 +106,7 @@ build_index(struct sql_context *cx, const struct table_def *table,
     if (!index_is_plain(index)) {
         struct index_exprs exprs;
         TRY(stored_bind_index(cx, table, index, &exprs));
-        TRY(ddl__compile_index(cx, table, &exprs, &definition.program));
+        TRY(ddl__compile_index(cx, table, table->owner, &exprs, &definition.program));
         definition.read_count = exprs.read_count;
         for (unsigned i = 0; i < exprs.read_count; i++) {
             definition.reads[i] = exprs.reads[i];

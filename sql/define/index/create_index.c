@@ -29,6 +29,7 @@ struct index_maker {
     struct index_exprs exprs;
     const char *names[2 * INDEX_COLUMNS_MAX]; /* of its columns, each once */
     unsigned name_count;
+    bool is_copy; /* of an index that exists, and not written by the user */
 };
 
 /* What the statement asks for and the method cannot do; NULL: nothing. */
@@ -265,11 +266,18 @@ make_program(struct index_maker *m)
     if (exprs->count == 0 && exprs->condition == NULL) {
         return STATUS_OK;
     }
-    return ddl__make_index_program(cx, m->table, exprs, &m->program, &m->index);
+    index_exprs_note_reads(cx, exprs);
+    TRY(ddl__compile_index(cx, m->table, m->is_copy ? m->table->owner : sql_role(cx), exprs,
+                           &m->program.code));
+    m->program.read_count = exprs->read_count;
+    m->program.reads = exprs->reads;
+    m->index.program = &m->program;
+    return stored_make_index(cx, m->table, exprs, &m->program.expressions,
+                             &m->program.condition);
 }
 
 enum status
-ddl__compile_index(struct sql_context *cx, const struct table_def *table,
+ddl__compile_index(struct sql_context *cx, const struct table_def *table, uint32_t role,
                    const struct index_exprs *exprs, struct slice *code_out)
 {
     if (exprs->read_count > INDEX_READS_MAX) {
@@ -284,20 +292,9 @@ ddl__compile_index(struct sql_context *cx, const struct table_def *table,
                                               .read_count = exprs->read_count,
                                               .reads = exprs->reads,
                                               .may_omit_keys = exprs->may_omit_keys};
-    return key_program_make(cx, &source, code_out);
-}
-
-enum status
-ddl__make_index_program(struct sql_context *cx, const struct table_def *table,
-                        struct index_exprs *exprs, struct index_program *program,
-                        struct new_index *index)
-{
-    index_exprs_note_reads(cx, exprs);
-    TRY(ddl__compile_index(cx, table, exprs, &program->code));
-    program->read_count = exprs->read_count;
-    program->reads = exprs->reads;
-    index->program = program;
-    return stored_make_index(cx, table, exprs, &program->expressions, &program->condition);
+    struct sql_context of_role = *cx;
+    of_role.acting = (struct acting){.role = role};
+    return key_program_make(&of_role, &source, code_out);
 }
 
 static enum status
@@ -345,11 +342,11 @@ lock_table(struct sql_session *session, const struct ast_create_index *statement
 /* `job` is given for CONCURRENTLY, and gets the work of the other nodes. */
 static enum status
 create_index(struct sql_session *session, const struct ast_create_index *statement,
-             struct sql_sink *sink, struct maintenance *job)
+             bool is_copy, struct sql_sink *sink, struct maintenance *job)
 {
     struct sql_context *cx = session_context(session);
     struct index_maker *m = arena_new(cx->arena, struct index_maker);
-    *m = (struct index_maker){.session = session, .statement = statement};
+    *m = (struct index_maker){.session = session, .statement = statement, .is_copy = is_copy};
     m->index = (struct new_index){.name = statement->name,
                                   .unique = statement->unique,
                                   .concurrently = job != NULL,
@@ -398,7 +395,7 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
                ? diag_fail(session_context(session)->diag, STATUS_INVALID,
                            SQLSTATE_ACTIVE_SQL_TRANSACTION,
                            "CREATE INDEX CONCURRENTLY cannot be part of another statement")
-               : create_index(session, statement, sink, NULL);
+               : create_index(session, statement, true, sink, NULL);
 }
 
 static enum status
@@ -412,7 +409,7 @@ create_concurrently(struct maintenance *job, const struct ast_create_index *stat
     TRY(maintenance_begin(job, "CREATE INDEX CONCURRENTLY",
                           maintenance_name(cx->arena, &statement->table), 2));
     maintenance_begin_stage(job, 1);
-    TRY(create_index(session, statement, session_sink(session), job));
+    TRY(create_index(session, statement, false, session_sink(session), job));
     TRY(maintenance_commit(job));
     return maintenance_await_nodes(job);
 }
@@ -428,7 +425,7 @@ statement_create_index(struct sql_session *session, struct run *run, struct sql_
         return maintenance_end(&job, create_concurrently(&job, statement));
     }
     const struct table_def *table;
-    TRY(create_index(session, statement, sink, NULL));
+    TRY(create_index(session, statement, false, sink, NULL));
     TRY(catalog_get_table(session_context(session), statement->table.schema,
                           statement->table.name, &table));
     return partition__pass_down(session, table->id, statement->table.only);

@@ -105,10 +105,7 @@ rebuild_from_definition(struct sql_context *cx, const struct table_def *table,
         diag_hint(cx->diag, "Drop the index and create it again.");
         return STATUS_INVALID;
     }
-    /* A function may have got another body, which must not gain the rebuilder's privileges. */
-    struct sql_context of_owner = *cx;
-    of_owner.acting = (struct acting){.role = table->owner};
-    TRY(ddl__compile_index(&of_owner, table, &exprs, &computation.program));
+    TRY(ddl__compile_index(cx, table, table->owner, &exprs, &computation.program));
     computation.read_count = exprs.read_count;
     computation.reads = exprs.reads;
     return catalog_rebuild_index(cx, table, index, &computation);
