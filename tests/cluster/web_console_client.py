@@ -97,7 +97,7 @@ def check_switchover():
     page.wait("the history", lambda: page.row("History", "Event", f"switchover from {old} by postgres"), refresh=True)
     equal("the pause of writes", True, page.row("History", "Event", "switchover from")["Cost"].endswith("s pause"))
     for block in blocks:
-        block.communicate("SELECT 1; COMMIT;", timeout=60)
+        block.communicate("SELECT pg_current_xact_id() IS NULL; COMMIT;", timeout=60)  # a reader is replayed when it needs the primary
     page.wait("the failed transactions", lambda: page.row("History", "Event", "failed: 1 other answers, 1 not repeatable"), refresh=True)
     equal("those that went on", True, f"{here} carried over 1 transaction" in page.row("History", "Event", "failed:")["Event"])
     screenshot("history")
