@@ -47,9 +47,14 @@ wait_for 30 are_asleep "$next"
 cluster switchover --drain-timeout 0 --to "$primary" --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
 wait "${waiting[@]}"
 equal "the errors" "40001 08007" "$(cat "$WORK/setval" "$WORK/part" | xargs)"
+must "$own" "INSERT INTO t VALUES (0)"
+must "$replica" "SELECT FROM t" >/dev/null # a new connection waits until its node has applied the new term
 expect 1 "SELECT count(*) FROM own" "count; 0"
 close_session 1
 equal "the fates" "carried|2 unrepeatable|2" "$(fates "$replica")"
+# The history trails the metrics, and would otherwise add these failures to the event of the next loss.
+are_in_history() { [ "$(sql "$own" "SELECT sum(substring(cost, '(\d+) not repeatable')::int) FROM v_cluster_history")" = 2 ]; }
+wait_for 30 are_in_history
 cluster switchover --to "$next" --dir "$DIR" >/dev/null 2>&1 || fail "switchover"
 
 say "a failover ends a session with a temporary table"
