@@ -6,10 +6,6 @@ source "$(dirname "$0")/replay_lib.sh"
 up 3
 must "$P" "CREATE TABLE t (n int)"
 
-fates() {
-    PGOPTIONS="-c rustydb.read_consistency=local" must "$1" "SELECT substring(name, 'replays_(.*)_total'), value::int FROM v\$metrics
-                WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
-}
 has_fates() { [ "$(fates "$1")" = "$2" ]; }
 has_failure() { [ "$(sql "$1" "SELECT count(*) FROM v_cluster_history WHERE kind = 'transactions' AND cost = 'failed: $2'")" = 1 ]; }
 are_asleep() { [ "$(sql "$(port_of "$1")" "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")" = 2 ]; }

@@ -410,6 +410,12 @@ close_session() {
     rm "$WORK/in$1" "$WORK/out$1"
 }
 
+# fates PORT: what has become of that node's transactions at changes of the primary, as in "carried|2 differed|1".
+fates() {
+    PGOPTIONS="-c rustydb.read_consistency=local" must "$1" "SELECT substring(name, 'replays_(.*)_total'), value::int FROM v\$metrics
+                WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
+}
+
 # ---- the ledger ----
 
 # ledger_start [arguments]: six clients at all nodes, until ledger_end, which fails with them.

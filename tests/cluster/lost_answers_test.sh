@@ -106,11 +106,8 @@ touch "$WORK/cut-NOTICE"
 equal "ALTER SYSTEM that has committed" ok "$(sqlstate_of "$replica" "ALTER SYSTEM RESET maintenance.auto_vacuum")"
 equal "links that were left to cut" "" "$(find "$WORK" -name 'cut-*')"
 equal "the primary" "$primary" "$(primary_name)"
-fates() {
-    must "$replica" "SELECT name, value::int FROM v\$metrics WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
-}
 # Each of the 14 transactions that have lost a link is counted once.
-equal "the fates" "replays_carried_total|11 replays_lost_again_total|2 replays_unrepeatable_total|1" "$(fates)"
+equal "the fates" "carried|11 lost_again|2 unrepeatable|1" "$(fates "$replica")"
 
 for round in position gtid; do
     say "committed, and nothing has come from the $round on"

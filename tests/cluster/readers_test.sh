@@ -10,10 +10,6 @@ client() {
     python3 -B "$ROOT/tests/cluster/readers_client.py" "$1" "$own" "$own $others" \
         "$BIN/rusty-db-cluster switchover --drain-timeout 20 --dir $DIR" || fail "readers_client.py $1"
 }
-fates() {
-    must "$1" "SELECT substring(name, 'replays_(.*)_total'), value::int FROM v\$metrics
-                WHERE name LIKE 'replays%' AND value > 0 ORDER BY 1" | xargs
-}
 
 say "blocks read on, and each is counted once"
 client CASES

@@ -35,3 +35,23 @@ equal "the option of a router from its client" f "$(PGOPTIONS='-c _pq_.rustydb.t
     "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND EXISTS (SELECT FOR UPDATE)")"
 equal "bytes behind a Close" "C[BEGIN] Z[T] E[22012] Z[E] 3 E[25P02] Z[E]" \
     "$(converse "Q BEGIN" "Q SELECT 1 / 0" "C:a P" "P:a SELECT 1" S)"
+
+# Release 0.6.0 can neither serve a block that stays on a former primary nor keep its link to one.
+say "a reader is waited for, and never goes on with another snapshot"
+must "$(port_of "$old")" "CREATE TABLE counter AS SELECT 0 AS n"
+for count in 0 1; do
+    from=$(primary_name)
+    to=$(node_names | grep -vx "$from")
+    open_session 1 "$(port_of "$from")"
+    open_session 2 "$(port_of "$to")"
+    for n in 1 2; do expect $n "BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE counter" "BEGIN; n; $count"; done
+    said=$(cluster switchover --from "$from" --to "$to" --allow-older --drain-timeout 0 --dir "$DIR" 2>&1)
+    [[ $said == *40001* ]] || fail "the readers at $from were not waited for: $said"
+    must "$(port_of "$to")" "UPDATE counter SET n = n + 1"
+    expect 1 "TABLE counter" "n; $count"
+    expect 2 "TABLE counter" "ERROR:  40001"
+    for n in 1 2; do
+        expect $n "ROLLBACK; TABLE counter" "ROLLBACK; n; $((count + 1))"
+        close_session $n
+    done
+done
