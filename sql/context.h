@@ -75,6 +75,9 @@ struct sql_context {
     struct sql_session *session;
     struct store *store;
     struct catalog *catalog;
+    /* Of a query that goes on after definitions have changed: the newest ones; else NULL. They
+     * decide about privileges, and the statements of its functions use them. */
+    struct catalog *present;
     const struct sql_host *host; /* and its argument */
     void *host_arg;
     const struct func_session_hooks *session_hooks; /* what functions ask of the session */

@@ -10,6 +10,23 @@ run_next_open(const struct sql_session *session, const struct run *run)
     return next == &session->transaction.open_runs ? NULL : LIST_ITEM(next, struct run, link);
 }
 
+void
+run__renew_present(struct sql_session *session, struct run *run)
+{
+    const struct catalog *own =
+        session->routines.looks_back ? session->routines.set_aside : session->cx.catalog;
+    struct catalog *present = run->cx.present;
+    const struct catalog *used = present != NULL ? present : run->unit->catalog;
+    const uint64_t seen_csn = MAX(run->snapshot.csn.v, catalog_ahead_csn(used).v),
+                   seen_number = present != NULL ? run->present_for : catalog_number(used);
+    if (store_catalog_csn(session->cx.store) > seen_csn ||
+        (catalog_has_changes(own) && catalog_number(own) != seen_number)) {
+        catalog_unref(present);
+        run->cx.present = catalogs_present(session->engine->catalogs, session->transaction.txn);
+        run->present_for = catalog_number(own);
+    }
+}
+
 static bool
 release(struct sql_session *session, struct object_id object,
         bool (*uses)(const struct plan *plan, struct object_id object))

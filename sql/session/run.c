@@ -63,6 +63,8 @@ run_stop(struct run *run)
     spool_delete(run->spool);
     run->spool = NULL;
     run->batch = NULL;
+    catalog_unref(run->cx.present);
+    run->cx.present = NULL;
 }
 
 void
@@ -291,6 +293,7 @@ run_pace(struct run *run)
 void
 run_enter(struct sql_session *session, struct run *run, struct sql_result *result)
 {
+    run__renew_present(session, run);
     saved_context__look_back(session, run->unit->catalog);
     txn_look_through(session->transaction.txn, run->snapshot);
     refresh_context(session, run, result);

@@ -29,6 +29,7 @@ struct run {
     struct compiled *compiled;
     struct plan_unit *unit; /* reference, while executing */
     struct sql_context cx;  /* of the execution, which borrows it */
+    uint64_t present_for;   /* the number of the session's catalog when cx.present was made */
     struct execution *execution;
     struct spool *spool; /* the rows of a finished run that are still to be sent; or NULL */
     struct batch *batch; /* not sent whole yet: from first_row on */
@@ -65,9 +66,11 @@ MUST_CHECK enum status run_open(struct sql_session *session, struct run *run,
  * before its last row. It does nothing once a row has been read. */
 MUST_CHECK enum status run_pace(struct run *run);
 /* These two enclose each further read of an open run. In between, the session uses the run's
- * snapshot and the definitions that this snapshot shows. */
+ * snapshot and the definitions that this snapshot shows. If they have changed, run->cx.present
+ * has the newest ones. */
 void run_enter(struct sql_session *session, struct run *run, struct sql_result *result);
 void run_leave(struct sql_session *session);
+void run__renew_present(struct sql_session *session, struct run *run); /* for run_enter() */
 /* After the last row: gives the execution to the plan, which keeps it for the next run. */
 void run_keep_execution(struct run *run);
 /* Adds rows to run->spool. */

@@ -197,7 +197,7 @@ void txn__wake_end_waiters(struct txn *txn);
  * sleeper is woken otherwise. */
 MUST_CHECK enum status txn__sleep_until_end(struct txn *txn, struct txn *owner,
                                             int64_t deadline_ns, struct diag *diag);
-/* Does REPEATABLE READ read the newest generation of a table or index? So it does if the table
+/* Does the transaction read the newest generation of a table or index? So it does if the table
  * is newer than the snapshot (`is_missing`), or after txn_leave_replaced_rows(). */
 bool txn__reads_newest(struct txn *txn, struct object_id id, bool is_missing);
 void txn__note_first_snapshot(struct txn *txn, bool is_imported); /* it is in txn->snapshot */

@@ -98,6 +98,12 @@ access_rights(struct sql_context *cx, uint32_t role, struct object_ref ref,
     if (role == BOOTSTRAP_ROLE) {
         return STATUS_OK;
     }
+    if (cx->present != NULL) {
+        struct sql_context now = *cx;
+        now.catalog = cx->present;
+        now.present = NULL;
+        return access_rights(&now, role, ref, rights_out);
+    }
     if (ref.kind != ACL_SCHEMA && ref.kind != ACL_FUNCTION && ref.kind != ACL_ROLE) {
         catalog__note_scan(cx, PG_CLASS_OID, ref.id); /* also if the answer is kept */
     }

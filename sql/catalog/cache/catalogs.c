@@ -181,6 +181,15 @@ catalogs_ahead(struct catalogs *catalogs, struct catalog *previous, struct csn c
     return catalog;
 }
 
+struct catalog *
+catalogs_present(struct catalogs *catalogs, const struct txn *txn)
+{
+    const struct snapshot now = txn_newest_snapshot(txn);
+    struct catalog *catalog = catalogs_ahead(catalogs, NULL, now.csn);
+    catalog->ahead_command = now.command;
+    return catalog;
+}
+
 struct csn
 catalog_ahead_csn(const struct catalog *catalog)
 {
@@ -214,8 +223,12 @@ catalog__behind(const struct sql_context *cx)
 bool
 catalog__keeps_tables(const struct sql_context *cx)
 {
-    return cx->catalog->ahead_csn.v != 0 && cx->host != NULL && cx->host->is_primary != NULL &&
-           !cx->host->is_primary(cx->host_arg) && !txn_looks_at_newest(cx->txn);
+    if (cx->catalog->ahead_csn.v == 0 || txn_looks_at_newest(cx->txn)) {
+        return false;
+    }
+    return txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
+           (cx->host != NULL && cx->host->is_primary != NULL &&
+            !cx->host->is_primary(cx->host_arg));
 }
 
 enum status

@@ -37,6 +37,7 @@ struct catalog {
     uint32_t database;            /* shared ones: whose definitions they are */
     struct catalog *next_current; /* guarded by catalogs->mu */
     struct csn ahead_csn;         /* private: see catalogs_ahead(); else 0 */
+    uint32_t ahead_command;       /* private: see catalogs_present(); else 0 */
     bool is_private;              /* of one transaction; not in catalogs->current */
     bool is_past;                 /* private: of a named snapshot */
     bool has_changes;             /* private: the transaction has changed definitions */
@@ -98,7 +99,8 @@ void catalog__cached_free(struct cached_table *table);
 /* The same context with the definitions of the snapshot. They live as long as cx->catalog. */
 struct sql_context catalog__behind(const struct sql_context *cx);
 /* No lock of a replica holds the primary's definitions back. So there a table that was dropped
- * or reshaped since the snapshot stays as the snapshot has it. False if it is not ahead. */
+ * or reshaped since the snapshot stays as the snapshot has it. It also stays in READ COMMITTED,
+ * which always reads the rows of its snapshot. False if the catalog is not ahead. */
 bool catalog__keeps_tables(const struct sql_context *cx);
 
 /* ---- load.c ---- */

@@ -84,6 +84,8 @@ struct catalog *catalogs_private(struct catalogs *catalogs, struct catalog *prev
 /* The same for REPEATABLE READ, which reads definitions as of `csn`, later than its rows. */
 struct catalog *catalogs_ahead(struct catalogs *catalogs, struct catalog *previous,
                                struct csn csn);
+/* The definitions of now, with the transaction's own, for a query with an earlier snapshot. */
+struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *txn);
 struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahead */
 /* The context reads the definitions that were committed up to this CSN. */
 struct csn catalog_seen_csn(const struct sql_context *cx);

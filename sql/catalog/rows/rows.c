@@ -29,15 +29,23 @@ builtin_table(struct sql_context *cx, uint32_t id)
     return table;
 }
 
+static bool
+is_same_snapshot(struct snapshot a, struct snapshot b)
+{
+    return a.csn.v == b.csn.v && a.command == b.command;
+}
+
 /* Definitions may be read as of a later CSN than rows: catalogs_ahead(). Large objects are no
  * definitions. Returns the snapshot for look_back(). */
 static struct snapshot
 look_ahead(struct sql_context *cx, uint32_t table_id)
 {
     const struct snapshot own = txn_snapshot(cx->txn);
-    if (cx->catalog->ahead_csn.v > own.csn.v && table_id != LARGE_OBJECT_OID &&
+    const struct snapshot ahead = {{MAX(own.csn.v, cx->catalog->ahead_csn.v)},
+                                   MAX(own.command, cx->catalog->ahead_command)};
+    if (!is_same_snapshot(ahead, own) && table_id != LARGE_OBJECT_OID &&
         table_id != PG_LARGEOBJECT_OID) {
-        txn_look_through(cx->txn, (struct snapshot){cx->catalog->ahead_csn, own.command});
+        txn_look_through(cx->txn, ahead);
     }
     return own;
 }
@@ -45,7 +53,7 @@ look_ahead(struct sql_context *cx, uint32_t table_id)
 static void
 look_back(struct sql_context *cx, struct snapshot own)
 {
-    if (txn_snapshot_csn(cx->txn).v != own.csn.v) {
+    if (!is_same_snapshot(txn_snapshot(cx->txn), own)) {
         txn_look_through(cx->txn, own);
     }
 }

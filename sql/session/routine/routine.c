@@ -436,6 +436,9 @@ visit(struct sql_context *caller, struct routine_call *call,
     session->cx.trigger = call->trigger;
     session->cx.trigger_depth += call->trigger != NULL;
     saved_context__save(session, &call->saved);
+    if (caller->present != NULL) {
+        saved_context__look_back(session, caller->present);
+    }
     /* A COMMIT gives the saved context another catalog, and the body was read by this one. */
     struct catalog *first_catalog = call->may_commit ? catalog_ref(session->cx.catalog) : NULL;
     call->writer_term = call->may_commit ? store_writer_term(session->cx.store) : 0;
@@ -494,6 +497,7 @@ check_privilege(const struct func_call *call, struct routine *routine)
     if (routine->allowed_role != role && call->aggregate == NULL) {
         struct sql_context cx = *call->cx;
         cx.acting.role = role;
+        cx.present = NULL; /* as in PostgreSQL, an open query keeps the right to its calls */
         TRY(access_require(&cx, ACL_FUNCTION, routine->function->func.oid, RIGHT_EXECUTE));
         routine->allowed_role = role;
     }

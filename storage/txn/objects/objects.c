@@ -259,12 +259,13 @@ look(struct store *store, struct txn *txn, struct xid xid, enum view_mode mode,
 const struct table_view *
 objects_table_read(struct txn *txn, struct object_id table)
 {
-    enum view_mode mode = VIEW_READ;
-    if (UNLIKELY(txn->isolation == ISOLATION_REPEATABLE_READ)) {
-        bool is_missing =
-            look(txn->store, txn, (struct xid){0}, mode, &txn->views, table) == NULL;
-        mode = txn__reads_newest(txn, table, is_missing) ? VIEW_WRITE : mode;
+    const struct table_view *view =
+        look(txn->store, txn, (struct xid){0}, VIEW_READ, &txn->views, table);
+    if (view != NULL && txn->isolation == ISOLATION_READ_COMMITTED) {
+        return view;
     }
+    const enum view_mode mode =
+        txn__reads_newest(txn, table, view == NULL) ? VIEW_WRITE : VIEW_READ;
     return look(txn->store, txn, (struct xid){0}, mode, &txn->views, table);
 }
 
