@@ -286,6 +286,17 @@ expand_body(struct frame *frame, const struct expr *call, struct expr **expr_out
     return STATUS_OK;
 }
 
+/* Takes the error out of cx->diag. */
+static void
+note_refusal(struct sql_context *cx, struct totals *totals)
+{
+    if (totals->refusal == NULL) {
+        totals->refusal =
+            memcpy(arena_new(cx->arena, struct diag), cx->diag, sizeof(*cx->diag));
+    }
+    diag_clear(cx->diag);
+}
+
 /* The refusal of an IMMUTABLE function is only noted, because the rest of the expression still
  * decides whether an index may have it. */
 static enum status
@@ -314,10 +325,7 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
     if (status != STATUS_UNSUPPORTED || frame.marked == NULL || caller->marked != NULL) {
         return status;
     }
-    if (totals->refusal == NULL) {
-        totals->refusal = memcpy(arena_new(cx.arena, struct diag), cx.diag, sizeof(*cx.diag));
-    }
-    diag_clear(cx.diag);
+    note_refusal(&cx, totals);
     *expr_out = bind__null(&(struct binder){.cx = &cx, .arena = cx.arena}, call->type);
     return STATUS_OK;
 }
@@ -431,7 +439,11 @@ inline_calls(struct sql_context *cx, const struct table_def *table, struct expr 
     struct totals totals = {.status = STATUS_OK};
     if (copy_in(&(struct frame){.cx = cx, .totals = &totals}, expr, expr_out) != STATUS_OK) {
         cx->diag->position = 0; /* it would be one in a body */
-        return totals.status;
+        if (omitted_out == NULL ||
+            strcmp(cx->diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
+            return totals.status;
+        }
+        note_refusal(cx, &totals);
     }
     if (totals.refusal != NULL && omitted_out == NULL) {
         *cx->diag = *totals.refusal;

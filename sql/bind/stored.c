@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
+#include "sql/bind/stored_index.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/trigger.h"
@@ -181,14 +182,27 @@ stored_show(struct sql_context *cx, const struct table_def *table, const char *t
     return STATUS_OK;
 }
 
+static enum status
+bind_index_trial(struct sql_context *cx, const struct table_def *table,
+                 const struct index_def *index, struct row_check *check_out)
+{
+    struct constraint_def *trial = arena_new(cx->arena, struct constraint_def);
+    trial->kind = CONSTRAINT_CHECK;
+    trial->name = index->name;
+    trial->condition = stored_index_trial(cx->arena, index->expressions, index->condition);
+    check_out->constraint = trial;
+    return stored_bind(cx, trial->condition, table, &check_out->condition);
+}
+
 enum status
 stored_bind_checks(struct sql_context *cx, const struct table_def *table,
                    struct row_check **checks_out, unsigned *count_out)
 {
     struct binder b = {.cx = cx, .arena = cx->arena};
     *count_out = 0;
-    *checks_out = arena_array(cx->arena, struct row_check,
-                              table->column_count + table->constraint_count + 1);
+    *checks_out =
+        arena_array(cx->arena, struct row_check,
+                    table->column_count + table->constraint_count + table->index_count + 1);
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (column->generated && !column->dropped && column->default_sql != NULL) {
@@ -204,6 +218,14 @@ stored_bind_checks(struct sql_context *cx, const struct table_def *table,
             struct row_check *check = &(*checks_out)[(*count_out)++];
             check->constraint = constraint;
             TRY(stored_bind(cx, constraint->condition, table, &check->condition));
+        }
+    }
+    for (unsigned i = 0; i < table->index_count; i++) {
+        enum index_bodies bodies;
+        TRY(stored_index_compare_bodies(cx, table, &table->indexes[i], &bodies));
+        if (bodies != BODIES_COMPILED) {
+            TRY(bind_index_trial(cx, table, &table->indexes[i],
+                                 &(*checks_out)[(*count_out)++]));
         }
     }
     return STATUS_OK;

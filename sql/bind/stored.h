@@ -77,7 +77,8 @@ column_has_default(const struct column_def *column)
     return column->default_sql != NULL || column->type->base != NULL;
 }
 /* What a new row needs: values of generated columns, then the table's CHECK constraints, in the
- * order in which they are asked: by name. */
+ * order in which they are asked: by name. Last comes stored_index_trial() for each index whose
+ * program does not compute today's functions. */
 MUST_CHECK enum status stored_bind_checks(struct sql_context *cx, const struct table_def *table,
                                           struct row_check **checks_out, unsigned *count_out);
 

@@ -11,6 +11,14 @@
 #define OMISSION_MARK '!' /* in key_basis.inlined: docs/format/key_program.md */
 
 /* ---- CREATE INDEX ---- */
+struct sql_context
+index_owner_context(const struct sql_context *cx, const struct table_def *table)
+{
+    struct sql_context of_owner = *cx;
+    of_owner.acting = (struct acting){.role = table->owner};
+    return of_owner;
+}
+
 static enum status
 check_immutable(struct sql_context *cx, struct expr *expr, const char *what)
 {
@@ -53,8 +61,9 @@ bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
         const struct column_def text = {.name = "expr", .type = TYPE_TEXT, .typmod = -1};
         TRY(bind__assign(&b, *expr_out, &text, expr_out));
     }
-    TRY(check_immutable(cx, *expr_out, "expression"));
-    return check_user_calls(cx, table, *expr_out);
+    struct sql_context of_owner = index_owner_context(cx, table);
+    TRY(check_immutable(&of_owner, *expr_out, "expression"));
+    return check_user_calls(&of_owner, table, *expr_out);
 }
 
 enum status
@@ -62,8 +71,9 @@ bind_index_condition(struct sql_context *cx, const struct ast_expr *ast,
                      const struct table_def *table, struct expr **expr_out)
 {
     TRY(bind__over_row(cx, ast, table, CLAUSE_INDEX_WHERE, expr_out));
-    TRY(check_immutable(cx, *expr_out, "predicate"));
-    return check_user_calls(cx, table, *expr_out);
+    struct sql_context of_owner = index_owner_context(cx, table);
+    TRY(check_immutable(&of_owner, *expr_out, "predicate"));
+    return check_user_calls(&of_owner, table, *expr_out);
 }
 
 struct reads {
@@ -214,6 +224,37 @@ index_program_omission(struct sql_context *cx, const struct table_def *table,
                    inline_as_stored(&everywhere, table, basis.inlined, &inlined)
                ? inlined.omitted
                : NULL;
+}
+
+enum status
+stored_index_compare_bodies(struct sql_context *cx, const struct table_def *table,
+                            const struct index_def *index, enum index_bodies *bodies_out)
+{
+    *bodies_out = BODIES_COMPILED;
+    if (index_is_plain(index) || cx->store == NULL) {
+        return STATUS_OK;
+    }
+    struct reader program = reader_make(index_program_bytes(cx->txn, index->id));
+    struct key_basis basis;
+    if (!key_basis_read(&program, cx->arena, &basis) || basis.inlined.size == 0) {
+        return STATUS_OK;
+    }
+    struct sql_context unlimited = sql_context_of_stored_text(cx);
+    struct index_exprs exprs;
+    unlimited.acting = (struct acting){.role = BOOTSTRAP_ROLE}; /* they are only compared */
+    TRY(stored_bind_index(&unlimited, table, index, &exprs));
+    *bodies_out = !inline_as_stored(&unlimited, table, basis.inlined, &exprs) ? BODIES_OTHER
+                  : exprs.omitted != NULL                                     ? BODIES_OMITTED
+                                                                              : BODIES_COMPILED;
+    return STATUS_OK;
+}
+
+const char *
+stored_index_trial(struct arena *arena, const char *expressions, const char *condition)
+{
+    return arena_printf(arena, "CASE WHEN %s THEN num_nulls(%s) >= 0 END",
+                        condition != NULL ? condition : "true",
+                        expressions != NULL ? expressions : "0");
 }
 
 static void

@@ -24,6 +24,11 @@ struct index_exprs {
     const char *omitted;
 };
 
+/* The functions of an index are read and compiled with the privileges of the table's owner,
+ * whoever creates or rebuilds it. Else their author would gain the privileges of that role. */
+struct sql_context index_owner_context(const struct sql_context *cx,
+                                       const struct table_def *table);
+
 /* A key column that is no plain column, as CREATE INDEX has it; and WHERE. 42P17 if it is not
  * immutable. */
 MUST_CHECK enum status bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
@@ -54,6 +59,21 @@ void index_exprs_omit(struct sql_context *cx, struct index_exprs *exprs_io,
 const char *index_program_omission(struct sql_context *cx, const struct table_def *table,
                                    const struct index_exprs *exprs, struct slice program);
 bool index_exprs_call_user_function(const struct index_exprs *exprs);
+
+/* What the program of an index has of the bodies that its functions have today. */
+enum index_bodies {
+    BODIES_COMPILED, /* all, or it calls no function of a user */
+    BODIES_OMITTED,  /* no program can compute them */
+    BODIES_OTHER     /* they have changed since, or the table's owner has lacked a privilege */
+};
+MUST_CHECK enum status stored_index_compare_bodies(struct sql_context *cx,
+                                                   const struct table_def *table,
+                                                   const struct index_def *index,
+                                                   enum index_bodies *bodies_out);
+/* Returns a stored condition that computes the texts of an index for a row, and is never false.
+ * With it a session refuses the rows on which a function fails that the program lacks. */
+const char *stored_index_trial(struct arena *arena, const char *expressions,
+                               const char *condition);
 
 /* Adds what the results of its calls depend on in this process. `expr` may be NULL. */
 void expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io);

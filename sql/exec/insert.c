@@ -343,8 +343,9 @@ plan_expressions(struct row_inserter *inserter, struct expr *where, struct px_sc
     struct row_check *checks = NULL;
     struct expr *all = arena_new(cx->arena, struct expr);
     *all = (struct expr){.kind = EXPR_COALESCE, .type = TYPE_TEXT, .typmod = -1};
-    all->args = arena_array(cx->arena, struct expr *,
-                            3 * table->column_count + table->constraint_count + 1);
+    all->args =
+        arena_array(cx->arena, struct expr *,
+                    3 * table->column_count + table->constraint_count + table->index_count + 1);
     TRY(bind_defaults(inserter, all));
     struct row_check *stored = NULL;
     unsigned stored_count = 0;

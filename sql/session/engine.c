@@ -400,6 +400,10 @@ examine_index(struct sql_context *cx, struct computed_index *computed,
         if (computed->staleness == STALE_NOT) {
             TRY(stored_bind_index(cx, table, index, &exprs));
             computed->staleness = stored_index_staleness(cx, table, index, &exprs);
+            if (computed->staleness == STALE_OUTDATED) { /* unless a rebuild gives the same */
+                struct sql_context of_owner = index_owner_context(cx, table);
+                computed->staleness = stored_index_staleness(&of_owner, table, index, &exprs);
+            }
             name_out->calls_user_function = index_exprs_call_user_function(&exprs);
         }
         identifier_quote(slice_from_text(table->schema_name), &name_out->text);

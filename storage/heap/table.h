@@ -159,6 +159,9 @@ struct index_range {
 bool index_usable(struct txn *txn, struct object_id index);
 /* The key program of the generation that this snapshot reads; empty if there is none. */
 struct slice index_program_bytes(struct txn *txn, struct object_id index);
+/* Gives a definition that program, which it borrows, and the columns that the program reads. */
+void index_lend_program(struct txn *txn, struct object_id index,
+                        struct index_definition *definition_io);
 
 struct index_scan;
 MUST_CHECK enum status index_scan_open(struct txn *txn, struct object_id index,

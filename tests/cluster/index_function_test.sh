@@ -40,7 +40,8 @@ wait_for 60 health_says "$primary" '^degraded.*public.once.*statement EXECUTE'
 for port in $(all_ports); do
     equal "the third body" "6 6" "$(by_index "$port" "$(found 6)")"
 done
-must "$P" "DROP FUNCTION public.inner_of; INSERT INTO numbers VALUES (2); $(define inner_of 'SELECT n * 3')"
+equal "a missing function" 42883 "$(sqlstate_of "$P" "DROP FUNCTION public.inner_of; INSERT INTO numbers VALUES (2)")"
+must "$P" "DROP FUNCTION public.inner_of; $(define inner_of 'SELECT n * 3'); INSERT INTO numbers VALUES (2)"
 wait_for 60 health_says "$primary" '^healthy'
 for port in $(all_ports); do
     wait_for 60 uses "$port" "$(found 6)"

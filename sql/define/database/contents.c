@@ -97,22 +97,39 @@ copy_rows(struct table_copy *c)
     return status;
 }
 
+/* Compiling needs no privilege where it gives the bodies that the template's program has. Other
+ * bodies must not gain one, so then the program is copied, and awaits its rebuild as there. */
 static enum status
-build_index(struct sql_context *cx, const struct table_def *table,
-            const struct index_def *index)
+copy_program(const struct table_copy *c, const struct index_def *index,
+             struct index_definition *definition)
+{
+    const struct index_def *old = c->old->indexes;
+    while (strcmp(old->name, index->name) != 0) {
+        old++;
+    }
+    enum index_bodies bodies;
+    TRY(stored_index_compare_bodies(c->from, c->old, old, &bodies));
+    if (bodies == BODIES_OTHER) {
+        index_lend_program(c->from->txn, old->id, definition);
+        return STATUS_OK;
+    }
+    struct index_exprs exprs;
+    TRY(stored_bind_index(c->to, c->table, index, &exprs));
+    TRY(ddl__compile_index(c->to, c->table, &exprs, &definition->program));
+    definition->read_count = exprs.read_count;
+    for (unsigned i = 0; i < exprs.read_count; i++) {
+        definition->reads[i] = exprs.reads[i];
+    }
+    return STATUS_OK;
+}
+
+static enum status
+build_index(const struct table_copy *c, const struct index_def *index)
 {
     struct index_definition definition = index->storage;
     struct change_result result = {0};
-    if (!index_is_plain(index)) {
-        struct index_exprs exprs;
-        TRY(stored_bind_index(cx, table, index, &exprs));
-        TRY(ddl__compile_index(cx, table, table->owner, &exprs, &definition.program));
-        definition.read_count = exprs.read_count;
-        for (unsigned i = 0; i < exprs.read_count; i++) {
-            definition.reads[i] = exprs.reads[i];
-        }
-    }
-    return index_create(cx->txn, &definition, &result, cx->diag);
+    TRY(index_is_plain(index) ? STATUS_OK : copy_program(c, index, &definition));
+    return index_create(c->to->txn, &definition, &result, c->to->diag);
 }
 
 /* Bounds of partitions, and the values that added columns have in older rows, are bytes too. */
@@ -144,7 +161,7 @@ copy_relation(struct sql_context *from, struct sql_context *to,
     TRY(copy_rows(&c));
     txn_next_command(to->txn);
     for (unsigned i = 0; i < c.table->index_count; i++) {
-        TRY(build_index(to, c.table, &c.table->indexes[i]));
+        TRY(build_index(&c, &c.table->indexes[i]));
     }
     return STATUS_OK;
 }

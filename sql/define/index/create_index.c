@@ -8,6 +8,7 @@
 #include "sql/define/index/index.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/key_program.h"
 #include "sql/foreign_key/foreign_key.h"
@@ -29,7 +30,6 @@ struct index_maker {
     struct index_exprs exprs;
     const char *names[2 * INDEX_COLUMNS_MAX]; /* of its columns, each once */
     unsigned name_count;
-    bool is_copy; /* of an index that exists, and not written by the user */
 };
 
 /* What the statement asks for and the method cannot do; NULL: nothing. */
@@ -242,16 +242,25 @@ add_includes(struct index_maker *m)
     return STATUS_OK;
 }
 
-static void
-warn_of_omitted_keys(struct index_maker *m, struct sql_sink *sink)
+/* The build does not call a function that gives no keys, so a query tries it on the rows. */
+static enum status
+check_omitted_keys(struct index_maker *m, struct sql_sink *sink)
 {
-    const char *why = index_program_omission(session_context(m->session), m->table, &m->exprs,
-                                             m->program.code);
-    if (why != NULL) {
-        session_notice_detail(m->session, sink,
-                              &(struct notice){"WARNING", SQLSTATE_WARNING, why},
-                              "queries will not use index \"%s\"", m->index.name);
+    struct sql_context cx = index_owner_context(session_context(m->session), m->table);
+    const char *why = index_program_omission(&cx, m->table, &m->exprs, m->program.code);
+    if (why == NULL) {
+        return STATUS_OK;
     }
+    bool has_rows;
+    TRY(ddl__has_rows(&cx, m->table->id, &has_rows));
+    if (has_rows) {
+        const char *trial =
+            stored_index_trial(cx.arena, m->program.expressions, m->program.condition);
+        TRY(ddl__check_rows(m->session, m->table, m->table->owner, trial, m->index.name));
+    }
+    session_notice_detail(m->session, sink, &(struct notice){"WARNING", SQLSTATE_WARNING, why},
+                          "queries will not use index \"%s\"", m->index.name);
+    return STATUS_OK;
 }
 
 /* What the index computes, in its three forms. */
@@ -267,8 +276,8 @@ make_program(struct index_maker *m)
         return STATUS_OK;
     }
     index_exprs_note_reads(cx, exprs);
-    TRY(ddl__compile_index(cx, m->table, m->is_copy ? m->table->owner : sql_role(cx), exprs,
-                           &m->program.code));
+    struct sql_context of_owner = index_owner_context(cx, m->table);
+    TRY(ddl__compile_index(&of_owner, m->table, exprs, &m->program.code));
     m->program.read_count = exprs->read_count;
     m->program.reads = exprs->reads;
     m->index.program = &m->program;
@@ -277,7 +286,7 @@ make_program(struct index_maker *m)
 }
 
 enum status
-ddl__compile_index(struct sql_context *cx, const struct table_def *table, uint32_t role,
+ddl__compile_index(struct sql_context *cx, const struct table_def *table,
                    const struct index_exprs *exprs, struct slice *code_out)
 {
     if (exprs->read_count > INDEX_READS_MAX) {
@@ -292,9 +301,7 @@ ddl__compile_index(struct sql_context *cx, const struct table_def *table, uint32
                                               .read_count = exprs->read_count,
                                               .reads = exprs->reads,
                                               .may_omit_keys = exprs->may_omit_keys};
-    struct sql_context of_role = *cx;
-    of_role.acting = (struct acting){.role = role};
-    return key_program_make(&of_role, &source, code_out);
+    return key_program_make(cx, &source, code_out);
 }
 
 static enum status
@@ -342,11 +349,11 @@ lock_table(struct sql_session *session, const struct ast_create_index *statement
 /* `job` is given for CONCURRENTLY, and gets the work of the other nodes. */
 static enum status
 create_index(struct sql_session *session, const struct ast_create_index *statement,
-             bool is_copy, struct sql_sink *sink, struct maintenance *job)
+             struct sql_sink *sink, struct maintenance *job)
 {
     struct sql_context *cx = session_context(session);
     struct index_maker *m = arena_new(cx->arena, struct index_maker);
-    *m = (struct index_maker){.session = session, .statement = statement, .is_copy = is_copy};
+    *m = (struct index_maker){.session = session, .statement = statement};
     m->index = (struct new_index){.name = statement->name,
                                   .unique = statement->unique,
                                   .concurrently = job != NULL,
@@ -375,7 +382,7 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
     if (taken) {
         return STATUS_OK;
     }
-    warn_of_omitted_keys(m, sink);
+    TRY(check_omitted_keys(m, sink));
     struct work work = {.kind = WORK_BUILD_INDEX_CONCURRENTLY, .table = m->table->id};
     if (job == NULL) {
         TRY(catalog_add_index(cx, m->table, &m->index, &work.index));
@@ -395,7 +402,7 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
                ? diag_fail(session_context(session)->diag, STATUS_INVALID,
                            SQLSTATE_ACTIVE_SQL_TRANSACTION,
                            "CREATE INDEX CONCURRENTLY cannot be part of another statement")
-               : create_index(session, statement, true, sink, NULL);
+               : create_index(session, statement, sink, NULL);
 }
 
 static enum status
@@ -409,7 +416,7 @@ create_concurrently(struct maintenance *job, const struct ast_create_index *stat
     TRY(maintenance_begin(job, "CREATE INDEX CONCURRENTLY",
                           maintenance_name(cx->arena, &statement->table), 2));
     maintenance_begin_stage(job, 1);
-    TRY(create_index(session, statement, false, session_sink(session), job));
+    TRY(create_index(session, statement, session_sink(session), job));
     TRY(maintenance_commit(job));
     return maintenance_await_nodes(job);
 }
@@ -425,7 +432,7 @@ statement_create_index(struct sql_session *session, struct run *run, struct sql_
         return maintenance_end(&job, create_concurrently(&job, statement));
     }
     const struct table_def *table;
-    TRY(create_index(session, statement, false, sink, NULL));
+    TRY(create_index(session, statement, sink, NULL));
     TRY(catalog_get_table(session_context(session), statement->table.schema,
                           statement->table.name, &table));
     return partition__pass_down(session, table->id, statement->table.only);

@@ -20,14 +20,12 @@ struct table_def;
 const char *ddl__column_names(struct arena *arena, const struct table_def *table,
                               const struct index_column *columns, unsigned count);
 MUST_CHECK enum status ddl__check_key_size(struct sql_context *cx, unsigned count);
-/* Makes an index from the definition of another one. */
 MUST_CHECK enum status ddl__create_index(struct sql_session *session,
                                          const struct ast_create_index *statement,
                                          struct sql_sink *sink);
 /* Makes the key program of expressions whose reads are noted. It lies in cx->arena.
- * `role` needs the privileges for what their functions name. For an index that exists, that is
- * the table's owner: a function may have got another body, which must not gain the privileges
- * of whoever rebuilds or copies the index. */
+ * The role of `cx` needs the privileges for what their functions name: see
+ * index_owner_context(). */
 MUST_CHECK enum status ddl__compile_index(struct sql_context *cx, const struct table_def *table,
-                                          uint32_t role, const struct index_exprs *exprs,
+                                          const struct index_exprs *exprs,
                                           struct slice *code_out);

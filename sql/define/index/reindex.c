@@ -105,7 +105,8 @@ rebuild_from_definition(struct sql_context *cx, const struct table_def *table,
         diag_hint(cx->diag, "Drop the index and create it again.");
         return STATUS_INVALID;
     }
-    TRY(ddl__compile_index(cx, table, table->owner, &exprs, &computation.program));
+    struct sql_context of_owner = index_owner_context(cx, table);
+    TRY(ddl__compile_index(&of_owner, table, &exprs, &computation.program));
     computation.read_count = exprs.read_count;
     computation.reads = exprs.reads;
     return catalog_rebuild_index(cx, table, index, &computation);

@@ -148,10 +148,9 @@ ddl__has_rows(struct sql_context *cx, struct object_id table, bool *has_out)
     return status;
 }
 
-/* 23514 if the condition is false for a row. */
-static enum status
-check_rows(struct sql_session *session, const struct table_def *table, const char *condition,
-           const char *name)
+enum status
+ddl__check_rows(struct sql_session *session, const struct table_def *table, uint32_t role,
+                const char *condition, const char *name)
 {
     if (table->kind == RELATION_FOREIGN) {
         return STATUS_OK; /* its constraints are only declared */
@@ -166,7 +165,7 @@ check_rows(struct sql_session *session, const struct table_def *table, const cha
     buf_append_text(&text, ") IS FALSE LIMIT 1");
     struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
                                          .newest = true,
-                                         .acting.exempt = {table->id.v}};
+                                         .acting = {.role = role, .exempt = {table->id.v}}};
     buf_deinit(&text);
     uint64_t count = 0;
     TRY(status);
@@ -261,8 +260,9 @@ ddl__add_check(struct sql_session *session, struct object_id table_id,
     bool has_rows = false;
     TRY(relation_stores_rows(table) ? ddl__has_rows(cx, table_id, &has_rows) : STATUS_OK);
     TRY(catalog_add_constraint(cx, table, &added)); /* first: its functions may write rows */
-    return added.validated && has_rows ? check_rows(session, table, added.condition, added.name)
-                                       : STATUS_OK;
+    return added.validated && has_rows
+               ? ddl__check_rows(session, table, 0, added.condition, added.name)
+               : STATUS_OK;
 }
 
 /* ---- PRIMARY KEY, UNIQUE ---- */
@@ -536,7 +536,7 @@ ddl__validate_constraint(struct sql_session *session, struct object_id table_id,
     }
     TRY(constraint->kind == CONSTRAINT_FOREIGN
             ? ddl__check_references(session, constraint)
-            : check_rows(session, table, constraint->condition, constraint->name));
+            : ddl__check_rows(session, table, 0, constraint->condition, constraint->name));
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (constraint_declared_id(&table->constraints[i]).v == constraint->id.v) {
             TRY(catalog_set_validated(cx, &table->constraints[i]));

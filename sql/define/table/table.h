@@ -107,6 +107,10 @@ MUST_CHECK enum status ddl__restore_foreign_key(struct sql_session *session,
 /* Finds out whether the table has a row that is committed now, or is the transaction's own. */
 MUST_CHECK enum status ddl__has_rows(struct sql_context *cx, struct object_id table,
                                      bool *has_out);
+/* 23514 if the stored condition is false for a row. `role` computes it; 0: the current one. */
+MUST_CHECK enum status ddl__check_rows(struct sql_session *session,
+                                       const struct table_def *table, uint32_t role,
+                                       const char *condition, const char *name);
 /* Fails with 42710 if the table has a constraint of that name. */
 MUST_CHECK enum status ddl__check_constraint_name(struct sql_context *cx,
                                                   const struct table_def *table,

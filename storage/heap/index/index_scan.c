@@ -110,6 +110,16 @@ index_program_bytes(struct txn *txn, struct object_id index)
     return found != NULL ? found->index_def->program : (struct slice){0};
 }
 
+void
+index_lend_program(struct txn *txn, struct object_id index, struct index_definition *definition)
+{
+    const struct generation *found = objects_index_read(txn, index);
+    ASSERT(found != NULL);
+    definition->program = found->index_def->program;
+    definition->read_count = found->index_def->read_count;
+    memcpy(definition->reads, found->index_def->reads, sizeof(definition->reads));
+}
+
 enum status
 index_pin_usable(struct txn *txn, struct object_id index, struct generation **index_out,
                  struct diag *diag)

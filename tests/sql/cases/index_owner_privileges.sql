@@ -1,0 +1,41 @@
+-- The function of an index gains no privilege from a superuser who creates the index or copies its database.
+\set SHOW_CONTEXT never
+SET client_min_messages = error;
+CREATE ROLE author;
+CREATE DATABASE model;
+\c model
+SET client_min_messages = error;
+GRANT CREATE ON SCHEMA public TO author;
+CREATE FUNCTION guarded(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RAISE ''guarded has run''; END';
+CREATE FUNCTION lent(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 / 2; END';
+REVOKE ALL ON FUNCTION guarded FROM PUBLIC;
+SET ROLE author;
+CREATE FUNCTION sly(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN public.guarded($1); END';
+CREATE FUNCTION turned(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1; END';
+CREATE TABLE filled AS SELECT 1 AS n;
+CREATE TABLE empty (n int);
+CREATE TABLE halves AS SELECT 2 AS n;
+CREATE UNIQUE INDEX ON filled (turned(n));
+CREATE UNIQUE INDEX ON halves (lent(n));
+CREATE OR REPLACE FUNCTION turned(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN public.guarded($1); END';
+RESET ROLE;
+CREATE UNIQUE INDEX ON filled (sly(n));
+CREATE INDEX ON filled (sly(n));
+CREATE INDEX ON empty (sly(n));
+SET ROLE author;
+INSERT INTO empty VALUES (1);
+RESET ROLE;
+
+-- The owner needs no privilege for the copy of a template.
+REVOKE ALL ON FUNCTION lent FROM PUBLIC;
+\c postgres
+CREATE DATABASE copied TEMPLATE model;
+\c copied
+INSERT INTO halves VALUES (3);
+SET ROLE author;
+INSERT INTO filled VALUES (2);
+INSERT INTO empty VALUES (2);
+\c postgres
+DROP DATABASE copied;
+DROP DATABASE model;
+DROP ROLE author;
