@@ -70,38 +70,31 @@ struct set_parts {
     struct arena *arena;
 };
 
+/* What is grouped by is a column of the groups, whose calls were made below them. */
 static bool
-is_placed(const struct layout *layout, const struct expr *call)
+is_computed(const struct layout *layout, const struct expr *expr)
 {
-    for (unsigned i = 0; i < layout->count; i++) {
-        const struct slot_ref *slot = &layout->slots[i];
-        if (slot->range_no == RANGE_NO_EXPR && expr_equal(slot->expr, call)) {
-            return true;
-        }
-    }
-    return false;
+    return layout__find_expr(layout, expr) >= 0;
 }
 
-struct open_calls {
-    const struct layout *layout;
-    bool found;
-};
+static bool has_open_call(const struct layout *layout, const struct expr *expr);
 
-static void
-visit_open(void *arg, struct expr *expr, unsigned depth)
+static bool
+has_open_argument(const struct layout *layout, const struct expr *expr)
 {
-    struct open_calls *open = arg;
-    open->found = open->found ||
-                  (expr->kind == EXPR_SET_CALL && depth == 0 && !is_placed(open->layout, expr));
+    bool found = false;
+    for (unsigned i = 0; !found && i < expr->arg_count; i++) {
+        found = has_open_call(layout, expr->args[i]);
+    }
+    return found;
 }
 
 /* Does it need a call that has not been made? */
 static bool
 has_open_call(const struct layout *layout, const struct expr *expr)
 {
-    struct open_calls open = {.layout = layout};
-    expr_walk(expr, 0, visit_open, &open);
-    return open.found;
+    return expr != NULL && (expr->kind == EXPR_SET_CALL || has_open_argument(layout, expr)) &&
+           !is_computed(layout, expr);
 }
 
 static void
@@ -119,18 +112,18 @@ add_part(struct set_parts *parts, const struct expr *call)
     parts->calls[parts->count++] = call;
 }
 
+/* Notes the calls in `expr` that can be made now. */
 static void
-note_call(void *arg, struct expr *expr, unsigned depth)
+note_calls(struct set_parts *parts, const struct expr *expr)
 {
-    struct set_parts *parts = arg;
-    if (expr->kind != EXPR_SET_CALL || depth != 0 || parts->count > TARGETS_MAX ||
-        is_placed(parts->layout, expr)) {
+    if (parts->count > TARGETS_MAX || !has_open_call(parts->layout, expr)) {
         return;
     }
-    for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (has_open_call(parts->layout, expr->args[i])) {
-            return;
+    if (has_open_argument(parts->layout, expr)) {
+        for (unsigned i = 0; i < expr->arg_count; i++) {
+            note_calls(parts, expr->args[i]);
         }
+        return;
     }
     const struct expr *first = set_call_column(parts->arena, expr, 0);
     for (unsigned i = 0; i < parts->count; i++) {
@@ -149,19 +142,8 @@ is_next_call(const struct layout *layout, const struct expr *target)
     bool is_row = expr_makes_row(target) &&
                   target->op.func == func_behind_syntax("row_of_join") && target->arg_count > 1;
     const struct expr *call = is_row ? target->args[1] : target;
-    bool is_next =
-        call->kind == EXPR_SET_CALL && is_row == (call->op.set_func->column_count > 1);
-    for (unsigned i = 0; is_next && i < call->arg_count; i++) {
-        is_next = !has_open_call(layout, call->args[i]);
-    }
-    return is_next;
-}
-
-/* A target that is grouped by is a column of the groups, whose calls were made below them. */
-static bool
-is_computed(const struct layout *layout, const struct expr *target)
-{
-    return layout__find_expr(layout, target) >= 0;
+    return call->kind == EXPR_SET_CALL && is_row == (call->op.set_func->column_count > 1) &&
+           !has_open_argument(layout, call);
 }
 
 /* Are the next calls the last ones, and is each of them a whole target? */
@@ -170,8 +152,7 @@ ends_select_list(const struct query *query, const struct layout *layout)
 {
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
-        if (!is_computed(layout, target) && has_open_call(layout, target) &&
-            !is_next_call(layout, target)) {
+        if (has_open_call(layout, target) && !is_next_call(layout, target)) {
             return false;
         }
     }
@@ -235,10 +216,10 @@ plan__set_calls(struct planner *pl, const bool *is_wanted, struct rel *rel)
         unsigned beside_count = 0;
         for (unsigned i = 0; i < query->target_count; i++) {
             const struct expr *target = query->targets[i].expr;
-            if ((is_wanted != NULL && !is_wanted[i]) || is_computed(&rel->layout, target)) {
+            if (is_wanted != NULL && !is_wanted[i]) {
                 continue;
             }
-            expr_walk(target, 0, note_call, &parts);
+            note_calls(&parts, target);
             if (is_last && is_beside(&rel->layout, target)) {
                 add_part(&parts, target);
                 beside_count++;
