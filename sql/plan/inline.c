@@ -50,26 +50,34 @@ may_read_body(struct open_call *outer, const struct expr *call)
 {
     struct planner *pl = outer->pl;
     const struct user_function *function = call->op.user_call->function;
-    bool may = !function->is_plpgsql && function->library == NULL &&
-               pl->plan->body_count < BODIES_MAX && !closes_circle(outer, call);
-    for (unsigned i = 1; may && i < call->arg_count; i++) {
-        may = !expr__is_volatile(call->args[i]) && !expr__has_query_inside(call->args[i]);
-    }
+    const bool may = !function->is_plpgsql && function->library == NULL &&
+                     pl->plan->body_count < BODIES_MAX && !closes_circle(outer, call);
     struct sql_context quiet = *pl->cx;
     quiet.diag = &(struct diag){0};
     pl->plan->body_count += may;
     return may && plan__require_call(&(struct planner){.cx = &quiet}, call) == STATUS_OK;
 }
 
-/* expr_replace_fn */
+static bool
+may_repeat(const struct expr *argument)
+{
+    return !expr__is_volatile(argument) && !expr__has_query_inside(argument);
+}
+
+/* expr_replace_fn. An argument that stays in its query is not copied, because the column of a
+ * volatile aggregate is found by the address of its call. */
 static struct expr *
 put_argument(void *arg, const struct expr *expr, unsigned depth)
 {
     const struct open_call *open = arg;
-    return expr->kind == EXPR_PARAM
-               ? expr_move(open->pl->cx->arena, open->call->args[expr->param_no],
-                           (int)(depth + open->levels))
-               : NULL;
+    if (expr->kind != EXPR_PARAM) {
+        return NULL;
+    }
+    struct expr *argument = open->call->args[expr->param_no];
+    const unsigned levels = depth + open->levels;
+    return levels == 0 && !may_repeat(argument)
+               ? argument
+               : expr_move(open->pl->cx->arena, argument, (int)levels);
 }
 
 /* ---- values ---- */
@@ -100,7 +108,8 @@ takes_arguments(struct arena *arena, const struct expr *call, const struct expr 
     expr_walk(body, 0, count_use, uses);
     for (unsigned i = 1; takes && i < call->arg_count; i++) {
         takes =
-            (uses->counts[i] <= 1 || expr__node_count(call->args[i]) <= REPEATED_NODES_MAX) &&
+            (uses->counts[i] <= 1 || (may_repeat(call->args[i]) &&
+                                      expr__node_count(call->args[i]) <= REPEATED_NODES_MAX)) &&
             (!call->op.user_call->function->func.strict ||
              (uses->counts[i] > 0 && expr_is_null_with(body, uses->params[i])));
     }
@@ -191,6 +200,11 @@ expand_function(struct open_call *outer, const struct range *range)
     struct planner *pl = outer->pl;
     struct open_call open = {.pl = pl, .outer = outer, .call = rows->args[0], .levels = 1};
     const struct func *func = &open.call->op.user_call->function->func;
+    for (unsigned i = 1; i < open.call->arg_count; i++) {
+        if (!may_repeat(open.call->args[i])) {
+            return NULL;
+        }
+    }
     if (func->strict || func->volatility == VOLATILITY_VOLATILE ||
         func->result != type_without_domain(func->result) || !may_read_body(outer, open.call)) {
         return NULL;
