@@ -105,13 +105,13 @@ window_restart(struct node *node)
 /* ---- keeping and sorting ---- */
 
 static bool
-feeds_aggregate(const struct plan_window *plan, unsigned column)
+feeds_call(const struct plan_window *plan, unsigned column)
 {
     bool feeds = false;
     for (const struct plan_window_call *call = plan->calls;
          call < plan->calls + plan->call_count; call++) {
         feeds |= call->filter == (int)column;
-        for (unsigned i = 0; call->aggregate != NULL && i < call->arg_count; i++) {
+        for (unsigned i = 0; i < call->arg_count; i++) {
             feeds |= call->args[i] == column;
         }
     }
@@ -126,7 +126,7 @@ compute_kept(struct window_node *window, unsigned no, const struct batch *in,
     struct execution *ex = window->node.ex;
     struct arena *arena = &window->input.arena;
     const enum status status = px__eval(ex, plan->values[no], in, arena, out);
-    if (status == STATUS_OK || !feeds_aggregate(plan, window->in.input_count + no) ||
+    if (status == STATUS_OK || !feeds_call(plan, window->in.input_count + no) ||
         !exec__may_repeat(ex, plan->values, plan->kept_count)) {
         return status;
     }
@@ -484,10 +484,8 @@ static enum status
 give_function(struct window_node *window, unsigned no)
 {
     struct window_call *call = &window->calls[no];
-    const bool counts_rows = call->plan->func->kind == WINDOW_NTILE;
     find_frame(window);
-    TRY(counts_rows ? read_ahead(window, (int)no) : STATUS_OK);
-    TRY(window_call__compute_number(call, &window->in));
+    TRY(window_call__compute_offset(call, &window->in));
     TRY(read_ahead(window, (int)no));
     TRY(give_values(window, (int)no, 0, 1));
     return window_call__end_batch(call, &window->in, &window->node, 1, &results(window)[no]);

@@ -18,8 +18,8 @@ struct window_rows {
     struct row_sorter sorter; /* of the input's columns, then the kept plan->values */
     unsigned input_count;     /* columns */
     uint32_t count;
-    /* An argument of an aggregate has failed for some row, which may never be wanted. So the
-     * aggregates ignore their kept values, and compute them as they take the rows. */
+    /* An argument of a call has failed for some row, which may never be wanted. So the calls
+     * ignore their kept values, and compute them as they take the rows. */
     bool has_bad_argument;
     /* Beyond the operator's memory, or if it is paced: the sorted rows, by place. */
     bool is_stored;
@@ -100,19 +100,19 @@ struct window_call {
     uint32_t fed_for; /* a volatile one with EXCLUDE: the place of the row in hand */
     struct value value;
     struct scratch feed;
-    struct value number; /* see window_call__compute_number() */
+    struct value number; /* the buckets of ntile(), or a volatile offset */
     uint32_t null_count; /* ntile(): first rows of the partition whose argument is NULL */
     uint16_t row;        /* of the batch: the row in hand */
     struct buf taken;    /* struct taken_value: those that are still to be computed */
 };
 void window_call__begin_batch(struct window_call *call);
 void window_call__begin_partition(struct window_call *call);
-/* Computes a function's offset, row number or number of buckets for the row in hand, if that
- * argument is volatile. Call it once for each row, before the next two. */
-MUST_CHECK enum status window_call__compute_number(struct window_call *call,
+/* Computes a function's offset or row number for the row in hand, if that argument is
+ * volatile. Call it once for each row, before the next two. */
+MUST_CHECK enum status window_call__compute_offset(struct window_call *call,
                                                    struct window_rows *in);
 /* Would the call, for the row in hand, look at a row behind in->end if there were one? */
-bool window_call__looks_further(const struct window_call *call, struct window_rows *in,
+bool window_call__looks_further(struct window_call *call, struct window_rows *in,
                                 const struct frame_finder *finder, const struct frame *frame);
 /* Of the row in hand; it lives in `arena` or in the rows. It is NULL if it is an argument that
  * is not kept: window_call__end_batch() computes those, and puts them into `result`. */

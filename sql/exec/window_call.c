@@ -68,13 +68,20 @@ struct picked_rows {
     uint32_t numbers[BATCH_ROWS_MAX];
 };
 
+/* Can the column be read from the rows? Otherwise it is computed. */
+static bool
+is_at_hand(const struct window_rows *in, unsigned column)
+{
+    return column < in->input_count + (in->has_bad_argument ? 0 : in->plan->kept_count);
+}
+
 /* Gathers a column of the rows, or computes it if it is not kept. */
 static enum status
 read_column(struct window_call *call, const struct window_rows *in,
             const struct picked_rows *picked, unsigned column, struct vector *vector_out)
 {
     struct arena *arena = &call->feed.arena;
-    if (column < in->input_count + (in->has_bad_argument ? 0 : in->plan->kept_count)) {
+    if (is_at_hand(in, column)) {
         rows__gather(picked->rows, column, picked->numbers, picked->count, vector_out, arena);
         return STATUS_OK;
     }
@@ -338,7 +345,7 @@ compute_at(struct window_call *call, struct window_rows *in, unsigned column, ui
            struct vector *vector_out)
 {
     struct arena *arena = &call->feed.arena;
-    if (column >= in->input_count + in->plan->kept_count) {
+    if (!is_at_hand(in, column)) {
         const struct px *px = in->plan->values[column - in->input_count];
         struct batch row =
             gather_places(in, px, &(struct taken_value){.place = place}, 1, arena);
@@ -421,38 +428,48 @@ refuse(const struct window_call *call, const char *sqlstate, const char *name)
                      "argument of %s must be greater than zero", name);
 }
 
-enum status
-window_call__compute_number(struct window_call *call, struct window_rows *in)
+/* Sets call->number to an argument as of the row in hand. */
+static enum status
+read_number(struct window_call *call, struct window_rows *in, unsigned arg_no)
 {
-    const bool is_ntile = call->plan->func->kind == WINDOW_NTILE;
-    const unsigned arg_no = is_ntile ? 0 : 1;
+    const unsigned column = call->plan->args[arg_no];
     struct vector number;
-    if (arg_no >= call->plan->arg_count || unkept_argument(call, in, arg_no) == NULL ||
-        (is_ntile && in->place > in->first + call->null_count)) {
+    if (is_at_hand(in, column)) {
+        window_rows__value(in, column, in->place, &call->number);
         return STATUS_OK;
     }
     scratch__reset(&call->feed);
-    TRY(compute_at(call, in, call->plan->args[arg_no], in->place, &number));
+    TRY(compute_at(call, in, column, in->place, &number));
     vector_get(&number, 0, &call->number);
     return STATUS_OK;
 }
 
-static struct value
-number_at(const struct window_call *call, struct window_rows *in, unsigned arg_no,
-          uint32_t place)
+enum status
+window_call__compute_offset(struct window_call *call, struct window_rows *in)
 {
-    struct value number = call->number;
-    if (unkept_argument(call, in, arg_no) == NULL) {
-        window_rows__value(in, call->plan->args[arg_no], place, &number);
+    return call->plan->arg_count > 1 && unkept_argument(call, in, 1) != NULL
+               ? read_number(call, in, 1)
+               : STATUS_OK;
+}
+
+/* Sets call->number to the second argument of lag(), lead() or nth_value(), or to 1 if the call
+ * has none. A volatile one is there already. */
+static enum status
+read_offset(struct window_call *call, struct window_rows *in)
+{
+    if (call->plan->arg_count < 2) {
+        call->number = (struct value){.i32 = 1};
+        return STATUS_OK;
     }
-    return number;
+    return unkept_argument(call, in, 1) == NULL ? read_number(call, in, 1) : STATUS_OK;
 }
 
 /* The first rows go to the first buckets, which are one larger where it does not come out. */
 static enum status
 ntile(struct window_call *call, struct window_rows *in, struct value *value_out)
 {
-    const struct value buckets = number_at(call, in, 0, in->first + call->null_count);
+    TRY(in->place == in->first + call->null_count ? read_number(call, in, 0) : STATUS_OK);
+    const struct value buckets = call->number;
     *value_out = buckets;
     if (buckets.is_null) {
         call->null_count++;
@@ -469,37 +486,31 @@ ntile(struct window_call *call, struct window_rows *in, struct value *value_out)
     return STATUS_OK;
 }
 
-/* The second argument of lag(), lead() or nth_value(); 1 if the call has none. */
-static struct value
-distance_of(const struct window_call *call, struct window_rows *in)
-{
-    return call->plan->arg_count > 1 ? number_at(call, in, 1, in->place)
-                                     : (struct value){.i32 = 1};
-}
-
 /* The place that lag() or lead() looks at. Returns false if the offset is NULL. */
 static bool
 find_neighbour(const struct window_call *call, struct window_rows *in, int64_t *place_out)
 {
-    const struct value offset = distance_of(call, in);
+    const struct value offset = call->number;
     const int64_t sign = call->plan->func->kind == WINDOW_LEAD ? 1 : -1;
     *place_out = offset.is_null ? 0 : in->place + sign * offset.i32;
     return !offset.is_null;
 }
 
-static void
+static enum status
 neighbour(struct window_call *call, struct window_rows *in, struct value *value_out)
 {
     int64_t place;
     *value_out = (struct value){.is_null = true};
+    TRY(read_offset(call, in));
     if (!find_neighbour(call, in, &place)) {
-        return;
+        return STATUS_OK;
     }
     if (place >= in->first && place < in->end) {
         take_argument(call, in, 0, (uint32_t)place, value_out);
     } else if (call->plan->arg_count > 2) {
         take_argument(call, in, 2, in->place, value_out);
     }
+    return STATUS_OK;
 }
 
 /* The nth row of the frame, from 0; counted from its end when `from_end`. */
@@ -524,7 +535,8 @@ static enum status
 nth_value(struct window_call *call, struct window_rows *in, const struct frame *frame,
           struct value *value_out)
 {
-    const struct value n = distance_of(call, in);
+    TRY(read_offset(call, in));
+    const struct value n = call->number;
     *value_out = (struct value){.is_null = true};
     if (n.is_null) {
         return STATUS_OK;
@@ -565,8 +577,7 @@ window_call__value(struct window_call *call, struct window_rows *in, const struc
         return ntile(call, in, value_out);
     case WINDOW_LAG:
     case WINDOW_LEAD:
-        neighbour(call, in, value_out);
-        break;
+        return neighbour(call, in, value_out);
     case WINDOW_FIRST_VALUE:
     case WINDOW_LAST_VALUE:
         value_in_frame(call, in, frame, 0, call->plan->func->kind == WINDOW_LAST_VALUE,
@@ -578,10 +589,21 @@ window_call__value(struct window_call *call, struct window_rows *in, const struc
     return STATUS_OK;
 }
 
+/* An offset that fails needs no further rows. It fails again when the value is asked for. */
 static bool
-lacks_nth_row(const struct window_call *call, struct window_rows *in, const struct frame *frame)
+knows_offset(struct window_call *call, struct window_rows *in)
 {
-    const struct value n = distance_of(call, in);
+    const bool knows = read_offset(call, in) == STATUS_OK;
+    if (!knows && in->status == STATUS_OK) {
+        diag_clear(call->ex->cx->diag);
+    }
+    return knows;
+}
+
+static bool
+lacks_nth_row(const struct window_call *call, const struct frame *frame)
+{
+    const struct value n = call->number;
     int64_t row_count = 0;
     for (unsigned i = 0; i < frame->part_count; i++) {
         row_count += frame->parts[i].end - frame->parts[i].first;
@@ -590,7 +612,7 @@ lacks_nth_row(const struct window_call *call, struct window_rows *in, const stru
 }
 
 bool
-window_call__looks_further(const struct window_call *call, struct window_rows *in,
+window_call__looks_further(struct window_call *call, struct window_rows *in,
                            const struct frame_finder *finder, const struct frame *frame)
 {
     int64_t place;
@@ -608,10 +630,11 @@ window_call__looks_further(const struct window_call *call, struct window_rows *i
         break;
     case WINDOW_LAG:
     case WINDOW_LEAD:
-        return find_neighbour(call, in, &place) && place >= in->end;
+        return knows_offset(call, in) && find_neighbour(call, in, &place) && place >= in->end;
     case WINDOW_FIRST_VALUE:
     case WINDOW_NTH_VALUE:
-        return frame_finder__may_grow(finder, in, frame) && lacks_nth_row(call, in, frame);
+        return frame_finder__may_grow(finder, in, frame) && knows_offset(call, in) &&
+               lacks_nth_row(call, frame);
     case WINDOW_LAST_VALUE:
         return frame_finder__may_grow(finder, in, frame);
     }

@@ -154,17 +154,16 @@ filtered(struct arena *arena, struct expr *arg, struct expr *filter)
     return guarded;
 }
 
-/* Is it a value that lag(), first_value() or the like takes from one row only? A volatile
- * offset or number of buckets is not kept either. */
+/* Is it a value that lag(), first_value() or the like takes from one row only? So is the
+ * number of buckets. A volatile offset is not kept either. */
 static bool
 is_taken_value(const struct expr *call, unsigned arg_no)
 {
     if (call->op.aggregate != NULL) {
         return false;
     }
-    const bool is_number = call->op.window_func->kind == WINDOW_NTILE || arg_no == 1;
-    return is_number ? expr__is_volatile(call->args[arg_no])
-                     : call->args[arg_no]->kind != EXPR_CONST;
+    return arg_no == 1 ? expr__is_volatile(call->args[arg_no])
+                       : call->args[arg_no]->kind != EXPR_CONST;
 }
 
 static bool
