@@ -341,14 +341,16 @@ triggers__identify_old(struct triggers *t, const struct change_result *result)
                                             xmin_of_writer(result->old_writer)};
 }
 
-/* A long value that the trigger has left alone stays in its stored form. */
+/* A long value that the trigger has left alone stays in its stored form. What it has put into a
+ * generated column is never stored. As in PostgreSQL, the next trigger of an INSERT sees it. */
 static void
-take_result(struct triggers *t, struct value *row, struct row_writer *writer)
+take_result(struct triggers *t, enum trigger_type event, struct value *row,
+            struct row_writer *writer)
 {
     for (unsigned i = 0; i < t->table->column_count; i++) {
         const struct column_def *column = &t->table->columns[i];
         if (column->dropped || column->generated) {
-            row[i] = (struct value){.is_null = true};
+            row[i].is_null |= column->dropped || event != TRIGGER_INSERT;
         } else if (column->type->physical != PHYSICAL_BYTES || row[i].is_null ||
                    t->new[i].is_null || !slice_equal(row[i].bytes, t->new[i].bytes)) {
             const bool is_own = is_own_column(t, i);
@@ -415,7 +417,7 @@ triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_ty
         TRY(cx->session_hooks->call_trigger(cx, &call));
         *goes_on_out = call.result != NULL;
         if (*goes_on_out && new != NULL) {
-            take_result(t, call.result, new);
+            take_result(t, event, call.result, new);
             TRY(event == TRIGGER_INSERT && call.trigger->parent.v != 0
                     ? check_stays(t, cx, call.trigger, new)
                     : STATUS_OK);
