@@ -308,6 +308,26 @@ with_inherited_name(const struct ast_create_table *statement, unsigned no)
     return key;
 }
 
+/* The table cannot tell, because a CHECK that repeats an inherited one merges with it. Those
+ * that LIKE has copied have no position, and do not count. */
+static enum status
+refuse_repeated_check(struct sql_context *cx, const struct ast_create_table *statement,
+                      unsigned no)
+{
+    const struct ast_constraint *check = &statement->constraints[no];
+    if (check->kind != AST_CONSTRAINT_CHECK || check->name == NULL || check->position == 0) {
+        return STATUS_OK;
+    }
+    for (const struct ast_constraint *other = statement->constraints; other < check; other++) {
+        if (other->kind == AST_CONSTRAINT_CHECK && other->name != NULL &&
+            other->position != 0 && strcmp(other->name, check->name) == 0) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                             "check constraint \"%s\" already exists", check->name);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* In PostgreSQL's order: NOT NULL, CHECK, the primary key, other keys, foreign keys. */
 static enum status
 add_constraints(struct sql_session *session, const struct ast_create_table *statement,
@@ -321,6 +341,7 @@ add_constraints(struct sql_session *session, const struct ast_create_table *stat
             if (statement->constraints[i].kind == order[pass] && !is_redundant(statement, i)) {
                 struct ast_constraint constraint = with_inherited_name(statement, i);
                 constraint.not_valid = false; /* the table has no rows */
+                TRY(refuse_repeated_check(session_context(session), statement, i));
                 TRY(ddl__add_constraint(session, table, &constraint, sink));
             }
         }
