@@ -1,6 +1,6 @@
 /* variable_change.c: assignments that PL/pgSQL can make in place. See variables.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/tree.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
 
 #define ARRAY_APPEND_OID 378U
@@ -29,6 +29,16 @@ is_expression(const struct query *query)
            !query->has_aggregates && !query->has_set_calls;
 }
 
+bool
+query_is_simple(const struct query *query)
+{
+    bool is_simple = is_expression(query);
+    for (unsigned i = 0; is_simple && i < query->target_count; i++) {
+        is_simple = !expr__has_query_inside(query->targets[i].expr);
+    }
+    return is_simple;
+}
+
 void
 bind_as_change(struct arena *arena, struct query *query, unsigned param_no)
 {
@@ -44,7 +54,8 @@ bind_as_change(struct arena *arena, struct query *query, unsigned param_no)
     query->target_count = call->arg_count;
     query->targets = arena_array(arena, struct target, call->arg_count);
     for (unsigned i = 1; i < call->arg_count; i++) {
-        query->targets[i - 1] = (struct target){.expr = call->args[i], .name = whole.name};
+        const unsigned no = func_nth_argument(call->op.func, call->arg_count, i);
+        query->targets[i - 1] = (struct target){.expr = call->args[no], .name = whole.name};
     }
     query->targets[call->arg_count - 1] =
         (struct target){.expr = whole.expr, .name = whole.name, .junk = true};

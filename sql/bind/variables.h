@@ -83,6 +83,9 @@ MUST_CHECK enum status bind_variable_conversion(struct sql_context *cx, struct e
                                                 const struct type *type, int32_t typmod,
                                                 struct expr **expr_out);
 
+/* Is it a list of expressions without a sub-query and without any other clause? */
+bool query_is_simple(const struct query *query);
+
 /* An assignment that changes a small part of its own variable. */
 enum variable_change {
     CHANGE_NONE,
@@ -91,7 +94,8 @@ enum variable_change {
     CHANGE_SETS_ELEMENT,    /* a[subscript] := element */
 };
 /* If `query` computes such a value for parameter `param_no`, its columns become the arguments
- * behind the first, and the call becomes a last target that is not computed. */
+ * behind the first, in the order of func_nth_argument(), and the call becomes a last target
+ * that is not computed. */
 void bind_as_change(struct arena *arena, struct query *query, unsigned param_no);
 /* What bind_as_change() has found. *call_out is that call. */
 enum variable_change query_variable_change(const struct query *query,

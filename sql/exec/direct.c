@@ -88,7 +88,8 @@ compute_call(struct execution *ex, const struct px *px, const struct func *func,
                               ? arena_alloc(cx->arena, sizeof(few))
                               : few;
     bool has_null = false;
-    for (unsigned i = 0; i < px->arg_count; i++) {
+    for (unsigned n = 0; n < px->arg_count; n++) {
+        const unsigned i = func_nth_argument(func, px->arg_count, n);
         const struct px *arg = px->args[i];
         const struct value *value;
         TRY(find_value(ex, arg, &rooms[i], &value));

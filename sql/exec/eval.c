@@ -121,7 +121,8 @@ eval_func(struct execution *ex, const struct px *px, const struct batch *in,
                               ? few
                               : arena_array(arena, struct vector, px->arg_count);
     for (unsigned i = 0; i < px->arg_count; i++) {
-        TRY(px__eval(ex, px->args[i], in, arena, &args[i]));
+        const unsigned no = func_nth_argument(px->func, px->arg_count, i);
+        TRY(px__eval(ex, px->args[no], in, arena, &args[no]));
     }
     if (UNLIKELY(px->func->run == NULL)) {
         return diag_fail(ex->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

@@ -69,6 +69,8 @@ enum func_flag {
     /* It is stable, and reads only the text style and the start times of its context. So it may
      * run in a parallel worker, as immutable functions may. */
     FUNC_ANY_THREAD = 1 << 7,
+    /* Its second argument is an assigned value, which is computed after the subscripts. */
+    FUNC_VALUE_LAST = 1 << 8,
 };
 /* A statement that calls a function with one of these runs on the primary. */
 #define FUNC_NEEDS_PRIMARY (FUNC_WRITES | FUNC_READS_SEQUENCE | FUNC_ON_PRIMARY)
@@ -100,6 +102,13 @@ struct func {
     func_fn run;                      /* NULL for a set-returning one */
     const struct func_origin *origin; /* NULL: it is built in, or has a body */
 };
+
+/* Returns the number of the argument that is computed as the nth of `count`, from 0. */
+static inline unsigned
+func_nth_argument(const struct func *func, unsigned count, unsigned n)
+{
+    return (func->flags & FUNC_VALUE_LAST) == 0 || n == 0 ? n : n + 1 < count ? n + 1 : 1;
+}
 
 /* Each call of an extension's function has an object of its own. NULL is fine. */
 static inline bool

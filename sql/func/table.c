@@ -41,6 +41,7 @@ enum {
     UNORDERED = FUNC_UNORDERED,
     ANY_ROLE = FUNC_ANY_ROLE,
     REPEATS = FUNC_REPEATS,
+    VALUE_LAST = FUNC_VALUE_LAST,
 };
 
 #define FUNCTION_AS(variadic_, oid_, name_, result_, run_, volatility_, strict_, flags_,       \

@@ -11,16 +11,16 @@ static bool
 may_change(struct pl_frame *f, const struct pl_variable *variable, const struct expr *call,
            const struct value *operands)
 {
-    const struct value *value = &f->values[variable->no];
+    const struct value *value = &f->values[variable->no],
+                       *part = &operands[call->arg_count - 2];
     struct buf *bytes = &f->bytes[variable->no];
     if (value->is_null || value->bytes.data != bytes->data || variable->declared.typmod >= 0 ||
         variable->declared.type != call->type || f->types[variable->no] != call->type ||
-        operands[0].is_null || operands[call->arg_count - 2].is_null) {
+        operands[0].is_null || part->is_null) {
         return false;
     }
     const size_t growth =
-        GROWTH_SLACK +
-        (call->args[1]->type->physical == PHYSICAL_BYTES ? operands[0].bytes.size : 0);
+        GROWTH_SLACK + (call->args[1]->type->physical == PHYSICAL_BYTES ? part->bytes.size : 0);
     const uint64_t limit = f->cx->memory_limit_bytes;
     return bytes->size + growth <= TUPLE_VALUE_MAX &&
            (limit == 0 || f->byte_count + growth <= limit) && buf_try_reserve(bytes, growth);
@@ -34,10 +34,10 @@ change(struct pl_frame *f, unsigned no, enum variable_change kind, const struct 
     bool is_done = true;
     if (kind == CHANGE_APPENDS_TEXT) {
         buf_append(bytes, operands[0].bytes.data, operands[0].bytes.size);
+    } else if (kind == CHANGE_APPENDS_ELEMENT) {
+        is_done = array_put_in_place(f->types[no], bytes, NULL, &operands[0]);
     } else {
-        is_done = array_put_in_place(f->types[no], bytes,
-                                     kind == CHANGE_SETS_ELEMENT ? &operands[1].i32 : NULL,
-                                     &operands[0]);
+        is_done = array_put_in_place(f->types[no], bytes, &operands[0].i32, &operands[1]);
     }
     f->byte_count = f->byte_count - size_before + bytes->size;
     f->values[no].bytes = buf_slice(bytes);
@@ -49,11 +49,12 @@ compute_whole(struct pl_frame *f, unsigned no, const struct expr *call,
               const struct value *operands, struct value *value_out)
 {
     struct expr constants[PL_OPERANDS_MAX + 1], *args[PL_OPERANDS_MAX + 1], whole = *call;
-    for (unsigned i = 0; i < call->arg_count; i++) {
+    for (unsigned n = 0; n < call->arg_count; n++) {
+        const unsigned i = func_nth_argument(call->op.func, call->arg_count, n);
         constants[i] = (struct expr){.kind = EXPR_CONST,
                                      .type = call->args[i]->type,
                                      .typmod = -1,
-                                     .constant = i == 0 ? f->values[no] : operands[i - 1]};
+                                     .constant = n == 0 ? f->values[no] : operands[n - 1]};
         args[i] = &constants[i];
     }
     whole.args = args;

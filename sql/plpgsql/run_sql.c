@@ -204,6 +204,7 @@ take_result(struct pl_frame *f, const struct pl_sql *sql, const struct plan_unit
     return STATUS_OK;
 }
 
+/* As in PostgreSQL, an expression that is a query of its own sets ROW_COUNT, but not FOUND. */
 static enum status
 read_result(struct pl_frame *f, const struct pl_sql *sql, struct routine_query *query,
             struct typed_value *value_out)
@@ -220,6 +221,9 @@ read_result(struct pl_frame *f, const struct pl_sql *sql, struct routine_query *
             own_bytes(f, query->columns[i].type, &row[i]);
         }
         TRY(routine_query__next(query, &batch));
+    }
+    if (!query_is_simple(query->run.unit->query)) {
+        f->row_count = query->row_count;
     }
     return query->row_count <= 1
                ? take_result(f, sql, query->run.unit, row, value_out)
