@@ -448,6 +448,8 @@ void row_writer__set_value(struct row_writer *writer, unsigned column_no,
                            const struct value *value);
 /* Has the table generated columns? */
 bool row_writer__generates(const struct row_writer *writer);
+/* Computes them ahead of row_writer__encode(), which does so again. */
+MUST_CHECK enum status row_writer__generate(struct row_writer *writer, struct sql_context *cx);
 /* The row as a batch of one, by column_no, that borrows from the writer. It has room for one
  * more column. */
 void row_writer__lend(const struct row_writer *writer, struct arena *arena,

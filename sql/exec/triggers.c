@@ -403,8 +403,10 @@ triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_ty
     t->new = NULL;
     if (new != NULL && triggers__fire(t, cx, type)) {
         TRY(read_row(t, cx, new, &t->new));
-        for (unsigned i = 0; i < t->table->column_count; i++) {
-            t->new[i].is_null |= t->table->columns[i].generated; /* they are computed later */
+        /* Generated columns are computed later, unless the row comes from another partition. */
+        const bool has_moved = event == TRIGGER_INSERT && new->updates;
+        for (unsigned i = 0; !has_moved && i < t->table->column_count; i++) {
+            t->new[i].is_null |= t->table->columns[i].generated;
         }
     }
     for (unsigned i = 0; *goes_on_out && i < t->count; i++) {

@@ -170,6 +170,9 @@ move_row(struct change_node *change, struct row_version read, struct slice old,
     if (to != NULL) {
         bool is_wanted;
         TRY(triggers__next_row(to, cx, TRIGGER_INSERT, NULL));
+        if (triggers__fire(to, cx, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_INSERT)) {
+            TRY(row_writer__generate(writer, cx));
+        }
         TRY(triggers__before_row(to, cx, TRIGGER_INSERT, writer, &is_wanted));
         if (!is_wanted) {
             change->is_skipped = true;

@@ -386,6 +386,13 @@ row_writer__generates(const struct row_writer *writer)
     return writer->checks.count > 0 && writer->checks.checks[0].constraint == NULL;
 }
 
+enum status
+row_writer__generate(struct row_writer *writer, struct sql_context *cx)
+{
+    unsigned first_check;
+    return generate_columns(writer, cx, &first_check);
+}
+
 /* ---- partitions ---- */
 static enum status
 refuse_move(struct sql_context *cx)
