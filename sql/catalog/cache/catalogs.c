@@ -221,6 +221,12 @@ catalog__behind(const struct sql_context *cx)
 }
 
 bool
+catalog__keeps_names(const struct sql_context *cx)
+{
+    return catalog__keeps_tables(cx) && txn_isolation(cx->txn) != ISOLATION_READ_COMMITTED;
+}
+
+bool
 catalog__keeps_tables(const struct sql_context *cx)
 {
     if (cx->catalog->ahead_csn.v == 0 || txn_looks_at_newest(cx->txn)) {
@@ -574,8 +580,8 @@ catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
                    const struct table_def **table_out)
 {
     *table_out = NULL;
-    TRY(catalog__keeps_tables(cx) ? find_in_former_schema(cx, schema, name, table_out)
-                                  : STATUS_OK);
+    TRY(catalog__keeps_names(cx) ? find_in_former_schema(cx, schema, name, table_out)
+                                 : STATUS_OK);
     return *table_out != NULL ? STATUS_OK : find_by_name(cx, schema, name, table_out);
 }
 

@@ -102,6 +102,8 @@ struct sql_context catalog__behind(const struct sql_context *cx);
  * or reshaped since the snapshot stays as the snapshot has it. It also stays in READ COMMITTED,
  * which always reads the rows of its snapshot. False if the catalog is not ahead. */
 bool catalog__keeps_tables(const struct sql_context *cx);
+/* Such a table also keeps its name, except in READ COMMITTED. */
+bool catalog__keeps_names(const struct sql_context *cx);
 
 /* ---- load.c ---- */
 /* NULL: there is no such schema. */

@@ -659,7 +659,10 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
                           !catalog_has_changes(cx->catalog) && !txn_looks_at_newest(cx->txn);
         return (only_reads ? load_for_reader : load_newest)(cx, index_id, keys, key_count, out);
     }
-    TRY(load_kept(cx, index_id, keys, key_count, out));
+    *out = NULL;
+    if (index_id != CLASS_NAME_INDEX || catalog__keeps_names(cx)) {
+        TRY(load_kept(cx, index_id, keys, key_count, out));
+    }
     if (*out == NULL &&
         index_id == CLASS_NAME_INDEX) { /* the name may be new, and the table old */
         TRY(load_as_seen(cx, index_id, keys, key_count, out));

@@ -100,7 +100,8 @@ index_usable(struct txn *txn, struct object_id index)
     const struct generation *found = objects_index_read(txn, index);
     bool may_write = !txn_read_only(txn) || txn_has_writes(txn);
     return found != NULL && generation_index_state(found) == INDEX_COMPLETE &&
-           !index_is_outdated(found->index_def) && !(may_write && was_replaced(txn, found));
+           !index_is_outdated(found->index_def) && !(may_write && was_replaced(txn, found)) &&
+           !objects_filled_later(txn, found);
 }
 
 struct slice

@@ -451,6 +451,7 @@ link_generation(struct store *store, struct txn *txn, struct xid xid, struct gen
         body_place(store, body, generation_tablespace(g));
     }
     g->created_by = xid;
+    g->created_command = txn == NULL ? 0 : txn->command;
     g->older = object->newest;
     object->newest = g;
     note(store, txn, xid, g, false);

@@ -99,6 +99,7 @@ struct generation {
     struct generation *older;
     struct xid created_by, dropped_by;   /* 0: settled, see the CSNs; changed under the mutex */
     struct csn created_csn, dropped_csn; /* dropped 0: alive */
+    uint32_t created_command;            /* of the transaction `created_by`; 0 in apply */
     bool created_aborted;
     _Atomic(int) index_state; /* enum index_state */
     _Atomic(unsigned) pin_count;
@@ -164,6 +165,9 @@ const struct table_view *objects_table_read(struct txn *txn, struct object_id ta
  * transaction just made. Inside the gate or under a table lock. */
 const struct table_view *objects_table_write(struct txn *txn, struct object_id table);
 struct generation *objects_index_read(struct txn *txn, struct object_id index);
+/* Whether a command of the transaction that its snapshot does not show has built this index, or
+ * has renewed this table (table_renew()). Either lacks the versions that the snapshot sees. */
+bool objects_filled_later(struct txn *txn, const struct generation *generation);
 /* For apply: what the log says at this point, with what `xid` itself made. */
 const struct table_view *objects_table_apply(struct store *store, struct xid xid,
                                              struct object_id table);
