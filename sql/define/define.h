@@ -71,3 +71,9 @@ MUST_CHECK enum status ddl_check_arrived_rows(struct sql_session *session);
 MUST_CHECK enum status ddl_finish_cascades(struct sql_session *session, struct diag *diag);
 /* Drops all temporary relations of the session. */
 MUST_CHECK enum status ddl_discard_temporary(struct sql_session *session);
+
+/* ---- index/create_index.c ---- */
+/* As index_owner_context(). If the index comes from a partitioned table whose owner has only a
+ * part of those privileges, that owner counts. */
+MUST_CHECK enum status ddl_index_context(struct sql_context *cx, const struct table_def *table,
+                                         bool is_inherited, struct sql_context *context_out);

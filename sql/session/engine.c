@@ -13,6 +13,7 @@
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/cursor/cursor.h"
+#include "sql/define/define.h"
 #include "sql/exec/key_text.h"
 #include "sql/plpgsql/as_steps.h"
 #include "sql/session/commit.h"
@@ -401,7 +402,8 @@ examine_index(struct sql_context *cx, struct computed_index *computed,
             TRY(stored_bind_index(cx, table, index, &exprs));
             computed->staleness = stored_index_staleness(cx, table, index, &exprs);
             if (computed->staleness == STALE_OUTDATED) { /* unless a rebuild gives the same */
-                struct sql_context of_owner = index_owner_context(cx, table);
+                struct sql_context of_owner;
+                TRY(ddl_index_context(cx, table, index->parent.v != 0, &of_owner));
                 computed->staleness = stored_index_staleness(&of_owner, table, index, &exprs);
             }
             name_out->calls_user_function = index_exprs_call_user_function(&exprs);

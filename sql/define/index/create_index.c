@@ -5,6 +5,7 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
+#include "sql/define/define.h"
 #include "sql/define/index/index.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
@@ -242,11 +243,34 @@ add_includes(struct index_maker *m)
     return STATUS_OK;
 }
 
+enum status
+ddl_index_context(struct sql_context *cx, const struct table_def *table, bool is_inherited,
+                  struct sql_context *out)
+{
+    *out = index_owner_context(cx, table);
+    while (is_inherited && table->parent.v != 0) {
+        bool has_more;
+        TRY(catalog_table_by_id(cx, table->parent, &table));
+        TRY(access_is_member(cx, out->acting.role, MEMBERSHIP_INHERITED, table->owner,
+                             &has_more));
+        out->acting.role = has_more ? table->owner : out->acting.role;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+owner_context(const struct index_maker *m, struct sql_context *out)
+{
+    return ddl_index_context(session_context(m->session), m->table,
+                             m->statement->partition != 0, out);
+}
+
 /* The build does not call a function that gives no keys, so a query tries it on the rows. */
 static enum status
 check_omitted_keys(struct index_maker *m, struct sql_sink *sink)
 {
-    struct sql_context cx = index_owner_context(session_context(m->session), m->table);
+    struct sql_context cx;
+    TRY(owner_context(m, &cx));
     const char *why = index_program_omission(&cx, m->table, &m->exprs, m->program.code);
     if (why == NULL) {
         return STATUS_OK;
@@ -276,7 +300,8 @@ make_program(struct index_maker *m)
         return STATUS_OK;
     }
     index_exprs_note_reads(cx, exprs);
-    struct sql_context of_owner = index_owner_context(cx, m->table);
+    struct sql_context of_owner;
+    TRY(owner_context(m, &of_owner));
     TRY(ddl__compile_index(&of_owner, m->table, exprs, &m->program.code));
     m->program.read_count = exprs->read_count;
     m->program.reads = exprs->reads;

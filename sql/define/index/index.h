@@ -25,7 +25,7 @@ MUST_CHECK enum status ddl__create_index(struct sql_session *session,
                                          struct sql_sink *sink);
 /* Makes the key program of expressions whose reads are noted. It lies in cx->arena.
  * The role of `cx` needs the privileges for what their functions name: see
- * index_owner_context(). */
+ * ddl_index_context(). */
 MUST_CHECK enum status ddl__compile_index(struct sql_context *cx, const struct table_def *table,
                                           const struct index_exprs *exprs,
                                           struct slice *code_out);

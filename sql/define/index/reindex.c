@@ -7,6 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored_index.h"
 #include "sql/define/common.h"
+#include "sql/define/define.h"
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
@@ -105,7 +106,8 @@ rebuild_from_definition(struct sql_context *cx, const struct table_def *table,
         diag_hint(cx->diag, "Drop the index and create it again.");
         return STATUS_INVALID;
     }
-    struct sql_context of_owner = index_owner_context(cx, table);
+    struct sql_context of_owner;
+    TRY(ddl_index_context(cx, table, index->parent.v != 0, &of_owner));
     TRY(ddl__compile_index(&of_owner, table, &exprs, &computation.program));
     computation.read_count = exprs.read_count;
     computation.reads = exprs.reads;

@@ -17,13 +17,21 @@ CREATE TABLE empty (n int);
 CREATE TABLE halves AS SELECT 2 AS n;
 CREATE UNIQUE INDEX ON filled (turned(n));
 CREATE UNIQUE INDEX ON halves (lent(n));
+CREATE TABLE parted (n int) PARTITION BY LIST (n);
+CREATE INDEX ON parted (turned(n));
 CREATE OR REPLACE FUNCTION turned(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN public.guarded($1); END';
 RESET ROLE;
 CREATE UNIQUE INDEX ON filled (sly(n));
 CREATE INDEX ON filled (sly(n));
 CREATE INDEX ON empty (sly(n));
+CREATE TABLE of_superuser PARTITION OF parted DEFAULT;
 SET ROLE author;
 INSERT INTO empty VALUES (1);
+INSERT INTO parted VALUES (1);
+RESET ROLE;
+REINDEX TABLE of_superuser;
+SET ROLE author;
+INSERT INTO parted VALUES (1);
 RESET ROLE;
 
 -- The owner needs no privilege for the copy of a template.
