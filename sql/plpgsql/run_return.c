@@ -117,7 +117,9 @@ give_expression(struct pl_frame *f, const struct pl_statement *s)
         return pl__give_trigger_row(f, value);
     }
     unsigned count = gives_row ? result_columns(f, &columns) : 0;
-    if (gives_row && (count > 0 || function_of(f)->func.result != TYPE_RECORD)) {
+    const struct type *result = function_of(f)->func.result;
+    /* Another version of the result's own type is converted by attribute numbers. */
+    if (gives_row && (result == TYPE_RECORD ? count > 0 : value.type->oid != result->oid)) {
         TRY(pl__check_columns(
             f, value, columns, count,
             is_next ? "wrong record type supplied in RETURN NEXT"

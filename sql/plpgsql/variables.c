@@ -92,6 +92,22 @@ convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *t
     return record_finish(&builder, status, &f->scratch, &row_io->value.bytes, f->cx->diag);
 }
 
+/* A row of another type fits by position to the fields that the type has now. It may have lost
+ * some since the body was read. */
+static enum status
+fit_to_type(struct pl_frame *f, struct typed_value *row_io, const struct type *type)
+{
+    const struct type *now = type;
+    if (type_without_domain(row_io->type)->oid != type->oid && f->cx->catalog != NULL &&
+        catalog_no(f) != f->call->routine->catalog) {
+        struct sql_context cx = *f->cx;
+        cx.arena = &f->scratch;
+        TRY(bind_renew_type(&cx, &now));
+    }
+    TRY(now != type ? convert_row(f, row_io, now) : STATUS_OK);
+    return convert_row(f, row_io, type);
+}
+
 bool
 pl__has_retyped_field(const struct type *type, const struct type *now)
 {
@@ -139,7 +155,7 @@ pl__cast(struct pl_frame *f, struct typed_value *value_io, const struct type_fie
     }
     if (type_is_composite(base) && type_is_row(type_without_domain(value_io->type)) &&
         !value_io->value.is_null) {
-        TRY(convert_row(f, value_io, base));
+        TRY(fit_to_type(f, value_io, base));
         if (base == to->type) {
             return STATUS_OK;
         }

@@ -291,8 +291,6 @@ type_is_row(const struct type *type)
 }
 /* Is it the type `oid`, or built from it through arrays, domains and fields? */
 bool type_contains(const struct type *type, uint32_t oid);
-/* Whether two versions of a type can read each other's values: no field has another type. */
-bool type_fields_agree(const struct type *a, const struct type *b);
 /* Is it a domain, or built from one? */
 bool type_contains_domain(const struct type *type);
 /* The range of an integer type. */

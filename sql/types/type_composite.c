@@ -49,25 +49,3 @@ type_contains(const struct type *type, uint32_t oid)
     }
     return found;
 }
-
-bool
-type_fields_agree(const struct type *a, const struct type *b)
-{
-    if (a == b || a->oid != b->oid) {
-        return a == b;
-    }
-    a = type_named(a);
-    b = type_named(b);
-    if (waiter_work(a->field_count) || thread_check_stack(NULL) != STATUS_OK) {
-        return false;
-    }
-    bool agree = a->base == NULL || type_fields_agree(a->base, b->base);
-    for (unsigned i = 0, k = 0; agree && i < a->field_count && k < b->field_count;) {
-        const struct type_field *one = &a->fields[i], *other = &b->fields[k];
-        agree = one->attribute_no != other->attribute_no ||
-                type_fields_agree(one->type, other->type);
-        i += one->attribute_no <= other->attribute_no;
-        k += other->attribute_no <= one->attribute_no;
-    }
-    return agree;
-}

@@ -224,12 +224,6 @@ meaning_for(const struct user_function *function, const struct settings *setting
            (function->is_plpgsql ? (uint32_t)settings->style_changes : 0);
 }
 
-static uint64_t
-newest_catalog_number(const struct sql_context *cx)
-{
-    return catalog_number(cx->present != NULL ? cx->present : cx->catalog);
-}
-
 static struct routine *
 find_kept(struct sql_context *cx, const struct routine_key *key)
 {
@@ -241,7 +235,7 @@ find_kept(struct sql_context *cx, const struct routine_key *key)
             strcmp(one->search_path, routine__search_path(cx)) != 0) {
             continue;
         }
-        if (one->catalog == newest_catalog_number(cx) &&
+        if (one->catalog == catalog_number(cx->catalog) &&
             one->meaning_changes == meaning_for(one->function, &session->settings)) {
             list_remove(it);
             list_push_front(&session->routines.cached, it);
@@ -258,7 +252,7 @@ load(struct sql_context *caller, const struct routine_key *key, struct routine *
 {
     struct sql_context cx = *caller;
     cx.arena = &routine->arena;
-    routine->catalog = newest_catalog_number(&cx);
+    routine->catalog = catalog_number(cx.catalog);
     routine->caller = sql_role(&cx);
     routine->search_path = arena_strdup(cx.arena, routine__search_path(&cx));
     TRY(user_function_get(&cx, key->oid, &routine->function));
@@ -274,41 +268,6 @@ load(struct sql_context *caller, const struct routine_key *key, struct routine *
     return read_body(&cx, routine);
 }
 
-static bool
-signatures_agree(const struct user_function *a, const struct user_function *b)
-{
-    bool agree = a->parameter_count == b->parameter_count &&
-                 type_fields_agree(a->func.result, b->func.result);
-    for (unsigned i = 0; agree && i < a->parameter_count; i++) {
-        agree = type_fields_agree(a->parameters[i].type, b->parameters[i].type);
-    }
-    return agree;
-}
-
-/* The statements of a function that an open query calls use the newest definitions, so its body
- * and the types of its variables must be of these, too. It stays as it was if it has been
- * dropped, or if it could not exchange rows with the query any more. */
-static enum status
-load_present(struct sql_context *caller, const struct routine_key *key, struct routine *routine)
-{
-    struct sql_context now = *caller;
-    struct user_function *former, *function;
-    now.arena = &routine->arena;
-    TRY(user_function_get(&now, key->oid, &former));
-    now.catalog = caller->present;
-    now.present = NULL;
-    TRY(user_functions_find(&now, &(struct function_search){.oid = key->oid}, &function));
-    if (function == NULL || !signatures_agree(former, function)) {
-        return load(caller, key, routine);
-    }
-    struct saved_context saved;
-    saved_context__save(caller->session, &saved);
-    saved_context__look_back(caller->session, now.catalog);
-    const enum status status = load(&now, key, routine);
-    saved_context__restore(caller->session, &saved);
-    return status;
-}
-
 /* A trigger function is kept once for each table, because its plans depend on the columns,
  * and once for each trigger that names transition tables. */
 static enum status
@@ -321,7 +280,7 @@ get_routine(struct sql_context *cx, const struct routine_key *key, struct routin
         routine = routine_new(session);
         routine->is_ascii = key->is_ascii;
         routine->table = key->table;
-        enum status status = (cx->present != NULL ? load_present : load)(cx, key, routine);
+        enum status status = load(cx, key, routine);
         if (status != STATUS_OK) {
             routine__unref(routine);
             return status;
