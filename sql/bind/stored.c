@@ -187,7 +187,7 @@ bind_index_trial(struct sql_context *cx, const struct table_def *table,
                  const struct index_def *index, struct row_check *check_out)
 {
     struct constraint_def *trial = arena_new(cx->arena, struct constraint_def);
-    trial->kind = CONSTRAINT_CHECK;
+    trial->kind = CONSTRAINT_INDEX_TRIAL;
     trial->name = index->name;
     trial->condition = stored_index_trial(cx->arena, index->expressions, index->condition);
     check_out->constraint = trial;

@@ -74,6 +74,7 @@ enum constraint_kind { /* pg_constraint.contype */
                        CONSTRAINT_INSERT_POLICY =
                            'a', /* never stored: row level security on new rows */
                        CONSTRAINT_UPDATE_POLICY = 'w',
+                       CONSTRAINT_INDEX_TRIAL = 'i', /* never stored: stored_index_trial() */
 };
 
 /* What happens to rows that refer to a key that goes (pg_constraint.confdeltype). */

@@ -428,6 +428,8 @@ struct row_writer {
     struct column_value *values; /* by column_no */
     /* The loaded row lacks a column that was added since, or has a value in a dropped one. */
     bool is_of_older_form;
+    struct slice loaded; /* the stored row of `source`; borrowed */
+    bool proposes;       /* it inserts for ON CONFLICT, so its row may never be stored */
     struct buf tuple;
     struct row_checks checks;
     struct triggers *triggers;        /* triggers.h; NULL: the table has none */
@@ -469,6 +471,10 @@ MUST_CHECK enum status row_writer__route(struct row_writer *writer, struct sql_c
  * one of writer->target, which is where it must be stored. */
 MUST_CHECK enum status row_writer__encode(struct row_writer *writer, struct sql_context *cx,
                                           struct slice *tuple_out);
+/* Calls the functions that the programs of its indexes lack, for the row that was encoded last.
+ * row_writer__encode() does so itself, unless the writer only proposes the row. */
+MUST_CHECK enum status row_writer__try_indexes(struct row_writer *writer,
+                                               struct sql_context *cx);
 /* WITH CHECK OPTION (44000), of the row that was encoded last, once it is written. */
 MUST_CHECK enum status row_writer__check_views(struct row_writer *writer,
                                                struct sql_context *cx);

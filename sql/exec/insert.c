@@ -26,6 +26,7 @@ insert_open(struct node *node)
     const struct table_def *table = node->plan->modify.table;
     row_writer__init(&insert->writer, table, &node->ex->arena);
     insert->writer.is_given = node->plan->modify.is_given;
+    insert->writer.proposes = node->plan->modify.conflict != NULL;
     row_writer__set_checks(&insert->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
     row_batch__init(&insert->rows, &insert->writer);

@@ -262,6 +262,7 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
         if (result.outcome == ROW_DONE) {
             *row_out = writer;
             target->ctid = ctid_of_result(&result);
+            TRY(row_writer__try_indexes(target, cx));
             return key_events__inserted(cx, target->table, result.row, tuple);
         }
         if (!plan->updates) {

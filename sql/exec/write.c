@@ -90,6 +90,7 @@ row_writer__load(struct row_writer *writer, struct slice tuple)
 enum status
 row_writer__load_from(struct row_writer *writer, struct object_id source, struct slice tuple)
 {
+    writer->loaded = tuple;
     if (source.v != writer->table->id.v) {
         return partition_router__load(writer->router, source, tuple);
     }
@@ -380,6 +381,48 @@ run_checks(struct row_writer *writer, struct sql_context *cx, unsigned first)
     return STATUS_OK;
 }
 
+static const struct row_writer *
+statement_writer(const struct row_writer *writer)
+{
+    return writer->routed_from != NULL ? writer->routed_from : writer;
+}
+
+/* Does the row replace one of the same table that has the same values where `px` reads? */
+static bool
+keeps_inputs(struct row_writer *writer, const struct px *px)
+{
+    const struct table_def *table = writer->table;
+    const struct row_writer *statement = statement_writer(writer);
+    if (!statement->updates || statement->source != table) {
+        return false;
+    }
+    struct column_value *old = arena_array(&writer->checks.scratch.arena, struct column_value,
+                                           table->column_count + 1);
+    table_decode_row(&table->storage, statement->loaded, table->column_count, old);
+    bool keeps = true;
+    for (unsigned s = 0; keeps && s < px->slot_count; s++) {
+        const struct column_value *was = &old[px->slots[s]],
+                                  *is = &writer->values[px->slots[s]];
+        keeps = was->is_null == is->is_null &&
+                (is->is_null || (was->form == is->form && slice_equal(was->bytes, is->bytes)));
+    }
+    return keeps;
+}
+
+enum status
+row_writer__try_indexes(struct row_writer *writer, struct sql_context *cx)
+{
+    for (unsigned i = 0; i < writer->checks.count; i++) {
+        const struct plan_check *check = &writer->checks.checks[i];
+        struct vector ignored;
+        if (check->constraint != NULL && check->constraint->kind == CONSTRAINT_INDEX_TRIAL &&
+            !keeps_inputs(writer, check->condition)) {
+            TRY(eval_check(writer, cx, check->condition, &ignored));
+        }
+    }
+    return STATUS_OK;
+}
+
 bool
 row_writer__generates(const struct row_writer *writer)
 {
@@ -489,6 +532,9 @@ check_and_encode(struct row_writer *writer, struct sql_context *cx, unsigned fir
     }
     TRY(run_checks(writer, cx, first_check));
     TRY(writer->router != NULL && !writer->updates ? check_bounds(writer, cx) : STATUS_OK);
+    if (writer->checks.count > 0 && !statement_writer(writer)->proposes) {
+        TRY(row_writer__try_indexes(writer, cx));
+    }
     buf_clear(&writer->tuple);
     tuple_encode(&writer->tuple, table->storage.kinds, writer->values, table->column_count);
     *tuple_out = buf_slice(&writer->tuple);

@@ -22,3 +22,35 @@ INSERT INTO parted VALUES (5);
 INSERT INTO parted VALUES (50);
 DROP TABLE t, parted;
 DROP FUNCTION fact;
+
+-- The function is not called for a row that keeps its inputs, or that ON CONFLICT does not insert.
+CREATE TABLE refused (n int);
+CREATE FUNCTION picky(int) RETURNS int IMMUTABLE LANGUAGE plpgsql
+  AS 'BEGIN IF EXISTS (SELECT FROM public.refused WHERE n = $1) THEN RAISE ''% is refused'', $1; END IF; RETURN $1; END';
+CREATE TABLE t (id int PRIMARY KEY, n int, note text, twice int GENERATED ALWAYS AS (n * 2) STORED);
+CREATE INDEX ON t (picky(twice));
+CREATE TABLE parted (id int PRIMARY KEY, n int, note text) PARTITION BY RANGE (id);
+CREATE TABLE low (note text, n int, id int NOT NULL);
+ALTER TABLE parted ATTACH PARTITION low FOR VALUES FROM (0) TO (10);
+CREATE TABLE high PARTITION OF parted DEFAULT;
+CREATE INDEX ON parted (picky(n));
+INSERT INTO t VALUES (1, 1), (2, 5);
+INSERT INTO parted VALUES (1, 2), (2, 5);
+INSERT INTO refused VALUES (2);
+UPDATE t SET note = 'a';
+UPDATE t SET note = 'b', n = n;
+UPDATE t SET n = 1;
+INSERT INTO t VALUES (2, 1) ON CONFLICT DO NOTHING;
+INSERT INTO t VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET note = 'c', n = excluded.n;
+INSERT INTO t VALUES (2, 1) ON CONFLICT (id) DO UPDATE SET n = excluded.n;
+INSERT INTO t VALUES (3, 1) ON CONFLICT DO NOTHING;
+MERGE INTO t USING (VALUES (1)) v (id) ON t.id = v.id WHEN MATCHED THEN UPDATE SET note = note || 'd';
+SELECT * FROM t ORDER BY id;
+UPDATE parted SET note = 'a', n = n;
+UPDATE parted SET n = 2;
+UPDATE parted SET id = 11 WHERE id = 1;
+INSERT INTO parted VALUES (2, 2) ON CONFLICT (id) DO UPDATE SET note = 'b';
+INSERT INTO parted VALUES (3, 2) ON CONFLICT (id) DO UPDATE SET note = 'b';
+SELECT * FROM parted ORDER BY id;
+DROP TABLE t, parted, refused;
+DROP FUNCTION picky;
