@@ -5,6 +5,7 @@
 #include "sql/bind/operator_steps.h"
 #include "sql/bind/query_steps.h"
 #include "sql/bind/show.h"
+#include "sql/bind/step_builder.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
@@ -12,6 +13,10 @@
 #include "sql/parse/escape_strings.h"
 
 #include <strings.h>
+
+#define PRIVILEGE_HINT                                                                         \
+    "The table's owner needs this privilege for a unique index. An existing index is "         \
+    "rebuilt within seconds after the GRANT."
 
 struct totals {
     unsigned size; /* operations of the result so far */
@@ -439,11 +444,14 @@ inline_calls(struct sql_context *cx, const struct table_def *table, struct expr 
     struct totals totals = {.status = STATUS_OK};
     if (copy_in(&(struct frame){.cx = cx, .totals = &totals}, expr, expr_out) != STATUS_OK) {
         cx->diag->position = 0; /* it would be one in a body */
-        if (omitted_out == NULL ||
-            strcmp(cx->diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
+        if (strcmp(cx->diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
             return totals.status;
         }
-        note_refusal(cx, &totals);
+        if (omitted_out != NULL) {
+            note_refusal(cx, &totals);
+        } else { /* only a row fails, because a restore grants privileges after its indexes */
+            *expr_out = step_failing_call(cx, expr->type, PRIVILEGE_HINT);
+        }
     }
     if (totals.refusal != NULL && omitted_out == NULL) {
         *cx->diag = *totals.refusal;

@@ -17,7 +17,8 @@
 /* Gives `expr` itself if it is NULL or calls no function of a user. Otherwise it appends the
  * result to `text` as a stored text over `table`.
  * If an IMMUTABLE function cannot be computed without a session, or a privilege is lacking, the
- * result is a NULL, and *omitted_out says why. If `omitted_out` is NULL, that is an error. */
+ * result is a NULL, and *omitted_out says why. If `omitted_out` is NULL, the first case is
+ * 0A000, and the second gives an expression that fails with 42501 for every row. */
 MUST_CHECK enum status inline_calls(struct sql_context *cx, const struct table_def *table,
                                     struct expr *expr, struct buf *text,
                                     const char **omitted_out, struct expr **expr_out);

@@ -5,14 +5,33 @@
 
 #define FIRST_VARIABLE (STEP_HEAD_COUNT + 1) /* among the arguments of the call */
 
+static void
+begin_call(struct step_builder *b, const struct type *result)
+{
+    b->call = step_new(b, STEP_CALL, 0);
+    b->call->type = result;
+    b->body = step_into(b, b->call, STEP_LIST, STEP_NO_LABEL);
+}
+
 void
 step_builder_init(struct step_builder *b, struct sql_context *cx,
                   const struct user_function *function)
 {
     *b = (struct step_builder){.cx = cx, .function = function};
-    b->call = step_new(b, STEP_CALL, 0);
-    b->call->type = function->func.result;
-    b->body = step_into(b, b->call, STEP_LIST, STEP_NO_LABEL);
+    begin_call(b, function->func.result);
+}
+
+struct expr *
+step_failing_call(struct sql_context *cx, const struct type *result, const char *hint)
+{
+    struct step_builder b = {.cx = cx};
+    begin_call(&b, result);
+    step_add(&b, b.body,
+             step_failure(&b, arena_strdup(cx->arena, cx->diag->sqlstate), hint,
+                          arena_strdup(cx->arena, cx->diag->message)));
+    (void)step_variable(&b, result);
+    diag_clear(cx->diag);
+    return b.call;
 }
 
 enum status

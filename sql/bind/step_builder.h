@@ -23,6 +23,9 @@ struct step_builder {
 
 void step_builder_init(struct step_builder *b, struct sql_context *cx,
                        const struct user_function *function);
+/* Takes the error out of cx->diag, and returns a whole call that raises it for every row. */
+struct expr *step_failing_call(struct sql_context *cx, const struct type *result,
+                               const char *hint);
 /* 0A000: "Its body has `what`." */
 enum status step_refuse(const struct step_builder *b, const char *what);
 

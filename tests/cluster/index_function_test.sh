@@ -68,6 +68,15 @@ wait_for 60 uses "$primary" "SELECT FROM singles WHERE early(n) = 1" by_early
 must "$P" "$(define twice 'SELECT n + n')"
 equal "a body that doubles" 54000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers ($(printf 'twice(%.0s' {1..40})n$(printf ')%.0s' {1..40}))")"
 
+say "a unique index that comes before the privileges of its function"
+must "$P" "CREATE ROLE keeper; CREATE SCHEMA hidden; CREATE FUNCTION hidden.half(int) RETURNS int IMMUTABLE RETURN \$1 / 2;
+           $(define wrapper 'BEGIN RETURN hidden.half(n); END' plpgsql);
+           CREATE TABLE restored (n int); ALTER TABLE restored OWNER TO keeper; CREATE UNIQUE INDEX by_half ON restored (wrapper(n))"
+equal "before the GRANT" 42501 "$(sqlstate_of "$P" "INSERT INTO restored VALUES (2)")"
+must "$P" "GRANT USAGE ON SCHEMA hidden TO keeper"
+wait_for 60 uses "$primary" "SELECT FROM restored WHERE wrapper(n) = 1" by_half
+equal "after the GRANT" 23505 "$(sqlstate_of "$P" "INSERT INTO restored VALUES (2), (3)")"
+
 say "loops, also endless ones"
 must "$P" "$(define inner_of 'DECLARE r int := 0; BEGIN FOR i IN 1..n LOOP r := r + 3; END LOOP; RETURN r; END' plpgsql)"
 for port in $(all_ports); do

@@ -21,7 +21,9 @@ CREATE TABLE parted (n int) PARTITION BY LIST (n);
 CREATE INDEX ON parted (turned(n));
 CREATE OR REPLACE FUNCTION turned(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN public.guarded($1); END';
 RESET ROLE;
+\set VERBOSITY terse
 CREATE UNIQUE INDEX ON filled (sly(n));
+\set VERBOSITY default
 CREATE INDEX ON filled (sly(n));
 CREATE INDEX ON empty (sly(n));
 CREATE TABLE of_superuser PARTITION OF parted DEFAULT;
@@ -32,6 +34,24 @@ RESET ROLE;
 REINDEX TABLE of_superuser;
 SET ROLE author;
 INSERT INTO parted VALUES (1);
+RESET ROLE;
+
+-- As in a restore, a unique index of an empty table may come before the privileges of its function.
+CREATE SCHEMA late;
+CREATE FUNCTION late.half(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 / 2';
+CREATE FUNCTION wrapper(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN late.half($1); END';
+CREATE TABLE restored (n int);
+ALTER TABLE restored OWNER TO author;
+CREATE UNIQUE INDEX ON restored (wrapper(n));
+CREATE UNIQUE INDEX ON restored (n) WHERE wrapper(n) > 0;
+SET ROLE author;
+DO 'BEGIN INSERT INTO restored VALUES (2); EXCEPTION WHEN insufficient_privilege THEN RAISE WARNING ''refused''; END';
+RESET ROLE;
+GRANT USAGE ON SCHEMA late TO author;
+REINDEX TABLE restored;
+SET ROLE author;
+INSERT INTO restored VALUES (2);
+INSERT INTO restored VALUES (3);
 RESET ROLE;
 
 -- The owner needs no privilege for the copy of a template.
