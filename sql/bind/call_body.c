@@ -70,7 +70,8 @@ call_body_value(struct sql_context *cx, const struct expr *call)
     const struct query *query = is_plain ? bind_body(&quiet, call, false) : NULL;
     struct binder b = {.cx = &quiet, .arena = quiet.arena};
     struct expr *value = NULL;
-    return query != NULL && query_is_one_expression(query) && !query_has_effects(query) &&
+    return query != NULL && query_is_one_expression(query) && query->where == NULL &&
+                   !query_has_effects(query) &&
                    bind__coerce(&b, query->targets[0].expr, result, -1, CAST_ASSIGNMENT, 0,
                                 &value) == STATUS_OK &&
                    value->type == call->type

@@ -13,7 +13,7 @@
 
 /* `call` is an EXPR_FUNC with a user_call. NULL: the body is not one such SELECT. */
 struct query *call_body(struct sql_context *cx, const struct expr *call);
-/* call_body() for a body without FROM and sub-queries, as a value of the result's type. */
+/* call_body() without FROM, WHERE and sub-queries, as a value of the result's type. */
 struct expr *call_body_value(struct sql_context *cx, const struct expr *call);
 /* By the number in call->args: the body is one expression that does not read the argument. That
  * body may have effects. */
