@@ -1,7 +1,8 @@
 /* bind_place.c: parts of columns as targets of UPDATE and INSERT: a[1], c.f, a[1].f, j['k'].
  *
  * An assignment to a part becomes an expression for the whole column. Several assignments to
- * one column wrap each other.
+ * one column wrap each other. A part of a part is set in a copy of the old one, whose read
+ * repeats operands of the assignment. If those are volatile, both calls get a `place_no`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +18,15 @@
 struct place_step {
     const struct ast_expr *ast;
     struct column_def of; /* what the step is applied to */
+    unsigned no;          /* from 1 */
     unsigned field_no;
+};
+
+/* What is assigned. */
+struct new_part {
+    struct scope *scope; /* of the subscripts */
+    struct expr *value;
+    bool is_deferred; /* the values are stand-ins, which volatile ones will overwrite */
 };
 
 bool
@@ -80,7 +89,8 @@ find_place(struct binder *b, const struct column_def *column, const struct ast_e
     struct place_step *step = arena_array(b->arena, struct place_step, count + 1);
     *out = (struct column_place){step, &step[count].of};
     for (; count > 0; ast = ast->args.items[0]) {
-        step[--count].ast = ast;
+        step[count - 1] = (struct place_step){.ast = ast, .no = count};
+        count--;
     }
     for (step->of = *column; step->ast != NULL; step++) {
         const struct type *type = step->of.type;
@@ -119,27 +129,36 @@ check_size(struct binder *b, const struct expr *expr)
 
 /* Where the new value of a field stands in *row_io; an earlier assignment may have made it. */
 static struct expr **
-field_slot(struct binder *b, struct expr **row_io, unsigned no)
+field_slot(struct binder *b, const struct place_step *step, bool is_deferred,
+           struct expr **row_io)
 {
+    const unsigned no = step->field_no;
     struct expr *at = *row_io;
     for (; expr_calls(at, "record_set_field"); at = at->args[0]) {
         if (at->args[1]->constant.u32 == no) {
             return &at->args[2];
         }
     }
-    struct expr *args[] = {*row_io, bind__int(b, no), bind__composite_field(b, at, no)};
+    /* The field of a volatile ROW(..) must be read from it, and not be computed again. */
+    const bool is_shared = step[1].ast != NULL && (is_deferred || expr__is_volatile(at));
+    struct expr *old = bind__composite_field(b, is_shared ? bind__null(b, at->type) : at, no);
+    struct expr *args[] = {*row_io, bind__int(b, no), old};
     *row_io = bind__syntax_call(b, "record_set_field", type_without_domain(at->type), 3, args);
+    if (is_shared) {
+        old->args[0] = at;
+        old->op.place_no = (*row_io)->op.place_no = step->no;
+    }
     return &(*row_io)->args[2];
 }
 
-/* Makes *whole_io the value that has `value` at the end of the steps. */
+/* Makes *whole_io the value that has the new part at the end of the steps. */
 static enum status
-assign(struct binder *b, struct scope *scope, const struct place_step *step, struct expr *value,
+assign(struct binder *b, const struct new_part *to, const struct place_step *step,
        struct expr **whole_io)
 {
-    struct expr *whole = *whole_io, *part = NULL;
+    struct expr *whole = *whole_io, *old = NULL;
     if (step->ast == NULL) {
-        *whole_io = value;
+        *whole_io = to->value;
         return STATUS_OK;
     }
     TRY(thread_check_stack(b->cx->diag));
@@ -148,13 +167,17 @@ assign(struct binder *b, struct scope *scope, const struct place_step *step, str
     }
     TRY(check_size(b, whole));
     if (step->ast->kind == AST_FIELD) {
-        TRY(assign(b, scope, step + 1, value, field_slot(b, &whole, step->field_no)));
+        TRY(assign(b, to, step + 1, field_slot(b, step, to->is_deferred, &whole)));
     } else {
         if (step[1].ast != NULL) {
-            TRY(bind__subscripts(b, scope, step->ast, whole, NULL, &part));
+            TRY(bind__subscripts(b, to->scope, step->ast, whole, NULL, &old));
         }
-        TRY(assign(b, scope, step + 1, value, &part));
-        TRY(bind__subscripts(b, scope, step->ast, whole, part, &whole));
+        struct expr *part = old;
+        TRY(assign(b, to, step + 1, &part));
+        TRY(bind__subscripts(b, to->scope, step->ast, whole, part, &whole));
+        if (old != NULL && (to->is_deferred || expr__is_volatile(old))) {
+            old->op.place_no = whole->op.place_no = step->no;
+        }
     }
     return bind__coerce(b, whole, step->of.type, -1, CAST_ASSIGNMENT, step->ast->position,
                         whole_io);
@@ -213,7 +236,8 @@ bind__set_part(struct binder *b, struct scope *scope, const struct ast_target *a
     }
     written__add(b, (struct written_note){.key = ast->expr, .expr = as_part});
     *expr_out = whole;
-    return assign(b, scope, place.steps, as_part, expr_out);
+    return assign(b, &(struct new_part){.scope = scope, .value = as_part}, place.steps,
+                  expr_out);
 }
 
 /* ---- INSERT ---- */
@@ -272,11 +296,15 @@ keep_parts(struct binder *b, struct scope *scope, const struct ast_insert *ast)
         struct expr *whole = bind__null(b, column->type);
         struct column_place place;
         TRY(find_place(b, column, ast->columns.items[i].place, &place));
-        TRY(assign(b, scope, place.steps, bind__null(b, place.part->type), &whole));
+        const struct new_part part = {.scope = scope, .value = bind__null(b, place.part->type)};
+        TRY(assign(b, &part, place.steps, &whole));
     }
     return STATUS_OK;
 }
 
+/* The values of the source are its columns to a query around it. But one row of VALUES with a
+ * volatile call takes the assignments itself, so that each value follows its subscripts. Until
+ * the end, stand-ins keep such values from counting for REPEATED_NODES_MAX. */
 enum status
 bind__join_insert(struct binder *b, struct scope *scope, const struct ast_insert *ast)
 {
@@ -288,17 +316,23 @@ bind__join_insert(struct binder *b, struct scope *scope, const struct ast_insert
         of_places.clause = CLAUSE_SET;
         return keep_parts(b, &of_places, ast);
     }
-    struct query *insert = scope->query, *source = bind__wrap(b, insert->source);
+    struct query *insert = scope->query;
+    const bool is_deferred = insert->has_values_row && query__is_volatile(insert->source);
+    struct query *source = is_deferred ? insert->source : bind__wrap(b, insert->source);
     struct scope inner = {
         .parent = scope, .query = source, .with = scope->with, .clause = CLAUSE_SET};
     const struct table_def *parts = insert->table;
+    struct expr **values = arena_array(b->arena, struct expr *, parts->column_count),
+                **stand_ins = arena_array(b->arena, struct expr *, parts->column_count);
     unsigned count = 0;
     insert->table = insert->ranges[0].table;
     insert->source = source;
     for (unsigned i = 0; i < parts->column_count; i++) {
         unsigned column_no = parts->columns[i].attribute_no - 1U, at = 0;
         const struct column_def *column = &insert->table->columns[column_no];
-        struct expr *value = source->targets[i].expr;
+        values[i] = source->targets[i].expr;
+        stand_ins[i] = is_deferred ? bind__null(b, values[i]->type) : values[i];
+        const struct new_part part = {&inner, stand_ins[i], is_deferred};
         struct column_place place;
         while (at < count && insert->insert_columns[at] != column_no) {
             at++;
@@ -308,7 +342,10 @@ bind__join_insert(struct binder *b, struct scope *scope, const struct ast_insert
             source->targets[at].expr = bind__null(b, column->type);
         }
         TRY(find_place(b, column, ast->columns.items[i].place, &place));
-        TRY(assign(b, &inner, place.steps, value, &source->targets[at].expr));
+        TRY(assign(b, &part, place.steps, &source->targets[at].expr));
+    }
+    for (unsigned i = 0; is_deferred && i < parts->column_count; i++) {
+        *stand_ins[i] = *values[i];
     }
     insert->insert_column_count = source->target_count = count;
     return STATUS_OK;

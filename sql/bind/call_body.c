@@ -89,15 +89,39 @@ note_read(void *is_ignored, struct expr *expr, unsigned depth)
     }
 }
 
+/* expr_visit_fn */
+static void
+note_mutable(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind != EXPR_PARAM && !expr__operation_is_immutable(expr);
+}
+
+/* Does PostgreSQL put this body in the place of a call that is not strict? */
+static bool
+replaces_call(const struct query *body, enum volatility declared)
+{
+    if (!query_is_one_expression(body) || body->where != NULL || body->distinct ||
+        body->sort_count > 0) {
+        return false;
+    }
+    bool is_mismarked = declared == VOLATILITY_STABLE && query__is_volatile(body);
+    if (declared == VOLATILITY_IMMUTABLE) {
+        query_walk(body, 0, note_mutable, &is_mismarked);
+    }
+    return !is_mismarked;
+}
+
 const bool *
 call_body_ignored_args(struct sql_context *cx, const struct expr *call)
 {
     struct sql_context quiet = *cx;
     quiet.diag = &(struct diag){0};
-    const struct query *query =
-        call->op.user_call->function->func.strict ? NULL : bind_body(&quiet, call, false);
+    quiet.trigger = NULL; /* a body without FROM reads nothing of it */
+    const struct func *func = &call->op.user_call->function->func;
+    const struct query *query = func->strict ? NULL : bind_body(&quiet, call, false);
     bool *is_ignored = arena_array(cx->arena, bool, FUNC_ARGS_MAX + 1);
-    if (query != NULL && query_is_one_expression(query)) {
+    if (query != NULL && replaces_call(query, func->volatility)) {
         memset(is_ignored + 1, true, call->arg_count - 1);
         query_walk(query, 0, note_read, is_ignored);
     }

@@ -392,6 +392,11 @@ replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_ou
         *searched = *expr;
         searched->op.has_operand = false;
         TRY(copy_in(frame, searched, expr_out));
+    } else if (expr->kind == EXPR_FUNC && expr->op.place_no != 0) {
+        struct expr *unshared = arena_new(frame->cx->arena, struct expr);
+        *unshared = *expr;
+        unshared->op.place_no = 0; /* no volatile call is left, so operands may be repeated */
+        TRY(copy_in(frame, unshared, expr_out));
     } else if (is_epoch_of_moment(frame, expr)) {
         TRY(epoch_in_utc(frame, expr, expr_out));
     } else if (expr->kind == EXPR_PARAM && frame->function != NULL) {

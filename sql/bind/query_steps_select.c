@@ -3,6 +3,7 @@
  * keeps the first of them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/dead_calls.h"
 #include "sql/bind/query_steps_internal.h"
 
 /* A column is an expression, so it is computed only where it is read. */
@@ -212,6 +213,7 @@ steps__query(struct step_scope *outer, struct expr *list, const struct query *qu
 {
     struct step_builder *b = outer->b;
     const unsigned label = ++b->label_count;
+    query = query_without_dead_sets(b->cx, query);
     struct step_scope s = {
         .b = b,
         .status = outer->status,

@@ -94,6 +94,9 @@ struct expr {
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
             unsigned added_count;  /* FUNC: last fields of a stored row that its text lacks */
+            /* FUNC: from 1 in a volatile assignment to a part, and in the read of that part in
+             * its value. The two must share their operands (plan/old_part.c). */
+            unsigned place_no;
             uint32_t field_collation; /* FUNC: that of the field that record_field selects */
             bool via_scalar;  /* FUNC: a scalar sub-query has made the row of record_field */
             bool has_operand; /* CASE x WHEN: each condition is x = args[1] */

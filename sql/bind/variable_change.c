@@ -9,7 +9,7 @@
 static enum variable_change
 change_of(const struct expr *call)
 {
-    if (call->kind != EXPR_FUNC || call->op.user_call != NULL) {
+    if (call->kind != EXPR_FUNC || call->op.user_call != NULL || call->op.place_no != 0) {
         return CHANGE_NONE;
     }
     return call->op.func->oid == TEXTCAT_OID        ? CHANGE_APPENDS_TEXT

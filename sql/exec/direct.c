@@ -34,8 +34,8 @@ is_pure_cast(const struct px *px)
 static bool
 is_pure(const struct px *px)
 {
-    bool is = px->subplan == NULL && px->user_function == NULL && is_pure_function(px->func) &&
-              (px->kind != EXPR_CAST || is_pure_cast(px)) &&
+    bool is = px->subplan == NULL && px->user_function == NULL && px->old_part == NULL &&
+              is_pure_function(px->func) && (px->kind != EXPR_CAST || is_pure_cast(px)) &&
               thread_check_stack(&(struct diag){0}) == STATUS_OK;
     for (unsigned i = 0; is && i < px->arg_count; i++) {
         is = px->args[i] == NULL || is_pure(px->args[i]);

@@ -112,6 +112,44 @@ px__call(struct execution *ex, const struct px *px, const struct func *func,
     return STATUS_OK;
 }
 
+struct batch
+px__widen_input(const struct px *px, const struct batch *in, struct arena *arena)
+{
+    struct batch wider = *in;
+    const unsigned kept = MIN(in->column_count, px->operand_slot);
+    wider.column_count = px->operand_slot + 1;
+    wider.columns = arena_array(arena, struct vector, wider.column_count);
+    if (kept > 0) {
+        memcpy(wider.columns, in->columns, kept * sizeof(*wider.columns));
+    }
+    return wider;
+}
+
+/* An assignment whose value reads the old part: see plan/old_part.c. */
+static enum status
+eval_assignment(struct execution *ex, const struct px *px, const struct batch *in,
+                struct arena *arena, struct vector *out)
+{
+    const struct px *old = px->old_part;
+    const unsigned count = px->arg_count,
+                   value_no = func_nth_argument(px->func, count, count - 1);
+    struct vector *args = arena_array(arena, struct vector, count);
+    for (unsigned i = 0; i + 1 < count; i++) {
+        const unsigned no = func_nth_argument(px->func, count, i);
+        TRY(px__eval(ex, px->args[no], in, arena, &args[no]));
+    }
+    struct batch wider = px__widen_input(px, in, arena);
+    struct vector *slot = &wider.columns[px->operand_slot];
+    *slot = args[0];
+    if (old != px->args[0]) {
+        args[1] = args[0]; /* the place of the value is still free */
+        TRY(px__call(ex, old, old->func, old->type, &args[1], count - 1, in->row_count, arena,
+                     slot));
+    }
+    TRY(px__eval(ex, px->args[value_no], &wider, arena, &args[value_no]));
+    return px__call(ex, px, px->func, px->type, args, count, in->row_count, arena, out);
+}
+
 static enum status
 eval_func(struct execution *ex, const struct px *px, const struct batch *in,
           struct arena *arena, struct vector *out)
@@ -243,7 +281,8 @@ eval_operation(struct execution *ex, const struct px *px, const struct batch *in
 {
     switch (px->kind) {
     case EXPR_FUNC:
-        return eval_func(ex, px, in, arena, out);
+        return UNLIKELY(px->old_part != NULL) ? eval_assignment(ex, px, in, arena, out)
+                                              : eval_func(ex, px, in, arena, out);
     case EXPR_CAST:
         return eval_cast(ex, px, in, arena, out);
     case EXPR_SUBQUERY:

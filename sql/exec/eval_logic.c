@@ -161,17 +161,7 @@ static enum status
 add_operand(struct execution *ex, const struct px *px, const struct batch *in,
             struct arena *arena, struct batch *out)
 {
-    if (in->column_count > px->operand_slot) {
-        return diag_fail(ex->cx->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
-                         "the operand of CASE has no place in a row of %u columns",
-                         in->column_count);
-    }
-    *out = *in;
-    out->column_count = px->operand_slot + 1;
-    out->columns = arena_array(arena, struct vector, out->column_count);
-    if (in->column_count > 0) {
-        memcpy(out->columns, in->columns, in->column_count * sizeof(*out->columns));
-    }
+    *out = px__widen_input(px, in, arena);
     return px__eval(ex, px->args[px->arg_count - 1], in, arena,
                     &out->columns[px->operand_slot]);
 }

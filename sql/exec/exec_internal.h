@@ -217,6 +217,9 @@ MUST_CHECK enum status px__eval(struct execution *ex, const struct px *px,
 MUST_CHECK enum status px__eval_rows(struct execution *ex, const struct px *px,
                                      const struct batch *in, const uint16_t *rows,
                                      unsigned count, struct arena *arena, struct vector *out);
+/* The input with room for the slot px->operand_slot. Columns of `in` from there on are left
+ * out: the layout of `px` lacks them, as that of a default does. */
+struct batch px__widen_input(const struct px *px, const struct batch *in, struct arena *arena);
 /* Each into its vector; those that are NULL are left out. */
 MUST_CHECK enum status px__eval_all(struct execution *ex, struct px *const *exprs,
                                     unsigned count, bool by_row, const struct batch *in,

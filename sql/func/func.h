@@ -71,6 +71,8 @@ enum func_flag {
     FUNC_ANY_THREAD = 1 << 7,
     /* Its second argument is an assigned value, which is computed after the subscripts. */
     FUNC_VALUE_LAST = 1 << 8,
+    /* It ends with pairs of a lower and an upper bound. All upper bounds are computed first. */
+    FUNC_UPPER_FIRST = 1 << 9,
 };
 /* A statement that calls a function with one of these runs on the primary. */
 #define FUNC_NEEDS_PRIMARY (FUNC_WRITES | FUNC_READS_SEQUENCE | FUNC_ON_PRIMARY)
@@ -107,7 +109,19 @@ struct func {
 static inline unsigned
 func_nth_argument(const struct func *func, unsigned count, unsigned n)
 {
-    return (func->flags & FUNC_VALUE_LAST) == 0 || n == 0 ? n : n + 1 < count ? n + 1 : 1;
+    if ((func->flags & (FUNC_VALUE_LAST | FUNC_UPPER_FIRST)) == 0 || n == 0) {
+        return n;
+    }
+    const unsigned value_count = (func->flags & FUNC_VALUE_LAST) != 0, no = n + value_count;
+    const unsigned first_bound = 2 + value_count; /* behind the bits of the given bounds */
+    if (no == count) {
+        return 1;
+    }
+    if ((func->flags & FUNC_UPPER_FIRST) == 0 || no < first_bound) {
+        return no;
+    }
+    const unsigned pair_count = (count - first_bound) / 2, nth = no - first_bound;
+    return first_bound + (nth < pair_count ? 2 * nth + 1 : 2 * (nth - pair_count));
 }
 
 /* Each call of an extension's function has an object of its own. NULL is fine. */

@@ -42,6 +42,7 @@ enum {
     ANY_ROLE = FUNC_ANY_ROLE,
     REPEATS = FUNC_REPEATS,
     VALUE_LAST = FUNC_VALUE_LAST,
+    UPPER_FIRST = FUNC_UPPER_FIRST,
 };
 
 #define FUNCTION_AS(variadic_, oid_, name_, result_, run_, volatility_, strict_, flags_,       \

@@ -295,6 +295,12 @@ to_expr(struct explainer *e, const struct px *px, const struct explain_row *row)
     }
     expr->args = arena_array(e->cx->arena, struct expr *, expr->arg_count + 1);
     for (unsigned i = 0; i < expr->arg_count; i++) {
+        const bool reads_part =
+            px->old_part != NULL &&
+            i == func_nth_argument(px->func, px->arg_count, px->arg_count - 1);
+        if (px->old_part != NULL) {
+            inner.rest = reads_part ? explain__scalar(e, px->old_part, row) : row->rest;
+        }
         expr->args[i] = to_expr(e, px->args[i], &inner);
     }
     return expr;

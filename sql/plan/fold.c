@@ -3,6 +3,7 @@
  * The plan keeps its constants as long as it is kept: a large one is left to the execution,
  * where the statement's memory bounds it.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/dead_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/types/array.h"
 
@@ -21,10 +22,16 @@ all_constant(const struct px *px)
 }
 
 static bool
+is_null_constant(const struct px *px)
+{
+    return px->kind == EXPR_CONST && px->constant.is_null;
+}
+
+static bool
 any_null(const struct px *px)
 {
     for (unsigned i = 0; i < px->arg_count; i++) {
-        if (px->args[i]->kind == EXPR_CONST && px->args[i]->constant.is_null) {
+        if (is_null_constant(px->args[i])) {
             return true;
         }
     }
@@ -149,6 +156,24 @@ plan__fold(struct sql_context *cx, struct px *px)
     px->constant = value;
     px->arg_count = px->slot_count = 0;
     px->is_safe = true;
+}
+
+void
+plan__fold_null(const struct expr *expr, struct px *px)
+{
+    bool is_null = false;
+    for (unsigned i = MIN(expr_strict_arg_count(expr), px->arg_count); !is_null && i > 0; i--) {
+        is_null = is_null_constant(px->args[i - 1]);
+    }
+    if (is_null) {
+        *px = (struct px){.kind = EXPR_CONST,
+                          .type = px->type,
+                          .typmod = px->typmod,
+                          .position = px->position,
+                          .physical = px->physical,
+                          .is_safe = true,
+                          .constant.is_null = true};
+    }
 }
 
 /* ---- for estimates ---- */

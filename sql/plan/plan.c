@@ -1,6 +1,7 @@
 /* plan.c: from a query to its operators: FROM, WHERE, groups, targets, order, limit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
+#include "sql/bind/dead_calls.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/plan/first_rows.h"
 #include "sql/plan/lateral_calls.h"
@@ -789,6 +790,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     plan__lock_fired(pl);
     pl->query = query__heed_unused_with(pl->cx->arena, pl->query);
     pl->query = plan__inline_functions(pl, pl->query);
+    pl->query = query_without_dead_sets(pl->cx, pl->query);
     TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));

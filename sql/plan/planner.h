@@ -245,6 +245,16 @@ bool plan__case_is_volatile(const struct expr *expr);
 MUST_CHECK enum status plan__case_parts(struct planner *pl, const struct expr *expr,
                                         const struct layout *layout, struct px *px);
 
+/* ---- old_part.c ---- */
+/* Is it an assignment whose value reads the old part from a slot? */
+bool plan__keeps_old_part(const struct expr *expr);
+/* Its arguments, and px->old_part. */
+MUST_CHECK enum status plan__assignment_parts(struct planner *pl, const struct expr *expr,
+                                              const struct layout *layout, struct px *px);
+/* For a call with a `place_no`: what reads that slot in its place, or else the call itself. */
+const struct expr *plan__read_old_part(struct planner *pl, const struct expr *expr,
+                                       const struct layout *layout);
+
 /* ---- set_calls.c ---- */
 /* Functions of the select list that give rows are called for each row of `rel`, and join its
  * columns. `is_wanted`, by target: only those in these targets; NULL: in all. */
@@ -257,6 +267,8 @@ MUST_CHECK enum status plan__function_scan(struct planner *pl, const struct rang
 /* ---- fold.c ---- */
 /* Constants in, a constant out, where that cannot fail. */
 void plan__fold(struct sql_context *cx, struct px *px);
+/* A strict call or a cast of a constant NULL becomes NULL, whatever else it would compute. */
+void plan__fold_null(const struct expr *expr, struct px *px);
 /* The present value of a constant, of arithmetic on integers or of a time such as
  * now() - '1 day'. It is for estimates only. False: it is unknown or NULL. */
 bool plan__present_value(struct sql_context *cx, const struct expr *expr,

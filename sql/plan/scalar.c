@@ -296,7 +296,8 @@ px_note_slots(struct arena *arena, struct px *px)
             while (at < px->slot_count && px->slots[at] != part->slots[s]) {
                 at++;
             }
-            bool is_own = px->has_operand && part->slots[s] == px->operand_slot;
+            bool is_own =
+                (px->has_operand || px->old_part != NULL) && part->slots[s] == px->operand_slot;
             if (at == px->slot_count && !is_own) {
                 px->slots[px->slot_count++] = part->slots[s];
             }
@@ -458,6 +459,24 @@ has_hashable_list(const struct px *px)
 }
 
 static enum status
+compile_arguments(struct planner *pl, const struct expr *expr, const struct layout *layout,
+                  struct px *px)
+{
+    px->arg_count = expr->arg_count;
+    px->args = arena_array(pl->cx->arena, struct px *, expr->arg_count + 1);
+    if (plan__case_is_volatile(expr)) {
+        return plan__case_parts(pl, expr, layout, px);
+    }
+    if (plan__keeps_old_part(expr)) {
+        return plan__assignment_parts(pl, expr, layout, px);
+    }
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        TRY(plan__scalar(pl, expr->args[i], layout, &px->args[i]));
+    }
+    return STATUS_OK;
+}
+
+static enum status
 compile_operation(struct planner *pl, const struct expr *expr, const struct layout *layout,
                   struct px **px_out)
 {
@@ -473,15 +492,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     if (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN) {
         TRY(plan__domain(pl, expr->op.domain, px));
     }
-    px->arg_count = expr->arg_count;
-    px->args = arena_array(pl->cx->arena, struct px *, expr->arg_count + 1);
-    bool has_operand = plan__case_is_volatile(expr);
-    if (has_operand) {
-        TRY(plan__case_parts(pl, expr, layout, px));
-    }
-    for (unsigned i = 0; !has_operand && i < expr->arg_count; i++) {
-        TRY(plan__scalar(pl, expr->args[i], layout, &px->args[i]));
-    }
+    TRY(compile_arguments(pl, expr, layout, px));
     if (expr_has_query(expr)) {
         TRY(compile_subquery(pl, expr, layout, px));
     }
@@ -489,6 +500,10 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     px->runs_routine = px->slot_count > 0 && (px->runs_routine || calls_routine(expr, px));
     plan__order_operands(px);
     plan__fold(pl->cx, px);
+    /* Key programs, which belong to no query, keep the form in which they are stored. */
+    if (pl->query != NULL || px->is_volatile) {
+        plan__fold_null(expr, px);
+    }
     if (pl->query != NULL && has_hashable_list(px)) {
         px->list_no = ++pl->plan->state_count;
     }
@@ -532,7 +547,9 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
     case EXPR_COLUMN:
         return compile_column(pl, expr, layout, px_out);
     default: {
-        const struct expr *body = plan__inline_call(pl, expr);
+        const struct expr *body = expr->kind == EXPR_FUNC && expr->op.place_no != 0
+                                      ? plan__read_old_part(pl, expr, layout)
+                                      : plan__inline_call(pl, expr);
         if (body != expr) {
             return plan__scalar(pl, body, layout, px_out);
         }

@@ -41,6 +41,9 @@ struct px {
     const struct aggregate *aggregate;         /* whose final function it calls; else NULL */
     struct cast cast;
     const struct px_domain *domain; /* of CAST_DOMAIN */
+    /* Of an assignment: what its value reads as `operand_slot`. It is args[0], or a call over
+     * the arguments other than the value. NULL: there is no such slot. */
+    const struct px *old_part;
     struct subplan *subplan;
     unsigned arg_count;
     struct px **args;

@@ -1,5 +1,6 @@
 /* fake_catalog.c: see fake_catalog.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/bind/fake_catalog.h"
+#include "sql/bind/bind.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/objects/extension.h"
@@ -323,5 +324,13 @@ securable_load(struct sql_context *cx, struct object_ref ref, struct securable *
     UNUSED(cx);
     UNUSED(ref);
     *out = (struct securable){.owner = BOOTSTRAP_ROLE};
+    return STATUS_OK;
+}
+
+enum status
+query_authorize(struct sql_context *cx, struct query *query)
+{
+    UNUSED(cx);
+    UNUSED(query);
     return STATUS_OK;
 }
