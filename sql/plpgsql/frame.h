@@ -87,8 +87,8 @@ void pl__set_system_columns(struct pl_frame *f, unsigned no,
 /* A row goes into one target of a row type, or field by field into a list of targets. */
 MUST_CHECK enum status pl__store_row(struct pl_frame *f, const struct pl_target *targets,
                                      struct typed_value row);
-/* Has ALTER given a field inside `type` another type in `now`, which has the same oid? */
-bool pl__has_retyped_field(const struct type *type, const struct type *now);
+/* Gives the version that the type has now, which may be later than that of the body. */
+MUST_CHECK enum status pl__renew_type(struct pl_frame *f, const struct type **type_io);
 /* After such a change, these convert the variable to `type`, or to its type as that is now. */
 MUST_CHECK enum status pl__convert_variable(struct pl_frame *f, unsigned no,
                                             const struct type *type);

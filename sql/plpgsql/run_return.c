@@ -8,20 +8,6 @@ function_of(const struct pl_frame *f)
     return f->call->routine->function;
 }
 
-/* The columns that a row of the result has. A `record` has none unless its call names them. */
-static unsigned
-result_columns(const struct pl_frame *f, const struct type_field **columns_out)
-{
-    const struct user_function *function = function_of(f);
-    const struct type *type = type_without_domain(function->func.result);
-    if (type != TYPE_RECORD) {
-        *columns_out = type->fields;
-        return type->field_count;
-    }
-    *columns_out = function->output_count > 1 ? function->outputs : function->columns;
-    return function->output_count > 1 ? function->output_count : function->column_count;
-}
-
 /* Unlike an assignment, a result is not converted field by field. */
 enum status
 pl__check_columns(struct pl_frame *f, struct typed_value row, const struct type_field *wanted,
@@ -48,6 +34,21 @@ pl__check_columns(struct pl_frame *f, struct typed_value row, const struct type_
                 "Number of returned columns (%u) does not match expected column count (%u).",
                 given, count);
     return STATUS_INVALID;
+}
+
+/* A `record` has no columns unless its parameters or its call name them. */
+static enum status
+check_result_row(struct pl_frame *f, struct typed_value row, const char *message)
+{
+    const struct user_function *function = function_of(f);
+    const struct type *type = type_without_domain(function->func.result);
+    if (type != TYPE_RECORD) {
+        TRY(pl__renew_type(f, &type));
+        return pl__check_columns(f, row, type->fields, type->field_count, message);
+    }
+    return function->output_count > 1
+               ? pl__check_columns(f, row, function->outputs, function->output_count, message)
+               : pl__check_columns(f, row, function->columns, function->column_count, message);
 }
 
 static enum status
@@ -101,7 +102,7 @@ give_outputs(struct pl_frame *f)
 static enum status
 give_expression(struct pl_frame *f, const struct pl_statement *s)
 {
-    const struct type_field *columns = NULL;
+    const struct user_function *function = function_of(f);
     struct typed_value value;
     bool is_next = s->kind == PL_RETURN_NEXT;
     TRY(pl__evaluate(f, s->sql, &value));
@@ -116,14 +117,14 @@ give_expression(struct pl_frame *f, const struct pl_statement *s)
     if (f->call->trigger != NULL) {
         return pl__give_trigger_row(f, value);
     }
-    unsigned count = gives_row ? result_columns(f, &columns) : 0;
-    const struct type *result = function_of(f)->func.result;
+    const bool has_columns = function->output_count > 1 || function->column_count > 0;
+    const struct type *result = function->func.result;
     /* Another version of the result's own type is converted by attribute numbers. */
-    if (gives_row && (result == TYPE_RECORD ? count > 0 : value.type->oid != result->oid)) {
-        TRY(pl__check_columns(
-            f, value, columns, count,
-            is_next ? "wrong record type supplied in RETURN NEXT"
-                    : "returned record type does not match expected record type"));
+    if (gives_row && (result == TYPE_RECORD ? has_columns : value.type->oid != result->oid)) {
+        TRY(check_result_row(f, value,
+                             is_next
+                                 ? "wrong record type supplied in RETURN NEXT"
+                                 : "returned record type does not match expected record type"));
     }
     f->casts_result = !is_next;
     enum status status = give(f, value);
@@ -148,11 +149,11 @@ pl__run_return(struct pl_frame *f, const struct pl_statement *s)
 static enum status
 check_query_row(struct pl_frame *f, struct typed_value row)
 {
-    const struct type_field only = {.type = function_of(f)->func.result}, *columns = &only;
-    unsigned count =
-        type_is_row(type_without_domain(only.type)) ? result_columns(f, &columns) : 1;
-    return pl__check_columns(f, row, columns, count,
-                             "structure of query does not match function result type");
+    const struct type_field only = {.type = function_of(f)->func.result};
+    const char *message = "structure of query does not match function result type";
+    return type_is_row(type_without_domain(only.type))
+               ? check_result_row(f, row, message)
+               : pl__check_columns(f, row, &only, 1, message);
 }
 
 /* pl_rows.take */

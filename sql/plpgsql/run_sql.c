@@ -84,7 +84,7 @@ find_retyped(const struct pl_frame *f, const struct pl_sql *sql, unsigned *no_ou
     const struct type *const *planned = sql->prepared->statements[0].params.types;
     for (unsigned i = 0; i < f->program->variable_count; i++) {
         if (planned[i] != f->types[i] && planned[i]->oid == f->types[i]->oid &&
-            pl__has_retyped_field(f->types[i], planned[i])) {
+            type_has_retyped_field(f->types[i], planned[i])) {
             *no_out = i;
             return true;
         }

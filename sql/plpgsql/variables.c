@@ -92,41 +92,27 @@ convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *t
     return record_finish(&builder, status, &f->scratch, &row_io->value.bytes, f->cx->diag);
 }
 
+enum status
+pl__renew_type(struct pl_frame *f, const struct type **type_io)
+{
+    if (f->cx->catalog == NULL || catalog_no(f) == f->call->routine->catalog) {
+        return STATUS_OK;
+    }
+    struct sql_context cx = *f->cx;
+    cx.arena = &f->scratch;
+    return bind_renew_type(&cx, type_io);
+}
+
 /* A row of another type fits by position to the fields that the type has now. It may have lost
  * some since the body was read. */
 static enum status
 fit_to_type(struct pl_frame *f, struct typed_value *row_io, const struct type *type)
 {
     const struct type *now = type;
-    if (type_without_domain(row_io->type)->oid != type->oid && f->cx->catalog != NULL &&
-        catalog_no(f) != f->call->routine->catalog) {
-        struct sql_context cx = *f->cx;
-        cx.arena = &f->scratch;
-        TRY(bind_renew_type(&cx, &now));
-    }
+    TRY(type_without_domain(row_io->type)->oid != type->oid ? pl__renew_type(f, &now)
+                                                            : STATUS_OK);
     TRY(now != type ? convert_row(f, row_io, now) : STATUS_OK);
     return convert_row(f, row_io, type);
-}
-
-bool
-pl__has_retyped_field(const struct type *type, const struct type *now)
-{
-    while (type != now && (type->base != NULL || type_is_array(type))) {
-        now = type->base != NULL ? now->base : now->element_type;
-        type = type->base != NULL ? type->base : type->element_type;
-    }
-    for (unsigned i = 0, k = 0; type != now && i < type->field_count; i++) {
-        const struct type_field *field = &type->fields[i];
-        while (k < now->field_count && now->fields[k].attribute_no < field->attribute_no) {
-            k++;
-        }
-        if (k < now->field_count && now->fields[k].attribute_no == field->attribute_no &&
-            (field->type->oid != now->fields[k].type->oid ||
-             pl__has_retyped_field(field->type, now->fields[k].type))) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* Values stay readable under other changes of their type, so only this one counts. */
@@ -139,7 +125,7 @@ follow_retyping(struct pl_frame *f, const struct type **type_io)
         struct sql_context cx = *f->cx;
         cx.arena = &f->scratch;
         TRY(bind_renew_type(&cx, &now));
-        *type_io = pl__has_retyped_field(*type_io, now) ? now : *type_io;
+        *type_io = type_has_retyped_field(*type_io, now) ? now : *type_io;
     }
     return STATUS_OK;
 }

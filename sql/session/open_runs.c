@@ -22,7 +22,8 @@ run__renew_present(struct sql_session *session, struct run *run)
     if (store_catalog_csn(session->cx.store) > seen_csn ||
         (catalog_has_changes(own) && catalog_number(own) != seen_number)) {
         catalog_unref(present);
-        run->cx.present = catalogs_present(session->engine->catalogs, session->transaction.txn);
+        run->cx.present = catalogs_present(session->engine->catalogs, session->transaction.txn,
+                                           catalog_has_changes(own));
         run->present_for = catalog_number(own);
     }
 }

@@ -291,6 +291,8 @@ type_is_row(const struct type *type)
 }
 /* Is it the type `oid`, or built from it through arrays, domains and fields? */
 bool type_contains(const struct type *type, uint32_t oid);
+/* Has ALTER given a field inside `type` another type in `now`, which has the same oid? */
+bool type_has_retyped_field(const struct type *type, const struct type *now);
 /* Is it a domain, or built from one? */
 bool type_contains_domain(const struct type *type);
 /* The range of an integer type. */

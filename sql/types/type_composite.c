@@ -49,3 +49,24 @@ type_contains(const struct type *type, uint32_t oid)
     }
     return found;
 }
+
+bool
+type_has_retyped_field(const struct type *type, const struct type *now)
+{
+    while (type != now && (type->base != NULL || type_is_array(type))) {
+        now = type->base != NULL ? now->base : now->element_type;
+        type = type->base != NULL ? type->base : type->element_type;
+    }
+    for (unsigned i = 0, k = 0; type != now && i < type->field_count; i++) {
+        const struct type_field *field = &type->fields[i];
+        while (k < now->field_count && now->fields[k].attribute_no < field->attribute_no) {
+            k++;
+        }
+        if (k < now->field_count && now->fields[k].attribute_no == field->attribute_no &&
+            (field->type->oid != now->fields[k].type->oid ||
+             type_has_retyped_field(field->type, now->fields[k].type))) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -182,12 +182,24 @@ catalogs_ahead(struct catalogs *catalogs, struct catalog *previous, struct csn c
 }
 
 struct catalog *
-catalogs_present(struct catalogs *catalogs, const struct txn *txn)
+catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_changes)
 {
     const struct snapshot now = txn_newest_snapshot(txn);
     struct catalog *catalog = catalogs_ahead(catalogs, NULL, now.csn);
     catalog->ahead_command = now.command;
+    catalog->has_own_present = has_own_changes;
     return catalog;
+}
+
+struct catalog *
+catalog_with_former_tables(struct catalog *present)
+{
+    if (present->has_own_present && present->former == NULL) {
+        present->former = catalogs_ahead(present->catalogs, NULL, present->ahead_csn);
+        present->former->ahead_command = present->ahead_command;
+        present->former->is_former = true;
+    }
+    return present->former;
 }
 
 struct csn
@@ -223,16 +235,18 @@ catalog__behind(const struct sql_context *cx)
 bool
 catalog__keeps_names(const struct sql_context *cx)
 {
-    return catalog__keeps_tables(cx) && txn_isolation(cx->txn) != ISOLATION_READ_COMMITTED;
+    return catalog__keeps_tables(cx) &&
+           (cx->catalog->is_former || txn_isolation(cx->txn) != ISOLATION_READ_COMMITTED);
 }
 
 bool
 catalog__keeps_tables(const struct sql_context *cx)
 {
-    if (cx->catalog->ahead_csn.v == 0 || txn_looks_at_newest(cx->txn)) {
+    if (cx->catalog->ahead_csn.v == 0 || cx->catalog->has_own_present ||
+        txn_looks_at_newest(cx->txn)) {
         return false;
     }
-    return txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
+    return cx->catalog->is_former || txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
            (cx->host != NULL && cx->host->is_primary != NULL &&
             !cx->host->is_primary(cx->host_arg));
 }
@@ -279,6 +293,7 @@ catalog_unref(struct catalog *catalog)
         catalog__free_facts(catalog);
         catalog_unref(catalog->shared);
         catalog_unref(catalog->behind);
+        catalog_unref(catalog->former);
         mutex_deinit(&catalog->mu);
         memory_free((void *)catalog->by_name);
         memory_free(catalog);

@@ -41,6 +41,9 @@ struct catalog {
     bool is_private;              /* of one transaction; not in catalogs->current */
     bool is_past;                 /* private: of a named snapshot */
     bool has_changes;             /* private: the transaction has changed definitions */
+    bool has_own_present;         /* private: see catalogs_present() */
+    bool is_former;               /* private: see catalog_with_former_tables() */
+    struct catalog *former;       /* the result of that function; a reference, or NULL */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */
@@ -100,9 +103,11 @@ void catalog__cached_free(struct cached_table *table);
 struct sql_context catalog__behind(const struct sql_context *cx);
 /* No lock of a replica holds the primary's definitions back. So there a table that was dropped
  * or reshaped since the snapshot stays as the snapshot has it. It also stays in READ COMMITTED,
- * which always reads the rows of its snapshot. False if the catalog is not ahead. */
+ * which reads the rows of its snapshot, unless the transaction has changed definitions itself.
+ * False if the catalog is not ahead. */
 bool catalog__keeps_tables(const struct sql_context *cx);
-/* Such a table also keeps its name, except in READ COMMITTED. */
+/* Such a table also keeps its name, except in READ COMMITTED (but see
+ * catalog_with_former_tables()). */
 bool catalog__keeps_names(const struct sql_context *cx);
 
 /* ---- load.c ---- */

@@ -621,6 +621,8 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
         status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : status;
         old->def.owner = newest->def.owner;
         catalog__cached_free(newest);
+    } else if (cx->catalog->is_former) {
+        keeps = false;
     }
     if (keeps && status == STATUS_OK) {
         *out = old;
@@ -660,19 +662,24 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
         return (only_reads ? load_for_reader : load_newest)(cx, index_id, keys, key_count, out);
     }
     *out = NULL;
-    if (index_id != CLASS_NAME_INDEX || catalog__keeps_names(cx)) {
+    if (index_id == CLASS_NAME_INDEX && cx->catalog->is_former) { /* a view, too */
+        struct sql_context behind = catalog__behind(cx);
+        TRY(load_as_seen(&behind, index_id, keys, key_count, out));
+    } else if (index_id != CLASS_NAME_INDEX || catalog__keeps_names(cx)) {
         TRY(load_kept(cx, index_id, keys, key_count, out));
+        if (*out != NULL) {
+            return STATUS_OK;
+        }
     }
-    if (*out == NULL &&
-        index_id == CLASS_NAME_INDEX) { /* the name may be new, and the table old */
-        TRY(load_as_seen(cx, index_id, keys, key_count, out));
+    if (index_id == CLASS_NAME_INDEX) { /* the name may be new, and the table old */
+        TRY(*out == NULL ? load_as_seen(cx, index_id, keys, key_count, out) : STATUS_OK);
         if (*out != NULL) {
             struct value id = value_oid((*out)->def.id.v);
             catalog__cached_free(*out);
             return load_by_key(cx, CLASS_OID_INDEX, &id, 1, out);
         }
     }
-    return *out != NULL ? STATUS_OK : load_newest(cx, index_id, keys, key_count, out);
+    return load_newest(cx, index_id, keys, key_count, out);
 }
 
 enum status

@@ -84,8 +84,15 @@ struct catalog *catalogs_private(struct catalogs *catalogs, struct catalog *prev
 /* The same for REPEATABLE READ, which reads definitions as of `csn`, later than its rows. */
 struct catalog *catalogs_ahead(struct catalogs *catalogs, struct catalog *previous,
                                struct csn csn);
-/* The definitions of now, with the transaction's own, for a query with an earlier snapshot. */
-struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *txn);
+/* The definitions of now, with the transaction's own, for a query with an earlier snapshot.
+ * The store shows a transaction its own changes at once. So if it has any, no table keeps the
+ * definition that it had in the snapshot. */
+struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *txn,
+                                 bool has_own_changes);
+/* Returns a catalog like `present` in which the relations that still exist have the names and
+ * the columns of the snapshot. It lives as long as `present`. NULL: `present` is no result of
+ * catalogs_present() with own changes. */
+struct catalog *catalog_with_former_tables(struct catalog *present);
 struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahead */
 /* The context reads the definitions that were committed up to this CSN. */
 struct csn catalog_seen_csn(const struct sql_context *cx);

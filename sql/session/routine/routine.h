@@ -29,8 +29,9 @@ struct routine {
     unsigned reference_count;
     struct arena arena;
     struct user_function *function; /* oid 0: a DO block */
-    uint32_t owner;                 /* of a SECURITY DEFINER routine; else 0 */
-    struct buf texts;               /* struct sql_prepared *, each a reference */
+    struct user_function *renewed; /* a copy with a later version of the result type; or NULL */
+    uint32_t owner;                /* of a SECURITY DEFINER routine; else 0 */
+    struct buf texts;              /* struct sql_prepared *, each a reference */
     size_t text_bytes;
     struct pl_program *program; /* NULL: the language is SQL, and the body is the only text */
     const struct extension_function *code; /* of a function in C, which has no texts */

@@ -2,6 +2,7 @@
  * the result.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
 
@@ -128,6 +129,78 @@ is_one_expression(const struct routine *routine)
            first->select.with.count == 0 && routine->function->kind == ROUTINE_FUNCTION;
 }
 
+static bool
+is_volatile(const struct routine_call *call)
+{
+    return call->routine->function->func.volatility == VOLATILITY_VOLATILE;
+}
+
+static void
+bind_for(struct compiled *compiled, const struct user_function *function)
+{
+    if (compiled->params.routine != function) {
+        compiled->params.routine = function;
+        plan_unit_unref(compiled->unit);
+        compiled->unit = NULL;
+    }
+}
+
+/* Under an open query, `SELECT *` gives the newest columns, so the result has them, too. The
+ * query finds its fields by their attribute numbers, unless one has got another type. */
+static enum status
+follow_result_type(struct routine_call *call, struct compiled *compiled)
+{
+    struct routine *routine = call->routine;
+    struct sql_context *cx = &call->session->cx;
+    const struct type *declared = routine->function->func.result, *now = declared;
+    if (catalog_number(cx->catalog) != routine->catalog) {
+        TRY(bind_renew_type(cx, &now));
+    }
+    if (now == declared || type_has_retyped_field(declared, now)) {
+        bind_for(compiled, routine->function);
+        return STATUS_OK;
+    }
+    if (routine->renewed == NULL || routine->renewed->func.result != now) {
+        routine->renewed = arena_new(&routine->arena, struct user_function);
+        *routine->renewed = *routine->function;
+        routine->renewed->func.result = now;
+    }
+    bind_for(compiled, routine->renewed);
+    return STATUS_OK;
+}
+
+static bool
+may_fit_former_tables(const struct diag *diag)
+{
+    return strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_TABLE) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_COLUMN) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_INVALID_FUNCTION_DEFINITION) == 0;
+}
+
+/* In PostgreSQL a function in SQL keeps its plan while the calling query is open. So if the
+ * transaction has changed a table in a way that the body does not fit, it uses the former one.
+ * The caller closes `query` in any case. */
+static enum status
+open_statement(struct routine_call *call, struct compiled *compiled,
+               struct routine_query *query)
+{
+    struct sql_session *session = call->session;
+    struct sql_prepared *body = body_of(call->routine);
+    const enum status status = routine_query__open(query, call, body, compiled, call->args);
+    if (status == STATUS_OK || is_volatile(call) || !may_fit_former_tables(session->cx.diag)) {
+        return status;
+    }
+    struct catalog *former = catalog_with_former_tables(session->cx.catalog);
+    if (former == NULL) {
+        return status;
+    }
+    routine_query__close(query);
+    diag_clear(session->cx.diag);
+    saved_context__look_back(session, former);
+    bind_for(compiled, call->routine->function);
+    return routine_query__open(query, call, body, compiled, call->args);
+}
+
 enum status
 routine_sql__run(struct routine_call *call)
 {
@@ -136,7 +209,10 @@ routine_sql__run(struct routine_call *call)
         struct compiled *compiled = &body->statements[i];
         struct routine_query query;
         call->statement_no = is_one_expression(call->routine) ? 0 : i + 1;
-        enum status status = routine_query__open(&query, call, body, compiled, call->args);
+        TRY(compiled->params.gives_result && !is_volatile(call)
+                ? follow_result_type(call, compiled)
+                : STATUS_OK);
+        enum status status = open_statement(call, compiled, &query);
         if (status == STATUS_OK && compiled->params.gives_result) {
             status = give_rows(call, &query);
         }

@@ -261,7 +261,7 @@ objects_table_read(struct txn *txn, struct object_id table)
 {
     const struct table_view *view =
         look(txn->store, txn, (struct xid){0}, VIEW_READ, &txn->views, table);
-    if (view != NULL && txn->isolation == ISOLATION_READ_COMMITTED) {
+    if (view != NULL && txn->left_tables.size == 0) {
         return view;
     }
     const enum view_mode mode =
