@@ -324,6 +324,9 @@ MUST_CHECK enum status table_renew(struct txn *txn, struct object_id table, stru
 /* If table_truncate() has replaced the rows since the snapshot, the rows that its transaction
  * wrote become visible to every snapshot that reads the newest generation. */
 void table_freeze_first_rows(struct txn *txn, struct object_id table);
+/* After table_truncate(): the rows that the transaction has written since become visible to
+ * its own earlier snapshots. */
+void table_freeze_own_rows(struct txn *txn, struct object_id table);
 /* A number for the table's newest generation that is committed or the transaction's own; 0: it
  * has none. Generations of one xid share a number. The commit gives them another one, which is
  * the same on every node. */

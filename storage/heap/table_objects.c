@@ -13,6 +13,7 @@
 #include "storage/store_room.h"
 #include "storage/store_shared.h"
 #include "storage/txn/objects/directory.h"
+#include "storage/txn/snapshot.h"
 #include "storage/txn/usage.h"
 
 #include <stdlib.h>
@@ -102,6 +103,15 @@ table_freeze_first_rows(struct txn *txn, struct object_id table)
         atomic_store(&first->body->frozen_csn, first->created_csn.v);
     }
     mutex_unlock(&store->objects.mu);
+}
+
+void
+table_freeze_own_rows(struct txn *txn, struct object_id table)
+{
+    const struct generation *newest = objects_table_write(txn, table)->table;
+    ASSERT(txn_is_mine(txn, newest->created_by));
+    newest->body->frozen_by = newest->created_by;
+    newest->body->frozen_command = txn_newest_snapshot(txn).command;
 }
 
 uint64_t

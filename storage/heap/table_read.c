@@ -75,19 +75,8 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
                 struct diag *diag)
 {
     const struct table_view *view = objects_table_read(txn, table);
-    *scan_out = NULL;
-    if (view == NULL) {
-        return no_table(diag, table);
-    }
-    if (objects_filled_later(txn, view->table)) {
-        UNUSED(diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "an open query cannot read a table that its transaction has rewritten "
-                         "since the query began"));
-        diag_hint(diag, "Run CLUSTER or ALTER TABLE before the query, or after its last row.");
-        return STATUS_UNSUPPORTED;
-    }
-    *scan_out = open_scan(txn, view->table);
-    return STATUS_OK;
+    *scan_out = view == NULL ? NULL : open_scan(txn, view->table);
+    return view == NULL ? no_table(diag, table) : STATUS_OK;
 }
 
 struct table_scan *

@@ -79,6 +79,9 @@ version_readable(const struct txn *txn, const struct body *body, const struct ve
     if (version_visible(txn, version)) {
         return true;
     }
+    if (UNLIKELY(body->frozen_command != 0) && body_froze_own_row(body, txn, version->cmin)) {
+        return (version->flags & VERSION_DEAD) == 0;
+    }
     const uint64_t frozen = atomic_load_explicit(&body->frozen_csn, memory_order_relaxed);
     if (LIKELY(frozen == 0) || frozen <= txn_snapshot_csn(txn).v ||
         (version->flags & VERSION_DEAD) != 0) {

@@ -58,6 +58,7 @@ struct view_cache {
     } views[VIEWS_CACHED];
     uint8_t hints[VIEW_HINTS]; /* by id and mode: where in `views` to look first */
     unsigned next;
+    struct table_view former; /* what objects__before_renewal() has returned last */
 };
 
 /* NULL: it has no view of the object in that mode. */
@@ -201,3 +202,10 @@ MUST_CHECK enum status txn__sleep_until_end(struct txn *txn, struct txn *owner,
  * is newer than the snapshot (`is_missing`), or after txn_leave_replaced_rows(). */
 bool txn__reads_newest(struct txn *txn, struct object_id id, bool is_missing);
 void txn__note_first_snapshot(struct txn *txn, bool is_imported); /* it is in txn->snapshot */
+
+/* Whether later commands have run since the one whose snapshot it reads through. */
+static inline bool
+txn__looks_back(const struct txn *txn)
+{
+    return txn->snapshot.command < txn->last_command;
+}

@@ -14,6 +14,7 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/types/array.h"
+#include "storage/txn/locks/locks.h"
 #include "storage/txn/snapshot.h"
 
 static const char *
@@ -511,6 +512,21 @@ has_columns_of(const struct table_def *old, const struct table_def *newest)
     return has;
 }
 
+/* A retry would not help a transaction that has changed the table itself. */
+static enum status
+report_unfit_rows(struct sql_context *cx, struct object_id table)
+{
+    if (!cx->catalog->has_own_present ||
+        !table_lock_held(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE)) {
+        return catalog__report_outdated(cx);
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "an open query cannot read a table that has been rewritten and has got "
+              "a new column since the query began");
+    diag_hint(cx->diag, "Run CLUSTER or ALTER TABLE before the query, or after its last row.");
+    return STATUS_UNSUPPORTED;
+}
+
 /* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If the transaction
  * loses them, or they do not fit the newest columns, it goes on with the new rows, which it
  * does not see. Rows that nobody meant to take from it, but that do not fit, are a conflict. */
@@ -526,7 +542,7 @@ check_old_rows(struct sql_context *cx, const struct table_def *newest)
     TRY(status);
     bool leaves = old == NULL || !has_columns_of(&old->def, newest);
     if (leaves && old != NULL && !txn_missed_truncation(cx->txn, newest->id)) {
-        status = catalog__report_outdated(cx);
+        status = report_unfit_rows(cx, newest->id);
         leaves = false;
     } else if (!leaves) {
         status = catalog__loses_rows(cx, &old->def, &leaves);

@@ -261,12 +261,12 @@ objects_table_read(struct txn *txn, struct object_id table)
 {
     const struct table_view *view =
         look(txn->store, txn, (struct xid){0}, VIEW_READ, &txn->views, table);
-    if (view != NULL && txn->left_tables.size == 0) {
-        return view;
+    if (view == NULL || txn->left_tables.size != 0) {
+        const enum view_mode mode =
+            txn__reads_newest(txn, table, view == NULL) ? VIEW_WRITE : VIEW_READ;
+        view = look(txn->store, txn, (struct xid){0}, mode, &txn->views, table);
     }
-    const enum view_mode mode =
-        txn__reads_newest(txn, table, view == NULL) ? VIEW_WRITE : VIEW_READ;
-    return look(txn->store, txn, (struct xid){0}, mode, &txn->views, table);
+    return txn__looks_back(txn) && view != NULL ? objects__before_renewal(txn, view) : view;
 }
 
 const struct table_view *

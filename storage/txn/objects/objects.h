@@ -69,6 +69,10 @@ struct body {
     _Atomic(uint64_t) committed_xid_end;
     /* tables: commits up to this CSN are visible here to every snapshot; not saved */
     _Atomic(uint64_t) frozen_csn;
+    /* tables: the transaction of this xid sees what it wrote here before this command through
+     * every snapshot; set before others can reach the body, and not saved */
+    struct xid frozen_by;
+    uint32_t frozen_command;
     uint64_t first_xid; /* the next xid when the body was created or loaded */
     /* tables: versions name xids below this by their CSN only; raised by vacuum */
     _Atomic(uint64_t) oldest_xid;
@@ -126,6 +130,9 @@ body_lacks_rows(const struct body *body)
 {
     return body->lacks_rows || (body_pieces(body) != NULL && body_pieces(body)->lacks_rows);
 }
+/* Whether table_freeze_own_rows() shows the transaction a version that its snapshot is too old
+ * for. `command` has written the version. */
+bool body_froze_own_row(const struct body *body, const struct txn *txn, uint32_t command);
 /* For a row whose id comes from the log. Call it before the row is written: a checkpoint may
  * come at any step. */
 void body_raise_row_mark(struct body *body, struct row_id row);
@@ -165,9 +172,9 @@ const struct table_view *objects_table_read(struct txn *txn, struct object_id ta
  * transaction just made. Inside the gate or under a table lock. */
 const struct table_view *objects_table_write(struct txn *txn, struct object_id table);
 struct generation *objects_index_read(struct txn *txn, struct object_id index);
-/* Whether a command of the transaction that its snapshot does not show has built this index, or
- * has renewed this table (table_renew()). Either lacks the versions that the snapshot sees. */
-bool objects_filled_later(struct txn *txn, const struct generation *generation);
+/* Whether a command of the transaction that its snapshot does not show has built this index. It
+ * lacks the versions that only the snapshot sees. */
+bool objects_filled_later(struct txn *txn, const struct generation *index);
 /* For apply: what the log says at this point, with what `xid` itself made. */
 const struct table_view *objects_table_apply(struct store *store, struct xid xid,
                                              struct object_id table);

@@ -26,6 +26,12 @@ struct generation *objects__newest(struct store *store, struct object_id id);
 struct generation *objects__copy(struct store *store, const struct generation *from,
                                  struct diag *diag);
 
+/* ---- own_generations.c ---- */
+/* `view` is of the transaction's cache. Returns it with the generation that has the rows of the
+ * snapshot, if a later command has renewed the table. */
+const struct table_view *objects__before_renewal(struct txn *txn,
+                                                 const struct table_view *view);
+
 /* ---- sequences.c ---- */
 void sequence_state_delete(struct sequence_state *state); /* NULL is fine */
 /* NULL: unreadable. */

@@ -277,7 +277,7 @@ function__with_set_clause__shows_and_keeps_its_path(void **state)
 }
 
 static void
-function__of_a_cursor_reads_a_clustered_table__0a000(void **state)
+function__of_a_cursor_reads_a_clustered_wider_table__0a000(void **state)
 {
     struct fixture *f = *state;
     expect_state(&f->a,
@@ -287,7 +287,8 @@ function__of_a_cursor_reads_a_clustered_table__0a000(void **state)
                  NULL);
     expect_block(&f->a,
                  "DECLARE c CURSOR FOR SELECT pick(i) FROM generate_series(1, 2) i; n int; "
-                 "BEGIN OPEN c; CLUSTER sorted USING sorted_pkey; FETCH c INTO n; END",
+                 "BEGIN OPEN c; CLUSTER sorted USING sorted_pkey; "
+                 "ALTER TABLE sorted ADD b int; FETCH c INTO n; END",
                  "0A000");
     expect_block(&f->a, "BEGIN CLUSTER sorted USING sorted_pkey; ASSERT pick(1) = 1; END",
                  NULL);
@@ -306,7 +307,7 @@ main(void)
         CASE(function__defines_within_a_scan__others_do_not_see_it),
         CASE(function__defines_what_its_caller_writes__55006),
         CASE(function__uses_a_table_being_altered__0a000),
-        CASE(function__of_a_cursor_reads_a_clustered_table__0a000),
+        CASE(function__of_a_cursor_reads_a_clustered_wider_table__0a000),
         CASE(function__fails_after_a_write__statement_fails),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
     };
