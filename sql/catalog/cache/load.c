@@ -601,8 +601,11 @@ static bool
 is_extended_by(struct sql_context *cx, const struct table_def *old,
                const struct table_def *newest)
 {
-    bool is = old->schema == newest->schema && strcmp(old->name, newest->name) == 0 &&
-              has_partitions_of(old->partitioning, newest->partitioning) &&
+    const bool keeps_place = old->schema == newest->schema &&
+                             strcmp(old->name, newest->name) == 0 &&
+                             has_partitions_of(old->partitioning, newest->partitioning);
+    /* Policies need the newest definition, and load_by_key() finds it by its former name. */
+    bool is = (keeps_place || (cx->catalog->is_former && newest->row_security)) &&
               (old->column_count == newest->column_count ||
                (old->column_count < newest->column_count &&
                 !txn_sees_replaced_rows(cx->txn, old->id)));
