@@ -81,11 +81,11 @@ call_body_value(struct sql_context *cx, const struct expr *call)
 
 /* expr_visit_fn */
 static void
-note_read(void *is_ignored, struct expr *expr, unsigned depth)
+count_read(void *counts, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
     if (expr->kind == EXPR_PARAM) {
-        ((bool *)is_ignored)[expr->param_no] = false;
+        ((unsigned *)counts)[expr->param_no]++;
     }
 }
 
@@ -97,19 +97,44 @@ note_mutable(void *found, struct expr *expr, unsigned depth)
     *(bool *)found |= expr->kind != EXPR_PARAM && !expr__operation_is_immutable(expr);
 }
 
+/* Is the one column of the body the result itself, and not a field of it or thrown away? */
+static bool
+is_whole_result(const struct expr *column, const struct type *result)
+{
+    if (result == TYPE_VOID) {
+        return column->type == TYPE_VOID;
+    }
+    return result != TYPE_RECORD && (!type_is_row(type_without_domain(result)) ||
+                                     type_is_row(type_without_domain(column->type)));
+}
+
 /* Does PostgreSQL put this body in the place of a call that is not strict? */
 static bool
-replaces_call(const struct query *body, enum volatility declared)
+replaces_call(const struct query *body, const struct func *func)
 {
     if (!query_is_one_expression(body) || body->where != NULL || body->distinct ||
-        body->sort_count > 0) {
+        body->sort_count > 0 || !is_whole_result(body->targets[0].expr, func->result)) {
         return false;
     }
-    bool is_mismarked = declared == VOLATILITY_STABLE && query__is_volatile(body);
-    if (declared == VOLATILITY_IMMUTABLE) {
+    bool is_mismarked = func->volatility == VOLATILITY_STABLE && query__is_volatile(body);
+    if (func->volatility == VOLATILITY_IMMUTABLE) {
         query_walk(body, 0, note_mutable, &is_mismarked);
     }
     return !is_mismarked;
+}
+
+/* The call stays if its body would compute a volatile or costly argument more than once. */
+static bool
+repeats_work(const struct expr *call, const unsigned *read_counts)
+{
+    bool repeats = false;
+    for (unsigned i = 1; !repeats && i < call->arg_count; i++) {
+        const struct expr *arg = call->args[i];
+        repeats =
+            read_counts[i] > 1 && (expr__is_volatile(arg) || expr__has_query_inside(arg) ||
+                                   expr_calls_user_function(arg));
+    }
+    return repeats;
 }
 
 const bool *
@@ -121,9 +146,14 @@ call_body_ignored_args(struct sql_context *cx, const struct expr *call)
     const struct func *func = &call->op.user_call->function->func;
     const struct query *query = func->strict ? NULL : bind_body(&quiet, call, false);
     bool *is_ignored = arena_array(cx->arena, bool, FUNC_ARGS_MAX + 1);
-    if (query != NULL && replaces_call(query, func->volatility)) {
-        memset(is_ignored + 1, true, call->arg_count - 1);
-        query_walk(query, 0, note_read, is_ignored);
+    if (query == NULL || !replaces_call(query, func)) {
+        return is_ignored;
+    }
+    unsigned *read_counts = arena_array(cx->arena, unsigned, FUNC_ARGS_MAX + 1);
+    query_walk(query, 0, count_read, read_counts);
+    const bool stays = repeats_work(call, read_counts);
+    for (unsigned i = 1; !stays && i < call->arg_count; i++) {
+        is_ignored[i] = read_counts[i] == 0;
     }
     return is_ignored;
 }

@@ -31,13 +31,10 @@ expr_strict_arg_count(const struct expr *expr)
 }
 
 static bool
-is_always_null(const struct expr *expr)
+is_subscript(const struct expr *expr)
 {
-    bool is = expr->kind == EXPR_CONST && expr->constant.is_null;
-    for (unsigned i = expr_strict_arg_count(expr); !is && i > 0; i--) {
-        is = is_always_null(expr->args[i - 1]);
-    }
-    return is;
+    return expr_calls(expr, "array_subscript") || expr_calls(expr, "array_slice") ||
+           expr_calls(expr, "name_subscript") || expr_calls(expr, "point_subscript");
 }
 
 /* Those of sub-queries do not count. */
@@ -49,6 +46,20 @@ has_set_call(const struct expr *expr)
         has = has_set_call(expr->args[i]);
     }
     return has;
+}
+
+/* Subscripts are folded only if all operands are constants, so their sets give rows. */
+static bool
+is_always_null(const struct expr *expr)
+{
+    if (is_subscript(expr) && has_set_call(expr)) {
+        return false;
+    }
+    bool is = expr->kind == EXPR_CONST && expr->constant.is_null;
+    for (unsigned i = expr_strict_arg_count(expr); !is && i > 0; i--) {
+        is = is_always_null(expr->args[i - 1]);
+    }
+    return is;
 }
 
 static struct expr *
