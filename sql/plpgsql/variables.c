@@ -115,9 +115,16 @@ fit_to_type(struct pl_frame *f, struct typed_value *row_io, const struct type *t
     return convert_row(f, row_io, type);
 }
 
-/* Values stay readable under other changes of their type, so only this one counts. */
+static unsigned
+last_attribute_no(const struct type *type)
+{
+    return type->field_count > 0 ? type->fields[type->field_count - 1].attribute_no : 0;
+}
+
+/* Only a field of another type, or a new field that needs room, makes a variable follow its
+ * type. Values stay readable under other changes. */
 static enum status
-follow_retyping(struct pl_frame *f, const struct type **type_io)
+follow_type(struct pl_frame *f, const struct type **type_io)
 {
     const struct type *now = *type_io;
     if (type_oid(now) >= CATALOG_OBJECT_ID_END && f->cx->catalog != NULL &&
@@ -125,7 +132,10 @@ follow_retyping(struct pl_frame *f, const struct type **type_io)
         struct sql_context cx = *f->cx;
         cx.arena = &f->scratch;
         TRY(bind_renew_type(&cx, &now));
-        *type_io = type_has_retyped_field(*type_io, now) ? now : *type_io;
+        if (last_attribute_no(now) > last_attribute_no(*type_io) ||
+            type_has_retyped_field(*type_io, now)) {
+            *type_io = now;
+        }
     }
     return STATUS_OK;
 }
@@ -316,7 +326,7 @@ enum status
 pl__renew_variable(struct pl_frame *f, unsigned no)
 {
     const struct type *now = f->types[no];
-    TRY(follow_retyping(f, &now));
+    TRY(follow_type(f, &now));
     return now == f->types[no] ? STATUS_OK : pl__convert_variable(f, no, now);
 }
 
@@ -366,7 +376,7 @@ set_value(struct pl_frame *f, const struct pl_variable *variable, struct typed_v
     }
     if (!variable->is_dynamic) {
         struct type_field declared = variable->declared;
-        TRY(follow_retyping(f, &declared.type));
+        TRY(follow_type(f, &declared.type));
         TRY(pl__cast(f, &value, &declared));
     } else if (is_record && !type_is_row(type_without_domain(value.type))) {
         if (value.value.is_null) {
