@@ -191,6 +191,12 @@ catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_
     return catalog;
 }
 
+bool
+catalog_is_own_present(const struct catalog *catalog)
+{
+    return catalog->has_own_present;
+}
+
 struct catalog *
 catalog_with_former_tables(struct catalog *present)
 {

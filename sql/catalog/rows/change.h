@@ -89,6 +89,7 @@ struct catalog *catalogs_ahead(struct catalogs *catalogs, struct catalog *previo
  * definition that it had in the snapshot. */
 struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *txn,
                                  bool has_own_changes);
+bool catalog_is_own_present(const struct catalog *catalog); /* made with `has_own_changes` */
 /* Returns a catalog like `present` in which the relations that still exist have the names and
  * the columns of the snapshot. It lives as long as `present`. NULL: `present` is no result of
  * catalogs_present() with own changes. */
