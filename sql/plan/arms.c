@@ -131,15 +131,7 @@ add_arms(struct arena *arena, const struct expr *expr, struct arms *arms)
             add_arms(arena, expr->args[i], arms);
         }
     } else if (expr->kind == EXPR_IN_LIST && !expr->op.negated) {
-        for (unsigned i = 1; i < expr->arg_count && arms->count <= KEYED_ARMS_MAX; i++) {
-            struct expr *equal = memcpy(arena_new(arena, struct expr), expr, sizeof(*expr));
-            equal->kind = EXPR_FUNC;
-            equal->arg_count = 2;
-            equal->args = arena_array(arena, struct expr *, 2);
-            equal->args[0] = expr->args[0];
-            equal->args[1] = expr->args[i];
-            add_arms(arena, equal, arms);
-        }
+        add_arms(arena, expr__list_as_or(arena, expr), arms);
     } else if (arms->count++ < KEYED_ARMS_MAX) {
         const struct expr *terms = expr__flatten(arena, expr, EXPR_AND);
         arms->list[arms->count - 1] = terms;

@@ -300,17 +300,18 @@ make_path(struct planner *pl, const struct path *path, const struct conjuncts *c
         *rel_out = *path->right;
         return STATUS_OK;
     }
-    struct rel left;
+    struct rel left, kept;
     struct conjunct *list = arena_array(pl->cx->arena, struct conjunct, MAX(conds->count, 1U));
     TRY(thread_check_stack(pl->cx->diag));
     TRY(make_path(pl, path->left, conds, &left));
+    TRY(path->kept != NULL ? make_path(pl, path->kept, conds, &kept) : STATUS_OK);
     unsigned later_count;
     const struct join_sides sides =
         path__sides(pl, conds, path->left, path->right, list, &later_count);
     struct join_request request = {
         .pl = pl,
         .left = &left,
-        .right = path->right,
+        .right = path->kept != NULL ? &kept : path->right,
         .kind = sides.kind,
         .conds = sides.conds,
         .count = sides.count,

@@ -246,9 +246,10 @@ pair_cost(const struct join_sides *sides)
 }
 
 static void
-price_loop(const struct join_sides *sides, bool depends, struct path *path)
+price_loop(const struct join_sides *sides, struct path *path)
 {
     const struct path *left = sides->left;
+    const bool depends = (sides->right->depends & left->mask) != 0;
     double again = depends ? sides->right->node->cost : 0;
     path->start = left->start + sides->right->node->cost;
     path->cost = left->cost + sides->right->node->cost + left->rows * again +
@@ -371,13 +372,9 @@ join_test(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
     return count;
 }
 
-unsigned
-path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
+struct path
+path__loop(const struct join_sides *sides)
 {
-    if (sides->right->test != NULL) {
-        return join_test(sides, ways_out);
-    }
-    unsigned count = 0;
     struct path path = {
         .mask = sides->left->mask | sides->right->mask,
         .hidden = sides->left->hidden,
@@ -387,9 +384,21 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
         .method = JOIN_BY_LOOP,
     };
     count_leaders(sides, &path);
+    price_loop(sides, &path);
+    return path;
+}
+
+unsigned
+path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
+{
+    if (sides->right->test != NULL) {
+        return join_test(sides, ways_out);
+    }
+    unsigned count = 0;
+    const struct path loop = path__loop(sides);
+    struct path path = loop;
     if ((sides->right->depends & sides->left->mask) != 0) {
-        price_loop(sides, true, &path);
-        ways_out[count++] = path;
+        ways_out[count++] = loop;
         return count;
     }
     if (price_index(sides, &path)) {
@@ -397,9 +406,7 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
     }
     bool needs_loop = !path__has_hash_key(sides) && sides->kind != JOIN_FULL;
     if (needs_loop || (sides->kind != JOIN_FULL && gives_one_row(sides->right->node))) {
-        path.method = JOIN_BY_LOOP;
-        price_loop(sides, false, &path);
-        ways_out[count++] = path;
+        ways_out[count++] = loop;
     }
     if (needs_loop) {
         return count;

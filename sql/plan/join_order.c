@@ -8,15 +8,22 @@
  * A set keeps two paths: the cheapest for all rows, and the one with the lowest price in the
  * end, which may be dearer but come in ORDER BY's order, or give its first rows early. Below a
  * LIMIT it also keeps the best one in that order, which may only pay by the later joins.
+ *
+ * Up to PARTS_FEW parts, such an ordered path may also take several parts at once, if no hash
+ * key links it to them: their join is the kept side of a loop.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/path.h"
 
 #define PARTS_FEW 6U
+/* The partners of a kept row may lie together, far from the start of the other side. So the
+ * loop pays for the way to the first kept row's, and at least this share of its whole cost. */
+#define KEPT_SHARE_LEAST 0.05
 
 struct best {
     bool found;
     struct path whole, priced;
-    struct path ordered; /* its field `ordered` is 0 if there is none */
+    struct path ordered;       /* its field `ordered` is 0 if there is none */
+    const struct rel *as_kept; /* the estimates of `whole`; NULL: no loop is to keep it */
 };
 
 /* Of conditions that make columns of one set equal the first is enough: on each side they are
@@ -230,6 +237,75 @@ count_result(const struct join_search *search)
     return path.rows;
 }
 
+/* Without a LIMIT, the small join can as well come first. With effects, another order would
+ * change for which rows they take place. */
+static bool
+may_keep_joins(const struct join_search *search)
+{
+    const struct query *query = search->pl->query;
+    bool is_keyless = false;
+    if (search->result_rows == 0 || search->count > PARTS_FEW || query->kind != QUERY_SELECT) {
+        return false;
+    }
+    for (unsigned i = 0; i < search->conds->count && !is_keyless; i++) {
+        const struct conjunct *cond = &search->conds->list[i];
+        is_keyless = !cond->placed && !plan__is_hashable(cond->expr) &&
+                     __builtin_popcountll(cond->mask) > 1;
+    }
+    return is_keyless && !query_has_effects(query);
+}
+
+/* A join is worth keeping if it drops rows: else its parts can as well be joined one by one. */
+static const struct rel *
+as_kept_side(const struct join_search *search, unsigned set, const struct path *path)
+{
+    double most_rows = 0;
+    for (; set != 0; set &= set - 1) {
+        const struct rel *part = &search->parts[__builtin_ctz(set)];
+        if (part->test != NULL || part->depends != 0) {
+            return NULL;
+        }
+        most_rows = MAX(most_rows, part->node->rows);
+    }
+    if (path->left == NULL || path->rows >= most_rows) {
+        return NULL;
+    }
+    struct rel *rel = arena_new(search->pl->cx->arena, struct rel);
+    rel->mask = path->mask;
+    rel->node = arena_new(search->pl->cx->arena, struct plan_node);
+    *rel->node =
+        (struct plan_node){.kind = PLAN_NEST_LOOP, .rows = path->rows, .cost = path->cost};
+    return rel;
+}
+
+static void
+join_kept(const struct join_search *search, const struct path *left, const struct best *kept,
+          struct best *best)
+{
+    unsigned later_count;
+    const struct join_sides sides = path__sides(search->pl, search->conds, left, kept->as_kept,
+                                                search->between, &later_count);
+    if (sides.count > 0 && !path__has_hash_key(&sides)) {
+        struct path path = path__loop(&sides);
+        path.kept = &kept->whole;
+        path.start = MAX(path.start, path.cost * MAX(1 / kept->whole.rows, KEPT_SHARE_LEAST));
+        keep_better(search, &path, best);
+    }
+}
+
+/* All subsets of `set` have their paths by now. */
+static void
+join_subsets(const struct join_search *search, struct best *sets, unsigned set)
+{
+    for (unsigned kept = (set - 1) & set; kept != 0; kept = (kept - 1) & set) {
+        const struct path *left = &sets[set & ~kept].ordered;
+        if (sets[kept].as_kept != NULL && left->ordered > 0) {
+            join_kept(search, left, &sets[kept], &sets[set]);
+        }
+    }
+    sets[set].as_kept = sets[set].found ? as_kept_side(search, set, &sets[set].whole) : NULL;
+}
+
 /* Sets of parts are numbers: a larger set has a larger number than its subsets. */
 static const struct path *
 search_all(const struct join_search *search)
@@ -241,7 +317,11 @@ search_all(const struct join_search *search)
             begin(search, i, &sets[1U << i]);
         }
     }
-    for (unsigned set = 1; set < set_count - 1; set++) {
+    const bool keeps_joins = may_keep_joins(search);
+    for (unsigned set = 1; set < set_count; set++) {
+        if (keeps_joins) {
+            join_subsets(search, sets, set);
+        }
         uint64_t next = sets[set].found ? next_parts(search, sets[set].whole.mask) : 0;
         for (unsigned i = 0; i < search->count; i++) {
             if ((next >> i & 1) != 0) {

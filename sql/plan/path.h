@@ -32,6 +32,7 @@ struct path {
     enum join_method method;
     const struct path *left; /* NULL: `right` by itself */
     const struct rel *right;
+    const struct path *kept; /* a join of parts, of which `right` has only the estimates */
     const struct rel *inner; /* JOIN_BY_PART: what runs in the place of `right` */
     double look_up; /* JOIN_BY_INDEX, JOIN_BY_PART: the cost of one run of the right side */
     const struct expr *asked; /* JOIN_BY_ASKING: the condition */
@@ -52,6 +53,8 @@ struct path path__of_rel(const struct rel *rel);
 /* All ways that there are; at least one. */
 #define JOIN_WAYS_MAX 4
 unsigned path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX]);
+/* The way by a plain loop. */
+struct path path__loop(const struct join_sides *sides);
 /* What the query pays in the end: with the sort that is still to do, and only for the rows that
  * LIMIT lets it read. */
 double path__price(const struct planner *pl, const struct path *path);

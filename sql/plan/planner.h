@@ -168,6 +168,8 @@ void conjuncts__add(struct planner *pl, struct conjuncts *list, const struct exp
 /* `inside`: as of a conjunct. */
 void conjuncts__add_inside(struct planner *pl, struct conjuncts *list, const struct expr *expr,
                            uint64_t inside);
+/* x IN (a, b) as x = a OR x = b. The arms share the node of x. */
+const struct expr *expr__list_as_or(struct arena *arena, const struct expr *list);
 uint64_t conjunct__mask(const struct expr *expr, uint64_t inside);
 
 /* ---- column_size.c ---- */

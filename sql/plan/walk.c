@@ -1,6 +1,9 @@
 /* walk.c: questions about expressions: what they read.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
+
+#define LISTED_ARMS_MAX 16U /* a longer IN stays a list */
 
 static void
 visit_mask(void *arg, struct expr *expr, unsigned depth)
@@ -140,6 +143,40 @@ or_as_list(struct planner *pl, const struct expr *expr)
     return list;
 }
 
+const struct expr *
+expr__list_as_or(struct arena *arena, const struct expr *list)
+{
+    struct expr *either = arena_new(arena, struct expr);
+    *either = (struct expr){
+        .kind = EXPR_OR, .type = TYPE_BOOL, .typmod = -1, .arg_count = list->arg_count - 1};
+    either->args = arena_array(arena, struct expr *, either->arg_count);
+    for (unsigned i = 0; i < either->arg_count; i++) {
+        struct expr *equal = memcpy(arena_new(arena, struct expr), list, sizeof(*list));
+        equal->kind = EXPR_FUNC;
+        equal->op.list_type = NULL;
+        equal->arg_count = 2;
+        equal->args = arena_array(arena, struct expr *, 2);
+        equal->args[0] = list->args[0];
+        equal->args[1] = list->args[i + 1];
+        either->args[i] = equal;
+    }
+    return either->arg_count > 1 ? either : either->args[0];
+}
+
+/* x IN (a, b) with columns of another table in its list. As an OR, it can use their indexes. */
+static bool
+lists_columns(const struct expr *expr)
+{
+    if (expr->kind != EXPR_IN_LIST || expr->op.negated ||
+        expr->arg_count > LISTED_ARMS_MAX + 1) {
+        return false;
+    }
+    const char *name = func_operator_name(expr->op.func);
+    return (expr__mask(expr) & ~expr__mask(expr->args[0])) != 0 && name != NULL &&
+           strcmp(name, "=") == 0 && !expr__is_costly(expr->args[0]) &&
+           !expr__is_volatile(expr) && !expr__has_query_inside(expr);
+}
+
 /* A condition of an anti join on its left side alone has to wait for the join. */
 uint64_t
 conjunct__mask(const struct expr *expr, uint64_t inside)
@@ -164,6 +201,8 @@ conjuncts__add_inside(struct planner *pl, struct conjuncts *list, const struct e
     }
     if (expr->kind == EXPR_OR) {
         expr = or_as_list(pl, expr);
+    } else if (lists_columns(expr)) {
+        expr = expr__list_as_or(pl->cx->arena, expr);
     }
     if (list->count == list->capacity) {
         list->capacity = MAX(8U, list->capacity * 2);
