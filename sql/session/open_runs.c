@@ -20,7 +20,7 @@ run__renew_present(struct sql_session *session, struct run *run)
     const uint64_t seen_csn = MAX(run->snapshot.csn.v, catalog_ahead_csn(used).v),
                    seen_number = present != NULL ? run->present_for : catalog_number(used);
     /* After ROLLBACK TO, `own` may have none of the changes that `present` shows. */
-    const bool had_changes = present != NULL && catalog_is_own_present(present);
+    const bool had_changes = catalog_is_own_present(present);
     if (store_catalog_csn(session->cx.store) > seen_csn ||
         ((had_changes || catalog_has_changes(own)) && catalog_number(own) != seen_number)) {
         catalog_unref(present);

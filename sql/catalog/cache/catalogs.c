@@ -194,18 +194,31 @@ catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_
 bool
 catalog_is_own_present(const struct catalog *catalog)
 {
-    return catalog->has_own_present;
+    return catalog != NULL && catalog->has_own_present;
 }
 
 struct catalog *
 catalog_with_former_tables(struct catalog *present)
 {
-    if (present->has_own_present && present->former == NULL) {
+    ASSERT(present->has_own_present);
+    if (present->former == NULL) {
         present->former = catalogs_ahead(present->catalogs, NULL, present->ahead_csn);
         present->former->ahead_command = present->ahead_command;
         present->former->is_former = true;
     }
     return present->former;
+}
+
+enum status
+catalog_is_newly_named(struct sql_context *cx, struct object_id relation, bool *is_out)
+{
+    struct sql_context behind = catalog__behind(cx);
+    const struct table_def *now, *before;
+    TRY(catalog_find_table_by_id(cx, relation, &now));
+    TRY(catalog_find_table_by_id(&behind, relation, &before));
+    *is_out = now != NULL && (before == NULL || before->schema != now->schema ||
+                              strcmp(before->name, now->name) != 0);
+    return STATUS_OK;
 }
 
 struct csn

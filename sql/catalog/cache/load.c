@@ -684,6 +684,9 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     if (index_id == CLASS_NAME_INDEX && cx->catalog->is_former) { /* a view, too */
         struct sql_context behind = catalog__behind(cx);
         TRY(load_as_seen(&behind, index_id, keys, key_count, out));
+        if (*out == NULL) { /* a new relation must not hide one in a later schema of the path */
+            return STATUS_OK;
+        }
     } else if (index_id != CLASS_NAME_INDEX || catalog__keeps_names(cx)) {
         TRY(load_kept(cx, index_id, keys, key_count, out));
         if (*out != NULL) {

@@ -89,11 +89,14 @@ struct catalog *catalogs_ahead(struct catalogs *catalogs, struct catalog *previo
  * definition that it had in the snapshot. */
 struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *txn,
                                  bool has_own_changes);
-bool catalog_is_own_present(const struct catalog *catalog); /* made with `has_own_changes` */
-/* Returns a catalog like `present` in which the relations that still exist have the names and
- * the columns of the snapshot. It lives as long as `present`. NULL: `present` is no result of
- * catalogs_present() with own changes. */
+/* Is it a result of catalogs_present() with `has_own_changes`? NULL is none. */
+bool catalog_is_own_present(const struct catalog *catalog);
+/* For such a catalog: returns one like it in which the relations that still exist have the
+ * names and the columns of the snapshot. It lives as long as `present`. */
 struct catalog *catalog_with_former_tables(struct catalog *present);
+/* Was the relation created or renamed since the snapshot? cx->catalog must be ahead of it. */
+MUST_CHECK enum status catalog_is_newly_named(struct sql_context *cx, struct object_id relation,
+                                              bool *is_out);
 struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahead */
 /* The context reads the definitions that were committed up to this CSN. */
 struct csn catalog_seen_csn(const struct sql_context *cx);

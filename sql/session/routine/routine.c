@@ -587,7 +587,11 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
         const struct settings *settings = &call->cx->session->settings;
         bool is_tracked = inner.routine->function->is_plpgsql ? settings->tracks_plpgsql
                                                               : settings->tracks_sql;
+        inner.is_repeated = call->aggregate == NULL && call->state != NULL;
         status = visit(call->cx, &inner, is_tracked ? run_tracked : run_body);
+        if (call->aggregate == NULL && !inner.uses_new_relations) {
+            call->state = call->cx; /* only a mark for the next call */
+        }
     }
     routine__unref(inner.routine);
     *result_out = inner.result;

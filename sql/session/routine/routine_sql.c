@@ -177,8 +177,19 @@ may_fit_former_tables(const struct diag *diag)
            strcmp(diag->sqlstate, SQLSTATE_INVALID_FUNCTION_DEFINITION) == 0;
 }
 
-/* In PostgreSQL a function in SQL keeps its plan while the calling query is open. So if the
- * transaction has changed a table in a way that the body does not fit, it uses the former one.
+static enum status
+find_new_relation(struct sql_context *cx, const struct plan *plan, bool *found_out)
+{
+    *found_out = false;
+    for (unsigned i = 0; !*found_out && plan_locked_object(plan, i).v != 0; i++) {
+        TRY(catalog_is_newly_named(cx, plan_locked_object(plan, i), found_out));
+    }
+    return STATUS_OK;
+}
+
+/* In PostgreSQL a function in SQL keeps its plan while the calling query is open. So it uses
+ * the former tables if the transaction has changed one in a way that the body does not fit, or
+ * if a name means another relation than in the query's earlier call.
  * The caller closes `query` in any case. */
 static enum status
 open_statement(struct routine_call *call, struct compiled *compiled,
@@ -187,13 +198,21 @@ open_statement(struct routine_call *call, struct compiled *compiled,
     struct sql_session *session = call->session;
     struct sql_prepared *body = body_of(call->routine);
     const enum status status = routine_query__open(query, call, body, compiled, call->args);
-    if (status == STATUS_OK || is_volatile(call) || !may_fit_former_tables(session->cx.diag)) {
+    if (is_volatile(call) || !catalog_is_own_present(session->cx.catalog)) {
+        return status;
+    }
+    if (status == STATUS_OK) {
+        bool is_new = false;
+        const struct plan_unit *unit = query->run.unit;
+        TRY(unit != NULL ? find_new_relation(&session->cx, unit->plan, &is_new) : STATUS_OK);
+        if (!is_new || !call->is_repeated) {
+            call->uses_new_relations |= is_new;
+            return STATUS_OK;
+        }
+    } else if (!may_fit_former_tables(session->cx.diag)) {
         return status;
     }
     struct catalog *former = catalog_with_former_tables(session->cx.catalog);
-    if (former == NULL) {
-        return status;
-    }
     routine_query__close(query);
     diag_clear(session->cx.diag);
     saved_context__look_back(session, former);
