@@ -336,8 +336,11 @@ void sql_read_admitted(struct sql_session *session, bool admitted);
 bool sql_commit_give_up(struct sql_session *session);
 /* Of the transaction that is being submitted. */
 void sql_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX]);
-/* Of the open block, by which its commit will go. False: it has written nothing so far. */
-bool sql_block_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX]);
+/* Of the open block, by which its commit will go. False: it has written nothing so far.
+ * `counts_cursors`: a new cursor WITH HOLD counts as a write, since its query may write at the
+ * commit. A block with a gtid is tied to the present term. */
+bool sql_block_gtid(struct sql_session *session, bool counts_cursors,
+                    char text_out[GTID_TEXT_MAX]);
 /* COPY FROM STDIN: any split of the input; SQL_COPY_IN again, or SQL_FAILED. */
 void sql_copy_data(struct sql_session *session, struct slice data, struct sql_sink *sink,
                    struct sql_result *result);

@@ -56,6 +56,8 @@ unsigned store_prefetch(struct store *store, const struct slice *entries, unsign
 uint64_t store_applied_index(struct store *store);
 uint64_t store_visible_csn(struct store *store); /* a snapshot taken now would have it */
 uint64_t store_applied_term(struct store *store);
+/* The applied entries are of `term`, or of the one that directly follows it in the log. */
+bool store_is_at_most_one_term_past(struct store *store, uint64_t term);
 int64_t
 store_applied_commit_time_us(struct store *store); /* of the newest applied transaction */
 /* Called with the store still consistent after each applied entry; for replies and views. */

@@ -236,6 +236,7 @@ move_tables(struct store *store, uint64_t index, uint64_t term)
         parts_drop(&store->parts, a->dropped_part);
     }
     store->applied_index = index;
+    store->former_term = term != store->applied_term ? store->applied_term : store->former_term;
     store->applied_term = term;
     if (a->commit_time_us != 0) {
         atomic_store(&store->applied_commit_time_us, a->commit_time_us);

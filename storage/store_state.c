@@ -32,6 +32,15 @@ store_applied_term(struct store *store)
     return term;
 }
 
+bool
+store_is_at_most_one_term_past(struct store *store, uint64_t term)
+{
+    mutex_lock(&store->state_mu);
+    const bool is = term != 0 && (term == store->applied_term || term == store->former_term);
+    mutex_unlock(&store->state_mu);
+    return is;
+}
+
 int64_t
 store_applied_commit_time_us(struct store *store)
 {

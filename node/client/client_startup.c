@@ -45,6 +45,7 @@ client_fail(struct client *client, const char *severity, const struct diag *diag
     if (fatal) {
         client_move(client, CLIENT_ON_FATAL);
     } else if (client->session != NULL) {
+        client->has_refused |= strcmp(diag->sqlstate, SQLSTATE_NOT_PRIMARY) == 0;
         sql_activity_error(client->session, diag);
         replay_note_error(client, diag);
     }

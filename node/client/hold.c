@@ -22,6 +22,7 @@
 #define NOBODY_IS_YOUNG INT64_MAX
 /* A client with one long statement after another must leave a restart its chance. */
 #define PAUSE_AFTER_LONG_WORK_NS (INT64_C(5000) * 1000 * 1000)
+#define IMAGE_SECONDS 2
 #define MOVES_SINCE RELEASE_NUMBER(0, 6, 1)
 
 bool
@@ -255,6 +256,8 @@ wake_clients(void *arg)
             client->missed_release = true;
         } else if (client->in.size > client->in_used) {
             lane_make_ready(lane, client);
+        } else {
+            client_heed_notifications(client); /* relay_must_pack() */
         }
     }
 }
@@ -296,16 +299,29 @@ hold_owes_image(const struct client *client)
 }
 
 bool
+hold_waits_no_longer(const struct client *client)
+{
+    return atomic_load(&client->frontend->hold.interrupts);
+}
+
+bool
 hold_ends_block(const struct client *client)
 {
-    return atomic_load(&client->frontend->hold.interrupts) &&
-           atomic_load(&client->unit_state) == UNIT_BETWEEN && client->state == CLIENT_IDLE;
+    return hold_waits_no_longer(client) && atomic_load(&client->unit_state) == UNIT_BETWEEN &&
+           client->state == CLIENT_IDLE;
+}
+
+static bool
+owes_router_image(const struct client *client)
+{
+    return client->keeps_told && hold_owes_image(client);
 }
 
 static bool
 delays_stop(const struct client *client)
 {
-    return is_in_transaction(client) || (client->keeps_told && hold_owes_image(client));
+    return owes_router_image(client) ||
+           (is_in_transaction(client) && !hold_waits_no_longer(client));
 }
 
 static bool
@@ -375,7 +391,14 @@ hold_drain_for_stop(struct frontend *frontend, double seconds)
 {
     atomic_store(&frontend->hold.stops, true);
     handover_thaw(frontend); /* the stop may have overtaken a restart */
-    return drain(frontend, true, seconds);
+    if (drain(frontend, true, seconds)) {
+        return true;
+    }
+    /* A block that has stayed here has kept its session from sending the image. */
+    atomic_store(&frontend->hold.interrupts, true);
+    hold_wake_clients(frontend);
+    UNUSED(drain(frontend, true, IMAGE_SECONDS));
+    return false;
 }
 
 bool

@@ -39,7 +39,7 @@ struct hold {
     _Atomic(int64_t)
         young_since_ns;       /* a block that stays goes on while held, if it is younger */
     _Atomic(bool) stops;      /* unset only when a restart goes back to waiting */
-    _Atomic(bool) interrupts; /* a restart waits no longer */
+    _Atomic(bool) interrupts; /* a stop or a restart waits no longer */
     _Atomic(bool) packs;      /* and this primary has no successor, so its sessions pack */
 };
 
@@ -68,6 +68,8 @@ void hold_note_step(struct client *client);
 bool hold_owes_image(const struct client *client);
 /* Any thread: it serves a router, and has temporary tables, held cursors or advisory locks. */
 bool hold_keeps_for_router(const struct client *client);
+/* Any thread: a stop or a restart has given up waiting for open transactions. */
+bool hold_waits_no_longer(const struct client *client);
 /* A restart is about to hand this client over, so a block of its session here ends anyway. */
 bool hold_ends_block(const struct client *client);
 void hold_lane_init(struct lane *lane);

@@ -166,6 +166,6 @@ void relay_resume(struct client *client, struct slice description);
 
 /* The session has temporary objects or held cursors of a term that has ended, and is at a point
  * where relay_pack() can take them out. That returns false if it has ended the session. */
-bool relay_must_pack(const struct client *client);
+bool relay_must_pack(struct client *client);
 bool relay_pack(struct client *client);
 bool relay_note_term_end(void *client); /* sql_session_options.term_ended */

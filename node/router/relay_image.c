@@ -35,7 +35,7 @@ relay_note_term_end(void *client)
 }
 
 bool
-relay_must_pack(const struct client *client)
+relay_must_pack(struct client *client)
 {
     if (client->session == NULL || !sql_must_pack(client->session) ||
         !sessions_may_move(client->services)) {
@@ -43,6 +43,9 @@ relay_must_pack(const struct client *client)
     }
     if (!client->is_relayed) {
         return client_is_at_rest(client) || hold_ends_block(client);
+    }
+    if (relay__serves_stay(client) && !hold_waits_no_longer(client)) {
+        return false;
     }
     return client->state == CLIENT_IDLE
                ? client->at_unit_end || client->at_flush

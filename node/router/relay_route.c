@@ -288,10 +288,12 @@ relay_takes(struct client *client, const struct wire_message *message)
     char type = message->type;
     if (client->is_relayed) {
         /* Packing the image has ended the transaction and closed the portals without an error.
-         * So no later message may succeed that would rely on them, least of all a Sync. */
+         * So no later message may succeed that would rely on them, least of all a Sync.
+         * Locks that have left do not come back to this session if its node leads again. */
+        const bool serves = primary && !sql_locks_are_away(client->session);
         return client->state == CLIENT_IDLE &&
                (client->has_sent_image ? type != '\0' && strchr("QFPBDES", type) != NULL
-                                       : !primary && refuse_as_replica(client, message));
+                                       : !serves && refuse_as_replica(client, message));
     }
     bool there = relay_in_block(client) || block_is_there(client);
     bool stays =
@@ -794,8 +796,9 @@ tell_block_gtid(struct client *client)
     if (status != SQL_TXN_BLOCK) {
         return;
     }
-    if (!sql_block_gtid(client->session, gtid) && commit_must_run(client->session) &&
-        sessions_may_move(client->services)) {
+    const bool names_commits = client->router_repeats && sessions_may_move(client->services);
+    if (!sql_block_gtid(client->session, !names_commits, gtid) &&
+        commit_must_run(client->session) && sessions_may_move(client->services)) {
         snprintf(gtid, sizeof(gtid), GTID_UNCHECKED);
     }
     if (strcmp(gtid, client->gtid_told) != 0) {

@@ -5,6 +5,9 @@
  * although another node leads. The first write or row lock is refused like any other on a
  * replica, which is a loss of the block: replay.c runs it again on the primary.
  *
+ * The session sends its temporary objects and held cursors only when the block has ended or is
+ * lost, or when its node waits for it no longer (relay_image.c).
+ *
  * The former primary runs nothing behind the end of the block, and a unit cannot run again once
  * it has committed. So the router marks a unit that goes on behind that end, and it is refused
  * as a whole.
@@ -37,7 +40,7 @@ relay_tell_stay(struct client *client)
 bool
 relay__serves_stay(struct client *client)
 {
-    return client->stays_told && sql_block_may_read_on(client->session);
+    return client->stays_told && !client->has_refused && sql_block_may_read_on(client->session);
 }
 
 bool

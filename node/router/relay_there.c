@@ -102,7 +102,8 @@ block_goes_on(struct client *client, const struct attempt *attempt, unsigned sai
 /* ---- to and fro ---- */
 
 /* The gtid of a block tells only the outcome of a COMMIT that is a unit by itself. Outside a
- * block a part may commit, too: a CALL does, and so does a statement like VACUUM. */
+ * block a part may commit, too: a CALL does, and so does a statement like VACUUM. A block
+ * without a gtid may write at its COMMIT if it has a new cursor WITH HOLD. */
 static bool
 needs_name(struct relay *relay, const struct attempt *attempt)
 {
@@ -111,6 +112,7 @@ needs_name(struct relay *relay, const struct attempt *attempt)
     }
     return attempt->block == SQL_TXN_IDLE ||
            ((attempt->goes_on || attempt->is_part ||
+             (relay->changes_session && strcmp(relay->gtid, GTID_UNCHECKED) == 0) ||
              relay__may_have_several(relay, attempt->unit)) &&
             may_commit(attempt, relay__unit_says(relay->client, attempt->unit)));
 }

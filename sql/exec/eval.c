@@ -65,6 +65,14 @@ note_unrepeatable(struct sql_context *cx)
     }
 }
 
+static void
+note_effect(struct sql_context *cx)
+{
+    if (cx->session_hooks != NULL && cx->session_hooks->note_effect != NULL) {
+        cx->session_hooks->note_effect(cx);
+    }
+}
+
 enum status
 px__run(struct execution *ex, const struct px *px, const struct func *func,
         const struct vector *args, unsigned arg_count, unsigned rows, struct arena *arena,
@@ -106,6 +114,9 @@ px__call(struct execution *ex, const struct px *px, const struct func *func,
     }
     if (func->volatility == VOLATILITY_VOLATILE && (func->flags & FUNC_REPEATS) == 0) {
         note_unrepeatable(ex->cx);
+    }
+    if (UNLIKELY((func->flags & FUNC_NEEDS_PRIMARY) != 0)) {
+        note_effect(ex->cx);
     }
     TRY(px__run(ex, px, func, args, arg_count, rows, arena, out));
     out->is_constant = once;

@@ -116,6 +116,9 @@ MUST_CHECK enum status advisory_check_transaction(struct sql_session *session,
                                                   struct diag *diag);
 /* The same for a transaction that commits without an entry, by asking a majority. */
 MUST_CHECK enum status advisory_confirm_block(struct sql_session *session, struct diag *diag);
+/* Nobody else can have got the session's own locks: they are held in the term that this node
+ * leads, or it has handed them to the present primary. */
+bool advisory_locks_are_safe(struct sql_session *session);
 void advisory_release_session(struct sql_session *session);
 /* Apply thread: the body of a commit message with FORFEIT_MARK, or with STAMP_MARK. */
 void advisory_hear_forfeits(struct sql_engine *engine, struct reader *in);

@@ -179,7 +179,7 @@ sql_locks_thaw(struct sql_engine *engine)
     mutex_unlock(&engine->advisory.mu);
 }
 
-/* A relayed session keeps its locks here, and so it ends: its router opens another one. */
+/* A relayed session never gets its locks back: its router claims them for another one. */
 static void
 send_away(struct sql_engine *engine)
 {
@@ -190,8 +190,7 @@ send_away(struct sql_engine *engine)
         LIST_EACH(it, &LIST_ITEM(link, struct advisory_lock, link)->holds)
         {
             const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
-            if (!hold->of_transaction && hold->owner->node_id == engine->options.origin &&
-                !atomic_exchange(&hold->owner->is_away, true)) {
+            if (!hold->of_transaction && !atomic_exchange(&hold->owner->is_away, true)) {
                 hold->owner->walk_next = leaving;
                 leaving = hold->owner;
             }
@@ -355,6 +354,22 @@ bool
 sql_locks_are_away(const struct sql_session *session)
 {
     return atomic_load(&session->advisory.is_away);
+}
+
+/* A former primary cannot tell whether a later change has kept the reservation. */
+bool
+advisory_locks_are_safe(struct sql_session *session)
+{
+    struct advisory_locks *locks = &session->engine->advisory;
+    if (sql_lock_stamp(session) == 0) {
+        return true;
+    }
+    mutex_lock(&locks->mu);
+    const uint64_t term = session->advisory.session_term;
+    const bool is_away = sql_locks_are_away(session),
+               are_here = !is_away && locks->term != 0 && term == locks->term;
+    mutex_unlock(&locks->mu);
+    return are_here || (is_away && store_is_at_most_one_term_past(session->cx.store, term));
 }
 
 void

@@ -11,6 +11,7 @@
  *   'G'  see superuser_settings.c
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/inline_calls.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/session/portal.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
@@ -479,15 +480,39 @@ sql_block_may_stay(const struct sql_session *session)
            sql_lock_stamp(session) == 0 && !temporary_used(&session->cx);
 }
 
-/* Only the primary can check the reads of SERIALIZABLE against the writers. What the session
- * has beside its block must reach the next primary, and moves only between transactions. */
+/* The session's temporary objects and held cursors stay with the block. Its advisory locks are
+ * reserved on the next primary meanwhile. */
 bool
 sql_block_may_read_on(struct sql_session *session)
 {
     const struct session_transaction *transaction = &session->transaction;
     return (transaction->block == BLOCK_OPEN || transaction->block == BLOCK_FAILED) &&
-           has_only_read(session) && !txn_is_serializable(transaction->txn) &&
-           sql_lock_stamp(session) == 0 && !sql_session_keeps(session);
+           has_only_read(session) && advisory_locks_are_safe(session);
+}
+
+static enum status
+refuse_stay(struct diag *diag)
+{
+    diag_clear(diag);
+    return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not finish the transaction: the primary has changed");
+}
+
+/* Later primaries do not know what the temporary objects need until they have them. */
+enum status
+session__check_stay(struct sql_session *session, struct diag *diag)
+{
+    if (UNLIKELY(sql_locks_are_away(session)) && session->transaction.block == BLOCK_OPEN &&
+        session->transaction.has_read && !advisory_locks_are_safe(session)) {
+        return refuse_stay(diag);
+    }
+    if (LIKELY(!temporary_used(&session->cx)) || !sql_must_pack(session)) {
+        return STATUS_OK;
+    }
+    struct sql_context cx = session->cx;
+    cx.diag = diag;
+    const enum status status = references_check_unpacked(&cx);
+    return status == STATUS_NOT_FOUND ? refuse_stay(diag) : status;
 }
 
 bool
@@ -534,32 +559,66 @@ sql_has_read_in_pipeline(const struct sql_session *session)
     return session->transaction.block == BLOCK_IMPLICIT && has_only_read(session);
 }
 
-bool
-session__read_outlasts_primary(struct sql_session *session, const struct run *run)
+/* As far as is known before its step. The functions that it calls may still write. */
+static bool
+is_read(const struct run *run)
 {
-    const struct ast_statement *ast = run->compiled->ast;
-    if ((ast->kind != AST_SELECT && ast->kind != AST_COPY && ast->kind != AST_FETCH) ||
-        run->prepared->needs_primary || (run->unit != NULL && !run->unit->query->reads_only) ||
-        (session->activity.router_id != 0 && sql_lock_stamp(session) != 0)) {
-        return false;
-    }
+    const enum ast_statement_kind kind = run->compiled->ast->kind;
+    return (kind == AST_SELECT || kind == AST_COPY || kind == AST_FETCH ||
+            kind == AST_EXPLAIN) &&
+           !run->prepared->needs_primary && (run->unit == NULL || run->unit->query->reads_only);
+}
+
+static bool
+reader_outlasts_primary(struct sql_session *session)
+{
     switch (session->transaction.block) {
     case BLOCK_NONE:
-        return !session->settings.serializable;
+        return true;
     case BLOCK_IMPLICIT:
-        return has_only_read(session) && !txn_is_serializable(session->transaction.txn);
+        return has_only_read(session);
     default:
-        return sql_block_may_stay(session) || sql_block_may_read_on(session) ||
-               block_may_move(session, true);
+        return sql_block_may_read_on(session) || block_may_move(session, true);
     }
+}
+
+static void
+note_reading(struct sql_session *session, bool only_reads)
+{
+    atomic_store_explicit(&session->only_reads, only_reads, memory_order_relaxed);
+}
+
+void
+session__begin_step(struct sql_session *session, const struct run *run, bool is_nested)
+{
+    if (!is_nested) {
+        session->reader = run;
+        note_reading(session, is_read(run) && reader_outlasts_primary(session));
+    } else if (!is_read(run)) {
+        note_reading(session, false);
+    }
+}
+
+void
+session__end_step(struct sql_session *session, bool is_nested)
+{
+    if (!is_nested || !has_only_read(session)) {
+        note_reading(session, false);
+    }
+}
+
+void
+session__note_effect(struct sql_context *cx)
+{
+    note_reading(cx->session, false);
 }
 
 bool
 sql_will_only_read(const struct sql_session *session)
 {
-    return atomic_load(&session->only_reads) &&
-           (session->reader->unit == NULL ||
-            !query_calls_user_function(session->reader->unit->query));
+    const struct run *reader = session->reader;
+    return atomic_load(&session->only_reads) && reader != NULL &&
+           (reader->unit == NULL || !query_calls_user_function(reader->unit->query));
 }
 
 bool

@@ -182,12 +182,6 @@ run_plan(struct sql_session *session, struct run *run, struct sql_result *result
     return STATUS_OK;
 }
 
-static void
-note_reading(struct sql_session *session, bool only_reads)
-{
-    atomic_store_explicit(&session->only_reads, only_reads, memory_order_relaxed);
-}
-
 /* A plan for this run alone. */
 static enum status
 plan_with_listed(struct sql_session *session, struct run *run,
@@ -227,7 +221,7 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
                              write_name(compiled));
         }
         if (!compiled->unit->query->reads_only) {
-            note_reading(session, false);
+            session__note_effect(&session->cx);
         }
         if (session->routines.call != NULL) {
             TRY(routine_query__check_tables(session->routines.call, &run->cx, compiled->unit));
@@ -675,6 +669,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
         TRY(session__await_read(session, ast, &result->diag));
         TRY(session_snapshot(session, &result->diag));
         TRY(session__defer_snapshot(session, &result->diag));
+        TRY(session__check_stay(session, &result->diag));
         session->transaction.has_read = true;
         TRY(session__read_maintenance(session, &result->diag));
         TRY(may_change_definitions(session, ast) ? ddl_finish_cascades(session, &result->diag)
@@ -898,10 +893,9 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     session->sink = sink;
     struct crash_context scope;
     crash_scope_of_statement(session, prepared, run->compiled, &scope);
-    session->reader = run;
-    note_reading(session, outer_sink == NULL && session__read_outlasts_primary(session, run));
+    session__begin_step(session, run, outer_sink != NULL);
     step(session, run, row_limit, sink, result);
-    note_reading(session, false);
+    session__end_step(session, outer_sink != NULL);
     crash_context_leave(&scope);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;

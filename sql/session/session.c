@@ -681,6 +681,7 @@ session__hooks(void)
         .note_shown_id = session__note_shown_id,
         .end_rule_step = session__end_rule_step,
         .note_unrepeatable = trace_unrepeatable,
+        .note_effect = session__note_effect,
         .note_chance = trace_chance,
         .sequence_check = currval_check,
         .sequence_draw = currval_draw,

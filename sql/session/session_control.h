@@ -92,5 +92,13 @@ MUST_CHECK enum status run__nested(struct sql_session *session, struct run *run,
 
 /* ---- portal.c ---- */
 size_t portal__held_count(struct sql_session *session);
-/* Would the run, as far as is known before its step, go on if this node ceased to lead? */
-bool session__read_outlasts_primary(struct sql_session *session, const struct run *run);
+
+/* ---- handover.c ---- */
+/* These keep sql_only_reads_or_waits() up to date. A query counts as a reader until it, or a
+ * statement that is nested in its step, has an effect. */
+void session__begin_step(struct sql_session *session, const struct run *run, bool is_nested);
+void session__end_step(struct sql_session *session, bool is_nested);
+void session__note_effect(struct sql_context *cx);
+/* With the snapshot of a statement. STATUS_NOT_LEADER: its transaction has stayed on a former
+ * primary, and the session's advisory locks or temporary objects may have been harmed since. */
+MUST_CHECK enum status session__check_stay(struct sql_session *session, struct diag *diag);

@@ -260,7 +260,8 @@ struct sql_session {
     /* the running statement */
     const char *query;        /* the client's text; NULL between statements */
     _Atomic(bool) only_reads; /* sql_only_reads_or_waits() */
-    const struct run *reader; /* the statement that `only_reads` is true of; else stale */
+    /* While `only_reads`: its statement, or NULL once that has called a routine. Else stale. */
+    const struct run *reader;
     bool runs_executed;       /* the statement has taken the place of an EXECUTE */
     enum read_gate read_gate; /* until the statement that asked has run */
     bool read_awaited;        /* it or its message has waited for a fresh enough state */

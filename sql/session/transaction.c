@@ -580,20 +580,19 @@ sql_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
     gtid_format(txn_gtid(session->transaction.commit->txn), text_out);
 }
 
-/* Notifications are logged only then, and the query of a cursor WITH HOLD may write. So may a
- * deferred trigger of a temporary table. */
+/* Notifications are logged only then, and a deferred trigger of a temporary table may write. */
 static bool
 commit_may_write(struct sql_session *session)
 {
     return needs_entry(session) || !list_empty(&session->notify.actions) ||
-           cursors_next_to_hold(session) != NULL || sql_makes_first_temporary(session);
+           sql_makes_first_temporary(session);
 }
 
 bool
-sql_block_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
+sql_block_gtid(struct sql_session *session, bool counts_cursors, char text_out[GTID_TEXT_MAX])
 {
     if (session->transaction.block != BLOCK_OPEN || session->transaction.txn == NULL ||
-        !commit_may_write(session)) {
+        !(commit_may_write(session) || (counts_cursors && sql_block_holds_cursor(session)))) {
         return false;
     }
     gtid_format(txn_gtid(session->transaction.txn), text_out);

@@ -1,4 +1,4 @@
-"""readers_client.py CASES|SEQUELS PRIMARY PORTS SHELL: blocks that have only read, for readers_test.sh.
+"""readers_client.py CASES|SEQUELS|KEEPERS PRIMARY PORTS SHELL: blocks that have only read, for readers_test.sh.
 
 Opens those blocks at each port, runs the shell command, changes the row of each block from 0 to 1, and goes on.
 """
@@ -43,6 +43,42 @@ CASES = {
     "becomes serializable": (["BEGIN", "SET LOCAL work_mem = 777"],
                              [("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE", "SET T"),
                               ("SELECT pg_is_in_recovery() FROM t WHERE k = {k}", "f SELECT 1 T"), COMMIT]),
+}
+SERIALIZABLE = "BEGIN ISOLATION LEVEL SERIALIZABLE"
+TEMPORARY = "CREATE TEMP TABLE own AS SELECT 7 AS i; CREATE TEMP TABLE emptied (i int) ON COMMIT DELETE ROWS"
+OWN = ("SELECT sum(i) FROM own", "7 SELECT 1 T")
+ADD, SUM = "INSERT INTO own VALUES (1)", ("SELECT sum(i) FROM own", "8 SELECT 1 I")
+LOCK = "SELECT pg_advisory_lock({k})"
+LOCKED = ("@SELECT pg_try_advisory_lock({k})", "f SELECT 1 I")
+UNLOCK = ("SELECT pg_advisory_unlock({k})", "t SELECT 1 I")
+KEEPERS = {
+    "serializable": ([SERIALIZABLE, READ], [OLD, (OTHER, "1 SELECT 1 T"), COMMIT]),
+    "serializable and read only": ([SERIALIZABLE + " READ ONLY", READ], [OLD, COMMIT]),
+    "serializable writes": ([SERIALIZABLE, OTHER], [(WRITE, "INSERT 0 1 T"), COMMIT, ONCE]),
+    "serializable writes too late": ([SERIALIZABLE, READ], [OLD, *LOST]),
+    "serializable has not read": ([SERIALIZABLE, "SET LOCAL work_mem = 777"], [NEW, COMMIT]),
+    "temporary": ([TEMPORARY, REPEATABLE, READ], [OLD, OWN, COMMIT, (ADD, "INSERT 0 1 I"), SUM]),
+    "temporary write": ([TEMPORARY, REPEATABLE, "SAVEPOINT a", OTHER], [OWN, (ADD, "INSERT 0 1 T"), COMMIT, SUM]),
+    "temporary write behind its end": ([TEMPORARY, REPEATABLE, OTHER],
+                                       [(f"COMMIT; {ADD}", "COMMIT INSERT 0 1 I"), SUM]),
+    "temporary write in a pipeline": ([TEMPORARY, REPEATABLE, OTHER],
+                                      [(f"P COMMIT|R|P {ADD}|R|S", "COMMIT INSERT 0 1 I"), SUM]),
+    "temporary writes too late": ([TEMPORARY, REPEATABLE, READ], [*LOST, (ADD, "INSERT 0 1 I"), SUM]),
+    "temporary chain": ([TEMPORARY, REPEATABLE, READ],
+                        [("COMMIT AND CHAIN", "COMMIT T"), NEW, (ADD, "INSERT 0 1 T"), COMMIT, SUM]),
+    "held cursor": ([f"DECLARE c CURSOR WITH HOLD FOR {ROWS}", "FETCH c", REPEATABLE, READ],
+                    [OLD, ("FETCH c", "2 FETCH 1 T"), COMMIT, ("FETCH c", "3 FETCH 1 I")]),
+    "held cursor and a write": ([f"DECLARE c CURSOR WITH HOLD FOR {ROWS}", REPEATABLE, OTHER],
+                                [("FETCH c", "1 FETCH 1 T"), (WRITE, "INSERT 0 1 T"), COMMIT,
+                                 ("FETCH c", "2 FETCH 1 I")]),
+    "new held cursor": (["BEGIN", f"DECLARE c CURSOR WITH HOLD FOR {ROWS}", "FETCH c"],
+                        [("FETCH c", "2 FETCH 1 T"), COMMIT, ("FETCH c", "3 FETCH 1 I")]),
+    "lock": ([LOCK, REPEATABLE, READ], [LOCKED, OLD, COMMIT, LOCKED, UNLOCK]),
+    "lock and a write": ([LOCK, REPEATABLE, OTHER], [(WRITE, "INSERT 0 1 T"), COMMIT, ONCE, LOCKED, UNLOCK]),
+    "unlock": ([LOCK, REPEATABLE, OTHER],
+               [(UNLOCK[0], "t SELECT 1 T"), COMMIT, (LOCKED[0], "t SELECT 1 I")]),
+    "everything": ([LOCK, TEMPORARY, SERIALIZABLE, READ],
+                   [OLD, OWN, LOCKED, COMMIT, (ADD, "INSERT 0 1 I"), SUM, UNLOCK]),
 }
 REVOKED = [step for read in (READ, "DO 'BEGIN PERFORM FROM t; END'") for step in (
     ("@REVOKE SELECT ON t FROM reader", "REVOKE I"), (read, "ERROR 42501 E"), ("ROLLBACK TO a", "ROLLBACK T"),

@@ -32,15 +32,104 @@ expect 1 "UPDATE t SET n = n + 1 WHERE k = 1" "ERROR:  40001"
 expect 2 "UPDATE t SET n = n + 1 WHERE k = 2; COMMIT" "UPDATE 1; COMMIT"
 for n in 1 2; do close_session $n; done
 
-say "a SERIALIZABLE reader is waited for, and a block is replayed when its former primary is gone"
+say "SERIALIZABLE blocks stay, and so do those of sessions with locks, temporary tables and held cursors"
+client KEEPERS
+
+switch_at_once() {
+    local said
+    said=$(cluster switchover --drain-timeout 20 --dir "$DIR" 2>&1) || fail "switchover: $said"
+    [[ $said != *40001* ]] || fail "the switchover has waited in vain: $said"
+}
+
+say "a SERIALIZABLE reader that stays is still checked against the writers of its term"
 choose_nodes
+must "$P" "UPDATE t SET n = 0"
 for n in 1 2; do open_session $n "${others% *}"; done
-expect 1 "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT n FROM t WHERE k = 3" "BEGIN; n; 1"
-expect 2 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM t WHERE k = 4" "BEGIN; n; 1"
-said=$(cluster switchover --drain-timeout 0 --dir "$DIR" 2>&1)
-[[ $said == *40001* ]] || fail "SERIALIZABLE was not waited for: $said"
-must "$P" "UPDATE t SET n = 2 WHERE k = 3"
-expect 1 "SELECT n FROM t WHERE k = 3" "ERROR:  40001"
-expect 2 "SELECT n FROM t WHERE k = 4" "n; 1"
-kill_node "$primary"
-expect 2 "SELECT n FROM t WHERE k = 4; COMMIT" "n; 1; (1 row); COMMIT"
+expect 1 "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT n FROM t WHERE k = 1" "BEGIN; n; 0"
+expect 2 "BEGIN ISOLATION LEVEL SERIALIZABLE; UPDATE t SET n = 1 WHERE k = 1; COMMIT" "BEGIN; UPDATE 1; COMMIT"
+expect 2 "BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY; SELECT n FROM t WHERE k = 1" "BEGIN; n; 1"
+expect 1 "INSERT INTO written VALUES (-1); COMMIT" "INSERT 0 1; COMMIT"
+switch_at_once
+expect 2 "SELECT n FROM t WHERE k = 1" "n; 1"
+expect 2 "SELECT count(*) FROM written WHERE k = -1" "ERROR:  40001"
+for n in 1 2; do close_session $n; done
+
+say "a query that calls functions is waited for only once it has written, and runs anew if it writes later"
+must "$P" "CREATE TABLE gate (is_open bool); INSERT INTO gate VALUES (false); TRUNCATE written;
+    CREATE FUNCTION await_gate(writes bool) RETURNS bool LANGUAGE plpgsql AS 'BEGIN
+        WHILE NOT (SELECT is_open FROM gate) LOOP PERFORM pg_sleep(0.05); END LOOP;
+        IF writes THEN INSERT INTO written VALUES (1); END IF;
+        RETURN pg_is_in_recovery(); END'"
+await_gates() { [[ $(sql "$own" "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'SELECT await_gate%'") == "$1" ]]; }
+choose_nodes
+pids=()
+for port in $own ${others% *}; do
+    for writes in false true; do
+        psql -XqAt -h 127.0.0.1 -p "$port" -U postgres -c "SELECT pg_advisory_lock_shared(0)" -c "SELECT await_gate($writes)" \
+            -c "SELECT pg_advisory_unlock_shared(0)" >"$DIR/gate.$port.$writes" 2>&1 &
+        pids+=($!)
+    done
+done
+wait_for 60 await_gates 4
+switch_at_once
+must "$P" "UPDATE gate SET is_open = true"
+wait "${pids[@]}"
+for port in $own ${others% *}; do
+    equal "the reader at $port" "t t" "$(xargs <"$DIR/gate.$port.false")"
+    equal "the writer at $port" "f t" "$(xargs <"$DIR/gate.$port.true")"
+done
+equal "rows written" 2 "$(sql "$P" "SELECT count(*) FROM written")"
+must "$P" "CREATE SEQUENCE s; CREATE FUNCTION draws() RETURNS void LANGUAGE plpgsql AS 'DECLARE n int; BEGIN
+    n := nextval(''s''); PERFORM pg_sleep(3); END'"
+choose_nodes
+sql "$own" "SELECT draws()" >/dev/null 2>&1 &
+has_drawn() { [[ $(sql "$own" "SELECT is_called FROM s") == t ]]; }
+wait_for 60 has_drawn
+said=$(cluster switchover --drain-timeout 0.2 --dir "$DIR" 2>&1)
+wait $! || true
+[[ $said == *40001* ]] || fail "a function with an effect was not waited for: $said"
+
+say "a block stays with its session's locks for one change, and not beyond a change of what its temporary table needs"
+choose_nodes
+must "$P" "UPDATE t SET n = 0; CREATE TYPE mood AS ENUM ('good')"
+open_session 1 "$own"
+open_session 2 "${others% *}"
+open_session 3 "${others% *}"
+for n in 1 2; do
+    expect $n "SELECT pg_try_advisory_lock(-$n) AS got" "got; t"
+    expect $n "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM t WHERE k = $n" "BEGIN; n; 0"
+done
+expect 3 "CREATE TEMP TABLE moods AS SELECT 'good'::mood" "SELECT 1"
+expect 3 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1 AS n" "BEGIN; n; 1"
+former=$primary
+switch_at_once
+must "$P" "UPDATE t SET n = 1; DROP TYPE mood"
+send 3 "SELECT * FROM moods"
+last_words 3
+[[ $GOT == "FATAL:  57P01"* ]] || fail "a table whose type is gone was read: $GOT"
+for n in 1 2; do expect $n "SELECT n FROM t WHERE k = $n" "n; 0"; done
+choose_nodes
+for node in n1 n2 n3; do [[ $node == "$former" || $node == "$primary" ]] || third=$node; done
+wait_for 60 cluster switchover --to "$third" --dir "$DIR"
+for n in 1 2; do
+    expect $n "SELECT n FROM t WHERE k = $n" "ERROR:  40001"
+    expect $n "ROLLBACK" "ROLLBACK"
+    expect $n "SELECT pg_advisory_unlock(-$n) AS had" "had; t"
+    close_session $n
+done
+
+say "a block is replayed when its former primary is gone, and a planned stop hands its temporary table on"
+stop_node() { cluster local stop "$1" --dir "$DIR" >/dev/null || fail "local stop"; }
+for how in stop_node kill_node; do
+    choose_nodes
+    open_session 1 "${others% *}"
+    [[ $how == kill_node ]] || expect 1 "CREATE TEMP TABLE own AS SELECT 7 AS i" "SELECT 1"
+    expect 1 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM t WHERE k = 4" "BEGIN; n; 1"
+    switch_at_once
+    expect 1 "SELECT n FROM t WHERE k = 4" "n; 1"
+    $how "$primary"
+    expect 1 "SELECT n FROM t WHERE k = 4; COMMIT" "n; 1; (1 row); COMMIT"
+    [[ $how == kill_node ]] || expect 1 "SELECT i FROM own" "i; 7"
+    close_session 1
+    [[ $how == kill_node ]] || cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
+done

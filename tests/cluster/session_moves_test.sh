@@ -108,13 +108,9 @@ for n in 4 5 6; do
 done
 equal "their rows" 3 "$(must "$(port_of "$primary")" "SELECT count(*) FROM t WHERE n = -1")"
 
-say "a block that could not follow is waited for, and a holder ends if a failover comes before its claim"
+say "a holder ends if a failover comes before its claim"
 for n in 1 7; do expect $n "BEGIN" "BEGIN"; done # Outside a block, their nodes would claim the locks for them.
-expect 4 "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM t" "BEGIN; count"
-said=$(cluster switchover --from "$primary" --to "${nodes[1]}" --drain-timeout 0 2>&1)
-[[ $said == *40001* ]] || fail "SERIALIZABLE was not waited for: $said"
-must "$P" "INSERT INTO t DEFAULT VALUES" # so that its replay differs
-expect 4 "INSERT INTO t DEFAULT VALUES" "ERROR:  40001"
+cluster switchover --from "$primary" --to "${nodes[1]}" >/dev/null || fail "switchover"
 kill_node "${nodes[1]}"
 wait_for 60 a_primary_that_is_not "${nodes[1]}"
 for n in 1 7; do

@@ -431,7 +431,7 @@ visit(struct sql_context *caller, struct routine_call *call,
     session->foreign_keys.running_text = NULL;
     session->routines.call = call;
     const uint64_t change_count = session->settings.change_count;
-    atomic_store_explicit(&session->only_reads, false, memory_order_relaxed); /* it may write */
+    session->reader = NULL; /* the routine may write */
     enter(&session->cx, caller, call->routine);
     session->cx.trigger = call->trigger;
     session->cx.trigger_depth += call->trigger != NULL;

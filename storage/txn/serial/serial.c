@@ -10,6 +10,9 @@
  * A certified transaction cannot be doomed, and its CSN is unknown until the log has decided.
  * So each comparison takes the earliest possible CSN of `out` and the latest of the others.
  *
+ * A pivot that endangers a reader has an older snapshot than the reader, and so is of its term.
+ * This node has the footprints of them all, so a reader goes on when the term has ended.
+ *
  * Edges join only open transactions. An ended neighbour lives on in `first_out` or `last_in`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/serial/serial.h"
@@ -304,7 +307,8 @@ serial_list_blockers(struct store *store, uint64_t owner, struct buf *owners_out
 }
 
 /* A transaction that takes another snapshot after it has read or written keeps the first one
- * as its beginning. The term is read first: its snapshots show all commits of earlier terms. */
+ * as its beginning. The term is read on both sides of the CSN, so that the snapshot shows all
+ * commits of earlier terms, and none of later ones. */
 struct csn
 serial_take_snapshot(struct txn *txn)
 {
@@ -315,8 +319,9 @@ serial_take_snapshot(struct txn *txn)
     }
     bool is_safe = false;
     mutex_lock(&set->mu);
-    const uint64_t term = atomic_load(&txn->store->writer_term);
+    uint64_t term = atomic_load(&txn->store->writer_term);
     const struct csn csn = {atomic_load(&txn->store->visible_csn)};
+    term = term == atomic_load(&txn->store->writer_term) ? term : 0;
     if (is_blank(serial)) {
         serial->term = term;
         serial->snapshot = serial->seen = csn.v;
@@ -535,7 +540,10 @@ note(struct txn *txn, struct access access, struct diag *diag)
     struct serial_set *set = set_of(txn);
     struct serial *serial = access.serial;
     struct footprint *footprint = access.writes ? &serial->writes : &serial->reads;
-    TRY(check_term(txn, diag));
+    const bool only_reads_snapshot = serial->term != 0 && !access.writes &&
+                                     serial->writes.count == 0 &&
+                                     access.seen <= serial->snapshot;
+    TRY(only_reads_snapshot ? STATUS_OK : check_term(txn, diag));
     if (!footprint_covers(footprint, access.span) ||
         (!access.writes && MAX(access.seen, serial->seen) > serial->snapshot)) {
         mutex_lock(&set->mu);

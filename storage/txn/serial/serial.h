@@ -5,7 +5,8 @@
  * Does not: wait, except in txn_await_safe_snapshot(), or watch other isolation levels.
  * Thread:   the transaction's session, outside the gate.
  * Fails:    40001 (STATUS_CONFLICT), after which the transaction can never commit; 40001
- *           (STATUS_NOT_LEADER) unless the snapshot is of the term that this node leads.
+ *           (STATUS_NOT_LEADER) unless the snapshot is of the term that this node leads. For a
+ *           transaction that only reads, it may also be of a term that this node has led.
  * See:      docs/adr/0096-serializable.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
