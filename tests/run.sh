@@ -179,6 +179,7 @@ stage_sql() { try 'sql' tests/sql/run.sh; }
 stage_crash() {
     start 'crash test' timeout 600 build/tests/crash_test
     start 'pages model' timeout 900 build/tests/pages_model
+    start 'failover model' timeout 300 build/tests/failover_model
 }
 # PLAN:SEED of simulations that have found a fault.
 PAST_FAILURES='sites:1080 upgrades:1006'
