@@ -12,6 +12,7 @@
 #define ID_AGE_SINCE RELEASE_NUMBER(0, 6, 1)
 #define AWAITED_ENDS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define FORK_SIZES_SINCE RELEASE_NUMBER(0, 6, 1)
+#define SET_KEYS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SAMPLES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -175,6 +176,9 @@ note_child(void *arg, struct query *child)
 static void
 note_beside_walk(void *newest_io, struct query *query)
 {
+    if (query->has_set_keys) {
+        note(newest_io, "a set-returning call in a window definition", SET_KEYS_SINCE);
+    }
     if (query->has_several_locks) {
         note(newest_io, "more than one locking clause", SEVERAL_LOCKS_SINCE);
     }

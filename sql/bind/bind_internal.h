@@ -520,6 +520,9 @@ MUST_CHECK enum status bind__window_call(struct binder *b, struct scope *scope,
                                          const struct ast_expr *ast, struct expr **expr_out);
 /* Those of the WINDOW clause are right, also when no call names them. */
 MUST_CHECK enum status bind__named_windows(struct binder *b, struct scope *scope);
+/* A key with a set-returning call becomes a hidden target, because targets decide the number of
+ * rows. As in PostgreSQL, that also holds for a window that no call uses. */
+void bind__window_set_keys(struct binder *b, struct query *query);
 /* 42803 where no aggregate may stand. */
 MUST_CHECK enum status bind__check_aggregate_place(struct binder *b, const struct scope *scope,
                                                    const struct ast_expr *ast);

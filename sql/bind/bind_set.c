@@ -27,14 +27,15 @@ check_place(struct binder *b, const struct scope *scope, const struct ast_expr *
     }
     if (scope != NULL && scope->query != NULL &&
         (clause == CLAUSE_TARGETS || clause == CLAUSE_FROM || clause == CLAUSE_GROUP_BY ||
-         clause == CLAUSE_ORDER_BY ||
+         clause == CLAUSE_ORDER_BY || clause == CLAUSE_WINDOW ||
          (clause == CLAUSE_VALUES && scope->query->kind == QUERY_SELECT))) { /* of one row */
         return STATUS_OK;
     }
-    return bind__fail_at(b, ast->position,
-                         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                   "set-returning functions are not allowed in %s",
-                                   bind__clause_name(clause)));
+    return bind__fail_at(
+        b, ast->position,
+        diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "set-returning functions are not allowed in %s",
+                  bind__clause_name(clause == CLAUSE_FRAME ? CLAUSE_WINDOW : clause)));
 }
 
 /* A function with one row of several columns is computed by a sub-query, which may stand where

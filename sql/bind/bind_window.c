@@ -341,7 +341,10 @@ bind_window(struct binder *b, struct scope *scope, const struct ast_window *ast,
     if (ast->base != NULL) {
         TRY(take_base(b, scope, ast, window));
     }
+    const unsigned set_call_count = scope->set_call_count;
     enum status status = bind_keys(b, scope, ast, window);
+    scope->set_call_count =
+        set_call_count; /* those in keys belong to no CASE around the call */
     if (status == STATUS_OK) {
         status = bind_frame(b, scope, ast, window);
     }
@@ -365,6 +368,37 @@ bind__named_windows(struct binder *b, struct scope *scope)
         add_window(b, scope->query, window);
     }
     return STATUS_OK;
+}
+
+/* expr_visit_fn */
+static void
+note_set_call(void *found, struct expr *expr, unsigned depth)
+{
+    *(bool *)found |= expr->kind == EXPR_SET_CALL && depth == 0;
+}
+
+static void
+add_set_keys(struct binder *b, struct query *query, struct expr *const *keys, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        bool has_call = false;
+        expr_walk(keys[i], 0, note_set_call, &has_call);
+        if (has_call) {
+            query->has_set_keys = true;
+            (void)bind__add_target(
+                b, query, (struct target){.expr = keys[i], .name = "?column?", .junk = true});
+        }
+    }
+}
+
+void
+bind__window_set_keys(struct binder *b, struct query *query)
+{
+    for (unsigned i = 0; query->has_set_calls && i < query->window_count; i++) {
+        const struct window *window = query->windows[i];
+        add_set_keys(b, query, window->partition, window->partition_count);
+        add_set_keys(b, query, window->order_by, window->order_count);
+    }
 }
 
 static enum status

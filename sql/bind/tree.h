@@ -466,6 +466,8 @@ struct query {
     struct target *targets;
     bool has_aggregates;
     bool has_set_calls; /* in its targets: a row of FROM may become any number of rows */
+    bool has_set_keys;  /* some of these targets are keys of windows */
+    bool may_lack_only; /* its text has LOST_ONLY_MARK */
     unsigned group_count;
     unsigned *group_targets; /* indexes into targets */
     /* GROUPING SETS: of each a bit for every group that it has; 0: one set, of all */

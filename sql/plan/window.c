@@ -429,6 +429,89 @@ ends_with_windows(const struct query *query)
            (query->sort_count == query->implied_sort_count || query->distinct);
 }
 
+/* ---- keys with set-returning calls ---- */
+
+static bool
+is_key_of(const struct window *window, const struct expr *expr)
+{
+    bool is = false;
+    for (unsigned i = 0; !is && i < window->partition_count; i++) {
+        is = expr_equal(window->partition[i], expr);
+    }
+    for (unsigned i = 0; !is && i < window->order_count; i++) {
+        is = expr_equal(window->order_by[i], expr);
+    }
+    return is;
+}
+
+/* expr_visit_fn */
+static void
+note_used(void *is_used, struct expr *expr, unsigned depth)
+{
+    if (expr->kind == EXPR_WINDOW && depth == 0) {
+        ((bool *)is_used)[expr->op.window_no] = true;
+    }
+}
+
+/* By target: whether it has a set-returning call and is a key of a window that is used. */
+static const bool *
+set_keys(struct arena *arena, const struct query *query)
+{
+    bool *is_used = arena_array(arena, bool, query->window_count);
+    bool *is_key = arena_array(arena, bool, query->target_count + 1);
+    for (unsigned t = 0; t < query->target_count; t++) {
+        expr_walk(query->targets[t].expr, 0, note_used, is_used);
+    }
+    for (unsigned t = 0; t < query->target_count; t++) {
+        const struct expr *target = query->targets[t].expr;
+        const bool has_call = expr__has_set_call(target);
+        for (unsigned w = 0; has_call && !is_key[t] && w < query->window_count; w++) {
+            is_key[t] = is_used[w] && is_key_of(query->windows[w], target);
+        }
+    }
+    return is_key;
+}
+
+/* These calls are made below all windows, and only the whole keys become columns. So a call
+ * that is a part of a key is made again for the select list, as in PostgreSQL. */
+static enum status
+expand_set_keys(struct planner *pl, struct rel *rel)
+{
+    const struct query *query = pl->query;
+    const bool *is_key = set_keys(pl->cx->arena, query);
+    struct rel expanded = *rel;
+    TRY(plan__set_calls(pl, is_key, &expanded));
+    if (expanded.node == rel->node) {
+        return STATUS_OK;
+    }
+    struct plan_node *node = plan__node(pl, PLAN_PROJECT);
+    struct layout layout = {0};
+    node->left = expanded.node;
+    node->rows = expanded.node->rows;
+    node->cost = expanded.node->cost;
+    plan__set_types(pl, node, rel->layout.count + query->target_count);
+    node->project.targets = arena_array(pl->cx->arena, struct px *, node->column_count);
+    for (unsigned i = 0; i < rel->layout.count; i++) {
+        node->types[i] = rel->node->types[i];
+        node->project.targets[i] = plan__slot(pl, i, node->types[i], -1);
+        layout__add(pl, &layout, rel->layout.slots[i]);
+    }
+    for (unsigned t = 0; t < query->target_count; t++) {
+        const struct expr *key = query->targets[t].expr;
+        if (is_key[t] && layout__find_expr(&layout, key) < 0) {
+            node->types[layout.count] = key->type;
+            TRY(plan__scalar(pl, key, &expanded.layout, &node->project.targets[layout.count]));
+            layout__add(pl, &layout, (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = key});
+        }
+    }
+    node->column_count = layout.count;
+    plan__order_sequences(pl, node);
+    *rel = (struct rel){.node = node, .layout = layout};
+    return STATUS_OK;
+}
+
+/* ---- all windows ---- */
+
 enum status
 plan__windows(struct planner *pl, struct rel *rel)
 {
@@ -436,6 +519,7 @@ plan__windows(struct planner *pl, struct rel *rel)
     if (query->window_count == 0) {
         return STATUS_OK;
     }
+    TRY(query->has_set_keys ? expand_set_keys(pl, rel) : STATUS_OK);
     struct key_list list = list_query_keys(pl->cx->arena, query);
     struct window_order *all =
         arena_array(list.arena, struct window_order, query->window_count);

@@ -11,6 +11,7 @@ WAITING=(
         n, CASE WHEN n % 4 IN (3, 0) THEN 'BEFORE' ELSE 'AFTER' END, n - 1); END LOOP; END \$\$"
     "GRANT MAINTAIN ON t TO PUBLIC"
     "CREATE TYPE shell"
+    "CREATE VIEW set_keys AS SELECT rank() OVER (ORDER BY generate_series(1, 2))"
     "CREATE TABLE hashed (a text); CREATE INDEX ON hashed USING hash (a)"
     "CREATE TABLE tried (a text); CREATE INDEX ON tried USING spgist (a)"
     "CREATE DOMAIN bytewise AS text COLLATE \"C\""
