@@ -5,10 +5,12 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
 #include "sql/bind/stored_index.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/func/func_session.h"
 #include "sql/types/collation.h"
 #include "storage/page/pages_versions.h"
 
@@ -160,6 +162,59 @@ is_stored_condition(const struct table_def *table, const char *text)
     return false;
 }
 
+struct only_search {
+    const struct query *parent;
+    bool is_found;
+};
+
+static bool may_read_children(struct query *query, unsigned first_range);
+
+/* query_visit_fn. A view that the query names has a mark of its own. */
+static void
+search_child(void *arg, struct query *child)
+{
+    struct only_search *search = arg;
+    for (unsigned i = 0; i < search->parent->range_count; i++) {
+        const struct range *range = &search->parent->ranges[i];
+        if (range->subquery == child && range->table != NULL) {
+            return;
+        }
+    }
+    search->is_found = search->is_found || may_read_children(child, 0);
+}
+
+/* Does it name a table without ONLY that can get children by inheritance? */
+static bool
+may_read_children(struct query *query, unsigned first_range)
+{
+    struct only_search search = {.parent = query};
+    for (unsigned i = first_range; i < query->range_count; i++) {
+        const struct range *range = &query->ranges[i];
+        const struct table_def *table = range->table;
+        search.is_found |= table != NULL && !range->is_only && table->kind == RELATION_TABLE &&
+                           table->id.v >= CATALOG_OBJECT_ID_END &&
+                           table->partitioning == NULL && table->parent.v == 0;
+    }
+    query_each_child(query, search_child, &search);
+    return search.is_found;
+}
+
+/* A dump hands the doubt about ONLY on to the database that loads it. Other clients get
+ * PostgreSQL's text, and until finalize a dump is that of release 0.6.0. */
+static enum status
+mark_lost_only(struct sql_context *cx, const char *stored, struct query *query,
+               unsigned first_range, struct buf *out)
+{
+    bool is_dump = false;
+    TRY(stored == NULL || stored_keeps_only(stored) ? STATUS_OK
+                                                    : func_client_is_pg_dump(cx, &is_dump));
+    if (is_dump && pages_versions(store_pages(cx->store)).cluster >= INHERITANCE_SINCE &&
+        may_read_children(query, first_range)) {
+        buf_append_text(out, " " LOST_ONLY_MARK);
+    }
+    return STATUS_OK;
+}
+
 enum status
 stored_show(struct sql_context *cx, const struct table_def *table, const char *text,
             bool pretty, struct buf *out)
@@ -167,8 +222,9 @@ stored_show(struct sql_context *cx, const struct table_def *table, const char *t
     if (table != NULL && is_stored_condition(table, text)) {
         struct query *query;
         TRY(stored_bind_condition(cx, text, &query));
-        return query_show_condition(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN,
-                                    out);
+        TRY(query_show_condition(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, out));
+        /* The ranges of its FROM are the table itself. */
+        return mark_lost_only(cx, text, query, query->range_count, out);
     }
     struct expr **exprs;
     unsigned count;
@@ -255,7 +311,8 @@ stored_make_query(struct sql_context *cx, const struct query *query, const char 
                   struct buf *needs)
 {
     const uint32_t release = pages_versions(store_pages(cx->store)).cluster;
-    return make_query(cx, query, release >= INHERITANCE_SINCE, text_out, needs);
+    return make_query(cx, query, release >= INHERITANCE_SINCE && !query->may_lack_only,
+                      text_out, needs);
 }
 
 bool
@@ -336,6 +393,7 @@ stored_show_view(struct sql_context *cx, const struct table_def *view, bool pret
     mark_collations(view, query);
     TRY(query_show(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, names, NULL, out,
                    &shown));
+    TRY(mark_lost_only(cx, view->view_query, query, 0, out));
     buf_append_text(out, ";");
     return STATUS_OK;
 }

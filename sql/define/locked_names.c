@@ -25,6 +25,9 @@ ddl_bind_source(struct sql_session *session, const struct ast_statement *source,
     struct sql_context *cx = session_context(session);
     for (unsigned attempt = 0;; attempt++) {
         enum status status = bind_locked_query(cx, source, params, query_out);
+        if (status == STATUS_OK) {
+            (*query_out)->may_lack_only = source->may_lack_only;
+        }
         bool is_final =
             status != STATUS_OK && status != STATUS_INVALID && status != STATUS_NOT_FOUND;
         if (is_final || attempt == RESTARTS_MAX || !session_definitions_moved(session)) {

@@ -915,11 +915,15 @@ struct statement_kind {
 };
 const struct statement_kind *statement_kind(enum ast_statement_kind kind);
 
+/* A dump has this comment in a query whose ONLY release 0.6.0 may have dropped. */
+#define LOST_ONLY_MARK "/* ONLY unknown: from RustyDB 0.6.0 */"
+
 struct ast_statement {
     enum ast_statement_kind kind;
     const char *tag;                 /* a constant: "DROP TABLE" */
     unsigned text_offset, text_size; /* in bytes, without the semicolon */
     bool returns_rows;               /* has a row description; EXECUTE: not known here, false */
+    bool may_lack_only;              /* the query of a definition with LOST_ONLY_MARK */
     union {
         struct ast_select select;
         struct ast_insert insert;

@@ -86,6 +86,7 @@ struct ast_policy {
     const char *new_name; /* RENAME TO */
     char command;         /* as pg_policy.polcmd */
     bool is_permissive, if_exists;
+    bool may_lack_only;             /* the statement has LOST_ONLY_MARK */
     struct ast_role_list roles;     /* empty: they stay */
     struct ast_expr *conditions[2]; /* USING and WITH CHECK; NULL: not given */
 };

@@ -467,6 +467,20 @@ place_statement(const char *text, const PgQuery__RawStmt *raw, struct ast_statem
     statement->text_size = (unsigned)(end - offset);
 }
 
+static void
+note_lost_only(const char *text, struct ast_statement *statement)
+{
+    bool *flag = statement->kind == AST_CREATE_VIEW
+                     ? &statement->create_view.query->may_lack_only
+                 : statement->kind == AST_CREATE_AS ? &statement->create_as.query->may_lack_only
+                 : statement->kind == AST_CREATE_POLICY ? &statement->policy.may_lack_only
+                                                        : NULL;
+    if (flag != NULL) {
+        *flag = memmem(text + statement->text_offset, statement->text_size, LOST_ONLY_MARK,
+                       strlen(LOST_ONLY_MARK)) != NULL;
+    }
+}
+
 enum status
 parse_script(const char *text, struct arena *arena, struct parsed_script *script_out,
              struct diag *diag)
@@ -506,6 +520,9 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         if (status == STATUS_OK &&
             !parse__template_update(&reader, result->stmts[i]->stmt, statement)) {
             status = parse__statement(&reader, result->stmts[i]->stmt, statement);
+        }
+        if (status == STATUS_OK) {
+            note_lost_only(text, statement);
         }
         if (status == STATUS_OK && plain != NULL) {
             parse__add_own_form(text, arena, statement);

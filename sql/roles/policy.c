@@ -44,6 +44,7 @@ store_conditions(struct sql_context *cx, const struct ast_policy *ast,
         if (ast->conditions[i] != NULL) {
             TRY(bind_query(cx, &select, NULL, &query));
             TRY(stored_check_row_condition(cx, query));
+            query->may_lack_only = ast->may_lack_only;
             TRY(stored_make_query(cx, query, &policy->conditions[i], needs));
         } else if (policy->conditions[i] != NULL) {
             TRY(stored_remake_condition(cx, &policy->conditions[i], needs));

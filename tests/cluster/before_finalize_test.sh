@@ -200,10 +200,14 @@ equal "keys after the restore of a snapshot that lacks their table" "16 77|1" "$
 refused 'policy only_elder on table ids from before the upgrade' psql -Xp "$P" -c "$child"
 must "$P" "CREATE DATABASE copied TEMPLATE postgres"
 refused 'policy only_elder on table ids from before the upgrade' psql -Xp "$P" -d copied -c "$child"
-for name in postgres copied; do
+must "$P" "CREATE DATABASE loaded"
+pg_dump -p "$P" -t elder -t only_elder -t ids | psql -Xq -p "$P" -d loaded -v ON_ERROR_STOP=1 >/dev/null || fail "a dump with marks"
+refused 'policy only_elder on table ids from before the upgrade' psql -Xp "$P" -d loaded -c "$child"
+for name in postgres copied loaded; do
     refused 'view "only_elder" from before the upgrade' psql -Xp "$P" -d "$name" -c "DROP POLICY only_elder ON ids; $child"
 done
 must "$P" "DROP DATABASE copied"
+must "$P" "DROP DATABASE loaded"
 must "$P" "CREATE DATABASE shop"
 equal "tables of a new database" 0 "$(PGDATABASE=shop must "$P" "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'")"
 for name in postgres shop; do
