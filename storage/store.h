@@ -182,6 +182,9 @@ struct computed_index {
 /* Appends a struct computed_index for each that a new snapshot sees, but not for those of
  * temporary tables. */
 void store_computed_indexes(struct store *store, struct buf *out);
+/* Appends the struct object_id of the table for each unique index whose key program has these
+ * bytes, whichever transactions see that index. */
+void store_find_key_programs(struct store *store, struct slice part, struct buf *tables_out);
 /* Waits until the index is no longer being filled. XX002 if it is invalid here;
  * STATUS_NOT_FOUND as above. */
 MUST_CHECK enum status store_await_index(struct store *store, struct object_id index,

@@ -14,10 +14,6 @@
 
 #include <strings.h>
 
-#define PRIVILEGE_HINT                                                                         \
-    "The table's owner needs this privilege for a unique index. An existing index is "         \
-    "rebuilt within seconds after the GRANT."
-
 struct totals {
     unsigned size; /* operations of the result so far */
     unsigned work; /* operations that were looked at, also in arguments that no body reads */

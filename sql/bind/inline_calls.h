@@ -14,6 +14,9 @@
 
 #include "sql/bind/tree.h"
 
+/* The hint of that 42501. A key program that holds this text waits for a privilege. */
+#define PRIVILEGE_HINT "The owner of the table needs this privilege for a unique index."
+
 /* Gives `expr` itself if it is NULL or calls no function of a user. Otherwise it appends the
  * result to `text` as a stored text over `table`.
  * If an IMMUTABLE function cannot be computed without a session, or a privilege is lacking, the

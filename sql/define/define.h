@@ -77,3 +77,9 @@ MUST_CHECK enum status ddl_discard_temporary(struct sql_session *session);
  * part of those privileges, that owner counts. */
 MUST_CHECK enum status ddl_index_context(struct sql_context *cx, const struct table_def *table,
                                          bool is_inherited, struct sql_context *context_out);
+
+/* ---- index/reindex.c ---- */
+/* After a definition: rebuilds the unique indexes of this database that have refused all rows
+ * for want of a privilege which the statement has given. */
+MUST_CHECK enum status ddl_unblock_indexes(struct sql_session *session,
+                                           const struct ast_statement *ast);

@@ -771,10 +771,11 @@ run_definition(struct sql_session *session, struct run *run, struct sql_sink *si
     const struct ast_statement *ast = run->compiled->ast;
     struct watched_command command;
     enum status status = event_triggers_begin(session, ast, &command);
-    if (status == STATUS_OK) {
-        status = statement__commits_itself(ast)
-                     ? run_function(ast->kind)(session, run, sink, result)
-                     : run_until_current(session, run, sink, result);
+    if (status == STATUS_OK && statement__commits_itself(ast)) {
+        status = run_function(ast->kind)(session, run, sink, result);
+    } else if (status == STATUS_OK) {
+        status = run_until_current(session, run, sink, result);
+        status = status == STATUS_OK ? ddl_unblock_indexes(session, ast) : status;
     }
     return event_triggers_finish(session, &command, status);
 }

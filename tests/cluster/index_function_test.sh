@@ -74,8 +74,8 @@ must "$P" "CREATE ROLE keeper; CREATE SCHEMA hidden; CREATE FUNCTION hidden.half
            CREATE TABLE restored (n int); ALTER TABLE restored OWNER TO keeper; CREATE UNIQUE INDEX by_half ON restored (wrapper(n))"
 equal "before the GRANT" 42501 "$(sqlstate_of "$P" "INSERT INTO restored VALUES (2)")"
 must "$P" "GRANT USAGE ON SCHEMA hidden TO keeper"
-wait_for 60 uses "$primary" "SELECT FROM restored WHERE wrapper(n) = 1" by_half
 equal "after the GRANT" 23505 "$(sqlstate_of "$P" "INSERT INTO restored VALUES (2), (3)")"
+wait_for 60 uses "$primary" "SELECT FROM restored WHERE wrapper(n) = 1" by_half
 
 say "loops, also endless ones"
 must "$P" "$(define inner_of 'DECLARE r int := 0; BEGIN FOR i IN 1..n LOOP r := r + 3; END LOOP; RETURN r; END' plpgsql)"

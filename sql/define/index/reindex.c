@@ -5,6 +5,7 @@
  * That is also the only way for catalogs, which sessions read without a lock, and the way for
  * a database, whose tables one transaction would all keep from their writers.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/inline_calls.h"
 #include "sql/bind/stored_index.h"
 #include "sql/define/common.h"
 #include "sql/define/define.h"
@@ -18,6 +19,7 @@
 #include "sql/session/statements.h"
 #include "sql/session/transaction.h"
 #include "sql/settings/options.h"
+#include "storage/store.h"
 
 struct reindexing {
     struct sql_session *session;
@@ -90,13 +92,13 @@ has_declared_types(const struct index_def *index, const struct index_exprs *expr
 }
 
 static enum status
-rebuild_from_definition(struct sql_context *cx, const struct table_def *table,
-                        const struct index_def *index)
+compile_definition(struct sql_context *cx, const struct table_def *table,
+                   const struct index_def *index, struct index_computation *computation_out)
 {
-    struct index_computation computation = {0};
     struct index_exprs exprs;
+    *computation_out = (struct index_computation){0};
     if (index_is_plain(index)) {
-        return catalog_rebuild_index(cx, table, index, &computation);
+        return STATUS_OK;
     }
     TRY(stored_bind_index(cx, table, index, &exprs));
     if (!has_declared_types(index, &exprs)) {
@@ -108,9 +110,17 @@ rebuild_from_definition(struct sql_context *cx, const struct table_def *table,
     }
     struct sql_context of_owner;
     TRY(ddl_index_context(cx, table, index->parent.v != 0, &of_owner));
-    TRY(ddl__compile_index(&of_owner, table, &exprs, &computation.program));
-    computation.read_count = exprs.read_count;
-    computation.reads = exprs.reads;
+    computation_out->read_count = exprs.read_count;
+    computation_out->reads = exprs.reads;
+    return ddl__compile_index(&of_owner, table, &exprs, &computation_out->program);
+}
+
+static enum status
+rebuild_from_definition(struct sql_context *cx, const struct table_def *table,
+                        const struct index_def *index)
+{
+    struct index_computation computation;
+    TRY(compile_definition(cx, table, index, &computation));
     return catalog_rebuild_index(cx, table, index, &computation);
 }
 
@@ -164,6 +174,96 @@ choose_catalogs(struct reindexing *r)
     }
     r->concurrently = true;
     return session_forbid_block(r->session, "REINDEX of a system catalog", diag);
+}
+
+/* ---- after a GRANT ---- */
+
+static bool
+lacks_privilege(struct slice program)
+{
+    return program.size > 0 &&
+           memmem(program.data, program.size, PRIVILEGE_HINT, strlen(PRIVILEGE_HINT)) != NULL;
+}
+
+/* Does the index refuse all rows for want of a privilege that its owner has by now? Another
+ * fault of its function must not fail the GRANT; the background rebuild reports that. */
+static bool
+has_got_privilege(struct sql_context *cx, const struct table_def *table,
+                  const struct index_def *index)
+{
+    struct sql_context quiet = sql_context_of_stored_text(cx);
+    struct index_computation computation;
+    quiet.diag = &(struct diag){0};
+    return lacks_privilege(index_program_bytes(cx->txn, index->id)) &&
+           compile_definition(&quiet, table, index, &computation) == STATUS_OK &&
+           !lacks_privilege(computation.program);
+}
+
+/* Such an index has no entries, so no duplicate can fail its rebuild. */
+static enum status
+unblock_indexes_of(struct sql_session *session, struct object_id id)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table;
+    bool has_any = false;
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    for (unsigned i = 0; table != NULL && !has_any && i < table->index_count; i++) {
+        has_any = has_got_privilege(cx, table, &table->indexes[i]);
+    }
+    if (!has_any) {
+        return STATUS_OK;
+    }
+    TRY(ddl_lock_object(session, id.v, TABLE_LOCK_SHARE));
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    if (table == NULL) {
+        return STATUS_OK;
+    }
+    TRY(ddl__check_idle(session, table, "REINDEX"));
+    TRY(lock_indexes(session, &table, NULL));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        TRY(has_got_privilege(cx, table, index) ? rebuild_from_definition(cx, table, index)
+                                                : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+static bool
+may_give_privileges(const struct ast_statement *ast)
+{
+    switch (ast->kind) {
+    case AST_GRANT:
+        return !ast->grant.revokes && ast->grant.kind != ACL_RELATION;
+    case AST_GRANT_ROLE:
+    case AST_ALTER_ROLE:
+    case AST_SET_OWNER:
+    case AST_ALTER_TABLE:
+    case AST_REASSIGN_OWNED:
+    case AST_ALTER_ROUTINE:
+    case AST_CREATE_FUNCTION:
+        return true;
+    default:
+        return false;
+    }
+}
+
+enum status
+ddl_unblock_indexes(struct sql_session *session, const struct ast_statement *ast)
+{
+    struct buf tables = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    if (may_give_privileges(ast)) {
+        store_find_key_programs(session_context(session)->store,
+                                slice_from_text(PRIVILEGE_HINT), &tables);
+    }
+    for (size_t at = 0; status == STATUS_OK && at < tables.size;
+         at += sizeof(struct object_id)) {
+        struct object_id id;
+        memcpy(&id, tables.data + at, sizeof(id));
+        status = unblock_indexes_of(session, id);
+    }
+    buf_deinit(&tables);
+    return status;
 }
 
 /* ---- INDEX and TABLE ---- */

@@ -244,6 +244,34 @@ store_computed_indexes(struct store *store, struct buf *out)
     mutex_unlock(&store->objects.mu);
 }
 
+struct program_search {
+    struct slice part;
+    struct buf *tables;
+};
+
+static void
+note_if_holding(void *arg, struct generation *g)
+{
+    const struct program_search *search = arg;
+    if (g->kind != OBJECT_INDEX || !g->index_def->unique || g->dropped_csn.v != 0) {
+        return;
+    }
+    const struct slice program = g->index_def->program;
+    if (program.size > 0 &&
+        memmem(program.data, program.size, search->part.data, search->part.size) != NULL) {
+        buf_append(search->tables, &g->table, sizeof(g->table));
+    }
+}
+
+void
+store_find_key_programs(struct store *store, struct slice part, struct buf *tables_out)
+{
+    struct program_search search = {part, tables_out};
+    mutex_lock(&store->objects.mu);
+    objects_foreach(store, note_if_holding, &search);
+    mutex_unlock(&store->objects.mu);
+}
+
 enum status
 store_await_index(struct store *store, struct object_id index, struct waiter *waiter,
                   struct diag *diag)

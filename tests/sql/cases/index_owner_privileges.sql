@@ -48,11 +48,29 @@ SET ROLE author;
 DO 'BEGIN INSERT INTO restored VALUES (2); EXCEPTION WHEN insufficient_privilege THEN RAISE WARNING ''refused''; END';
 RESET ROLE;
 GRANT USAGE ON SCHEMA late TO author;
-REINDEX TABLE restored;
 SET ROLE author;
 INSERT INTO restored VALUES (2);
 INSERT INTO restored VALUES (3);
 RESET ROLE;
+
+-- A membership takes effect at the next statement, too, also within one transaction.
+CREATE ROLE late_user;
+REVOKE USAGE ON SCHEMA late FROM author;
+GRANT USAGE ON SCHEMA late TO late_user;
+BEGIN;
+CREATE TABLE in_block (n int) PARTITION BY LIST (n);
+CREATE TABLE in_block_all PARTITION OF in_block DEFAULT;
+ALTER TABLE in_block OWNER TO author;
+ALTER TABLE in_block_all OWNER TO author;
+CREATE UNIQUE INDEX ON in_block (n) WHERE wrapper(n) > 0;
+GRANT late_user TO author;
+SET LOCAL ROLE author;
+INSERT INTO in_block VALUES (2);
+INSERT INTO in_block VALUES (2);
+ROLLBACK;
+REVOKE USAGE ON SCHEMA late FROM late_user;
+GRANT USAGE ON SCHEMA late TO author;
+DROP ROLE late_user;
 
 -- The owner needs no privilege for the copy of a template.
 REVOKE ALL ON FUNCTION lent FROM PUBLIC;
