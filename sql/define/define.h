@@ -61,6 +61,10 @@ MUST_CHECK enum status ddl_drop_schemas(struct sql_session *session,
                                         struct sql_sink *sink);
 
 /* ---- temporary objects ---- */
+/* For work that belongs to no statement. A read-only transaction does it, too. */
+MUST_CHECK enum status ddl_run_between_statements(struct sql_session *session,
+                                                  enum status (*work)(struct sql_session *),
+                                                  struct diag *diag);
 /* Runs the ON COMMIT actions of temporary tables, in the transaction that is about to end. */
 MUST_CHECK enum status ddl_run_on_commit(struct sql_session *session, struct diag *diag);
 /* Fails if rows that came from the former primary break a rule that their domain has got on

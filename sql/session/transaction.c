@@ -288,6 +288,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->asked_sequences = NULL;
     session->primary_is_silent = false;
     buf_deinit(&session->transaction.follow_ups);
+    buf_deinit(&session->transaction.indexed);
     session->temporary.others_changed = session->temporary.discarded = false;
     session->temporary.may_be_empty = session->temporary.was_unused = false;
     foreign_keys_forget(&session->foreign_keys);
@@ -519,6 +520,8 @@ session__commit_telling(struct sql_session *session, const char *tag,
     ASSERT(session->transaction.commit == NULL);
     if (deferred_work_run(session, diag) != STATUS_OK ||
         ddl_run_on_commit(session, diag) != STATUS_OK ||
+        (session->transaction.indexed.size > 0 &&
+         ddl_run_between_statements(session, maintenance_write_facts, diag) != STATUS_OK) ||
         advisory_check_transaction(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
         become_writer(session, diag) != STATUS_OK ||

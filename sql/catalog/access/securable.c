@@ -11,6 +11,7 @@
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/toast.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
@@ -353,8 +354,8 @@ securable_lock_acls(struct sql_context *cx, struct object_id relation)
     struct buf ids = BUF_EMPTY;
     enum status status = list_with_sequences(cx, relation, &ids);
     for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(relation); i++) {
-        const struct value key = value_oid(catalog__id_at(&ids, i).v);
-        status = catalog__lock_row(cx, CLASS_OID_INDEX, &key, 1);
+        bool is_busy;
+        status = catalog_lock_class_row(cx, catalog__id_at(&ids, i), LOCK_WAIT, &is_busy);
     }
     buf_deinit(&ids);
     return status;

@@ -521,6 +521,16 @@ edit_has_index(struct value *values, const void *arg)
     values[COL_PG_CLASS_RELHASINDEX] = value_bool(*(const bool *)arg);
 }
 
+enum status
+catalog_note_has_index(struct sql_context *cx, struct object_id table)
+{
+    const struct value key = value_oid(table.v);
+    const bool has_index = true;
+    TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_has_index, &has_index));
+    txn_next_command(cx->txn);
+    return STATUS_OK;
+}
+
 /* The index as it will be, for texts about it. */
 static void
 describe_new_index(const struct new_index *index, const struct index_definition *definition,
@@ -681,11 +691,9 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
                                index->deferred));
     }
     txn_next_command(cx->txn);
-    struct value key = value_oid(table->id.v);
-    bool has_index = true;
-    TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_has_index, &has_index));
+    TRY(index->spares_table_row ? STATUS_OK : catalog_note_has_index(cx, table->id));
     if (index->method != NULL && index->method != METHOD_BTREE) {
-        key = value_oid(id);
+        const struct value key = value_oid(id);
         TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELAM,
                                value_oid(index->method->oid)));
     }

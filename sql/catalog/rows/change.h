@@ -358,6 +358,7 @@ struct new_index {
     uint32_t tablespace; /* 0: pg_default */
     bool unique, nulls_not_distinct;
     bool concurrently;               /* index_create_concurrently() builds it */
+    bool spares_table_row;           /* catalog_note_has_index() is left to the caller */
     bool deferrable, deferred;       /* of its constraint */
     enum constraint_kind constraint; /* PRIMARY, UNIQUE: a pg_constraint row of the same name */
     unsigned column_count;
@@ -416,6 +417,12 @@ MUST_CHECK enum status catalog_default_users(struct sql_context *cx, struct obje
 MUST_CHECK enum status catalog_read_sequence(struct sql_context *cx, struct object_id sequence,
                                              const struct type **type_out,
                                              struct sequence_definition *definition_out);
+/* Keeps other transactions from changing the relation's row of pg_class. */
+MUST_CHECK enum status catalog_lock_class_row(struct sql_context *cx, struct object_id relation,
+                                              enum lock_wait wait, bool *is_busy_out);
+/* Sets pg_class.relhasindex. Queries do not depend on it from RELHASINDEX_SHOWN_SINCE on. */
+#define RELHASINDEX_SHOWN_SINCE RELEASE_NUMBER(0, 6, 1)
+MUST_CHECK enum status catalog_note_has_index(struct sql_context *cx, struct object_id table);
 /* pg_class.reltuples and relpages of a table: ANALYZE, VACUUM and CREATE INDEX. */
 MUST_CHECK enum status catalog_set_counts(struct sql_context *cx, struct object_id table,
                                           double rows, int32_t pages);

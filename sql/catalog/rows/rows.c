@@ -11,6 +11,7 @@
 #include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/stamp.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
@@ -586,12 +587,14 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
 }
 
 enum status
-catalog__lock_row(struct sql_context *cx, uint32_t index_id, const struct value *keys,
-                  unsigned key_count)
+catalog_lock_class_row(struct sql_context *cx, struct object_id relation, enum lock_wait wait,
+                       bool *is_busy_out)
 {
+    const struct value key = value_oid(relation.v);
     struct catalog_scan scan;
     bool found = false;
-    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    *is_busy_out = false;
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, &found);
     const struct object_id table = scan.table->id;
     const struct row_id row = found ? scan.row : (struct row_id){0};
@@ -602,8 +605,9 @@ catalog__lock_row(struct sql_context *cx, uint32_t index_id, const struct value 
     struct buf newest = BUF_EMPTY;
     struct change_result result = {0};
     const struct snapshot own = look_ahead(cx, table.v);
-    status = table_lock_row(cx->txn, table, row_in_snapshot(row), ROW_LOCK_NO_KEY_UPDATE,
-                            LOCK_WAIT, &newest, &result, cx->diag);
+    status = table_lock_row(cx->txn, table, row_in_snapshot(row), ROW_LOCK_NO_KEY_UPDATE, wait,
+                            &newest, &result, cx->diag);
+    *is_busy_out = result.outcome == ROW_BUSY;
     look_back(cx, own);
     buf_deinit(&newest);
     return status;

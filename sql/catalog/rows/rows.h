@@ -192,9 +192,6 @@ MUST_CHECK enum status catalog__insert(struct sql_context *cx, uint32_t table_id
  * unique index. The table's first column is the object's id. */
 MUST_CHECK enum status catalog__await_key(struct sql_context *cx, uint32_t index_id,
                                           const struct value *keys);
-/* Locks the row that the key finds against changes by others, whatever its newest version. */
-MUST_CHECK enum status catalog__lock_row(struct sql_context *cx, uint32_t index_id,
-                                         const struct value *keys, unsigned key_count);
 /* catalog__insert() without locks on the objects that the row names. */
 MUST_CHECK enum status catalog__insert_unheld(struct sql_context *cx,
                                               const struct table_def *table,

@@ -110,6 +110,25 @@ show_file(const struct showing *s, struct value *value_io)
     return STATUS_OK;
 }
 
+/* CREATE INDEX sets the flag at its commit, and only if no GRANT holds the row. */
+static enum status
+show_has_index(const struct showing *s, struct value *value_io)
+{
+    const char kind = (char)s->inputs[0].b;
+    struct catalog_scan scan;
+    bool found = false;
+    if (value_io->b || s->inputs[1].u32 < CATALOG_OBJECT_ID_END ||
+        (kind != RELATION_TABLE && kind != RELKIND_PARTITIONED_TABLE &&
+         kind != RELATION_MATERIALIZED)) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan(s->cx, INDEX_TABLE_INDEX, &s->inputs[1], 1, &scan));
+    const enum status status = catalog__scan_next(s->cx, &scan, &found);
+    catalog__scan_close(&scan);
+    *value_io = value_bool(found);
+    return status;
+}
+
 /* ---- pg_constraint ---- */
 
 /* Returns how many different columns a stored condition names before its whole row, or -1 if it
@@ -241,6 +260,7 @@ static const struct rule {
      show_dimensions,
      {COL_PG_ATTRIBUTE_ATTTYPID, COL_PG_ATTRIBUTE_ATTRELID, COL_PG_ATTRIBUTE_ATTLEN}},
     {PG_CLASS_OID, COL_PG_CLASS_RELFILENODE, show_file, {COL_PG_CLASS_RELKIND}},
+    {PG_CLASS_OID, COL_PG_CLASS_RELHASINDEX, show_has_index, {COL_PG_CLASS_RELKIND}},
     {PG_CLASS_OID, COL_PG_CLASS_RELPAGES, show_count, {COL_PG_CLASS_RELKIND}},
     {PG_CLASS_OID, COL_PG_CLASS_RELTUPLES, show_count, {COL_PG_CLASS_RELKIND}},
     {PG_CONSTRAINT_OID,

@@ -410,6 +410,7 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
     TRY(check_omitted_keys(m, sink));
     struct work work = {.kind = WORK_BUILD_INDEX_CONCURRENTLY, .table = m->table->id};
     if (job == NULL) {
+        m->index.spares_table_row = maintenance_defer_facts(session, m->table->id);
         TRY(catalog_add_index(cx, m->table, &m->index, &work.index));
         return maintenance_count_indexed(session, m->table, work.index);
     }

@@ -121,10 +121,9 @@ act_all(struct sql_session *session)
     return note_if_empty(session);
 }
 
-/* For work that belongs to no statement. A read-only transaction does it, too. */
-static enum status
-run_between_statements(struct sql_session *session, enum status (*work)(struct sql_session *),
-                       struct diag *diag)
+enum status
+ddl_run_between_statements(struct sql_session *session,
+                           enum status (*work)(struct sql_session *), struct diag *diag)
 {
     struct sql_context *cx = session_context(session);
     struct diag *before = cx->diag;
@@ -153,7 +152,7 @@ ddl_run_on_commit(struct sql_session *session, struct diag *diag)
         !txn_has_writes(session_txn(session))) {
         return STATUS_OK;
     }
-    return run_between_statements(session, act_all, diag);
+    return ddl_run_between_statements(session, act_all, diag);
 }
 
 /* It completes the DROP of another session. */
@@ -176,7 +175,7 @@ ddl_finish_cascades(struct sql_session *session, struct diag *diag)
 {
     return session_context(session)->temporary->references.size == 0
                ? STATUS_OK
-               : run_between_statements(session, drop_users_of_lost, diag);
+               : ddl_run_between_statements(session, drop_users_of_lost, diag);
 }
 
 /* catalog_each_fn */

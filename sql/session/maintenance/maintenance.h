@@ -77,6 +77,11 @@ void maintenance_open_way_back(struct sql_session *session);
 /* Another statement joins the transaction. */
 void maintenance_close_way_back(struct sql_session *session);
 
+/* PostgreSQL notes a new index in its table's row of pg_class without holding that row, so a
+ * GRANT does not wait. Returns true if relhasindex and the counts are left to the commit, which
+ * calls maintenance_write_facts(). That skips a row which another transaction holds. */
+bool maintenance_defer_facts(struct sql_session *session, struct object_id table);
+MUST_CHECK enum status maintenance_write_facts(struct sql_session *session);
 /* Sets reltuples and relpages of an index that was built (0: all) and of its locked table,
  * unless another transaction holds their rows of pg_class. As in PostgreSQL, a new, empty table
  * stays at -1. */

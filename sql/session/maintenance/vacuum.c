@@ -14,6 +14,7 @@
 #include "sql/session/statements.h"
 #include "sql/settings/options.h"
 #include "sql/types/tid.h"
+#include "storage/page/pages_versions.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -160,6 +161,67 @@ set_index_counts(struct sql_session *session, const struct counted *c)
     return status;
 }
 
+bool
+maintenance_defer_facts(struct sql_session *session, struct object_id table)
+{
+    struct txn *txn = session->cx.txn;
+    struct buf *indexed = &session->transaction.indexed;
+    if (object_is_temporary(table) ||
+        pages_versions(store_pages(session->cx.store)).cluster < RELHASINDEX_SHOWN_SINCE ||
+        !table_lock_held(txn, table, TABLE_LOCK_SHARE) ||
+        table_lock_held(txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE) ||
+        table_is_new_in(txn, table)) {
+        return false;
+    }
+    if (indexed->size == 0 ||
+        memcmp(indexed->data + indexed->size - sizeof(table), &table, sizeof(table)) != 0) {
+        buf_append(indexed, &table, sizeof(table));
+    }
+    return true;
+}
+
+static bool
+has_news(const struct table_def *table, uint64_t rows)
+{
+    return table->partitioning == NULL && (rows > 0 || table->row_count >= 0) &&
+           (float)rows != (float)table->row_count;
+}
+
+/* The table or the statement may have been undone since. */
+static enum status
+write_facts_of(struct sql_session *session, struct object_id id)
+{
+    struct sql_context *cx = &session->cx;
+    struct counted c = {0};
+    bool is_busy, is_set;
+    TRY(table_lock_held(cx->txn, id, TABLE_LOCK_SHARE)
+            ? catalog_find_table_by_id(cx, id, &c.table)
+            : STATUS_OK);
+    if (c.table == NULL || c.table->index_count == 0) {
+        return STATUS_OK;
+    }
+    TRY(catalog_lock_class_row(cx, id, LOCK_SKIP_LOCKED, &is_busy));
+    if (is_busy) {
+        return STATUS_OK;
+    }
+    TRY(catalog_note_has_index(cx, id));
+    c.rows = table_size(cx->txn, id).live_rows;
+    return has_news(c.table, c.rows) ? try_set_counts(session, &c, false, &is_set) : STATUS_OK;
+}
+
+enum status
+maintenance_write_facts(struct sql_session *session)
+{
+    const struct buf *indexed = &session->transaction.indexed;
+    TRY(session_refresh_latest(session, session->cx.diag));
+    for (size_t at = 0; at < indexed->size; at += sizeof(struct object_id)) {
+        struct object_id id;
+        memcpy(&id, indexed->data + at, sizeof(id));
+        TRY(write_facts_of(session, id));
+    }
+    return STATUS_OK;
+}
+
 enum status
 maintenance_count_indexed(struct sql_session *session, const struct table_def *table,
                           struct object_id index)
@@ -174,7 +236,7 @@ maintenance_count_indexed(struct sql_session *session, const struct table_def *t
     TRY(catalog_table_by_id(&session->cx, table->id, &c.table));
     TRY(statistics_index_shares(&session->cx, c.table, index, &c.index_shares));
     TRY(set_index_counts(session, &c));
-    return (float)c.rows == (float)c.table->row_count
+    return !has_news(c.table, c.rows) || maintenance_defer_facts(session, table->id)
                ? STATUS_OK
                : try_set_counts(session, &c, false, &is_set);
 }
