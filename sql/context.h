@@ -25,6 +25,8 @@ struct ddl_event;
 struct ddl_log;
 struct listed_table;
 struct access_cache;
+struct call_sites;
+struct plan_needs;
 struct index_scan;
 struct tally_writer;
 struct expr;
@@ -78,6 +80,7 @@ struct sql_context {
     /* Of a query that goes on after definitions have changed: the newest ones; else NULL. They
      * decide about privileges, and the statements of its functions use them. */
     struct catalog *present;
+    struct call_sites *sites;    /* of the open query (session/routine/call_sites.h); or NULL */
     const struct sql_host *host; /* and its argument */
     void *host_arg;
     const struct func_session_hooks *session_hooks; /* what functions ask of the session */
@@ -118,6 +121,7 @@ struct sql_context {
         *temporary;      /* its temporary objects: sql/catalog/rows/temporary.h; or NULL */
     struct buf *changed; /* ids of objects: sql/catalog/objects/stamp.h; or NULL */
     struct catalog_reads *reads;   /* sql/catalog/cache/reads.h; NULL: nobody notes them */
+    struct plan_needs *needs;      /* sql/bind/plan_needs.h; NULL: nobody notes them */
     struct object_id off_path;     /* a new table that must not hide its source; 0: none */
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */

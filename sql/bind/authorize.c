@@ -4,17 +4,9 @@
  * functions, and sequences are checked when they are used.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/authorize.h"
+#include "sql/bind/plan_needs.h"
 #include "sql/bind/rules_internal.h"
 #include "sql/bind/stored.h"
-
-/* The privileges that a query needs on one relation. */
-struct relation_need {
-    const struct table_def *table;
-    uint32_t role, rights;
-    uint32_t *columns; /* which of `rights` each column needs */
-    unsigned range_no;
-    bool reads_system_column; /* no privilege on a column covers that */
-};
 
 static uint32_t
 role_of(const struct authorizer *a, const struct query *query)
@@ -36,6 +28,7 @@ new_need(struct authorizer *a, const struct query *query, const struct table_def
     return (struct relation_need){
         .table = table,
         .role = role_of(a, query),
+        .is_of_view = query->view_owner != 0,
         .columns = arena_array(a->cx->arena, uint32_t, table->column_count + 1)};
 }
 
@@ -55,6 +48,7 @@ note_read(void *arg, struct expr *expr, unsigned depth)
     struct relation_need *need = arg;
     bool is_tableoid = expr->kind == EXPR_CASE && expr->op.is_tableoid;
     const struct expr *read = is_tableoid ? expr->args[0]->args[0] : expr;
+    need->reads_whole_row |= expr_is_row_of(expr, need->table);
     if (read->kind == EXPR_COLUMN && read->column.level == depth &&
         read->column.range_no == need->range_no && !read->column.is_assigned) {
         need_column(need, read->column.column_no, RIGHT_SELECT);
@@ -62,29 +56,15 @@ note_read(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
-/* A privilege that no column needs in particular, as in count(*), may be held on any column. */
 static enum status
 check_need(struct authorizer *a, const struct relation_need *need)
 {
-    struct sql_context *cx = a->cx;
-    const struct object_ref ref = {ACL_RELATION, need->table->id.v, 0};
-    uint32_t held;
-    TRY(access_rights(cx, need->role, ref, &held));
-    uint32_t missing = need->reads_system_column ? RIGHT_SELECT & ~held : 0;
-    if (missing == 0 && (need->rights & ~held) == 0) {
-        return STATUS_OK;
-    }
-    TRY(access_any_column(cx, need->role, need->table, &held));
-    missing |= need->rights & ~held;
-    for (unsigned i = 0; missing == 0 && i < need->table->column_count; i++) {
-        if (need->columns[i] != 0) {
-            TRY(access_rights(cx, need->role, (struct object_ref){ACL_COLUMN, ref.id, i + 1},
-                              &held));
-            missing = need->columns[i] & need->rights & ~held;
-        }
-    }
-    if (missing != 0 && a->refused.id == 0) {
-        a->refused = ref;
+    bool is_met;
+    TRY(bind__need_is_met(a->cx, need, &is_met));
+    if (is_met) {
+        bind__note_need(a->cx, need);
+    } else if (a->refused.id == 0) {
+        a->refused = (struct object_ref){ACL_RELATION, need->table->id.v, 0};
     }
     return STATUS_OK;
 }
@@ -287,7 +267,7 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
         (range->table->kind == RELATION_MATERIALIZED &&
          range->table->id.v == a->cx->refilled.v) ||
         (role_of(a, query) == BOOTSTRAP_ROLE && policy_role_of(a, query) == BOOTSTRAP_ROLE &&
-         (change == NULL || change->view == NULL))) {
+         (change == NULL || change->view == NULL) && a->cx->needs == NULL)) {
         return STATUS_OK;
     }
 

@@ -233,22 +233,37 @@ refuse_in_use(struct diag *diag, const char *verb, const char *name)
 }
 
 enum status
-ddl__check_index_idle(struct sql_session *session, const struct index_def *index)
+ddl__check_index_idle(struct sql_session *session, const struct index_def *index,
+                      const char *verb)
 {
     return runs_release_index(session, index->id)
                ? STATUS_OK
-               : refuse_in_use(session_context(session)->diag, "DROP INDEX", index->name);
+               : refuse_in_use(session_context(session)->diag, verb, index->name);
+}
+
+static enum status
+check_released(struct sql_session *session, const struct table_def *table, const char *verb,
+               bool (*release)(struct sql_session *session, struct object_id table))
+{
+    bool is_held;
+    TRY(runs_hold_table(session, table, &is_held));
+    if (is_held || !release(session, table->id)) {
+        return refuse_in_use(session_context(session)->diag, verb, table->name);
+    }
+    return foreign_keys_check_idle(session, table, verb);
 }
 
 enum status
 ddl__check_idle(struct sql_session *session, const struct table_def *table, const char *verb)
 {
-    bool is_held;
-    TRY(runs_hold_table(session, table, &is_held));
-    if (is_held || !runs_release_table(session, table->id)) {
-        return refuse_in_use(session_context(session)->diag, verb, table->name);
-    }
-    return foreign_keys_check_idle(session, table, verb);
+    return check_released(session, table, verb, runs_release_table);
+}
+
+enum status
+ddl__check_unwritten(struct sql_session *session, const struct table_def *table,
+                     const char *verb)
+{
+    return check_released(session, table, verb, runs_release_writes);
 }
 
 enum status

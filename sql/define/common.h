@@ -27,9 +27,12 @@ MUST_CHECK enum status ddl__lock_tree(struct sql_session *session, struct object
 /* Fails with 55006 if an open cursor reads the table, or its rows await deferred checks. */
 MUST_CHECK enum status ddl__check_idle(struct sql_session *session,
                                        const struct table_def *table, const char *verb);
-/* Fails with 55006 if an open cursor reads the index, which is to be dropped. */
+/* The same, but cursors may read the table. */
+MUST_CHECK enum status ddl__check_unwritten(struct sql_session *session,
+                                            const struct table_def *table, const char *verb);
+/* Fails with 55006 if an open cursor reads the index. */
 MUST_CHECK enum status ddl__check_index_idle(struct sql_session *session,
-                                             const struct index_def *index);
+                                             const struct index_def *index, const char *verb);
 /* Makes an unused name as PostgreSQL does, in cx->arena: "t_a_key", then "t_a_key1". */
 MUST_CHECK enum status ddl__make_name(struct sql_session *session, uint32_t schema,
                                       const char *name1, const char *name2, const char *label,

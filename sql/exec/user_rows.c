@@ -77,10 +77,8 @@ user_rows__call(struct user_rows *rows, const struct px *call, const struct batc
                                   .arena = arena,
                                   .diag = ex->cx->diag,
                                   .is_ascii = call->is_ascii,
-                                  .callee = call->user_function,
-                                  .state = ex->func_states[call->state_no]};
+                                  .callee = call->user_function};
     TRY(hooks->call_set_function(&func_call, args[0].u32, args + 1, &collector.taker));
-    ex->func_states[call->state_no] = func_call.state;
     return repeat_failure(&collector);
 }
 

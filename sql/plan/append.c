@@ -88,8 +88,7 @@ find_heirs(const struct scan_request *request, struct leaves *leaves)
         const uint16_t *map = partition_column_map(table, request->table, cx->arena);
         bool is_excluded = false;
         TRY(plan__proceed(request->pl, table->constraint_count));
-        plan__lock_table(request->pl, table->id,
-                         plan__lock_mode(request->pl, request->range_no));
+        plan__lock_table(request->pl, table, plan__lock_mode(request->pl, request->range_no));
         for (unsigned k = 0; excludes && !is_excluded && k < table->constraint_count; k++) {
             TRY(contradicts(request, table, &table->constraints[k], map, &is_excluded));
         }
@@ -135,7 +134,7 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
                 "could not serialize access due to a concurrent change of definitions");
         }
         TRY(catalog_table_by_id(cx, p->partitions[i].table, &partition));
-        plan__lock_table(request->pl, partition->id,
+        plan__lock_table(request->pl, partition,
                          plan__lock_mode(request->pl, request->range_no));
         if (partition->partitioning != NULL) {
             TRY(find_leaves(request, partition, leaves));
@@ -450,6 +449,7 @@ append__plan(struct scan_request request, struct rel *rel)
     stand_in_end(&stand_in);
     pl->wants_order = order;
     TRY(status);
+    pl->plan->prunes_late |= append->levels != NULL;
     if (pl->has_params && append->levels != NULL && rel->loop.count == 0 &&
         names_one_partition(&request)) {
         pl->plan->prunable_count += pl->plan->node_count - nodes_before;

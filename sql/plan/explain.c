@@ -285,6 +285,17 @@ plan_locks(const struct plan *plan, struct object_id table)
 }
 
 bool
+plan_writes(const struct plan *plan, struct object_id table)
+{
+    for (unsigned i = 0; i < plan->lock_count; i++) {
+        if (plan->locks[i].table.v == table.v) {
+            return plan->locks[i].mode >= TABLE_LOCK_ROW_EXCLUSIVE;
+        }
+    }
+    return false;
+}
+
+bool
 plan_claims_permanent(const struct plan *plan)
 {
     return plan->claims_permanent;

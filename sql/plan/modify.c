@@ -370,7 +370,7 @@ static enum status
 lock_target(struct planner *pl, const struct table_def *table, bool routes)
 {
     const struct partitioning *p = routes ? table->partitioning : NULL;
-    plan__lock_table(pl, table->id, TABLE_LOCK_ROW_EXCLUSIVE);
+    plan__lock_table(pl, table, TABLE_LOCK_ROW_EXCLUSIVE);
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         if (p->partitions[i].is_partitioned && partition_is_read(pl->cx, &p->partitions[i])) {
             TRY(plan__proceed(pl, 1));
@@ -430,7 +430,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     node->range = &query->ranges[0];
     *node_out = node;
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {
-        plan__lock_table(pl, view->def->id, TABLE_LOCK_ROW_EXCLUSIVE);
+        plan__lock_table(pl, view->def, TABLE_LOCK_ROW_EXCLUSIVE);
     }
     pl->plan->claims_permanent |= !object_is_temporary(query->table->id);
     TRY(lock_target(pl, query->table, query->kind != QUERY_DELETE));

@@ -430,6 +430,7 @@ plan_zone(const struct sql_context *cx)
 struct plan_lock {
     struct object_id table;
     enum table_lock_mode mode;
+    const struct table_def *def; /* as it was planned; NULL for a domain */
 };
 
 /* A column of the root whose long values are loaded last. Until then a value that is long is a
@@ -468,6 +469,7 @@ struct plan {
     const struct scanned_index *indexes;
     const struct bound_index *bound_indexes; /* index_keys.c */
     bool changes;                            /* INSERT, UPDATE, DELETE */
+    bool prunes_late;                        /* it chooses among partitions while it runs */
     bool claims_permanent;                   /* see plan_claims_permanent() */
     bool sets_seed, ignores_seed;            /* it calls setseed(); see plan_ignores_seed() */
     bool has_zoned_constant;                 /* see plan_has_zoned_constant() */

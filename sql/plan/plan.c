@@ -41,12 +41,12 @@ plan__filter_above(struct planner *pl, struct plan_node *input, struct px *condi
 
 /* Locks are taken once, in the strongest mode that the statement needs, in order of mention. */
 void
-plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mode mode)
+plan__lock(struct planner *pl, struct plan_lock lock)
 {
     struct plan *plan = pl->plan;
     for (unsigned i = 0; i < plan->lock_count; i++) {
-        if (plan->locks[i].table.v == table.v) {
-            plan->locks[i].mode = MAX(plan->locks[i].mode, mode);
+        if (plan->locks[i].table.v == lock.table.v) {
+            plan->locks[i].mode = MAX(plan->locks[i].mode, lock.mode);
             return;
         }
     }
@@ -56,7 +56,13 @@ plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mod
             arena_array(pl->cx->arena, struct plan_lock, MAX(2 * count, 1U));
         plan->locks = count == 0 ? grown : memcpy(grown, plan->locks, count * sizeof(*grown));
     }
-    plan->locks[count] = (struct plan_lock){table, mode};
+    plan->locks[count] = lock;
+}
+
+void
+plan__lock_table(struct planner *pl, const struct table_def *table, enum table_lock_mode mode)
+{
+    plan__lock(pl, (struct plan_lock){table->id, mode, table});
 }
 
 enum table_lock_mode
@@ -109,7 +115,7 @@ lock_domains(struct planner *pl, const struct table_def *table)
     struct object_id *domains;
     unsigned count = catalog_domains_of(table, pl->cx->arena, &domains);
     for (unsigned i = 0; i < count; i++) {
-        plan__lock_table(pl, domains[i], TABLE_LOCK_ROW_SHARE);
+        plan__lock(pl, (struct plan_lock){domains[i], TABLE_LOCK_ROW_SHARE, NULL});
     }
 }
 
@@ -155,7 +161,7 @@ plan__note_ranges(struct planner *pl)
             lock_domains(pl, range->table);
         }
         pl->plan->claims_permanent |= locked && !object_is_temporary(range->table->id);
-        plan__lock_table(pl, range->table->id, plan__lock_mode(pl, i));
+        plan__lock_table(pl, range->table, plan__lock_mode(pl, i));
     }
     pl->plan->range_count += query->range_count;
     if (query->range_count > 0) { /* each level of a UNION would walk all of its arms */

@@ -47,7 +47,12 @@ bool plan_locks(const struct plan *plan, struct object_id table);
 struct object_id plan_locked_object(const struct plan *plan, unsigned no);
 /* Does it change or lock rows of a relation that is not temporary? */
 bool plan_claims_permanent(const struct plan *plan);
+bool plan_writes(const struct plan *plan, struct object_id table);
 bool plan_scans_index(const struct plan *plan, struct object_id index);
+/* May a plan of earlier definitions still run under those of `cx`? Names may have changed.
+ * `needs` are those of the plan. */
+MUST_CHECK enum status plan_fits(struct sql_context *cx, const struct plan *plan,
+                                 const struct plan_needs *needs, bool *fits_out);
 
 /* The columns (from 0) of an index that could answer the conditions of a sequential scan: those
  * compared for equality, then at most one with a range. */

@@ -302,7 +302,9 @@ MUST_CHECK enum status plan__child_for_rows(struct planner *pl, const struct que
 struct plan_node *plan__sort_columns(struct planner *pl, struct plan_node *input);
 /* Checks stack, cancel and memory; `steps` as for waiter_work(). */
 MUST_CHECK enum status plan__proceed(struct planner *pl, uint64_t steps);
-void plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mode mode);
+void plan__lock(struct planner *pl, struct plan_lock lock);
+void plan__lock_table(struct planner *pl, const struct table_def *table,
+                      enum table_lock_mode mode);
 
 /* Of the table of a range, and of its partitions. */
 enum table_lock_mode plan__lock_mode(const struct planner *pl, unsigned range_no);

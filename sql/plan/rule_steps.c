@@ -11,9 +11,9 @@ plan__lock_fired(struct planner *pl)
     for (const struct fired_change *at = pl->query->fired; at != NULL; at = at->next) {
         const struct query *change = at->change;
         for (const struct changed_view *view = change->view; view != NULL; view = view->below) {
-            plan__lock_table(pl, view->def->id, TABLE_LOCK_ROW_EXCLUSIVE);
+            plan__lock_table(pl, view->def, TABLE_LOCK_ROW_EXCLUSIVE);
         }
-        plan__lock_table(pl, change->table->id, TABLE_LOCK_ROW_EXCLUSIVE);
+        plan__lock_table(pl, change->table, TABLE_LOCK_ROW_EXCLUSIVE);
     }
 }
 
@@ -22,7 +22,7 @@ add_step(struct planner *pl, const struct plan *step)
 {
     struct plan *plan = pl->plan;
     for (unsigned i = 0; i < step->lock_count; i++) {
-        plan__lock_table(pl, step->locks[i].table, step->locks[i].mode);
+        plan__lock(pl, step->locks[i]);
     }
     for (const struct scanned_index *at = step->indexes; at != NULL; at = at->next) {
         struct scanned_index *own = arena_new(pl->cx->arena, struct scanned_index);

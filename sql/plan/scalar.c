@@ -1,6 +1,7 @@
 /* scalar.c: bound expressions to scalars over slots (scalar.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
+#include "sql/bind/plan_needs.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/user_function.h"
@@ -339,9 +340,15 @@ called_oid(const struct expr *expr)
 enum status
 plan__require_call(struct planner *pl, const struct expr *expr)
 {
-    uint32_t oid = sql_role(pl->cx) != BOOTSTRAP_ROLE ? called_oid(expr) : 0;
-    return oid == 0 ? STATUS_OK
-                    : pl->cx->catalog_hooks->require(pl->cx, ACL_FUNCTION, oid, RIGHT_EXECUTE);
+    struct sql_context *cx = pl->cx;
+    const bool is_checked = sql_role(cx) != BOOTSTRAP_ROLE;
+    const uint32_t oid = is_checked || cx->needs != NULL ? called_oid(expr) : 0;
+    if (oid != 0) {
+        TRY(is_checked ? cx->catalog_hooks->require(cx, ACL_FUNCTION, oid, RIGHT_EXECUTE)
+                       : STATUS_OK);
+        plan_needs_note_call(cx, oid);
+    }
+    return STATUS_OK;
 }
 
 static void

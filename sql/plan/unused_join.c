@@ -97,7 +97,7 @@ finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
         finds = is_plain_table(&query->ranges[i]) && !query->ranges[i].table->is_unpopulated;
     }
     for (unsigned i = 0; finds && i < query->range_count; i++) {
-        plan__lock_table(pl, query->ranges[i].table->id, TABLE_LOCK_ACCESS_SHARE);
+        plan__lock_table(pl, query->ranges[i].table, TABLE_LOCK_ACCESS_SHARE);
     }
     return finds;
 }

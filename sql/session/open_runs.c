@@ -24,8 +24,9 @@ run__renew_present(struct sql_session *session, struct run *run)
     if (store_catalog_csn(session->cx.store) > seen_csn ||
         ((had_changes || catalog_has_changes(own)) && catalog_number(own) != seen_number)) {
         catalog_unref(present);
-        run->cx.present = catalogs_present(session->engine->catalogs, session->transaction.txn,
-                                           catalog_has_changes(own));
+        run->cx.present =
+            catalogs_present(session->engine->catalogs, session->transaction.txn,
+                             catalog_has_changes(own), session->transaction.long_defaults);
         run->present_for = catalog_number(own);
     }
 }
@@ -55,6 +56,31 @@ bool
 runs_release_index(struct sql_session *session, struct object_id index)
 {
     return release(session, index, plan_scans_index);
+}
+
+bool
+runs_release_writes(struct sql_session *session, struct object_id table)
+{
+    return runs_release_table(session, table) || release(session, table, plan_writes);
+}
+
+void
+runs_note_new_column(struct sql_session *session, const struct table_def *table,
+                     const struct type *type, struct slice stored)
+{
+    struct arena *arena = &session->transaction.arena;
+    const bool is_needed = stored.data != NULL && run_next_open(session, NULL) != NULL;
+    if (!is_needed && session->transaction.long_defaults == NULL) {
+        return;
+    }
+    struct long_default *one = arena_new(arena, struct long_default);
+    *one = (struct long_default){.next = session->transaction.long_defaults,
+                                 .table = table->id,
+                                 .column_no = table->column_count,
+                                 .kind = type->column_kind,
+                                 .stored =
+                                     is_needed ? arena_copy(arena, stored) : (struct slice){0}};
+    session->transaction.long_defaults = one;
 }
 
 void

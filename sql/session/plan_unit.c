@@ -7,9 +7,11 @@
  * plan that is worse for not seeing them, so nothing is saved that way for them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "sql/bind/plan_needs.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/exec/exec.h"
 #include "sql/session/prepared.h"
+#include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 
 #define VAIN_COUNT_MAX 5U
@@ -39,7 +41,8 @@ plan_unit_unref(struct plan_unit *unit)
 bool
 plan_unit_may_outlive(const struct plan_unit *unit, const struct sql_session *session)
 {
-    return !unit->style_was_read && !unit->now_was_read && memory_is_plentiful() &&
+    return !unit->style_was_read && !unit->now_was_read && !unit->is_carried &&
+           memory_is_plentiful() &&
            catalog_reads_may_stand(unit->reads, unit->catalog, session->cx.store);
 }
 
@@ -68,9 +71,75 @@ plan_unit_outlive(struct plan_unit *unit, struct sql_session *session)
     unit->catalog = catalog_ref(session->cx.catalog);
 }
 
+static struct plan_unit *
+copy_unit(struct plan_unit *unit, struct catalog *catalog, uint64_t budget_bytes)
+{
+    struct arena arena;
+    arena_init(&arena);
+    arena.budget_bytes = budget_bytes;
+    struct plan_unit *copy = arena_new(&arena, struct plan_unit);
+    *copy = *unit;
+    copy->arena = arena;
+    copy->reference_count = 1;
+    copy->catalog = catalog_ref(catalog);
+    copy->first_catalog = NULL;
+    copy->base = plan_unit_ref(unit);
+    copy->paced = NULL;
+    copy->idle = NULL;
+    return copy;
+}
+
+/* A new plan is better if it would be bound in the same way. On a replica, no lock of the query
+ * has kept the primary from changing the policies. */
+static bool
+wants_new_plan(const struct plan_unit *unit, struct sql_session *session)
+{
+    if (session->rng_is_seeded && plan_ignores_seed(unit->plan)) {
+        return true;
+    }
+    if (catalog_number(unit->catalog) != catalog_number(session->cx.catalog)) {
+        return session__in_recovery(&session->cx);
+    }
+    return !unit->is_carried && unit->acting.role == sql_role(&session->cx) &&
+           unit->meaning_changes == session->settings.meaning_changes;
+}
+
+enum status
+plan_unit_carry(struct plan_unit *unit, struct sql_session *session,
+                struct plan_unit **unit_out, struct diag *diag)
+{
+    struct sql_context cx = session->cx;
+    bool fits = false;
+    cx.diag = diag;
+    *unit_out = NULL;
+    const uint64_t index_changes = store_index_changes(cx.store); /* before it looks at them */
+    if (unit->needs != NULL && !wants_new_plan(unit, session)) {
+        TRY(plan_fits(&cx, unit->plan, unit->needs, &fits));
+    }
+    if (!fits) {
+        return STATUS_OK;
+    }
+    TRY(plan_needs_require(&cx, unit->needs));
+    struct plan_unit *copy = *unit_out =
+        copy_unit(unit->is_carried ? unit->base : unit, cx.catalog,
+                  session->settings.statement_memory_bytes);
+    copy->is_carried = true;
+    copy->is_discarded = false;
+    copy->index_changes = index_changes;
+    copy->directory_version = store_directory_version(cx.store);
+    copy->meaning_changes = session->settings.meaning_changes;
+    copy->style_changes = session->settings.style_changes;
+    copy->acting = cx.acting;
+    copy->acting.role = sql_role(&cx);
+    return STATUS_OK;
+}
+
 static bool
 is_due(struct plan_unit *unit, const struct sql_context *cx)
 {
+    if (unit->is_carried) { /* its query belongs to other definitions */
+        return false;
+    }
     if (unit->lifted != NULL) {
         return plan_needs_values(unit->plan);
     }
@@ -92,18 +161,7 @@ plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
         *unit_out = plan_unit_ref(unit);
         return STATUS_OK;
     }
-    struct arena arena;
-    arena_init(&arena);
-    arena.budget_bytes = cx->memory_limit_bytes;
-    struct plan_unit *custom = arena_new(&arena, struct plan_unit);
-    *custom = *unit;
-    custom->arena = arena;
-    custom->reference_count = 1;
-    custom->catalog = catalog_ref(unit->catalog);
-    custom->first_catalog = NULL;
-    custom->base = plan_unit_ref(unit);
-    custom->paced = NULL;
-    custom->idle = NULL;
+    struct plan_unit *custom = copy_unit(unit, unit->catalog, cx->memory_limit_bytes);
     struct sql_context planning = *cx;
     planning.arena = &custom->arena;
     planning.acting = unit->acting;

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/bind/plan_needs.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
 #include "sql/catalog/cache/reads.h"
@@ -386,6 +387,9 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     cx.memory_limit_bytes = arena.budget_bytes;
     cx.diag = diag;
     unit->reads = cx.reads = catalog_reads_new(&cx);
+    const struct user_function *routine = compiled->params.routine;
+    unit->needs = cx.needs =
+        routine != NULL && !routine->is_plpgsql ? plan_needs_new(&cx) : NULL;
     cx.now_was_read = false;
     cx.params = NULL;
     cx.param_count = 0;
@@ -476,8 +480,15 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
         (!prepared->is_named || old->routine_path == routine_path(session))) {
         return STATUS_OK;
     }
-    TRY(shapes_detach(session, prepared, diag));
     struct plan_unit *unit = NULL;
+    TRY(old != NULL && compiled->keeps_plan ? plan_unit_carry(old, session, &unit, diag)
+                                            : STATUS_OK);
+    if (unit != NULL) {
+        plan_unit_unref(old);
+        compiled->unit = unit;
+        return STATUS_OK;
+    }
+    TRY(shapes_detach(session, prepared, diag));
     enum status status = make_unit(session, compiled, prepared, &unit, diag);
     for (unsigned i = 0;
          status != STATUS_OK && i < RESTARTS_MAX && session_definitions_moved(session); i++) {

@@ -33,11 +33,13 @@ struct plan_unit {
     bool literals_untold; /* a router has yet to hear that they were discarded or read anew */
     bool is_discarded;    /* its next use plans anew, and reads the literals anew */
     bool inherits_params; /* their types are those of an earlier plan */
+    bool is_carried;      /* a result of plan_unit_carry() */
     unsigned reference_count;
     struct arena arena;
     struct catalog *catalog;       /* reference: the definitions that it holds for */
     struct catalog *first_catalog; /* reference: the one that it borrows from, if it is older */
     const struct catalog_reads *reads;
+    struct plan_needs *needs; /* of a statement of a function in SQL; else NULL */
     uint64_t index_changes;   /* store_index_changes() when it was planned */
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
     uint64_t style_changes;
@@ -52,7 +54,7 @@ struct plan_unit {
     struct plan *plan;
     const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */
     struct execution *idle;   /* of an earlier run, for the next */
-    struct plan_unit *base;   /* of a unit for one run: a reference to the one that it copies */
+    struct plan_unit *base;   /* of a copy: a reference to the original */
     double unplanned_worth;   /* plan_worth_of_values() of the runs since the last such unit */
     unsigned vain_count;      /* of the last such units, how many had no other plan */
     bool is_direct;           /* plan_is_direct(), of the expression of a routine */
@@ -72,6 +74,7 @@ struct compiled {
     uint32_t *former_types;    /* their oids with bind_params.former applied; or NULL */
     uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
     bool is_cursor;            /* OPEN of PL/pgSQL reads the query */
+    bool keeps_plan;           /* it belongs to a call site: see plan_unit_carry() */
     bool described;            /* columns of a utility statement are known */
     struct plan_unit *unit;    /* of the query, or of the one that EXPLAIN shows; else NULL */
     unsigned column_count;     /* of utility statements that return rows */
@@ -162,6 +165,11 @@ void plan_unit_unref(struct plan_unit *unit);
 bool plan_unit_may_outlive(const struct plan_unit *unit, const struct sql_session *session);
 /* Makes it hold for the session's newer definitions, if nothing that it has read differs. */
 void plan_unit_outlive(struct plan_unit *unit, struct sql_session *session);
+/* Gives a copy of `unit` that runs its plan under the session's newer definitions, role and
+ * settings. Its names and policies stay, and its privileges are checked again (42501).
+ * *unit_out is NULL if the statement must be planned anew. */
+MUST_CHECK enum status plan_unit_carry(struct plan_unit *unit, struct sql_session *session,
+                                       struct plan_unit **unit_out, struct diag *diag);
 /* A reference to `unit`, or to a copy whose plan is made for the values of cx->params. */
 MUST_CHECK enum status plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
                                          struct plan_unit **unit_out);

@@ -42,6 +42,7 @@ run_init(struct run *run, struct sql_session *session, struct sql_prepared *prep
     run->cx.param_types = NULL;
     run->cx.param_count = 0;
     run->cx.variables = NULL;
+    run->sites = (struct call_sites){0};
     run->execution = NULL;
     run->spool = NULL;
     run->batch = NULL;
@@ -65,6 +66,7 @@ run_stop(struct run *run)
     run->batch = NULL;
     catalog_unref(run->cx.present);
     run->cx.present = NULL;
+    call_sites_clear(&run->sites);
 }
 
 void
@@ -122,6 +124,7 @@ run_keep_execution(struct run *run)
         execution_close(run->execution);
     }
     run->execution = NULL;
+    call_sites_clear(&run->sites);
 }
 
 static bool
@@ -229,6 +232,7 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         TRY(listed == NULL ? run_plan(session, run, result)
                            : plan_with_listed(session, run, listed, result));
         TRY(open_or_restart(run));
+        run->cx.sites = &run->sites;
         run->snapshot = txn_snapshot(session->transaction.txn);
         list_push_back(&session->transaction.open_runs, &run->link);
         bool goes_on = attempt == RESTARTS_MAX || !may_renew ||

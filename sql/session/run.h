@@ -9,6 +9,7 @@
 #pragma once
 
 #include "sql/session/prepared.h"
+#include "sql/session/routine/call_sites.h"
 #include "storage/txn/snapshot.h"
 
 struct copy_in;
@@ -30,6 +31,7 @@ struct run {
     struct plan_unit *unit; /* reference, while executing */
     struct sql_context cx;  /* of the execution, which borrows it */
     uint64_t present_for;   /* the number of the session's catalog when cx.present was made */
+    struct call_sites sites;
     struct execution *execution;
     struct spool *spool; /* the rows of a finished run that are still to be sent; or NULL */
     struct batch *batch; /* not sent whole yet: from first_row on */
@@ -103,6 +105,12 @@ const struct run *run_next_open(const struct sql_session *session, const struct 
  * a row start anew at their first Execute. Returns false if another run still uses it. */
 bool runs_release_table(struct sql_session *session, struct object_id table);
 bool runs_release_index(struct sql_session *session, struct object_id index);
+/* As runs_release_table(), but other runs may go on reading the table. */
+bool runs_release_writes(struct sql_session *session, struct object_id table);
+/* The next column of `table` is being added. `stored` is its value in the rows that open runs
+ * see, unless pg_attribute will have that; else its data is NULL. */
+void runs_note_new_column(struct sql_session *session, const struct table_def *table,
+                          const struct type *type, struct slice stored);
 /* The tables that COPY, TRUNCATE or CREATE TABLE AS works on. While it holds them, its
  * functions may change all other definitions. The session may then look back
  * (saved_context.h). */

@@ -139,6 +139,7 @@ struct session_transaction {
     bool in_pipeline;   /* it is implicit, an Execute has run in it, and no Sync has come */
     struct arena arena; /* reset when the transaction ends */
     struct list open_runs;
+    const struct long_default *long_defaults;    /* in `arena`; the newest first */
     struct savepoint *savepoints;                /* innermost first */
     struct large_descriptors *large_descriptors; /* in `arena`; NULL: none was opened */
     struct buf configured;  /* names that set_config() has set, each with a zero byte */

@@ -285,6 +285,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->transaction.in_pipeline = session->transaction.executed.is_pending = false;
     session->transaction.savepoints = NULL;
     session->transaction.large_descriptors = NULL;
+    session->transaction.long_defaults = NULL;
     session->asked_sequences = NULL;
     session->primary_is_silent = false;
     buf_deinit(&session->transaction.follow_ups);

@@ -39,6 +39,8 @@ void txn_keep_from(struct txn *txn, struct csn oldest);
 bool txn_sees_replaced_rows(struct txn *txn, struct object_id table);
 /* The same, but not after table_renew() or the restore of a named snapshot. */
 bool txn_missed_truncation(struct txn *txn, struct object_id table);
+/* Has no other transaction replaced the rows since the snapshot? */
+bool txn_has_renewed_alone(struct txn *txn, struct object_id table);
 /* Would a lock have kept others from replacing the rows, had this node been the primary since
  * the snapshot? It is the transaction's own lock, or perhaps that of the exporter. */
 bool txn_relies_on_rows(struct txn *txn, struct object_id table);

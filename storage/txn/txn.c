@@ -526,6 +526,22 @@ txn_savepoint(struct txn *txn)
     return txn->last_name;
 }
 
+uint64_t
+txn_subtransaction(const struct txn *txn)
+{
+    return txn->levels[txn->depth].number;
+}
+
+bool
+txn_subtransaction_lasts(const struct txn *txn, uint64_t subtransaction)
+{
+    unsigned depth = txn->depth;
+    while (depth > 0 && txn->levels[depth].number > subtransaction) {
+        depth--;
+    }
+    return txn->levels[depth].number == subtransaction;
+}
+
 static unsigned
 depth_of(const struct txn *txn, uint64_t savepoint)
 {

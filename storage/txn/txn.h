@@ -84,6 +84,9 @@ MUST_CHECK enum status txn_shut_out_writers(struct txn *txn, struct diag *diag);
 uint64_t txn_savepoint(struct txn *txn);
 void txn_rollback_to(struct txn *txn, uint64_t savepoint); /* it stays, empty */
 void txn_release(struct txn *txn, uint64_t savepoint);
+/* Names the innermost subtransaction, which lasts until its savepoint is released or undone. */
+uint64_t txn_subtransaction(const struct txn *txn);
+bool txn_subtransaction_lasts(const struct txn *txn, uint64_t subtransaction);
 
 /* ---- end ---- */
 /* A transaction without writes ends at once. Takes txn. */

@@ -182,12 +182,14 @@ catalogs_ahead(struct catalogs *catalogs, struct catalog *previous, struct csn c
 }
 
 struct catalog *
-catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_changes)
+catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_changes,
+                 const struct long_default *long_defaults)
 {
     const struct snapshot now = txn_newest_snapshot(txn);
     struct catalog *catalog = catalogs_ahead(catalogs, NULL, now.csn);
     catalog->ahead_command = now.command;
     catalog->has_own_present = has_own_changes;
+    catalog->long_defaults = long_defaults;
     return catalog;
 }
 
@@ -195,30 +197,6 @@ bool
 catalog_is_own_present(const struct catalog *catalog)
 {
     return catalog != NULL && catalog->has_own_present;
-}
-
-struct catalog *
-catalog_with_former_tables(struct catalog *present)
-{
-    ASSERT(present->has_own_present);
-    if (present->former == NULL) {
-        present->former = catalogs_ahead(present->catalogs, NULL, present->ahead_csn);
-        present->former->ahead_command = present->ahead_command;
-        present->former->is_former = true;
-    }
-    return present->former;
-}
-
-enum status
-catalog_is_newly_named(struct sql_context *cx, struct object_id relation, bool *is_out)
-{
-    struct sql_context behind = catalog__behind(cx);
-    const struct table_def *now, *before;
-    TRY(catalog_find_table_by_id(cx, relation, &now));
-    TRY(catalog_find_table_by_id(&behind, relation, &before));
-    *is_out = now != NULL && (before == NULL || before->schema != now->schema ||
-                              strcmp(before->name, now->name) != 0);
-    return STATUS_OK;
 }
 
 struct csn
@@ -254,8 +232,7 @@ catalog__behind(const struct sql_context *cx)
 bool
 catalog__keeps_names(const struct sql_context *cx)
 {
-    return catalog__keeps_tables(cx) &&
-           (cx->catalog->is_former || txn_isolation(cx->txn) != ISOLATION_READ_COMMITTED);
+    return catalog__keeps_tables(cx) && txn_isolation(cx->txn) != ISOLATION_READ_COMMITTED;
 }
 
 bool
@@ -265,7 +242,7 @@ catalog__keeps_tables(const struct sql_context *cx)
         txn_looks_at_newest(cx->txn)) {
         return false;
     }
-    return cx->catalog->is_former || txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
+    return txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
            (cx->host != NULL && cx->host->is_primary != NULL &&
             !cx->host->is_primary(cx->host_arg));
 }
@@ -312,7 +289,6 @@ catalog_unref(struct catalog *catalog)
         catalog__free_facts(catalog);
         catalog_unref(catalog->shared);
         catalog_unref(catalog->behind);
-        catalog_unref(catalog->former);
         mutex_deinit(&catalog->mu);
         memory_free((void *)catalog->by_name);
         memory_free(catalog);

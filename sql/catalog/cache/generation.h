@@ -42,8 +42,7 @@ struct catalog {
     bool is_past;                 /* private: of a named snapshot */
     bool has_changes;             /* private: the transaction has changed definitions */
     bool has_own_present;         /* private: see catalogs_present() */
-    bool is_former;               /* private: see catalog_with_former_tables() */
-    struct catalog *former;       /* the result of that function; a reference, or NULL */
+    const struct long_default *long_defaults; /* the same; borrowed from the transaction */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */
@@ -106,8 +105,7 @@ struct sql_context catalog__behind(const struct sql_context *cx);
  * which reads the rows of its snapshot, unless the transaction has changed definitions itself.
  * False if the catalog is not ahead. */
 bool catalog__keeps_tables(const struct sql_context *cx);
-/* Such a table also keeps its name, except in READ COMMITTED (but see
- * catalog_with_former_tables()). */
+/* Such a table also keeps its name, except in READ COMMITTED. */
 bool catalog__keeps_names(const struct sql_context *cx);
 
 /* ---- load.c ---- */

@@ -512,21 +512,6 @@ has_columns_of(const struct table_def *old, const struct table_def *newest)
     return has;
 }
 
-/* A retry would not help a transaction that has changed the table itself. */
-static enum status
-report_unfit_rows(struct sql_context *cx, struct object_id table)
-{
-    if (!cx->catalog->has_own_present ||
-        !table_lock_held(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE)) {
-        return catalog__report_outdated(cx);
-    }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "an open query cannot read a table that has been rewritten and has got "
-              "a new column since the query began");
-    diag_hint(cx->diag, "Run CLUSTER or ALTER TABLE before the query, or after its last row.");
-    return STATUS_UNSUPPORTED;
-}
-
 /* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If the transaction
  * loses them, or they do not fit the newest columns, it goes on with the new rows, which it
  * does not see. Rows that nobody meant to take from it, but that do not fit, are a conflict. */
@@ -542,7 +527,7 @@ check_old_rows(struct sql_context *cx, const struct table_def *newest)
     TRY(status);
     bool leaves = old == NULL || !has_columns_of(&old->def, newest);
     if (leaves && old != NULL && !txn_missed_truncation(cx->txn, newest->id)) {
-        status = report_unfit_rows(cx, newest->id);
+        status = catalog__report_outdated(cx);
         leaves = false;
     } else if (!leaves) {
         status = catalog__loses_rows(cx, &old->def, &leaves);
@@ -556,6 +541,24 @@ check_old_rows(struct sql_context *cx, const struct table_def *newest)
     return status;
 }
 
+static void
+take_long_defaults(const struct long_default *list, struct cached_table *table)
+{
+    for (unsigned i = 0; list != NULL && i < table->def.column_count; i++) {
+        struct column_def *column = &table->def.columns[i];
+        const struct long_default *one = list;
+        while (one != NULL && (one->table.v != table->def.id.v || one->column_no != i)) {
+            one = one->next;
+        }
+        if (one != NULL && one->stored.data != NULL && !column->dropped &&
+            one->kind == column->type->column_kind) {
+            column->missing = arena_copy(&table->arena, one->stored);
+        }
+    }
+}
+
+/* Rows that only the transaction itself has replaced fit its newest columns: a change of
+ * their layout would have hidden them from the snapshot. */
 static enum status
 load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
             unsigned key_count, struct cached_table **out)
@@ -570,7 +573,9 @@ load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     const bool looks_at_newest = txn_looks_at_newest(cx->txn);
     enum status status = STATUS_OK;
     txn_look_again(cx->txn);
-    if (txn_sees_replaced_rows(cx->txn, newest->def.id)) {
+    take_long_defaults(cx->catalog->long_defaults, newest);
+    if (txn_sees_replaced_rows(cx->txn, newest->def.id) &&
+        !(cx->catalog->has_own_present && txn_has_renewed_alone(cx->txn, newest->def.id))) {
         status = check_old_rows(cx, &newest->def);
     }
     if (newest->def.kind == RELATION_MATERIALIZED) {
@@ -601,11 +606,8 @@ static bool
 is_extended_by(struct sql_context *cx, const struct table_def *old,
                const struct table_def *newest)
 {
-    const bool keeps_place = old->schema == newest->schema &&
-                             strcmp(old->name, newest->name) == 0 &&
-                             has_partitions_of(old->partitioning, newest->partitioning);
-    /* Policies need the newest definition, and load_by_key() finds it by its former name. */
-    bool is = (keeps_place || (cx->catalog->is_former && newest->row_security)) &&
+    bool is = old->schema == newest->schema && strcmp(old->name, newest->name) == 0 &&
+              has_partitions_of(old->partitioning, newest->partitioning) &&
               (old->column_count == newest->column_count ||
                (old->column_count < newest->column_count &&
                 !txn_sees_replaced_rows(cx->txn, old->id)));
@@ -640,8 +642,6 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
         status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : status;
         old->def.owner = newest->def.owner;
         catalog__cached_free(newest);
-    } else if (cx->catalog->is_former) {
-        keeps = false;
     }
     if (keeps && status == STATUS_OK) {
         *out = old;
@@ -681,20 +681,14 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
         return (only_reads ? load_for_reader : load_newest)(cx, index_id, keys, key_count, out);
     }
     *out = NULL;
-    if (index_id == CLASS_NAME_INDEX && cx->catalog->is_former) { /* a view, too */
-        struct sql_context behind = catalog__behind(cx);
-        TRY(load_as_seen(&behind, index_id, keys, key_count, out));
-        if (*out == NULL) { /* a new relation must not hide one in a later schema of the path */
-            return STATUS_OK;
-        }
-    } else if (index_id != CLASS_NAME_INDEX || catalog__keeps_names(cx)) {
+    if (index_id != CLASS_NAME_INDEX || catalog__keeps_names(cx)) {
         TRY(load_kept(cx, index_id, keys, key_count, out));
         if (*out != NULL) {
             return STATUS_OK;
         }
     }
     if (index_id == CLASS_NAME_INDEX) { /* the name may be new, and the table old */
-        TRY(*out == NULL ? load_as_seen(cx, index_id, keys, key_count, out) : STATUS_OK);
+        TRY(load_as_seen(cx, index_id, keys, key_count, out));
         if (*out != NULL) {
             struct value id = value_oid((*out)->def.id.v);
             catalog__cached_free(*out);

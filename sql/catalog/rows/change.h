@@ -84,19 +84,23 @@ struct catalog *catalogs_private(struct catalogs *catalogs, struct catalog *prev
 /* The same for REPEATABLE READ, which reads definitions as of `csn`, later than its rows. */
 struct catalog *catalogs_ahead(struct catalogs *catalogs, struct catalog *previous,
                                struct csn csn);
+/* The default of a column that the transaction has added, if it is too long for pg_attribute.
+ * The table was written anew, but an open query still reads the rows before. */
+struct long_default {
+    const struct long_default *next;
+    struct object_id table;
+    unsigned column_no; /* from 0 */
+    enum column_kind kind;
+    struct slice stored; /* data NULL: the column has none, whatever an undone one had */
+};
 /* The definitions of now, with the transaction's own, for a query with an earlier snapshot.
  * The store shows a transaction its own changes at once. So if it has any, no table keeps the
  * definition that it had in the snapshot. */
 struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *txn,
-                                 bool has_own_changes);
+                                 bool has_own_changes,
+                                 const struct long_default *long_defaults);
 /* Is it a result of catalogs_present() with `has_own_changes`? NULL is none. */
 bool catalog_is_own_present(const struct catalog *catalog);
-/* For such a catalog: returns one like it in which the relations that still exist have the
- * names and the columns of the snapshot. It lives as long as `present`. */
-struct catalog *catalog_with_former_tables(struct catalog *present);
-/* Was the relation created or renamed since the snapshot? cx->catalog must be ahead of it. */
-MUST_CHECK enum status catalog_is_newly_named(struct sql_context *cx, struct object_id relation,
-                                              bool *is_out);
 struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahead */
 /* The context reads the definitions that were committed up to this CSN. */
 struct csn catalog_seen_csn(const struct sql_context *cx);

@@ -460,7 +460,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
 {
     const char *needs =
         arena_printf(session_context(d->session)->arena, "index %s", index->name);
-    TRY(ddl__check_index_idle(d->session, index));
+    TRY(ddl__check_index_idle(d->session, index, "DROP INDEX"));
     for (unsigned i = 0; i < table->reference_count; i++) {
         if (table->references[i].index.v == index->id.v) {
             TRY(add_reference(d, &table->references[i], needs));

@@ -148,7 +148,7 @@ drop(const struct dependents *d, const struct dependent *one)
     }
     for (unsigned i = 0; i < table->index_count && one->index.v != 0; i++) {
         if (table->indexes[i].id.v == one->index.v) {
-            TRY(ddl__check_index_idle(d->session, &table->indexes[i]));
+            TRY(ddl__check_index_idle(d->session, &table->indexes[i], "DROP INDEX"));
             return catalog_drop_index(cx, table, &table->indexes[i]);
         }
     }

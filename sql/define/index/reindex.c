@@ -131,13 +131,14 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
     struct sql_session *session = r->session;
     struct sql_context *cx = session_context(session);
     struct maintenance *m = &r->maintenance;
-    TRY(ddl__check_idle(session, table, "REINDEX"));
+    TRY(ddl__check_unwritten(session, table, "REINDEX"));
     TRY(r->concurrently ? STATUS_OK : lock_indexes(session, &table, only));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         if (only != NULL && only->id.v != index->id.v) {
             continue;
         }
+        TRY(ddl__check_index_idle(session, index, "REINDEX INDEX"));
         if (r->tablespace != NULL && r->concurrently) {
             diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "REINDEX CONCURRENTLY with TABLESPACE is not supported");

@@ -368,7 +368,7 @@ partition__lock_named(struct sql_session *session, const struct ast_relation *na
     }
     TRY(must_own ? ddl_find_table(session, name, "ALTER TABLE", table_out)
                  : catalog_table_by_id(cx, id, table_out));
-    return ddl__check_idle(session, *table_out, "ALTER TABLE");
+    return ddl__check_unwritten(session, *table_out, "ALTER TABLE");
 }
 
 static enum status
@@ -464,7 +464,7 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
     if (moved) {
         return ddl__alter_table(session, statement, sink);
     }
-    TRY(ddl__check_idle(session, parent, "ALTER TABLE"));
+    TRY(ddl__check_unwritten(session, parent, "ALTER TABLE"));
     TRY(command->partition.concurrently ? check_concurrently(session, parent) : STATUS_OK);
     switch (command->kind) {
     case AST_ALTER_ATTACH:

@@ -242,8 +242,9 @@ find_partition(struct sql_session *session, const struct table_def *parent,
         TRY(catalog_get_table(cx, name->schema, name->name, &table));
     }
     *table_out = table;
-    return table->parent.v != parent->id.v ? partition__refuse_stranger(cx, table->name, parent)
-                                           : ddl__check_idle(session, table, "ALTER TABLE");
+    return table->parent.v != parent->id.v
+               ? partition__refuse_stranger(cx, table->name, parent)
+               : ddl__check_unwritten(session, table, "ALTER TABLE");
 }
 
 static enum status

@@ -109,6 +109,8 @@ compute_missing(struct sql_context *cx, const struct table_def *table,
     if (!*rewrites_out) {
         column->missing =
             stored.bytes.size == 0 ? slice_from_text("") : arena_copy(cx->arena, stored.bytes);
+    } else {
+        runs_note_new_column(cx->session, table, column->type, stored.bytes);
     }
     return STATUS_OK;
 }
@@ -152,6 +154,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     bool is_filled = column->default_sql != NULL || column->type->base != NULL ||
                      column->identity != 0 || generated != NULL;
     is_filled &= relation_stores_rows(table);
+    runs_note_new_column(session, table, column->type, (struct slice){0});
     TRY(is_filled ? ddl__warn_field_unfilled(cx, table, column->name) : STATUS_OK);
     TRY(table->kind == RELATION_FOREIGN ? STATUS_OK
                                         : rewrite_event_fire(session, table, false));

@@ -302,6 +302,41 @@ routine__get(struct sql_context *cx, uint32_t oid, struct routine **routine_out)
     return get_routine(cx, &(struct routine_key){.oid = oid}, routine_out);
 }
 
+/* The body is read with the definitions that the statements of the call will use. */
+static enum status
+get_replaced(struct sql_context *cx, const struct routine_key *key,
+             struct routine **routine_out)
+{
+    struct sql_context now = *cx;
+    struct saved_context saved;
+    now.catalog = cx->present;
+    saved_context__save(cx->session, &saved);
+    saved_context__look_back(cx->session, cx->present);
+    const enum status status = get_routine(&now, key, routine_out);
+    saved_context__restore(cx->session, &saved);
+    return status;
+}
+
+/* As in PostgreSQL, an open query calls the newest body, but a site keeps one in SQL. */
+static enum status
+get_called(const struct func_call *call, const struct routine_key *key,
+           struct routine_call *inner)
+{
+    struct sql_context *cx = call->cx;
+    bool is_replaced;
+    inner->sites = cx->sites;
+    TRY(call_site_find(call, key->oid, &inner->site));
+    inner->routine = call_site_routine(inner->site);
+    if (inner->routine != NULL && has_key(inner->routine, key)) {
+        inner->routine->reference_count++;
+        return STATUS_OK;
+    }
+    TRY(call_site_is_replaced(inner->site, cx, key->oid, &is_replaced));
+    TRY((is_replaced ? get_replaced : get_routine)(cx, key, &inner->routine));
+    call_site_keep_routine(inner->site, inner->routine);
+    return STATUS_OK;
+}
+
 /* ---- calls ---- */
 
 enum status
@@ -566,7 +601,7 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
                                  .rows = rows};
     struct routine_key key = {.oid = oid, .is_ascii = call->is_ascii};
     key.instance = call->callee != NULL && call->callee->declared != NULL ? call->callee : NULL;
-    TRY(get_routine(call->cx, &key, &inner.routine));
+    TRY(get_called(call, &key, &inner));
     ASSERT(!inner.routine->is_sample);
     const struct func *func = &inner.routine->function->func;
     inner.may_commit =
@@ -587,11 +622,7 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
         const struct settings *settings = &call->cx->session->settings;
         bool is_tracked = inner.routine->function->is_plpgsql ? settings->tracks_plpgsql
                                                               : settings->tracks_sql;
-        inner.is_repeated = call->aggregate == NULL && call->state != NULL;
         status = visit(call->cx, &inner, is_tracked ? run_tracked : run_body);
-        if (call->aggregate == NULL && !inner.uses_new_relations) {
-            call->state = call->cx; /* only a mark for the next call */
-        }
     }
     routine__unref(inner.routine);
     *result_out = inner.result;

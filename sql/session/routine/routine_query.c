@@ -1,5 +1,6 @@
 /* routine_query.c: one SQL statement of a routine; see routine.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/inline_calls.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/exec/spool.h"
@@ -110,6 +111,15 @@ check_plan(const struct routine_query *query, struct diag *diag)
     return locks_rows ? refuse_in_stable(diag, bound->effect) : STATUS_OK;
 }
 
+/* PostgreSQL evaluates these without a query, and keeps their state between the calls. */
+static bool
+is_simple_expression(const struct routine_query *query)
+{
+    const struct query *bound = query->run.unit->query;
+    return query->call->routine->program != NULL && bound->kind == QUERY_SELECT &&
+           query_is_one_expression(bound) && query->run.compiled->params.variables != NULL;
+}
+
 static enum status
 open_query(struct routine_query *query, struct sql_result *result)
 {
@@ -119,6 +129,10 @@ open_query(struct routine_query *query, struct sql_result *result)
     TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
     TRY(check_plan(query, &result->diag));
     TRY(run_open(session, run, result));
+    if (query->call->sites != NULL && is_simple_expression(query)) {
+        run->cx.sites = query->call->sites;
+        query->call->expression = run->compiled;
+    }
     query->has_result = run->unit->has_result;
     query->columns = run->unit->columns;
     query->column_count = run->unit->column_count;
@@ -560,7 +574,7 @@ void
 routine_query__close(struct routine_query *query)
 {
     struct compiled *compiled = query->run.compiled;
-    if (compiled->unit != NULL && compiled->unit->now_was_read) {
+    if (compiled->unit != NULL && compiled->unit->now_was_read && !compiled->keeps_plan) {
         plan_unit_unref(compiled->unit);
         compiled->unit = NULL;
     }

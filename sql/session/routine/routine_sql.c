@@ -99,6 +99,20 @@ routine_sql__check(struct routine_call *call)
     return STATUS_OK;
 }
 
+/* The calling query would misread a field that has got another type: follow_result_type(). */
+static enum status
+check_result(const struct routine_call *call, const struct type *type)
+{
+    const struct type *declared = call->routine->function->func.result;
+    if (type == declared || type->oid != declared->oid ||
+        !type_has_retyped_field(declared, type)) {
+        return STATUS_OK;
+    }
+    return diag_fail(call->session->cx.diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                     "an attribute of type %s has changed its type since the query began",
+                     declared->sql_name);
+}
+
 static enum status
 give_rows(struct routine_call *call, struct routine_query *query)
 {
@@ -112,6 +126,7 @@ give_rows(struct routine_call *call, struct routine_query *query)
         for (unsigned row = 0; row < (wants_all ? batch->row_count : 1); row++) {
             struct value value;
             vector_get(&batch->columns[0], row, &value);
+            TRY(value.is_null ? STATUS_OK : check_result(call, batch->columns[0].type));
             TRY(routine__give(call, &value));
         }
     }
@@ -129,17 +144,15 @@ is_one_expression(const struct routine *routine)
            first->select.with.count == 0 && routine->function->kind == ROUTINE_FUNCTION;
 }
 
-static bool
-is_volatile(const struct routine_call *call)
-{
-    return call->routine->function->func.volatility == VOLATILITY_VOLATILE;
-}
-
+/* A plan that a call site keeps goes on with its version of the result type. */
 static void
 bind_for(struct compiled *compiled, const struct user_function *function)
 {
     if (compiled->params.routine != function) {
         compiled->params.routine = function;
+        if (compiled->keeps_plan) {
+            return;
+        }
         plan_unit_unref(compiled->unit);
         compiled->unit = NULL;
     }
@@ -156,7 +169,8 @@ follow_result_type(struct routine_call *call, struct compiled *compiled)
     if (catalog_number(cx->catalog) != routine->catalog) {
         TRY(bind_renew_type(cx, &now));
     }
-    if (now == declared || type_has_retyped_field(declared, now)) {
+    if (now == declared ||
+        (now->field_count == declared->field_count && type_has_retyped_field(declared, now))) {
         bind_for(compiled, routine->function);
         return STATUS_OK;
     }
@@ -169,69 +183,19 @@ follow_result_type(struct routine_call *call, struct compiled *compiled)
     return STATUS_OK;
 }
 
-static bool
-may_fit_former_tables(const struct diag *diag)
-{
-    return strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_TABLE) == 0 ||
-           strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_COLUMN) == 0 ||
-           strcmp(diag->sqlstate, SQLSTATE_INVALID_FUNCTION_DEFINITION) == 0;
-}
-
-static enum status
-find_new_relation(struct sql_context *cx, const struct plan *plan, bool *found_out)
-{
-    *found_out = false;
-    for (unsigned i = 0; !*found_out && plan_locked_object(plan, i).v != 0; i++) {
-        TRY(catalog_is_newly_named(cx, plan_locked_object(plan, i), found_out));
-    }
-    return STATUS_OK;
-}
-
-/* In PostgreSQL a function in SQL keeps its plan while the calling query is open. So it uses
- * the former tables if the transaction has changed one in a way that the body does not fit, or
- * if a name means another relation than in the query's earlier call.
- * The caller closes `query` in any case. */
-static enum status
-open_statement(struct routine_call *call, struct compiled *compiled,
-               struct routine_query *query)
-{
-    struct sql_session *session = call->session;
-    struct sql_prepared *body = body_of(call->routine);
-    const enum status status = routine_query__open(query, call, body, compiled, call->args);
-    if (is_volatile(call) || !catalog_is_own_present(session->cx.catalog)) {
-        return status;
-    }
-    if (status == STATUS_OK) {
-        bool is_new = false;
-        const struct plan_unit *unit = query->run.unit;
-        TRY(unit != NULL ? find_new_relation(&session->cx, unit->plan, &is_new) : STATUS_OK);
-        if (!is_new || !call->is_repeated) {
-            call->uses_new_relations |= is_new;
-            return STATUS_OK;
-        }
-    } else if (!may_fit_former_tables(session->cx.diag)) {
-        return status;
-    }
-    struct catalog *former = catalog_with_former_tables(session->cx.catalog);
-    routine_query__close(query);
-    diag_clear(session->cx.diag);
-    saved_context__look_back(session, former);
-    bind_for(compiled, call->routine->function);
-    return routine_query__open(query, call, body, compiled, call->args);
-}
-
 enum status
 routine_sql__run(struct routine_call *call)
 {
     struct sql_prepared *body = body_of(call->routine);
     for (unsigned i = 0; i < body->count; i++) {
-        struct compiled *compiled = &body->statements[i];
+        struct compiled *compiled = call_site_statement(call->site, call->routine, i);
         struct routine_query query;
         call->statement_no = is_one_expression(call->routine) ? 0 : i + 1;
-        TRY(compiled->params.gives_result && !is_volatile(call)
-                ? follow_result_type(call, compiled)
-                : STATUS_OK);
-        enum status status = open_statement(call, compiled, &query);
+        TRY(compiled->params.gives_result ? follow_result_type(call, compiled) : STATUS_OK);
+        enum status status = routine_query__open(&query, call, body, compiled, call->args);
+        if (status == STATUS_OK) {
+            call_site_keep_plan(call->site, call->routine, i);
+        }
         if (status == STATUS_OK && compiled->params.gives_result) {
             status = give_rows(call, &query);
         }

@@ -6,6 +6,7 @@
 #include "storage/store_shared.h"
 #include "storage/txn/objects/objects.h"
 #include "storage/txn/objects/txn_objects.h"
+#include "storage/txn/snapshot.h"
 #include "storage/txn/txn_state.h"
 
 /* objects.mu */
@@ -110,6 +111,23 @@ objects__before_renewal(struct txn *txn, const struct table_view *view)
     txn->views.former = *view;
     txn->views.former.table = former;
     return &txn->views.former;
+}
+
+bool
+txn_has_renewed_alone(struct txn *txn, struct object_id table)
+{
+    mutex_lock(&txn->store->objects.mu);
+    struct generation *newest =
+        objects_find(txn->store, txn, (struct xid){0}, VIEW_WRITE, table);
+    const struct generation *seen =
+        as_of_command(txn, VIEW_READ, newest, txn->snapshot.command);
+    const struct generation *taken = newest;
+    while (taken != NULL && is_made_later(txn, taken)) {
+        taken = predecessor(taken);
+    }
+    const bool is_alone = taken == NULL || (seen != NULL && seen->body == taken->body);
+    mutex_unlock(&txn->store->objects.mu);
+    return is_alone;
 }
 
 bool

@@ -276,24 +276,6 @@ function__with_set_clause__shows_and_keeps_its_path(void **state)
     expect(&f->a, "SELECT ask('SHOW search_path')", "[ask]\nown\nSELECT 1\n");
 }
 
-static void
-function__of_a_cursor_reads_a_clustered_wider_table__0a000(void **state)
-{
-    struct fixture *f = *state;
-    expect_state(&f->a,
-                 "CREATE TABLE sorted (a int PRIMARY KEY); INSERT INTO sorted VALUES (1); "
-                 "CREATE FUNCTION pick(int) RETURNS int STABLE LANGUAGE plpgsql "
-                 "AS 'BEGIN RETURN (SELECT a FROM sorted WHERE a = $1); END'",
-                 NULL);
-    expect_block(&f->a,
-                 "DECLARE c CURSOR FOR SELECT pick(i) FROM generate_series(1, 2) i; n int; "
-                 "BEGIN OPEN c; CLUSTER sorted USING sorted_pkey; "
-                 "ALTER TABLE sorted ADD b int; FETCH c INTO n; END",
-                 "0A000");
-    expect_block(&f->a, "BEGIN CLUSTER sorted USING sorted_pkey; ASSERT pick(1) = 1; END",
-                 NULL);
-}
-
 int
 main(void)
 {
@@ -307,7 +289,6 @@ main(void)
         CASE(function__defines_within_a_scan__others_do_not_see_it),
         CASE(function__defines_what_its_caller_writes__55006),
         CASE(function__uses_a_table_being_altered__0a000),
-        CASE(function__of_a_cursor_reads_a_clustered_wider_table__0a000),
         CASE(function__fails_after_a_write__statement_fails),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
     };

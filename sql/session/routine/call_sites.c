@@ -1,0 +1,247 @@
+/* call_sites.c: see call_sites.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/routine/call_sites.h"
+#include "base/memory.h"
+#include "sql/session/routine/routine.h"
+#include "sql/session/session_state.h"
+
+#define SITES_MAX 256U /* of one query; its further calls keep nothing */
+
+/* What must stay the same for the site of an expression of PL/pgSQL. PostgreSQL plans the
+ * expression anew, and so forgets its sites, if the function or the search path changes. */
+struct expression_basis {
+    uint64_t meaning_changes, definition_count;
+    uint32_t role;
+};
+
+struct call_site {
+    struct call_site *next;
+    const void *place; /* only compared */
+    uint32_t oid;
+    uint64_t compared_with; /* the number of the catalog that the function was looked up in */
+    bool is_replaced;
+    struct routine *holder; /* reference: the body that has the expression; else NULL */
+    struct expression_basis basis;
+    struct routine *routine;     /* reference; or NULL */
+    struct compiled *statements; /* one for each of its body; without a unit: not kept */
+    uint64_t subtransaction;     /* of the first call */
+};
+
+static struct sql_prepared *
+body_of(const struct routine *routine)
+{
+    return *(struct sql_prepared **)routine->texts.data;
+}
+
+static void
+forget_routine(struct call_site *site)
+{
+    for (unsigned i = 0; site->routine != NULL && i < body_of(site->routine)->count; i++) {
+        plan_unit_unref(site->statements[i].unit);
+    }
+    memory_free(site->statements);
+    routine__unref(site->routine);
+    site->statements = NULL;
+    site->routine = NULL;
+}
+
+void
+call_sites_clear(struct call_sites *sites)
+{
+    while (sites->first != NULL) {
+        struct call_site *site = sites->first;
+        sites->first = site->next;
+        forget_routine(site);
+        routine__unref(site->holder);
+        memory_free(site);
+    }
+    sites->count = 0;
+}
+
+/* ---- replaced functions ---- */
+
+static bool
+has_same_types(const struct func *a, const struct func *b)
+{
+    bool same = a->result == b->result && a->arg_count == b->arg_count;
+    for (unsigned i = 0; same && i < a->arg_count; i++) {
+        same = a->args[i] == b->args[i];
+    }
+    return same;
+}
+
+static bool
+runs_alike(const struct user_function *a, const struct user_function *b)
+{
+    bool same = a->is_plpgsql == b->is_plpgsql && strcmp(a->body, b->body) == 0 &&
+                a->func.volatility == b->func.volatility &&
+                a->security_definer == b->security_definer &&
+                a->setting_count == b->setting_count;
+    for (unsigned i = 0; same && i < a->setting_count; i++) {
+        same = strcmp(a->settings[i].name, b->settings[i].name) == 0 &&
+               strcmp(a->settings[i].value, b->settings[i].value) == 0;
+    }
+    return same;
+}
+
+/* `before` NULL: the function as cx->catalog has it. A dropped function is not replaced. */
+static enum status
+differs_in(const struct sql_context *cx, struct catalog *catalog, uint32_t oid,
+           struct user_function *before, bool *differs_out)
+{
+    struct sql_context own = *cx;
+    struct user_function *now = NULL;
+    struct arena arena;
+    arena_init(&arena);
+    own.arena = &arena;
+    const bool compares_types = before == NULL;
+    enum status status = before == NULL ? user_function_get(&own, oid, &before) : STATUS_OK;
+    own.catalog = catalog;
+    if (status == STATUS_OK) {
+        status = user_functions_find(&own, &(struct function_search){.oid = oid}, &now);
+    }
+    *differs_out = now != NULL && !runs_alike(before, now) &&
+                   (!compares_types || has_same_types(&before->func, &now->func));
+    arena_deinit(&arena);
+    return status;
+}
+
+enum status
+call_site_is_replaced(struct call_site *site, struct sql_context *cx, uint32_t oid,
+                      bool *is_out)
+{
+    *is_out = false;
+    if (cx->present == NULL) {
+        return STATUS_OK;
+    }
+    if (site == NULL) {
+        return differs_in(cx, cx->present, oid, NULL, is_out);
+    }
+    if (site->compared_with != catalog_number(cx->present)) {
+        TRY(differs_in(cx, cx->present, oid, NULL, &site->is_replaced));
+        site->compared_with = catalog_number(cx->present);
+    }
+    *is_out = site->is_replaced;
+    return STATUS_OK;
+}
+
+/* ---- sites ---- */
+
+static struct call_site *
+find_or_add(struct call_sites *sites, const void *place, uint32_t oid)
+{
+    struct call_site **link = &sites->first;
+    while (*link != NULL && ((*link)->place != place || (*link)->oid != oid)) {
+        link = &(*link)->next;
+    }
+    struct call_site *site = *link;
+    if (site != NULL) {
+        *link = site->next;
+    } else if (sites->count < SITES_MAX) {
+        site = memory_zalloc_anyway(sizeof(*site));
+        *site = (struct call_site){.place = place, .oid = oid};
+        sites->count++;
+    } else {
+        return NULL;
+    }
+    site->next = sites->first;
+    sites->first = site;
+    return site;
+}
+
+/* A recursion comes back to a site while an outer call runs one of the site's statements. */
+static bool
+is_running(const struct sql_session *session, const struct call_site *site)
+{
+    const struct routine_call *call = session->routines.call;
+    while (call != NULL && call->site != site) {
+        call = call->outer;
+    }
+    return call != NULL;
+}
+
+static enum status
+follow_expression(struct call_site *site, const struct sql_context *cx)
+{
+    struct sql_session *session = cx->session;
+    const struct expression_basis now = {session->settings.meaning_changes,
+                                         session->routines.definition_count, sql_role(cx)};
+    if (site->holder == NULL) {
+        site->holder = routine_ref_running(session);
+    }
+    bool is_stale = site->basis.meaning_changes != now.meaning_changes ||
+                    site->basis.definition_count != now.definition_count ||
+                    site->basis.role != now.role;
+    if (!is_stale && site->routine != NULL &&
+        site->compared_with != catalog_number(cx->catalog)) {
+        TRY(differs_in(cx, cx->catalog, site->oid, site->routine->function, &is_stale));
+    }
+    if (is_stale) {
+        forget_routine(site);
+    }
+    site->basis = now;
+    site->compared_with = catalog_number(cx->catalog);
+    return STATUS_OK;
+}
+
+enum status
+call_site_find(const struct func_call *call, uint32_t oid, struct call_site **site_out)
+{
+    const struct sql_context *cx = call->cx;
+    const struct routine_call *outer = cx->session->routines.call;
+    const bool is_of_expression = outer != NULL && outer->sites == cx->sites;
+    const void *place = is_of_expression          ? (const void *)outer->expression
+                        : call->aggregate != NULL ? (const void *)call->aggregate
+                                                  : (const void *)call->callee;
+    struct call_site *site = cx->sites != NULL ? find_or_add(cx->sites, place, oid) : NULL;
+    *site_out = NULL;
+    if (site == NULL || (site->routine != NULL && is_running(cx->session, site))) {
+        return STATUS_OK;
+    }
+    TRY(is_of_expression ? follow_expression(site, cx) : STATUS_OK);
+    if (site->routine != NULL && !txn_subtransaction_lasts(cx->txn, site->subtransaction)) {
+        forget_routine(site);
+    }
+    if (site->routine == NULL) {
+        site->subtransaction = txn_subtransaction(cx->txn);
+    }
+    *site_out = site;
+    return STATUS_OK;
+}
+
+void
+call_site_keep_routine(struct call_site *site, struct routine *routine)
+{
+    if (site != NULL && site->routine == NULL && !routine->function->is_plpgsql &&
+        routine->function->library == NULL) {
+        routine->reference_count++;
+        site->routine = routine;
+        site->statements =
+            memory_zalloc_anyway(MAX(body_of(routine)->count, 1U) * sizeof(struct compiled));
+    }
+}
+
+struct routine *
+call_site_routine(const struct call_site *site)
+{
+    return site != NULL ? site->routine : NULL;
+}
+
+struct compiled *
+call_site_statement(struct call_site *site, struct routine *routine, unsigned no)
+{
+    return call_site_routine(site) == routine && site->statements[no].unit != NULL
+               ? &site->statements[no]
+               : &body_of(routine)->statements[no];
+}
+
+void
+call_site_keep_plan(struct call_site *site, struct routine *routine, unsigned no)
+{
+    const struct compiled *shared = &body_of(routine)->statements[no];
+    if (call_site_routine(site) == routine && site->statements[no].unit == NULL &&
+        shared->unit != NULL && statement_is_query(shared->ast)) {
+        site->statements[no] = *shared;
+        site->statements[no].keeps_plan = true;
+        plan_unit_ref(shared->unit);
+    }
+}
