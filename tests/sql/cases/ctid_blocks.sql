@@ -13,5 +13,6 @@ SELECT rows_below(ceil(pg_relation_size(oid)::numeric / 8192.0)) FROM pg_class W
 SELECT rows_below((pg_relation_size('queue') + 8191) / (SELECT setting::int FROM pg_settings WHERE name = 'block_size'));
 -- The bytes are still those that are stored.
 SELECT pg_relation_size('queue') < 200000, pg_relation_size('queue') / 1024 < 200, pg_relation_size('queue', 'init') / 8192;
+EXPLAIN (VERBOSE, COSTS OFF) SELECT pg_relation_size('queue', 'main') / 8192;
 DROP FUNCTION rows_below;
 DROP TABLE queue;
