@@ -281,23 +281,28 @@ query_goes_there(struct client *client)
            sql_text_needs_primary(&client->query) && !sql_text_stays_here(&client->query);
 }
 
+static bool
+needs_no_router(struct client *client)
+{
+    return role_is_primary(client->services->role) && !relay_in_block(client) &&
+           !block_is_there(client) && !relay__lacks_kept(client);
+}
+
 bool
 relay_takes(struct client *client, const struct wire_message *message)
 {
-    bool primary = role_is_primary(client->services->role);
     char type = message->type;
     if (client->is_relayed) {
         /* Packing the image has ended the transaction and closed the portals without an error.
          * So no later message may succeed that would rely on them, least of all a Sync.
          * Locks that have left do not come back to this session if its node leads again. */
-        const bool serves = primary && !sql_locks_are_away(client->session);
+        const bool serves =
+            role_is_primary(client->services->role) && !sql_locks_are_away(client->session);
         return client->state == CLIENT_IDLE &&
                (client->has_sent_image ? type != '\0' && strchr("QFPBDES", type) != NULL
                                        : !serves && refuse_as_replica(client, message));
     }
-    bool there = relay_in_block(client) || block_is_there(client);
-    bool stays =
-        (primary && !there && !relay__lacks_kept(client)) || pipeline_stays_here(client);
+    bool stays = needs_no_router(client) || pipeline_stays_here(client);
     if (stays || type == 'X' || type == '\0' || client_is(client, CLIENT_COPYING)) {
         return false;
     }
@@ -310,7 +315,7 @@ relay_takes(struct client *client, const struct wire_message *message)
         return client->relay->copy_unchecked; /* else it ends the connection */
     }
     if (strchr("PBDECSHF", type) != NULL) {
-        return !block_is_here(client) || there;
+        return !block_is_here(client) || relay_in_block(client) || block_is_there(client);
     }
     return type == 'Q';
 }
@@ -642,6 +647,7 @@ run_extended(struct client *client, struct slice unit)
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */
     }
+    const bool is_whole = !part && relay->here == HERE_NOTHING;
     if (needs && relay->here == HERE_READ) {
         relay__leave_here(client->relay);
     }
@@ -649,9 +655,11 @@ run_extended(struct client *client, struct slice unit)
     if (tries_there && relay__run_there(client, unit)) {
         return;
     }
-    if (tries_there && sql_txn_status(client->session) == SQL_TXN_FAILED) {
-        /* The session here has taken over a lost block, to end it. What follows that end needs
-         * the session's state again, so each message is routed anew. */
+    if (tries_there && (sql_txn_status(client->session) == SQL_TXN_FAILED ||
+                        (is_whole && !block_is_here(client) && needs_no_router(client)))) {
+        /* Each message is routed anew. Either the session here has taken over a lost block to
+         * end it, and what follows that end needs the session's state again. Or this node has
+         * become the primary, and must keep the unit in case it refuses it (client_anew.c). */
         client_put_back(client, unit);
     } else {
         relay__move_here(relay, !part   ? HERE_ON_SYNC

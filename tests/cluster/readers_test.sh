@@ -79,6 +79,24 @@ for port in $own ${others% *}; do
     equal "the writer at $port" "f t" "$(xargs <"$DIR/gate.$port.true")"
 done
 equal "rows written" 2 "$(sql "$P" "SELECT count(*) FROM written")"
+
+say "it runs anew as often as the primary changes, also if its own node becomes the primary in between"
+must "$P" "TRUNCATE written;
+    CREATE FUNCTION writes_late() RETURNS void LANGUAGE sql AS 'SELECT pg_sleep(random() * 0.3); INSERT INTO written VALUES (1)'"
+printf '%s\n' '\if :is_new' 'CREATE TEMP TABLE own (i int);' '\set is_new 0' '\endif' 'SELECT writes_late();' >"$WORK/late.sql"
+pids=()
+for port in $(all_ports); do
+    pgbench -n -c 20 -t 40 -M prepared -D is_new=1 -f "$WORK/late.sql" -p "$port" >"$WORK/late.$port" 2>&1 &
+    pids+=($!)
+done
+for _ in $(seq 60); do
+    for node in n1 n2; do cluster switchover --to $node --dir "$DIR" >/dev/null 2>&1 || true; done
+    sleep 0.1
+done
+for pid in "${pids[@]}"; do wait "$pid" || fail "pgbench: $(cat "$WORK"/late.*)"; done
+equal "rows written" 2400 "$(must "$P" "SELECT count(*) FROM written")"
+
+say "a function that has used a sequence is waited for"
 must "$P" "CREATE SEQUENCE s; CREATE FUNCTION draws() RETURNS void LANGUAGE plpgsql AS 'DECLARE n int; BEGIN
     n := nextval(''s''); PERFORM pg_sleep(3); END'"
 choose_nodes
