@@ -52,8 +52,11 @@ relay__name_unit(struct relay *relay)
 {
     struct services *services = relay->client->services;
     if (sessions_may_move(services)) {
-        /* The primary may have won another term since the link was made. */
-        relay->named_term = MAX(relay->primary_term, store_applied_term(services->store));
+        /* The primary may have won another term since the link was made. The term of another
+         * node is no use to a block that stays, because it need never end. */
+        const uint64_t applied_term = store_applied_term(services->store);
+        relay->named_term =
+            MAX(relay->primary_term, relay__primary_moved(relay) ? 0 : applied_term);
         receipts_await(relay->client, &relay->awaited);
     }
 }

@@ -498,7 +498,9 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     }
     /* What has committed may have taken more locks than the list has. */
     relay->lost_kept |= in_doubt && !loss.refused && sql_lock_stamp(client->session) != 0;
-    const bool may_run_again = loss.is_undone && !in_doubt && repeats;
+    /* A unit that a replay has lost fails that replay, which happens only once. */
+    const bool may_run_again = loss.is_undone && !in_doubt && repeats &&
+                               !(attempt->is_looked_up && replay_runs(client));
     if (!is_outside && !loss.moves_block &&
         ((!loss.in_block && gives_up_block(client, attempt, said)) ||
          (may_run_again && works_behind_rollback(client, attempt, said)))) {
