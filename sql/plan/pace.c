@@ -3,6 +3,7 @@
  * The same holds in EXISTS, in cursors and in portals with a row limit, and for the calls of
  * routines, which may fail for a later row.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/user_function.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/prune.h"
@@ -114,11 +115,33 @@ computes_routine(const struct plan_node *node)
     }
 }
 
+/* Does it call a routine for its keys, in an aggregate, or for the arguments of one? */
+static bool
+aggregates_by_routine(const struct plan_node *node)
+{
+    bool found = false;
+    if (node->kind == PLAN_AGGREGATE) {
+        found = needs_pacing(node->aggregate.groups, node->aggregate.group_count);
+        for (unsigned i = 0; i < node->aggregate.aggregate_count; i++) {
+            const struct plan_aggregate *one = &node->aggregate.aggregates[i];
+            found |= aggregate_runs_routine(one->aggregate) || needs_pacing(&one->filter, 1) ||
+                     needs_pacing(one->args, one->arg_count);
+        }
+    } else if (node->kind == PLAN_WINDOW) {
+        found = needs_pacing(node->window->values, node->window->value_count);
+        for (unsigned i = 0; i < node->window->call_count; i++) {
+            found |= aggregate_runs_routine(node->window->calls[i].aggregate);
+        }
+    }
+    return found;
+}
+
 static bool
 runs_routine(const struct plan_node *node)
 {
     return node != NULL && (needs_pacing(&node->filter, 1) || computes_routine(node) ||
-                            runs_routine(node->left) || runs_routine(node->right));
+                            aggregates_by_routine(node) || runs_routine(node->left) ||
+                            runs_routine(node->right));
 }
 
 enum join_side

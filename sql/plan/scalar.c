@@ -3,6 +3,7 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/plan_needs.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/user_function.h"
 #include "sql/plan/planner.h"
@@ -406,6 +407,10 @@ plan__domain(struct planner *pl, const struct domain_check *check, struct px *px
 static bool
 is_routine_call(const struct expr *expr)
 {
+    if (expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW ||
+        expr_ends_aggregate(expr)) {
+        return aggregate_runs_routine(expr->op.aggregate);
+    }
     return (expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
            expr->op.user_call != NULL && expr->op.user_call->function->library == NULL;
 }

@@ -507,6 +507,17 @@ user_aggregate_only_step(const struct aggregate *aggregate)
                : NULL;
 }
 
+bool
+aggregate_runs_routine(const struct aggregate *aggregate)
+{
+    bool runs = false;
+    for (unsigned i = 0; aggregate_is_of_user(aggregate) && i < STEP_COUNT; i++) {
+        const struct user_function *step = own_of(aggregate)->steps[i].function;
+        runs |= step != NULL && step->library == NULL;
+    }
+    return runs;
+}
+
 /* Nothing converts the values on their way into a step or out of it. */
 static bool
 has_types(const struct func *step, const struct func *wanted, const struct type *result)

@@ -58,6 +58,9 @@ const struct aggregate *user_aggregate_under_ascii(struct arena *arena,
  * neither INITCOND nor a final function. Else NULL. */
 const struct user_function *user_aggregate_only_step(const struct aggregate *aggregate);
 
+/* Is one of its steps a function in SQL or PL/pgSQL? NULL is fine. */
+bool aggregate_runs_routine(const struct aggregate *aggregate);
+
 /* Is it that of a user, with a VARIADIC parameter? A bound call passes the array. */
 bool aggregate_is_variadic(const struct aggregate *aggregate);
 
