@@ -12,6 +12,7 @@
 #include "sql/parse/ast.h"
 
 struct bind_variables;
+struct bound_names;
 struct user_function;
 
 /* The type that release 0.6.0 inferred for $no, where PostgreSQL infers another. */
@@ -38,6 +39,7 @@ struct bind_params {
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
     const struct former_param *former;  /* in cx->arena; the binder adds to it */
     const struct written_note *notes;   /* likewise, if it `is_only_shown` */
+    struct bound_names *names;          /* bound_names.h; or NULL */
 };
 
 /* For a statement of a body in SQL. */

@@ -2,6 +2,7 @@
  * visible.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/objects/inheritance.h"
@@ -179,7 +180,7 @@ bind__table(struct binder *b, const struct ast_relation *relation,
         enum status status = as_of_get_table(b->cx, &name, table_out);
         return status == STATUS_OK ? status : bind__fail_at(b, relation->position, status);
     }
-    enum status status = catalog_get_table(b->cx, relation->schema, relation->name, table_out);
+    enum status status = bound_names__find(b, relation, table_out);
     if (status != STATUS_OK) {
         return bind__fail_at(b, relation->position, status);
     }
@@ -203,9 +204,10 @@ bind__table_range(struct binder *b, struct query *query, const struct ast_relati
 {
     TRY(catalog_with_listed_children(b->cx, &table));
     table = bind__with_frozen_xids(b, table);
+    const struct table_def *named = bound_names__of(b, table);
     struct range range = {
         .kind = RANGE_TABLE,
-        .alias = relation->alias != NULL ? relation->alias : table->name,
+        .alias = relation->alias != NULL ? relation->alias : named->name,
         .is_only = relation->only && table->kind == RELATION_TABLE,
         .has_alias = relation->alias != NULL,
         .table = table,
@@ -214,7 +216,7 @@ bind__table_range(struct binder *b, struct query *query, const struct ast_relati
     };
     for (unsigned i = 0; i < table->column_count; i++) {
         range.columns[i] = (struct range_column){
-            .name = table->columns[i].name,
+            .name = named->columns[i].name,
             .type = table->columns[i].type,
             .typmod = table->columns[i].typmod,
         };
@@ -391,9 +393,10 @@ static enum status
 bind_from_view(struct binder *b, struct scope *scope, const struct ast_relation *relation,
                const struct table_def *view, unsigned *range_no_out)
 {
+    const struct table_def *named = bound_names__of(b, view);
     struct range range = {
         .kind = RANGE_SUBQUERY,
-        .alias = relation->alias != NULL ? relation->alias : view->name,
+        .alias = relation->alias != NULL ? relation->alias : named->name,
         .has_alias = relation->alias != NULL,
         .table = view,
     };
@@ -401,7 +404,7 @@ bind_from_view(struct binder *b, struct scope *scope, const struct ast_relation 
     bind__describe(b, range.subquery, &range);
     ASSERT(range.column_count == view->column_count);
     for (unsigned i = 0; i < range.column_count; i++) {
-        range.columns[i].name = view->columns[i].name;
+        range.columns[i].name = named->columns[i].name;
     }
     TRY(bind__alias_columns(b, &range, &relation->column_aliases));
     *range_no_out = bind__add_range(b, scope->query, &range);
@@ -761,7 +764,7 @@ bind_item(struct binder *b, struct scope *scope, const struct ast_from *ast, str
                     ast->table.is_refreshed
                 ? bind_from_view(b, scope, &ast->table, table, &range_no)
                 : bind__table_range(b, scope->query, &ast->table, table, &range_no));
-        schema = ast->alias == NULL ? table->schema_name : NULL;
+        schema = ast->alias == NULL ? bound_names__of(b, table)->schema_name : NULL;
         break;
     }
     }

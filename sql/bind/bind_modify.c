@@ -1,5 +1,6 @@
 /* bind_modify.c: INSERT, UPDATE, DELETE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/value_row.h"
@@ -78,7 +79,7 @@ static enum status
 find_changed_column(struct binder *b, const struct table_def *table, const char *name,
                     int position, unsigned *column_no_out)
 {
-    *column_no_out = bind__changed_column_no(table, name, b->stored_query);
+    *column_no_out = bind__changed_column_no(bound_names__of(b, table), name, b->stored_query);
     if (*column_no_out < table->column_count) {
         return STATUS_OK;
     }

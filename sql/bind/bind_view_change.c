@@ -7,6 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/rules_internal.h"
 #include "sql/bind/written.h"
 #include "sql/catalog/objects/trigger.h"
@@ -223,7 +224,7 @@ bind__changed_view_column(struct binder *b, const struct query *change, unsigned
 struct name_space *
 bind__changed_names(struct binder *b, const struct query *change, unsigned range_no)
 {
-    const struct table_def *named = bind__named_relation(change);
+    const struct table_def *named = bound_names__of(b, bind__named_relation(change));
     bool has_alias = change->ranges[range_no].has_alias;
     struct name_space *names =
         bind__range_names(b, change, range_no, has_alias ? NULL : named->schema_name);

@@ -266,6 +266,13 @@ MUST_CHECK enum status catalog_get_table(struct sql_context *cx, const char *sch
 /* NULL in *table_out when there is none. */
 MUST_CHECK enum status catalog_find_table(struct sql_context *cx, const char *schema,
                                           const char *name, const struct table_def **table_out);
+/* The same in the snapshot, which cx->catalog must be ahead of. Privileges are the newest. */
+MUST_CHECK enum status catalog_find_table_behind(struct sql_context *cx, const char *schema,
+                                                 const char *name,
+                                                 const struct table_def **table_out);
+/* False for a dropped relation, even if the snapshot still has its definition. */
+MUST_CHECK enum status catalog_has_relation(struct sql_context *cx, struct object_id id,
+                                            bool *has_out);
 MUST_CHECK enum status catalog_find_table_by_id(struct sql_context *cx, struct object_id id,
                                                 const struct table_def **table_out);
 /* The same for a table that must exist: 42P01. */

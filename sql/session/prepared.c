@@ -365,8 +365,9 @@ keep_param_types(struct compiled *compiled, const struct bind_params *params,
 }
 
 static enum status
-make_unit(struct sql_session *session, struct compiled *compiled, struct sql_prepared *prepared,
-          struct plan_unit **unit_out, struct diag *diag)
+make_unit_by(struct sql_session *session, struct compiled *compiled,
+             struct sql_prepared *prepared, struct bound_names names,
+             struct plan_unit **unit_out, struct diag *diag)
 {
     struct arena arena;
     arena_init(&arena);
@@ -399,6 +400,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         memcpy(params.types, compiled->params.types, params.count * sizeof(*params.types));
     }
     params.marks_literals = prepared->is_model;
+    params.names = unit->needs != NULL || names.is_of_snapshot ? &names : NULL;
     session->cache.planning_count++;
     enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
@@ -411,6 +413,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         return status;
     }
     describe_unit(unit);
+    unit->names.first = names.first;
     unit->is_direct = params.variables != NULL && plan_is_direct(unit->plan);
     unit->now_was_read = cx.now_was_read;
     unit->inherits_params = compiled->unit != NULL && params.count > 0;
@@ -419,6 +422,43 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     keep_param_types(compiled, &params, &prepared->arena);
     *unit_out = unit;
     return STATUS_OK;
+}
+
+/* Might the statement be valid if its names meant something else? */
+static bool
+is_misnamed(enum status status, const struct diag *diag)
+{
+    return status != STATUS_OK && strncmp(diag->sqlstate, "42", 2) == 0 &&
+           strcmp(diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0;
+}
+
+/* A call site keeps the meaning of its names, as in PostgreSQL. Release 0.6.0 used the newest
+ * names in a volatile function, and those of the open query's snapshot in any other. So these
+ * are tried before the statement is refused. */
+static enum status
+make_unit(struct sql_session *session, struct compiled *compiled, struct sql_prepared *prepared,
+          struct plan_unit **unit_out, struct diag *diag)
+{
+    struct bound_names tries[3] = {0};
+    unsigned count = 0;
+    if (compiled->keeps_plan && compiled->unit != NULL) {
+        tries[count++].earlier = &compiled->unit->names;
+    }
+    count++;
+    if (catalog_is_present(session->cx.catalog)) {
+        tries[count++].is_of_snapshot = true;
+    }
+    enum status status = make_unit_by(session, compiled, prepared, tries[0], unit_out, diag);
+    for (unsigned i = 1; i < count && is_misnamed(status, diag); i++) {
+        struct diag other = {0};
+        const enum status again =
+            make_unit_by(session, compiled, prepared, tries[i], unit_out, &other);
+        if (!is_misnamed(again, &other)) {
+            status = again;
+            *diag = other;
+        }
+    }
+    return status;
 }
 
 static bool

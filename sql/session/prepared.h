@@ -11,6 +11,7 @@
 
 #include "base/list.h"
 #include "sql/bind/bind.h"
+#include "sql/bind/bound_names.h"
 #include "sql/exec/exec.h"
 #include "sql/parse/parse.h"
 #include "sql/sql.h"
@@ -40,6 +41,7 @@ struct plan_unit {
     struct catalog *first_catalog; /* reference: the one that it borrows from, if it is older */
     const struct catalog_reads *reads;
     struct plan_needs *needs; /* of a statement of a function in SQL; else NULL */
+    struct bound_names names; /* what its names mean, if it has `needs` */
     uint64_t index_changes;   /* store_index_changes() when it was planned */
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
     uint64_t style_changes;

@@ -21,6 +21,20 @@ done
 equal "the cursor of a function in one query" "c 5000" "$(at_replica -c "SELECT above('c', 4999); FETCH ALL IN c")"
 equal "a cursor that locks" "c 7" "$(at_replica -c "SELECT locked(); FETCH ALL IN c")"
 
+# No lock of a replica's cursor keeps the primary from giving a table's name to another one.
+must "$P" "CREATE TABLE items AS SELECT 1 AS n; CREATE TABLE spare AS SELECT 2 AS n;
+           ALTER TABLE items ENABLE ROW LEVEL SECURITY;
+           CREATE FUNCTION amount(int) RETURNS int STABLE LANGUAGE sql AS 'SELECT n FROM items'"
+must "$replica" "SELECT amount(0)" >/dev/null
+open_session 1 "$replica"
+expect 1 "BEGIN READ ONLY" BEGIN
+expect 1 "DECLARE c CURSOR FOR SELECT amount(i) FROM generate_series(1, 2) i" "DECLARE CURSOR"
+expect 1 "FETCH c" "amount; 1"
+must "$P" "SET lock_timeout = '10s'; ALTER TABLE items RENAME TO former; ALTER TABLE spare RENAME TO items"
+must "$replica" "TABLE former" >/dev/null
+expect 1 "FETCH c" "amount; 1"
+close_session 1
+
 mkfifo "$WORK/in"
 timeout 60 psql -XAtq -p "$replica" <"$WORK/in" >"$WORK/session.log" 2>&1 &
 session=$!

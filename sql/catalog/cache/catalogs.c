@@ -188,9 +188,16 @@ catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_
     const struct snapshot now = txn_newest_snapshot(txn);
     struct catalog *catalog = catalogs_ahead(catalogs, NULL, now.csn);
     catalog->ahead_command = now.command;
+    catalog->is_present = true;
     catalog->has_own_present = has_own_changes;
     catalog->long_defaults = long_defaults;
     return catalog;
+}
+
+bool
+catalog_is_present(const struct catalog *catalog)
+{
+    return catalog->is_present;
 }
 
 bool
@@ -563,6 +570,15 @@ find_by_name(struct sql_context *cx, const char *schema, const char *name,
         TRY(search_path_next(cx, &walk));
     }
     return STATUS_OK;
+}
+
+enum status
+catalog_find_table_behind(struct sql_context *cx, const char *schema, const char *name,
+                          const struct table_def **table_out)
+{
+    struct sql_context behind = catalog__behind(cx);
+    behind.present = cx->catalog;
+    return find_by_name(&behind, schema, name, table_out);
 }
 
 /* The table that the name meant in the snapshot, if its schema has lost its name since. */

@@ -41,7 +41,8 @@ struct catalog {
     bool is_private;              /* of one transaction; not in catalogs->current */
     bool is_past;                 /* private: of a named snapshot */
     bool has_changes;             /* private: the transaction has changed definitions */
-    bool has_own_present;         /* private: see catalogs_present() */
+    bool is_present;              /* private: see catalogs_present() */
+    bool has_own_present;         /* the same */
     const struct long_default *long_defaults; /* the same; borrowed from the transaction */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they

@@ -606,7 +606,10 @@ static bool
 is_extended_by(struct sql_context *cx, const struct table_def *old,
                const struct table_def *newest)
 {
-    bool is = old->schema == newest->schema && strcmp(old->name, newest->name) == 0 &&
+    /* Policies need the newest definition, and an open query finds it by its former name. */
+    const bool keeps_name =
+        old->schema == newest->schema && strcmp(old->name, newest->name) == 0;
+    bool is = (keeps_name || (cx->catalog->is_present && newest->row_security)) &&
               has_partitions_of(old->partitioning, newest->partitioning) &&
               (old->column_count == newest->column_count ||
                (old->column_count < newest->column_count &&
@@ -696,6 +699,15 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
         }
     }
     return load_newest(cx, index_id, keys, key_count, out);
+}
+
+enum status
+catalog_has_relation(struct sql_context *cx, struct object_id id, bool *has_out)
+{
+    struct value key = value_oid(id.v), *row = NULL;
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    *has_out = row != NULL;
+    return STATUS_OK;
 }
 
 enum status

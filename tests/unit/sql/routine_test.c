@@ -276,6 +276,66 @@ function__with_set_clause__shows_and_keeps_its_path(void **state)
     expect(&f->a, "SELECT ask('SHOW search_path')", "[ask]\nown\nSELECT 1\n");
 }
 
+/* PostgreSQL refuses these calls, but release 0.6.0 gave their rows. */
+static void
+function__first_fetched_after_a_rename__uses_former_names(void **state)
+{
+    static const char *const changes[] = {
+        "ALTER TABLE named RENAME TO other",
+        "ALTER TABLE named RENAME word TO other",
+        "ALTER TABLE named DROP word",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE named AS SELECT 1 AS id, 'one' AS word; "
+                 "CREATE FUNCTION in_sql(int) RETURNS text STABLE LANGUAGE sql "
+                 "AS 'SELECT named.word FROM named WHERE id = $1'; "
+                 "CREATE FUNCTION in_pl(int) RETURNS text STABLE LANGUAGE plpgsql "
+                 "AS 'BEGIN RETURN (SELECT word FROM named WHERE id = $1); END'",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
+        expect_state(&f->a,
+                     "BEGIN; DECLARE c CURSOR FOR "
+                     "SELECT in_sql(i) || in_pl(i) AS words FROM generate_series(1, 2) i",
+                     NULL);
+        expect_state(&f->a, changes[i], NULL);
+        expect(&f->a, "FETCH c", "[words]\noneone\nFETCH 1\n");
+        expect_state(&f->a, "SELECT in_pl(1)", i == 0 ? "42P01" : "42703");
+        expect_state(&f->a, "ROLLBACK", NULL);
+    }
+}
+
+/* The former names bring back no privilege and hide no policy. */
+static void
+function__with_former_names__obeys_newest_rights(void **state)
+{
+    static const struct {
+        const char *change, *sqlstate;
+    } cases[] = {
+        {"REVOKE SELECT ON guarded FROM fetcher", "42501"},
+        {"REVOKE USAGE ON SCHEMA public FROM PUBLIC", "42P01"},
+        {"ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; "
+         "CREATE POLICY fails ON guarded USING (1 / (m - 1) = 0)",
+         "22012"},
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE ROLE fetcher; CREATE TABLE guarded AS SELECT 1 AS n; "
+                 "GRANT SELECT ON guarded TO fetcher; CREATE FUNCTION guard(int) RETURNS int "
+                 "STABLE LANGUAGE sql AS 'SELECT n FROM guarded'",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        expect_state(
+            &f->a,
+            "BEGIN; DECLARE c CURSOR FOR SELECT guard(i) FROM generate_series(1, 2) i; "
+            "ALTER TABLE guarded RENAME n TO m",
+            NULL);
+        expect_state(&f->a, cases[i].change, NULL);
+        expect_state(&f->a, "SET ROLE fetcher; FETCH c", cases[i].sqlstate);
+        expect_state(&f->a, "ROLLBACK", NULL);
+    }
+}
+
 int
 main(void)
 {
@@ -291,6 +351,8 @@ main(void)
         CASE(function__uses_a_table_being_altered__0a000),
         CASE(function__fails_after_a_write__statement_fails),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
+        CASE(function__first_fetched_after_a_rename__uses_former_names),
+        CASE(function__with_former_names__obeys_newest_rights),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

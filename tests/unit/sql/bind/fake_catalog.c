@@ -334,3 +334,27 @@ query_authorize(struct sql_context *cx, struct query *query)
     UNUSED(query);
     return STATUS_OK;
 }
+
+/* Only the statements of routines are bound by earlier names, and these tests have none. */
+enum status
+catalog_find_table_behind(struct sql_context *cx, const char *schema, const char *name,
+                          const struct table_def **table_out)
+{
+    return catalog_get_table(cx, schema, name, table_out);
+}
+
+enum status
+catalog_find_table_by_id(struct sql_context *cx, struct object_id id,
+                         const struct table_def **table_out)
+{
+    return catalog_table_by_id(cx, id, table_out);
+}
+
+enum status
+catalog_has_relation(struct sql_context *cx, struct object_id id, bool *has_out)
+{
+    UNUSED(cx);
+    UNUSED(id);
+    *has_out = true;
+    return STATUS_OK;
+}

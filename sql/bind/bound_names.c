@@ -1,0 +1,131 @@
+/* bound_names.c: see bound_names.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bound_names.h"
+#include "sql/bind/bind_internal.h"
+
+struct bound_name {
+    const struct bound_name *next;
+    const char *schema, *name;     /* as they are written */
+    const struct table_def *named; /* see bound_names__of() */
+};
+
+/* A stored text has numbers in place of names. */
+static struct bound_names *
+names_of(const struct binder *b)
+{
+    return b->params != NULL && !b->stored_query ? b->params->names : NULL;
+}
+
+static const struct table_def *
+find_written(const struct bound_names *names, const struct ast_relation *relation)
+{
+    for (const struct bound_name *one = names->first; one != NULL; one = one->next) {
+        if (strcmp(one->name, relation->name) == 0 &&
+            (one->schema == NULL || relation->schema == NULL
+                 ? one->schema == relation->schema
+                 : strcmp(one->schema, relation->schema) == 0)) {
+            return one->named;
+        }
+    }
+    return NULL;
+}
+
+static struct table_def *
+copy_table(struct arena *arena, const struct table_def *table)
+{
+    struct table_def *copy = arena_new(arena, struct table_def);
+    *copy = *table;
+    copy->columns = arena_array(arena, struct column_def, table->column_count + 1);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        copy->columns[i] = table->columns[i];
+    }
+    return copy;
+}
+
+/* A later column that has taken the name of an earlier one gets a name that no text has. */
+static const struct table_def *
+with_names_of(struct arena *arena, const struct table_def *table,
+              const struct table_def *earlier)
+{
+    struct table_def *named = copy_table(arena, table);
+    const unsigned count = MIN(table->column_count, earlier->column_count);
+    named->name = arena_strdup(arena, earlier->name);
+    named->schema_name = arena_strdup(arena, earlier->schema_name);
+    for (unsigned i = 0; i < count; i++) {
+        named->columns[i].name = arena_strdup(arena, earlier->columns[i].name);
+    }
+    for (unsigned i = count; i < named->column_count; i++) {
+        if (bind__changed_column_no(named, named->columns[i].name, false) < i) {
+            named->columns[i].name = arena_printf(arena, "........later.%u........", i + 1);
+        }
+    }
+    return named;
+}
+
+/* The rows that an open query sees still have the values of a column that was dropped since.
+ * Partitions and children are matched by the names of columns, so theirs cannot be found. */
+static const struct table_def *
+with_dropped_columns(struct arena *arena, const struct table_def *table,
+                     const struct table_def *earlier)
+{
+    if (table->kind != RELATION_TABLE || table_has_tables_below(table)) {
+        return table;
+    }
+    struct table_def *whole = copy_table(arena, table);
+    for (unsigned i = 0; i < MIN(table->column_count, earlier->column_count); i++) {
+        const struct column_def *now = &table->columns[i], *before = &earlier->columns[i];
+        if (now->dropped && now->type->column_kind == before->type->column_kind) {
+            whole->columns[i] = *before;
+            whole->columns[i].not_null = false;
+        }
+    }
+    return whole;
+}
+
+enum status
+bound_names__find(struct binder *b, const struct ast_relation *relation,
+                  const struct table_def **table_out)
+{
+    struct bound_names *names = names_of(b);
+    const struct table_def *earlier = NULL, *table = NULL;
+    if (names != NULL && names->is_of_snapshot) {
+        TRY(catalog_find_table_behind(b->cx, relation->schema, relation->name, &earlier));
+    } else if (names != NULL && names->earlier != NULL) {
+        earlier = find_written(names->earlier, relation);
+    }
+    if (earlier != NULL && earlier->id.v >= CATALOG_OBJECT_ID_END &&
+        earlier->kind != RELATION_INDEX) {
+        bool exists;
+        TRY(catalog_has_relation(b->cx, earlier->id, &exists));
+        TRY(exists ? catalog_find_table_by_id(b->cx, earlier->id, &table) : STATUS_OK);
+    }
+    if (table == NULL) {
+        earlier = NULL;
+        TRY(catalog_get_table(b->cx, relation->schema, relation->name, &table));
+    } else if (names->is_of_snapshot) {
+        table = with_dropped_columns(b->arena, table, earlier);
+    }
+    if (names != NULL && find_written(names, relation) == NULL) {
+        struct bound_name *one = arena_new(b->arena, struct bound_name);
+        *one = (struct bound_name){names->first, relation->schema, relation->name, table};
+        one->named = earlier != NULL ? with_names_of(b->arena, table, earlier) : table;
+        names->first = one;
+    }
+    *table_out = table;
+    return STATUS_OK;
+}
+
+const struct table_def *
+bound_names__of(const struct binder *b, const struct table_def *table)
+{
+    const struct bound_names *names = table->as_of == NULL ? names_of(b) : NULL;
+    if (names == NULL || (names->earlier == NULL && !names->is_of_snapshot)) {
+        return table;
+    }
+    for (const struct bound_name *one = names->first; one != NULL; one = one->next) {
+        if (one->named->id.v == table->id.v &&
+            one->named->column_count == table->column_count) {
+            return one->named;
+        }
+    }
+    return table;
+}
