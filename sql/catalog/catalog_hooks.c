@@ -7,7 +7,6 @@
 #include "sql/catalog/cache/outlines.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/references.h"
-#include "sql/catalog/objects/ctid_blocks.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/functions.h"
@@ -28,7 +27,6 @@
 #include "sql/types/array.h"
 #include "sql/types/tid.h"
 #include "storage/heap/own_size.h"
-#include "storage/store.h"
 
 #include <ctype.h>
 
@@ -731,11 +729,6 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     struct relation_brief relation = {0};
     TRY(size.heap_bytes + size.row_map_bytes == 0 ? catalog__relation_brief(cx, oid, &relation)
                                                   : STATUS_OK);
-    uint64_t blocks = 0;
-    TRY((part & SIZE_CTIDS) != 0 && size.heap_bytes > 0
-            ? catalog_ctid_blocks(cx, (struct object_id){oid}, &blocks)
-            : STATUS_OK);
-    const uint64_t block_bytes = MAX(pages_page_size(store_pages(cx->store)), TID_PAGE_BYTES);
     const bool is_index = relation.kind == RELATION_INDEX;
     if (relation.kind == RELATION_SEQUENCE) {
         size.heap_bytes = TID_PAGE_BYTES; /* one page, as in relpages */
@@ -746,7 +739,7 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
             ? catalog_find_index(cx, schema, name, &table, &index)
             : STATUS_OK);
     TRY(catalog_keep_own_size(cx, index != NULL ? table->id : (struct object_id){oid}, &size));
-    *bytes_out = (int64_t)MAX(bytes_of(&size, is_index, part), blocks * block_bytes);
+    *bytes_out = (int64_t)bytes_of(&size, is_index, part);
     return STATUS_OK;
 }
 

@@ -67,8 +67,8 @@ tid_range__take_block(struct node *node, struct tid_range *range_io,
     return STATUS_OK;
 }
 
-/* The least that a client can take for the table's number of blocks if it divides the bytes of
- * pg_relation_size() itself. */
+/* The least that a client can take for the table's number of blocks, from a fresh relpages or
+ * from pg_relation_size(). */
 static uint64_t
 size_in_blocks(struct sql_context *cx, struct object_id table)
 {
@@ -103,10 +103,8 @@ check_size(struct sql_context *cx, const struct table_def *table, struct tid_ran
            struct diag *warning)
 {
     const uint64_t size = size_in_blocks(cx, table->id), end = tid_block(range.last) + 1ULL;
-    /* pg_relation_size() also counts the row map. */
-    const uint64_t map_blocks = table_size(cx->txn, table->id).row_map_bytes / TID_PAGE_BYTES;
     struct row_id last = {0};
-    if (range.may_be_of_row ? end >= size && end <= size + map_blocks + 1
+    if (range.may_be_of_row ? end == size || end == size + 1
                             : end >= size || range.first <= tid_make(0, 1)) {
         TRY(find_last_row(cx, table->id, MAX(end, size), &last));
     }
@@ -117,10 +115,9 @@ check_size(struct sql_context *cx, const struct table_def *table, struct tid_ran
               "table \"%s\" has rows whose ctid lies beyond its size", table->name);
     diag_detail(warning,
                 "Its size is %" PRIu64 " blocks, but its last row is in block %" PRIu32
-                ". Ranges whose end is computed from its size in bytes can miss rows.",
+                ". Ranges that end at relpages or pg_relation_size() can miss rows.",
                 size, tid_block(tid_of_row(last.v, 0)));
-    diag_hint(warning, "Leave the last range of ctids open, or go on to "
-                       "pg_relation_size(..) / 8192, written as one SQL expression.");
+    diag_hint(warning, "Leave the last range of ctids open, or go on to max(ctid).");
     return STATUS_OK;
 }
 

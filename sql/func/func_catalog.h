@@ -19,7 +19,6 @@ enum size_part {
     SIZE_MAIN = 1,      /* of a table: the heap and the row map, which grows with each row */
     SIZE_AUXILIARY = 2, /* long values */
     SIZE_INDEXES = 4,
-    SIZE_CTIDS = 8, /* of a table: at least the blocks that its ctids span */
     SIZE_TABLE = SIZE_MAIN | SIZE_AUXILIARY,
     SIZE_TOTAL = SIZE_TABLE | SIZE_INDEXES,
 };

@@ -271,9 +271,6 @@ leaf_text(struct explainer *e, const struct px *px, const struct explain_row *ro
 static struct expr *
 to_expr(struct explainer *e, const struct px *px, const struct explain_row *row)
 {
-    if (px->kind == EXPR_FUNC && px->func == func_behind_syntax("size_to_divide")) {
-        px = px->args[0]; /* the call as it was written: block_count.c */
-    }
     struct expr *expr = arena_new(e->cx->arena, struct expr);
     const char *text = explain__proceed(e, 0) ? leaf_text(e, px, row) : "";
     *expr = (struct expr){.kind = px->kind, .type = px->type, .typmod = px->typmod};

@@ -240,11 +240,6 @@ MUST_CHECK enum status plan__from_for_window(struct planner *pl, struct rel *rel
 /* Calls over windows join the columns of `rel`. */
 MUST_CHECK enum status plan__windows(struct planner *pl, struct rel *rel);
 
-/* ---- block_count.c ---- */
-/* What computes a division of pg_relation_size(). Others are returned as they are. */
-const struct expr *plan__count_blocks(struct planner *pl, const struct expr *expr,
-                                      const struct layout *layout);
-
 /* ---- case_operand.c ---- */
 /* CASE x WHEN .. with an x that differs each time it is computed. */
 bool plan__case_is_volatile(const struct expr *expr);

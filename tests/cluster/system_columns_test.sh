@@ -45,7 +45,7 @@ done
 equal "warnings for a list of rows" 0 "$(warnings "$P" "ctid = ANY (ARRAY(SELECT ctid FROM queue LIMIT 999))")"
 must "$P" "DELETE FROM queue WHERE n <= 49000"
 must "$P" "VACUUM FULL queue" 2>/dev/null
-pages=$(($(must "$P" "SELECT pg_relation_size('queue')") / 8192))
+pages=$(must "$P" "SELECT relpages FROM pg_class WHERE relname = 'queue'")
 for port in "$P" "$replica"; do
     equal "warnings for the first range" 1 "$(warnings "$port" "ctid < '(1,0)'")"
     equal "warnings up to the end of a block" 1 "$(warnings "$port" "ctid <= '($pages,65535)'")"

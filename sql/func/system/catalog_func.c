@@ -9,10 +9,6 @@
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "sql/types/name_list.h"
-#include "sql/types/tid.h"
-#include "storage/store.h"
-
-#include <stdlib.h>
 
 static const struct func_catalog_hooks *
 hooks_of(struct func_call *call)
@@ -677,22 +673,6 @@ DEFINE_ROWS(relation_size_fork, 2)
     enum status status = func__invalid(call, "invalid fork name");
     diag_hint(call->diag, "Name one of the forks main, fsm, vm and init.");
     return status;
-}
-/* The arguments are a result of pg_relation_size(), its relation, and what it is divided by.
- * See sql/plan/block_count.c. */
-DEFINE_ROWS_OF(relation_size_to_divide, 3)
-{
-    struct buf text = BUF_EMPTY;
-    const enum status status = value_show(call->cx, types[2], &v[2], &text);
-    const double divisor = strtod(arena_strndup(call->arena, text.data, text.size), NULL);
-    buf_deinit(&text);
-    TRY(status);
-    *out = v[0];
-    const bool counts_blocks =
-        divisor == TID_PAGE_BYTES || divisor == pages_page_size(store_pages(call->cx->store));
-    return counts_blocks && v[0].i64 > 0
-               ? relation_size(call, v[1].u32, SIZE_MAIN | SIZE_CTIDS, out)
-               : STATUS_OK;
 }
 DEFINE_ROWS(relation_size_table, 1)
 {

@@ -1,6 +1,5 @@
 /* vacuum.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
-#include "sql/catalog/objects/ctid_blocks.h"
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/node_keys.h"
@@ -125,9 +124,6 @@ try_set_counts(struct sql_session *session, const struct counted *c, bool waits,
     int64_t own_ns = session->settings.lock_timeout_ns;
     struct object_size size = table_size(cx->txn, c->table->id);
     TRY(catalog_keep_own_size(cx, c->table->id, &size));
-    uint64_t blocks = 0;
-    TRY(size.heap_bytes > 0 ? catalog_ctid_blocks(cx, c->table->id, &blocks) : STATUS_OK);
-    size.heap_bytes = MAX(size.heap_bytes, blocks * TID_PAGE_BYTES);
     int32_t pages = c->table->partitioning != NULL ? -1 : relpages_of(size);
     txn_set_lock_timeout(cx->txn, waits ? own_ns : 1);
     enum status status = catalog_set_counts(cx, c->table->id, (double)c->rows, pages);

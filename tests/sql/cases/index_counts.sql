@@ -23,15 +23,12 @@ TABLE counts;
 DROP INDEX t_few, t_long;
 INSERT INTO t SELECT g, g FROM generate_series(1, 100) g;
 -- A snapshot of background work could keep deleted rows, but not these.
--- They come last, because relpages covers the ctids of the rows that stay.
 BEGIN;
-INSERT INTO t SELECT g, g FROM generate_series(101, 200) g;
-SAVEPOINT s;
 INSERT INTO t SELECT g, g FROM generate_series(201, 20000) g;
-ROLLBACK TO s;
-COMMIT;
+ROLLBACK;
 ANALYZE t;
 SELECT relpages AS before FROM pg_class WHERE relname = 't' \gset
+INSERT INTO t SELECT g, g FROM generate_series(101, 200) g;
 VACUUM FULL t;
 SELECT reltuples, relpages < :before / 4 AS is_smaller FROM pg_class WHERE relname = 't';
 TABLE counts;
