@@ -151,6 +151,7 @@ struct client {
     size_t customs_told;               /* how many of the custom settings the router knows */
     _Atomic(bool) keeps_told;          /* to it: sql_session_keeps(); a drain reads it */
     _Atomic(bool) stays_told;          /* to it: sql_block_stays(); a drain reads it */
+    _Atomic(bool) runs_elsewhere;      /* its unit is at another node; a drain reads it */
     bool has_refused;                  /* it with SQLSTATE_NOT_PRIMARY, so it will hang up */
     bool has_sent_image;               /* to it: relay_image.c */
     _Atomic(uint64_t) lock_stamp_told; /* to it: sql_lock_stamp(); any thread reads */

@@ -151,6 +151,8 @@ report_failure(struct client *client, const struct diag *diag)
 static void
 statement_failed(struct client *client, const struct diag *diag)
 {
+    struct diag refusal;
+    diag = interrupt_as_refusal(client, diag, &refusal);
     if (client_may_run_anew(client, diag)) {
         if (client->script != NULL) {
             run_anew(client);

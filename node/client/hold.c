@@ -243,6 +243,12 @@ hold_close(struct frontend *frontend)
     atomic_store(&frontend->hold.held, true);
 }
 
+static bool
+owes_router_image(const struct client *client)
+{
+    return client->keeps_told && hold_owes_image(client);
+}
+
 /* Posted to each lane: every client looks at its input again. One that is busy on another
  * thread may have met the hold just before, so it looks when it has returned. */
 static void
@@ -254,6 +260,9 @@ wake_clients(void *arg)
         struct client *client = LIST_ITEM(link, struct client, link);
         if (client->busy) {
             client->missed_release = true;
+            if (hold_waits_no_longer(client) && owes_router_image(client)) {
+                interrupt_unit(client);
+            }
         } else if (client->in.size > client->in_used) {
             lane_make_ready(lane, client);
         } else {
@@ -312,12 +321,6 @@ hold_ends_block(const struct client *client)
 }
 
 static bool
-owes_router_image(const struct client *client)
-{
-    return client->keeps_told && hold_owes_image(client);
-}
-
-static bool
 delays_stop(const struct client *client)
 {
     return owes_router_image(client) ||
@@ -327,7 +330,9 @@ delays_stop(const struct client *client)
 static bool
 is_active(const struct client *client)
 {
-    return atomic_load(&client->hold_state) == HOLD_ACTIVE || has_grace(client);
+    return (atomic_load(&client->hold_state) == HOLD_ACTIVE &&
+            !atomic_load(&client->runs_elsewhere)) ||
+           has_grace(client);
 }
 
 /* Who waits for an advisory lock does so in vain, unless the holder is waited for anyway. */
@@ -394,7 +399,7 @@ hold_drain_for_stop(struct frontend *frontend, double seconds)
     if (drain(frontend, true, seconds)) {
         return true;
     }
-    /* A block that has stayed here has kept its session from sending the image. */
+    /* A reader that has stayed here has kept its session from sending the image. */
     atomic_store(&frontend->hold.interrupts, true);
     hold_wake_clients(frontend);
     UNUSED(drain(frontend, true, IMAGE_SECONDS));

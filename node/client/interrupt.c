@@ -21,6 +21,19 @@ interrupt_unit(struct client *client)
     }
 }
 
+const struct diag *
+interrupt_as_refusal(const struct client *client, const struct diag *error, struct diag *room)
+{
+    if (!client->is_relayed || error->status != STATUS_CANCELLED ||
+        atomic_load(&client->interruption) == INTERRUPTION_NONE) {
+        return error;
+    }
+    diag_clear(room);
+    UNUSED(diag_fail(room, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not finish the statement: the node that ran it stops"));
+    return room;
+}
+
 static void
 write_text(struct buf *out, char type, const char *text)
 {

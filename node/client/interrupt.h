@@ -12,6 +12,7 @@
 #include <stddef.h>
 
 struct client;
+struct diag;
 
 enum interruption {
     INTERRUPTION_NONE,
@@ -21,6 +22,10 @@ enum interruption {
 
 /* Lane. It is repeated until the unit has ended, because a cancel may hit nothing. */
 void interrupt_unit(struct client *client);
+/* For the error of a statement. One that was interrupted in a router's session is refused, so
+ * that the router runs it on the primary. Any other error is returned as it is. */
+const struct diag *interrupt_as_refusal(const struct client *client, const struct diag *error,
+                                        struct diag *room);
 /* The input has no whole message. True: now it has some, which end the unit. */
 bool interrupt_completes_unit(struct client *client);
 /* After a step: the error of a cancel names its reason. */

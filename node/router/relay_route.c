@@ -638,11 +638,12 @@ run_extended(struct client *client, struct slice unit)
     struct relay *relay = client->relay;
     bool part = relay__is_part(unit);
     sql_start_clock(client->session);
-    bool needs =
-        relay__there_is(relay, THERE_IN_PART) ||
-        (client->state != CLIENT_SKIPPING && /* else the Sync must end the skipping here */
-         (block_is_there(client) || unit_needs_primary(client, unit) ||
-          (part && goes_there_early(client, unit))));
+    /* A Sync must end the skipping here. A lone one also ends what has been read here. */
+    const bool ends_here =
+        client->state == CLIENT_SKIPPING || (relay->here == HERE_READ && unit.data[0] == 'S');
+    bool needs = relay__there_is(relay, THERE_IN_PART) ||
+                 (!ends_here && (block_is_there(client) || unit_needs_primary(client, unit) ||
+                                 (part && goes_there_early(client, unit))));
     sql_stop_clock(client->session);
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */

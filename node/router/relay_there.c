@@ -139,7 +139,9 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
                              : attempt->is_part ? THERE_ON_PART
                                                 : THERE_ON_SYNC);
     const bool stays = relay->stays;
+    atomic_store_explicit(&relay->client->runs_elsewhere, true, memory_order_relaxed);
     const enum status status = relay__pass_answers(relay, attempt, diag);
+    atomic_store_explicit(&relay->client->runs_elsewhere, false, memory_order_relaxed);
     if (stays && relay__primary_moved(relay)) {
         replay_note_stay(relay->client, true);
     }

@@ -507,8 +507,11 @@ hold(struct sql_session *session, struct portal *portal, struct diag *diag)
         crash_scope_of_cursor(session, run, &scope);
         scope.is_admitted = true; /* a commit is never refused */
         enter(session, portal, &result);
+        const bool is_nested = routine_is_running(session);
+        session_begin_step(session, run, is_nested);
         status =
             cursor_rows__keep_rest(&cursor->rows, cursor->scrolls ? 1 : cursor->position + 1);
+        session_end_step(session, is_nested);
         leave(session, portal);
         crash_context_leave(&scope);
     }

@@ -59,7 +59,7 @@ struct func_session_hooks {
     enum status (*end_rule_step)(struct sql_context *cx);
     /* A volatile function without FUNC_REPEATS is about to run. */
     void (*note_unrepeatable)(struct sql_context *cx);
-    /* A function with a flag of FUNC_NEEDS_PRIMARY is about to run. */
+    /* A function is about to run that a former primary could not run to its end. */
     void (*note_effect)(struct sql_context *cx);
     /* The id of the transaction is given out, so its commit has to last. */
     void (*note_shown_id)(struct sql_context *cx);

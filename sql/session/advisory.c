@@ -432,12 +432,13 @@ enum status
 advisory_check_transaction(struct sql_session *session, struct diag *diag)
 {
     struct advisory_locks *locks = &session->engine->advisory;
-    if (list_empty(&session->advisory.of_transaction)) {
-        return STATUS_OK;
+    bool is_lost = sql_locks_are_away(session) && session->transaction.block == BLOCK_OPEN &&
+                   session->transaction.has_read && !advisory_locks_are_safe(session);
+    if (!list_empty(&session->advisory.of_transaction)) {
+        mutex_lock(&locks->mu);
+        is_lost |= session->advisory.transaction_term != locks->term;
+        mutex_unlock(&locks->mu);
     }
-    mutex_lock(&locks->mu);
-    const bool is_lost = session->advisory.transaction_term != locks->term;
-    mutex_unlock(&locks->mu);
     return is_lost ? diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                                "could not finish the transaction: the primary has changed")
                    : STATUS_OK;
@@ -534,6 +535,7 @@ run_first(struct sql_context *cx, const struct advisory_request *request, bool *
 {
     struct sql_session *session = cx->session;
     if (request->verb == ADVISORY_UNLOCK_ALL) {
+        TRY(sql_locks_are_away(session) ? refuse_as_replica(cx, "release") : STATUS_OK);
         release_all(cx);
         return STATUS_OK;
     }

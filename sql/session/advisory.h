@@ -111,7 +111,8 @@ void advisory_release_since(struct sql_session *session, uint64_t savepoint);
 void advisory_expect_end(struct sql_session *session);
 /* Before a commit: adds a message with the session's stamp, if its router may not know that. */
 MUST_CHECK enum status advisory_add_stamp(struct sql_session *session, struct diag *diag);
-/* 40001 if the transaction has locks of a term that is over: others may have got them since. */
+/* 40001 if the transaction has locks of a term that is over: others may have got them since.
+ * The same for a block on a former primary, unless advisory_locks_are_safe(). */
 MUST_CHECK enum status advisory_check_transaction(struct sql_session *session,
                                                   struct diag *diag);
 /* The same for a transaction that commits without an entry, by asking a majority. */

@@ -14,6 +14,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/session/portal.h"
 #include "sql/session/route/statement_route.h"
+#include "sql/session/session.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -490,29 +491,22 @@ sql_block_may_read_on(struct sql_session *session)
            has_only_read(session) && advisory_locks_are_safe(session);
 }
 
-static enum status
-refuse_stay(struct diag *diag)
-{
-    diag_clear(diag);
-    return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
-                     "could not finish the transaction: the primary has changed");
-}
-
 /* Later primaries do not know what the temporary objects need until they have them. */
 enum status
 session__check_stay(struct sql_session *session, struct diag *diag)
 {
-    if (UNLIKELY(sql_locks_are_away(session)) && session->transaction.block == BLOCK_OPEN &&
-        session->transaction.has_read && !advisory_locks_are_safe(session)) {
-        return refuse_stay(diag);
-    }
     if (LIKELY(!temporary_used(&session->cx)) || !sql_must_pack(session)) {
         return STATUS_OK;
     }
     struct sql_context cx = session->cx;
     cx.diag = diag;
     const enum status status = references_check_unpacked(&cx);
-    return status == STATUS_NOT_FOUND ? refuse_stay(diag) : status;
+    if (status != STATUS_NOT_FOUND) {
+        return status;
+    }
+    diag_clear(diag);
+    return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not finish the transaction: the primary has changed");
 }
 
 bool
@@ -559,14 +553,26 @@ sql_has_read_in_pipeline(const struct sql_session *session)
     return session->transaction.block == BLOCK_IMPLICIT && has_only_read(session);
 }
 
-/* As far as is known before its step. The functions that it calls may still write. */
+/* As far as is known before its step. Its plan and the functions that it calls tell of their
+ * effects later. A text of several statements may be unable to run anew if one is refused. */
 static bool
 is_read(const struct run *run)
 {
-    const enum ast_statement_kind kind = run->compiled->ast->kind;
-    return (kind == AST_SELECT || kind == AST_COPY || kind == AST_FETCH ||
-            kind == AST_EXPLAIN) &&
-           !run->prepared->needs_primary && (run->unit == NULL || run->unit->query->reads_only);
+    const struct ast_statement *ast = run->compiled->ast;
+    if ((run->prepared->count > 1 && run->prepared->has_work_for_primary) ||
+        (run->unit != NULL && !run->unit->query->reads_only)) {
+        return false;
+    }
+    switch (ast->kind) {
+    case AST_SELECT:
+    case AST_FETCH:
+    case AST_DECLARE:
+    case AST_EXECUTE:
+    case AST_EXPLAIN:
+        return true;
+    default:
+        return ast->kind == AST_COPY && !statement__needs_primary(ast);
+    }
 }
 
 static bool
@@ -589,10 +595,10 @@ note_reading(struct sql_session *session, bool only_reads)
 }
 
 void
-session__begin_step(struct sql_session *session, const struct run *run, bool is_nested)
+session_begin_step(struct sql_session *session, const struct run *run, bool is_nested)
 {
+    session->reader = is_nested ? NULL : run;
     if (!is_nested) {
-        session->reader = run;
         note_reading(session, is_read(run) && reader_outlasts_primary(session));
     } else if (!is_read(run)) {
         note_reading(session, false);
@@ -600,7 +606,7 @@ session__begin_step(struct sql_session *session, const struct run *run, bool is_
 }
 
 void
-session__end_step(struct sql_session *session, bool is_nested)
+session_end_step(struct sql_session *session, bool is_nested)
 {
     if (!is_nested || !has_only_read(session)) {
         note_reading(session, false);
@@ -618,6 +624,7 @@ sql_will_only_read(const struct sql_session *session)
 {
     const struct run *reader = session->reader;
     return atomic_load(&session->only_reads) && reader != NULL &&
+           !reader->prepared->needs_primary &&
            (reader->unit == NULL || !query_calls_user_function(reader->unit->query));
 }
 

@@ -194,7 +194,10 @@ fill_statements(struct sql_session *session, struct sql_prepared *prepared,
             compiled->params.types[p] =
                 unknown ? TYPE_INVALID : prepared__type_of(session, param_types[p]);
         }
-        prepared->needs_primary |= statement__needs_primary(compiled->ast);
+        const bool needs_primary = statement__needs_primary(compiled->ast);
+        prepared->needs_primary |= needs_primary;
+        prepared->has_work_for_primary |=
+            needs_primary && compiled->ast->kind != AST_TRANSACTION;
     }
 }
 

@@ -897,9 +897,9 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     session->sink = sink;
     struct crash_context scope;
     crash_scope_of_statement(session, prepared, run->compiled, &scope);
-    session__begin_step(session, run, outer_sink != NULL);
+    session_begin_step(session, run, outer_sink != NULL);
     step(session, run, row_limit, sink, result);
-    session__end_step(session, outer_sink != NULL);
+    session_end_step(session, outer_sink != NULL);
     crash_context_leave(&scope);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;

@@ -76,3 +76,9 @@ MUST_CHECK enum status session_require_unrestricted(struct sql_session *session,
                                                     const char *action);
 /* 42501 if that code runs as another role than the session's, and would change a setting. */
 MUST_CHECK enum status session__check_may_set(struct sql_context *cx, const char *name);
+
+/* These keep sql_only_reads_or_waits() up to date. A query counts as a reader until it, or a
+ * statement that is nested in its step, has an effect. */
+struct run;
+void session_begin_step(struct sql_session *session, const struct run *run, bool is_nested);
+void session_end_step(struct sql_session *session, bool is_nested);

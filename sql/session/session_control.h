@@ -94,11 +94,8 @@ MUST_CHECK enum status run__nested(struct sql_session *session, struct run *run,
 size_t portal__held_count(struct sql_session *session);
 
 /* ---- handover.c ---- */
-/* These keep sql_only_reads_or_waits() up to date. A query counts as a reader until it, or a
- * statement that is nested in its step, has an effect. */
-void session__begin_step(struct sql_session *session, const struct run *run, bool is_nested);
-void session__end_step(struct sql_session *session, bool is_nested);
+/* The running statement is no reader any more: see session_begin_step(). */
 void session__note_effect(struct sql_context *cx);
 /* With the snapshot of a statement. STATUS_NOT_LEADER: its transaction has stayed on a former
- * primary, and the session's advisory locks or temporary objects may have been harmed since. */
+ * primary, and something that the session's temporary objects need has changed since. */
 MUST_CHECK enum status session__check_stay(struct sql_session *session, struct diag *diag);

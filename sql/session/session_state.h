@@ -262,7 +262,7 @@ struct sql_session {
     /* the running statement */
     const char *query;        /* the client's text; NULL between statements */
     _Atomic(bool) only_reads; /* sql_only_reads_or_waits() */
-    /* While `only_reads`: its statement, or NULL once that has called a routine. Else stale. */
+    /* While `only_reads`: its statement, or NULL once another has run in it. Else stale. */
     const struct run *reader;
     bool runs_executed;       /* the statement has taken the place of an EXECUTE */
     enum read_gate read_gate; /* until the statement that asked has run */

@@ -35,9 +35,10 @@ for n in 1 2; do close_session $n; done
 say "SERIALIZABLE blocks stay, and so do those of sessions with locks, temporary tables and held cursors"
 client KEEPERS
 
+stop_node() { cluster local stop "$1" --dir "$DIR" >/dev/null || fail "local stop"; }
 switch_at_once() {
     local said
-    said=$(cluster switchover --drain-timeout 20 --dir "$DIR" 2>&1) || fail "switchover: $said"
+    said=$(cluster switchover --drain-timeout 20 --dir "$DIR" "$@" 2>&1) || fail "switchover: $said"
     [[ $said != *40001* ]] || fail "the switchover has waited in vain: $said"
 }
 
@@ -80,7 +81,50 @@ for port in $own ${others% *}; do
 done
 equal "rows written" 2 "$(sql "$P" "SELECT count(*) FROM written")"
 
-say "it runs anew as often as the primary changes, also if its own node becomes the primary in between"
+say "nor is any other form of a long read waited for, at this switchover or at one away from its client's node"
+choose_nodes
+port=${others% *}
+for node in n1 n2 n3; do [[ $(port_of $node) != "$port" ]] || next=$node; done
+must "$P" "UPDATE gate SET is_open = false;
+    CREATE FUNCTION unlocks() RETURNS bool LANGUAGE sql AS 'SELECT await_gate(false); SELECT pg_advisory_unlock_all(); SELECT true'"
+pids=()
+long_read() {
+    printf '%s;\n' "SELECT pg_advisory_lock_shared(0)" "CREATE TEMP TABLE own (i int)" "${@:2}" "TABLE own" >"$WORK/read.${#pids[@]}"
+    pgbench -n -t 1 -M "${mode:-simple}" -f "$WORK/read.${#pids[@]}" -p "$1" >"$WORK/read.${#pids[@]}.out" 2>&1 &
+    pids+=($!)
+}
+for at in "$own" "$port"; do
+    long_read "$at" "PREPARE p AS SELECT await_gate(false)" "EXECUTE p"
+    long_read "$at" 'BEGIN \; SELECT await_gate(false) \; COMMIT'
+    long_read "$at" "SELECT set_config('app.user', 'a', true), await_gate(false)"
+    long_read "$at" "DECLARE c CURSOR WITH HOLD FOR SELECT await_gate(false)" "FETCH c"
+    mode=extended long_read "$at" "SET default_transaction_isolation = 'repeatable read'" \
+        "SELECT pg_sleep(0.05) FROM generate_series(1, 200)"
+    mode=extended long_read "$at" "SELECT unlocks()"
+done
+sleepers_are() { [[ $(sql "$own" "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") == "$1" ]]; }
+all_read() { for pid in "${pids[@]}"; do wait "$pid" || fail "pgbench: $(cat "$WORK"/read.*.out)"; done; }
+wait_for 60 sleepers_are ${#pids[@]}
+switch_at_once --to "$next"
+switch_at_once
+must "$P" "UPDATE gate SET is_open = true"
+all_read
+equal "reads that have ended" 12 "$(cat "$WORK"/read.*.out | grep -c "actually processed: 1/1")"
+
+say "a query that outlasts a planned stop of its node runs anew, and its session keeps what it has"
+choose_nodes
+must "$P" "UPDATE gate SET is_open = false"
+pids=()
+long_read "${others% *}" "SELECT await_gate(false)"
+wait_for 60 sleepers_are 1
+stop_node "$primary"
+must "${others% *}" "UPDATE gate SET is_open = true"
+all_read
+grep -q "actually processed: 1/1" "$WORK/read.0.out" || fail "pgbench: $(cat "$WORK/read.0.out")"
+cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
+choose_nodes
+
+say "a query runs anew as often as the primary changes, also if its own node becomes the primary in between"
 must "$P" "TRUNCATE written;
     CREATE FUNCTION writes_late() RETURNS void LANGUAGE sql AS 'SELECT pg_sleep(random() * 0.3); INSERT INTO written VALUES (1)'"
 printf '%s\n' '\if :is_new' 'CREATE TEMP TABLE own (i int);' '\set is_new 0' '\endif' 'SELECT writes_late();' >"$WORK/late.sql"
@@ -113,7 +157,8 @@ must "$P" "UPDATE t SET n = 0; CREATE TYPE mood AS ENUM ('good')"
 open_session 1 "$own"
 open_session 2 "${others% *}"
 open_session 3 "${others% *}"
-for n in 1 2; do
+open_session 4 "$own"
+for n in 1 2 4; do
     expect $n "SELECT pg_try_advisory_lock(-$n) AS got" "got; t"
     expect $n "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM t WHERE k = $n" "BEGIN; n; 0"
 done
@@ -129,6 +174,8 @@ for n in 1 2; do expect $n "SELECT n FROM t WHERE k = $n" "n; 0"; done
 choose_nodes
 for node in n1 n2 n3; do [[ $node == "$former" || $node == "$primary" ]] || third=$node; done
 wait_for 60 cluster switchover --to "$third" --dir "$DIR"
+expect 4 COMMIT "ERROR:  40001"
+close_session 4
 for n in 1 2; do
     expect $n "SELECT n FROM t WHERE k = $n" "ERROR:  40001"
     expect $n "ROLLBACK" "ROLLBACK"
@@ -137,7 +184,6 @@ for n in 1 2; do
 done
 
 say "a block is replayed when its former primary is gone, and a planned stop hands its temporary table on"
-stop_node() { cluster local stop "$1" --dir "$DIR" >/dev/null || fail "local stop"; }
 for how in stop_node kill_node; do
     choose_nodes
     open_session 1 "${others% *}"
