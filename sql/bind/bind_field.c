@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/variables.h"
 #include "sql/types/array.h"
@@ -193,11 +194,15 @@ bind__field(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                                        "row expansion via \"*\" is not supported here"));
     }
     const char *name = ast->op.name;
-    bool by_number =
-        b->no_positions && name[0] == '$' && type_is_composite(of.row->type); /* show_row.c */
+    unsigned long number = 0;
+    if (type_is_composite(of.row->type) && b->no_positions && name[0] == '$') { /* show_row.c */
+        number = strtoul(name + 1, NULL, 10);
+    } else if (type_is_composite(of.row->type)) {
+        TRY(bound_names__field(b, of.row->type, name, &number));
+    }
     for (unsigned i = 0; i < of.count; i++) {
-        if (by_number ? of.fields[i].attribute_no == strtoul(name + 1, NULL, 10)
-                      : strcmp(of.fields[i].name, name) == 0) {
+        if (number != 0 ? of.fields[i].attribute_no == number
+                        : strcmp(of.fields[i].name, name) == 0) {
             *expr_out = select_field(b, &of, i);
             return STATUS_OK;
         }

@@ -88,7 +88,8 @@ bound_names__find(struct binder *b, const struct ast_relation *relation,
     struct bound_names *names = names_of(b);
     const struct table_def *earlier = NULL, *table = NULL;
     if (names != NULL && names->is_of_snapshot) {
-        TRY(catalog_find_table_behind(b->cx, relation->schema, relation->name, &earlier));
+        struct sql_context behind = catalog_context_behind(b->cx);
+        TRY(catalog_find_table(&behind, relation->schema, relation->name, &earlier));
     } else if (names != NULL && names->earlier != NULL) {
         earlier = find_written(names->earlier, relation);
     }
@@ -128,4 +129,52 @@ bound_names__of(const struct binder *b, const struct table_def *table)
         }
     }
     return table;
+}
+
+static bool
+is_of_snapshot(const struct binder *b)
+{
+    return names_of(b) != NULL && names_of(b)->is_of_snapshot;
+}
+
+enum status
+bound_names__find_type(struct binder *b, const struct ast_type_name *name,
+                       const struct type **type_out)
+{
+    const struct type *earlier = NULL;
+    *type_out = NULL;
+    TRY(catalog_find_type(b->cx, name->schema, name->name, type_out));
+    if (*type_out != NULL) {
+        *type_out =
+            strcmp((*type_out)->name, name->name) == 0 ? *type_out : NULL; /* "integer" */
+    } else if (is_of_snapshot(b)) {
+        struct sql_context behind = catalog_context_behind(b->cx);
+        TRY(catalog_find_type(&behind, name->schema, name->name, &earlier));
+    }
+    return earlier != NULL ? catalog_type_by_oid(b->cx, earlier->oid, type_out) : STATUS_OK;
+}
+
+enum status
+bound_names__field(struct binder *b, const struct type *type, const char *name,
+                   unsigned long *attribute_no_out)
+{
+    const struct type *earlier = NULL;
+    *attribute_no_out = 0;
+    if (is_of_snapshot(b)) {
+        struct sql_context behind = catalog_context_behind(b->cx);
+        TRY(catalog_type_by_oid(&behind, type->oid, &earlier));
+    }
+    for (unsigned i = 0; earlier != NULL && i < earlier->field_count; i++) {
+        if (strcmp(earlier->fields[i].name, name) == 0) {
+            *attribute_no_out = earlier->fields[i].attribute_no;
+        }
+    }
+    return STATUS_OK;
+}
+
+bool
+bound_names_may_help(enum status status, const struct diag *diag)
+{
+    return status != STATUS_OK && strncmp(diag->sqlstate, "42", 2) == 0 &&
+           strcmp(diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0;
 }

@@ -427,14 +427,6 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
     return STATUS_OK;
 }
 
-/* Might the statement be valid if its names meant something else? */
-static bool
-is_misnamed(enum status status, const struct diag *diag)
-{
-    return status != STATUS_OK && strncmp(diag->sqlstate, "42", 2) == 0 &&
-           strcmp(diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0;
-}
-
 /* A call site keeps the meaning of its names, as in PostgreSQL. Release 0.6.0 used the newest
  * names in a volatile function, and those of the open query's snapshot in any other. So these
  * are tried before the statement is refused. */
@@ -452,11 +444,11 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         tries[count++].is_of_snapshot = true;
     }
     enum status status = make_unit_by(session, compiled, prepared, tries[0], unit_out, diag);
-    for (unsigned i = 1; i < count && is_misnamed(status, diag); i++) {
+    for (unsigned i = 1; i < count && bound_names_may_help(status, diag); i++) {
         struct diag other = {0};
         const enum status again =
             make_unit_by(session, compiled, prepared, tries[i], unit_out, &other);
-        if (!is_misnamed(again, &other)) {
+        if (!bound_names_may_help(again, &other)) {
             status = again;
             *diag = other;
         }

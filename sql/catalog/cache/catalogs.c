@@ -572,13 +572,12 @@ find_by_name(struct sql_context *cx, const char *schema, const char *name,
     return STATUS_OK;
 }
 
-enum status
-catalog_find_table_behind(struct sql_context *cx, const char *schema, const char *name,
-                          const struct table_def **table_out)
+struct sql_context
+catalog_context_behind(const struct sql_context *cx)
 {
     struct sql_context behind = catalog__behind(cx);
     behind.present = cx->catalog;
-    return find_by_name(&behind, schema, name, table_out);
+    return behind;
 }
 
 /* The table that the name meant in the snapshot, if its schema has lost its name since. */

@@ -606,18 +606,22 @@ static bool
 is_extended_by(struct sql_context *cx, const struct table_def *old,
                const struct table_def *newest)
 {
-    /* Policies need the newest definition, and an open query finds it by its former name. */
-    const bool keeps_name =
-        old->schema == newest->schema && strcmp(old->name, newest->name) == 0;
-    bool is = (keeps_name || (cx->catalog->is_present && newest->row_security)) &&
+    /* Policies need the newest definition, and an open query finds it by its former names. But
+     * the tables of a tree are matched by the names of their columns. */
+    const bool may_be_renamed = cx->catalog->is_present && newest->row_security;
+    const bool is_alone =
+        !table_has_tables_below(newest) && newest->parent.v == 0 && newest->parent_count == 0;
+    bool is = (may_be_renamed ||
+               (old->schema == newest->schema && strcmp(old->name, newest->name) == 0)) &&
               has_partitions_of(old->partitioning, newest->partitioning) &&
               (old->column_count == newest->column_count ||
                (old->column_count < newest->column_count &&
                 !txn_sees_replaced_rows(cx->txn, old->id)));
     for (unsigned i = 0; is && i < old->column_count; i++) {
         const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
-        is = a->dropped || (!b->dropped && a->type->oid == b->type->oid &&
-                            a->typmod == b->typmod && strcmp(a->name, b->name) == 0);
+        is = a->dropped ||
+             (!b->dropped && a->type->oid == b->type->oid && a->typmod == b->typmod &&
+              ((may_be_renamed && is_alone) || strcmp(a->name, b->name) == 0));
     }
     return is;
 }

@@ -247,11 +247,29 @@ find_kept(struct sql_context *cx, const struct routine_key *key)
     return NULL;
 }
 
+/* Its declarations get the types that their names meant in the snapshot of an open query. */
 static enum status
-load(struct sql_context *caller, const struct routine_key *key, struct routine *routine)
+read_body_behind(struct sql_context *cx, struct routine *routine)
+{
+    struct catalog *behind = catalog_context_behind(cx).catalog;
+    struct saved_context saved;
+    routine->catalog = catalog_number(behind);
+    saved_context__save(cx->session, &saved);
+    saved_context__look_back(cx->session, behind);
+    const enum status status = read_body(cx, routine);
+    saved_context__restore(cx->session, &saved);
+    return status;
+}
+
+static enum status
+load(struct sql_context *caller, const struct routine_key *key,
+     enum status (*read)(struct sql_context *cx, struct routine *routine),
+     struct routine *routine)
 {
     struct sql_context cx = *caller;
     cx.arena = &routine->arena;
+    routine->is_ascii = key->is_ascii;
+    routine->table = key->table;
     routine->catalog = catalog_number(cx.catalog);
     routine->caller = sql_role(&cx);
     routine->search_path = arena_strdup(cx.arena, routine__search_path(&cx));
@@ -265,7 +283,31 @@ load(struct sql_context *caller, const struct routine_key *key, struct routine *
         routine->code = extension_function(routine->function->library, routine->function->body);
         return STATUS_OK;
     }
-    return read_body(&cx, routine);
+    return read(&cx, routine);
+}
+
+/* As for a statement (bound_names.h), release 0.6.0 accepted the names of the snapshot. */
+static enum status
+load_new(struct sql_context *cx, const struct routine_key *key, struct routine **routine_out)
+{
+    struct routine *routine = routine_new(cx->session);
+    enum status status = load(cx, key, read_body, routine);
+    if (bound_names_may_help(status, cx->diag) && catalog_is_present(cx->catalog)) {
+        struct diag other = {0};
+        struct sql_context again = *cx;
+        again.diag = &other;
+        routine__unref(routine);
+        routine = routine_new(cx->session);
+        if (load(&again, key, read_body_behind, routine) == STATUS_OK) {
+            diag_clear(cx->diag);
+            status = STATUS_OK;
+        }
+    }
+    if (status != STATUS_OK) {
+        routine__unref(routine);
+    }
+    *routine_out = status == STATUS_OK ? routine : NULL;
+    return status;
 }
 
 /* A trigger function is kept once for each table, because its plans depend on the columns,
@@ -277,14 +319,7 @@ get_routine(struct sql_context *cx, const struct routine_key *key, struct routin
     struct routine *routine = find_kept(cx, key);
     *routine_out = NULL;
     if (routine == NULL) {
-        routine = routine_new(session);
-        routine->is_ascii = key->is_ascii;
-        routine->table = key->table;
-        enum status status = load(cx, key, routine);
-        if (status != STATUS_OK) {
-            routine__unref(routine);
-            return status;
-        }
+        TRY(load_new(cx, key, &routine));
         if (session->routines.cached_count == ROUTINES_KEPT_MAX) {
             forget(session, LIST_ITEM(session->routines.cached.prev, struct routine, link));
         }

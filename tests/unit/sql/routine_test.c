@@ -305,6 +305,35 @@ function__first_fetched_after_a_rename__uses_former_names(void **state)
     }
 }
 
+/* The names of types and fields go back, too, also when another session has renamed them. */
+static void
+function__names_a_renamed_row_type__uses_former_names(void **state)
+{
+    static const char *const changes[][2] = {
+        {"ALTER TABLE typed RENAME TO other", "ALTER TABLE other RENAME TO typed"},
+        {"ALTER TABLE typed RENAME n TO m", "ALTER TABLE typed RENAME m TO n"},
+    };
+    struct fixture *f = *state;
+    expect_state(
+        &f->a,
+        "CREATE TABLE typed AS SELECT 7 AS n; ALTER TABLE typed ENABLE ROW LEVEL SECURITY; "
+        "CREATE FUNCTION declares(int) RETURNS int STABLE LANGUAGE plpgsql "
+        "AS 'DECLARE r typed%ROWTYPE; k typed.n%TYPE; "
+        "BEGIN SELECT * INTO r FROM typed; k := r.n; RETURN k; END'; "
+        "CREATE FUNCTION casts(int) RETURNS int STABLE LANGUAGE sql "
+        "AS 'SELECT (ROW(declares(n))::typed).n FROM typed'",
+        NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
+        expect_state(&f->a,
+                     "BEGIN; DECLARE c CURSOR FOR SELECT casts(i) FROM generate_series(1, 2) i",
+                     NULL);
+        expect_state(&f->b, changes[i][0], NULL);
+        expect(&f->a, "FETCH c", "[casts]\n7\nFETCH 1\n");
+        expect_state(&f->a, "ROLLBACK", NULL);
+        expect_state(&f->b, changes[i][1], NULL);
+    }
+}
+
 /* The former names bring back no privilege and hide no policy. */
 static void
 function__with_former_names__obeys_newest_rights(void **state)
@@ -352,6 +381,7 @@ main(void)
         CASE(function__fails_after_a_write__statement_fails),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
         CASE(function__first_fetched_after_a_rename__uses_former_names),
+        CASE(function__names_a_renamed_row_type__uses_former_names),
         CASE(function__with_former_names__obeys_newest_rights),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
