@@ -348,8 +348,10 @@ execution_stop(struct execution *ex)
             node->ops->stop(node);
         }
     }
-    spool_delete(ex->answer);
-    ex->answer = NULL;
+    for (unsigned i = 0; ex->answers != NULL && i < ex->plan->steps->count; i++) {
+        spool_delete(ex->answers[i]);
+        ex->answers[i] = NULL;
+    }
     ex->late.from = NULL;
     ex->done = true;
 }

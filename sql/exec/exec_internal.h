@@ -89,7 +89,7 @@ struct execution {
     bool has_tried_chain;
     uint64_t begun_run_no;      /* the last run that was asked for rows */
     struct late_rows late;      /* plan->late */
-    struct spool *answer;       /* of plan->steps; NULL: they have given no row */
+    struct spool **answers;     /* for each of plan->steps; NULL: no row of it is kept */
     struct plan_counts *counts; /* by operator; NULL: nobody measures */
     struct clock *clock;
     bool done;

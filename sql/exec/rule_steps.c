@@ -2,22 +2,27 @@
  *
  * All of them run before the first row is returned, because a reader may stop early.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/rule_steps.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/spool.h"
 #include "sql/func/func_session.h"
 
 static enum status
-drain(struct execution *ex, struct execution *step, const struct query *query)
+drain(struct execution *ex, struct execution *step, unsigned no, bool keeps_selects)
 {
+    const struct query *query = ex->plan->steps->queries[no];
+    const bool is_kept =
+        query == ex->plan->steps->answering || (keeps_selects && rule_step_is_select(query));
+    struct spool **answer = &ex->answers[no];
     for (;;) {
         struct batch *batch;
         TRY(execution_next(step, &batch));
         if (batch == NULL) {
             break;
         }
-        if (query == ex->plan->steps->answering && batch->row_count > 0) {
-            ex->answer = ex->answer != NULL ? ex->answer : spool_new(ex->cx, batch);
-            TRY(spool_add(ex->answer, batch));
+        if (is_kept && batch->row_count > 0) {
+            *answer = *answer != NULL ? *answer : spool_new(ex->cx, batch);
+            TRY(spool_add(*answer, batch));
         }
     }
     ex->changed = query == ex->plan->steps->counted ? step->changed : ex->changed;
@@ -25,10 +30,14 @@ drain(struct execution *ex, struct execution *step, const struct query *query)
 }
 
 static enum status
-run_steps(struct execution *ex)
+run_steps(struct execution *ex, bool keeps_selects)
 {
     const struct plan *plan = ex->plan;
     struct plan_counts *counts = ex->counts;
+    ex->begun_run_no = ex->run_no;
+    if (ex->answers == NULL) {
+        ex->answers = arena_array(&ex->arena, struct spool *, plan->steps->count + 1);
+    }
     for (unsigned i = 0; i < plan->steps->count; i++) {
         struct execution *step;
         TRY(i == 0 ? STATUS_OK : ex->cx->session_hooks->end_rule_step(ex->cx));
@@ -37,7 +46,7 @@ run_steps(struct execution *ex)
             execution_measure(step, ex->clock, counts);
             counts += step->plan->node_count;
         }
-        const enum status status = drain(ex, step, plan->steps->queries[i]);
+        const enum status status = drain(ex, step, i, keeps_selects);
         execution_close(step);
         TRY(status);
     }
@@ -45,13 +54,29 @@ run_steps(struct execution *ex)
 }
 
 enum status
+rule_steps_run_keeping_rows(struct execution *ex)
+{
+    TRY(txn_check(ex->cx->txn, ex->cx->diag));
+    return run_steps(ex, true);
+}
+
+enum status
+rule_steps_next_of(struct execution *ex, unsigned no, struct batch **batch_out)
+{
+    *batch_out = NULL;
+    return ex->answers[no] == NULL ? STATUS_OK : spool_next(ex->answers[no], batch_out);
+}
+
+enum status
 rule_steps__next(struct execution *ex, struct batch **batch_out)
 {
-    if (ex->begun_run_no != ex->run_no) {
-        ex->begun_run_no = ex->run_no;
-        TRY(run_steps(ex));
+    const struct rule_steps *steps = ex->plan->steps;
+    TRY(ex->begun_run_no == ex->run_no ? STATUS_OK : run_steps(ex, false));
+    for (unsigned i = 0; i < steps->count; i++) {
+        if (steps->queries[i] == steps->answering) {
+            TRY(rule_steps_next_of(ex, i, batch_out));
+        }
     }
-    TRY(ex->answer == NULL ? STATUS_OK : spool_next(ex->answer, batch_out));
     if (*batch_out == NULL) {
         execution_stop(ex);
     }

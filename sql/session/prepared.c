@@ -276,6 +276,27 @@ prepared__within(struct sql_session *session, struct sql_prepared *owner,
     return prepared;
 }
 
+struct sql_column *
+prepared__columns_of(struct arena *arena, const struct query *query, unsigned *count_out)
+{
+    bool changes = query->table != NULL;
+    unsigned count = changes ? query->returning_count : query->target_count;
+    const struct target *targets = changes ? query->returning : query->targets;
+    struct sql_column *columns = arena_array(arena, struct sql_column, count + 1);
+    *count_out = 0;
+    for (unsigned i = 0; i < count; i++) {
+        if (targets[i].junk || targets[i].hidden) {
+            continue;
+        }
+        columns[(*count_out)++] = (struct sql_column){.name = targets[i].name,
+                                                      .table_id = targets[i].table_id,
+                                                      .attribute_no = targets[i].attribute_no,
+                                                      .type = targets[i].expr->type,
+                                                      .typmod = targets[i].expr->typmod};
+    }
+    return columns;
+}
+
 static void
 describe_unit(struct plan_unit *unit)
 {
@@ -284,21 +305,8 @@ describe_unit(struct plan_unit *unit)
     unit->has_rule_rows =
         !unit->has_result && query->steps != NULL && query->steps->answering != NULL;
     query = unit->has_rule_rows ? query->steps->answering : query;
-    bool changes = query->table != NULL;
-    unsigned count = changes ? query->returning_count : query->target_count;
-    const struct target *targets = changes ? query->returning : query->targets;
-    unit->columns = arena_array(&unit->arena, struct sql_column, count + 1);
-    for (unsigned i = 0; i < count; i++) {
-        if (targets[i].junk || targets[i].hidden) {
-            continue;
-        }
-        unit->columns[unit->has_result ? unit->column_count++ : unit->rule_column_count++] =
-            (struct sql_column){.name = targets[i].name,
-                                .table_id = targets[i].table_id,
-                                .attribute_no = targets[i].attribute_no,
-                                .type = targets[i].expr->type,
-                                .typmod = targets[i].expr->typmod};
-    }
+    unit->columns = prepared__columns_of(
+        &unit->arena, query, unit->has_result ? &unit->column_count : &unit->rule_column_count);
 }
 
 static enum status

@@ -437,10 +437,10 @@ look_at_keys(struct sql_session *session, struct run *run, struct sql_result *re
     return status;
 }
 
-/* With the first rows, the client's sink reports a name that its encoding cannot hold. */
-static enum status
-check_names(struct sql_session *session, struct run *run, struct sql_sink *sink)
+enum status
+run__check_names(struct run *run, struct sql_sink *sink)
 {
+    struct sql_session *session = run->cx.session;
     static const struct batch no_rows = {0};
     return sql_client_map(session) == NULL || sink != session->sink
                ? STATUS_OK
@@ -454,6 +454,7 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
     const bool has_rule_rows = run->unit->has_rule_rows && run->is_of_script;
     bool has_result = run->unit->has_result || has_rule_rows;
     TRY(row_limit != 0 ? run_pace(run) : STATUS_OK);
+    TRY(has_rule_rows && !run->sent_columns ? run__send_earlier_selects(run, sink) : STATUS_OK);
     run->earlier_row_count += run->row_count;
     run->row_count = 0; /* the tag counts the rows of this call, as PostgreSQL's does */
     for (;;) {
@@ -466,7 +467,7 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
                 sink->columns(sink, run->unit->columns,
                               has_rule_rows ? run->unit->rule_column_count
                                             : run->unit->column_count);
-                TRY(run->batch == NULL ? check_names(session, run, sink) : STATUS_OK);
+                TRY(run->batch == NULL ? run__check_names(run, sink) : STATUS_OK);
             }
             if (run->batch == NULL) {
                 result->state = SQL_DONE;

@@ -113,6 +113,9 @@ MUST_CHECK enum status utility__describe(struct sql_session *session,
                                          struct compiled *compiled);
 
 /* ---- prepared.c ---- */
+/* The columns of its select list or its RETURNING. */
+struct sql_column *prepared__columns_of(struct arena *arena, const struct query *query,
+                                        unsigned *count_out);
 /* The notices of the grammar about the text. */
 void prepared__give_notices(struct sql_session *session, const struct sql_prepared *prepared,
                             struct sql_sink *sink);
@@ -179,6 +182,8 @@ bool run__unbind(struct run *run);
 /* As run_open(), at Bind: the run takes its snapshot and table locks, and reads no row yet. */
 MUST_CHECK enum status run__bind(struct sql_session *session, struct run *run,
                                  struct sql_result *result);
+/* With the first rows, the client's sink reports a name that its encoding cannot hold. */
+MUST_CHECK enum status run__check_names(struct run *run, struct sql_sink *sink);
 /* Sends up to `limit` rows (0: all) of run->batch, and adds their number to run->row_count. */
 MUST_CHECK enum status run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink);
 void text_rows__init(struct text_rows *rows, struct sql_sink *sink,
@@ -265,5 +270,7 @@ MUST_CHECK enum status session__export_snapshot(struct sql_context *cx, struct a
 MUST_CHECK enum status session__import_snapshot(struct sql_session *session,
                                                 const char *identifier);
 
-/* ---- rule_step.c: for func_session_hooks ---- */
-MUST_CHECK enum status session__end_rule_step(struct sql_context *cx);
+/* ---- rule_step.c ---- */
+MUST_CHECK enum status session__end_rule_step(struct sql_context *cx); /* func_session_hooks */
+/* For `has_rule_rows`: runs the steps, and sends the result of each SELECT but the last. */
+MUST_CHECK enum status run__send_earlier_selects(struct run *run, struct sql_sink *sink);
