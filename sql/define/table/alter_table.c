@@ -115,17 +115,27 @@ compute_missing(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+/* expr_visit_fn */
+static void
+note_domain_check(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN;
+}
+
 /* An older snapshot may still see rows in a table that is empty now. Release 0.6.0 has accepted
  * a default that fails there, so such a one gives no value. Nor does one that may call a user's
- * function, also in a domain's CHECK, because that error could not be dropped. */
+ * function, also in a domain's CHECK, because that error could not be dropped. PostgreSQL has
+ * no such value either for a domain with constraints. */
 static enum status
 compute_missing_if_possible(struct sql_context *cx, const struct table_def *table,
                             struct new_column *column)
 {
     struct expr *expr;
-    bool rewrites, is_long;
+    bool rewrites, is_long, has_checks = false;
     TRY(bind_new_default(cx, column, &expr));
-    if (expr__is_costly(expr) || column->type->base != NULL) {
+    expr_walk(expr, 0, note_domain_check, &has_checks);
+    if (expr__is_costly(expr) || (column->type->base != NULL && has_checks)) {
         return STATUS_OK;
     }
     /* An empty table must not keep its database from being a template. */
