@@ -229,7 +229,7 @@ enum status
 bind_check(struct sql_context *cx, const struct ast_expr *ast, const struct table_def *table,
            struct expr **expr_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct binder b = {.cx = cx, .arena = cx->arena, .keeps_bare_casts = true};
     struct scope scope;
     TRY(open_row(&b, table, CLAUSE_CHECK, &scope));
     return bind__condition(&b, &scope, ast, "CHECK", expr_out);

@@ -169,6 +169,7 @@ struct binder {
     bool has_second_reading;              /* inside of bind__either_reading() */
     bool seeks_0_6_0_index;               /* see infer_any_arbiters() */
     bool is_rule_action;                  /* any of its expressions may read OLD and NEW */
+    bool keeps_bare_casts;                /* in every clause: see bind__bare_cast() */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
 

@@ -318,8 +318,8 @@ bind__forget_typmod(struct binder *b, struct expr *expr)
 }
 
 /* Can a type modifier in this clause become that of a column, or must the clause match the
- * select list? Elsewhere a bare cast has no effect. Definitions of tables and indexes must not
- * keep one, because their texts are compared with those that release 0.6.0 has stored. */
+ * select list? Elsewhere a bare cast has no effect. A CHECK keeps one in its text. Defaults and
+ * indexes must not, because their texts are compared with those that 0.6.0 has stored. */
 static bool
 shapes_result(enum clause clause)
 {
@@ -330,7 +330,8 @@ shapes_result(enum clause clause)
 struct expr *
 bind__bare_cast(struct binder *b, const struct scope *scope, struct expr *expr)
 {
-    if (expr->typmod < 0 || !shapes_result(scope->clause) || b->reading == READING_AS_0_6_0) {
+    const bool is_kept = b->keeps_bare_casts || shapes_result(scope->clause);
+    if (expr->typmod < 0 || !is_kept || b->reading == READING_AS_0_6_0) {
         return expr;
     }
     b->reading = READING_AS_POSTGRES;

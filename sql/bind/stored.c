@@ -72,13 +72,16 @@ stored_make(struct sql_context *cx, struct expr *expr, const struct table_def *t
                              "this expression in a definition is not supported");
 }
 
-enum status
-stored_bind_list(struct sql_context *cx, const char *text, const struct table_def *table,
-                 struct expr ***exprs_out, unsigned *count_out)
+static enum status
+bind_list(struct sql_context *cx, const char *text, const struct table_def *table,
+          bool keeps_bare_casts, struct expr ***exprs_out, unsigned *count_out)
 {
     struct sql_context stored = sql_context_of_stored_text(cx);
-    struct binder b = {
-        .cx = &stored, .arena = cx->arena, .no_positions = true, .stored_over = table};
+    struct binder b = {.cx = &stored,
+                       .arena = cx->arena,
+                       .no_positions = true,
+                       .stored_over = table,
+                       .keeps_bare_casts = keeps_bare_casts};
     struct scope scope = {.clause = table == NULL ? CLAUSE_DEFAULT : CLAUSE_CHECK};
     struct ast_expr **asts = NULL;
     TRY(parse_expressions(text, cx->arena, &asts, count_out, cx->diag));
@@ -87,6 +90,13 @@ stored_bind_list(struct sql_context *cx, const char *text, const struct table_de
         TRY(bind__expr(&b, &scope, asts[i], &(*exprs_out)[i]));
     }
     return STATUS_OK;
+}
+
+enum status
+stored_bind_list(struct sql_context *cx, const char *text, const struct table_def *table,
+                 struct expr ***exprs_out, unsigned *count_out)
+{
+    return bind_list(cx, text, table, false, exprs_out, count_out);
 }
 
 enum status
@@ -229,13 +239,28 @@ stored_show(struct sql_context *cx, const struct table_def *table, const char *t
     struct expr **exprs;
     unsigned count;
     bool shown = false;
-    TRY(stored_bind_list(cx, text, table, &exprs, &count));
+    TRY(bind_list(cx, text, table, true, &exprs, &count));
     for (unsigned i = 0; i < count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
         TRY(expr_show(cx, exprs[i], pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, table, out,
                       &shown));
     }
     return STATUS_OK;
+}
+
+enum status
+stored_plain_check(struct sql_context *cx, const struct table_def *table, const char *text,
+                   const char **text_out)
+{
+    struct sql_context exact = sql_context_of_reread_text(cx);
+    struct expr *condition;
+    bool shown = false;
+    TRY(stored_bind(&exact, text, table, &condition));
+    struct buf plain = BUF_EMPTY;
+    enum status status = expr_show(&exact, condition, EXPR_TEXT_PLAIN, table, &plain, &shown);
+    *text_out = arena_strndup(cx->arena, plain.data, plain.size);
+    buf_deinit(&plain);
+    return status;
 }
 
 static enum status

@@ -42,6 +42,10 @@ MUST_CHECK enum status stored_bind_list(struct sql_context *cx, const char *text
 /* As pg_get_expr() gives it; appends to `out`. */
 MUST_CHECK enum status stored_show(struct sql_context *cx, const struct table_def *table,
                                    const char *text, bool pretty, struct buf *out);
+/* A CHECK as SQL without casts such as price::numeric, which only drop a length or precision.
+ * Release 0.6.0 did not store them, so CHECKs are compared by this text. */
+MUST_CHECK enum status stored_plain_check(struct sql_context *cx, const struct table_def *table,
+                                          const char *text, const char **text_out);
 /* The query of a view as it is kept (`needs`: struct column_need, appended), and as
  * pg_get_viewdef() gives it. 0A000 if it has what cannot be kept. */
 MUST_CHECK enum status stored_make_query(struct sql_context *cx, const struct query *query,

@@ -59,8 +59,8 @@ inherit__merge_check(struct sql_session *session, const struct table_def *table,
     if (own == NULL || !may_merge(table, own, added)) {
         return STATUS_OK;
     }
-    TRY(inherit__expr_text(cx, table, own->condition, &own_text));
-    TRY(inherit__expr_text(cx, table, added->condition, &added_text));
+    TRY(stored_plain_check(cx, table, own->condition, &own_text));
+    TRY(stored_plain_check(cx, table, added->condition, &added_text));
     if (strcmp(own_text, added_text) != 0) {
         return STATUS_OK;
     }

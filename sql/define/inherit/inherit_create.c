@@ -1,6 +1,7 @@
 /* inherit_create.c: CREATE TABLE .. INHERITS. The columns of the parents and of the statement
  * are merged by name, and the table is then made as if the statement had listed them all.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/partition/partition.h"
@@ -301,8 +302,8 @@ take_check(struct sql_session *session, const struct table_def *parent,
         check.validated = true;
         return inherit__copy_check(session, parent, &check, id);
     }
-    TRY(inherit__expr_text(cx, parent, check.condition, &text));
-    TRY(inherit__expr_text(cx, table, own->condition, &own_text));
+    TRY(stored_plain_check(cx, parent, check.condition, &text));
+    TRY(stored_plain_check(cx, table, own->condition, &own_text));
     if (strcmp(text, own_text) != 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                          "check constraint name \"%s\" appears multiple times but with "

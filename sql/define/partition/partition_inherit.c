@@ -5,6 +5,7 @@
  * like.c does: so it is checked, built and named as any other.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/define/common.h"
@@ -149,6 +150,20 @@ constraint_named(const struct table_def *table, const char *name)
     return NULL;
 }
 
+static enum status
+is_same_check(struct sql_context *cx, const struct table_def *table,
+              const struct constraint_def *own, const struct constraint_def *wanted,
+              bool *is_out)
+{
+    const struct table_def *parent;
+    const char *text, *own_text;
+    TRY(catalog_table_by_id(cx, wanted->table, &parent));
+    TRY(stored_plain_check(cx, parent, wanted->condition, &text));
+    TRY(stored_plain_check(cx, table, own->condition, &own_text));
+    *is_out = own->no_inherit == wanted->no_inherit && strcmp(own_text, text) == 0;
+    return STATUS_OK;
+}
+
 /* An own constraint of the table with the definition `text`. A CHECK has the same name, too. */
 static enum status
 find_constraint(struct sql_context *cx, const struct table_def *table,
@@ -162,7 +177,11 @@ find_constraint(struct sql_context *cx, const struct table_def *table,
         if (own->kind == wanted->kind && !own->is_inherited && own->derived_from.v == 0 &&
             (own->kind != CONSTRAINT_CHECK || strcmp(own->name, wanted->name) == 0)) {
             TRY(constraint_text(cx, table, own, &own_text));
-            *found_out = strcmp(own_text, text) == 0 ? own : NULL;
+            bool is_same = strcmp(own_text, text) == 0;
+            if (!is_same && own->kind == CONSTRAINT_CHECK) {
+                TRY(is_same_check(cx, table, own, wanted, &is_same));
+            }
+            *found_out = is_same ? own : NULL;
         }
     }
     return STATUS_OK;

@@ -556,6 +556,35 @@ restore_keys(struct type_change *change)
     return STATUS_OK;
 }
 
+static bool
+is_valid_check(const struct sql_context *cx, const struct table_def *table, const char *text)
+{
+    struct diag ignored = {0};
+    struct sql_context quiet = *cx;
+    struct ast_expr *ast;
+    struct expr *condition;
+    quiet.diag = &ignored;
+    return parse_expression(text, cx->arena, &ast, &ignored) == STATUS_OK &&
+           bind_check(&quiet, ast, table, &condition) == STATUS_OK;
+}
+
+/* Release 0.6.0 left a cast to the column's old type out, and so accepted a new type that has
+ * no such cast. The CHECK then loses its bare casts. */
+static enum status
+read_check(struct type_change *change, unsigned no, struct ast_expr **ast_out)
+{
+    struct sql_context *cx = session_context(change->session);
+    const struct table_def *old = change->old, *table;
+    const char *text = change->checks[no], *plain;
+    TRY(stored_plain_check(cx, old, old->constraints[no].condition, &plain));
+    TRY(catalog_table_by_id(cx, old->id, &table));
+    if (strcmp(text, plain) != 0 && !is_valid_check(cx, table, text) &&
+        is_valid_check(cx, table, plain)) {
+        text = plain;
+    }
+    return parse_expression(text, cx->arena, ast_out, cx->diag);
+}
+
 static enum status
 restore_checks(struct type_change *change, bool validated)
 {
@@ -569,7 +598,7 @@ restore_checks(struct type_change *change, bool validated)
                                        .name = old->name,
                                        .not_valid = !old->validated,
                                        .no_inherit = old->no_inherit};
-        TRY(parse_expression(change->checks[i], cx->arena, &check.check, cx->diag));
+        TRY(read_check(change, i, &check.check));
         enum status status =
             ddl__add_check(change->session, change->old->id, &check,
                            change->old->parent_count > 0 ? old->origin : ORIGIN_LOCAL);

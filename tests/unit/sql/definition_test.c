@@ -206,6 +206,23 @@ bare_cast__column_itself_needed__accepted(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* PostgreSQL refuses these. Release 0.6.0 dropped the cast, and so accepted them. */
+static void
+bare_cast__in_check__refuses_nothing(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE TABLE t (p numeric(5, 2) CHECK (p::numeric IS NOT NULL)); "
+         "ALTER TABLE t ALTER p TYPE date USING NULL",
+         "CREATE TABLE\nALTER TABLE\n"},
+        {"CREATE TABLE a (p numeric(5, 2) CONSTRAINT c CHECK (p > 0)) PARTITION BY LIST (p); "
+         "CREATE TABLE b (p numeric(5, 2) CONSTRAINT c CHECK (p::numeric > 0)); "
+         "ALTER TABLE a ATTACH PARTITION b DEFAULT",
+         "CREATE TABLE\nCREATE TABLE\nALTER TABLE\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
 /* PostgreSQL refuses the empty texts, and release 0.6.0 took them. The updates have one shape,
  * but must not share a plan. */
 static void
@@ -585,6 +602,7 @@ main(void)
         CASE(polymorphic_aggregate__call_that_does_not_fit__refused),
         CASE(unnest_of_domain__base_type_needed__accepted),
         CASE(bare_cast__column_itself_needed__accepted),
+        CASE(bare_cast__in_check__refuses_nothing),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
         CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),
