@@ -148,12 +148,13 @@ struct client {
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;
-    size_t customs_told;               /* how many of the custom settings the router knows */
-    _Atomic(bool) keeps_told;          /* to it: sql_session_keeps(); a drain reads it */
-    _Atomic(bool) stays_told;          /* to it: sql_block_stays(); a drain reads it */
-    _Atomic(bool) runs_elsewhere;      /* its unit is at another node; a drain reads it */
-    bool has_refused;                  /* it with SQLSTATE_NOT_PRIMARY, so it will hang up */
-    bool has_sent_image;               /* to it: relay_image.c */
+    size_t customs_told;            /* how many of the custom settings the router knows */
+    _Atomic(bool) keeps_told;       /* to it: sql_session_keeps(); a drain reads it */
+    _Atomic(bool) stays_told;       /* to it: sql_block_stays(); a drain reads it */
+    _Atomic(bool) is_behind_commit; /* of its unit, which cannot run anew; a drain reads it */
+    _Atomic(bool) runs_elsewhere;   /* its unit is at another node; a drain reads it */
+    bool has_refused;               /* it with SQLSTATE_NOT_PRIMARY, so it will hang up */
+    bool has_sent_image;            /* to it: relay_image.c */
     _Atomic(uint64_t) lock_stamp_told; /* to it: sql_lock_stamp(); any thread reads */
     struct buf block_told;           /* to it: the record of sql_describe_block(), or nothing */
     struct sql_series series_there;  /* what the other session of this client has */

@@ -35,6 +35,7 @@ ready_for_query(struct client *client, bool failed)
     client->waits_since_ns = 0;
     client->at_unit_end = true;
     client->has_committed_part = client->has_bound = false;
+    atomic_store_explicit(&client->is_behind_commit, false, memory_order_relaxed);
     sql_mark_prepared(client->session); /* frees what the unit has deallocated */
     if (client->repeated.size > 0) {
         sql_repeat_prepare(client->session, NULL);
@@ -194,6 +195,9 @@ statement_done(struct client *client)
     } else if (!client->calls_function) {
         wire_complete(&client->out, client->result.tag);
         client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
+        if (strcmp(client->result.tag, "COMMIT") == 0) {
+            atomic_store_explicit(&client->is_behind_commit, true, memory_order_relaxed);
+        }
     }
 }
 
@@ -201,10 +205,12 @@ static void
 sync_ended(struct client *client)
 {
     if (client->result.state == SQL_FAILED) {
-        if (!client->unit_failed && client_may_run_anew(client, &client->result.diag)) {
+        struct diag refusal;
+        const struct diag *diag = interrupt_as_refusal(client, &client->result.diag, &refusal);
+        if (!client->unit_failed && client_may_run_anew(client, diag)) {
             return;
         }
-        report_failure(client, &client->result.diag);
+        report_failure(client, diag);
     }
     ready_for_query(client, client->unit_failed || client->result.state == SQL_FAILED);
 }

@@ -340,7 +340,8 @@ static bool
 would_be_harmed(const struct client *client)
 {
     return has_grace(client) ||
-           (is_active(client) && !sql_only_reads_or_waits(client->session));
+           (is_active(client) && (atomic_load(&client->is_behind_commit) ||
+                                  !sql_only_reads_or_waits(client->session)));
 }
 
 /* The sessions are counted first, so that one that leaves its job meanwhile hides no other. */

@@ -606,11 +606,23 @@ note_part(void *arg, const struct sql_part *part)
     }
 }
 
+/* The text has had its effect, so a cancel request must not keep it from being parsed. */
+static void
+each_part_to_note(struct sql_text *text, sql_part_fn each, void *arg)
+{
+    struct bounded_work work;
+    bounded_work_begin(&work, UINT64_MAX);
+    UNUSED(sql_text_says(text)); /* parses it */
+    const bool is_within_bound = bounded_work_end(&work);
+    ASSERT(is_within_bound);
+    sql_text_each_part(text, each, arg);
+}
+
 void
 relay__note_statement(struct client *client, const char *text, bool there)
 {
     struct sql_text parsed = {.session = client->session, .chars = text};
-    sql_text_each_part(&parsed, note_effect, &(struct noting){client, .there = there});
+    each_part_to_note(&parsed, note_effect, &(struct noting){client, .there = there});
     sql_text_deinit(&parsed);
 }
 
@@ -655,7 +667,7 @@ relay_note_there(struct client *client, struct sql_text *text, bool failed,
                             .parts_left = done_count};
     if ((has_block_notes(client) && may_control_transaction(text->chars)) ||
         may_be_noted(text->chars)) {
-        sql_text_each_part(text, note_part, &noting);
+        each_part_to_note(text, note_part, &noting);
     }
 }
 
@@ -757,7 +769,7 @@ note_configured(struct client *client, const char *text, bool there)
 {
     struct noting noting = {client, .there = there};
     struct sql_text parsed = {.session = client->session, .chars = text};
-    sql_text_each_part(&parsed, note_configured_part, &noting);
+    each_part_to_note(&parsed, note_configured_part, &noting);
     sql_text_deinit(&parsed);
 }
 
@@ -899,7 +911,7 @@ resume_list(struct relay *relay, struct list *notes, struct reader *in)
         note->told = read_u8(in) != 0;
         buf_append(&note->signature, signature.data, signature.size);
         struct sql_text parsed = {.session = relay->client->session, .chars = text};
-        sql_text_each_part(&parsed, classify_note, note);
+        each_part_to_note(&parsed, classify_note, note);
         sql_text_deinit(&parsed);
         list_push_back(notes, &note->link);
     }

@@ -270,10 +270,10 @@ sql_locks_begin_term(struct sql_engine *engine, uint64_t term, uint64_t term_bef
 }
 
 static bool
-has_id(const struct buf *ids, uint64_t id)
+has_id(struct slice ids, uint64_t id)
 {
-    struct reader in = reader_make(buf_slice(ids));
-    while (reader_left(&in) > 0) {
+    struct reader in = reader_make(ids);
+    while (reader_left(&in) >= sizeof(uint64_t)) {
         if (read_u64(&in) == id) {
             return true;
         }
@@ -293,7 +293,7 @@ sql_locks_awaited_nodes(struct sql_engine *engine, struct buf *ids_out)
     LIST_EACH(it, &locks->reserved)
     {
         uint64_t id = LIST_ITEM(it, struct reservation, link)->owner.node_id;
-        if (age_ns >= FIRST_QUESTION_NS && !has_id(ids_out, id)) {
+        if (age_ns >= FIRST_QUESTION_NS && !has_id(buf_slice(ids_out), id)) {
             buf_u64(ids_out, id);
         }
     }
@@ -312,6 +312,10 @@ sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out)
         uint64_t stamp = sql_lock_stamp(session);
         if (stamp != 0 && session->advisory.node_id == engine->options.origin) {
             buf_u64(stamps_out, stamp);
+        }
+        if (atomic_load(&session->activity.is_active) &&
+            atomic_load(&session->activity.wait) == ACTIVITY_RELAYS) {
+            buf_u64(stamps_out, session->session_no);
         }
     }
     mutex_unlock(&engine->sessions_mu);
@@ -334,7 +338,7 @@ sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t node_id
     {
         struct reservation *reservation = LIST_ITEM(it, struct reservation, link);
         if (number == locks->offer_number && reservation->owner.node_id == node_id &&
-            !reservation->is_wanted) {
+            !reservation->is_wanted && !has_id(stamps, reservation->owner.session_no)) {
             drop_reservation(locks, reservation);
         } else {
             reservation->is_wanted = false;

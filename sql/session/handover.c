@@ -554,13 +554,12 @@ sql_has_read_in_pipeline(const struct sql_session *session)
 }
 
 /* As far as is known before its step. Its plan and the functions that it calls tell of their
- * effects later. A text of several statements may be unable to run anew if one is refused. */
+ * effects later. A text that has committed a part could not run anew if it were refused. */
 static bool
 is_read(const struct run *run)
 {
     const struct ast_statement *ast = run->compiled->ast;
-    if ((run->prepared->count > 1 && run->prepared->has_work_for_primary) ||
-        (run->unit != NULL && !run->unit->query->reads_only)) {
+    if (run->prepared->commits_midway || (run->unit != NULL && !run->unit->query->reads_only)) {
         return false;
     }
     switch (ast->kind) {

@@ -171,6 +171,13 @@ check_types(struct sql_session *session, const uint32_t *types, unsigned count,
     return STATUS_OK;
 }
 
+static bool
+ends_transaction(const struct ast_statement *ast)
+{
+    return ast->kind == AST_TRANSACTION && (ast->transaction.kind == AST_TXN_COMMIT ||
+                                            ast->transaction.kind == AST_TXN_ROLLBACK);
+}
+
 static void
 fill_statements(struct sql_session *session, struct sql_prepared *prepared,
                 const struct parsed_script *script, const uint32_t *param_types,
@@ -194,10 +201,8 @@ fill_statements(struct sql_session *session, struct sql_prepared *prepared,
             compiled->params.types[p] =
                 unknown ? TYPE_INVALID : prepared__type_of(session, param_types[p]);
         }
-        const bool needs_primary = statement__needs_primary(compiled->ast);
-        prepared->needs_primary |= needs_primary;
-        prepared->has_work_for_primary |=
-            needs_primary && compiled->ast->kind != AST_TRANSACTION;
+        prepared->needs_primary |= statement__needs_primary(compiled->ast);
+        prepared->commits_midway |= i + 1 < prepared->count && ends_transaction(compiled->ast);
     }
 }
 

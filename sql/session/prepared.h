@@ -130,9 +130,9 @@ struct sql_prepared {
     const struct type **given;
     unsigned count;
     struct compiled *statements;
-    bool is_named;             /* it may be used long after it was parsed */
-    bool needs_primary;        /* as far as the text alone tells */
-    bool has_work_for_primary; /* the same for its statements other than BEGIN */
+    bool is_named;       /* it may be used long after it was parsed */
+    bool needs_primary;  /* as far as the text alone tells */
+    bool commits_midway; /* a statement other than the last ends a transaction */
     /* PREPARE may have inferred them from old definitions, and no Describe has told them. */
     bool has_tentative_types;
     struct {

@@ -153,7 +153,7 @@ copy_of(struct sql_session *session, struct sql_prepared *model, struct slice te
     copy->count = 1;
     copy->statements = compiled;
     copy->needs_primary = model->needs_primary;
-    copy->has_work_for_primary = model->has_work_for_primary;
+    copy->commits_midway = model->commits_midway;
     copy->calls = model->calls;
     copy->model = prepared_ref(model);
     copy->lifted_values = values;

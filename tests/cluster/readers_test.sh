@@ -111,6 +111,41 @@ must "$P" "UPDATE gate SET is_open = true"
 all_read
 equal "reads that have ended" 12 "$(cat "$WORK"/read.*.out | grep -c "actually processed: 1/1")"
 
+say "a unit that goes on behind a COMMIT is waited for, since it could not run anew"
+choose_nodes
+must "$P" "TRUNCATE written;
+    CREATE FUNCTION naps() RETURNS void LANGUAGE sql AS 'SELECT pg_sleep(2); INSERT INTO written VALUES (1)'"
+rm "$WORK"/read.*
+pids=()
+for at in "$own" "${others% *}"; do
+    long_read "$at" 'BEGIN \; INSERT INTO written VALUES (1) \; COMMIT \; SELECT naps()'
+    mode=extended long_read "$at" $'\\startpipeline\nBEGIN' "INSERT INTO written VALUES (1)" COMMIT "SELECT naps()" \
+        $'\\endpipeline\nSELECT 1'
+done
+sleepers_or_rows() { sleepers_are 4 || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 4 ]]; }
+wait_for 60 sleepers_or_rows
+switch_at_once
+all_read
+equal "rows written" 8 "$(must "$P" "SELECT count(*) FROM written")"
+
+say "a session keeps the lock and the setting of a statement that outlasts the drain"
+choose_nodes
+must "$P" "UPDATE gate SET is_open = false"
+open_session 1 "${others% *}"
+open_session 2 "$own"
+send 1 "SELECT pg_advisory_lock(-5), await_gate(false)"
+expect 2 "SET app.tenant = a" SET
+send 2 "BEGIN \\; SELECT set_config('app.tenant', 'b', false), 1 \\; COMMIT \\; SELECT pg_sleep(100)"
+wait_for 60 sleepers_are 2
+cluster switchover --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
+sleep 3 # The new primary asks whose reservations are still wanted.
+must "$own" "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE query LIKE 'BEGIN%pg_sleep(100)%'" >/dev/null
+must "$P" "UPDATE gate SET is_open = true"
+for n in 1 2; do answer $n; done
+expect 1 "SELECT pg_advisory_unlock(-5) AS had" "had; t"
+expect 2 "SELECT current_setting('app.tenant') AS tenant FROM t WHERE k = 0 FOR UPDATE" "tenant; b"
+for n in 1 2; do close_session $n; done
+
 say "a query that outlasts a planned stop of its node runs anew, and its session keeps what it has"
 choose_nodes
 must "$P" "UPDATE gate SET is_open = false"
