@@ -44,8 +44,10 @@ void sql_locks_end_term(struct sql_engine *engine);
 /* Appends the u64 id of each node whose clients have not claimed their locks yet, and returns
  * the number of their offer. Locks of an offer that stays unconfirmed are dropped. */
 uint64_t sql_locks_awaited_nodes(struct sql_engine *engine, struct buf *ids_out);
-/* Appends the u64 stamps of this node's clients. A client whose unit runs at another node may
- * have a stamp that is not known here yet, so the number of its session is appended, too. */
+/* In the router's session: its next unit goes to the primary of that term. */
+void sql_locks_note_relayed(struct sql_session *session, uint64_t term);
+/* Appends the u64 stamps of this node's clients. A client whose unit runs at a former primary
+ * may have a stamp that is not known here yet, so its session's number is appended, too. */
 void sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out);
 /* Drops what is reserved for clients of that node, except for those in that list. */
 void sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t node_id,

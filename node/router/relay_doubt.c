@@ -45,6 +45,15 @@ is_fenced(struct relay *relay, struct fence *fence)
     return fence->index != 0 && store_applied_index(services->store) >= fence->index;
 }
 
+/* The primary may have won another term since the link was made. The term of another node is no
+ * use to a block that stays, because it need never end. */
+uint64_t
+relay__term_there(const struct relay *relay)
+{
+    const uint64_t applied_term = store_applied_term(relay->client->services->store);
+    return MAX(relay->primary_term, relay__primary_moved(relay) ? 0 : applied_term);
+}
+
 /* ---- a unit with a name ---- */
 
 void
@@ -52,11 +61,7 @@ relay__name_unit(struct relay *relay)
 {
     struct services *services = relay->client->services;
     if (sessions_may_move(services)) {
-        /* The primary may have won another term since the link was made. The term of another
-         * node is no use to a block that stays, because it need never end. */
-        const uint64_t applied_term = store_applied_term(services->store);
-        relay->named_term =
-            MAX(relay->primary_term, relay__primary_moved(relay) ? 0 : applied_term);
+        relay->named_term = relay__term_there(relay);
         receipts_await(relay->client, &relay->awaited);
     }
 }

@@ -382,6 +382,8 @@ bool relay__suspects_crash(struct relay *relay);
 /* BEGIN and its like without anything else to them: they cannot have ended the server that ran
  * them. Of everything else that is not certain. */
 bool relay__is_plain(struct slice unit, unsigned said);
+/* The term in which the node at the other end leads, or has led. */
+uint64_t relay__term_there(const struct relay *relay);
 /* As rustydb.gtid: the block has written nothing, but its COMMIT has to run. */
 #define GTID_UNCHECKED "?"
 /* Waits until it is known here what became of the commit that was under way there; UNKNOWN or

@@ -131,6 +131,7 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
         sql_locks_forget_logged(relay->client->session);
         relay->sent_ns = clock_monotonic_ns(relay->client->services->env.clock);
     }
+    sql_locks_note_relayed(relay->client->session, relay__term_there(relay));
     attempt->is_cancelled = hold_hands_cancel_on(relay->client);
     relay__send_unit(relay, attempt->unit, attempt->is_cancelled);
     attempt->own = buf_slice(&relay->sent_own);

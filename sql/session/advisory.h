@@ -71,8 +71,9 @@ struct advisory_locks {
 
 /* Of a session, or of a reservation. Any thread may read the atomic fields. */
 struct advisory_owner {
-    struct list of_session;     /* its holds */
-    struct list of_transaction; /* the same; only its own thread changes this list */
+    struct list of_session;         /* its holds */
+    struct list of_transaction;     /* the same; only its own thread changes this list */
+    _Atomic(uint64_t) relayed_term; /* sql_locks_note_relayed() */
     uint64_t session_term, transaction_term; /* in which it has got the first of each list */
     _Atomic(unsigned) hold_count;
     _Atomic(uint64_t) stamp; /* sql_lock_stamp() */

@@ -303,8 +303,17 @@ sql_locks_awaited_nodes(struct sql_engine *engine, struct buf *ids_out)
 }
 
 void
+sql_locks_note_relayed(struct sql_session *session, uint64_t term)
+{
+    atomic_store_explicit(&session->advisory.relayed_term, term, memory_order_relaxed);
+}
+
+/* A unit at the present primary may be waiting for the very lock that is reserved for its
+ * session, if that has released it after the freeze. Such a reservation must go. */
+void
 sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out)
 {
+    const uint64_t term = store_applied_term(engine->options.store);
     mutex_lock(&engine->sessions_mu);
     LIST_EACH(it, &engine->sessions)
     {
@@ -314,7 +323,8 @@ sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out)
             buf_u64(stamps_out, stamp);
         }
         if (atomic_load(&session->activity.is_active) &&
-            atomic_load(&session->activity.wait) == ACTIVITY_RELAYS) {
+            atomic_load(&session->activity.wait) == ACTIVITY_RELAYS &&
+            atomic_load(&session->advisory.relayed_term) < term) {
             buf_u64(stamps_out, session->session_no);
         }
     }
