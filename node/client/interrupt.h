@@ -3,6 +3,7 @@
  * Promises: the unit ends, and its connection stays. A unit that has left nothing and told the
  *           client nothing runs again in the next binary (node/router/replay.h). Any other
  *           gets 57014, and what the client still sends of it is skipped up to its Sync.
+ *           The unit of a router's session is refused instead, also at a plain stop (hold.c).
  * Picture:  NONE --cancel--> CANCELLED --the unit waits for its client--> SYNCS --> NONE
  * Thread:   the client's runner, unless a function says otherwise.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -20,7 +21,7 @@ enum interruption {
     INTERRUPTION_SYNCS, /* the node has put a Sync of its own into the input */
 };
 
-/* Lane. It is repeated until the unit has ended, because a cancel may hit nothing. */
+/* Lane. A cancel may hit nothing, so a restart repeats this until the unit has ended. */
 void interrupt_unit(struct client *client);
 /* For the error of a statement. One that was interrupted in a router's session is refused, so
  * that the router runs it on the primary. Any other error is returned as it is. */
