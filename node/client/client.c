@@ -507,6 +507,7 @@ client_commits_part(void *arg)
         client->commits_before_part = sql_commit_count(client->session);
     }
     client->has_committed_part = true;
+    atomic_store_explicit(&client->is_behind_commit, true, memory_order_relaxed);
 }
 
 void

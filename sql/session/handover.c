@@ -568,6 +568,8 @@ is_read(const struct run *run)
     case AST_DECLARE:
     case AST_EXECUTE:
     case AST_EXPLAIN:
+    case AST_CALL:
+    case AST_DO:
         return true;
     default:
         return ast->kind == AST_COPY && !statement__needs_primary(ast);

@@ -111,6 +111,26 @@ must "$P" "UPDATE gate SET is_open = true"
 all_read
 equal "reads that have ended" 12 "$(cat "$WORK"/read.*.out | grep -c "actually processed: 1/1")"
 
+say "a CALL or DO is a reader, too, and runs anew if it writes later, whatever it catches"
+choose_nodes
+must "$P" "UPDATE gate SET is_open = false; TRUNCATE written;
+    CREATE PROCEDURE reports(writes bool, INOUT was_moved bool) LANGUAGE plpgsql AS 'BEGIN
+        was_moved := await_gate(writes); EXCEPTION WHEN OTHERS THEN NULL; END'"
+rm "$WORK"/read.*
+pids=()
+for at in "$own" "${others% *}"; do
+    for writes in false true; do
+        long_read "$at" "DO 'BEGIN RAISE NOTICE ''begun''; PERFORM await_gate($writes); END'"
+        mode=extended long_read "$at" "CALL reports($writes, NULL)"
+        long_read "$at" BEGIN "CALL reports($writes, NULL)" COMMIT
+    done
+done
+wait_for 60 sleepers_are ${#pids[@]}
+switch_at_once
+must "$P" "UPDATE gate SET is_open = true"
+all_read
+equal "rows written" 6 "$(must "$P" "SELECT count(*) FROM written")"
+
 say "a unit that goes on behind a COMMIT is waited for, since it could not run anew"
 choose_nodes
 must "$P" "TRUNCATE written;
@@ -121,12 +141,13 @@ for at in "$own" "${others% *}"; do
     long_read "$at" 'BEGIN \; INSERT INTO written VALUES (1) \; COMMIT \; SELECT naps()'
     mode=extended long_read "$at" $'\\startpipeline\nBEGIN' "INSERT INTO written VALUES (1)" COMMIT "SELECT naps()" \
         $'\\endpipeline\nSELECT 1'
+    long_read "$at" "DO 'BEGIN PERFORM pg_sleep(2); INSERT INTO written VALUES (1); COMMIT; PERFORM naps(); END'"
 done
-sleepers_or_rows() { sleepers_are 4 || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 4 ]]; }
+sleepers_or_rows() { sleepers_are 6 || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 4 ]]; }
 wait_for 60 sleepers_or_rows
 switch_at_once
 all_read
-equal "rows written" 8 "$(must "$P" "SELECT count(*) FROM written")"
+equal "rows written" 12 "$(must "$P" "SELECT count(*) FROM written")"
 
 say "a session keeps the lock and the setting of a statement that outlasts the drain"
 choose_nodes

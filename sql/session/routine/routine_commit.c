@@ -32,6 +32,16 @@ routine__may_commit(const struct sql_session *session, const struct run *run,
     return outer->may_commit && is_static && session->transaction.savepoints == NULL;
 }
 
+/* A routine that has committed cannot run anew. So a switchover waits for it from its start:
+ * its first COMMIT could otherwise come between the end of the drain and the handover. */
+void
+routine_expect_commit(struct routine_call *call)
+{
+    if (call->may_commit) {
+        session__note_effect(&call->session->cx);
+    }
+}
+
 enum status
 routine_require_commits(struct sql_context *cx)
 {
