@@ -180,6 +180,9 @@ struct sql_column {
     uint16_t attribute_no;
     const struct type *type;
     int32_t typmod;
+    /* Not 0: the oid that clients get in place of that of `type`. It names a type that is not
+     * built, and whose values are sent as those of `type` are. */
+    uint32_t described_oid;
 };
 
 struct sql_result {

@@ -201,7 +201,8 @@ wire_row_description(struct buf *out, const struct sql_column *columns, unsigned
         wire_cstring(out, columns[i].name);
         buf_be32(out, columns[i].table_id);
         buf_be16(out, columns[i].attribute_no);
-        buf_be32(out, type_oid(type));
+        buf_be32(out,
+                 columns[i].described_oid != 0 ? columns[i].described_oid : type_oid(type));
         buf_be16(out, (uint16_t)(type == NULL ? -1 : type->length));
         buf_be32(out, (uint32_t)typmod);
         buf_be16(out, format_of(formats, format_count, i));

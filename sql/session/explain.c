@@ -31,17 +31,19 @@ read_format(struct sql_context *cx, const struct ast_option *option,
     return STATUS_INVALID;
 }
 
-const struct type *
-explain__result_type(const struct ast_explain *explain)
+struct sql_column
+explain__result_column(const struct ast_explain *explain)
 {
-    const struct type *type = TYPE_TEXT;
+    enum { XML_OID = 142 };
+    struct sql_column column = {.name = "QUERY PLAN", .type = TYPE_TEXT, .typmod = -1};
     for (unsigned i = 0; i < explain->options.count; i++) {
         const struct ast_option *option = &explain->options.items[i];
         if (strcmp(option->name, "format") == 0 && option->value != NULL) {
-            type = strcmp(option->value, "json") == 0 ? TYPE_JSON : TYPE_TEXT;
+            column.type = strcmp(option->value, "json") == 0 ? TYPE_JSON : TYPE_TEXT;
+            column.described_oid = strcmp(option->value, "xml") == 0 ? XML_OID : 0;
         }
     }
-    return type;
+    return column;
 }
 
 struct options {

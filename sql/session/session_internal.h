@@ -192,7 +192,7 @@ void text_rows__init(struct text_rows *rows, struct sql_sink *sink,
 MUST_CHECK enum status text_rows__send(struct text_rows *rows, const char *const *values);
 
 /* ---- explain.c ---- */
-const struct type *explain__result_type(const struct ast_explain *explain);
+struct sql_column explain__result_column(const struct ast_explain *explain);
 
 /* ---- script.c ---- */
 void script__copy_done(struct sql_session *session, struct sql_sink *sink,

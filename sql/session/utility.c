@@ -848,7 +848,6 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
     static const char *const all[] = {"name", "setting", "description"};
     const char *name = NULL;
     const char *const *names = &name;
-    const struct type *type = TYPE_TEXT;
     unsigned count = 0;
     if (ast->kind == AST_SHOW && strcmp(ast->show.name, "all") == 0) {
         names = all;
@@ -859,9 +858,9 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
         TRY(name != NULL ? STATUS_OK
                          : postgres_refuse_setting(ast->show.name, session->cx.diag));
     } else if (ast->kind == AST_EXPLAIN) {
-        name = "QUERY PLAN";
-        type = explain__result_type(&ast->explain);
-        count = 1;
+        const struct sql_column column = explain__result_column(&ast->explain);
+        copy_columns(arena, &column, 1, compiled);
+        return STATUS_OK;
     } else if (ast->kind == AST_EXECUTE) {
         TRY(prepared__settle_executed(session, ast, session->cx.diag));
         struct named_prepared *named = prepared__find(session, ast->execute.name);
@@ -884,7 +883,7 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
     }
     struct sql_column *columns = arena_array(arena, struct sql_column, count);
     for (unsigned i = 0; i < count; i++) {
-        columns[i] = (struct sql_column){.name = names[i], .type = type, .typmod = -1};
+        columns[i] = (struct sql_column){.name = names[i], .type = TYPE_TEXT, .typmod = -1};
     }
     compiled->columns = count == 0 ? NULL : columns;
     compiled->column_count = count;

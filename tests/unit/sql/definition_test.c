@@ -115,7 +115,7 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: function to_tsvector(unknown) is not supported\n"},
         {"SELECT xpath('a', 'b')",
          "ERROR 0A000: function xpath(unknown, unknown) is not supported\n"},
-        {"SELECT 'xml'::regtype", "ERROR 0A000: type \"xml\" is not supported\n"},
+        {"SELECT 'line'::regtype", "ERROR 0A000: type \"line\" is not supported\n"},
         {"SHOW wal_buffers",
          "ERROR 0A000: configuration parameter \"wal_buffers\" is not supported\n"},
         {"GRANT ALL ON FUNCTION pg_read_file(text) TO PUBLIC",
