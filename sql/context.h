@@ -108,6 +108,7 @@ struct sql_context {
     uint32_t database_id;              /* whose definitions it reads and writes */
     bool knows_ascii_only;             /* the LC_CTYPE of that database is "C" */
     bool shows_for_parser;             /* see sql_context_of_reread_text() */
+    bool omits_bare_casts;             /* see sql_context_of_compared_text() */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */
@@ -191,4 +192,14 @@ sql_context_of_reread_text(const struct sql_context *cx)
     exact.style = NULL;
     exact.shows_for_parser = true;
     return exact;
+}
+
+/* The same without casts such as price::numeric, which only drop a length or precision. Release
+ * 0.6.0 did not store them, so definitions are compared by such texts. */
+static inline struct sql_context
+sql_context_of_compared_text(const struct sql_context *cx)
+{
+    struct sql_context plain = sql_context_of_reread_text(cx);
+    plain.omits_bare_casts = true;
+    return plain;
 }

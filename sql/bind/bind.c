@@ -123,7 +123,8 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
     struct binder b = {.cx = cx,
                        .arena = cx->arena,
                        .params = params,
-                       .function = params != NULL ? params->routine : NULL};
+                       .function = params != NULL ? params->routine : NULL,
+                       .keeps_bare_casts = params != NULL && params->is_stored};
     struct sql_context stored;
     if (b.function != NULL && b.function->body_form != BODY_QUOTED) {
         stored = sql_context_of_stored_text(cx);
@@ -145,7 +146,8 @@ bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
     struct binder b = {.cx = cx,
                        .arena = cx->arena,
                        .params = params,
-                       .function = params != NULL ? params->routine : NULL};
+                       .function = params != NULL ? params->routine : NULL,
+                       .keeps_bare_casts = params != NULL && params->is_stored};
     b.reading = params != NULL && params->reads_as_0_6_0 ? READING_AS_0_6_0 : b.reading;
     enum status status = b.reading == READING_AS_0_6_0
                              ? bind_whole(&b, statement, query_out)
@@ -169,7 +171,8 @@ enum status
 bind_scalar(struct sql_context *cx, const struct ast_expr *ast, const struct type *type,
             const char *default_of, struct expr **expr_out)
 {
-    struct binder b = {.is_default = true, .cx = cx, .arena = cx->arena};
+    struct binder b = {
+        .cx = cx, .arena = cx->arena, .keeps_bare_casts = true, .is_default = true};
     struct scope scope = {.clause = CLAUSE_DEFAULT};
     TRY(bind__expr(&b, &scope, ast, expr_out));
     const struct column_def column = {.name = default_of, .type = type, .typmod = -1};
@@ -214,15 +217,24 @@ open_row(struct binder *b, const struct table_def *table, enum clause clause,
     return STATUS_OK;
 }
 
+static enum status
+bind_in_row(struct binder *b, const struct ast_expr *ast, const struct table_def *table,
+            enum clause clause, struct expr **expr_out)
+{
+    struct scope scope;
+    TRY(open_row(b, table, clause, &scope));
+    return clause == CLAUSE_INDEX_WHERE ? bind__condition(b, &scope, ast, "WHERE", expr_out)
+                                        : bind__expr(b, &scope, ast, expr_out);
+}
+
 enum status
 bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
-               const struct table_def *table, enum clause clause, struct expr **expr_out)
+               const struct table_def *table, enum clause clause, struct bound_key *key_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
-    struct scope scope;
-    TRY(open_row(&b, table, clause, &scope));
-    return clause == CLAUSE_INDEX_WHERE ? bind__condition(&b, &scope, ast, "WHERE", expr_out)
-                                        : bind__expr(&b, &scope, ast, expr_out);
+    struct binder b = {.cx = cx, .arena = cx->arena}, keeping = b;
+    keeping.keeps_bare_casts = true;
+    TRY(bind_in_row(&b, ast, table, clause, &key_out->computed));
+    return bind_in_row(&keeping, ast, table, clause, &key_out->written);
 }
 
 enum status
@@ -255,7 +267,8 @@ bind_generated(struct sql_context *cx, const struct ast_expr *ast,
                const struct table_def *table, const struct column_def *column,
                struct expr **expr_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena, .is_default = true};
+    struct binder b = {
+        .cx = cx, .arena = cx->arena, .keeps_bare_casts = true, .is_default = true};
     struct scope scope;
     struct generated_check check = {.table = table};
     TRY(open_row(&b, table, CLAUSE_GENERATED, &scope));

@@ -35,11 +35,18 @@ struct bind_params {
     bool is_definition;  /* its text is stored as it is, so added.h applies to every part */
     bool reads_as_0_6_0; /* for bind_locked_query(); see bind_reading.c */
     bool marks_literals; /* the constants of this text get expr.is_written */
+    bool is_stored;      /* the tree is for stored_make_query(), and keeps all its casts */
     struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
     const struct former_param *former;  /* in cx->arena; the binder adds to it */
     const struct written_note *notes;   /* likewise, if it `is_only_shown` */
     struct bound_names *names;          /* bound_names.h; or NULL */
+};
+
+/* An expression of an index or a partition key. */
+struct bound_key {
+    struct expr *computed; /* as its stored text is bound for use */
+    struct expr *written;  /* for that text: with casts that only drop a length or precision */
 };
 
 /* For a statement of a body in SQL. */

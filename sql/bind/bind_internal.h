@@ -446,7 +446,7 @@ struct name_space *bind__join_names(struct binder *b, const struct name_space *l
 /* An expression, or a condition, over a row of the table (range 0). */
 MUST_CHECK enum status bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
                                       const struct table_def *table, enum clause clause,
-                                      struct expr **expr_out);
+                                      struct bound_key *key_out);
 MUST_CHECK enum status bind__expr(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **expr_out);
 /* And to boolean: `what` is "WHERE", "AND", ... */

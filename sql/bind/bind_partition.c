@@ -18,7 +18,10 @@ bind_partition_expr(struct sql_context *cx, const struct ast_expr *ast,
                     const struct table_def *table, struct expr **expr_out)
 {
     bool has_column = false;
-    TRY(bind__over_row(cx, ast, table, CLAUSE_PARTITION_KEY, expr_out));
+    struct bound_key key;
+    TRY(bind__over_row(cx, ast, table, CLAUSE_PARTITION_KEY, &key));
+    /* Release 0.6.0 took price::numeric for the column, which a unique key needs. */
+    *expr_out = key.computed->kind == EXPR_COLUMN ? key.computed : key.written;
     if (expr_calls_user_function(
             *expr_out)) { /* by a cast; a call is refused where it stands */
         return diag_fail(

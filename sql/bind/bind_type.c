@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/bound_names.h"
+#include "sql/bind/written.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
@@ -318,8 +319,8 @@ bind__forget_typmod(struct binder *b, struct expr *expr)
 }
 
 /* Can a type modifier in this clause become that of a column, or must the clause match the
- * select list? Elsewhere a bare cast has no effect. A CHECK keeps one in its text. Defaults and
- * indexes must not, because their texts are compared with those that 0.6.0 has stored. */
+ * select list? Elsewhere a bare cast has no effect, and stays only in a tree that is stored or
+ * shown. So the planner and the programs of indexes never meet it there. */
 static bool
 shapes_result(enum clause clause)
 {
@@ -330,7 +331,8 @@ shapes_result(enum clause clause)
 struct expr *
 bind__bare_cast(struct binder *b, const struct scope *scope, struct expr *expr)
 {
-    const bool is_kept = b->keeps_bare_casts || shapes_result(scope->clause);
+    const bool is_kept =
+        b->keeps_bare_casts || bind__is_only_shown(b) || shapes_result(scope->clause);
     if (expr->typmod < 0 || !is_kept || b->reading == READING_AS_0_6_0) {
         return expr;
     }

@@ -744,7 +744,7 @@ enum status
 bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
                        const struct type *type, struct expr **expr_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct binder b = {.cx = cx, .arena = cx->arena, .keeps_bare_casts = true};
     struct scope scope = {.clause = CLAUSE_DEFAULT};
     TRY(bind__expr(&b, &scope, ast, expr_out));
     const struct type *given = type_without_domain((*expr_out)->type);

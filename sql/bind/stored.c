@@ -100,6 +100,13 @@ stored_bind_list(struct sql_context *cx, const char *text, const struct table_de
 }
 
 enum status
+stored_bind_shown(struct sql_context *cx, const char *text, const struct table_def *table,
+                  struct expr ***exprs_out, unsigned *count_out)
+{
+    return bind_list(cx, text, table, !cx->omits_bare_casts, exprs_out, count_out);
+}
+
+enum status
 stored_bind(struct sql_context *cx, const char *text, const struct table_def *table,
             struct expr **expr_out)
 {
@@ -149,7 +156,8 @@ bind__policy(struct binder *b, const char *text, uint32_t role, struct query **q
 enum status
 stored_bind_condition(struct sql_context *cx, const char *text, struct query **query_out)
 {
-    return bind__policy(&(struct binder){.cx = cx, .arena = cx->arena}, text, 0, query_out);
+    struct binder b = {.cx = cx, .arena = cx->arena, .keeps_bare_casts = true};
+    return bind__policy(&b, text, 0, query_out);
 }
 
 /* pg_get_expr() takes any text, and only one of the catalog may be bound as a stored query. */
@@ -239,7 +247,7 @@ stored_show(struct sql_context *cx, const struct table_def *table, const char *t
     struct expr **exprs;
     unsigned count;
     bool shown = false;
-    TRY(bind_list(cx, text, table, true, &exprs, &count));
+    TRY(stored_bind_shown(cx, text, table, &exprs, &count));
     for (unsigned i = 0; i < count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
         TRY(expr_show(cx, exprs[i], pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, table, out,
@@ -249,15 +257,12 @@ stored_show(struct sql_context *cx, const struct table_def *table, const char *t
 }
 
 enum status
-stored_plain_check(struct sql_context *cx, const struct table_def *table, const char *text,
-                   const char **text_out)
+stored_plain_text(struct sql_context *cx, const struct table_def *table, const char *text,
+                  const char **text_out)
 {
-    struct sql_context exact = sql_context_of_reread_text(cx);
-    struct expr *condition;
-    bool shown = false;
-    TRY(stored_bind(&exact, text, table, &condition));
+    struct sql_context compared = sql_context_of_compared_text(cx);
     struct buf plain = BUF_EMPTY;
-    enum status status = expr_show(&exact, condition, EXPR_TEXT_PLAIN, table, &plain, &shown);
+    enum status status = stored_show(&compared, table, text, false, &plain);
     *text_out = arena_strndup(cx->arena, plain.data, plain.size);
     buf_deinit(&plain);
     return status;
@@ -358,7 +363,8 @@ stored_remake_condition(struct sql_context *cx, const char **text_io, struct buf
 enum status
 stored_bind_view(struct sql_context *cx, const struct table_def *view, struct query **query_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena, .allows_view_cycles = true};
+    struct binder b = {
+        .cx = cx, .arena = cx->arena, .allows_view_cycles = true, .keeps_bare_casts = true};
     return bind__view(&b, NULL, view, query_out);
 }
 

@@ -39,13 +39,16 @@ MUST_CHECK enum status stored_bind_default(struct sql_context *cx,
 MUST_CHECK enum status stored_bind_list(struct sql_context *cx, const char *text,
                                         const struct table_def *table, struct expr ***exprs_out,
                                         unsigned *count_out);
+/* The same with the casts that have no effect, for expr_show(). */
+MUST_CHECK enum status stored_bind_shown(struct sql_context *cx, const char *text,
+                                         const struct table_def *table,
+                                         struct expr ***exprs_out, unsigned *count_out);
 /* As pg_get_expr() gives it; appends to `out`. */
 MUST_CHECK enum status stored_show(struct sql_context *cx, const struct table_def *table,
                                    const char *text, bool pretty, struct buf *out);
-/* A CHECK as SQL without casts such as price::numeric, which only drop a length or precision.
- * Release 0.6.0 did not store them, so CHECKs are compared by this text. */
-MUST_CHECK enum status stored_plain_check(struct sql_context *cx, const struct table_def *table,
-                                          const char *text, const char **text_out);
+/* A CHECK or a default as it is compared: see sql_context_of_compared_text(). */
+MUST_CHECK enum status stored_plain_text(struct sql_context *cx, const struct table_def *table,
+                                         const char *text, const char **text_out);
 /* The query of a view as it is kept (`needs`: struct column_need, appended), and as
  * pg_get_viewdef() gives it. 0A000 if it has what cannot be kept. */
 MUST_CHECK enum status stored_make_query(struct sql_context *cx, const struct query *query,

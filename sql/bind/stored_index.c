@@ -53,27 +53,28 @@ check_user_calls(struct sql_context *cx, const struct table_def *table, struct e
 
 enum status
 bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
-                const struct table_def *table, struct expr **expr_out)
+                const struct table_def *table, struct bound_key *key_out)
 {
-    TRY(bind__over_row(cx, ast, table, CLAUSE_TABLE_EXPR, expr_out));
-    if ((*expr_out)->type == TYPE_UNKNOWN) {
+    TRY(bind__over_row(cx, ast, table, CLAUSE_TABLE_EXPR, key_out));
+    if (key_out->computed->type == TYPE_UNKNOWN) {
         struct binder b = {.cx = cx, .arena = cx->arena};
         const struct column_def text = {.name = "expr", .type = TYPE_TEXT, .typmod = -1};
-        TRY(bind__assign(&b, *expr_out, &text, expr_out));
+        TRY(bind__assign(&b, key_out->computed, &text, &key_out->computed));
+        key_out->written = key_out->computed;
     }
     struct sql_context of_owner = index_owner_context(cx, table);
-    TRY(check_immutable(&of_owner, *expr_out, "expression"));
-    return check_user_calls(&of_owner, table, *expr_out);
+    TRY(check_immutable(&of_owner, key_out->computed, "expression"));
+    return check_user_calls(&of_owner, table, key_out->computed);
 }
 
 enum status
 bind_index_condition(struct sql_context *cx, const struct ast_expr *ast,
-                     const struct table_def *table, struct expr **expr_out)
+                     const struct table_def *table, struct bound_key *key_out)
 {
-    TRY(bind__over_row(cx, ast, table, CLAUSE_INDEX_WHERE, expr_out));
+    TRY(bind__over_row(cx, ast, table, CLAUSE_INDEX_WHERE, key_out));
     struct sql_context of_owner = index_owner_context(cx, table);
-    TRY(check_immutable(&of_owner, *expr_out, "predicate"));
-    return check_user_calls(&of_owner, table, *expr_out);
+    TRY(check_immutable(&of_owner, key_out->computed, "predicate"));
+    return check_user_calls(&of_owner, table, key_out->computed);
 }
 
 struct reads {
@@ -337,14 +338,17 @@ stored_show_index_key(struct sql_context *cx, const struct table_def *table,
                       const struct index_def *index, unsigned no, bool pretty, struct buf *out,
                       uint32_t *collation_out)
 {
-    struct index_exprs exprs;
+    struct index_exprs exprs = {0};
     bool shown = false;
-    TRY(stored_bind_index(cx, table, index, &exprs));
+    TRY(index->expressions == NULL
+            ? STATUS_OK
+            : stored_bind_shown(cx, index->expressions, table, &exprs.exprs, &exprs.count));
     *collation_out = no < exprs.count ? expr_collation(exprs.exprs[no]) : 0;
     if (no >= exprs.count) {
         return STATUS_OK;
     }
-    bool apart = !looks_like_call(exprs.exprs[no]);
+    const bool apart =
+        exprs.exprs[no]->kind != EXPR_COLUMN && !looks_like_call(exprs.exprs[no]);
     buf_append_text(out, apart ? "(" : "");
     TRY(expr_show(cx, exprs.exprs[no], pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, table, out,
                   &shown));

@@ -11,6 +11,7 @@
 #include "sql/func/key_basis.h"
 
 struct ast_expr;
+struct bound_key;
 
 struct index_exprs {
     unsigned count;         /* of computed columns, in order */
@@ -32,10 +33,11 @@ struct sql_context index_owner_context(const struct sql_context *cx,
 /* A key column that is no plain column, as CREATE INDEX has it; and WHERE. 42P17 if it is not
  * immutable. */
 MUST_CHECK enum status bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
-                                       const struct table_def *table, struct expr **expr_out);
+                                       const struct table_def *table,
+                                       struct bound_key *key_out);
 MUST_CHECK enum status bind_index_condition(struct sql_context *cx, const struct ast_expr *ast,
                                             const struct table_def *table,
-                                            struct expr **expr_out);
+                                            struct bound_key *key_out);
 void index_exprs_note_reads(struct sql_context *cx, struct index_exprs *exprs);
 
 /* The texts for struct index_def; NULL: there is none. */

@@ -220,7 +220,8 @@ statement_create_view(struct sql_session *session, struct run *run, struct sql_s
     UNUSED(result);
     const struct ast_create_view *ast = &run->compiled->ast->create_view;
     struct sql_context *cx = session_context(session);
-    const enum status status = create_view(session, ast, NULL, sink);
+    const enum status status = create_view(
+        session, ast, &(struct bind_params){.is_closed = true, .is_stored = true}, sink);
     if (status == STATUS_OK || !ast->or_replace ||
         strcmp(cx->diag->sqlstate, SQLSTATE_INVALID_TABLE_DEFINITION) != 0) {
         return status;

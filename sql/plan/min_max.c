@@ -153,7 +153,7 @@ is_end(const struct ends *ends, const struct expr *call)
            arg != NULL && arg->type == call->type &&
            (arg->kind != EXPR_COLUMN || arg->column.level != 0 ? has_computed_index(ends, arg)
             : ends->table != NULL
-                ? has_index(ends, arg->column.column_no)
+                ? has_index(ends, arg->column.column_no) || has_computed_index(ends, arg)
                 : arms_have_index(ends->query->ranges[0].subquery, arg->column.column_no));
 }
 

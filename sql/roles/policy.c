@@ -42,7 +42,9 @@ store_conditions(struct sql_context *cx, const struct ast_policy *ast,
         const struct ast_statement select = {
             .kind = AST_SELECT, .select = {.from = {1, &from}, .where = ast->conditions[i]}};
         if (ast->conditions[i] != NULL) {
-            TRY(bind_query(cx, &select, NULL, &query));
+            TRY(bind_query(cx, &select,
+                           &(struct bind_params){.is_closed = true, .is_stored = true},
+                           &query));
             TRY(stored_check_row_condition(cx, query));
             query->may_lack_only = ast->may_lack_only;
             TRY(stored_make_query(cx, query, &policy->conditions[i], needs));

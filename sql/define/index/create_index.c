@@ -28,7 +28,7 @@ struct index_maker {
     const struct table_def *table;
     struct new_index index;
     struct index_program program;
-    struct index_exprs exprs;
+    struct index_exprs exprs, written;        /* see struct bound_key */
     const char *names[2 * INDEX_COLUMNS_MAX]; /* of its columns, each once */
     unsigned name_count;
 };
@@ -142,15 +142,22 @@ static enum status
 add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
                const struct type **type_out)
 {
-    struct expr *expr = NULL;
+    struct bound_key key;
     struct index_column *column = &m->index.columns[no];
-    TRY(bind_index_expr(session_context(m->session), ast, m->table, &expr));
+    TRY(bind_index_expr(session_context(m->session), ast, m->table, &key));
+    struct expr *expr = key.computed;
     *type_out = expr->type;
     m->index.collations[no] = expr->written_collation == NULL
                                   ? expr_collation(expr)
                                   : collation_by_name(expr->written_collation)->oid;
-    expr->written_collation = NULL;  /* it is that of the key */
-    if (expr->kind == EXPR_COLUMN) { /* in parentheses */
+    expr->written_collation = NULL; /* it is that of the key, also below a bare cast */
+    for (struct expr *at = key.written; at != NULL;
+         at = expr_is_bare_cast(at) ? at->args[0] : NULL) {
+        at->written_collation = NULL;
+    }
+    /* A column in parentheses is no expression. In a unique index, neither is price::numeric,
+     * because release 0.6.0 let a foreign key or a constraint build on such an index. */
+    if ((m->index.unique ? expr : key.written)->kind == EXPR_COLUMN) {
         column->column_no = (uint16_t)expr->column.column_no;
         (void)add_name(m, m->table->columns[column->column_no].name);
         return STATUS_OK;
@@ -159,8 +166,9 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
     column->column_no = COLUMN_COMPUTED;
     m->program.computed[no].name = add_name(m, strcmp(name, "?column?") == 0 ? "expr" : name);
     m->program.computed[no].type = expr->type;
-    m->program.computed[no].typmod = expr->typmod;
+    m->program.computed[no].typmod = key.written->typmod;
     m->exprs.exprs[m->exprs.count++] = expr;
+    m->written.exprs[m->written.count++] = key.written;
     return STATUS_OK;
 }
 
@@ -294,7 +302,10 @@ make_program(struct index_maker *m)
     struct sql_context *cx = session_context(m->session);
     struct index_exprs *exprs = &m->exprs;
     if (m->statement->where != NULL) {
-        TRY(bind_index_condition(cx, m->statement->where, m->table, &exprs->condition));
+        struct bound_key condition;
+        TRY(bind_index_condition(cx, m->statement->where, m->table, &condition));
+        exprs->condition = condition.computed;
+        m->written.condition = condition.written;
     }
     if (exprs->count == 0 && exprs->condition == NULL) {
         return STATUS_OK;
@@ -306,7 +317,7 @@ make_program(struct index_maker *m)
     m->program.read_count = exprs->read_count;
     m->program.reads = exprs->reads;
     m->index.program = &m->program;
-    return stored_make_index(cx, m->table, exprs, &m->program.expressions,
+    return stored_make_index(cx, m->table, &m->written, &m->program.expressions,
                              &m->program.condition);
 }
 
@@ -393,6 +404,7 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
                                &m->index.tablespace));
     m->exprs.may_omit_keys = !statement->unique;
     m->exprs.exprs = arena_array(cx->arena, struct expr *, statement->column_count);
+    m->written.exprs = arena_array(cx->arena, struct expr *, statement->column_count);
     for (unsigned i = 0; i < statement->column_count; i++) {
         TRY(add_column(m, i));
     }

@@ -43,9 +43,6 @@ alter_command_fn inherit__add_parent, inherit__drop_parent;
 const struct constraint_def *inherit__check_named(const struct table_def *table,
                                                   const char *name);
 bool inherit__passes_down(const struct constraint_def *constraint);
-/* A stored expression over the table as SQL, which is the same for its parents and children. */
-MUST_CHECK enum status inherit__expr_text(struct sql_context *cx, const struct table_def *table,
-                                          const char *stored, const char **text_out);
 /* Lets a CHECK that the table has stand for `added`, too, if that has its name and condition
  * and one of the two is inherited. */
 MUST_CHECK enum status inherit__merge_check(struct sql_session *session,

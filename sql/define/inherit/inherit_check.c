@@ -26,9 +26,10 @@ inherit__passes_down(const struct constraint_def *constraint)
            !constraint->no_inherit;
 }
 
-enum status
-inherit__expr_text(struct sql_context *cx, const struct table_def *table, const char *stored,
-                   const char **text_out)
+/* A stored expression over the table as SQL, which is the same for its parents and children. */
+static enum status
+expr_text(struct sql_context *cx, const struct table_def *table, const char *stored,
+          const char **text_out)
 {
     struct sql_context exact = sql_context_of_reread_text(cx);
     struct buf text = BUF_EMPTY;
@@ -59,8 +60,8 @@ inherit__merge_check(struct sql_session *session, const struct table_def *table,
     if (own == NULL || !may_merge(table, own, added)) {
         return STATUS_OK;
     }
-    TRY(stored_plain_check(cx, table, own->condition, &own_text));
-    TRY(stored_plain_check(cx, table, added->condition, &added_text));
+    TRY(stored_plain_text(cx, table, own->condition, &own_text));
+    TRY(stored_plain_text(cx, table, added->condition, &added_text));
     if (strcmp(own_text, added_text) != 0) {
         return STATUS_OK;
     }
@@ -93,7 +94,7 @@ inherit__copy_check(struct sql_session *session, const struct table_def *parent,
     struct ast_constraint ast = {
         .kind = AST_CONSTRAINT_CHECK, .name = check->name, .not_valid = !check->validated};
     const char *text;
-    TRY(inherit__expr_text(cx, parent, check->condition, &text));
+    TRY(expr_text(cx, parent, check->condition, &text));
     TRY(parse_expression(text, cx->arena, &ast.check, cx->diag));
     enum status status = ddl__add_check(session, child, &ast, ORIGIN_OF_PARENT);
     cx->diag->position = 0; /* it is in no text of the client's */

@@ -160,7 +160,7 @@ merge_inherited(struct inherited_columns *in, const struct table_def *parent,
     if (ast->default_expr == NULL && ast->generated == NULL) {
         return STATUS_OK;
     }
-    TRY(inherit__expr_text(cx, parent, column->default_sql, &text));
+    TRY(stored_plain_text(cx, parent, column->default_sql, &text));
     merged->has_rival_default |=
         merged->default_text != NULL && strcmp(merged->default_text, text) != 0;
     merged->default_text = text;
@@ -302,8 +302,8 @@ take_check(struct sql_session *session, const struct table_def *parent,
         check.validated = true;
         return inherit__copy_check(session, parent, &check, id);
     }
-    TRY(stored_plain_check(cx, parent, check.condition, &text));
-    TRY(stored_plain_check(cx, table, own->condition, &own_text));
+    TRY(stored_plain_text(cx, parent, check.condition, &text));
+    TRY(stored_plain_text(cx, table, own->condition, &own_text));
     if (strcmp(text, own_text) != 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                          "check constraint name \"%s\" appears multiple times but with "

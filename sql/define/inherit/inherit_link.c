@@ -240,8 +240,8 @@ require_check(struct sql_context *cx, const struct table_def *parent,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "child table is missing constraint \"%s\"", wanted->name);
     }
-    TRY(stored_plain_check(cx, parent, wanted->condition, &text));
-    TRY(stored_plain_check(cx, table, own->condition, &own_text));
+    TRY(stored_plain_text(cx, parent, wanted->condition, &text));
+    TRY(stored_plain_text(cx, table, own->condition, &own_text));
     if (strcmp(text, own_text) != 0) {
         return diag_fail(
             cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,

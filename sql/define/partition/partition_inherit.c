@@ -63,19 +63,21 @@ constraint_text(struct sql_context *cx, const struct table_def *table,
     return status;
 }
 
-/* CREATE INDEX, with neither its own name nor its table's. */
+/* CREATE INDEX, with neither its own name nor its table's. Unless it `is_copied`, it is to be
+ * compared, and lacks its options. */
 static enum status
 index_text(struct sql_context *cx, const struct table_def *table, const struct index_def *index,
-           bool with_options, const char **text_out)
+           bool is_copied, const char **text_out)
 {
-    struct sql_context exact = sql_context_of_reread_text(cx);
+    struct sql_context exact =
+        is_copied ? sql_context_of_reread_text(cx) : sql_context_of_compared_text(cx);
     struct table_def *nameless = arena_new(cx->arena, struct table_def);
     struct index_def bare = *index;
     struct buf text = BUF_EMPTY;
     *nameless = *table;
     nameless->partitioning = NULL;
     nameless->schema_name = nameless->name = bare.name = "x";
-    bare.id.v *= with_options;
+    bare.id.v *= is_copied;
     enum status status = catalog_index_definition(&exact, nameless, &bare, false, &text);
     *text_out = take_text(cx, &text);
     return status;
@@ -158,8 +160,8 @@ is_same_check(struct sql_context *cx, const struct table_def *table,
     const struct table_def *parent;
     const char *text, *own_text;
     TRY(catalog_table_by_id(cx, wanted->table, &parent));
-    TRY(stored_plain_check(cx, parent, wanted->condition, &text));
-    TRY(stored_plain_check(cx, table, own->condition, &own_text));
+    TRY(stored_plain_text(cx, parent, wanted->condition, &text));
+    TRY(stored_plain_text(cx, table, own->condition, &own_text));
     *is_out = own->no_inherit == wanted->no_inherit && strcmp(own_text, text) == 0;
     return STATUS_OK;
 }

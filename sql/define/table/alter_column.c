@@ -454,26 +454,57 @@ names_collation(const struct table_def *table, const struct index_def *index)
     return names;
 }
 
-/* An index with expressions or collations: from its own text, as a default is. */
+static enum status
+read_index(struct sql_context *cx, const struct table_def *table, const struct index_def *index,
+           struct ast_create_index **ast_out)
+{
+    struct buf text = BUF_EMPTY;
+    struct parsed_script script;
+    const enum status status = catalog_index_definition(cx, table, index, false, &text);
+    const char *kept = arena_strndup(cx->arena, text.data, text.size);
+    buf_deinit(&text);
+    TRY(status);
+    TRY(parse_script(kept, cx->arena, &script, cx->diag));
+    *ast_out = &script.statements[0]->create_index;
+    return STATUS_OK;
+}
+
+static bool
+is_valid_index(const struct sql_context *cx, const struct table_def *table,
+               const struct ast_create_index *ast)
+{
+    struct diag ignored = {0};
+    struct sql_context quiet = *cx;
+    struct bound_key key;
+    quiet.diag = &ignored;
+    for (unsigned i = 0; i < ast->column_count; i++) {
+        if (ast->columns[i].name == NULL &&
+            bind_index_expr(&quiet, ast->columns[i].expr, table, &key) != STATUS_OK) {
+            return false;
+        }
+    }
+    return ast->where == NULL ||
+           bind_index_condition(&quiet, ast->where, table, &key) == STATUS_OK;
+}
+
+/* An index with expressions or collations: from its own text, as a default is. It may lose its
+ * bare casts as a CHECK does: see read_check(). */
 static enum status
 restore_computed(struct type_change *change, const struct index_def *old, struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(change->session);
-    struct buf text = BUF_EMPTY;
-    struct parsed_script script = {0};
     struct sql_context exact = sql_context_of_reread_text(cx);
-    const char *tablespace;
-    TRY(ddl__name_tablespace(cx, old->storage.tablespace, &tablespace));
-    enum status status = catalog_index_definition(&exact, change->old, old, false, &text);
-    if (status == STATUS_OK) {
-        status = parse_script(arena_strndup(cx->arena, text.data, text.size), cx->arena,
-                              &script, cx->diag);
+    struct sql_context compared = sql_context_of_compared_text(cx);
+    struct ast_create_index *ast, *plain;
+    const struct table_def *table;
+    TRY(read_index(&exact, change->old, old, &ast));
+    TRY(read_index(&compared, change->old, old, &plain));
+    TRY(catalog_table_by_id(cx, change->old->id, &table));
+    if (!is_valid_index(cx, table, ast) && is_valid_index(cx, table, plain)) {
+        ast = plain;
     }
-    buf_deinit(&text);
-    if (status == STATUS_OK) {
-        script.statements[0]->create_index.tablespace = tablespace;
-        status = ddl__create_index(change->session, &script.statements[0]->create_index, sink);
-    }
+    TRY(ddl__name_tablespace(cx, old->storage.tablespace, &ast->tablespace));
+    const enum status status = ddl__create_index(change->session, ast, sink);
     cx->diag->position = 0; /* it is in no text of the client's */
     return status;
 }
@@ -576,7 +607,7 @@ read_check(struct type_change *change, unsigned no, struct ast_expr **ast_out)
     struct sql_context *cx = session_context(change->session);
     const struct table_def *old = change->old, *table;
     const char *text = change->checks[no], *plain;
-    TRY(stored_plain_check(cx, old, old->constraints[no].condition, &plain));
+    TRY(stored_plain_text(cx, old, old->constraints[no].condition, &plain));
     TRY(catalog_table_by_id(cx, old->id, &table));
     if (strcmp(text, plain) != 0 && !is_valid_check(cx, table, text) &&
         is_valid_check(cx, table, plain)) {

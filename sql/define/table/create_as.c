@@ -68,9 +68,11 @@ bind_source(struct sql_session *session, const struct ast_create_as *ast,
     for (unsigned i = 0; i < params.count; i++) {
         params.types[i] = given->param_types[i];
     }
-    return ddl_bind_source(session, source->select,
-                           params.count > 0 || params.trigger != NULL ? &params : NULL,
-                           query_out);
+    if (params.count == 0 && params.trigger == NULL) {
+        params = (struct bind_params){.is_closed = true};
+    }
+    params.is_stored = ast->is_materialized;
+    return ddl_bind_source(session, source->select, &params, query_out);
 }
 
 /* The rows go in by an INSERT of the same query: one way for all. */

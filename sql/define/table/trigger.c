@@ -216,7 +216,8 @@ store_condition(struct sql_context *cx, const struct ast_trigger *ast,
     new.alias = new.table.alias = "new";
     const struct ast_statement select = {
         .kind = AST_SELECT, .select = {.from = {2, from}, .where = ast->condition}};
-    TRY(bind_query(cx, &select, NULL, &query));
+    TRY(bind_query(cx, &select, &(struct bind_params){.is_closed = true, .is_stored = true},
+                   &query));
     expr_each_query(query->where, note_subquery, &check);
     if (check.has_subquery) {
         return unsupported(cx, "cannot use subquery in trigger WHEN condition");

@@ -223,6 +223,27 @@ bare_cast__in_check__refuses_nothing(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* The same for indexes and partition keys. */
+static void
+bare_cast__in_key__refuses_nothing(void **state)
+{
+    static const char *const scripts[] = {
+        "CREATE TABLE t (p numeric(5, 2)); "
+        "CREATE INDEX ON t ((p::numeric)) WHERE p::numeric IS NOT NULL; "
+        "ALTER TABLE t ALTER p TYPE date USING NULL",
+        "CREATE TABLE k (p numeric(5, 2)); CREATE UNIQUE INDEX ON k ((p::numeric)); "
+        "CREATE TABLE f (p numeric REFERENCES k (p))",
+        "CREATE TABLE a (p numeric(5, 2) UNIQUE) PARTITION BY LIST ((p::numeric)); "
+        "CREATE TABLE b PARTITION OF a DEFAULT; CREATE INDEX ai ON ONLY a (p, (p / 2)); "
+        "CREATE INDEX bi ON b ((p::numeric), (p::numeric / 2)); "
+        "ALTER INDEX ai ATTACH PARTITION bi",
+    };
+    struct fixture *f = *state;
+    for (unsigned i = 0; i < ARRAY_SIZE(scripts); i++) {
+        expect_state(&f->a, scripts[i], NULL);
+    }
+}
+
 /* PostgreSQL refuses the empty texts, and release 0.6.0 took them. The updates have one shape,
  * but must not share a plan. */
 static void
@@ -603,6 +624,7 @@ main(void)
         CASE(unnest_of_domain__base_type_needed__accepted),
         CASE(bare_cast__column_itself_needed__accepted),
         CASE(bare_cast__in_check__refuses_nothing),
+        CASE(bare_cast__in_key__refuses_nothing),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
         CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),
