@@ -121,6 +121,7 @@ struct sql_context {
     struct temporary
         *temporary;      /* its temporary objects: sql/catalog/rows/temporary.h; or NULL */
     struct buf *changed; /* ids of objects: sql/catalog/objects/stamp.h; or NULL */
+    struct buf *indexed; /* sql/catalog/rows/indexed_tables.h; or NULL */
     struct catalog_reads *reads;   /* sql/catalog/cache/reads.h; NULL: nobody notes them */
     struct plan_needs *needs;      /* sql/bind/plan_needs.h; NULL: nobody notes them */
     struct object_id off_path;     /* a new table that must not hide its source; 0: none */

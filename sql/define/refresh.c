@@ -214,5 +214,5 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     TRY(catalog_table_by_id(cx, id, &view)); /* a function may have changed definitions */
     return ast->concurrently || view->index_count == 0
                ? STATUS_OK
-               : maintenance_count_indexed(session, view, (struct object_id){0});
+               : maintenance_count_rebuilt(session, view, (struct object_id){0});
 }

@@ -182,6 +182,7 @@ fill_context(struct sql_session *session)
         .key_events = &session->foreign_keys.events,
         .temporary = &session->temporary,
         .changed = &session->changes.ids,
+        .indexed = &session->transaction.indexed,
         .roles = &session->settings.roles,
         .access_cache = &session->access_cache,
         .spare_scan = &session->spare_scan,

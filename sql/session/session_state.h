@@ -166,7 +166,7 @@ struct session_transaction {
     struct pending_commit *commit, *spare_commit;
     char commit_tag[96];
     struct buf follow_ups; /* the work that the commit waits for: maintenance_follow_commit() */
-    struct buf indexed;    /* struct object_id: maintenance_defer_facts() */
+    struct buf indexed;    /* sql/catalog/rows/indexed_tables.h */
     struct gtid doubt;     /* of a commit whose outcome is unknown; number 0: none */
     struct transaction_modes first_modes; /* before BEGIN or SET TRANSACTION changed any */
     uint8_t modes_before_error;           /* of a failed block: sql_modes_after_loss() then */

@@ -14,6 +14,7 @@
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/dimensions.h"
+#include "sql/catalog/rows/indexed_tables.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
@@ -939,6 +940,7 @@ catalog_set_counts(struct sql_context *cx, struct object_id table, double rows, 
         writer.changed = NULL; /* the same count is no change for prepared statements */
     }
     TRY(catalog__edit_row(&writer, CLASS_OID_INDEX, &key, 1, edit_counts, &counts));
+    indexed_table_forget_counts(cx, table);
     return catalog__finish_change(cx);
 }
 

@@ -5,6 +5,7 @@
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/dimensions.h"
+#include "sql/catalog/rows/indexed_tables.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/func/value_text.h"
@@ -80,14 +81,19 @@ show_dimensions(const struct showing *s, struct value *value_io)
 /* ---- pg_class ---- */
 
 /* A sequence counts as one row on one page. The row about a catalog table has the counts of
- * `postgres`, so other databases count theirs now, unless that could read all large objects. */
+ * `postgres`, so other databases count theirs now, unless that could read all large objects.
+ * The counts of an index's build are not stored before its commit. */
 static enum status
 show_count(const struct showing *s, struct value *value_io)
 {
     const struct object_id id = {s->inputs[1].u32};
     int32_t pages = 0;
     float rows = -1;
-    if (s->inputs[0].b == RELATION_SEQUENCE) {
+    const struct indexed_table *indexed = indexed_table_find(s->cx, id);
+    if (indexed != NULL && indexed->has_counts) {
+        pages = indexed->pages;
+        rows = (float)indexed->rows;
+    } else if (s->inputs[0].b == RELATION_SEQUENCE) {
         pages = 1;
         rows = 1;
     } else if (!catalog_is_beside_postgres(s->cx) || !catalog_table_has_databases(id)) {

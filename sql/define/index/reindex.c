@@ -156,7 +156,7 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
                                   (struct work){WORK_AWAIT_INDEX, table->id, index->id});
         maintenance_begin_work(m, (struct work){WORK_BUILD_INDEX, table->id, index->id});
         TRY(rebuild_from_definition(cx, table, index));
-        TRY(maintenance_count_indexed(session, table, index->id));
+        TRY(maintenance_count_rebuilt(session, table, index->id));
         if (r->verbose) {
             session_notice(session, session_sink(session), "INFO", SQLSTATE_SUCCESS,
                            "index \"%s\" was reindexed", index->name);

@@ -78,7 +78,11 @@ order_rows(const struct clustering *c, const struct table_def *table,
     }
     rewrite_end(rewrite);
     cx->acting = before;
-    return status == STATUS_OK ? ddl__mark_clustered(cx, table, index) : status;
+    TRY(status);
+    const struct object_id id = table->id;
+    TRY(ddl__mark_clustered(cx, table, index));
+    TRY(catalog_table_by_id(cx, id, &table));
+    return maintenance_count_rebuilt(c->session, table, (struct object_id){0});
 }
 
 static enum status

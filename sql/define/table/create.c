@@ -4,6 +4,7 @@
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/stamp.h"
+#include "sql/catalog/rows/indexed_tables.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
@@ -649,6 +650,7 @@ forget_counts(struct sql_context *cx, const struct table_def *table)
     for (unsigned i = 0; i < table->index_count; i++) {
         TRY(catalog_set_index_counts(cx, table->indexes[i].id, -1, 0));
     }
+    indexed_table_forget_counts(cx, table->id);
     return table->row_count >= 0 ? catalog_set_counts(cx, table->id, -1, 0) : STATUS_OK;
 }
 

@@ -88,6 +88,10 @@ MUST_CHECK enum status maintenance_write_facts(struct sql_session *session);
 MUST_CHECK enum status maintenance_count_indexed(struct sql_session *session,
                                                  const struct table_def *table,
                                                  struct object_id index);
+/* The same for an index that existed before. If it is empty, it gets -1. */
+MUST_CHECK enum status maintenance_count_rebuilt(struct sql_session *session,
+                                                 const struct table_def *table,
+                                                 struct object_id index);
 
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

@@ -4,6 +4,7 @@
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/indexed_tables.h"
 #include "sql/define/define.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/sampling.h"
@@ -91,11 +92,14 @@ lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked
     return STATUS_OK;
 }
 
+enum count_cause { COUNT_ANYWAY, COUNT_OF_VACUUM, COUNT_OF_REBUILD };
+
 struct counted {
     const struct table_def *table;
     uint64_t rows;
     struct object_id only;      /* the one index that is counted; 0: all */
     const double *index_shares; /* sampling.h; NULL: partial indexes keep their counts */
+    enum count_cause cause;
 };
 
 static int32_t
@@ -132,6 +136,22 @@ try_set_counts(struct sql_session *session, const struct counted *c, bool waits,
     return waits ? status : pass_over_lock(cx, status);
 }
 
+/* As in PostgreSQL, an index that is empty after a rebuild counts as never analyzed, and a
+ * VACUUM leaves it so. */
+static enum status
+set_counts_of_index(struct sql_context *cx, struct object_id id, double rows,
+                    enum count_cause cause)
+{
+    double rows_before;
+    int32_t pages;
+    TRY(catalog_get_counts(cx, id, &rows_before, &pages));
+    if (rows == 0 &&
+        (cause == COUNT_OF_REBUILD || (cause == COUNT_OF_VACUUM && rows_before < 0))) {
+        return catalog_set_index_counts(cx, id, -1, 0);
+    }
+    return catalog_set_index_counts(cx, id, rows, MAX(relpages_of(table_size(cx->txn, id)), 1));
+}
+
 /* An index whose row of pg_class another transaction holds keeps its counts. */
 static enum status
 set_index_counts(struct sql_session *session, const struct counted *c)
@@ -149,8 +169,7 @@ set_index_counts(struct sql_session *session, const struct counted *c)
             double share = index->condition != NULL ? c->index_shares[i] : 1;
             status = pass_over_lock(
                 cx,
-                catalog_set_index_counts(cx, index->id, round(share * (double)c->rows),
-                                         MAX(relpages_of(table_size(cx->txn, index->id)), 1)));
+                set_counts_of_index(cx, index->id, round(share * (double)c->rows), c->cause));
         }
     }
     txn_set_lock_timeout(cx->txn, session->settings.lock_timeout_ns);
@@ -161,7 +180,6 @@ bool
 maintenance_defer_facts(struct sql_session *session, struct object_id table)
 {
     struct txn *txn = session->cx.txn;
-    struct buf *indexed = &session->transaction.indexed;
     if (object_is_temporary(table) ||
         pages_versions(store_pages(session->cx.store)).cluster < RELHASINDEX_SHOWN_SINCE ||
         !table_lock_held(txn, table, TABLE_LOCK_SHARE) ||
@@ -169,10 +187,7 @@ maintenance_defer_facts(struct sql_session *session, struct object_id table)
         table_is_new_in(txn, table)) {
         return false;
     }
-    if (indexed->size == 0 ||
-        memcmp(indexed->data + indexed->size - sizeof(table), &table, sizeof(table)) != 0) {
-        buf_append(indexed, &table, sizeof(table));
-    }
+    (void)indexed_table_add(&session->cx, table);
     return true;
 }
 
@@ -185,36 +200,65 @@ has_news(const struct table_def *table, uint64_t rows)
 
 /* The table or the statement may have been undone since. */
 static enum status
-write_facts_of(struct sql_session *session, struct object_id id)
+write_facts_of(struct sql_context *cx, struct indexed_table indexed)
 {
-    struct sql_context *cx = &session->cx;
-    struct counted c = {0};
-    bool is_busy, is_set;
-    TRY(table_lock_held(cx->txn, id, TABLE_LOCK_SHARE)
-            ? catalog_find_table_by_id(cx, id, &c.table)
+    const struct table_def *table = NULL;
+    bool is_busy;
+    TRY(table_lock_held(cx->txn, indexed.id, TABLE_LOCK_SHARE)
+            ? catalog_find_table_by_id(cx, indexed.id, &table)
             : STATUS_OK);
-    if (c.table == NULL || c.table->index_count == 0) {
+    if (table == NULL || table->index_count == 0) {
         return STATUS_OK;
     }
-    TRY(catalog_lock_class_row(cx, id, LOCK_SKIP_LOCKED, &is_busy));
+    TRY(catalog_lock_class_row(cx, indexed.id, LOCK_SKIP_LOCKED, &is_busy));
     if (is_busy) {
         return STATUS_OK;
     }
-    TRY(catalog_note_has_index(cx, id));
-    c.rows = table_size(cx->txn, id).live_rows;
-    return has_news(c.table, c.rows) ? try_set_counts(session, &c, false, &is_set) : STATUS_OK;
+    TRY(catalog_note_has_index(cx, indexed.id));
+    return indexed.has_counts ? catalog_set_counts(cx, indexed.id, indexed.rows, indexed.pages)
+                              : STATUS_OK;
 }
 
 enum status
 maintenance_write_facts(struct sql_session *session)
 {
-    const struct buf *indexed = &session->transaction.indexed;
+    const struct buf *list = &session->transaction.indexed;
     TRY(session_refresh_latest(session, session->cx.diag));
-    for (size_t at = 0; at < indexed->size; at += sizeof(struct object_id)) {
-        struct object_id id;
-        memcpy(&id, indexed->data + at, sizeof(id));
-        TRY(write_facts_of(session, id));
+    for (size_t at = 0; at < list->size; at += sizeof(struct indexed_table)) {
+        struct indexed_table indexed;
+        memcpy(&indexed, list->data + at, sizeof(indexed));
+        TRY(write_facts_of(&session->cx, indexed));
     }
+    return STATUS_OK;
+}
+
+static enum status
+count_built(struct sql_session *session, const struct table_def *table, struct object_id index,
+            enum count_cause cause)
+{
+    struct counted c = {.rows = table_size(session->cx.txn, table->id).live_rows,
+                        .only = index,
+                        .cause = cause};
+    bool is_set;
+    indexed_table_forget_counts(&session->cx, table->id);
+    if (table->partitioning != NULL || table->id.v < CATALOG_OBJECT_ID_END ||
+        (c.rows == 0 && table->row_count < 0 && cause != COUNT_OF_REBUILD)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(&session->cx, table->id, &c.table));
+    TRY(statistics_index_shares(&session->cx, c.table, index, &c.index_shares));
+    TRY(set_index_counts(session, &c));
+    if (!has_news(c.table, c.rows)) {
+        return STATUS_OK;
+    }
+    if (!maintenance_defer_facts(session, table->id)) {
+        return try_set_counts(session, &c, false, &is_set);
+    }
+    *indexed_table_add(&session->cx, table->id) =
+        (struct indexed_table){.id = table->id,
+                               .has_counts = true,
+                               .rows = (double)c.rows,
+                               .pages = relpages_of(table_size(session->cx.txn, table->id))};
     return STATUS_OK;
 }
 
@@ -222,19 +266,14 @@ enum status
 maintenance_count_indexed(struct sql_session *session, const struct table_def *table,
                           struct object_id index)
 {
-    struct counted c = {.rows = table_size(session->cx.txn, table->id).live_rows,
-                        .only = index};
-    bool is_set;
-    if (table->partitioning != NULL || table->id.v < CATALOG_OBJECT_ID_END ||
-        (c.rows == 0 && table->row_count < 0)) {
-        return STATUS_OK;
-    }
-    TRY(catalog_table_by_id(&session->cx, table->id, &c.table));
-    TRY(statistics_index_shares(&session->cx, c.table, index, &c.index_shares));
-    TRY(set_index_counts(session, &c));
-    return !has_news(c.table, c.rows) || maintenance_defer_facts(session, table->id)
-               ? STATUS_OK
-               : try_set_counts(session, &c, false, &is_set);
+    return count_built(session, table, index, COUNT_ANYWAY);
+}
+
+enum status
+maintenance_count_rebuilt(struct sql_session *session, const struct table_def *table,
+                          struct object_id index)
+{
+    return count_built(session, table, index, COUNT_OF_REBUILD);
 }
 
 /* The table, which is locked, and those below it. They may change until they are locked.
@@ -755,7 +794,7 @@ announce_tables(struct sql_session *session, const struct buf *tasks)
 
 /* VACUUM waits for no lock, so a table whose definition is being changed keeps its counts. */
 static enum status
-count_vacuumed(struct sql_session *session, struct object_id id)
+count_vacuumed(struct sql_session *session, struct object_id id, enum count_cause cause)
 {
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
@@ -770,8 +809,11 @@ count_vacuumed(struct sql_session *session, struct object_id id)
     if (table == NULL) {
         return STATUS_OK;
     }
-    struct counted c = {.table = table, .rows = table_size(cx->txn, id).live_rows};
+    struct counted c = {
+        .table = table, .rows = table_size(cx->txn, id).live_rows, .cause = cause};
     txn_grant_reserve(cx->txn); /* VACUUM must run on a full disk */
+    TRY(cause == COUNT_OF_REBUILD ? statistics_index_shares(cx, table, c.only, &c.index_shares)
+                                  : STATUS_OK);
     TRY(try_set_counts(session, &c, false, &is_set));
     return set_index_counts(session, &c);
 }
@@ -779,13 +821,13 @@ count_vacuumed(struct sql_session *session, struct object_id id)
 /* The counts are committed before the work on each node, which no switchover waits for. VACUUM
  * FULL changes the pages, so it counts afterwards, if its node is still the primary. */
 static enum status
-count_tables(struct sql_session *session, const struct buf *tasks)
+count_tables(struct sql_session *session, const struct buf *tasks, enum count_cause cause)
 {
     for (unsigned i = 0; i < task_count(tasks); i++) {
         const struct task task = task_at(tasks, i);
         TRY(task.is_parent || task.table.v < CATALOG_OBJECT_ID_END
                 ? STATUS_OK
-                : count_vacuumed(session, task.table));
+                : count_vacuumed(session, task.table, cause));
     }
     return STATUS_OK;
 }
@@ -816,7 +858,8 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     if (options.full && task_count(tasks) > 0) { /* it costs every node a checkpoint */
         maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
     }
-    TRY(options.analyze || options.full ? STATUS_OK : count_tables(session, tasks));
+    TRY(options.analyze || options.full ? STATUS_OK
+                                        : count_tables(session, tasks, COUNT_OF_VACUUM));
     TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
     const struct analyzing a = {session, options.verbose, options.skips_locked, m, true, NULL};
@@ -824,7 +867,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
         return analyze_tables(&a, tasks);
     }
     return options.full && store_writer_term(session->cx.store) != 0
-               ? count_tables(session, tasks)
+               ? count_tables(session, tasks, COUNT_OF_REBUILD)
                : STATUS_OK;
 }
 
