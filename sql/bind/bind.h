@@ -41,6 +41,8 @@ struct bind_params {
     const struct former_param *former;  /* in cx->arena; the binder adds to it */
     const struct written_note *notes;   /* likewise, if it `is_only_shown` */
     struct bound_names *names;          /* bound_names.h; or NULL */
+    /* Set by the binder: a parameter that PostgreSQL takes for a system column; or NULL. */
+    const char *hidden_column;
 };
 
 /* An expression of an index or a partition key. */
@@ -61,6 +63,8 @@ MUST_CHECK enum status bind_query(struct sql_context *cx, const struct ast_state
 MUST_CHECK enum status bind_locked_query(struct sql_context *cx,
                                          const struct ast_statement *statement,
                                          struct bind_params *params, struct query **query_out);
+/* Sends a warning if the statement that was bound with `params` has a `hidden_column`. */
+void bind_warn_of_hidden_column(struct sql_context *cx, const struct bind_params *params);
 /* The error of an ON CONFLICT whose target fits no index. */
 MUST_CHECK enum status conflict_lacks_arbiter(struct diag *diag);
 /* Applies rules, checks the current role's privileges and adds its policies, which the planner

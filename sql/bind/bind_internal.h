@@ -166,6 +166,7 @@ struct binder {
     uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
     enum reading reading;                 /* see bind_reading.c */
+    const struct lacking_column *lacking; /* see bind__stand_in() */
     bool has_second_reading;              /* inside of bind__either_reading() */
     bool seeks_0_6_0_index;               /* see infer_any_arbiters() */
     bool is_rule_action;                  /* any of its expressions may read OLD and NEW */
@@ -201,6 +202,11 @@ typedef enum status bind_attempt_fn(struct binder *b, const void *arg,
 /* If both attempts fail, the error is that of the first. */
 MUST_CHECK enum status bind__either_reading(struct binder *b, bind_attempt_fn *attempt,
                                             const void *arg, struct query **query_out);
+/* For a system column that is not built, as cx->diag says, and has the name of a parameter.
+ * Returns an expression of its type, which only serves to learn whether PostgreSQL would accept
+ * the statement. It never leaves bind__either_reading(). */
+struct expr *bind__stand_in(struct binder *b, const struct query *query, unsigned range_no,
+                            const char *name);
 
 /* ---- bind_variable.c ---- */
 struct row_shape;

@@ -331,7 +331,13 @@ bare_system_column(struct binder *b, const struct scope *scope, const struct ast
             found = table;
         }
     }
-    return found == NULL ? STATUS_OK : bind__system_column(b, scope, found, ast, expr_out);
+    const enum status status =
+        found == NULL ? STATUS_OK : bind__system_column(b, scope, found, ast, expr_out);
+    if (status == STATUS_UNSUPPORTED && is_parameter && b->has_second_reading) {
+        *expr_out = bind__stand_in(b, scope->query, found->range_no, ast->column.names[0]);
+        return STATUS_OK;
+    }
+    return status;
 }
 
 /* t.f is f(t.*) if t has no such column. */

@@ -42,6 +42,7 @@ bind_body(struct sql_context *quiet, const struct expr *call, bool may_have_from
     quiet->now_was_read = quiet->style_was_read = false;
     const bool is_bound =
         bind_query(quiet, script.statements[0], &params, &query) == STATUS_OK &&
+        params.hidden_column == NULL && /* only a call gives the warning */
         query_authorize(quiet, query) == STATUS_OK && query->refusal == NULL;
     return is_bound && !quiet->now_was_read && !quiet->style_was_read ? query : NULL;
 }

@@ -14,6 +14,7 @@ append_stored(struct sql_context *cx, const struct ast_create_function *ast,
         params.is_only_shown = true;
         struct body_statement statement = {.routine = routine, .ast = &ast->statements[i]};
         TRY(bind_locked_query(cx, statement.ast, &params, &statement.query));
+        bind_warn_of_hidden_column(cx, &params);
         statement.notes = params.notes;
         TRY(body_statement_show(&stored, &statement, EXPR_TEXT_STORED, needs, text));
         buf_append_text(text, ";");

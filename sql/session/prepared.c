@@ -329,6 +329,7 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
         cx->acting.opener = compiled->ast->kind == AST_EXPLAIN ? 0 : cx->acting.opener;
     }
     TRY(bind_query(&first, statement_planned_query(compiled->ast), params, &unit->query));
+    bind_warn_of_hidden_column(cx, params);
     cx->now_was_read = first.now_was_read;
     unit->style_was_read = first.style_was_read;
     TRY(literals_note_bound(cx, compiled->unit, keeps, unit));

@@ -263,6 +263,26 @@ polymorphic_call__domain_refuses_literal__base_type(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+#define HIDING_WARNING "WARNING 01000: parameter \"cmin\" of \"f\" hides a system column\n"
+
+/* Release 0.6.0 read the parameters. PostgreSQL reads the column in f, and refuses g. */
+static void
+parameter__hides_system_column__warns(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE TABLE t (x float8); INSERT INTO t VALUES (1)", "CREATE TABLE\nINSERT 0 1\n"},
+        {"CREATE FUNCTION f(cmin text) RETURNS SETOF text STABLE LANGUAGE sql "
+         "AS 'SELECT cmin::text FROM t'",
+         HIDING_WARNING "CREATE FUNCTION\n"},
+        {"SELECT * FROM f('p')", HIDING_WARNING "[f]\np\nSELECT 1\n"},
+        {"CREATE FUNCTION g(xmax float8) RETURNS bool LANGUAGE sql "
+         "AS 'SELECT x < xmax FROM t'; SELECT g(2)",
+         "CREATE FUNCTION\n[g]\nt\nSELECT 1\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
 /* PostgreSQL refuses these, and release 0.6.0 took them. */
 static void
 statements__taken_by_first_release__accepted(void **state)
@@ -626,6 +646,7 @@ main(void)
         CASE(bare_cast__in_check__refuses_nothing),
         CASE(bare_cast__in_key__refuses_nothing),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
+        CASE(parameter__hides_system_column__warns),
         CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
