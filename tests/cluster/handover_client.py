@@ -189,8 +189,10 @@ def rolling():
     for session in begun:
         session.expect("BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN T")
     lost = sessions()
-    for session in lost:  # No replay gives the same time again.
-        assert session.query("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT clock_timestamp()").endswith("T")
+    # No replay gives the same time again. These blocks write, because an upgrade would wait for readers.
+    for key, session in enumerate(lost, 1000):
+        session.expect("BEGIN ISOLATION LEVEL SERIALIZABLE", "BEGIN T")
+        assert session.query(f"INSERT INTO account VALUES ({key}, 0) RETURNING clock_timestamp()").endswith("T")
     with ThreadPoolExecutor(len(quiet)) as pool:
         writers = [pool.submit(write, session, key, stop) for key, session in enumerate(sessions())]
         try:
