@@ -108,7 +108,7 @@ struct sql_context {
     uint32_t database_id;              /* whose definitions it reads and writes */
     bool knows_ascii_only;             /* the LC_CTYPE of that database is "C" */
     bool shows_for_parser;             /* see sql_context_of_reread_text() */
-    bool omits_bare_casts;             /* see sql_context_of_compared_text() */
+    bool omits_idle_casts;             /* see sql_context_of_compared_text() */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */
@@ -195,12 +195,13 @@ sql_context_of_reread_text(const struct sql_context *cx)
     return exact;
 }
 
-/* The same without casts such as price::numeric, which only drop a length or precision. Release
- * 0.6.0 did not store them, so definitions are compared by such texts. */
+/* The same without casts that change no value: price::numeric, and those between a domain and
+ * its base type. Release 0.6.0 stored them otherwise, so definitions are compared by such
+ * texts. */
 static inline struct sql_context
 sql_context_of_compared_text(const struct sql_context *cx)
 {
     struct sql_context plain = sql_context_of_reread_text(cx);
-    plain.omits_bare_casts = true;
+    plain.omits_idle_casts = true;
     return plain;
 }

@@ -167,14 +167,56 @@ bind__lock_tables(const struct binder *b)
     return STATUS_OK;
 }
 
+/* A scope in which the columns of one table are known. */
+static enum status
+open_row(struct binder *b, const struct table_def *table, enum clause clause,
+         struct scope *scope_out)
+{
+    struct query *query = bind__new_query(b, QUERY_SELECT);
+    const struct ast_relation relation = {.name = table->name};
+    unsigned range_no;
+    TRY(bind__table_range(b, query, &relation, table, &range_no));
+    *scope_out = (struct scope){.query = query, .clause = clause, .is_over_row = true};
+    scope_out->names = bind__range_names(b, query, range_no, table->schema_name);
+    return STATUS_OK;
+}
+
+/* An expression that is to be stored. */
+struct definition {
+    const struct ast_expr *ast;
+    const struct table_def *table; /* whose row it reads; or NULL */
+    enum clause clause;
+    struct expr **expr_out;
+};
+
+/* bind_attempt_fn, without a query. */
+static enum status
+attempt_definition(struct binder *b, const void *arg, struct query **query_out)
+{
+    UNUSED(query_out);
+    const struct definition *d = arg;
+    struct scope scope = {.clause = d->clause};
+    TRY(d->table != NULL ? open_row(b, d->table, d->clause, &scope) : STATUS_OK);
+    const char *condition = d->clause == CLAUSE_CHECK         ? "CHECK"
+                            : d->clause == CLAUSE_INDEX_WHERE ? "WHERE"
+                                                              : NULL;
+    return condition != NULL ? bind__condition(b, &scope, d->ast, condition, d->expr_out)
+                             : bind__expr(b, &scope, d->ast, d->expr_out);
+}
+
+static enum status
+bind_definition(struct binder *b, struct definition definition)
+{
+    return bind__either_reading(b, attempt_definition, &definition, NULL);
+}
+
 enum status
 bind_scalar(struct sql_context *cx, const struct ast_expr *ast, const struct type *type,
             const char *default_of, struct expr **expr_out)
 {
     struct binder b = {
         .cx = cx, .arena = cx->arena, .keeps_bare_casts = true, .is_default = true};
-    struct scope scope = {.clause = CLAUSE_DEFAULT};
-    TRY(bind__expr(&b, &scope, ast, expr_out));
+    TRY(bind_definition(&b, (struct definition){ast, NULL, CLAUSE_DEFAULT, expr_out}));
     const struct column_def column = {.name = default_of, .type = type, .typmod = -1};
     return bind__assign(&b, *expr_out, &column, expr_out);
 }
@@ -203,38 +245,20 @@ bind_execute_cast(struct sql_context *cx, struct expr *expr, unsigned no,
     return bind__fail_at(&b, expr->position, STATUS_INVALID);
 }
 
-/* A scope in which the columns of one table are known. */
-static enum status
-open_row(struct binder *b, const struct table_def *table, enum clause clause,
-         struct scope *scope_out)
-{
-    struct query *query = bind__new_query(b, QUERY_SELECT);
-    const struct ast_relation relation = {.name = table->name};
-    unsigned range_no;
-    TRY(bind__table_range(b, query, &relation, table, &range_no));
-    *scope_out = (struct scope){.query = query, .clause = clause, .is_over_row = true};
-    scope_out->names = bind__range_names(b, query, range_no, table->schema_name);
-    return STATUS_OK;
-}
-
-static enum status
-bind_in_row(struct binder *b, const struct ast_expr *ast, const struct table_def *table,
-            enum clause clause, struct expr **expr_out)
-{
-    struct scope scope;
-    TRY(open_row(b, table, clause, &scope));
-    return clause == CLAUSE_INDEX_WHERE ? bind__condition(b, &scope, ast, "WHERE", expr_out)
-                                        : bind__expr(b, &scope, ast, expr_out);
-}
-
 enum status
 bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
                const struct table_def *table, enum clause clause, struct bound_key *key_out)
 {
     struct binder b = {.cx = cx, .arena = cx->arena}, keeping = b;
+    const struct definition computed = {ast, table, clause, &key_out->computed};
+    const struct definition written = {ast, table, clause, &key_out->written};
     keeping.keeps_bare_casts = true;
-    TRY(bind_in_row(&b, ast, table, clause, &key_out->computed));
-    return bind_in_row(&keeping, ast, table, clause, &key_out->written);
+    if (!bind__keys_keep_domains(cx)) {
+        TRY(attempt_definition(&b, &computed, NULL));
+        return attempt_definition(&keeping, &written, NULL);
+    }
+    TRY(bind_definition(&b, computed));
+    return bind_definition(&keeping, written);
 }
 
 enum status
@@ -242,9 +266,7 @@ bind_check(struct sql_context *cx, const struct ast_expr *ast, const struct tabl
            struct expr **expr_out)
 {
     struct binder b = {.cx = cx, .arena = cx->arena, .keeps_bare_casts = true};
-    struct scope scope;
-    TRY(open_row(&b, table, CLAUSE_CHECK, &scope));
-    return bind__condition(&b, &scope, ast, "CHECK", expr_out);
+    return bind_definition(&b, (struct definition){ast, table, CLAUSE_CHECK, expr_out});
 }
 
 struct generated_check {
@@ -269,10 +291,8 @@ bind_generated(struct sql_context *cx, const struct ast_expr *ast,
 {
     struct binder b = {
         .cx = cx, .arena = cx->arena, .keeps_bare_casts = true, .is_default = true};
-    struct scope scope;
     struct generated_check check = {.table = table};
-    TRY(open_row(&b, table, CLAUSE_GENERATED, &scope));
-    TRY(bind__expr(&b, &scope, ast, expr_out));
+    TRY(bind_definition(&b, (struct definition){ast, table, CLAUSE_GENERATED, expr_out}));
     expr_walk(*expr_out, 0, check_generated, &check);
     if (check.wrong != NULL) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,

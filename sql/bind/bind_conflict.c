@@ -73,7 +73,7 @@ is_key(const struct index_def *index, const struct index_exprs *exprs, unsigned 
 {
     uint16_t column_no = index->storage.columns[no].column_no;
     return column_no == COLUMN_COMPUTED
-               ? expr_equal(exprs->exprs[index_computed_no(index, no)], expr)
+               ? expr_same_values(exprs->exprs[index_computed_no(index, no)], expr)
                : expr->kind == EXPR_COLUMN && expr->column.column_no == column_no;
 }
 

@@ -1,9 +1,13 @@
 /* bind_domain.c: conversions to domains: to what the domain is made of, then its conditions.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/func/polymorphic.h"
+#include "storage/page/pages_versions.h"
+
+#define KEY_DOMAINS_SINCE RELEASE_NUMBER(0, 6, 1)
 
 /* expr_visit_fn; `arg` is the binder. */
 static void
@@ -107,6 +111,24 @@ note_mutable(void *found, struct expr *expr, unsigned depth)
     }
 }
 
+bool
+bind__cast_succeeds(const struct sql_context *cx, const struct expr *cast)
+{
+    struct diag ignored = {0};
+    struct sql_context quiet = *cx;
+    bool is_mutable = false;
+    quiet.diag = &ignored;
+    expr_walk(cast, 0, note_mutable, &is_mutable);
+    return !is_mutable && quiet.evaluate(&quiet, cast, &(struct value){0}) == STATUS_OK;
+}
+
+bool
+bind__keys_keep_domains(const struct sql_context *cx)
+{
+    return cx->store != NULL &&
+           pages_versions(store_pages(cx->store)).cluster >= KEY_DOMAINS_SINCE;
+}
+
 /* Is it certain that the domains in `type` take this argument, which has no type yet? */
 static bool
 is_accepted(const struct binder *b, const struct expr *arg, const struct type *type)
@@ -115,20 +137,15 @@ is_accepted(const struct binder *b, const struct expr *arg, const struct type *t
     struct sql_context quiet = *b->cx;
     struct binder trial = *b;
     struct expr literal = *arg, *cast;
-    bool is_mutable = false;
     quiet.diag = &ignored;
     trial.cx = &quiet;
-    if (arg->kind != EXPR_CONST ||
-        bind__coerce(&trial, &literal, type, -1, CAST_IMPLICIT, 0, &cast) != STATUS_OK) {
-        return false;
-    }
-    expr_walk(cast, 0, note_mutable, &is_mutable);
-    return !is_mutable && quiet.evaluate(&quiet, cast, &(struct value){0}) == STATUS_OK;
+    return arg->kind == EXPR_CONST &&
+           bind__coerce(&trial, &literal, type, -1, CAST_IMPLICIT, 0, &cast) == STATUS_OK &&
+           bind__cast_succeeds(b->cx, cast);
 }
 
 /* Release 0.6.0 takes array_remove(a, '') also if the domain refuses that value. So beside an
- * argument without a type, the domain stays only if it is known to accept that argument. It
- * never does outside of queries: an index, for one, could not check the domain. */
+ * argument without a type, the domain stays only if it is known to accept that argument. */
 void
 bind__keep_domains(struct binder *b, struct expr *const *args, const struct type *const *types,
                    unsigned count, struct func_match *match)

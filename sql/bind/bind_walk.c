@@ -272,3 +272,73 @@ expr_equal(const struct expr *a, const struct expr *b)
     }
     return same;
 }
+
+bool
+expr_checks_constant(const struct expr *expr)
+{
+    return expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN &&
+           expr_constant(expr->args[0]) != NULL;
+}
+
+static const struct expr *
+below_domains(const struct expr *expr)
+{
+    while (expr->kind == EXPR_CAST && expr->typmod < 0 &&
+           (expr->op.cast.method == CAST_RELABEL || expr_checks_constant(expr)) &&
+           type_without_domain(expr->type) == type_without_domain(expr->args[0]->type)) {
+        expr = expr->args[0];
+    }
+    return expr;
+}
+
+/* A user's function can tell a domain from its base type, and so can pg_typeof(). */
+static bool
+ignores_domains(const struct expr *expr)
+{
+    return expr->arg_count > 0 && expr->op.user_call == NULL &&
+           expr__operation_is_immutable(expr);
+}
+
+bool
+expr_same_values(const struct expr *a, const struct expr *b)
+{
+    a = below_domains(a);
+    b = below_domains(b);
+    if (a->kind == EXPR_CONST && b->kind == EXPR_CONST) { /* one may have a domain's length */
+        return a->type == b->type && value_equal(a->type, &a->constant, &b->constant);
+    }
+    if (a->kind != b->kind || a->arg_count != b->arg_count || !ignores_domains(a) ||
+        (a->kind == EXPR_CAST && a->type != b->type)) {
+        return expr_equal(a, b);
+    }
+    bool same = type_without_domain(a->type) == type_without_domain(b->type) &&
+                (a->typmod == b->typmod || inherits_typmod(a)) && op_equal(a, b);
+    for (unsigned i = 0; same && i < a->arg_count; i++) {
+        same = expr_same_values(a->args[i], b->args[i]);
+    }
+    return same;
+}
+
+/* expr_replace_fn */
+static struct expr *
+drop_domain(void *arena, const struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    const struct expr *below = below_domains(expr);
+    if (below != expr) {
+        return expr_without_domains(arena, below);
+    }
+    if (ignores_domains(expr)) {
+        return NULL;
+    }
+    struct expr *copy = arena_new(arena, struct expr);
+    *copy = *expr;
+    copy->typmod = expr->kind == EXPR_CONST ? -1 : expr->typmod;
+    return copy;
+}
+
+struct expr *
+expr_without_domains(struct arena *arena, const struct expr *expr)
+{
+    return expr_copy(&(struct tree_copy){arena, drop_domain, arena}, expr, 0);
+}

@@ -84,8 +84,8 @@ comparison_implied(const struct expr *wanted, const struct expr *given)
     struct comparison w, g;
     int order;
     return read_comparison(wanted, &w) && read_comparison(given, &g) &&
-           expr_equal(w.value, g.value) && compare_constants(g.constant, w.constant, &order) &&
-           range_covers(&w, &g, order);
+           expr_same_values(w.value, g.value) &&
+           compare_constants(g.constant, w.constant, &order) && range_covers(&w, &g, order);
 }
 
 /* The x of `x`, `NOT x`, `x = true` or `x <> true`, and the value that it must have. */
@@ -111,17 +111,17 @@ is_same_condition(const struct expr *a, const struct expr *b)
     if ((a->kind == EXPR_IS_NULL && b->kind == EXPR_IS_NOT_NULL) ||
         (a->kind == EXPR_IS_NOT_NULL && b->kind == EXPR_IS_NULL)) {
         /* A row with some NULL fields is neither. */
-        return !type_is_row(a->args[0]->type) && expr_equal(a->args[0], b->args[0]) &&
+        return !type_is_row(a->args[0]->type) && expr_same_values(a->args[0], b->args[0]) &&
                of_a != of_b;
     }
-    return expr_equal(a, b) && of_a == of_b;
+    return expr_same_values(a, b) && of_a == of_b;
 }
 
 /* ---- x IS NOT NULL ---- */
 bool
 expr_is_null_with(const struct expr *expr, const struct expr *value)
 {
-    if (expr_equal(expr, value)) {
+    if (expr_same_values(expr, value)) {
         return true;
     }
     bool strict = (expr->kind == EXPR_FUNC && expr->op.func->strict) ||
@@ -211,7 +211,8 @@ static bool
 is_in_list(const struct expr *list, const struct expr *given)
 {
     struct comparison g;
-    if (!read_comparison(given, &g) || g.sign != '=' || !expr_equal(g.value, list->args[0])) {
+    if (!read_comparison(given, &g) || g.sign != '=' ||
+        !expr_same_values(g.value, list->args[0])) {
         return false;
     }
     for (unsigned i = 1; i < list->arg_count; i++) {
@@ -237,13 +238,13 @@ implied_by_one(const struct expr *wanted, const struct expr *given)
     case EXPR_IS_NOT_NULL:
         return rejects_null(given, wanted->args[0]);
     case EXPR_IS_TRUE:
-        return expr_equal(wanted->args[0], given);
+        return expr_same_values(wanted->args[0], given);
     case EXPR_ANY_ARRAY:
         return is_in_array(wanted, given);
     case EXPR_IN_LIST:
         return !wanted->op.negated && is_in_list(wanted, given);
     default:
-        return given->kind == EXPR_IS_TRUE && expr_equal(wanted, given->args[0]);
+        return given->kind == EXPR_IS_TRUE && expr_same_values(wanted, given->args[0]);
     }
 }
 

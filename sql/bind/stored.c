@@ -103,7 +103,11 @@ enum status
 stored_bind_shown(struct sql_context *cx, const char *text, const struct table_def *table,
                   struct expr ***exprs_out, unsigned *count_out)
 {
-    return bind_list(cx, text, table, !cx->omits_bare_casts, exprs_out, count_out);
+    TRY(bind_list(cx, text, table, !cx->omits_idle_casts, exprs_out, count_out));
+    for (unsigned i = 0; cx->omits_idle_casts && i < *count_out; i++) {
+        (*exprs_out)[i] = expr_without_domains(cx->arena, (*exprs_out)[i]);
+    }
+    return STATUS_OK;
 }
 
 enum status

@@ -51,6 +51,19 @@ check_user_calls(struct sql_context *cx, const struct table_def *table, struct e
     return STATUS_UNSUPPORTED;
 }
 
+/* expr_visit_fn. A program cannot check a domain, so the check of a constant is made once, by
+ * CREATE INDEX, which passes its context. A cast that keeps its check is refused later. */
+static void
+settle_domain(void *creating, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr_checks_constant(expr) &&
+        (creating == NULL ||
+         (bind__keys_keep_domains(creating) && bind__cast_succeeds(creating, expr)))) {
+        expr->op.cast.method = CAST_RELABEL;
+    }
+}
+
 enum status
 bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
                 const struct table_def *table, struct bound_key *key_out)
@@ -63,6 +76,7 @@ bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
         key_out->written = key_out->computed;
     }
     struct sql_context of_owner = index_owner_context(cx, table);
+    expr_walk(key_out->computed, 0, settle_domain, cx);
     TRY(check_immutable(&of_owner, key_out->computed, "expression"));
     return check_user_calls(&of_owner, table, key_out->computed);
 }
@@ -73,6 +87,7 @@ bind_index_condition(struct sql_context *cx, const struct ast_expr *ast,
 {
     TRY(bind__over_row(cx, ast, table, CLAUSE_INDEX_WHERE, key_out));
     struct sql_context of_owner = index_owner_context(cx, table);
+    expr_walk(key_out->computed, 0, settle_domain, cx);
     TRY(check_immutable(&of_owner, key_out->computed, "predicate"));
     return check_user_calls(&of_owner, table, key_out->computed);
 }
@@ -140,6 +155,10 @@ stored_bind_index(struct sql_context *cx, const struct table_def *table,
     if (index->condition != NULL) {
         TRY(stored_bind(cx, index->condition, table, &out->condition));
     }
+    for (unsigned i = 0; i < out->count; i++) {
+        expr_walk(out->exprs[i], 0, settle_domain, NULL);
+    }
+    expr_walk(out->condition, 0, settle_domain, NULL);
     index_exprs_note_reads(cx, out);
     return STATUS_OK;
 }

@@ -163,7 +163,9 @@ plan__find_key(const struct expr *expr, unsigned range_no, const struct index_ke
 {
     const struct expr *bare = without_casts(expr);
     if (key->expr != NULL) {
-        return expr_equal(expr, key->expr) ? expr : expr_equal(bare, key->expr) ? bare : NULL;
+        return expr_same_values(expr, key->expr)   ? expr
+               : expr_same_values(bare, key->expr) ? bare
+                                                   : NULL;
     }
     return bare->kind == EXPR_COLUMN && bare->column.level == 0 &&
                    bare->column.range_no == range_no && bare->column.column_no == key->column_no

@@ -100,7 +100,7 @@ has_computed_index(const struct ends *ends, const struct expr *expr)
         const struct index_keys *keys = plan__index_keys(&reader, 0, i);
         if (keys->is_known && keys->condition == NULL && keys->columns[0].expr != NULL &&
             !index_is_inverted(&keys->index->storage) &&
-            expr_equal(keys->columns[0].expr, expr)) {
+            expr_same_values(keys->columns[0].expr, expr)) {
             return true;
         }
     }

@@ -239,7 +239,7 @@ compare_generated(struct sql_context *cx, const struct table_def *parent,
     if (own->generated) {
         TRY(stored_bind(cx, wanted->default_sql, parent, &wanted_expr));
         TRY(stored_bind(cx, own->default_sql, table, &own_expr));
-        if (expr_equal(expr_map_columns(cx->arena, wanted_expr, map, 0), own_expr)) {
+        if (expr_same_values(expr_map_columns(cx->arena, wanted_expr, map, 0), own_expr)) {
             return STATUS_OK;
         }
     }

@@ -263,6 +263,27 @@ polymorphic_call__domain_refuses_literal__base_type(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+/* Release 0.6.0 stored the casts to the base type that are written here. */
+static void
+polymorphic_call__stored_with_base_type__is_found(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE DOMAIN d AS varchar(5) CHECK (VALUE <> ''); CREATE TABLE p (k int, a d[] "
+         "CONSTRAINT c CHECK (array_remove(a::varchar[], 'x') <> '{}')) PARTITION BY LIST (k); "
+         "CREATE TABLE t (k int, a d[] CONSTRAINT c CHECK (array_remove(a, 'x') <> '{}')); "
+         "ALTER TABLE p ATTACH PARTITION t DEFAULT",
+         "CREATE DOMAIN\nCREATE TABLE\nCREATE TABLE\nALTER TABLE\n"},
+        {"CREATE INDEX i ON t (array_append(a::varchar[], 'x')); SET enable_seqscan = off",
+         "CREATE INDEX\nSET\n"},
+        {"EXPLAIN (COSTS OFF) SELECT k FROM t ORDER BY array_append(a, 'x')",
+         "[QUERY PLAN]\nIndex Scan using i on t\nEXPLAIN\n"},
+        {"CREATE INDEX ON t (array_append(a, 'x'::d))",
+         "ERROR 0A000: this expression in an index is not supported\n"}, /* before finalize */
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
 #define HIDING_WARNING "WARNING 01000: parameter \"cmin\" of \"f\" hides a system column\n"
 
 /* Release 0.6.0 read the parameters. PostgreSQL reads the column in f, and refuses g. */
@@ -646,6 +667,7 @@ main(void)
         CASE(bare_cast__in_check__refuses_nothing),
         CASE(bare_cast__in_key__refuses_nothing),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
+        CASE(polymorphic_call__stored_with_base_type__is_found),
         CASE(parameter__hides_system_column__warns),
         CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),
