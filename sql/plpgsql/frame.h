@@ -19,7 +19,7 @@ struct typed_value {
 
 /* The SQL that a frame waits for, as CONTEXT names it. */
 struct pl_asked {
-    const char *noun, *text;         /* NULL: CONTEXT has no line for it */
+    const char *noun, *text;         /* no text: CONTEXT has no line for the statement */
     const struct pl_sql *expression; /* NULL: it is a statement */
 };
 
@@ -157,6 +157,8 @@ MUST_CHECK enum status pl__read_dynamic(struct pl_frame *f, struct pl_rows *rows
 /* The statement becomes the internal query of an error with a position, or else CONTEXT. */
 enum status pl__name_statement(struct pl_frame *f, enum status status, const char *noun,
                                const char *text);
+/* Has the expression a sub-query or a clause? Before its first plan, only FROM tells. */
+bool pl__is_query(const struct pl_sql *expression);
 
 /* ---- run_loops.c ---- */
 /* One round of a loop. *is_over_out: the loop is being left. */

@@ -45,7 +45,7 @@ pl__warn(struct pl_frame *f)
     diag_clear(f->cx->diag);
 }
 
-/* As in PostgreSQL, any expression is named where it has recursed into itself. */
+/* As in PostgreSQL, an expression is named if it is a query, or has recursed into itself. */
 static const char *
 asked_text(const struct pl_frame *f)
 {
@@ -56,7 +56,7 @@ asked_text(const struct pl_frame *f)
             return expression->text;
         }
     }
-    return f->asked.text;
+    return expression != NULL && pl__is_query(expression) ? expression->text : f->asked.text;
 }
 
 static void

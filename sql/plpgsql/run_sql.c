@@ -279,11 +279,14 @@ evaluate_directly(struct pl_frame *f, struct pl_sql *sql, struct typed_value *va
     return take_result(f, sql, unit, row, value_out);
 }
 
-static bool
-has_from(const struct pl_sql *sql)
+bool
+pl__is_query(const struct pl_sql *expression)
 {
-    const struct ast_statement *ast = sql->prepared->statements[0].ast;
-    return ast->kind == AST_SELECT && ast->select.from.count > 0;
+    const struct compiled *compiled = &expression->prepared->statements[0];
+    const struct plan_unit *unit = compiled->unit;
+    return (compiled->ast->kind == AST_SELECT && compiled->ast->select.from.count > 0) ||
+           (unit != NULL && !unit->is_direct && unit->query != NULL &&
+            !query_is_simple(unit->query));
 }
 
 /* The position counts in the parsed text, which has another beginning than the shown one. */
@@ -306,15 +309,16 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
     if (is_direct(f, sql)) { /* it calls no routine, which could ask for the context */
         return evaluate_directly(f, sql, value_out);
     }
-    bool reads_rows = has_from(sql);
-    f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
+    f->asked = (struct pl_asked){sql->noun, NULL, sql};
     enum status status = evaluate_by_query(f, sql, value_out);
     f->asked = (struct pl_asked){0};
     if (status != STATUS_OK && f->cx->diag->position > 0) {
         quote_expression(sql, f->cx->diag);
         return status;
     }
-    return reads_rows ? pl__name_statement(f, status, sql->noun, sql->text) : status;
+    return status != STATUS_OK && pl__is_query(sql)
+               ? pl__name_statement(f, status, sql->noun, sql->text)
+               : status;
 }
 
 enum status
@@ -773,7 +777,7 @@ pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
         f->values[s->targets->variable->no] = value.value;
         return STATUS_OK;
     }
-    if (!has_from(s->sql)) {
+    if (!pl__is_query(s->sql)) {
         return s->targets->field == NULL ? pl__assign(f, s->targets->variable, s->sql, value)
                                          : pl__store(f, s->targets, value);
     }
