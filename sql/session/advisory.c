@@ -21,6 +21,7 @@ advisory_locks_init(struct advisory_locks *locks, uint64_t seed)
     names_init(&locks->reserved_by_stamp);
     list_init(&locks->all);
     list_init(&locks->waiting);
+    list_init(&locks->releasing);
     list_init(&locks->reserved);
     locks->stamp_count = hash_word(seed) >> 1;
 }
@@ -324,6 +325,21 @@ sleep_until(struct sql_context *cx, int64_t deadline_ns)
     }
 }
 
+/* The mutex is held before and after it. */
+static enum status
+sleep_unlocked(struct sql_context *cx, int64_t deadline_ns)
+{
+    struct advisory_locks *locks = &cx->engine->advisory;
+    struct advisory_owner *owner = &cx->session->advisory;
+    waiter_arm(owner->waiter);
+    atomic_store(&owner->is_blocked, true);
+    mutex_unlock(&locks->mu);
+    const enum status status = sleep_until(cx, deadline_ns);
+    mutex_lock(&locks->mu);
+    atomic_store(&owner->is_blocked, false);
+    return status;
+}
+
 static enum status
 acquire(struct sql_context *cx, const struct advisory_request *request, bool *done_out)
 {
@@ -359,12 +375,7 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
                                "deadlock detected");
             break;
         }
-        waiter_arm(owner->waiter);
-        atomic_store(&owner->is_blocked, true);
-        mutex_unlock(&locks->mu);
-        status = sleep_until(cx, deadline_ns);
-        mutex_lock(&locks->mu);
-        atomic_store(&owner->is_blocked, false);
+        status = sleep_unlocked(cx, deadline_ns);
         status = status == STATUS_OK ? check_role(cx) : status;
     }
     *done_out = status == STATUS_OK && visit_blockers(owner, NULL) == 0;
@@ -379,6 +390,24 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     return status;
 }
 
+/* The next primary reserves a session's locks under their stamp at the freeze. A release would
+ * change that stamp, and so lose the other locks. The mutex is held. */
+static enum status
+await_release(struct sql_context *cx)
+{
+    struct advisory_locks *locks = &cx->engine->advisory;
+    struct advisory_owner *owner = &cx->session->advisory;
+    enum status status = STATUS_OK;
+    list_push_back(&locks->releasing, &owner->waiting_link);
+    while (status == STATUS_OK && locks->is_frozen && !list_empty(&owner->of_session)) {
+        status = sleep_unlocked(cx, WAIT_FOREVER);
+    }
+    list_remove(&owner->waiting_link);
+    return status == STATUS_OK && sql_locks_are_away(cx->session)
+               ? refuse_as_replica(cx, "release")
+               : status;
+}
+
 /* *was_held_out is false if the session does not hold the lock in this way. */
 static enum status
 release(struct sql_context *cx, const struct advisory_request *request, bool *was_held_out)
@@ -386,9 +415,9 @@ release(struct sql_context *cx, const struct advisory_request *request, bool *wa
     struct advisory_locks *locks = &cx->engine->advisory;
     struct advisory_owner *owner = &cx->session->advisory;
     mutex_lock(&locks->mu);
-    bool is_away = sql_locks_are_away(cx->session);
+    const enum status status = await_release(cx);
     struct advisory_lock *lock = advisory__find_or_add_lock(locks, cx->database_id, request);
-    struct advisory_hold *hold = find_hold(lock, owner, request);
+    struct advisory_hold *hold = status == STATUS_OK ? find_hold(lock, owner, request) : NULL;
     *was_held_out = hold != NULL;
     if (hold != NULL) {
         if (--hold->count == 0) {
@@ -399,7 +428,7 @@ release(struct sql_context *cx, const struct advisory_request *request, bool *wa
     }
     settle(locks, lock);
     mutex_unlock(&locks->mu);
-    return is_away ? refuse_as_replica(cx, "release") : STATUS_OK;
+    return status;
 }
 
 void
@@ -461,18 +490,27 @@ advisory_confirm_block(struct sql_session *session, struct diag *diag)
     return options->host->confirm_term(options->host_arg, session->waiter, term, diag);
 }
 
+/* The mutex is held. */
+static void
+release_session_holds(struct advisory_locks *locks, struct advisory_owner *owner)
+{
+    LIST_EACH(it, &owner->of_session)
+    {
+        advisory__note_release(locks, LIST_ITEM(it, struct advisory_hold, owner_link));
+    }
+    advisory__delete_holds(locks, &owner->of_session, 0);
+    atomic_store(&owner->stamp, 0);
+    atomic_store(&owner->is_away, false);
+}
+
 void
 advisory_release_session(struct sql_session *session)
 {
     struct advisory_locks *locks = &session->engine->advisory;
     if (sql_lock_stamp(session) != 0) {
         mutex_lock(&locks->mu);
-        LIST_EACH(it, &session->advisory.of_session)
-        {
-            advisory__note_release(locks, LIST_ITEM(it, struct advisory_hold, owner_link));
-        }
+        release_session_holds(locks, &session->advisory);
         mutex_unlock(&locks->mu);
-        sql_set_lock_stamp(session, 0);
     }
 }
 
@@ -510,14 +548,19 @@ repeat_releases(struct sql_context *cx)
     return STATUS_OK;
 }
 
-static void
+static enum status
 release_all(struct sql_context *cx)
 {
     struct advisory_locks *locks = &cx->engine->advisory;
     if (sql_lock_stamp(cx->session) == 0) {
-        return;
+        return STATUS_OK;
     }
     mutex_lock(&locks->mu);
+    const enum status status = await_release(cx);
+    if (status != STATUS_OK) {
+        mutex_unlock(&locks->mu);
+        return status;
+    }
     LIST_EACH(it, &cx->session->advisory.of_session)
     {
         const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, owner_link);
@@ -526,8 +569,9 @@ release_all(struct sql_context *cx)
                                                      .is_pair = hold->lock->request.is_pair,
                                                      .shared = hold->shared});
     }
+    release_session_holds(locks, &cx->session->advisory);
     mutex_unlock(&locks->mu);
-    advisory_release_session(cx->session);
+    return STATUS_OK;
 }
 
 static enum status
@@ -535,9 +579,7 @@ run_first(struct sql_context *cx, const struct advisory_request *request, bool *
 {
     struct sql_session *session = cx->session;
     if (request->verb == ADVISORY_UNLOCK_ALL) {
-        TRY(sql_locks_are_away(session) ? refuse_as_replica(cx, "release") : STATUS_OK);
-        release_all(cx);
-        return STATUS_OK;
+        return release_all(cx);
     }
     if (request->verb == ADVISORY_UNLOCK) {
         return release(cx, request, done_out);

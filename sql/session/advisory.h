@@ -47,8 +47,9 @@ struct advisory_locks {
     uint64_t stamp_count; /* begins at a random number */
 
     /* advisory_move.c */
-    uint64_t term;  /* that this node leads; 0: none */
-    bool is_frozen; /* nothing is granted */
+    uint64_t term;         /* that this node leads; 0: none */
+    bool is_frozen;        /* nothing is granted, and no session releases a lock of its own */
+    struct list releasing; /* the owners that wait to do so */
     bool stays_frozen;
     struct advisory_offer offer;
     struct list reserved; /* for sessions that have yet to claim their locks */

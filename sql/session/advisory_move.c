@@ -162,13 +162,20 @@ sql_locks_freeze_for_good(struct sql_engine *engine, uint64_t term, struct buf *
 }
 
 static void
-thaw(struct advisory_locks *locks)
+wake_all(struct list *owners)
 {
-    locks->is_frozen = locks->is_frozen && locks->stays_frozen;
-    LIST_EACH(it, &locks->waiting)
+    LIST_EACH(it, owners)
     {
         waiter_wake(LIST_ITEM(it, struct advisory_owner, waiting_link)->waiter);
     }
+}
+
+static void
+thaw(struct advisory_locks *locks)
+{
+    locks->is_frozen = locks->is_frozen && locks->stays_frozen;
+    wake_all(&locks->waiting);
+    wake_all(&locks->releasing);
 }
 
 void
@@ -309,7 +316,7 @@ sql_locks_note_relayed(struct sql_session *session, uint64_t term)
 }
 
 /* A unit at the present primary may be waiting for the very lock that is reserved for its
- * session, if that has released it after the freeze. Such a reservation must go. */
+ * session, if that has sent DISCARD ALL after the freeze. Such a reservation must go. */
 void
 sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out)
 {

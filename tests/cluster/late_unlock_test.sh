@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# late_unlock_test.sh: a session that releases an advisory lock during a handover can take it again.
-# The next primary has reserved that lock for the session, and must drop the reservation although the session waits for it.
+# late_unlock_test.sh: a session that releases an advisory lock during a handover keeps its other locks, and can take
+# that one again.
 source "$(dirname "$0")/replay_lib.sh"
 up 3
 choose_nodes
-printf '%s\n' 'SELECT pg_advisory_lock(:client_id);' 'SELECT pg_sleep(random() * 0.02), pg_advisory_unlock(:client_id);' >"$WORK/locks.sql"
-PGOPTIONS='-c lock_timeout=30s' pgbench -n -c 30 -T 8 -f "$WORK/locks.sql" -p "${others% *}" >"$WORK/pgbench.out" 2>&1 &
+printf '%s\n' '\if :is_new' 'SELECT pg_advisory_lock(1, :client_id);' '\set is_new 0' '\endif' \
+    'SELECT pg_advisory_lock(:client_id);' 'SELECT pg_sleep(random() * 0.02), pg_advisory_unlock(:client_id);' >"$WORK/locks.sql"
+PGOPTIONS='-c lock_timeout=30s' pgbench -n -c 30 -T 8 -D is_new=1 -f "$WORK/locks.sql" -p "${others% *}" >"$WORK/pgbench.out" 2>&1 &
 clients=$!
 HELPERS+=("$clients")
 for node in $(node_names); do [[ $(port_of "$node") != "${others#* }" ]] || third=$node; done

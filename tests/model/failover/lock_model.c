@@ -142,7 +142,8 @@ static bool
 unlock(struct step *step)
 {
     const struct party party = party_of(step);
-    if (party.holder->link != party.term || !party.primary->serves) {
+    if (party.holder->link != party.term || !party.primary->serves ||
+        party.primary->frozen_for != 0) {
         return false;
     }
     party.primary->holder = party.holder->link = 0;
