@@ -244,12 +244,7 @@ txn_outcome(void *host_arg, struct waiter *waiter, struct gtid gtid,
 static enum status
 confirm_term(void *host_arg, struct waiter *waiter, uint64_t term, struct diag *diag)
 {
-    struct services *services = services_of(host_arg);
-    TRY(log_waits_read_barrier(services->log_waits, waiter, diag));
-    return role_is_primary(services->role) && store_writer_term(services->store) == term
-               ? STATUS_OK
-               : diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
-                           "this node is not the primary any more");
+    return log_waits_confirm_term(services_of(host_arg)->log_waits, waiter, term, diag);
 }
 
 /* ---- for sql: views ---- */

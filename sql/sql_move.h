@@ -16,8 +16,8 @@
 /* ---- advisory locks of sessions ---- */
 /* Appends what the next primary needs, if anything: the locks that sessions hold or have
  * reserved, and the keys granted since a failover whose locks are still awaited. None is
- * granted until sql_locks_thaw() or the end of the term. It does nothing if this node does not
- * lead `term`. */
+ * granted or unlocked until sql_locks_thaw() or the end of the term. It does nothing if this
+ * node does not lead `term`. */
 void sql_locks_freeze(struct sql_engine *engine, uint64_t term, struct buf *locks_out);
 void sql_locks_thaw(struct sql_engine *engine);
 /* The same for a primary that is about to restart, and offers the locks to its next process.
@@ -248,6 +248,8 @@ bool sql_commit_checks_reads(const struct sql_session *session);
 bool sql_transaction_outlasts_primary(struct sql_session *session);
 /* An implicit transaction is open, and has neither written nor locked anything. */
 bool sql_has_read_in_pipeline(const struct sql_session *session);
+/* After a statement: it has done so, as DISCARD ALL does, or counts as such, like VACUUM. */
+bool sql_has_ended_transaction(const struct sql_session *session);
 /* One is open that has written or locked something, so it can go on nowhere else. */
 bool sql_has_written_in_pipeline(const struct sql_session *session);
 /* The session is outside a block, and has a portal that an Execute may still run. */
@@ -255,5 +257,10 @@ bool sql_has_portal_in_pipeline(struct sql_session *session);
 /* Any thread: the running statement only reads and would outlast a change of the primary, or it
  * waits for an advisory lock. */
 bool sql_only_reads_or_waits(const struct sql_session *session);
+/* Any thread: a CALL or DO counts as such only when the voters have confirmed, after its start,
+ * that this node leads `term`. True: one waits for that. The caller then asks the voters, and
+ * passes their answer on. */
+bool sql_ask_for_routines(struct sql_engine *engine, uint64_t term);
+void sql_answer_routines(struct sql_engine *engine, uint64_t term, bool is_confirmed);
 /* The running statement only reads, and names no function of a user that could change that. */
 bool sql_will_only_read(const struct sql_session *session);

@@ -195,7 +195,8 @@ statement_done(struct client *client)
     } else if (!client->calls_function) {
         wire_complete(&client->out, client->result.tag);
         client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
-        if (strcmp(client->result.tag, "COMMIT") == 0) {
+        if (strcmp(client->result.tag, "COMMIT") == 0 ||
+            (!client->rolled_back && sql_has_ended_transaction(client->session))) {
             atomic_store_explicit(&client->is_behind_commit, true, memory_order_relaxed);
         }
     }

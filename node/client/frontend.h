@@ -86,6 +86,11 @@ void hold_release(struct frontend *frontend);
  * still would. The sessions of jobs_count_waiting_sessions() are not waited for. They may still
  * begin to write. */
 bool hold_drain(struct frontend *frontend, double seconds);
+/* Waits briefly for a reader that has taken or released an advisory lock between the drain and
+ * the freeze of the locks. It could not run anew. */
+void hold_await_late_writers(struct frontend *frontend);
+/* Waits for the units that have committed a part, for `seconds` at most. */
+void hold_await_partial_commits(struct frontend *frontend, double seconds);
 bool hold_has_active_sessions(struct frontend *frontend);
 /* From now on logins get 57P03, and sessions 57P01 in place of their next transaction. Waits
  * for the open ones, for `seconds` at most. True: all have ended. */

@@ -335,13 +335,18 @@ is_active(const struct client *client)
            has_grace(client);
 }
 
+static bool
+has_committed_part(const struct client *client)
+{
+    return is_active(client) && atomic_load(&client->is_behind_commit);
+}
+
 /* Who waits for an advisory lock does so in vain, unless the holder is waited for anyway. */
 static bool
 would_be_harmed(const struct client *client)
 {
-    return has_grace(client) ||
-           (is_active(client) && (atomic_load(&client->is_behind_commit) ||
-                                  !sql_only_reads_or_waits(client->session)));
+    return has_grace(client) || has_committed_part(client) ||
+           (is_active(client) && !sql_only_reads_or_waits(client->session));
 }
 
 /* The sessions are counted first, so that one that leaves its job meanwhile hides no other. */
@@ -358,6 +363,21 @@ is_drained(struct frontend *frontend, bool is_for_stop, int64_t waited_ns)
     return count <= (is_for_stop ? 0 : jobs_count_waiting_sessions(frontend->jobs));
 }
 
+static void
+confirm_routines(struct services *services)
+{
+    const uint64_t term = store_writer_term(services->store);
+    if (sql_ask_for_routines(services->engine, term)) {
+        struct waiter waiter;
+        struct diag diag = {0};
+        waiter_init(&waiter);
+        sql_answer_routines(services->engine, term,
+                            log_waits_confirm_term(services->log_waits, &waiter, term, &diag) ==
+                                STATUS_OK);
+        waiter_deinit(&waiter);
+    }
+}
+
 /* It looks twice, because a session that has left may have woken one that was passed over. The
  * grace ends before the last look, so that nothing is admitted behind it. */
 static bool
@@ -367,8 +387,11 @@ drain(struct frontend *frontend, bool is_for_stop, double seconds)
     int64_t start_ns = clock_monotonic_ns(clock);
     for (unsigned good_looks = 0; good_looks < 2;) {
         int64_t waited_ns = clock_monotonic_ns(clock) - start_ns;
-        const bool is_good = is_drained(frontend, is_for_stop, waited_ns),
-                   is_late = waited_ns >= (int64_t)(seconds * 1e9);
+        const bool is_late = waited_ns >= (int64_t)(seconds * 1e9);
+        if (!is_for_stop && (is_late || waited_ns >= SHORT_READ_NS)) {
+            confirm_routines(frontend->services);
+        }
+        const bool is_good = is_drained(frontend, is_for_stop, waited_ns);
         if (!is_for_stop && (is_good || is_late || waited_ns >= GRACE_NS)) {
             atomic_store(&frontend->hold.young_since_ns, NOBODY_IS_YOUNG);
         }
@@ -390,6 +413,30 @@ bool
 hold_drain(struct frontend *frontend, double seconds)
 {
     return drain(frontend, false, seconds);
+}
+
+static void
+await_none(struct frontend *frontend, bool (*counts)(const struct client *), int64_t limit_ns)
+{
+    struct clock *clock = frontend->services->env.clock;
+    const int64_t end_ns = clock_monotonic_ns(clock) + limit_ns;
+    while (clients_count_if(&frontend->clients, counts) >
+               jobs_count_waiting_sessions(frontend->jobs) &&
+           clock_monotonic_ns(clock) < end_ns) {
+        thread_sleep_us(DRAIN_POLL_US);
+    }
+}
+
+void
+hold_await_late_writers(struct frontend *frontend)
+{
+    await_none(frontend, would_be_harmed, GRACE_NS);
+}
+
+void
+hold_await_partial_commits(struct frontend *frontend, double seconds)
+{
+    await_none(frontend, has_committed_part, (int64_t)(seconds * 1e9));
 }
 
 bool

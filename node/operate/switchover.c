@@ -32,6 +32,7 @@
 #define NEAR_NS ((int64_t)150 * 1000 * 1000)       /* later than that, a target is waited for */
 #define AWAY_LATE_NS ((int64_t)2000 * 1000 * 1000) /* later than that, it is no successor */
 #define AWAY_DRAIN_SECONDS 1.0
+#define AWAY_PARTS_SECONDS 4.0 /* more, for units that could not run anew */
 #define AWAY_RETRY_NS ((int64_t)10 * 1000 * 1000 * 1000)
 #define TOLD_MS 100 /* two heartbeats: who else is in trouble is known by then */
 #define CUT_OFF_COST                                                                           \
@@ -294,8 +295,14 @@ drain_and_transfer(struct switchover *switchover, const struct switchover_reques
         return refuse_for_now(diag, request->from,
                               "stays the primary, because transactions are still running");
     }
+    if (!is_drained && request->is_urgent) {
+        hold_await_partial_commits(switchover->frontend, AWAY_PARTS_SECONDS);
+    }
     if (!lock_moves_begin(switchover->frontend, &locks)) {
         return refuse_for_now(diag, request->to, "has not taken the advisory locks");
+    }
+    if (is_drained && locks.number != 0) {
+        hold_await_late_writers(switchover->frontend);
     }
     toll_io->has_cut_off |= !is_drained;
     if (hold_has_active_sessions(switchover->frontend)) {

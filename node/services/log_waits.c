@@ -257,6 +257,18 @@ log_waits_read_barrier(struct log_waits *waits, struct waiter *waiter, struct di
     return log_waits_await(waits, index, waiter, deadline_ns, diag);
 }
 
+enum status
+log_waits_confirm_term(struct log_waits *waits, struct waiter *waiter, uint64_t term,
+                       struct diag *diag)
+{
+    const struct services *services = waits->services;
+    TRY(log_waits_read_barrier(waits, waiter, diag));
+    return role_is_primary(services->role) && store_writer_term(services->store) == term
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                           "this node is not the primary any more");
+}
+
 /* Finds an index that covers all commits acknowledged up to `since_ns`. */
 static enum status
 find_read_index(struct log_waits *waits, int64_t since_ns, struct waiter *waiter,

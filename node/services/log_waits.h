@@ -40,6 +40,9 @@ MUST_CHECK enum status log_waits_await(struct log_waits *waits, uint64_t index,
 bool log_waits_has_caught_up(struct log_waits *waits);
 
 /* ---- reads ---- */
+/* STATUS_NOT_LEADER unless this node has led `term` at a time after the call. */
+MUST_CHECK enum status log_waits_confirm_term(struct log_waits *waits, struct waiter *waiter,
+                                              uint64_t term, struct diag *diag);
 /* On the primary, waits until a linearizable read may begin (ReadIndex). */
 MUST_CHECK enum status log_waits_read_barrier(struct log_waits *waits, struct waiter *waiter,
                                               struct diag *diag);

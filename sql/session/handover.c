@@ -536,6 +536,13 @@ sql_transaction_outlasts_primary(struct sql_session *session)
 }
 
 bool
+sql_has_ended_transaction(const struct sql_session *session)
+{
+    return session->transaction.block == BLOCK_NONE ||
+           (session->transaction.block == BLOCK_IMPLICIT && session->commits_itself);
+}
+
+bool
 sql_has_written_in_pipeline(const struct sql_session *session)
 {
     return session->transaction.block == BLOCK_IMPLICIT && !sql_has_read_in_pipeline(session);
@@ -612,6 +619,9 @@ session_end_step(struct sql_session *session, bool is_nested)
     if (!is_nested || !has_only_read(session)) {
         note_reading(session, false);
     }
+    if (!is_nested) {
+        atomic_store_explicit(&session->routine_term, 0, memory_order_release);
+    }
 }
 
 void
@@ -632,5 +642,6 @@ sql_will_only_read(const struct sql_session *session)
 bool
 sql_only_reads_or_waits(const struct sql_session *session)
 {
-    return atomic_load(&session->only_reads) || atomic_load(&session->advisory.is_blocked);
+    return (atomic_load(&session->only_reads) && !session__routine_is_unconfirmed(session)) ||
+           atomic_load(&session->advisory.is_blocked);
 }

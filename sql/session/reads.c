@@ -35,6 +35,13 @@ is_write(const struct ast_statement *ast)
     return (statement_kind(ast->kind)->flags & writing) == writing;
 }
 
+/* Such a statement may only read. */
+static bool
+runs_routine(const struct ast_statement *ast)
+{
+    return ast->kind == AST_DO || ast->kind == AST_CALL;
+}
+
 /* ---- waiting before the snapshot ---- */
 
 /* A block that has stayed on a former primary goes by the newest privileges and policies, as it
@@ -122,14 +129,12 @@ session__await_read(struct sql_session *session, const struct ast_statement *ast
         (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) == 0) {
         return STATUS_OK;
     }
-    const bool runs_routine =
-        ast->kind == AST_DO || ast->kind == AST_CALL; /* it may only read */
     enum settings_reads level = session__read_level(session);
     if (!session__in_recovery(&session->cx)) {
         if (level == SETTINGS_READS_STRONG) {
             return STATUS_OK;
         }
-    } else if (is_write(ast) && !(runs_routine && has_stayed(session)) &&
+    } else if (is_write(ast) && !(runs_routine(ast) && has_stayed(session)) &&
                !(session->transaction.txn != NULL && txn_read_only(session->transaction.txn))) {
         return STATUS_OK; /* a former primary refuses the write at once */
     }
@@ -175,6 +180,59 @@ sql_read_admitted(struct sql_session *session, bool admitted)
     session->read_gate = admitted ? READ_GATE_OPEN : READ_GATE_REFUSED;
 }
 
+/* ---- a switchover asks for routines ----
+ * A CALL or DO asks the voters only at its end, because most of them write. A former primary
+ * could not do that. Terms are too small to have these bits. */
+#define ROUTINE_IS_ASKED_FOR (UINT64_C(1) << 63)
+#define ROUTINE_IS_CONFIRMED (UINT64_C(1) << 62)
+
+void
+session__note_routine(struct sql_session *session, const struct ast_statement *ast)
+{
+    if (runs_routine(ast) && session->routines.call == NULL &&
+        session->transaction.snapshot_unconfirmed) {
+        atomic_store(&session->routine_term, session->transaction.snapshot_term);
+    }
+}
+
+/* Returns whether a reader has had the value `from`. */
+static bool
+move_routines(struct sql_engine *engine, uint64_t from, uint64_t to)
+{
+    bool has_moved = false;
+    mutex_lock(&engine->sessions_mu);
+    LIST_EACH(it, &engine->sessions)
+    {
+        struct sql_session *session = LIST_ITEM(it, struct sql_session, link);
+        uint64_t expected = from;
+        has_moved |= atomic_load(&session->only_reads) &&
+                     atomic_compare_exchange_strong(&session->routine_term, &expected, to);
+    }
+    mutex_unlock(&engine->sessions_mu);
+    return has_moved;
+}
+
+bool
+sql_ask_for_routines(struct sql_engine *engine, uint64_t term)
+{
+    return term != 0 && move_routines(engine, term, term | ROUTINE_IS_ASKED_FOR);
+}
+
+void
+sql_answer_routines(struct sql_engine *engine, uint64_t term, bool is_confirmed)
+{
+    UNUSED(move_routines(engine, term | ROUTINE_IS_ASKED_FOR,
+                         is_confirmed ? ROUTINE_IS_CONFIRMED : term));
+}
+
+bool
+session__routine_is_unconfirmed(const struct sql_session *session)
+{
+    return (atomic_load(&session->routine_term) & ~ROUTINE_IS_CONFIRMED) != 0;
+}
+
+/* ---- after the statement ---- */
+
 /* Does this outcome tell of the snapshot? COPY FROM asks by itself when its data has come. */
 static bool
 has_read(const struct ast_statement *ast, enum status status)
@@ -188,6 +246,9 @@ session__confirm_snapshot(struct sql_session *session, const struct ast_statemen
                           enum status status, struct diag *diag)
 {
     const struct sql_options *options = &session->engine->options;
+    if (atomic_load(&session->routine_term) == ROUTINE_IS_CONFIRMED) {
+        session->transaction.snapshot_unconfirmed = false; /* none is older than its first */
+    }
     if (session->transaction.txn == NULL || !session->transaction.snapshot_unconfirmed ||
         options->host->confirm_term == NULL) {
         return status;

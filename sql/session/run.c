@@ -676,6 +676,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
         TRY(session__defer_snapshot(session, &result->diag));
         TRY(session__check_stay(session, &result->diag));
         session->transaction.has_read = true;
+        session__note_routine(session, ast);
         TRY(session__read_maintenance(session, &result->diag));
         TRY(may_change_definitions(session, ast) ? ddl_finish_cascades(session, &result->diag)
                                                  : STATUS_OK);
@@ -823,6 +824,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
                                          : run_other(session, run, is_first, sink, result);
         status = status == STATUS_OK ? session_check_notices(session, &result->diag) : status;
         session->unsent = outer;
+        session->commits_itself = commits_itself;
         if (!commits_itself && !resumes) {
             status = session__confirm_snapshot(session, ast, status, &result->diag);
         }

@@ -262,8 +262,11 @@ struct sql_session {
     /* the running statement */
     const char *query;        /* the client's text; NULL between statements */
     _Atomic(bool) only_reads; /* sql_only_reads_or_waits() */
+    /* sql_ask_for_routines(): the term of a CALL or DO whose snapshot is not confirmed, or 0 */
+    _Atomic(uint64_t) routine_term;
     /* While `only_reads`: its statement, or NULL once another has run in it. Else stale. */
     const struct run *reader;
+    bool commits_itself;      /* statement__commits_itself() of the last step */
     bool runs_executed;       /* the statement has taken the place of an EXECUTE */
     enum read_gate read_gate; /* until the statement that asked has run */
     bool read_awaited;        /* it or its message has waited for a fresh enough state */

@@ -131,6 +131,21 @@ must "$P" "UPDATE gate SET is_open = true"
 all_read
 equal "rows written" 6 "$(must "$P" "SELECT count(*) FROM written")"
 
+say "a routine that only reads ends where it has begun"
+choose_nodes
+must "$P" "UPDATE gate SET is_open = false"
+open_session 1 "$own"
+open_session 2 "${others% *}"
+for n in 1 2; do send $n "CALL reports(false, NULL)"; done
+wait_for 60 sleepers_are 2
+switch_at_once
+must "$P" "UPDATE gate SET is_open = true"
+for n in 1 2; do
+    answer $n
+    equal "the call of session $n" "was_moved; t; (1 row)" "$GOT"
+    close_session $n
+done
+
 say "a unit that goes on behind a COMMIT is waited for, since it could not run anew"
 choose_nodes
 must "$P" "TRUNCATE written;
@@ -142,12 +157,13 @@ for at in "$own" "${others% *}"; do
     mode=extended long_read "$at" $'\\startpipeline\nBEGIN' "INSERT INTO written VALUES (1)" COMMIT "SELECT naps()" \
         $'\\endpipeline\nSELECT 1'
     long_read "$at" "DO 'BEGIN PERFORM pg_sleep(2); INSERT INTO written VALUES (1); COMMIT; PERFORM naps(); END'"
+    mode=extended long_read "$at" $'\\startpipeline\nVACUUM t' "SELECT naps()" $'\\endpipeline\nSELECT 1'
 done
-sleepers_or_rows() { sleepers_are 6 || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 4 ]]; }
+sleepers_or_rows() { sleepers_are 8 || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 4 ]]; }
 wait_for 60 sleepers_or_rows
 switch_at_once
 all_read
-equal "rows written" 12 "$(must "$P" "SELECT count(*) FROM written")"
+equal "rows written" 14 "$(must "$P" "SELECT count(*) FROM written")"
 
 say "a session keeps the lock and the setting of a statement that outlasts the drain"
 choose_nodes
@@ -171,12 +187,16 @@ say "a query that outlasts a planned stop of its node runs anew, and its session
 choose_nodes
 must "$P" "UPDATE gate SET is_open = false"
 pids=()
+one_naps() { [[ $(sql "$own" "SELECT count(*) FROM written") -le 1 ]]; }
 long_read "${others% *}" "SELECT await_gate(false)"
 wait_for 60 sleepers_are 1
+long_read "${others% *}" "DO 'BEGIN TRUNCATE written; COMMIT; PERFORM naps(); END'" # is waited for
+wait_for 60 one_naps
 stop_node "$primary"
 must "${others% *}" "UPDATE gate SET is_open = true"
 all_read
 grep -q "actually processed: 1/1" "$WORK/read.0.out" || fail "pgbench: $(cat "$WORK/read.0.out")"
+equal "rows behind the commit" 1 "$(must "${others% *}" "SELECT count(*) FROM written")"
 cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"
 choose_nodes
 
@@ -230,6 +250,8 @@ for n in 1 2; do expect $n "SELECT n FROM t WHERE k = $n" "n; 0"; done
 choose_nodes
 for node in n1 n2 n3; do [[ $node == "$former" || $node == "$primary" ]] || third=$node; done
 wait_for 60 cluster switchover --to "$third" --dir "$DIR"
+must "$P" "UPDATE t SET n = 1"
+must "$(port_of "$former")" "SELECT min(n) FROM t" >/dev/null # That node has applied the new term now.
 expect 4 COMMIT "ERROR:  40001"
 close_session 4
 for n in 1 2; do
