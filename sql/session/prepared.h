@@ -121,6 +121,7 @@ struct sql_prepared {
     struct list link; /* in the statement cache, if it is cached */
     bool is_cached;
     unsigned reference_count; /* names, portals, scripts, the list */
+    unsigned routine_text_no; /* its place among the texts of a routine, from 1; or 0 */
     struct arena arena;       /* text and tree */
     const char *text;
     const struct long_name *long_names; /* of the text */

@@ -1,10 +1,11 @@
 /* call_sites.c: see call_sites.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/call_sites.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
 
-#define SITES_MAX 256U /* of one query; its further calls keep nothing */
+#define FIRST_BUCKETS 4U
 
 /* What must stay the same for the site of an expression of PL/pgSQL. PostgreSQL plans the
  * expression anew, and so forgets its sites, if the function or the search path changes. */
@@ -14,8 +15,8 @@ struct expression_basis {
 };
 
 struct call_site {
-    struct call_site *next;
-    const void *place; /* only compared */
+    struct call_site *next; /* in its bucket */
+    uint64_t place;         /* an address in the plan, or place_of_expression() */
     uint32_t oid;
     uint64_t compared_with; /* the number of the catalog that the function was looked up in */
     bool is_replaced;
@@ -47,14 +48,20 @@ forget_routine(struct call_site *site)
 void
 call_sites_clear(struct call_sites *sites)
 {
-    while (sites->first != NULL) {
-        struct call_site *site = sites->first;
-        sites->first = site->next;
-        forget_routine(site);
-        routine__unref(site->holder);
-        memory_free(site);
+    if (sites->buckets == NULL) {
+        return;
     }
-    sites->count = 0;
+    for (size_t i = 0; i < sites->bucket_count; i++) {
+        while (sites->buckets[i] != NULL) {
+            struct call_site *site = sites->buckets[i];
+            sites->buckets[i] = site->next;
+            forget_routine(site);
+            routine__unref(site->holder);
+            memory_free(site);
+        }
+    }
+    memory_free((void *)sites->buckets);
+    *sites = (struct call_sites){0};
 }
 
 /* ---- replaced functions ---- */
@@ -73,7 +80,7 @@ static bool
 runs_alike(const struct user_function *a, const struct user_function *b)
 {
     bool same = a->is_plpgsql == b->is_plpgsql && strcmp(a->body, b->body) == 0 &&
-                a->func.volatility == b->func.volatility &&
+                a->func.volatility == b->func.volatility && a->func.strict == b->func.strict &&
                 a->security_definer == b->security_definer &&
                 a->setting_count == b->setting_count;
     for (unsigned i = 0; same && i < a->setting_count; i++) {
@@ -126,26 +133,65 @@ call_site_is_replaced(struct call_site *site, struct sql_context *cx, uint32_t o
 
 /* ---- sites ---- */
 
-static struct call_site *
-find_or_add(struct call_sites *sites, const void *place, uint32_t oid)
+static struct call_site **
+bucket_of(const struct call_sites *sites, uint64_t place)
 {
-    struct call_site **link = &sites->first;
-    while (*link != NULL && ((*link)->place != place || (*link)->oid != oid)) {
-        link = &(*link)->next;
+    return &sites->buckets[hash_word(place) & (sites->bucket_count - 1)];
+}
+
+static void
+link_site(struct call_sites *sites, struct call_site *site)
+{
+    struct call_site **bucket = bucket_of(sites, site->place);
+    site->next = *bucket;
+    *bucket = site;
+}
+
+static void
+grow_buckets(struct call_sites *sites)
+{
+    const struct call_sites old = *sites;
+    sites->bucket_count = MAX(2 * old.bucket_count, FIRST_BUCKETS);
+    sites->buckets = memory_zalloc_anyway(sites->bucket_count * sizeof(struct call_site *));
+    for (size_t i = 0; i < old.bucket_count; i++) {
+        while (old.buckets[i] != NULL) {
+            struct call_site *site = old.buckets[i];
+            old.buckets[i] = site->next;
+            link_site(sites, site);
+        }
     }
-    struct call_site *site = *link;
-    if (site != NULL) {
-        *link = site->next;
-    } else if (sites->count < SITES_MAX) {
+    memory_free((void *)old.buckets);
+}
+
+static struct call_site *
+find_or_add(struct call_sites *sites, uint64_t place, uint32_t oid)
+{
+    struct call_site *site = sites->count > 0 ? *bucket_of(sites, place) : NULL;
+    while (site != NULL && (site->place != place || site->oid != oid)) {
+        site = site->next;
+    }
+    if (site == NULL) {
+        if (sites->count++ == sites->bucket_count) {
+            grow_buckets(sites);
+        }
         site = memory_zalloc_anyway(sizeof(*site));
         *site = (struct call_site){.place = place, .oid = oid};
-        sites->count++;
-    } else {
-        return NULL;
+        link_site(sites, site);
     }
-    site->next = sites->first;
-    sites->first = site;
     return site;
+}
+
+/* A body in PL/pgSQL may be read anew for each call, so no address stands for its expression:
+ * the sites would grow with the rows. */
+static uint64_t
+place_of_expression(const struct routine_call *outer)
+{
+    const struct user_function *function = outer->routine->function;
+    uint64_t place = hash_word((uint64_t)function->func.oid << 32 | outer->expression_no);
+    for (unsigned i = 0; function->declared != NULL && i < function->func.arg_count; i++) {
+        place = hash_word(place + function->func.args[i]->oid);
+    }
+    return place;
 }
 
 /* A recursion comes back to a site while an outer call runs one of the site's statements. */
@@ -165,12 +211,16 @@ follow_expression(struct call_site *site, const struct sql_context *cx)
     struct sql_session *session = cx->session;
     const struct expression_basis now = {session->settings.meaning_changes,
                                          session->routines.definition_count, sql_role(cx)};
-    if (site->holder == NULL) {
-        site->holder = routine_ref_running(session);
-    }
     bool is_stale = site->basis.meaning_changes != now.meaning_changes ||
                     site->basis.definition_count != now.definition_count ||
                     site->basis.role != now.role;
+    const struct routine *running = session->routines.call->routine;
+    if (site->holder != running) {
+        is_stale |=
+            site->holder != NULL && !runs_alike(site->holder->function, running->function);
+        routine__unref(site->holder);
+        site->holder = routine_ref_running(session);
+    }
     if (!is_stale && site->routine != NULL &&
         site->compared_with != catalog_number(cx->catalog)) {
         TRY(differs_in(cx, cx->catalog, site->oid, site->routine->function, &is_stale));
@@ -188,10 +238,11 @@ call_site_find(const struct func_call *call, uint32_t oid, struct call_site **si
 {
     const struct sql_context *cx = call->cx;
     const struct routine_call *outer = cx->session->routines.call;
-    const bool is_of_expression = outer != NULL && outer->sites == cx->sites;
-    const void *place = is_of_expression          ? (const void *)outer->expression
-                        : call->aggregate != NULL ? (const void *)call->aggregate
-                                                  : (const void *)call->callee;
+    const bool is_of_expression =
+        outer != NULL && cx->sites != NULL && outer->sites == cx->sites;
+    const uint64_t place = is_of_expression          ? place_of_expression(outer)
+                           : call->aggregate != NULL ? (uintptr_t)call->aggregate
+                                                     : (uintptr_t)call->callee;
     struct call_site *site = cx->sites != NULL ? find_or_add(cx->sites, place, oid) : NULL;
     *site_out = NULL;
     if (site == NULL || (site->routine != NULL && is_running(cx->session, site))) {

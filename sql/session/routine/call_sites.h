@@ -19,8 +19,8 @@ struct func_call;
 struct routine;
 
 struct call_sites {
-    struct call_site *first; /* the one that was used last */
-    unsigned count;
+    struct call_site **buckets; /* a hash table; NULL until the first call */
+    size_t bucket_count, count;
 };
 
 void call_sites_clear(struct call_sites *sites);

@@ -69,6 +69,8 @@ routine__add_text(struct sql_session *session, struct routine *routine, const ch
 {
     TRY(prepared_read(session, text, NULL, 0, text_out, session->cx.diag));
     buf_append(&routine->texts, text_out, sizeof(struct sql_prepared *));
+    (*text_out)->routine_text_no =
+        (unsigned)(routine->texts.size / sizeof(struct sql_prepared *));
     routine->text_bytes += (*text_out)->arena.used_bytes;
     size_t limit_bytes = routine->arena.budget_bytes;
     return limit_bytes != 0 && routine->text_bytes + routine->arena.used_bytes > limit_bytes
@@ -641,8 +643,12 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
     const struct func *func = &inner.routine->function->func;
     inner.may_commit =
         run != NULL && routine__may_commit(call->cx->session, run, inner.routine->function);
+    /* As in PostgreSQL, the plan decides about NULL arguments, also for a newer body. */
+    const bool is_strict = call->callee != NULL && call->callee->func.oid == oid
+                               ? call->callee->func.strict
+                               : func->strict;
     bool is_skipped = false;
-    for (unsigned i = 0; func->strict && i < func->arg_count; i++) {
+    for (unsigned i = 0; is_strict && i < func->arg_count; i++) {
         is_skipped |= args[i].is_null;
     }
     enum status status = check_privilege(call, inner.routine);

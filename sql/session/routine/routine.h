@@ -66,12 +66,12 @@ struct routine_call {
     struct row_taker *rows;            /* of a set-returning function */
     const struct refilling *refilling; /* the innermost; or NULL */
     struct routine_call *outer;
-    struct call_sites *sites;          /* of the query that has made the call; or NULL */
-    struct call_site *site;            /* one of them; or NULL */
-    const struct compiled *expression; /* the one that has borrowed `sites` last; or NULL */
-    bool may_commit;                   /* routine__may_commit() */
-    uint64_t writer_term;              /* if so: the term in which the call began */
-    struct routine_query *loops;  /* if so: the queries of its FOR loops, the innermost first */
+    struct call_sites *sites;    /* of the query that has made the call; or NULL */
+    struct call_site *site;      /* one of them; or NULL */
+    unsigned expression_no;      /* routine_text_no of the one that has borrowed `sites` last */
+    bool may_commit;             /* routine__may_commit() */
+    uint64_t writer_term;        /* if so: the term in which the call began */
+    struct routine_query *loops; /* if so: the queries of its FOR loops, the innermost first */
     const struct pl_frame *frame; /* while a body in PL/pgSQL runs; else NULL */
     unsigned statement_no;     /* from 1, while a body in SQL runs that errors name; else 0 */
     const char *key_statement; /* of the foreign key that has called it; or NULL */

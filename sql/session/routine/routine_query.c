@@ -131,7 +131,7 @@ open_query(struct routine_query *query, struct sql_result *result)
     TRY(run_open(session, run, result));
     if (query->call->sites != NULL && is_simple_expression(query)) {
         run->cx.sites = query->call->sites;
-        query->call->expression = run->compiled;
+        query->call->expression_no = run->prepared->routine_text_no;
     }
     query->has_result = run->unit->has_result;
     query->columns = run->unit->columns;
