@@ -53,6 +53,9 @@ bool plan_scans_index(const struct plan *plan, struct object_id index);
  * `needs` are those of the plan. */
 MUST_CHECK enum status plan_fits(struct sql_context *cx, const struct plan *plan,
                                  const struct plan_needs *needs, bool *fits_out);
+/* former_check_table() for each table, if `cx` has made the plan by former definitions. */
+MUST_CHECK enum status plan_check_former_tables(const struct sql_context *cx,
+                                                const struct plan *plan);
 
 /* The columns (from 0) of an index that could answer the conditions of a sequential scan: those
  * compared for equality, then at most one with a range. */
