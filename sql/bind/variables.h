@@ -59,7 +59,8 @@ struct bind_variables {
     bool *used;                      /* by number; the binder sets them */
     bool *used_whole;                /* the same, without the uses of `fields` */
     struct variable_field *fields;   /* only for print_strict_params */
-    unsigned assigned_param;         /* that gets the value: see bind_as_change(); 0: none */
+    bool is_expression;      /* the text is no SQL statement, such as SELECT INTO or PERFORM */
+    unsigned assigned_param; /* that gets the value: see bind_as_change(); 0: none */
 };
 
 struct variable_field *variable_find_field(struct variable_field *list, unsigned no,

@@ -144,6 +144,12 @@ runs_routine(const struct plan_node *node)
                             runs_routine(node->right));
 }
 
+bool
+plan_runs_routine(const struct plan *plan)
+{
+    return runs_routine(plan->root);
+}
+
 enum join_side
 plan__waiting_side(const struct plan_node *join)
 {

@@ -234,6 +234,7 @@ static enum status
 evaluate_by_query(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
 {
     struct routine_query query;
+    sql->variables.is_expression = true;
     TRY(pl__open_static(f, sql, false, &query));
     enum status status = read_result(f, sql, &query, value_out);
     routine_query__close(&query);

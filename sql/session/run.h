@@ -72,7 +72,8 @@ MUST_CHECK enum status run_pace(struct run *run);
  * has the newest ones. */
 void run_enter(struct sql_session *session, struct run *run, struct sql_result *result);
 void run_leave(struct sql_session *session);
-void run__renew_present(struct sql_session *session, struct run *run); /* for run_enter() */
+/* For run_enter(), and for the loop of a routine. */
+void run__renew_present(struct sql_session *session, struct run *run);
 /* After the last row: gives the execution to the plan, which keeps it for the next run. */
 void run_keep_execution(struct run *run);
 /* Adds rows to run->spool. */

@@ -10,7 +10,7 @@
 /* What must stay the same for the site of an expression of PL/pgSQL. PostgreSQL plans the
  * expression anew, and so forgets its sites, if the function or the search path changes. */
 struct expression_basis {
-    uint64_t meaning_changes, definition_count;
+    uint64_t meaning_changes;
     uint32_t role;
 };
 
@@ -211,11 +211,9 @@ static enum status
 follow_expression(struct call_site *site, const struct sql_context *cx)
 {
     struct sql_session *session = cx->session;
-    const struct expression_basis now = {session->settings.meaning_changes,
-                                         session->routines.definition_count, sql_role(cx)};
-    bool is_stale = site->basis.meaning_changes != now.meaning_changes ||
-                    site->basis.definition_count != now.definition_count ||
-                    site->basis.role != now.role;
+    const struct expression_basis now = {session->settings.meaning_changes, sql_role(cx)};
+    bool is_stale =
+        site->basis.meaning_changes != now.meaning_changes || site->basis.role != now.role;
     const struct routine *running = session->routines.call->routine;
     if (site->holder != running) {
         is_stale |=

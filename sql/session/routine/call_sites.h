@@ -3,7 +3,8 @@
  * Promises: as in PostgreSQL, a function in SQL keeps its body and its plans from a site's
  *           first call until the query or the subtransaction of that call ends. So its names
  *           and policies keep their meaning, but privileges are always the newest. A simple
- *           expression of PL/pgSQL has its sites in the query that calls its function.
+ *           expression of PL/pgSQL has its sites in the query that calls its function, or
+ *           else in the call.
  * Does not: run a plan that no longer fits its tables (plan_fits()); it is made anew, and
  *           keeps only the meaning of its names (sql/bind/bound_names.h).
  * Owns:     references to routines and plans.

@@ -498,6 +498,7 @@ routine__visit(struct sql_context *caller, struct routine_call *call,
     const struct refilling own = {caller->refilled,
                                   call->outer != NULL ? call->outer->refilling : NULL};
     call->refilling = own.table.v != 0 ? &own : own.outer;
+    call->sites = call->sites != NULL ? call->sites : &call->own_sites;
     call->outer_cx = session->cx;
     call->key_statement = session->foreign_keys.running_text;
     session->foreign_keys.running_text = NULL;
@@ -534,6 +535,7 @@ routine__visit(struct sql_context *caller, struct routine_call *call,
     leave(&session->cx, &call->outer_cx);
     session->routines.call = call->outer;
     call->refilling = NULL;
+    call_sites_clear(&call->own_sites);
     session->foreign_keys.running_text = call->key_statement;
     if (session->settings.change_count != change_count) {
         routine__follow_search_path(session);

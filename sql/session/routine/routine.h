@@ -66,9 +66,10 @@ struct routine_call {
     struct row_taker *rows;            /* of a set-returning function */
     const struct refilling *refilling; /* the innermost; or NULL */
     struct routine_call *outer;
-    struct call_sites *sites; /* of the query that has made the call; or NULL */
-    struct call_site *site;   /* one of them; or NULL */
-    unsigned expression_no;   /* routine_text_no of the one that has borrowed `sites` last */
+    struct call_sites *sites;    /* of the query that has made the call, or else `own_sites` */
+    struct call_sites own_sites; /* they end with the call, and with a transaction */
+    struct call_site *site;      /* one of them; or NULL */
+    unsigned expression_no;      /* routine_text_no of the one that has borrowed `sites` last */
     bool is_behind;       /* it uses the definitions of an open query's snapshot: former.h */
     bool has_given;       /* a row to `rows` */
     bool may_commit;      /* routine__may_commit() */

@@ -1,6 +1,6 @@
 /* routine_query.c: one SQL statement of a routine; see routine.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/inline_calls.h"
+#include "sql/bind/variables.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/exec/spool.h"
@@ -116,8 +116,9 @@ static bool
 is_simple_expression(const struct routine_query *query)
 {
     const struct query *bound = query->run.unit->query;
-    return query->call->routine->program != NULL && bound->kind == QUERY_SELECT &&
-           query_is_one_expression(bound) && query->run.compiled->params.variables != NULL;
+    const struct bind_variables *variables = query->run.compiled->params.variables;
+    return variables != NULL && variables->is_expression && bound->kind == QUERY_SELECT &&
+           query_is_simple(bound);
 }
 
 static enum status
@@ -130,7 +131,7 @@ open_query(struct routine_query *query, struct sql_result *result)
     TRY(check_plan(query, &result->diag));
     session->routines.effect_count += !run->compiled->unit->query->reads_only;
     TRY(run_open(session, run, result));
-    if (query->call->sites != NULL && is_simple_expression(query)) {
+    if (is_simple_expression(query)) {
         run->cx.sites = query->call->sites;
         query->call->expression_no = run->prepared->routine_text_no;
     }
@@ -145,6 +146,9 @@ next_of_query(struct routine_query *query, struct batch **batch_out)
 {
     struct sql_session *session = query->call->session;
     struct run *run = &query->run;
+    if (query->portal_name != NULL && is_volatile(query->call)) { /* a loop is a cursor */
+        run__renew_present(session, run);
+    }
     saved_context__look_back(session, run->unit->catalog);
     txn_look_through(session->transaction.txn, run->snapshot);
     run->cx.diag = session->cx.diag;
@@ -493,7 +497,8 @@ routine_query__begin_loop(struct routine_query *query, bool *is_paced_out)
     }
     run->cx.diag = session->cx.diag;
     TRY(run_pace(run));
-    *is_paced_out = run->is_paced || !run->unit->query->reads_only;
+    *is_paced_out =
+        run->is_paced || !run->unit->query->reads_only || plan_runs_routine(run->unit->plan);
     return STATUS_OK;
 }
 

@@ -1,5 +1,6 @@
 /* saved_context.c: see saved_context.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/saved_context.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
 
 void
@@ -63,6 +64,9 @@ saved_context__renew_all(struct sql_session *session)
         one->command = txn_command_id(session->transaction.txn);
         one->looks_at_newest = one->looks_back = false;
         one->keys_size = 0;
+    }
+    for (struct routine_call *call = session->routines.call; call != NULL; call = call->outer) {
+        call_sites_clear(&call->own_sites);
     }
 }
 
