@@ -113,6 +113,21 @@ no_such_field(struct binder *b, const struct ast_expr *ast, struct expr *row)
     return bind__fail_at(b, bind__leftmost(ast->position, 1, &row), STATUS_INVALID);
 }
 
+/* A variable may have got its fields before ALTER TYPE. */
+static enum status
+renew_fields(struct binder *b, struct described_row *row_io)
+{
+    struct type_field *fields = arena_array(b->arena, struct type_field, row_io->count + 1);
+    for (unsigned i = 0; i < row_io->count; i++) {
+        const struct type *now = row_io->fields[i].type;
+        fields[i] = row_io->fields[i];
+        TRY(type_can_be_altered(now) ? bind_renew_type(b->cx, &now) : STATUS_OK);
+        fields[i].type = type_has_retyped_field(fields[i].type, now) ? fields[i].type : now;
+    }
+    row_io->fields = fields;
+    return STATUS_OK;
+}
+
 static enum status
 describe(struct binder *b, struct scope *scope, const struct ast_expr *ast,
          struct described_row *out)
@@ -126,7 +141,7 @@ describe(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     const struct row_shape *shape = bind__shape_of_variable(b, row);
     if (shape != NULL) {
         *out = (struct described_row){row, shape->count, shape->fields, false};
-        return STATUS_OK;
+        return renew_fields(b, out);
     }
     const struct expr *maker =
         row->type == TYPE_RECORD ? maker_of(scope, row, &out->via_scalar) : NULL;

@@ -324,6 +324,10 @@ relation_refuse_composite(const struct table_def *table, struct diag *diag)
 /* Types, built-in ones and those of users. NULL: there is none. */
 MUST_CHECK enum status catalog_type_by_oid(struct sql_context *cx, uint32_t oid,
                                            const struct type **type_out);
+/* Gives a user's type the fields and labels of cx->present, or else of cx->catalog. It stays as
+ * it is if it was dropped, or if its values would be misread. */
+MUST_CHECK enum status catalog_renew_type(const struct sql_context *cx,
+                                          const struct type **type_io);
 MUST_CHECK enum status catalog_find_type(struct sql_context *cx, const char *schema,
                                          const char *name, const struct type **type_out);
 /* A domain as a table whose only column, "value", is of its base type: the default, NOT NULL

@@ -815,6 +815,7 @@ catalog_func_hooks(void)
         .hold_type = references_hold_type,
         .type_by_name = type_of_name,
         .type_by_oid = catalog_type_by_oid,
+        .renew_type = catalog_renew_type,
         .type_prefix = type_prefix,
         .schema_name = schema_name,
         .schema_by_name = schema_by_name,

@@ -329,6 +329,7 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
     const bool is_held = portal_note_use(session, portal);
     struct crash_context scope;
     enum status status = STATUS_OK;
+    cursor->is_entered = reads;
     if (reads) {
         crash_scope_of_cursor(session, run, &scope);
         enter(session, portal, result);

@@ -33,6 +33,7 @@ struct cursor {
     bool has_scroll; /* SCROLL was said */
     bool with_hold, is_binary;
     bool is_held;      /* its transaction has committed */
+    bool is_entered;   /* the running fetch has the snapshot of its query: run_enter() */
     bool is_behind;    /* the last row; `position` is that row's */
     uint64_t position; /* 0: before the first row */
     struct cursor_rows rows;

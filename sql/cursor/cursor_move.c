@@ -5,6 +5,7 @@
  * FETCH FORWARD 2 of three rows leaves it on row 2, FETCH FORWARD 5 behind the last one.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/cursor/cursor_internal.h"
+#include "sql/session/session.h"
 
 static struct diag *
 diag_of(const struct cursor *cursor)
@@ -25,6 +26,19 @@ cursor__go_to(struct cursor *cursor, uint64_t place)
     cursor->is_behind = (place & 1) != 0;
 }
 
+/* A cursor that has read all its rows is fetched with the session's snapshot. */
+static enum status
+renew_types(const struct cursor *cursor, struct batch *part)
+{
+    const struct run *run = cursor->rows.run;
+    if (cursor->is_entered) {
+        return run->cx.present != NULL ? run_renew_types(&run->cx, part) : STATUS_OK;
+    }
+    struct sql_context cx = *session_context(run->cx.session);
+    cx.diag = run->cx.diag;
+    return cx.txn != NULL && cx.catalog != NULL ? run_renew_types(&cx, part) : STATUS_OK;
+}
+
 /* Without the hidden columns at their end. */
 static enum status
 send(struct cursor *cursor, const struct batch *batch, unsigned row, unsigned count,
@@ -35,7 +49,10 @@ send(struct cursor *cursor, const struct batch *batch, unsigned row, unsigned co
     arena_init(&arena);
     struct batch *part = run_cut_batch(&arena, batch, row, count);
     part->column_count = cursor->column_count;
-    enum status status = run_sink_status(&run->cx, sink->rows(sink, part, run->cx.diag));
+    enum status status = renew_types(cursor, part);
+    if (status == STATUS_OK) {
+        status = run_sink_status(&run->cx, sink->rows(sink, part, run->cx.diag));
+    }
     arena_deinit(&arena);
     return status;
 }

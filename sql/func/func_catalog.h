@@ -81,6 +81,7 @@ struct func_catalog_hooks {
                                 const struct type **type_out);
     enum status (*type_by_oid)(struct sql_context *cx, uint32_t oid,
                                const struct type **type_out);
+    enum status (*renew_type)(const struct sql_context *cx, const struct type **type_io);
     /* Appends the schema and a point where the type's name alone does not find it. */
     enum status (*type_prefix)(struct sql_context *cx, const struct type *type,
                                struct buf *out);

@@ -41,6 +41,14 @@ hooks_of(struct sql_context *cx)
 }
 
 enum status
+type_as_present(struct sql_context *cx, const struct type **type_io)
+{
+    return cx != NULL && cx->present != NULL && type_can_be_altered(*type_io)
+               ? hooks_of(cx)->renew_type(cx, type_io)
+               : STATUS_OK;
+}
+
+enum status
 type_show(struct sql_context *cx, const struct type *type, int32_t typmod, struct buf *out)
 {
     const struct func_catalog_hooks *hooks = hooks_of(cx);
@@ -182,6 +190,7 @@ enum status
 value_show(struct sql_context *cx, const struct type *type, const struct value *value,
            struct buf *out)
 {
+    TRY(type_as_present(cx, &type));
     TRY(show_by_type(cx, type, value, out));
     return cx == NULL ? STATUS_OK : waiter_report_work(cx->diag);
 }
@@ -302,6 +311,7 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
            struct value *value_out, struct diag *diag)
 {
     const struct type *type = source->type;
+    TRY(type_as_present(cx, &type));
     if (has_named_elements(type)) {
         *value_out = (struct value){0};
         return array_read_with(type, source->text, read_element, cx, arena, &value_out->bytes,

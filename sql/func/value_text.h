@@ -12,6 +12,8 @@
 
 /* Are the texts of this type names that the catalog knows? */
 bool type_is_named(const struct type *type);
+/* As in PostgreSQL, an open query reads and shows values with the newest fields and labels. */
+MUST_CHECK enum status type_as_present(struct sql_context *cx, const struct type **type_io);
 /* Appends the text form; the value is not NULL. `cx` NULL is fine. */
 MUST_CHECK enum status value_show(struct sql_context *cx, const struct type *type,
                                   const struct value *value, struct buf *out);

@@ -284,29 +284,45 @@ pace_pairs(struct pacing *pacing, struct plan_node *join)
     }
 }
 
+/* Does it use the fields or labels of a type, which ALTER TYPE may change? */
 static bool
-reads_statement_time(struct px *const *exprs, unsigned count)
+reads_type(const struct px *px)
+{
+    bool reads = false;
+    if (px->kind == EXPR_CAST
+            ? px->cast.method == CAST_TEXT
+            : px->kind == EXPR_FUNC && px->func->volatility != VOLATILITY_IMMUTABLE) {
+        reads = type_can_be_altered(px->type);
+        for (unsigned i = 0; i < px->arg_count; i++) {
+            reads |= type_can_be_altered(px->args[i]->type);
+        }
+    }
+    return reads;
+}
+
+static bool
+depends_on_fetch(struct px *const *exprs, unsigned count)
 {
     bool found = false;
     for (unsigned i = 0; !found && i < count; i++) {
         const struct px *px = exprs[i];
         found = px != NULL &&
                 ((px->kind == EXPR_FUNC && px->func->oid == STATEMENT_TIMESTAMP_OID) ||
-                 reads_statement_time(px->args, px->arg_count));
+                 reads_type(px) || depends_on_fetch(px->args, px->arg_count));
     }
     return found;
 }
 
-/* Each fetch from a cursor or portal has a statement_timestamp() of its own. Rows that were
- * sorted have the first one's. */
+/* Each fetch from a cursor or portal has a statement_timestamp() of its own, and the newest
+ * types. Rows that were sorted have the first one's. */
 static bool
-shows_time_of_fetch(const struct pacing *pacing, const struct plan_node *node)
+shows_state_of_fetch(const struct pacing *pacing, const struct plan_node *node)
 {
     const struct query *query = pacing->pl->query;
     bool is_fetched = pacing->copies || (query != NULL && query->is_cursor);
     return is_fetched && node->kind == PLAN_PROJECT && node->left != NULL &&
            node->left->kind != PLAN_SORT &&
-           reads_statement_time(node->project.targets, node->column_count);
+           depends_on_fetch(node->project.targets, node->column_count);
 }
 
 static void
@@ -326,7 +342,7 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
         node->values.is_paced = true;
         pacing->has_changed |= computes_volatile(node);
     } else if (computes_volatile(node) || computes_routine(node) ||
-               shows_time_of_fetch(pacing, node)) {
+               shows_state_of_fetch(pacing, node)) {
         node->left = one_by_one(pacing, node->left);
         if (is_join) {
             pace_pairs(pacing, node);

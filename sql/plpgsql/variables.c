@@ -159,8 +159,13 @@ pl__cast(struct pl_frame *f, struct typed_value *value_io, const struct type_fie
     struct sql_context cx = *f->cx;
     struct expr *cast;
     cx.arena = &f->scratch;
-    pl__end_stretch(f); /* the check of a domain may call any function */
-    TRY(bind_variable_cast(&cx, value_io->type, &value_io->value, to, &cast));
+    pl__end_stretch(f);          /* the check of a domain may call any function */
+    struct type_field now = *to; /* a text is read by the newest labels */
+    TRY(type_can_be_altered(to->type) && !type_is_row(type_without_domain(value_io->type))
+            ? pl__renew_type(f, &now.type)
+            : STATUS_OK);
+    now.type = type_has_retyped_field(to->type, now.type) ? to->type : now.type;
+    TRY(bind_variable_cast(&cx, value_io->type, &value_io->value, &now, &cast));
     value_io->type = to->type;
     return expr_evaluate(&cx, cast, &value_io->value);
 }

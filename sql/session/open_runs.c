@@ -31,6 +31,16 @@ run__renew_present(struct sql_session *session, struct run *run)
     }
 }
 
+enum status
+run_renew_types(const struct sql_context *cx, struct batch *batch)
+{
+    for (unsigned i = 0; i < batch->column_count; i++) {
+        const struct type **type = &batch->columns[i].type;
+        TRY(type_can_be_altered(*type) ? catalog_renew_type(cx, type) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
 static bool
 release(struct sql_session *session, struct object_id object,
         bool (*uses)(const struct plan *plan, struct object_id object))

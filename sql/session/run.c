@@ -375,8 +375,10 @@ run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink)
     unsigned count = limit == 0 || limit >= left ? left : (unsigned)limit;
     const struct batch *part = run->batch;
     struct arena_mark mark = arena_mark(run->cx.arena);
-    if (count != run->batch->row_count) {
-        part = run_cut_batch(run->cx.arena, run->batch, run->first_row, count);
+    if (count != run->batch->row_count || run->cx.present != NULL) {
+        struct batch *cut = run_cut_batch(run->cx.arena, run->batch, run->first_row, count);
+        TRY(run->cx.present != NULL ? run_renew_types(&run->cx, cut) : STATUS_OK);
+        part = cut;
     }
     enum status status = sink->rows(sink, part, run->cx.diag);
     if (part != run->batch) {
@@ -459,9 +461,13 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
     run->row_count = 0; /* the tag counts the rows of this call, as PostgreSQL's does */
     for (;;) {
         if (run->batch == NULL) {
+            const uint64_t definition_count = session->routines.definition_count;
             run->first_row = 0;
             TRY(execution_next(run->execution, &run->batch));
             TRY(look_at_keys(session, run, result));
+            if (session->routines.definition_count != definition_count) {
+                run__renew_present(session, run); /* for the types of these rows */
+            }
             if (has_result && !run->sent_columns) {
                 run->sent_columns = true;
                 sink->columns(sink, run->unit->columns,

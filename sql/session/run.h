@@ -74,6 +74,8 @@ void run_enter(struct sql_session *session, struct run *run, struct sql_result *
 void run_leave(struct sql_session *session);
 /* For run_enter(), and for the loop of a routine. */
 void run__renew_present(struct sql_session *session, struct run *run);
+/* catalog_renew_type() for the columns of a result of run_cut_batch(). */
+MUST_CHECK enum status run_renew_types(const struct sql_context *cx, struct batch *batch);
 /* After the last row: gives the execution to the plan, which keeps it for the next run. */
 void run_keep_execution(struct run *run);
 /* Adds rows to run->spool. */

@@ -293,6 +293,8 @@ type_is_row(const struct type *type)
 bool type_contains(const struct type *type, uint32_t oid);
 /* Has ALTER given a field inside `type` another type in `now`, which has the same oid? */
 bool type_has_retyped_field(const struct type *type, const struct type *now);
+/* Is it an enum or a composite type, or made of one? */
+bool type_can_be_altered(const struct type *type);
 /* Is it a domain, or built from one? */
 bool type_contains_domain(const struct type *type);
 /* The range of an integer type. */

@@ -70,3 +70,12 @@ type_has_retyped_field(const struct type *type, const struct type *now)
     }
     return false;
 }
+
+bool
+type_can_be_altered(const struct type *type)
+{
+    while (type->base != NULL || type->element_type != NULL) {
+        type = type->base != NULL ? type->base : type->element_type;
+    }
+    return type->labels != NULL || type_is_composite(type);
+}

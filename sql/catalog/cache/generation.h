@@ -28,6 +28,11 @@ enum presence { PRESENCE_UNKNOWN, PRESENCE_NONE, PRESENCE_SOME };
 /* One generation of definitions. */
 #define CATALOG_FOUND_TABLES 31U
 #define CATALOG_FACT_BUCKETS 64U
+#define CATALOG_RENEWED_TYPES 13U
+
+struct renewed_type {
+    const struct type *old, *now;
+};
 
 struct catalog {
     struct catalogs *catalogs;
@@ -57,7 +62,8 @@ struct catalog {
     struct mutex mu;                        /* rank CATALOG; below it: the buckets */
     struct cached_table **by_name, **by_id; /* one allocation; it grows with table_count */
     size_t bucket_count, table_count;
-    struct known_fact *facts[CATALOG_FACT_BUCKETS]; /* facts.c */
+    struct known_fact *facts[CATALOG_FACT_BUCKETS];     /* facts.c */
+    struct renewed_type renewed[CATALOG_RENEWED_TYPES]; /* if is_present: known_types.c */
 };
 
 /* All of an engine. */

@@ -2,9 +2,9 @@
  *
  * Types are compared as pointers, also by statements that were planned under different
  * generations of definitions. So an engine has one object for each form that a type has had,
- * made when it is first met and kept until the engine ends. Only the labels of an enum change
- * in place, behind an atomic pointer; older sets of labels are kept for those who still read
- * them.
+ * made when it is first met and kept until the engine ends. Only added labels change an enum in
+ * place, behind an atomic pointer; older sets of labels are kept for those who still read them.
+ * A renamed label gives another form, because others must not see it before its commit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 
@@ -104,6 +104,21 @@ same_labels(const struct enum_labels *a, const struct enum_labels *b)
     return same;
 }
 
+/* Does no value have another label in `b`? Both are in the order of their values. */
+static bool
+labels_agree(const struct enum_labels *a, const struct enum_labels *b)
+{
+    bool agree = true;
+    for (unsigned i = 0, k = 0; agree && a != NULL && b != NULL && i < a->count; i++) {
+        while (k < b->count && b->items[k].value < a->items[i].value) {
+            k++;
+        }
+        agree = k == b->count || b->items[k].value != a->items[i].value ||
+                strcmp(b->items[k].name, a->items[i].name) == 0;
+    }
+    return agree;
+}
+
 /* Under catalogs->mu. */
 static void
 set_labels(struct arena *arena, struct known_type *known, const struct enum_labels *labels)
@@ -151,7 +166,8 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
     struct catalogs *catalogs = catalog->catalogs;
     mutex_lock(&catalogs->mu);
     struct known_type **first = &catalogs->types[of->oid % CATALOG_BUCKETS], **at = first;
-    while (*at != NULL && !is_as_described(&(*at)->type, of)) {
+    while (*at != NULL && !(is_as_described(&(*at)->type, of) &&
+                            labels_agree(atomic_load(&(*at)->labels), labels))) {
         at = &(*at)->next;
     }
     struct known_type *known = *at != NULL ? *at : make_known(&catalogs->type_arena, of);
@@ -165,9 +181,59 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
         known->next = *first; /* catalog_known_type() finds the form that was met last */
         *first = known;
     }
+    if (before != NULL && catalog_present_of(cx) != NULL) { /* its labels are outdated */
+        labels = NULL;
+    }
     if (labels != NULL && !same_labels(before, labels)) {
         set_labels(&catalogs->type_arena, known, labels);
     }
     mutex_unlock(&catalogs->mu);
     return &known->type;
+}
+
+/* ---- under an open query ---- */
+
+/* PostgreSQL learns of another session's change only at some later lock, so a query keeps its
+ * form. But its functions may give it a label that only the newest form has. */
+static bool
+is_due(const struct catalog *newest, const struct type *old, const struct type *now)
+{
+    old = type_named(type_without_domain(old));
+    now = type_named(type_without_domain(now));
+    return !newest->is_present || newest->has_own_present ||
+           (old->labels != NULL && now->labels != NULL &&
+            type_labels(old)->count != type_labels(now)->count);
+}
+
+enum status
+catalog_renew_type(const struct sql_context *cx, const struct type **type_io)
+{
+    const struct type *old = *type_io, *now = NULL;
+    struct sql_context newest = *cx;
+    newest.catalog = cx->present != NULL ? cx->present : cx->catalog;
+    newest.present = NULL;
+    struct renewed_type unkept = {0};
+    struct renewed_type *kept = newest.catalog->is_present
+                                    ? &newest.catalog->renewed[old->oid % CATALOG_RENEWED_TYPES]
+                                    : &unkept;
+    if (kept->old != old) {
+        struct arena arena;
+        struct diag diag = {0};
+        arena_init(&arena);
+        newest.arena = &arena;
+        newest.diag = &diag;
+        const enum status status = catalog_type_by_oid(&newest, old->oid, &now);
+        arena_deinit(&arena);
+        if (status != STATUS_OK &&
+            status != STATUS_CONFLICT) { /* that is about its table's rows */
+            *cx->diag = diag;
+            return status;
+        }
+        const bool fits = status == STATUS_OK && now != NULL && now->ops == old->ops &&
+                          now->physical == old->physical && !type_has_retyped_field(old, now);
+        *kept =
+            (struct renewed_type){old, fits && is_due(newest.catalog, old, now) ? now : old};
+    }
+    *type_io = kept->now;
+    return STATUS_OK;
 }

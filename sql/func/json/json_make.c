@@ -137,6 +137,7 @@ func__json_append(struct func_call *call, const struct type *type, const struct 
         return append_array(call, type, &array, 0, "", out);
     }
     if (type_is_row(type)) {
+        TRY(type_as_present(call->cx, &type));
         return append_record(call, record_open(type, value->bytes), "", out);
     }
     struct buf text = BUF_EMPTY;
@@ -171,8 +172,10 @@ DEFINE_ROWS_OF(array_to_json_pretty, 2)
 DEFINE_ROWS_OF(row_to_json_pretty, 2)
 {
     struct buf text = BUF_EMPTY;
+    const struct type *type = types[0];
+    TRY(type_as_present(call->cx, &type));
     enum status status =
-        append_record(call, record_open(types[0], v[0].bytes), v[1].b != 0 ? "\n " : "", &text);
+        append_record(call, record_open(type, v[0].bytes), v[1].b != 0 ? "\n " : "", &text);
     return func__take_text(call, status, &text, out);
 }
 
@@ -244,6 +247,7 @@ func__json_node(struct func_call *call, const struct type *type, const struct va
         return array_node(call, &array, 0, out);
     }
     if (type_is_row(type)) {
+        TRY(type_as_present(call->cx, &type));
         return record_node(call, record_open(type, value->bytes), out);
     }
     struct buf text = BUF_EMPTY;

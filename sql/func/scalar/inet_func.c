@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
+#include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "sql/types/inet.h"
 
@@ -207,6 +208,7 @@ DEFINE_ROWS(inet_merge, 2)
 static enum status
 give_label(struct func_call *call, const struct type *type, bool first, struct value *out)
 {
+    TRY(type_as_present(call->cx, &type));
     const struct enum_labels *labels = type_labels(type);
     if (labels->count == 0) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -228,7 +230,9 @@ DEFINE_ROWS_OF(enum_last, 1)
 /* One argument: all; two: from the first to the second, NULL: without a bound. */
 DEFINE_ROWS_OF(enum_range, call->arg_count)
 {
-    const struct enum_labels *labels = type_labels(types[0]);
+    const struct type *type = types[0];
+    TRY(type_as_present(call->cx, &type));
+    const struct enum_labels *labels = type_labels(type);
     struct array_builder builder;
     array_begin(&builder, types[0]);
     for (unsigned i = 0; i < labels->count; i++) {

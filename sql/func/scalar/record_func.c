@@ -53,7 +53,9 @@ DEFINE_ROWS_OF(record_field, 3)
     while (left >= 0 && record_next(&record, &field)) {
         left--;
     }
-    if (left >= 0 || field.type != call->result_type) { /* the sides of a UNION may differ */
+    const struct type *wanted = call->result_type; /* the sides of a UNION may differ */
+    if (left >= 0 || (field.type != wanted && (field.type->oid != wanted->oid ||
+                                               type_has_retyped_field(field.type, wanted)))) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "attribute %lld has wrong type", (long long)v[1].i32 + 1);
     }
