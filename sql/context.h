@@ -108,7 +108,7 @@ struct sql_context {
     uint32_t database_id;              /* whose definitions it reads and writes */
     bool knows_ascii_only;             /* the LC_CTYPE of that database is "C" */
     bool shows_for_parser;             /* see sql_context_of_reread_text() */
-    bool omits_idle_casts;             /* see sql_context_of_compared_text() */
+    bool shows_as_0_6_0;               /* see sql_context_of_compared_text() */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */
@@ -195,13 +195,12 @@ sql_context_of_reread_text(const struct sql_context *cx)
     return exact;
 }
 
-/* The same without casts that change no value: price::numeric, and those between a domain and
- * its base type. Release 0.6.0 stored them otherwise, so definitions are compared by such
- * texts. */
+/* The same as release 0.6.0 would have stored it: without a cast such as price::numeric, and
+ * with base types in polymorphic calls. Definitions are compared by such texts. */
 static inline struct sql_context
 sql_context_of_compared_text(const struct sql_context *cx)
 {
     struct sql_context plain = sql_context_of_reread_text(cx);
-    plain.omits_idle_casts = true;
+    plain.shows_as_0_6_0 = true;
     return plain;
 }

@@ -321,12 +321,12 @@ expr_same_values(const struct expr *a, const struct expr *b)
 
 /* expr_replace_fn */
 static struct expr *
-drop_domain(void *arena, const struct expr *expr, unsigned depth)
+drop_round_trip(void *arena, const struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
     const struct expr *below = below_domains(expr);
-    if (below != expr) {
-        return expr_without_domains(arena, below);
+    if (below != expr && below->type == expr->type) {
+        return expr_without_round_trips(arena, below);
     }
     if (ignores_domains(expr)) {
         return NULL;
@@ -338,7 +338,7 @@ drop_domain(void *arena, const struct expr *expr, unsigned depth)
 }
 
 struct expr *
-expr_without_domains(struct arena *arena, const struct expr *expr)
+expr_without_round_trips(struct arena *arena, const struct expr *expr)
 {
-    return expr_copy(&(struct tree_copy){arena, drop_domain, arena}, expr, 0);
+    return expr_copy(&(struct tree_copy){arena, drop_round_trip, arena}, expr, 0);
 }

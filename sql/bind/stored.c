@@ -72,16 +72,20 @@ stored_make(struct sql_context *cx, struct expr *expr, const struct table_def *t
                              "this expression in a definition is not supported");
 }
 
+enum stored_use { STORED_TO_RUN, STORED_TO_SHOW, STORED_AS_0_6_0 };
+
 static enum status
 bind_list(struct sql_context *cx, const char *text, const struct table_def *table,
-          bool keeps_bare_casts, struct expr ***exprs_out, unsigned *count_out)
+          enum stored_use use, struct expr ***exprs_out, unsigned *count_out)
 {
     struct sql_context stored = sql_context_of_stored_text(cx);
     struct binder b = {.cx = &stored,
                        .arena = cx->arena,
                        .no_positions = true,
                        .stored_over = table,
-                       .keeps_bare_casts = keeps_bare_casts};
+                       .reading =
+                           use == STORED_AS_0_6_0 ? READING_AS_0_6_0 : READING_NOT_CHOSEN,
+                       .keeps_bare_casts = use == STORED_TO_SHOW};
     struct scope scope = {.clause = table == NULL ? CLAUSE_DEFAULT : CLAUSE_CHECK};
     struct ast_expr **asts = NULL;
     TRY(parse_expressions(text, cx->arena, &asts, count_out, cx->diag));
@@ -96,16 +100,23 @@ enum status
 stored_bind_list(struct sql_context *cx, const char *text, const struct table_def *table,
                  struct expr ***exprs_out, unsigned *count_out)
 {
-    return bind_list(cx, text, table, false, exprs_out, count_out);
+    return bind_list(cx, text, table, STORED_TO_RUN, exprs_out, count_out);
 }
 
 enum status
 stored_bind_shown(struct sql_context *cx, const char *text, const struct table_def *table,
                   struct expr ***exprs_out, unsigned *count_out)
 {
-    TRY(bind_list(cx, text, table, !cx->omits_idle_casts, exprs_out, count_out));
-    for (unsigned i = 0; cx->omits_idle_casts && i < *count_out; i++) {
-        (*exprs_out)[i] = expr_without_domains(cx->arena, (*exprs_out)[i]);
+    if (!cx->shows_as_0_6_0) {
+        return bind_list(cx, text, table, STORED_TO_SHOW, exprs_out, count_out);
+    }
+    struct sql_context quiet = *cx;
+    quiet.diag = &(struct diag){0};
+    if (bind_list(&quiet, text, table, STORED_AS_0_6_0, exprs_out, count_out) != STATUS_OK) {
+        TRY(stored_bind_list(cx, text, table, exprs_out, count_out)); /* it needs its domains */
+    }
+    for (unsigned i = 0; i < *count_out; i++) {
+        (*exprs_out)[i] = expr_without_round_trips(cx->arena, (*exprs_out)[i]);
     }
     return STATUS_OK;
 }

@@ -547,8 +547,9 @@ bool expr_equal(const struct expr *a, const struct expr *b);
 /* The same, apart from domains: array_append(a, 'x') has the same values whether it gives the
  * domain of `a` or the base type, as it does in the definitions of release 0.6.0. */
 bool expr_same_values(const struct expr *a, const struct expr *b);
-/* A copy without the casts that expr_same_values() looks through. It can only be shown. */
-struct expr *expr_without_domains(struct arena *arena, const struct expr *expr);
+/* A copy without casts to a domain and back, and with no length in constants. It is only for
+ * being shown. */
+struct expr *expr_without_round_trips(struct arena *arena, const struct expr *expr);
 /* Does it only check that a constant is a value of a domain? */
 bool expr_checks_constant(const struct expr *expr);
 /* Does it only take the length or precision from its operand's type, as price::numeric does?

@@ -487,8 +487,8 @@ is_valid_index(const struct sql_context *cx, const struct table_def *table,
            bind_index_condition(&quiet, ast->where, table, &key) == STATUS_OK;
 }
 
-/* An index with expressions or collations: from its own text, as a default is. It may lose its
- * bare casts as a CHECK does: see read_check(). */
+/* An index with expressions or collations: from its own text, as a default is. It may get the
+ * text of release 0.6.0, as a CHECK does: see read_check(). */
 static enum status
 restore_computed(struct type_change *change, const struct index_def *old, struct sql_sink *sink)
 {
@@ -600,7 +600,7 @@ is_valid_check(const struct sql_context *cx, const struct table_def *table, cons
 }
 
 /* Release 0.6.0 left a cast to the column's old type out, and so accepted a new type that has
- * no such cast. The CHECK then loses its bare casts. */
+ * no such cast. The CHECK then gets the text of that release. */
 static enum status
 read_check(struct type_change *change, unsigned no, struct ast_expr **ast_out)
 {

@@ -279,6 +279,10 @@ polymorphic_call__stored_with_base_type__is_found(void **state)
          "[QUERY PLAN]\nIndex Scan using i on t\nEXPLAIN\n"},
         {"CREATE INDEX ON t (array_append(a, 'x'::d))",
          "ERROR 0A000: this expression in an index is not supported\n"}, /* before finalize */
+        {"ALTER TABLE p ALTER a TYPE int[] USING NULL", "ALTER TABLE\n"},
+        {"CREATE TABLE u (a d[] CHECK (cardinality(array_append(a, '1')) > 0)); "
+         "ALTER TABLE u ALTER a TYPE int[] USING NULL",
+         "CREATE TABLE\nALTER TABLE\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
