@@ -358,6 +358,9 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     list_push_back(&lock->queue, &owner->queue_link);
     list_push_back(&locks->waiting, &owner->waiting_link);
     while (status == STATUS_OK) {
+        if (!locks->is_frozen) {
+            advisory__drop_own_reservation(locks, owner, lock);
+        }
         if (!locks->is_frozen && advisory__owes_forfeits(locks, lock)) {
             status = advisory__log_forfeits(cx);
             status = status == STATUS_OK ? check_role(cx) : status;

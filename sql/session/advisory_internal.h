@@ -36,6 +36,11 @@ struct advisory_hold *advisory__find_or_add_hold(struct advisory_lock *lock,
 void advisory__delete_holds(struct advisory_locks *locks, struct list *holds,
                             uint64_t savepoint);
 void advisory__drop_reserved(struct advisory_locks *locks);
+/* A session that asks for a lock has claimed those that it holds. What is still reserved for it
+ * it has given up behind the freeze, as by DISCARD ALL. The owner queues for the lock. */
+void advisory__drop_own_reservation(struct advisory_locks *locks,
+                                    const struct advisory_owner *owner,
+                                    struct advisory_lock *lock);
 
 /* ---- advisory_retake.c ---- */
 void advisory__begin_term(struct advisory_locks *locks, uint64_t term_before, int64_t now_ns);

@@ -67,6 +67,27 @@ advisory__drop_reserved(struct advisory_locks *locks)
     }
 }
 
+static bool
+is_reserved_for(const struct advisory_owner *holder, const struct advisory_owner *owner)
+{
+    return holder->waiter == NULL && holder->node_id == owner->node_id &&
+           holder->session_no == owner->session_no;
+}
+
+void
+advisory__drop_own_reservation(struct advisory_locks *locks, const struct advisory_owner *owner,
+                               struct advisory_lock *lock)
+{
+    LIST_EACH(it, &lock->holds)
+    {
+        struct advisory_owner *holder = LIST_ITEM(it, struct advisory_hold, lock_link)->owner;
+        if (is_reserved_for(holder, owner)) {
+            drop_reservation(locks, CONTAINER_OF(holder, struct reservation, owner));
+            return;
+        }
+    }
+}
+
 static void
 reserve_next(struct advisory_locks *locks, struct reader *in)
 {
@@ -315,8 +336,7 @@ sql_locks_note_relayed(struct sql_session *session, uint64_t term)
     atomic_store_explicit(&session->advisory.relayed_term, term, memory_order_relaxed);
 }
 
-/* A unit at the present primary may be waiting for the very lock that is reserved for its
- * session, if that has sent DISCARD ALL after the freeze. Such a reservation must go. */
+/* A unit at the present primary has claimed its session's locks, so it keeps no reservation. */
 void
 sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out)
 {
@@ -409,8 +429,7 @@ static bool
 take_reserved(struct advisory_locks *locks, struct advisory_owner *owner,
               struct reservation *reservation)
 {
-    if (reservation->owner.node_id != owner->node_id ||
-        reservation->owner.session_no != owner->session_no) {
+    if (!is_reserved_for(&reservation->owner, owner)) {
         return false;
     }
     LIST_EACH(it, &reservation->owner.of_session)
