@@ -189,9 +189,12 @@ session_refresh_latest(struct sql_session *session, struct diag *diag)
             return STATUS_OK;
         }
     }
-    session->transaction.snapshot_unconfirmed =
-        session->read_gate != READ_GATE_OPEN && !session->read_awaited;
-    session->transaction.snapshot_term = store_writer_term(session->cx.store);
+    /* The snapshots of a routine are no older than that of its statement, which is judged. */
+    if (session->routines.call == NULL || !session->transaction.snapshot_taken) {
+        session->transaction.snapshot_unconfirmed =
+            session->read_gate != READ_GATE_OPEN && !session->read_awaited;
+        session->transaction.snapshot_term = store_writer_term(session->cx.store);
+    }
     unsigned attempts_left = SNAPSHOT_ATTEMPTS; /* the visible CSN follows at once */
     do {
         txn_take_snapshot(session->transaction.txn);

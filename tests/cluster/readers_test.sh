@@ -137,9 +137,12 @@ must "$P" "UPDATE gate SET is_open = false"
 open_session 1 "$own"
 open_session 2 "${others% *}"
 for n in 1 2; do send $n "CALL reports(false, NULL)"; done
-wait_for 60 sleepers_are 2
+pids=()
+mode=extended long_read "$own" BEGIN "TABLE gate" "SELECT await_gate(false)" COMMIT # A replay would differ.
+wait_for 60 sleepers_are 3
 switch_at_once
 must "$P" "UPDATE gate SET is_open = true"
+all_read
 for n in 1 2; do
     answer $n
     equal "the call of session $n" "was_moved; t; (1 row)" "$GOT"
