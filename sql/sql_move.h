@@ -54,6 +54,9 @@ void sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t no
                          struct slice stamps);
 
 uint64_t sql_lock_stamp(const struct sql_session *session); /* 0: it has no such locks */
+/* At ReadyForQuery. Until then a unit that has changed the session's locks is no reader,
+ * because it could not run anew. */
+void sql_locks_end_unit(struct sql_session *session);
 /* It has a stamp, but the locks are on another node, or are reserved here. */
 bool sql_locks_are_away(const struct sql_session *session);
 /* The client's session on the primary has this stamp. */

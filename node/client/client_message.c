@@ -36,6 +36,7 @@ ready_for_query(struct client *client, bool failed)
     client->at_unit_end = true;
     client->has_committed_part = client->has_bound = false;
     atomic_store_explicit(&client->is_behind_commit, false, memory_order_relaxed);
+    sql_locks_end_unit(client->session);
     sql_mark_prepared(client->session); /* frees what the unit has deallocated */
     if (client->repeated.size > 0) {
         sql_repeat_prepare(client->session, NULL);

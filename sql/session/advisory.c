@@ -239,6 +239,13 @@ static void
 renew_stamp(struct advisory_locks *locks, struct advisory_owner *owner)
 {
     atomic_store(&owner->stamp, list_empty(&owner->of_session) ? 0 : ++locks->stamp_count);
+    atomic_store(&owner->unit_has_changed, true);
+}
+
+void
+sql_locks_end_unit(struct sql_session *session)
+{
+    atomic_store_explicit(&session->advisory.unit_has_changed, false, memory_order_relaxed);
 }
 
 static void
@@ -502,7 +509,7 @@ release_session_holds(struct advisory_locks *locks, struct advisory_owner *owner
         advisory__note_release(locks, LIST_ITEM(it, struct advisory_hold, owner_link));
     }
     advisory__delete_holds(locks, &owner->of_session, 0);
-    atomic_store(&owner->stamp, 0);
+    renew_stamp(locks, owner);
     atomic_store(&owner->is_away, false);
 }
 

@@ -642,6 +642,7 @@ sql_will_only_read(const struct sql_session *session)
 bool
 sql_only_reads_or_waits(const struct sql_session *session)
 {
-    return (atomic_load(&session->only_reads) && !session__routine_is_unconfirmed(session)) ||
+    return (atomic_load(&session->only_reads) && !session__routine_is_unconfirmed(session) &&
+            !atomic_load(&session->advisory.unit_has_changed)) ||
            atomic_load(&session->advisory.is_blocked);
 }

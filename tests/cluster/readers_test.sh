@@ -161,12 +161,13 @@ for at in "$own" "${others% *}"; do
         $'\\endpipeline\nSELECT 1'
     long_read "$at" "DO 'BEGIN PERFORM pg_sleep(2); INSERT INTO written VALUES (1); COMMIT; PERFORM naps(); END'"
     mode=extended long_read "$at" $'\\startpipeline\nVACUUM t' "SELECT naps()" $'\\endpipeline\nSELECT 1'
+    long_read "$at" 'SELECT pg_advisory_unlock_shared(0) \; SELECT naps()' # No rollback takes that back, either.
 done
-sleepers_or_rows() { sleepers_are 8 || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 4 ]]; }
+sleepers_or_rows() { sleepers_are 10 || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 4 ]]; }
 wait_for 60 sleepers_or_rows
 switch_at_once
 all_read
-equal "rows written" 14 "$(must "$P" "SELECT count(*) FROM written")"
+equal "rows written" 16 "$(must "$P" "SELECT count(*) FROM written")"
 
 say "a session keeps the lock and the setting of a statement that outlasts the drain"
 choose_nodes
