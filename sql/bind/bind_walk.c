@@ -273,11 +273,21 @@ expr_equal(const struct expr *a, const struct expr *b)
     return same;
 }
 
+/* The operand of a cast that only applies a length or precision; else `expr`. */
+static const struct expr *
+below_length(const struct expr *expr)
+{
+    return expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL &&
+                   expr->args[0]->type == expr->type
+               ? expr->args[0]
+               : expr;
+}
+
 bool
 expr_checks_constant(const struct expr *expr)
 {
     return expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN &&
-           expr_constant(expr->args[0]) != NULL;
+           expr_constant(below_length(expr->args[0])) != NULL;
 }
 
 static const struct expr *
@@ -299,13 +309,40 @@ ignores_domains(const struct expr *expr)
            expr__operation_is_immutable(expr);
 }
 
+/* False unless it is a constant, which a cast may give a length or precision. */
+static bool
+read_constant(struct arena *arena, const struct expr *expr, struct value *value_out)
+{
+    const struct expr *literal = below_length(expr);
+    if (literal->kind != EXPR_CONST) {
+        return false;
+    }
+    *value_out = literal->constant;
+    return literal == expr || expr->typmod < 0 || value_out->is_null ||
+           value_apply_typmod(expr->type, expr->typmod, expr->op.cast_explicit, value_out,
+                              arena, &(struct diag){0}) == STATUS_OK;
+}
+
+/* A stored constant with a precision, as in 1.50::numeric(5,2), is read back as a cast. */
+static bool
+are_same_constants(const struct expr *a, const struct expr *b)
+{
+    struct arena arena;
+    struct value x, y;
+    arena_init(&arena);
+    const bool same = a->type == b->type && read_constant(&arena, a, &x) &&
+                      read_constant(&arena, b, &y) && value_equal(a->type, &x, &y);
+    arena_deinit(&arena);
+    return same;
+}
+
 bool
 expr_same_values(const struct expr *a, const struct expr *b)
 {
     a = below_domains(a);
     b = below_domains(b);
-    if (a->kind == EXPR_CONST && b->kind == EXPR_CONST) { /* one may have a domain's length */
-        return a->type == b->type && value_equal(a->type, &a->constant, &b->constant);
+    if (below_length(a)->kind == EXPR_CONST && below_length(b)->kind == EXPR_CONST) {
+        return are_same_constants(a, b) || expr_equal(a, b);
     }
     if (a->kind != b->kind || a->arg_count != b->arg_count || !ignores_domains(a) ||
         (a->kind == EXPR_CAST && a->type != b->type)) {
@@ -319,6 +356,37 @@ expr_same_values(const struct expr *a, const struct expr *b)
     return same;
 }
 
+/* Release 0.6.0 did not give the literal of array_append(a, '1.234') the type modifier of
+ * a's domain. It gets them here. `call` returns an array. */
+static struct expr *
+fit_literals(struct arena *arena, const struct expr *call)
+{
+    struct expr *copy = arena_new(arena, struct expr);
+    int32_t typmod = -1;
+    *copy = *call;
+    copy->args = arena_array(arena, struct expr *, call->arg_count);
+    for (unsigned i = 0; typmod < 0 && i < call->arg_count; i++) {
+        const struct expr *arg = call->args[i];
+        const struct type *type = arg->kind == EXPR_CAST ? arg->args[0]->type : arg->type;
+        if (type_named(type_without_domain(type)) == type_named(call->type)) {
+            typmod = type_base_typmod(type_named(type), -1);
+        }
+    }
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        struct expr *arg = copy->args[i] = expr_without_round_trips(arena, call->args[i]);
+        struct value value;
+        if (typmod >= 0 && type_named(arg->type) == type_named(call->type) &&
+            read_constant(arena, arg, &value) &&
+            (value.is_null || value_apply_typmod(arg->type, typmod, false, &value, arena,
+                                                 &(struct diag){0}) == STATUS_OK)) {
+            copy->args[i] = arena_new(arena, struct expr);
+            *copy->args[i] = (struct expr){
+                .kind = EXPR_CONST, .type = arg->type, .typmod = -1, .constant = value};
+        }
+    }
+    return copy;
+}
+
 /* expr_replace_fn */
 static struct expr *
 drop_round_trip(void *arena, const struct expr *expr, unsigned depth)
@@ -329,7 +397,9 @@ drop_round_trip(void *arena, const struct expr *expr, unsigned depth)
         return expr_without_round_trips(arena, below);
     }
     if (ignores_domains(expr)) {
-        return NULL;
+        return expr->kind == EXPR_FUNC && expr->type->element_type != NULL
+                   ? fit_literals(arena, expr)
+                   : NULL;
     }
     struct expr *copy = arena_new(arena, struct expr);
     *copy = *expr;

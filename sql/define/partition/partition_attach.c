@@ -239,7 +239,11 @@ compare_generated(struct sql_context *cx, const struct table_def *parent,
     if (own->generated) {
         TRY(stored_bind(cx, wanted->default_sql, parent, &wanted_expr));
         TRY(stored_bind(cx, own->default_sql, table, &own_expr));
-        if (expr_same_values(expr_map_columns(cx->arena, wanted_expr, map, 0), own_expr)) {
+        const char *wanted_text, *own_text;
+        TRY(stored_plain_text(cx, parent, wanted->default_sql, &wanted_text));
+        TRY(stored_plain_text(cx, table, own->default_sql, &own_text));
+        if (strcmp(wanted_text, own_text) == 0 ||
+            expr_same_values(expr_map_columns(cx->arena, wanted_expr, map, 0), own_expr)) {
             return STATUS_OK;
         }
     }

@@ -34,3 +34,12 @@ INSERT INTO t VALUES ('{a}'), ('{b}') RETURNING tableoid::regclass;
 SELECT pg_get_partkeydef('t'::regclass);
 DROP TABLE t;
 DROP DOMAIN word, short;
+-- The domain rounds or pads the literal.
+CREATE DOMAIN price AS numeric(5, 2) CHECK (VALUE > 0);
+CREATE DOMAIN code AS char(4);
+CREATE TABLE t (p price[], c code[]);
+CREATE UNIQUE INDEX i ON t (array_append(p, '1.234'));
+INSERT INTO t VALUES ('{1}', '{a}') RETURNING array_append(p, '1.234')::text, array_append(c, 'ab')::text;
+INSERT INTO t VALUES ('{1}') ON CONFLICT (array_append(p, '1.234')) DO NOTHING;
+DROP TABLE t;
+DROP DOMAIN price, code;

@@ -273,6 +273,13 @@ polymorphic_call__stored_with_base_type__is_found(void **state)
          "CREATE TABLE t (k int, a d[] CONSTRAINT c CHECK (array_remove(a, 'x') <> '{}')); "
          "ALTER TABLE p ATTACH PARTITION t DEFAULT",
          "CREATE DOMAIN\nCREATE TABLE\nCREATE TABLE\nALTER TABLE\n"},
+        {"CREATE DOMAIN r AS numeric(5, 2); CREATE TABLE q (k int, a r[] CONSTRAINT c CHECK "
+         "(array_remove(a::numeric[], 1.234) <> '{}'), g numeric[] GENERATED ALWAYS AS "
+         "(a::numeric[] || '{1.5}') STORED) PARTITION BY LIST (k); "
+         "CREATE TABLE w (k int, a r[] CONSTRAINT c CHECK (array_remove(a, '1.234') <> '{}'), "
+         "g numeric[] GENERATED ALWAYS AS (a || '{1.5}') STORED); "
+         "ALTER TABLE q ATTACH PARTITION w DEFAULT",
+         "CREATE DOMAIN\nCREATE TABLE\nCREATE TABLE\nALTER TABLE\n"},
         {"CREATE INDEX i ON t (array_append(a::varchar[], 'x')); SET enable_seqscan = off",
          "CREATE INDEX\nSET\n"},
         {"EXPLAIN (COSTS OFF) SELECT k FROM t ORDER BY array_append(a, 'x')",
