@@ -40,6 +40,8 @@ MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *
 bool plan_has_zoned_constant(const struct plan *plan);
 /* Does it call a routine or a volatile function for its rows? */
 bool plan_runs_routine(const struct plan *plan);
+/* Does it call a volatile function whose calls must keep their order, such as set_config()? */
+bool plan_has_ordered_call(const struct plan *plan);
 /* Does it call random() in any order, because the session had no seed? */
 bool plan_ignores_seed(const struct plan *plan);
 

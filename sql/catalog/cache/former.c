@@ -1,10 +1,12 @@
 /* former.c: see former.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/former.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/access/securable.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/func/user_function.h"
 #include "storage/txn/snapshot.h"
 
 /* ---- the last definition ---- */
@@ -120,10 +122,16 @@ has_same_policies(const struct table_def *old, const struct table_def *last)
            old->forces_row_security == last->forces_row_security;
 }
 
-/* The owner decides whom policies restrict. */
+/* The owner decides whom policies restrict, and what a view may read. A view's query may hide
+ * rows as a policy does. */
 static bool
 is_guarded_alike(const struct table_def *old, const struct table_def *last)
 {
+    if (old->view_query != NULL && last->view_query != NULL) {
+        return old->owner == last->owner && old->security_invoker == last->security_invoker &&
+               old->security_barrier == last->security_barrier &&
+               strcmp(old->view_query, last->view_query) == 0;
+    }
     return !last->row_security || (old->owner == last->owner && has_same_policies(old, last));
 }
 
@@ -158,4 +166,54 @@ former_check_table(struct sql_context *cx, const struct table_def *old)
     }
     catalog_unref(catalog);
     return status != STATUS_OK || serves ? status : catalog__report_outdated(cx);
+}
+
+/* ---- views and functions ---- */
+
+bool
+former_is_in_use(const struct sql_context *cx)
+{
+    return cx->catalog != NULL && cx->catalog->present != NULL;
+}
+
+static struct sql_context
+context_of_present(const struct sql_context *cx)
+{
+    struct sql_context now = *cx;
+    now.catalog = cx->catalog->present;
+    now.present = NULL;
+    return now;
+}
+
+enum status
+former_check_view(const struct sql_context *cx, const struct table_def *view)
+{
+    if (!former_is_in_use(cx)) {
+        return STATUS_OK;
+    }
+    struct sql_context now = context_of_present(cx);
+    return former_check_table(&now, view);
+}
+
+enum status
+former_check_definer(const struct sql_context *cx, uint32_t function, uint32_t owner)
+{
+    if (!former_is_in_use(cx)) {
+        return STATUS_OK;
+    }
+    const struct object_ref ref = {ACL_FUNCTION, function, 0};
+    struct sql_context now = context_of_present(cx), then = now;
+    struct user_function *last = NULL;
+    struct securable object = {0};
+    TRY(former_find_last(&now, ref, &then.catalog));
+    if (then.catalog == NULL) {
+        return STATUS_OK;
+    }
+    then.reads = NULL;
+    enum status status =
+        user_functions_find(&then, &(struct function_search){.oid = function}, &last);
+    status = status == STATUS_OK ? securable_load(&then, ref, &object) : status;
+    const bool serves = last != NULL && last->security_definer && object.owner == owner;
+    catalog_unref(then.catalog);
+    return status != STATUS_OK || serves ? status : catalog__report_outdated(&now);
 }

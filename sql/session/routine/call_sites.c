@@ -2,6 +2,7 @@
 #include "sql/session/routine/call_sites.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/catalog/access/securable.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
 
@@ -91,6 +92,19 @@ runs_alike(const struct user_function *a, const struct user_function *b)
     return same;
 }
 
+static enum status
+has_other_owner(struct sql_context *cx, struct catalog *other, uint32_t oid, bool *has_out)
+{
+    const struct object_ref ref = {ACL_FUNCTION, oid, 0};
+    struct sql_context then = *cx;
+    struct securable a, b;
+    then.catalog = other;
+    TRY(securable_load(cx, ref, &a));
+    TRY(securable_load(&then, ref, &b));
+    *has_out = a.owner != b.owner;
+    return STATUS_OK;
+}
+
 /* `before` NULL: the function as cx->catalog has it. A dropped function is not replaced. */
 static enum status
 differs_in(const struct sql_context *cx, struct catalog *catalog, uint32_t oid,
@@ -107,7 +121,11 @@ differs_in(const struct sql_context *cx, struct catalog *catalog, uint32_t oid,
     if (status == STATUS_OK) {
         status = user_functions_find(&own, &(struct function_search){.oid = oid}, &now);
     }
-    *differs_out = now != NULL && !runs_alike(before, now) &&
+    bool is_given_away = false;
+    if (status == STATUS_OK && now != NULL && now->security_definer) {
+        status = has_other_owner(&own, cx->catalog, oid, &is_given_away);
+    }
+    *differs_out = now != NULL && (is_given_away || !runs_alike(before, now)) &&
                    (!compares_types || has_same_types(&before->func, &now->func));
     arena_deinit(&arena);
     return status;

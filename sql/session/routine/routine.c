@@ -4,6 +4,7 @@
 #include "base/long_texts.h"
 #include "base/thread.h"
 #include "sql/bind/collate.h"
+#include "sql/catalog/cache/former.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/copy/copy.h"
 #include "sql/exec/builtin_trigger.h"
@@ -657,6 +658,9 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
         is_skipped |= args[i].is_null;
     }
     enum status status = check_privilege(call, inner.routine);
+    if (status == STATUS_OK && inner.routine->owner != 0) {
+        status = former_check_definer(call->cx, oid, inner.routine->owner);
+    }
     if (status == STATUS_OK &&
         (func->result == TYPE_TRIGGER || func->result == TYPE_EVENT_TRIGGER)) {
         status = diag_fail(call->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

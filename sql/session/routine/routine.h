@@ -71,6 +71,7 @@ struct routine_call {
     struct call_site *site;      /* one of them; or NULL */
     unsigned expression_no;      /* routine_text_no of the one that has borrowed `sites` last */
     bool is_behind;       /* it uses the definitions of an open query's snapshot: former.h */
+    bool may_repeat;      /* if it fails, it may be made again in that way */
     bool has_given;       /* a row to `rows` */
     bool may_commit;      /* routine__may_commit() */
     uint64_t writer_term; /* if so: the term in which the call began */

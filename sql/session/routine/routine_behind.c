@@ -30,6 +30,16 @@ visit_behind(struct sql_context *caller, struct routine_call *call,
     return routine__visit(caller, call, body);
 }
 
+/* Only the outermost call is repeated. Else each level of calls would double the work. */
+static bool
+is_inside_attempt(const struct routine_call *outer)
+{
+    while (outer != NULL && !outer->may_repeat && !outer->is_behind) {
+        outer = outer->outer;
+    }
+    return outer != NULL;
+}
+
 enum status
 routine__visit_under_query(struct sql_context *caller, struct routine_call *call,
                            enum status (*body)(struct routine_call *call))
@@ -37,12 +47,14 @@ routine__visit_under_query(struct sql_context *caller, struct routine_call *call
     const struct session_routines *routines = &caller->session->routines;
     const uint64_t effect_count = routines->effect_count;
     const struct routine_call unused = *call;
-    if (call->routine->function->func.volatility == VOLATILITY_VOLATILE) {
+    if (call->routine->function->func.volatility == VOLATILITY_VOLATILE ||
+        is_inside_attempt(routines->call)) {
         return routine__visit(caller, call, body);
     }
     if (call_site_is_behind(call->site, caller)) {
         return visit_behind(caller, call, body);
     }
+    call->may_repeat = true;
     const enum status status = routine__visit(caller, call, body);
     if (!is_of_definitions(status, caller->diag) || call->has_given ||
         routines->effect_count != effect_count) {
