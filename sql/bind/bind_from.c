@@ -5,7 +5,6 @@
 #include "sql/bind/bound_names.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/cache/as_of.h"
-#include "sql/catalog/cache/former.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/views/shown_columns.h"
 
@@ -368,7 +367,6 @@ bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
     static const char *const system_path = "pg_catalog, pg_temp";
     bool is_system = view->system_query != NULL;
     stored.search_path = is_system ? &system_path : NULL;
-    TRY(is_system ? STATUS_OK : former_check_view(b->cx, view));
     TRY(parse_script(is_system ? view->system_query : view->view_query, b->arena, &script,
                      b->cx->diag));
     struct binder outer = *b;

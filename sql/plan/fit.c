@@ -5,7 +5,6 @@
  * the table asks nothing else of them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/plan_needs.h"
-#include "sql/catalog/cache/former.h"
 #include "sql/plan/planner.h"
 #include "storage/heap/table.h"
 
@@ -97,18 +96,5 @@ plan_fits(struct sql_context *cx, const struct plan *plan, const struct plan_nee
         fits = index_usable(cx->txn, at->id);
     }
     *fits_out = fits;
-    return STATUS_OK;
-}
-
-enum status
-plan_check_former_tables(const struct sql_context *cx, const struct plan *plan)
-{
-    struct sql_context now = *cx;
-    now.catalog = catalog_present_of(cx);
-    now.present = NULL;
-    for (unsigned i = 0; now.catalog != NULL && i < plan->lock_count; i++) {
-        const struct table_def *table = plan->locks[i].def;
-        TRY(table != NULL ? former_check_table(&now, table) : STATUS_OK);
-    }
     return STATUS_OK;
 }

@@ -7,7 +7,6 @@
 #include "sql/bind/call_body.h"
 #include "sql/bind/implied.h"
 #include "sql/bind/inline_calls.h"
-#include "sql/catalog/cache/former.h"
 #include "sql/func/user_function.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -46,15 +45,13 @@ closes_circle(struct open_call *outer, const struct expr *call)
     return same->call != NULL;
 }
 
-/* A former definition may have an outdated body. A call runs the newest. */
 static bool
 may_read_body(struct open_call *outer, const struct expr *call)
 {
     struct planner *pl = outer->pl;
     const struct user_function *function = call->op.user_call->function;
     const bool may = !function->is_plpgsql && function->library == NULL &&
-                     !former_is_in_use(pl->cx) && pl->plan->body_count < BODIES_MAX &&
-                     !closes_circle(outer, call);
+                     pl->plan->body_count < BODIES_MAX && !closes_circle(outer, call);
     struct sql_context quiet = *pl->cx;
     quiet.diag = &(struct diag){0};
     pl->plan->body_count += may;

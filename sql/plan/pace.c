@@ -145,12 +145,6 @@ runs_routine(const struct plan_node *node)
 }
 
 bool
-plan_has_ordered_call(const struct plan *plan)
-{
-    return plan->ordered_count > 0;
-}
-
-bool
 plan_runs_routine(const struct plan *plan)
 {
     return runs_routine(plan->root);

@@ -40,8 +40,6 @@ MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *
 bool plan_has_zoned_constant(const struct plan *plan);
 /* Does it call a routine or a volatile function for its rows? */
 bool plan_runs_routine(const struct plan *plan);
-/* Does it call a volatile function whose calls must keep their order, such as set_config()? */
-bool plan_has_ordered_call(const struct plan *plan);
 /* Does it call random() in any order, because the session had no seed? */
 bool plan_ignores_seed(const struct plan *plan);
 
@@ -57,9 +55,6 @@ bool plan_scans_index(const struct plan *plan, struct object_id index);
  * `needs` are those of the plan. */
 MUST_CHECK enum status plan_fits(struct sql_context *cx, const struct plan *plan,
                                  const struct plan_needs *needs, bool *fits_out);
-/* former_check_table() for each table, if `cx` has made the plan by former definitions. */
-MUST_CHECK enum status plan_check_former_tables(const struct sql_context *cx,
-                                                const struct plan *plan);
 
 /* The columns (from 0) of an index that could answer the conditions of a sequential scan: those
  * compared for equality, then at most one with a range. */

@@ -425,7 +425,6 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
                                     : plan_query(&cx, unit->query, &unit->plan);
     }
     session->cache.planning_count--;
-    status = status == STATUS_OK ? plan_check_former_tables(&cx, unit->plan) : status;
     if (status != STATUS_OK) {
         plan_unit_unref(unit);
         return status;
@@ -541,9 +540,7 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
     TRY(shapes_detach(session, prepared, diag));
     enum status status = make_unit(session, compiled, prepared, &unit, diag);
     for (unsigned i = 0;
-         status != STATUS_OK && i < RESTARTS_MAX && session_definitions_moved(session) &&
-         catalog_present_of(&session->cx) == NULL;
-         i++) {
+         status != STATUS_OK && i < RESTARTS_MAX && session_definitions_moved(session); i++) {
         diag_clear(diag);
         TRY(session_snapshot(session, diag));
         status = make_unit(session, compiled, prepared, &unit, diag);

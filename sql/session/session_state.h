@@ -189,7 +189,6 @@ struct session_routines {
     const struct held_tables *held;      /* the innermost (run.h); or NULL */
     struct trigger_times *trigger_times; /* of the running EXPLAIN ANALYZE; or NULL */
     uint64_t definition_count; /* statements of routines that may have changed the catalog */
-    uint64_t effect_count;     /* queries of routines that may write, lock or set something */
     struct arena raised;       /* diag.whole of the last long error that a routine raised */
     struct routine_effects effects;
 };

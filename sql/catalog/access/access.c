@@ -98,9 +98,9 @@ access_rights(struct sql_context *cx, uint32_t role, struct object_ref ref,
     if (role == BOOTSTRAP_ROLE) {
         return STATUS_OK;
     }
-    if (catalog_present_of(cx) != NULL) {
+    if (cx->present != NULL) {
         struct sql_context now = *cx;
-        now.catalog = catalog_present_of(cx);
+        now.catalog = cx->present;
         now.present = NULL;
         return access_rights(&now, role, ref, rights_out);
     }

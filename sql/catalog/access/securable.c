@@ -4,7 +4,6 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
-#include "sql/catalog/cache/former.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
@@ -151,15 +150,6 @@ securable_load(struct sql_context *cx, struct object_ref ref, struct securable *
     *out = (struct securable){.ref = ref, .owner = BOOTSTRAP_ROLE};
     TRY(catalog__has_table(cx, place->table, &exists));
     TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &row) : STATUS_OK);
-    struct catalog *last = NULL;
-    TRY(row == NULL && cx->catalog->is_present ? former_find_last(cx, ref, &last) : STATUS_OK);
-    if (last != NULL) {
-        struct sql_context then = *cx;
-        then.catalog = last;
-        const enum status status = securable_load(&then, ref, out);
-        catalog_unref(last);
-        return status;
-    }
     if (row == NULL && (is_relation(ref) || ref.kind == ACL_COLUMN) &&
         catalog__keeps_tables(cx)) {
         struct sql_context behind =

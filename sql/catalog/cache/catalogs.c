@@ -200,12 +200,6 @@ catalog_is_present(const struct catalog *catalog)
     return catalog->is_present;
 }
 
-struct catalog *
-catalog_present_of(const struct sql_context *cx)
-{
-    return cx->present != NULL || cx->catalog == NULL ? cx->present : cx->catalog->present;
-}
-
 bool
 catalog_is_own_present(const struct catalog *catalog)
 {
@@ -236,7 +230,6 @@ catalog__behind(const struct sql_context *cx)
     struct catalog *ahead = cx->catalog;
     if (ahead->behind == NULL) {
         ahead->behind = catalogs_private(ahead->catalogs, NULL);
-        ahead->behind->present = ahead->is_present ? ahead : NULL;
     }
     struct sql_context behind = *cx;
     behind.catalog = ahead->behind;
@@ -256,8 +249,9 @@ catalog__keeps_tables(const struct sql_context *cx)
         txn_looks_at_newest(cx->txn)) {
         return false;
     }
-    return cx->host != NULL && cx->host->is_primary != NULL &&
-           !cx->host->is_primary(cx->host_arg);
+    return txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
+           (cx->host != NULL && cx->host->is_primary != NULL &&
+            !cx->host->is_primary(cx->host_arg));
 }
 
 enum status
@@ -301,9 +295,6 @@ catalog_unref(struct catalog *catalog)
         struct catalog *previous = catalog->previous;
         catalog__free_facts(catalog);
         catalog_unref(catalog->shared);
-        if (catalog->behind != NULL) {
-            catalog->behind->present = NULL;
-        }
         catalog_unref(catalog->behind);
         mutex_deinit(&catalog->mu);
         memory_free((void *)catalog->by_name);

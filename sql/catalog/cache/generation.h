@@ -55,7 +55,6 @@ struct catalog {
     struct catalog *shared;
     struct catalog
         *behind; /* of one that is ahead: that of the snapshot; a reference, or NULL */
-    struct catalog *present; /* of `behind`: the one that has it, if that is_present; or NULL */
     _Atomic(enum presence) functions, operators, casts;
     _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
     _Atomic(uint32_t) found_tables[CATALOG_FOUND_TABLES]; /* of catalog__has_table(), by id */
@@ -109,7 +108,8 @@ void catalog__cached_free(struct cached_table *table);
 /* The same context with the definitions of the snapshot. They live as long as cx->catalog. */
 struct sql_context catalog__behind(const struct sql_context *cx);
 /* No lock of a replica holds the primary's definitions back. So there a table that was dropped
- * or reshaped since the snapshot stays as the snapshot has it.
+ * or reshaped since the snapshot stays as the snapshot has it. It also stays in READ COMMITTED,
+ * which reads the rows of its snapshot, unless the transaction has changed definitions itself.
  * False if the catalog is not ahead. */
 bool catalog__keeps_tables(const struct sql_context *cx);
 /* Such a table also keeps its name, except in READ COMMITTED. */
@@ -127,9 +127,6 @@ MUST_CHECK enum status catalog__load_by_name(struct sql_context *cx, uint32_t sc
                                              const char *name, struct cached_table **out);
 MUST_CHECK enum status catalog__load_by_id(struct sql_context *cx, uint32_t id,
                                            struct cached_table **out);
-/* The same from the rows that cx->catalog shows, whatever became of the table's own rows. */
-MUST_CHECK enum status catalog__load_as_seen(struct sql_context *cx, uint32_t id,
-                                             struct cached_table **out);
 
 /* ---- names.c ---- */
 /* What pg_class says of a relation. Asking loads no definition. */

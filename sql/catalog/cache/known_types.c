@@ -181,7 +181,7 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
         known->next = *first; /* catalog_known_type() finds the form that was met last */
         *first = known;
     }
-    if (before != NULL && catalog_present_of(cx) != NULL) { /* its labels are outdated */
+    if (before != NULL && cx->present != NULL) { /* its labels are outdated */
         labels = NULL;
     }
     if (labels != NULL && !same_labels(before, labels)) {

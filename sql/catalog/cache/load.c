@@ -728,10 +728,3 @@ catalog__load_by_id(struct sql_context *cx, uint32_t id, struct cached_table **o
     struct value key = value_oid(id);
     return load_by_key(cx, CLASS_OID_INDEX, &key, 1, out);
 }
-
-enum status
-catalog__load_as_seen(struct sql_context *cx, uint32_t id, struct cached_table **out)
-{
-    struct value key = value_oid(id);
-    return load_as_seen(cx, CLASS_OID_INDEX, &key, 1, out);
-}

@@ -23,7 +23,8 @@ catalog__loses_rows(struct sql_context *cx, const struct table_def *old, bool *l
 {
     bool keeps;
     *loses_out = txn_has_left_rows(cx->txn, old->id);
-    if (!txn_missed_truncation(cx->txn, old->id)) {
+    if (txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
+        !txn_missed_truncation(cx->txn, old->id)) {
         return STATUS_OK;
     }
     TRY(is_relied_on(cx, old, &keeps));

@@ -21,7 +21,6 @@ struct call_site {
     uint32_t oid;
     uint64_t compared_with; /* the number of the catalog that the function was looked up in */
     bool is_replaced;
-    uint64_t behind_for;    /* the number of the cx->present by which a call has failed; or 0 */
     struct routine *holder; /* reference: the body that has the expression; else NULL */
     struct expression_basis basis;
     struct routine *routine;     /* reference; or NULL */
@@ -136,16 +135,15 @@ call_site_is_replaced(struct call_site *site, struct sql_context *cx, uint32_t o
                       bool *is_out)
 {
     *is_out = false;
-    struct catalog *present = catalog_present_of(cx);
-    if (present == NULL) {
+    if (cx->present == NULL) {
         return STATUS_OK;
     }
     if (site == NULL) {
-        return differs_in(cx, present, oid, NULL, is_out);
+        return differs_in(cx, cx->present, oid, NULL, is_out);
     }
-    if (site->compared_with != catalog_number(present)) {
-        TRY(differs_in(cx, present, oid, NULL, &site->is_replaced));
-        site->compared_with = catalog_number(present);
+    if (site->compared_with != catalog_number(cx->present)) {
+        TRY(differs_in(cx, cx->present, oid, NULL, &site->is_replaced));
+        site->compared_with = catalog_number(cx->present);
     }
     *is_out = site->is_replaced;
     return STATUS_OK;
@@ -287,21 +285,6 @@ call_site_keep_routine(struct call_site *site, struct routine *routine)
         site->statements =
             memory_zalloc_anyway(MAX(body_of(routine)->count, 1U) * sizeof(struct compiled));
     }
-}
-
-void
-call_site_go_behind(struct call_site *site, const struct sql_context *cx)
-{
-    if (site != NULL) {
-        site->behind_for = catalog_number(cx->present);
-    }
-}
-
-bool
-call_site_is_behind(const struct call_site *site, const struct sql_context *cx)
-{
-    return site != NULL && cx->present != NULL &&
-           site->behind_for == catalog_number(cx->present);
 }
 
 struct routine *

@@ -32,9 +32,6 @@ MUST_CHECK enum status call_site_find(const struct func_call *call, uint32_t oid
 /* Has the function another definition in cx->present, with the same types? */
 MUST_CHECK enum status call_site_is_replaced(struct call_site *site, struct sql_context *cx,
                                              uint32_t oid, bool *is_out);
-/* Notes that its calls use the definitions of the query's snapshot, while cx->present stays. */
-void call_site_go_behind(struct call_site *site, const struct sql_context *cx);
-bool call_site_is_behind(const struct call_site *site, const struct sql_context *cx);
 /* It keeps only a routine in SQL, and only the first. */
 void call_site_keep_routine(struct call_site *site, struct routine *routine);
 struct routine *call_site_routine(const struct call_site *site); /* or NULL */

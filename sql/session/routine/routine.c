@@ -4,7 +4,6 @@
 #include "base/long_texts.h"
 #include "base/thread.h"
 #include "sql/bind/collate.h"
-#include "sql/catalog/cache/former.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/copy/copy.h"
 #include "sql/exec/builtin_trigger.h"
@@ -347,9 +346,9 @@ get_replaced(struct sql_context *cx, const struct routine_key *key,
 {
     struct sql_context now = *cx;
     struct saved_context saved;
-    now.catalog = catalog_present_of(cx);
+    now.catalog = cx->present;
     saved_context__save(cx->session, &saved);
-    saved_context__look_back(cx->session, now.catalog);
+    saved_context__look_back(cx->session, cx->present);
     const enum status status = get_routine(&now, key, routine_out);
     saved_context__restore(cx->session, &saved);
     return status;
@@ -388,7 +387,6 @@ routine__give(struct routine_call *call, const struct value *value)
         }
         return STATUS_OK;
     }
-    call->has_given = true;
     return call->rows != NULL
                ? call->rows->take(call->rows, value)
                : diag_fail(call->session->cx.diag, STATUS_UNSUPPORTED,
@@ -487,9 +485,10 @@ run_in_own_modes(struct routine_call *call, enum status (*body)(struct routine_c
     return status;
 }
 
-enum status
-routine__visit(struct sql_context *caller, struct routine_call *call,
-               enum status (*body)(struct routine_call *call))
+/* Runs `body` for `call`, of which routine, arguments and result_arena are set. */
+static enum status
+visit(struct sql_context *caller, struct routine_call *call,
+      enum status (*body)(struct routine_call *call))
 {
     struct sql_session *session = caller->session;
     TRY(thread_check_stack(caller->diag));
@@ -512,9 +511,6 @@ routine__visit(struct sql_context *caller, struct routine_call *call,
     saved_context__save(session, &call->saved);
     if (caller->present != NULL) {
         saved_context__look_back(session, caller->present);
-    }
-    if (call->is_behind) {
-        saved_context__look_back(session, catalog_context_behind(&session->cx).catalog);
     }
     /* A COMMIT gives the saved context another catalog, and the body was read by this one. */
     struct catalog *first_catalog = call->may_commit ? catalog_ref(session->cx.catalog) : NULL;
@@ -619,7 +615,7 @@ run_code(struct func_call *call, struct routine_call *inner)
         return run_batch_of_one(call, inner);
     }
     if (code != NULL && code->rows != NULL) {
-        return routine__visit(call->cx, inner, routine_code__run);
+        return visit(call->cx, inner, routine_code__run);
     }
     if (code == NULL || code->run == NULL) {
         return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -658,9 +654,6 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
         is_skipped |= args[i].is_null;
     }
     enum status status = check_privilege(call, inner.routine);
-    if (status == STATUS_OK && inner.routine->owner != 0) {
-        status = former_check_definer(call->cx, oid, inner.routine->owner);
-    }
     if (status == STATUS_OK &&
         (func->result == TYPE_TRIGGER || func->result == TYPE_EVENT_TRIGGER)) {
         status = diag_fail(call->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -672,8 +665,7 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
         const struct settings *settings = &call->cx->session->settings;
         bool is_tracked = inner.routine->function->is_plpgsql ? settings->tracks_plpgsql
                                                               : settings->tracks_sql;
-        status = (call->cx->present != NULL ? routine__visit_under_query : routine__visit)(
-            call->cx, &inner, is_tracked ? run_tracked : run_body);
+        status = visit(call->cx, &inner, is_tracked ? run_tracked : run_body);
     }
     routine__unref(inner.routine);
     *result_out = inner.result;
@@ -720,8 +712,7 @@ call_trigger(struct sql_context *cx, struct trigger_call *call)
     enum status status =
         inner.routine->function->library != NULL
             ? trigger_call_compiled(cx, inner.routine->function, call)
-            : routine__visit(cx, &inner,
-                             cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+            : visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
     if (trigger_has_transitions(call->trigger)) {
         detach_cursors(cx->session, call);
     }
@@ -746,8 +737,8 @@ routine__call_event_trigger(struct sql_context *cx, uint32_t function,
     const struct ddl_event *outer = cx->ddl_event;
     TRY(routine__get(cx, function, &inner.routine));
     cx->ddl_event = event;
-    const enum status status = routine__visit(
-        cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+    const enum status status =
+        visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
     cx->ddl_event = outer;
     routine__unref(inner.routine);
     return status;
@@ -766,7 +757,7 @@ visit_once(struct sql_session *session, const struct run *run, struct user_funct
     call.routine->is_checked = body != run_body;
     enum status status = read_body(cx, call.routine);
     if (status == STATUS_OK && body != NULL) {
-        status = routine__visit(cx, &call, body);
+        status = visit(cx, &call, body);
     }
     routine__unref(call.routine);
     return status;
@@ -780,7 +771,7 @@ routine__visit_built_in(struct sql_context *caller, const char *name, struct rou
                                      .kind = ROUTINE_FUNCTION};
     *call = (struct routine_call){.routine = routine_new(caller->session)};
     call->routine->function = &function;
-    enum status status = routine__visit(caller, call, body);
+    enum status status = visit(caller, call, body);
     routine__unref(call->routine);
     call->routine = NULL;
     return status;

@@ -70,12 +70,9 @@ struct routine_call {
     struct call_sites own_sites; /* they end with the call, and with a transaction */
     struct call_site *site;      /* one of them; or NULL */
     unsigned expression_no;      /* routine_text_no of the one that has borrowed `sites` last */
-    bool is_behind;       /* it uses the definitions of an open query's snapshot: former.h */
-    bool may_repeat;      /* if it fails, it may be made again in that way */
-    bool has_given;       /* a row to `rows` */
-    bool may_commit;      /* routine__may_commit() */
-    uint64_t writer_term; /* if so: the term in which the call began */
-    struct routine_query *loops;  /* if so: the queries of its FOR loops, the innermost first */
+    bool may_commit;             /* routine__may_commit() */
+    uint64_t writer_term;        /* if so: the term in which the call began */
+    struct routine_query *loops; /* if so: the queries of its FOR loops, the innermost first */
     const struct pl_frame *frame; /* while a body in PL/pgSQL runs; else NULL */
     unsigned statement_no;     /* from 1, while a body in SQL runs that errors name; else 0 */
     const char *key_statement; /* of the foreign key that has called it; or NULL */
@@ -97,9 +94,6 @@ MUST_CHECK enum status routine__call_set(struct func_call *call, uint32_t oid,
                                          const struct value *args, struct row_taker *taker);
 /* The hook call_trigger. The privilege EXECUTE counts only at CREATE TRIGGER. */
 MUST_CHECK enum status routine__call_trigger(struct sql_context *cx, struct trigger_call *call);
-/* Runs `body` for `call`, of which routine, arguments and result_arena are set. */
-MUST_CHECK enum status routine__visit(struct sql_context *caller, struct routine_call *call,
-                                      enum status (*body)(struct routine_call *call));
 /* Runs `body` as that of a volatile function, for a built-in one. It fills `call`. */
 MUST_CHECK enum status routine__visit_built_in(struct sql_context *caller, const char *name,
                                                struct routine_call *call,
@@ -142,12 +136,6 @@ bool routine_take_cancel(struct sql_session *session);
  * the transaction goes on. */
 MUST_CHECK enum status routine_run_subtransaction(struct sql_session *session,
                                                   enum status (*body)(void *arg), void *arg);
-
-/* ---- routine_behind.c ---- */
-/* routine__visit() for a caller that has sql_context.present. */
-MUST_CHECK enum status
-routine__visit_under_query(struct sql_context *caller, struct routine_call *call,
-                           enum status (*body)(struct routine_call *call));
 
 /* ---- routine_position.c ---- */
 /* Turns the position of an error in the body into its position in routine->source, or else into

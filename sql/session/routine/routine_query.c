@@ -129,8 +129,6 @@ open_query(struct routine_query *query, struct sql_result *result)
     run->keeps_snapshot = !is_volatile(query->call);
     TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
     TRY(check_plan(query, &result->diag));
-    session->routines.effect_count += !run->compiled->unit->query->reads_only ||
-                                      plan_has_ordered_call(run->compiled->unit->plan);
     TRY(run_open(session, run, result));
     if (is_simple_expression(query)) {
         run->cx.sites = query->call->sites;

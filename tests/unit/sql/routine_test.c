@@ -365,118 +365,6 @@ function__with_former_names__obeys_newest_rights(void **state)
     }
 }
 
-/* Makes another session's `change` under a cursor. `sqlstate` NULL: the function gives 7. */
-static void
-expect_fetch_after(struct fixture *f, const char *change, const char *sqlstate)
-{
-    expect_state(&f->b,
-                 "CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader; "
-                 "CREATE TABLE s.t (n int, word text) PARTITION BY LIST (word); "
-                 "CREATE TABLE s.rest PARTITION OF s.t DEFAULT; "
-                 "INSERT INTO s.t VALUES (7, 'one'); GRANT SELECT ON s.t TO reader; "
-                 "CREATE FUNCTION s.same(int) RETURNS int STABLE LANGUAGE plpgsql "
-                 "AS 'BEGIN RETURN $1; END'",
-                 NULL);
-    expect_state(&f->a,
-                 "BEGIN; SET LOCAL ROLE reader; "
-                 "DECLARE c CURSOR FOR SELECT field(i) FROM generate_series(1, 2) i",
-                 NULL);
-    expect_state(&f->b, change, NULL);
-    expect_state(&f->b, "DROP TABLE IF EXISTS s.doomed", NULL);
-    if (sqlstate == NULL) {
-        expect(&f->a, "FETCH 2 c", "[field]\n7\n7\nFETCH 2\n");
-    } else {
-        expect_state(&f->a, "FETCH c", sqlstate);
-    }
-    expect_state(&f->a, "ROLLBACK", NULL);
-    expect_state(&f->b, "DROP SCHEMA IF EXISTS s CASCADE", NULL);
-}
-
-/* PostgreSQL refuses all these calls, but release 0.6.0 gave their rows. A drop brings back no
- * privilege and hides no policy. */
-static void
-function__fails_by_newest_definitions__uses_those_of_the_snapshot(void **state)
-{
-    static const struct {
-        const char *change, *sqlstate;
-    } cases[] = {
-        {"ALTER TABLE s.t RENAME n TO m", NULL},
-        {"ALTER TABLE s.t DROP n", NULL},
-        {"DROP TABLE s.t", NULL},
-        {"DROP FUNCTION s.same", NULL},
-        {"DROP SCHEMA s CASCADE", NULL},
-        {"REVOKE SELECT ON s.t FROM reader; DROP FUNCTION s.same", "42501"},
-        {"REVOKE SELECT ON s.t FROM reader; ALTER TABLE s.t RENAME TO doomed", "42501"},
-        {"REVOKE EXECUTE ON FUNCTION s.same FROM PUBLIC; DROP TABLE s.t", "42501"},
-        {"ALTER TABLE s.t ENABLE ROW LEVEL SECURITY; ALTER TABLE s.t RENAME TO doomed",
-         "42P01"},
-    };
-    struct fixture *f = *state;
-    expect_state(&f->a,
-                 "CREATE ROLE reader; CREATE FUNCTION field(int) RETURNS int STABLE "
-                 "LANGUAGE plpgsql AS 'DECLARE r record; "
-                 "BEGIN SELECT * INTO r FROM s.t; RETURN s.same(r.n); END'",
-                 NULL);
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        expect_fetch_after(f, cases[i].change, cases[i].sqlstate);
-    }
-}
-
-/* The drop of `doomed` makes the call fail by the newest definitions. */
-static void
-function__by_former_definitions__obeys_newest_guards(void **state)
-{
-    static const struct {
-        const char *value, *change, *fetched;
-    } cases[] = {
-        {"(SELECT n FROM s.v)", "DROP VIEW s.v", "[f]\n7\nFETCH 1\n"},
-        {"(SELECT n FROM s.v)", "ALTER VIEW s.v OWNER TO reader", NULL},
-        {"(SELECT n FROM s.v)", "ALTER VIEW s.v SET (security_invoker)", NULL},
-        {"(SELECT n FROM s.v)", "CREATE OR REPLACE VIEW s.v AS SELECT 0 n", NULL},
-        {"s.inlined()",
-         "CREATE OR REPLACE FUNCTION s.inlined() RETURNS int STABLE LANGUAGE sql AS 'SELECT 0'",
-         "[f]\n0\nFETCH 1\n"},
-        {"s.definer()", "DROP FUNCTION s.definer", "[f]\n7\nFETCH 1\n"},
-        {"s.definer()", "ALTER FUNCTION s.definer OWNER TO reader", NULL},
-        {"s.definer()", "ALTER FUNCTION s.definer SECURITY INVOKER", NULL},
-    };
-    struct fixture *f = *state;
-    char text[800];
-    expect_state(&f->a, "CREATE ROLE reader", NULL);
-    for (size_t i = 0; i < 2 * ARRAY_SIZE(cases); i++) {
-        const char *fetched = cases[i / 2].fetched;
-        snprintf(
-            text, sizeof(text),
-            "CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader; CREATE TABLE s.doomed (); "
-            "CREATE TABLE s.t AS SELECT 7 n; CREATE VIEW s.v AS TABLE s.t; "
-            "GRANT SELECT ON s.v, s.doomed TO reader; "
-            "CREATE FUNCTION s.inlined() RETURNS int STABLE LANGUAGE sql AS 'SELECT 7'; "
-            "CREATE FUNCTION s.definer() RETURNS int STABLE SECURITY DEFINER "
-            "LANGUAGE sql AS 'TABLE s.t'; CREATE FUNCTION s.f(int) RETURNS int STABLE "
-            "LANGUAGE plpgsql AS 'BEGIN PERFORM FROM s.doomed; RETURN %s; END'",
-            cases[i / 2].value);
-        expect_state(&f->b, text, NULL);
-        expect_state(&f->a,
-                     "BEGIN; SET LOCAL ROLE reader; "
-                     "DECLARE c CURSOR FOR SELECT s.f(i) FROM generate_series(1, 2) i",
-                     NULL);
-        expect_state(&f->b, cases[i / 2].change, NULL);
-        expect_state(&f->b, "DROP TABLE s.doomed", NULL);
-        if (i % 2 == 1) { /* a drop does not undo the change */
-            expect_state(&f->b, "DROP VIEW IF EXISTS s.v; DROP FUNCTION IF EXISTS s.definer",
-                         NULL);
-        }
-        if (fetched != NULL) {
-            expect(&f->a, "FETCH c", fetched);
-        } else {
-            const bool is_called = i % 2 == 0 && strcmp(cases[i / 2].value, "s.definer()") == 0;
-            expect_state(&f->a, "FETCH c", is_called ? "42501" : "42P01");
-        }
-        expect_state(&f->a, "ROLLBACK", NULL);
-        expect_state(&f->b, "DROP SCHEMA s CASCADE", NULL);
-    }
-}
-
 int
 main(void)
 {
@@ -495,8 +383,6 @@ main(void)
         CASE(function__first_fetched_after_a_rename__uses_former_names),
         CASE(function__names_a_renamed_row_type__uses_former_names),
         CASE(function__with_former_names__obeys_newest_rights),
-        CASE(function__fails_by_newest_definitions__uses_those_of_the_snapshot),
-        CASE(function__by_former_definitions__obeys_newest_guards),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

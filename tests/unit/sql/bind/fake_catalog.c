@@ -3,7 +3,6 @@
 #include "sql/bind/bind.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/as_of.h"
-#include "sql/catalog/cache/former.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/inheritance.h"
@@ -363,13 +362,5 @@ catalog_has_relation(struct sql_context *cx, struct object_id id, bool *has_out)
     UNUSED(cx);
     UNUSED(id);
     *has_out = true;
-    return STATUS_OK;
-}
-
-enum status
-former_check_view(const struct sql_context *cx, const struct table_def *view)
-{
-    UNUSED(cx);
-    UNUSED(view);
     return STATUS_OK;
 }
