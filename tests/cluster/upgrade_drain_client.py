@@ -201,11 +201,14 @@ def interrupts():
         assert b"57014" in session.socket.recv(9999, socket.MSG_PEEK)
         session.begin("|S").gets("ERROR 57014 I")
     for session in unflushed:
-        assert [session.message()[0] for _ in range(3)] == ["1", "2", "C"]
+        while (last := session.message())[0] in "12":
+            pass
+        # On a replica, the cancel may come before the primary has run the statement, and then answers it.
+        assert last[0] == "C" or (last[0] == "E" and b"57014" in last[1]), f"{session.node}: {last}"
         session.begin("|H")
         while session.speaks(0.3):
             assert (answer := session.message())[0] == "S", f"{session.node}: {answer} answers a Flush"
-        session.begin("|S").gets("ERROR 57014 I")
+        session.begin("|S").gets("ERROR 57014 I" if last[0] == "C" else "I")
     for session in readers:
         assert "restarted" in session.expect("SELECT 1", "ERROR 40001 E").error, session.error
     for session, rest, wanted in lost:
