@@ -13,6 +13,10 @@
 
 #define UNITS(...) &unit_model, (&(const struct unit_setup){.units = __VA_ARGS__})
 #define LOCKS(is_of_transaction) &lock_model, (&(const struct lock_setup){is_of_transaction})
+#define SERIAL(...) &serial_model, (&(const struct serial_setup){{__VA_ARGS__}})
+#define RESERVATIONS(...)                                                                      \
+    &reservation_model, (&(const struct reservation_setup){.units = __VA_ARGS__})
+#define ROUTINES(...) &routine_model, (&(const struct routine_setup){{__VA_ARGS__}})
 #define GOALS_OF_DOUBT (GOAL_RECEIPT | GOAL_BARRIER | GOAL_REPEAT)
 
 static const struct scenario scenarios[] = {
@@ -38,6 +42,22 @@ static const struct scenario scenarios[] = {
      GOAL_MOVE},
     {"session locks", LOCKS(false), GOAL_RETAKE | GOAL_RESERVED | GOAL_INHERIT},
     {"transaction locks", LOCKS(true), GOAL_RETAKE | GOAL_INHERIT},
+    {"write skew", SERIAL("xYc", "yXc", "xc"),
+     GOAL_REPEAT | GOAL_DIFFERS | GOAL_REPLAY_CANCELLED},
+    {"read-only anomaly", SERIAL("yXc", "Yc", "yxc"),
+     GOAL_REPEAT | GOAL_STAY | GOAL_STAY_CANCELLED | GOAL_REPLAY_CANCELLED},
+    {"holder that stays",
+     RESERVATIONS({"a", "r", "r", "c", "A"}, .rival = "aA", .goes_back = true),
+     GOAL_STAY | GOAL_RESERVED | GOAL_REPEAT},
+    {"unlock", RESERVATIONS({"a", "b", "A", "B"}, .rival = "bB", .goes_back = true),
+     GOAL_RESERVED | GOAL_UNLOCK_MOVES},
+    {"two unlocks", RESERVATIONS({"a", "b", "AB"}, .rival = "bB"), GOAL_UNLOCK_MOVES},
+    {"own reservation", RESERVATIONS({"a", "D", "a", "A"}, .rival = "aA", .goes_back = true),
+     GOAL_OWN_DROPPED | GOAL_UNWANTED},
+    {"stale reservation", RESERVATIONS({"a", "D", "b", "B"}, .rival = "baAB"), GOAL_UNWANTED},
+    {"reading routines", ROUTINES("rr", "rr"), GOAL_STAY},
+    {"empty COMMIT", ROUTINES("rc", "rcrX"), GOAL_STAY | GOAL_REPEAT},
+    {"COMMIT of a part", ROUTINES("rcXcrcY", "ncrcX"), GOAL_REPEAT | GOAL_PARTLY},
     {"lease", &lease_model, NULL, GOAL_LEASE | GOAL_HANDOVER},
 };
 

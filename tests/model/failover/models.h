@@ -1,10 +1,13 @@
-/* models.h: the three models, and what a scenario sets in them.
+/* models.h: the models, and what a scenario sets in them.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "tests/model/failover/search.h"
 
 #define UNITS_MAX 4U
+#define SERIAL_BLOCK_COUNT 3U
+#define RESERVATION_UNITS_MAX 6U
+#define ROUTINE_UNIT_COUNT 2U
 
 /* One client sends these units, each after the answer to the one before. Several units are a
  * block. Each letter is a statement, and a unit has at most one read:
@@ -23,6 +26,31 @@ struct lock_setup {
     bool is_of_transaction; /* else the lock is the session's */
 };
 
-extern const struct model unit_model;  /* rules 15 and 16, with a struct unit_setup */
-extern const struct model lock_model;  /* ADR 0039, with a struct lock_setup */
-extern const struct model lease_model; /* rule 17, without a setup */
+/* Each block has a client of its own, which sends x, y, X, Y and c one at a time. */
+struct serial_setup {
+    const char *blocks[SERIAL_BLOCK_COUNT];
+};
+
+/* A client sends these units, and a rival takes and releases the same two keys:
+ *
+ *     a b  take that lock of the session    D  DISCARD ALL, which no freeze holds up
+ *     A B  release that lock                r  read in a block with a snapshot    c  commit */
+struct reservation_setup {
+    const char *units[RESERVATION_UNITS_MAX];
+    const char *rival;
+    bool goes_back; /* two nodes lead by turns; else each term has a node of its own */
+};
+
+/* Each unit is a routine, or a Query of several statements, outside a block:
+ *
+ *     r  read    X Y  write that row    n  NOTIFY    c  COMMIT */
+struct routine_setup {
+    const char *units[ROUTINE_UNIT_COUNT];
+};
+
+extern const struct model unit_model;        /* rules 15 and 16, with a struct unit_setup */
+extern const struct model lock_model;        /* ADR 0039, with a struct lock_setup */
+extern const struct model lease_model;       /* rule 17, without a setup */
+extern const struct model serial_model;      /* ADR 0096, with a struct serial_setup */
+extern const struct model reservation_model; /* ADR 0039, with a struct reservation_setup */
+extern const struct model routine_model;     /* a drain, with a struct routine_setup */

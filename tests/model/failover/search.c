@@ -43,8 +43,11 @@ invariant_text(unsigned invariants)
         "a statement that has crashed its primary does not run again",
         "one loss costs a lone client nothing, and a switchover costs a reader nothing",
         "no holder of an advisory lock goes on after another one has had it",
-        "a read under a lease is not stale",
+        "a strong read is not stale",
         "every client gets an answer",
+        "the committed blocks and what a reader was told have a serial order",
+        "a switchover costs a session none of its advisory locks",
+        "a drain passes over no unit that the handover harms",
     };
     static_assert((1 << ARRAY_SIZE(texts)) - 1 == INVARIANT_ALL, "each invariant has a text");
     return texts[__builtin_ctz(invariants)];

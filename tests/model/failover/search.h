@@ -32,24 +32,32 @@ enum invariant {
     INVARIANT_ONE_HOLDER = 1 << 7,
     INVARIANT_FRESH = 1 << 8,
     INVARIANT_ANSWERED = 1 << 9,
-    INVARIANT_ALL = (1 << 10) - 1,
+    INVARIANT_SERIAL = 1 << 10,
+    INVARIANT_LOCKS_KEPT = 1 << 11,
+    INVARIANT_DRAINED = 1 << 12,
+    INVARIANT_ALL = (1 << 13) - 1,
 };
 
 /* What a scenario must reach. A model that did nothing would keep every invariant. */
 enum goal {
-    GOAL_RECEIPT = 1 << 0,   /* a commit is known only from the log */
-    GOAL_BARRIER = 1 << 1,   /* a barrier ends a doubt */
-    GOAL_REPEAT = 1 << 2,    /* a unit or a block commits in its second run */
-    GOAL_DIFFERS = 1 << 3,   /* a replay is rolled back */
-    GOAL_PARTLY = 1 << 4,    /* the client is told that a part has committed */
-    GOAL_CRASH = 1 << 5,     /* a router is warned */
-    GOAL_MOVE = 1 << 6,      /* a block moves */
-    GOAL_STAY = 1 << 7,      /* a block reads on at a former primary */
-    GOAL_RETAKE = 1 << 8,    /* a lock is taken again after a failover */
-    GOAL_RESERVED = 1 << 9,  /* a lock is claimed after a switchover */
-    GOAL_INHERIT = 1 << 10,  /* a lock is taken again after a failover and a switchover */
-    GOAL_LEASE = 1 << 11,    /* a later leader reads under its lease */
-    GOAL_HANDOVER = 1 << 12, /* an order to take over overrides a promise */
+    GOAL_RECEIPT = 1 << 0,         /* a commit is known only from the log */
+    GOAL_BARRIER = 1 << 1,         /* a barrier ends a doubt */
+    GOAL_REPEAT = 1 << 2,          /* a unit or a block commits in its second run */
+    GOAL_DIFFERS = 1 << 3,         /* a replay is rolled back */
+    GOAL_PARTLY = 1 << 4,          /* the client is told that a part has committed */
+    GOAL_CRASH = 1 << 5,           /* a router is warned */
+    GOAL_MOVE = 1 << 6,            /* a block moves */
+    GOAL_STAY = 1 << 7,            /* a block or a routine reads on at a former primary */
+    GOAL_RETAKE = 1 << 8,          /* a lock is taken again after a failover */
+    GOAL_RESERVED = 1 << 9,        /* a lock is claimed after a switchover */
+    GOAL_INHERIT = 1 << 10,        /* a lock is taken again after a failover and a switchover */
+    GOAL_LEASE = 1 << 11,          /* a later leader reads under its lease */
+    GOAL_HANDOVER = 1 << 12,       /* an order to take over overrides a promise */
+    GOAL_STAY_CANCELLED = 1 << 13, /* a former primary cancels a SERIALIZABLE reader */
+    GOAL_REPLAY_CANCELLED = 1 << 14, /* a dependency cancels a replayed block */
+    GOAL_UNLOCK_MOVES = 1 << 15,     /* a former primary refuses an unlock */
+    GOAL_OWN_DROPPED = 1 << 16,      /* a session drops its own reservation */
+    GOAL_UNWANTED = 1 << 17,         /* a reservation is dropped that no client wants */
 };
 
 /* One move from one state. */
