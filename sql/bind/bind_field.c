@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sql/bind/bind_internal.h"
-#include "sql/bind/bound_names.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/variables.h"
 #include "sql/types/array.h"
@@ -209,15 +208,11 @@ bind__field(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                                        "row expansion via \"*\" is not supported here"));
     }
     const char *name = ast->op.name;
-    unsigned long number = 0;
-    if (type_is_composite(of.row->type) && b->no_positions && name[0] == '$') { /* show_row.c */
-        number = strtoul(name + 1, NULL, 10);
-    } else if (type_is_composite(of.row->type)) {
-        TRY(bound_names__field(b, of.row->type, name, &number));
-    }
+    bool by_number =
+        b->no_positions && name[0] == '$' && type_is_composite(of.row->type); /* show_row.c */
     for (unsigned i = 0; i < of.count; i++) {
-        if (number != 0 ? of.fields[i].attribute_no == number
-                        : strcmp(of.fields[i].name, name) == 0) {
+        if (by_number ? of.fields[i].attribute_no == strtoul(name + 1, NULL, 10)
+                      : strcmp(of.fields[i].name, name) == 0) {
             *expr_out = select_field(b, &of, i);
             return STATUS_OK;
         }

@@ -1,7 +1,6 @@
 /* bind_type.c: type names, conversions, literals and parameters that get their types.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
-#include "sql/bind/bound_names.h"
 #include "sql/bind/written.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/base_type.h"
@@ -457,8 +456,9 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
         return name->is_setof ? no_such_type(b, name) : type_of_column(b->cx, name, type_out);
     }
     const struct type *info = NULL;
-    TRY(bound_names__find_type(b, name, &info));
-    if (info == NULL || name->is_setof) {
+    TRY(catalog_find_type(b->cx, name->schema, name->name, &info));
+    bool is_spelling = info != NULL && strcmp(info->name, name->name) != 0; /* "integer" */
+    if (info == NULL || is_spelling || name->is_setof) {
         return no_such_type(b, name);
     }
     if (type_is_shell(type_named(info))) {

@@ -61,36 +61,13 @@ with_names_of(struct arena *arena, const struct table_def *table,
     return named;
 }
 
-/* The rows that an open query sees still have the values of a column that was dropped since.
- * Partitions and children are matched by the names of columns, so theirs cannot be found. */
-static const struct table_def *
-with_dropped_columns(struct arena *arena, const struct table_def *table,
-                     const struct table_def *earlier)
-{
-    if (table->kind != RELATION_TABLE || table_has_tables_below(table)) {
-        return table;
-    }
-    struct table_def *whole = copy_table(arena, table);
-    for (unsigned i = 0; i < MIN(table->column_count, earlier->column_count); i++) {
-        const struct column_def *now = &table->columns[i], *before = &earlier->columns[i];
-        if (now->dropped && now->type->column_kind == before->type->column_kind) {
-            whole->columns[i] = *before;
-            whole->columns[i].not_null = false;
-        }
-    }
-    return whole;
-}
-
 enum status
 bound_names__find(struct binder *b, const struct ast_relation *relation,
                   const struct table_def **table_out)
 {
     struct bound_names *names = names_of(b);
     const struct table_def *earlier = NULL, *table = NULL;
-    if (names != NULL && names->is_of_snapshot) {
-        struct sql_context behind = catalog_context_behind(b->cx);
-        TRY(catalog_find_table(&behind, relation->schema, relation->name, &earlier));
-    } else if (names != NULL && names->earlier != NULL) {
+    if (names != NULL && names->earlier != NULL) {
         earlier = find_written(names->earlier, relation);
     }
     if (earlier != NULL && earlier->id.v >= CATALOG_OBJECT_ID_END &&
@@ -102,8 +79,6 @@ bound_names__find(struct binder *b, const struct ast_relation *relation,
     if (table == NULL) {
         earlier = NULL;
         TRY(catalog_get_table(b->cx, relation->schema, relation->name, &table));
-    } else if (names->is_of_snapshot) {
-        table = with_dropped_columns(b->arena, table, earlier);
     }
     if (names != NULL && find_written(names, relation) == NULL) {
         struct bound_name *one = arena_new(b->arena, struct bound_name);
@@ -119,7 +94,7 @@ const struct table_def *
 bound_names__of(const struct binder *b, const struct table_def *table)
 {
     const struct bound_names *names = table->as_of == NULL ? names_of(b) : NULL;
-    if (names == NULL || (names->earlier == NULL && !names->is_of_snapshot)) {
+    if (names == NULL || names->earlier == NULL) {
         return table;
     }
     for (const struct bound_name *one = names->first; one != NULL; one = one->next) {
@@ -129,47 +104,6 @@ bound_names__of(const struct binder *b, const struct table_def *table)
         }
     }
     return table;
-}
-
-static bool
-is_of_snapshot(const struct binder *b)
-{
-    return names_of(b) != NULL && names_of(b)->is_of_snapshot;
-}
-
-enum status
-bound_names__find_type(struct binder *b, const struct ast_type_name *name,
-                       const struct type **type_out)
-{
-    const struct type *earlier = NULL;
-    *type_out = NULL;
-    TRY(catalog_find_type(b->cx, name->schema, name->name, type_out));
-    if (*type_out != NULL) {
-        *type_out =
-            strcmp((*type_out)->name, name->name) == 0 ? *type_out : NULL; /* "integer" */
-    } else if (is_of_snapshot(b)) {
-        struct sql_context behind = catalog_context_behind(b->cx);
-        TRY(catalog_find_type(&behind, name->schema, name->name, &earlier));
-    }
-    return earlier != NULL ? catalog_type_by_oid(b->cx, earlier->oid, type_out) : STATUS_OK;
-}
-
-enum status
-bound_names__field(struct binder *b, const struct type *type, const char *name,
-                   unsigned long *attribute_no_out)
-{
-    const struct type *earlier = NULL;
-    *attribute_no_out = 0;
-    if (is_of_snapshot(b)) {
-        struct sql_context behind = catalog_context_behind(b->cx);
-        TRY(catalog_type_by_oid(&behind, type->oid, &earlier));
-    }
-    for (unsigned i = 0; earlier != NULL && i < earlier->field_count; i++) {
-        if (strcmp(earlier->fields[i].name, name) == 0) {
-            *attribute_no_out = earlier->fields[i].attribute_no;
-        }
-    }
-    return STATUS_OK;
 }
 
 bool

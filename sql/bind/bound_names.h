@@ -12,14 +12,12 @@
 #include "sql/catalog/catalog.h"
 
 struct ast_relation;
-struct ast_type_name;
 struct binder;
 struct bound_name;
 
 /* bind_params.names points to it. */
 struct bound_names {
     const struct bound_names *earlier; /* names mean what they meant there; or NULL */
-    bool is_of_snapshot;               /* they mean what they meant when an open query began */
     const struct bound_name *first;    /* the binder adds to it */
 };
 
@@ -32,10 +30,3 @@ MUST_CHECK enum status bound_names__find(struct binder *b, const struct ast_rela
 /* Returns `table` with the names that the statement has for it, its schema and its columns. Use
  * the result for nothing but names. */
 const struct table_def *bound_names__of(const struct binder *b, const struct table_def *table);
-/* catalog_find_type() for a name in the statement. It finds no other spelling of a type. */
-MUST_CHECK enum status bound_names__find_type(struct binder *b,
-                                              const struct ast_type_name *name,
-                                              const struct type **type_out);
-/* The field of a composite type that had `name` in the snapshot; 0: go by the newest names. */
-MUST_CHECK enum status bound_names__field(struct binder *b, const struct type *type,
-                                          const char *name, unsigned long *attribute_no_out);

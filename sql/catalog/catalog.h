@@ -266,9 +266,6 @@ MUST_CHECK enum status catalog_get_table(struct sql_context *cx, const char *sch
 /* NULL in *table_out when there is none. */
 MUST_CHECK enum status catalog_find_table(struct sql_context *cx, const char *schema,
                                           const char *name, const struct table_def **table_out);
-/* A copy of `cx` that finds the definitions of the snapshot. cx->catalog must be ahead of it.
- * Privileges are the newest. */
-struct sql_context catalog_context_behind(const struct sql_context *cx);
 /* False for a dropped relation, even if the snapshot still has its definition. */
 MUST_CHECK enum status catalog_has_relation(struct sql_context *cx, struct object_id id,
                                             bool *has_out);

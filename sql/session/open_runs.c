@@ -29,6 +29,23 @@ run__renew_present(struct sql_session *session, struct run *run)
                              catalog_has_changes(own), session->transaction.long_defaults);
         run->present_for = catalog_number(own);
     }
+    /* PostgreSQL hears of another session's ALTER TYPE when it takes a new lock. It takes one
+     * for nearly every query, and to look up the types of a cursor's first row. */
+    if (run->cx.present != NULL && session->transaction.catalog_heard > run->snapshot.csn.v) {
+        catalog_show_types(run->cx.present);
+    }
+}
+
+void
+run_renew_present_of(struct sql_session *session, const struct sql_context *cx)
+{
+    LIST_EACH(it, &session->transaction.open_runs)
+    {
+        struct run *run = LIST_ITEM(it, struct run, link);
+        if (&run->cx == cx) {
+            run__renew_present(session, run);
+        }
+    }
 }
 
 enum status

@@ -417,7 +417,7 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
         memcpy(params.types, compiled->params.types, params.count * sizeof(*params.types));
     }
     params.marks_literals = prepared->is_model;
-    params.names = unit->needs != NULL || names.is_of_snapshot ? &names : NULL;
+    params.names = unit->needs != NULL ? &names : NULL;
     session->cache.planning_count++;
     enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
@@ -441,27 +441,20 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
     return STATUS_OK;
 }
 
-/* A call site keeps the meaning of its names, as in PostgreSQL. Release 0.6.0 used the newest
- * names in a volatile function, and those of the open query's snapshot in any other. So these
- * are tried before the statement is refused. */
+/* A call site keeps the meaning of its names, as in PostgreSQL. If its statement is invalid by
+ * them, as after DROP COLUMN, the newest names are tried before it is refused. */
 static enum status
 make_unit(struct sql_session *session, struct compiled *compiled, struct sql_prepared *prepared,
           struct plan_unit **unit_out, struct diag *diag)
 {
-    struct bound_names tries[3] = {0};
-    unsigned count = 0;
-    if (compiled->keeps_plan && compiled->unit != NULL) {
-        tries[count++].earlier = &compiled->unit->names;
-    }
-    count++;
-    if (catalog_is_present(session->cx.catalog)) {
-        tries[count++].is_of_snapshot = true;
-    }
-    enum status status = make_unit_by(session, compiled, prepared, tries[0], unit_out, diag);
-    for (unsigned i = 1; i < count && bound_names_may_help(status, diag); i++) {
+    const struct bound_names *earlier =
+        compiled->keeps_plan && compiled->unit != NULL ? &compiled->unit->names : NULL;
+    enum status status = make_unit_by(session, compiled, prepared,
+                                      (struct bound_names){.earlier = earlier}, unit_out, diag);
+    if (earlier != NULL && bound_names_may_help(status, diag)) {
         struct diag other = {0};
-        const enum status again =
-            make_unit_by(session, compiled, prepared, tries[i], unit_out, &other);
+        const enum status again = make_unit_by(session, compiled, prepared,
+                                               (struct bound_names){0}, unit_out, &other);
         if (!bound_names_may_help(again, &other)) {
             status = again;
             *diag = other;

@@ -232,6 +232,7 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         TRY(listed == NULL ? run_plan(session, run, result)
                            : plan_with_listed(session, run, listed, result));
         TRY(open_or_restart(run));
+        session->transaction.catalog_heard = store_catalog_csn(session->cx.store);
         run->cx.sites = &run->sites;
         run->snapshot = txn_snapshot(session->transaction.txn);
         list_push_back(&session->transaction.open_runs, &run->link);
@@ -291,6 +292,10 @@ run_pace(struct run *run)
 void
 run_enter(struct sql_session *session, struct run *run, struct sql_result *result)
 {
+    if (!run->was_entered && !run->sent_columns) {
+        session->transaction.catalog_heard = store_catalog_csn(session->cx.store);
+    }
+    run->was_entered = true;
     run__renew_present(session, run);
     saved_context__look_back(session, run->unit->catalog);
     txn_look_through(session->transaction.txn, run->snapshot);

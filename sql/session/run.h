@@ -38,6 +38,7 @@ struct run {
     unsigned first_row;
     bool started, finished, failed, sent_columns;
     bool is_bound;       /* Bind has started it, and no row was asked for yet */
+    bool was_entered;    /* run_enter() has been called */
     bool is_paced;       /* its execution is one of unit->paced */
     bool is_inner;       /* of EXECUTE, whose own run fails the transaction */
     bool is_of_script;   /* of the simple protocol, which takes rows that were not described */
@@ -74,6 +75,8 @@ void run_enter(struct sql_session *session, struct run *run, struct sql_result *
 void run_leave(struct sql_session *session);
 /* For run_enter(), and for the loop of a routine. */
 void run__renew_present(struct sql_session *session, struct run *run);
+/* The same for the open run whose context is `cx`, if there is one. */
+void run_renew_present_of(struct sql_session *session, const struct sql_context *cx);
 /* catalog_renew_type() for the columns of a result of run_cut_batch(). */
 MUST_CHECK enum status run_renew_types(const struct sql_context *cx, struct batch *batch);
 /* After the last row: gives the execution to the plan, which keeps it for the next run. */

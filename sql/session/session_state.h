@@ -159,6 +159,7 @@ struct session_transaction {
     uint64_t snapshot_term;    /* the term that admitted writers at that time; 0: none did */
     struct csn kept_csn;       /* of session_hold_snapshot(); 0: none */
     uint64_t catalog_seen;     /* the catalog CSN when the catalog was chosen */
+    uint64_t catalog_heard;    /* the same when a query last began: run__renew_present() */
     struct catalog *catalog_ahead;    /* the last result of catalogs_ahead(), or NULL */
     struct old_catalogs old_catalogs; /* that the running statement has used before */
 

@@ -168,10 +168,18 @@ txn_has_left_rows(struct txn *txn, struct object_id table)
     return txn__reads_newest(txn, table, false);
 }
 
+/* A snapshot from `before` on shows the new rows by itself. */
+struct left_table {
+    struct object_id table;
+    struct csn before;
+};
+
 void
 txn_leave_replaced_rows(struct txn *txn, struct object_id table)
 {
-    buf_u32(&txn->left_tables, table.v);
+    const struct left_table left = {
+        table, {MAX(txn_newest_snapshot(txn).csn.v, txn->snapshot.csn.v + 1)}};
+    buf_append(&txn->left_tables, &left, sizeof(left));
 }
 
 /* It sees only its own rows in such a table. A newer index of any other table would lack the
@@ -184,8 +192,10 @@ txn__reads_newest(struct txn *txn, struct object_id id, bool is_missing)
     }
     const struct table_view *view = objects_table_write(txn, id);
     bool reads = view != NULL && is_missing && view->table->kind == OBJECT_TABLE;
-    for (size_t at = 0; view != NULL && at < txn->left_tables.size; at += sizeof(uint32_t)) {
-        reads |= get_u32(txn->left_tables.data + at) == view->table->table.v;
+    const struct left_table *left = (const void *)txn->left_tables.data;
+    for (size_t i = 0; view != NULL && i < txn->left_tables.size / sizeof(*left); i++) {
+        reads |=
+            left[i].table.v == view->table->table.v && txn->snapshot.csn.v < left[i].before.v;
     }
     return reads;
 }

@@ -44,7 +44,8 @@ bool txn_has_renewed_alone(struct txn *txn, struct object_id table);
 /* Would a lock have kept others from replacing the rows, had this node been the primary since
  * the snapshot? It is the transaction's own lock, or perhaps that of the exporter. */
 bool txn_relies_on_rows(struct txn *txn, struct object_id table);
-/* From now on the transaction reads the newest rows and indexes of that table instead. */
+/* From now on the transaction's earlier snapshots read the newest rows and indexes of that
+ * table instead. */
 void txn_leave_replaced_rows(struct txn *txn, struct object_id table);
 bool txn_has_left_rows(struct txn *txn, struct object_id table);
 

@@ -35,6 +35,23 @@ must "$replica" "TABLE former" >/dev/null
 expect 1 "FETCH c" "amount; 1"
 close_session 1
 
+# Only a table that the transaction has read keeps its definition, and a GRANT does not open its dropped column.
+must "$P" "CREATE ROLE fetcher; CREATE SCHEMA closed; CREATE TABLE moved AS SELECT 1 AS n; GRANT SELECT ON moved TO fetcher;
+           CREATE TABLE words AS SELECT 1 AS n, 'secret' AS word; GRANT SELECT (n) ON words TO fetcher;
+           CREATE FUNCTION asked(text, OUT a text) STABLE LANGUAGE plpgsql
+               AS 'BEGIN EXECUTE \$1 INTO a; EXCEPTION WHEN OTHERS THEN a := SQLSTATE; END'"
+must "$replica" "TABLE words" >/dev/null
+open_session 2 "$replica"
+expect 2 "SET ROLE fetcher" SET
+expect 2 "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY" BEGIN
+expect 2 "SELECT n FROM words" "n; 1"
+expect 2 "DECLARE c CURSOR FOR SELECT asked(q) FROM unnest('{TABLE moved, SELECT word FROM words}'::text[]) q" "DECLARE CURSOR"
+must "$P" "SET lock_timeout = '10s'; ALTER TABLE moved SET SCHEMA closed; ALTER TABLE words DROP word; GRANT SELECT ON words TO fetcher"
+must "$replica" "TABLE closed.moved" >/dev/null
+expect 2 "FETCH c" "asked; 42P01"
+expect 2 "FETCH c" "asked; 42501"
+close_session 2
+
 mkfifo "$WORK/in"
 timeout 60 psql -XAtq -p "$replica" <"$WORK/in" >"$WORK/session.log" 2>&1 &
 session=$!

@@ -4,6 +4,7 @@
 #include "base/hash.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/functions.h"
@@ -65,6 +66,22 @@ add_role_rights(struct sql_context *cx, const struct role *member, uint32_t role
     return STATUS_OK;
 }
 
+/* A GRANT on a table is not meant for a column that was dropped before it. So a reader that
+ * still sees such a column needs the privilege in its snapshot, too. */
+static enum status
+guard_dropped_columns(struct sql_context *cx, uint32_t role, struct object_ref table,
+                      uint32_t *rights_io)
+{
+    if ((*rights_io & RIGHT_SELECT) == 0 || !catalog__shows_dropped_column(cx, table.id)) {
+        return STATUS_OK;
+    }
+    struct sql_context behind = catalog__behind(cx);
+    uint32_t before;
+    TRY(access_rights(&behind, role, table, &before));
+    *rights_io &= before | ~(uint32_t)RIGHT_SELECT;
+    return STATUS_OK;
+}
+
 static enum status
 compute_rights(struct sql_context *cx, uint32_t id, struct object_ref ref, uint32_t *rights_out)
 {
@@ -87,7 +104,8 @@ compute_rights(struct sql_context *cx, uint32_t id, struct object_ref ref, uint3
     }
     TRY(securable_load(cx, ref, &object));
     *rights_out |= access_granted(&object, &inherited) | predefined_rights(&inherited, ref);
-    return STATUS_OK;
+    return ref.kind == ACL_RELATION ? guard_dropped_columns(cx, id, ref, rights_out)
+                                    : STATUS_OK;
 }
 
 enum status

@@ -189,15 +189,18 @@ catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_
     struct catalog *catalog = catalogs_ahead(catalogs, NULL, now.csn);
     catalog->ahead_command = now.command;
     catalog->is_present = true;
-    catalog->has_own_present = has_own_changes;
+    catalog->has_own_present = catalog->shows_types = has_own_changes;
     catalog->long_defaults = long_defaults;
     return catalog;
 }
 
-bool
-catalog_is_present(const struct catalog *catalog)
+void
+catalog_show_types(struct catalog *present)
 {
-    return catalog->is_present;
+    if (!present->shows_types) {
+        present->shows_types = true;
+        memset(present->renewed, 0, sizeof(present->renewed));
+    }
 }
 
 bool
@@ -249,9 +252,8 @@ catalog__keeps_tables(const struct sql_context *cx)
         txn_looks_at_newest(cx->txn)) {
         return false;
     }
-    return txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
-           (cx->host != NULL && cx->host->is_primary != NULL &&
-            !cx->host->is_primary(cx->host_arg));
+    return cx->host != NULL && cx->host->is_primary != NULL &&
+           !cx->host->is_primary(cx->host_arg);
 }
 
 enum status
@@ -496,6 +498,21 @@ catalog__find_cached(struct sql_context *cx, uint32_t key, const char *name,
     return STATUS_OK;
 }
 
+/* A table that cannot be loaded shows nothing. */
+bool
+catalog__shows_dropped_column(const struct sql_context *cx, uint32_t table)
+{
+    if (cx->catalog->ahead_csn.v == 0 || table < CATALOG_OBJECT_ID_END) {
+        return false;
+    }
+    struct diag ignored = {0};
+    struct sql_context quiet = *cx;
+    struct cached_table *found;
+    quiet.diag = &ignored;
+    return catalog__find_cached(&quiet, table, NULL, &found) == STATUS_OK && found != NULL &&
+           found->has_dropped_column;
+}
+
 struct catalog *
 catalog__settled(const struct sql_context *cx)
 {
@@ -570,14 +587,6 @@ find_by_name(struct sql_context *cx, const char *schema, const char *name,
         TRY(search_path_next(cx, &walk));
     }
     return STATUS_OK;
-}
-
-struct sql_context
-catalog_context_behind(const struct sql_context *cx)
-{
-    struct sql_context behind = catalog__behind(cx);
-    behind.present = cx->catalog;
-    return behind;
 }
 
 /* The table that the name meant in the snapshot, if its schema has lost its name since. */

@@ -18,7 +18,8 @@ struct mentions;
 struct cached_table {
     struct cached_table *next_by_name, *next_by_id;
     struct arena arena;
-    uint64_t stamp; /* of the rows that it was loaded from: reads.h */
+    uint64_t stamp;          /* of the rows that it was loaded from: reads.h */
+    bool has_dropped_column; /* it is the snapshot's, and shows a column that is gone */
     struct table_def def;
 };
 
@@ -48,6 +49,7 @@ struct catalog {
     bool has_changes;             /* private: the transaction has changed definitions */
     bool is_present;              /* private: see catalogs_present() */
     bool has_own_present;         /* the same */
+    bool shows_types;             /* the same: catalog_show_types() */
     const struct long_default *long_defaults; /* the same; borrowed from the transaction */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
@@ -108,12 +110,13 @@ void catalog__cached_free(struct cached_table *table);
 /* The same context with the definitions of the snapshot. They live as long as cx->catalog. */
 struct sql_context catalog__behind(const struct sql_context *cx);
 /* No lock of a replica holds the primary's definitions back. So there a table that was dropped
- * or reshaped since the snapshot stays as the snapshot has it. It also stays in READ COMMITTED,
- * which reads the rows of its snapshot, unless the transaction has changed definitions itself.
- * False if the catalog is not ahead. */
+ * or reshaped since the snapshot may stay as the snapshot has it. False on the primary, and if
+ * the catalog is not ahead. */
 bool catalog__keeps_tables(const struct sql_context *cx);
 /* Such a table also keeps its name, except in READ COMMITTED. */
 bool catalog__keeps_names(const struct sql_context *cx);
+/* Does the table, as the context has it, show a column that has been dropped since? */
+bool catalog__shows_dropped_column(const struct sql_context *cx, uint32_t table);
 
 /* ---- load.c ---- */
 /* NULL: there is no such schema. */

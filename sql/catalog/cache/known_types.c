@@ -193,14 +193,14 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
 
 /* ---- under an open query ---- */
 
-/* PostgreSQL learns of another session's change only at some later lock, so a query keeps its
- * form. But its functions may give it a label that only the newest form has. */
+/* PostgreSQL learns of another session's change only at some later lock, and a query keeps its
+ * form until then. But its functions may give it a label that only the newest form has. */
 static bool
 is_due(const struct catalog *newest, const struct type *old, const struct type *now)
 {
     old = type_named(type_without_domain(old));
     now = type_named(type_without_domain(now));
-    return !newest->is_present || newest->has_own_present ||
+    return !newest->is_present || newest->shows_types ||
            (old->labels != NULL && now->labels != NULL &&
             type_labels(old)->count != type_labels(now)->count);
 }

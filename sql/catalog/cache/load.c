@@ -626,6 +626,34 @@ is_extended_by(struct sql_context *cx, const struct table_def *old,
     return is;
 }
 
+/* The function of an open query goes back only to a table that a lock would have kept, or whose
+ * rows do not fit the newest columns. `newest` is NULL if the table has been dropped. */
+static enum status
+may_keep(struct sql_context *cx, const struct table_def *old, const struct table_def *newest,
+         bool *may_out)
+{
+    bool loses = false;
+    *may_out = !cx->catalog->is_present || (newest != NULL && !has_columns_of(old, newest) &&
+                                            txn_sees_replaced_rows(cx->txn, old->id));
+    TRY(*may_out ? STATUS_OK : catalog__is_relied_on(cx, old, may_out));
+    if (*may_out && newest != NULL) {
+        TRY(catalog__loses_rows(cx, old, &loses));
+        *may_out = !loses && !is_extended_by(cx, old, newest);
+    }
+    return STATUS_OK;
+}
+
+static bool
+has_lost_column(const struct table_def *old, const struct table_def *newest)
+{
+    bool has = false;
+    for (unsigned i = 0; i < old->column_count; i++) {
+        has |= !old->columns[i].dropped &&
+               (i >= newest->column_count || newest->columns[i].dropped);
+    }
+    return has;
+}
+
 /* The snapshot's definition of a table that has been dropped or reshaped since; else NULL.
  * Privileges are the newest all the same. The newest policies may not fit the old columns. */
 static enum status
@@ -642,12 +670,15 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     struct value id = value_oid(old->def.id.v);
     bool keeps = relation_stores_rows(&old->def);
     enum status status = keeps ? load_as_seen(cx, CLASS_OID_INDEX, &id, 1, &newest) : STATUS_OK;
+    if (keeps && status == STATUS_OK) {
+        status = may_keep(cx, &old->def, newest != NULL ? &newest->def : NULL, &keeps);
+    }
     if (newest != NULL) {
-        bool loses;
-        status = catalog__loses_rows(cx, &old->def, &loses);
-        keeps = status == STATUS_OK && !loses && !is_extended_by(cx, &old->def, &newest->def);
-        status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : status;
+        if (keeps && status == STATUS_OK && newest->def.row_security) {
+            status = catalog__report_outdated(cx);
+        }
         old->def.owner = newest->def.owner;
+        old->has_dropped_column = has_lost_column(&old->def, &newest->def);
         catalog__cached_free(newest);
     }
     if (keeps && status == STATUS_OK) {
@@ -658,8 +689,8 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     return status;
 }
 
-/* A read-only transaction that does not lose the rows of a rewritten table reads them with
- * their old columns. */
+/* A reader that does not lose the rows of a rewritten table reads them with their old columns.
+ * A function that writes takes a snapshot and a catalog of its own. */
 static enum status
 load_for_reader(struct sql_context *cx, uint32_t index_id, const struct value *keys,
                 unsigned key_count, struct cached_table **out)
@@ -683,8 +714,10 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
             unsigned key_count, struct cached_table **out)
 {
     if (!catalog__keeps_tables(cx)) {
-        bool only_reads = cx->catalog->ahead_csn.v != 0 && txn_read_only(cx->txn) &&
-                          !catalog_has_changes(cx->catalog) && !txn_looks_at_newest(cx->txn);
+        const struct catalog *catalog = cx->catalog;
+        const bool only_reads =
+            catalog->ahead_csn.v != 0 && (catalog->is_present || txn_read_only(cx->txn)) &&
+            !catalog->has_changes && !catalog->has_own_present && !txn_looks_at_newest(cx->txn);
         return (only_reads ? load_for_reader : load_newest)(cx, index_id, keys, key_count, out);
     }
     *out = NULL;

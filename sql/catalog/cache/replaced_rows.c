@@ -6,8 +6,8 @@
 
 /* A statement locks only the partitions that it reads, but the next one must find the others as
  * of the same moment. */
-static enum status
-is_relied_on(struct sql_context *cx, const struct table_def *table, bool *is_out)
+enum status
+catalog__is_relied_on(struct sql_context *cx, const struct table_def *table, bool *is_out)
 {
     struct sql_context behind = catalog__behind(cx);
     *is_out = txn_relies_on_rows(cx->txn, table->id);
@@ -23,11 +23,10 @@ catalog__loses_rows(struct sql_context *cx, const struct table_def *old, bool *l
 {
     bool keeps;
     *loses_out = txn_has_left_rows(cx->txn, old->id);
-    if (txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED ||
-        !txn_missed_truncation(cx->txn, old->id)) {
+    if (!txn_missed_truncation(cx->txn, old->id)) {
         return STATUS_OK;
     }
-    TRY(is_relied_on(cx, old, &keeps));
+    TRY(catalog__is_relied_on(cx, old, &keeps));
     if (!keeps && txn_read_only(cx->txn)) { /* pg_dump locks after it has taken its snapshot */
         TRY(func_client_is_pg_dump(cx, &keeps));
     }

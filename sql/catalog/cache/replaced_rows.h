@@ -1,5 +1,5 @@
-/* replaced_rows.h: what REPEATABLE READ sees of a table whose rows were replaced since its
- * snapshot.
+/* replaced_rows.h: what REPEATABLE READ, or the function of an open query, sees of a table
+ * whose rows were replaced since its snapshot.
  *
  * Promises: as in PostgreSQL, the table is empty after TRUNCATE or a rewrite, and a
  *           materialized view has the rows of its last REFRESH. A table keeps its rows for
@@ -10,6 +10,9 @@
 
 #include "sql/catalog/catalog.h"
 
+/* On a primary, would a lock of the transaction have kept the table as it was? */
+MUST_CHECK enum status catalog__is_relied_on(struct sql_context *cx,
+                                             const struct table_def *table, bool *is_out);
 /* `old` is the table's definition in the snapshot. */
 MUST_CHECK enum status catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
                                            bool *loses_out);

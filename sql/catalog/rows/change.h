@@ -99,7 +99,8 @@ struct long_default {
 struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *txn,
                                  bool has_own_changes,
                                  const struct long_default *long_defaults);
-bool catalog_is_present(const struct catalog *catalog); /* a result of catalogs_present() */
+/* From now on, its query shows the labels and fields that other sessions have given, too. */
+void catalog_show_types(struct catalog *present);
 /* Is it a result of catalogs_present() with `has_own_changes`? NULL is none. */
 bool catalog_is_own_present(const struct catalog *catalog);
 struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahead */

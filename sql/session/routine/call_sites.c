@@ -2,7 +2,6 @@
 #include "sql/session/routine/call_sites.h"
 #include "base/hash.h"
 #include "base/memory.h"
-#include "sql/catalog/access/securable.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
 
@@ -20,7 +19,7 @@ struct call_site {
     uint64_t place;         /* an address in the plan, or place_of_expression() */
     uint32_t oid;
     uint64_t compared_with; /* the number of the catalog that the function was looked up in */
-    bool is_replaced;
+    bool has_newest;
     struct routine *holder; /* reference: the body that has the expression; else NULL */
     struct expression_basis basis;
     struct routine *routine;     /* reference; or NULL */
@@ -67,14 +66,22 @@ call_sites_clear(struct call_sites *sites)
 
 /* ---- replaced functions ---- */
 
+/* A value stays readable under other changes of its type. */
 static bool
-has_same_types(const struct func *a, const struct func *b)
+type_fits(const struct type *old, const struct type *now)
 {
-    bool same = a->result == b->result && a->arg_count == b->arg_count;
-    for (unsigned i = 0; same && i < a->arg_count; i++) {
-        same = a->args[i] == b->args[i];
+    return old->oid == now->oid && !type_has_retyped_field(old, now);
+}
+
+static bool
+has_fitting_types(const struct user_function *old, const struct user_function *now)
+{
+    const struct func *a = &old->func, *b = &now->func;
+    bool fits = type_fits(a->result, b->result) && a->arg_count == b->arg_count;
+    for (unsigned i = 0; fits && i < a->arg_count; i++) {
+        fits = type_fits(a->args[i], b->args[i]);
     }
-    return same;
+    return fits;
 }
 
 static bool
@@ -91,61 +98,56 @@ runs_alike(const struct user_function *a, const struct user_function *b)
     return same;
 }
 
+/* Has a function that a site keeps been replaced in cx->catalog? A dropped one has not. */
 static enum status
-has_other_owner(struct sql_context *cx, struct catalog *other, uint32_t oid, bool *has_out)
-{
-    const struct object_ref ref = {ACL_FUNCTION, oid, 0};
-    struct sql_context then = *cx;
-    struct securable a, b;
-    then.catalog = other;
-    TRY(securable_load(cx, ref, &a));
-    TRY(securable_load(&then, ref, &b));
-    *has_out = a.owner != b.owner;
-    return STATUS_OK;
-}
-
-/* `before` NULL: the function as cx->catalog has it. A dropped function is not replaced. */
-static enum status
-differs_in(const struct sql_context *cx, struct catalog *catalog, uint32_t oid,
-           struct user_function *before, bool *differs_out)
+is_replaced(const struct sql_context *cx, const struct user_function *kept, bool *is_out)
 {
     struct sql_context own = *cx;
     struct user_function *now = NULL;
     struct arena arena;
     arena_init(&arena);
     own.arena = &arena;
-    const bool compares_types = before == NULL;
-    enum status status = before == NULL ? user_function_get(&own, oid, &before) : STATUS_OK;
-    own.catalog = catalog;
+    const enum status status =
+        user_functions_find(&own, &(struct function_search){.oid = kept->func.oid}, &now);
+    *is_out = now != NULL && !runs_alike(kept, now);
+    arena_deinit(&arena);
+    return status;
+}
+
+static enum status
+find_newest(const struct sql_context *cx, uint32_t oid, bool *has_out)
+{
+    struct sql_context own = *cx;
+    struct user_function *old, *now = NULL;
+    struct arena arena;
+    arena_init(&arena);
+    own.arena = &arena;
+    enum status status = user_function_get(&own, oid, &old);
+    own.catalog = cx->present;
     if (status == STATUS_OK) {
         status = user_functions_find(&own, &(struct function_search){.oid = oid}, &now);
     }
-    bool is_given_away = false;
-    if (status == STATUS_OK && now != NULL && now->security_definer) {
-        status = has_other_owner(&own, cx->catalog, oid, &is_given_away);
-    }
-    *differs_out = now != NULL && (is_given_away || !runs_alike(before, now)) &&
-                   (!compares_types || has_same_types(&before->func, &now->func));
+    *has_out = now != NULL && has_fitting_types(old, now);
     arena_deinit(&arena);
     return status;
 }
 
 enum status
-call_site_is_replaced(struct call_site *site, struct sql_context *cx, uint32_t oid,
-                      bool *is_out)
+call_site_has_newest(struct call_site *site, struct sql_context *cx, uint32_t oid,
+                     bool *has_out)
 {
-    *is_out = false;
+    *has_out = false;
     if (cx->present == NULL) {
         return STATUS_OK;
     }
     if (site == NULL) {
-        return differs_in(cx, cx->present, oid, NULL, is_out);
+        return find_newest(cx, oid, has_out);
     }
     if (site->compared_with != catalog_number(cx->present)) {
-        TRY(differs_in(cx, cx->present, oid, NULL, &site->is_replaced));
+        TRY(find_newest(cx, oid, &site->has_newest));
         site->compared_with = catalog_number(cx->present);
     }
-    *is_out = site->is_replaced;
+    *has_out = site->has_newest;
     return STATUS_OK;
 }
 
@@ -239,7 +241,7 @@ follow_expression(struct call_site *site, const struct sql_context *cx)
     }
     if (!is_stale && site->routine != NULL &&
         site->compared_with != catalog_number(cx->catalog)) {
-        TRY(differs_in(cx, cx->catalog, site->oid, site->routine->function, &is_stale));
+        TRY(is_replaced(cx, site->routine->function, &is_stale));
     }
     if (is_stale) {
         forget_routine(site);

@@ -29,9 +29,9 @@ void call_sites_clear(struct call_sites *sites);
 /* *site_out is NULL if the call has none, which all of the following functions accept. */
 MUST_CHECK enum status call_site_find(const struct func_call *call, uint32_t oid,
                                       struct call_site **site_out);
-/* Has the function another definition in cx->present, with the same types? */
-MUST_CHECK enum status call_site_is_replaced(struct call_site *site, struct sql_context *cx,
-                                             uint32_t oid, bool *is_out);
+/* Does cx->present have the function, with types that fit those of the query? */
+MUST_CHECK enum status call_site_has_newest(struct call_site *site, struct sql_context *cx,
+                                            uint32_t oid, bool *has_out);
 /* It keeps only a routine in SQL, and only the first. */
 void call_site_keep_routine(struct call_site *site, struct routine *routine);
 struct routine *call_site_routine(const struct call_site *site); /* or NULL */

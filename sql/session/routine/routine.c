@@ -249,24 +249,8 @@ find_kept(struct sql_context *cx, const struct routine_key *key)
     return NULL;
 }
 
-/* Its declarations get the types that their names meant in the snapshot of an open query. */
 static enum status
-read_body_behind(struct sql_context *cx, struct routine *routine)
-{
-    struct catalog *behind = catalog_context_behind(cx).catalog;
-    struct saved_context saved;
-    routine->catalog = catalog_number(behind);
-    saved_context__save(cx->session, &saved);
-    saved_context__look_back(cx->session, behind);
-    const enum status status = read_body(cx, routine);
-    saved_context__restore(cx->session, &saved);
-    return status;
-}
-
-static enum status
-load(struct sql_context *caller, const struct routine_key *key,
-     enum status (*read)(struct sql_context *cx, struct routine *routine),
-     struct routine *routine)
+load(struct sql_context *caller, const struct routine_key *key, struct routine *routine)
 {
     struct sql_context cx = *caller;
     cx.arena = &routine->arena;
@@ -285,31 +269,7 @@ load(struct sql_context *caller, const struct routine_key *key,
         routine->code = extension_function(routine->function->library, routine->function->body);
         return STATUS_OK;
     }
-    return read(&cx, routine);
-}
-
-/* As for a statement (bound_names.h), release 0.6.0 accepted the names of the snapshot. */
-static enum status
-load_new(struct sql_context *cx, const struct routine_key *key, struct routine **routine_out)
-{
-    struct routine *routine = routine_new(cx->session);
-    enum status status = load(cx, key, read_body, routine);
-    if (bound_names_may_help(status, cx->diag) && catalog_is_present(cx->catalog)) {
-        struct diag other = {0};
-        struct sql_context again = *cx;
-        again.diag = &other;
-        routine__unref(routine);
-        routine = routine_new(cx->session);
-        if (load(&again, key, read_body_behind, routine) == STATUS_OK) {
-            diag_clear(cx->diag);
-            status = STATUS_OK;
-        }
-    }
-    if (status != STATUS_OK) {
-        routine__unref(routine);
-    }
-    *routine_out = status == STATUS_OK ? routine : NULL;
-    return status;
+    return read_body(&cx, routine);
 }
 
 /* A trigger function is kept once for each table, because its plans depend on the columns,
@@ -321,7 +281,12 @@ get_routine(struct sql_context *cx, const struct routine_key *key, struct routin
     struct routine *routine = find_kept(cx, key);
     *routine_out = NULL;
     if (routine == NULL) {
-        TRY(load_new(cx, key, &routine));
+        routine = routine_new(session);
+        const enum status status = load(cx, key, routine);
+        if (status != STATUS_OK) {
+            routine__unref(routine);
+            return status;
+        }
         if (session->routines.cached_count == ROUTINES_KEPT_MAX) {
             forget(session, LIST_ITEM(session->routines.cached.prev, struct routine, link));
         }
@@ -341,8 +306,7 @@ routine__get(struct sql_context *cx, uint32_t oid, struct routine **routine_out)
 
 /* The body is read with the definitions that the statements of the call will use. */
 static enum status
-get_replaced(struct sql_context *cx, const struct routine_key *key,
-             struct routine **routine_out)
+get_newest(struct sql_context *cx, const struct routine_key *key, struct routine **routine_out)
 {
     struct sql_context now = *cx;
     struct saved_context saved;
@@ -360,7 +324,7 @@ get_called(const struct func_call *call, const struct routine_key *key,
            struct routine_call *inner)
 {
     struct sql_context *cx = call->cx;
-    bool is_replaced;
+    bool has_newest;
     inner->sites = cx->sites;
     TRY(call_site_find(call, key->oid, &inner->site));
     inner->routine = call_site_routine(inner->site);
@@ -368,8 +332,8 @@ get_called(const struct func_call *call, const struct routine_key *key,
         inner->routine->reference_count++;
         return STATUS_OK;
     }
-    TRY(call_site_is_replaced(inner->site, cx, key->oid, &is_replaced));
-    TRY((is_replaced ? get_replaced : get_routine)(cx, key, &inner->routine));
+    TRY(call_site_has_newest(inner->site, cx, key->oid, &has_newest));
+    TRY((has_newest ? get_newest : get_routine)(cx, key, &inner->routine));
     call_site_keep_routine(inner->site, inner->routine);
     return STATUS_OK;
 }
@@ -538,6 +502,10 @@ visit(struct sql_context *caller, struct routine_call *call,
         routine__follow_search_path(session);
     }
     catalog_unref(first_catalog);
+    if (status == STATUS_OK &&
+        session->routines.definition_count != call->saved.definition_count) {
+        run_renew_present_of(session, caller); /* for the next call of the same row */
+    }
     return status;
 }
 
@@ -573,7 +541,9 @@ check_privilege(const struct func_call *call, struct routine *routine)
         cx.acting.role = role;
         cx.present = NULL; /* as in PostgreSQL, an open query keeps the right to its calls */
         TRY(access_require(&cx, ACL_FUNCTION, routine->function->func.oid, RIGHT_EXECUTE));
-        routine->allowed_role = role;
+        if (routine->catalog == catalog_number(cx.catalog)) { /* newer statements share it */
+            routine->allowed_role = role;
+        }
     }
     return STATUS_OK;
 }

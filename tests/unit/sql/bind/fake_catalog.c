@@ -336,19 +336,6 @@ query_authorize(struct sql_context *cx, struct query *query)
 }
 
 /* Only the statements of routines are bound by earlier names, and these tests have none. */
-struct sql_context
-catalog_context_behind(const struct sql_context *cx)
-{
-    return *cx;
-}
-
-enum status
-catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
-                   const struct table_def **table_out)
-{
-    return catalog_get_table(cx, schema, name, table_out);
-}
-
 enum status
 catalog_find_table_by_id(struct sql_context *cx, struct object_id id,
                          const struct table_def **table_out)
