@@ -208,11 +208,9 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     cx->acting = before;
     keys->is_restricted = was_restricted;
     TRY(status);
-    if (!ast->concurrently) { /* as in PostgreSQL, an open query finds the new rows */
-        table_freeze_own_rows(cx->txn, id);
+    if (ast->concurrently) {
+        return STATUS_OK;
     }
-    TRY(catalog_table_by_id(cx, id, &view)); /* a function may have changed definitions */
-    return ast->concurrently || view->index_count == 0
-               ? STATUS_OK
-               : maintenance_count_rebuilt(session, view, (struct object_id){0});
+    table_freeze_own_rows(cx->txn, id); /* as in PostgreSQL, an open query finds the new rows */
+    return maintenance_count_rewritten(session, id, REWRITE_COUNTS_BY_INDEXES);
 }

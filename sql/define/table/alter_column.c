@@ -412,6 +412,16 @@ ddl__begin_rewrite(struct sql_session *session, const struct table_def *table,
     return rewrite_empty(*rewrite_out);
 }
 
+static bool
+keep_all_rows(const struct type_change *changes, unsigned count)
+{
+    bool keep = true;
+    for (unsigned i = 0; i < count; i++) {
+        keep &= changes[i].keeps_rows;
+    }
+    return keep;
+}
+
 /* All columns in one pass, so that each USING reads the row as it was before the statement. */
 static enum status
 rewrite_table(struct sql_context *cx, struct object_id id, const struct type_change *changes,
@@ -420,12 +430,10 @@ rewrite_table(struct sql_context *cx, struct object_id id, const struct type_cha
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, id, &table));
     struct expr **values = arena_array(cx->arena, struct expr *, table->column_count);
-    bool keeps_rows = true;
     for (unsigned i = 0; i < count; i++) {
         values[changes[i].no] = changes[i].keeps_rows ? NULL : changes[i].value;
-        keeps_rows &= changes[i].keeps_rows;
     }
-    if (keeps_rows) {
+    if (keep_all_rows(changes, count)) {
         return set_types(cx, changes, count);
     }
     TRY(rewrite_event_fire(changes->session, table, true));
@@ -885,6 +893,9 @@ ddl__alter_types(struct sql_session *session, struct object_id table_id,
         TRY(changes[i].keeps_values ? complete_indexes(&changes[i])
                                     : restore_indexes(&changes[i], sink));
     }
+    TRY(keep_all_rows(changes, count)
+            ? STATUS_OK
+            : maintenance_count_rewritten(session, table_id, REWRITE_COUNTS_BY_INDEXES));
     for (unsigned i = 0; i < count; i++) {
         TRY(restore_keys(&changes[i]));
         TRY(restore_checks(&changes[i], false));

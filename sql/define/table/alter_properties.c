@@ -4,6 +4,7 @@
 #include "sql/catalog/objects/trigger.h"
 #include "sql/define/table/rewrite_event.h"
 #include "sql/define/table/table.h"
+#include "sql/session/maintenance/maintenance.h"
 #include "sql/session/session.h"
 
 /* ---- triggers ---- */
@@ -249,6 +250,6 @@ ddl__set_logged(struct sql_session *session, struct object_id relation,
     TRY(check_foreign_keys(cx, table, unlogged));
     TRY(rewrite_event_fire(session, table, false));
     /* PostgreSQL changes it by a rewrite, which a partitioned table never gets. */
-    return table->partitioning == NULL ? catalog_set_unlogged(cx, relation, unlogged)
-                                       : STATUS_OK;
+    TRY(table->partitioning == NULL ? catalog_set_unlogged(cx, relation, unlogged) : STATUS_OK);
+    return maintenance_count_rewritten(session, relation, REWRITE_COUNTS_BY_INDEXES);
 }

@@ -25,6 +25,7 @@
 #include "sql/define/type/user_type.h"
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -226,6 +227,10 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     TRY(catalog_table_by_id(cx, table_id, &table));
     TRY(add_new_column(session, table, &column, ast->generated, sequence));
     TRY(foreign__finish_column(session, table_id, ast));
+    bool is_rewrite;
+    TRY(rewrite_fills_column(cx, ast, &column, &is_rewrite));
+    TRY(is_rewrite ? maintenance_count_rewritten(session, table_id, REWRITE_COUNTS_BY_INDEXES)
+                   : STATUS_OK);
     if (not_null && column.missing.data != NULL) {
         return catalog_set_not_null(cx, table_id, column_no + 1, true);
     }

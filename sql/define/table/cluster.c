@@ -81,8 +81,7 @@ order_rows(const struct clustering *c, const struct table_def *table,
     TRY(status);
     const struct object_id id = table->id;
     TRY(ddl__mark_clustered(cx, table, index));
-    TRY(catalog_table_by_id(cx, id, &table));
-    return maintenance_count_rebuilt(c->session, table, (struct object_id){0});
+    return maintenance_count_rewritten(c->session, id, REWRITE_COUNTS_ITSELF);
 }
 
 static enum status

@@ -22,26 +22,37 @@ has_constraints(struct sql_context *cx, const struct type *type, bool *has_out)
     return STATUS_OK;
 }
 
-/* Does each row need a value of its own, or a check of the domain? */
-static enum status
-is_filled_by_row(struct sql_session *session, const struct ast_column_def *ast, bool *is_out)
+static bool
+is_computed(const struct ast_column_def *ast)
 {
-    struct sql_context *cx = session_context(session);
-    struct new_column column;
+    return ast->serial_bytes != 0 || ast->identity != 0 || ast->generated != NULL;
+}
+
+enum status
+rewrite_fills_column(struct sql_context *cx, const struct ast_column_def *ast,
+                     const struct new_column *column, bool *is_out)
+{
     struct expr *given = NULL;
-    *is_out = ast->serial_bytes != 0 || ast->identity != 0 || ast->generated != NULL;
+    *is_out = is_computed(ast);
     if (*is_out) {
         return STATUS_OK;
     }
-    TRY(ddl__bind_columns(session, ast, &column));
-    TRY(has_constraints(cx, column.type, is_out));
-    const struct column_def def = {.name = column.name,
-                                   .type = column.type,
-                                   .typmod = column.typmod,
-                                   .default_sql = column.default_sql};
+    TRY(has_constraints(cx, column->type, is_out));
+    const struct column_def def = {.name = column->name,
+                                   .type = column->type,
+                                   .typmod = column->typmod,
+                                   .default_sql = column->default_sql};
     TRY(stored_bind_default(cx, &def, &given));
     *is_out |= given != NULL && expr__is_volatile(given);
     return STATUS_OK;
+}
+
+static enum status
+is_filled_by_row(struct sql_session *session, const struct ast_column_def *ast, bool *is_out)
+{
+    struct new_column column = {0};
+    TRY(is_computed(ast) ? STATUS_OK : ddl__bind_columns(session, ast, &column));
+    return rewrite_fills_column(session_context(session), ast, &column, is_out);
 }
 
 enum status

@@ -92,6 +92,13 @@ MUST_CHECK enum status maintenance_count_indexed(struct sql_session *session,
 MUST_CHECK enum status maintenance_count_rebuilt(struct sql_session *session,
                                                  const struct table_def *table,
                                                  struct object_id index);
+/* In PostgreSQL, a rewrite by ALTER TABLE or REFRESH resets the table's counts, and only the
+ * build of an index that finds rows sets them again. CLUSTER counts the rows itself. */
+enum rewrite_count { REWRITE_COUNTS_BY_INDEXES, REWRITE_COUNTS_ITSELF };
+/* The same for a table that has got new rows and indexes under its exclusive lock. */
+MUST_CHECK enum status maintenance_count_rewritten(struct sql_session *session,
+                                                   struct object_id id,
+                                                   enum rewrite_count count);
 
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

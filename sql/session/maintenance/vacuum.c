@@ -100,6 +100,7 @@ struct counted {
     struct object_id only;      /* the one index that is counted; 0: all */
     const double *index_shares; /* sampling.h; NULL: partial indexes keep their counts */
     enum count_cause cause;
+    bool resets_table; /* the table itself counts as never analyzed */
 };
 
 static int32_t
@@ -130,7 +131,9 @@ try_set_counts(struct sql_session *session, const struct counted *c, bool waits,
     TRY(catalog_keep_own_size(cx, c->table->id, &size));
     int32_t pages = c->table->partitioning != NULL ? -1 : relpages_of(size);
     txn_set_lock_timeout(cx->txn, waits ? own_ns : 1);
-    enum status status = catalog_set_counts(cx, c->table->id, (double)c->rows, pages);
+    enum status status = c->resets_table
+                             ? catalog_set_counts(cx, c->table->id, -1, 0)
+                             : catalog_set_counts(cx, c->table->id, (double)c->rows, pages);
     txn_set_lock_timeout(cx->txn, own_ns);
     *is_set_out = status == STATUS_OK;
     return waits ? status : pass_over_lock(cx, status);
@@ -274,6 +277,28 @@ maintenance_count_rebuilt(struct sql_session *session, const struct table_def *t
                           struct object_id index)
 {
     return count_built(session, table, index, COUNT_OF_REBUILD);
+}
+
+enum status
+maintenance_count_rewritten(struct sql_session *session, struct object_id id,
+                            enum rewrite_count count)
+{
+    struct sql_context *cx = &session->cx;
+    struct counted c = {.cause = COUNT_OF_REBUILD};
+    bool is_set;
+    TRY(catalog_table_by_id(cx, id, &c.table));
+    if (c.table->partitioning != NULL || !relation_stores_rows(c.table)) {
+        return STATUS_OK;
+    }
+    c.rows = table_size(cx->txn, id).live_rows;
+    c.resets_table =
+        count == REWRITE_COUNTS_BY_INDEXES && (c.rows == 0 || c.table->index_count == 0);
+    indexed_table_forget_counts(cx, id);
+    TRY(statistics_index_shares(cx, c.table, c.only, &c.index_shares));
+    TRY(set_index_counts(session, &c));
+    return c.resets_table && c.table->row_count < 0
+               ? STATUS_OK
+               : try_set_counts(session, &c, false, &is_set);
 }
 
 /* The table, which is locked, and those below it. They may change until they are locked.
