@@ -51,6 +51,11 @@ struct bound_key {
     struct expr *written;  /* for that text: with casts that only drop a length or precision */
 };
 
+/* Fails if a domain in `type` refuses the value of a parameter. It runs only conditions that are
+ * built in and immutable; the statement itself checks all. */
+MUST_CHECK enum status bind_check_param(struct sql_context *cx, const struct type *type,
+                                        struct value value);
+
 /* For a statement of a body in SQL. */
 struct bind_params bind_params_of_routine(const struct user_function *routine,
                                           struct arena *arena);

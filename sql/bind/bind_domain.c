@@ -111,15 +111,40 @@ note_mutable(void *found, struct expr *expr, unsigned depth)
     }
 }
 
+static bool
+is_mutable(const struct expr *cast)
+{
+    bool found = false;
+    expr_walk(cast, 0, note_mutable, &found);
+    return found;
+}
+
 bool
 bind__cast_succeeds(const struct sql_context *cx, const struct expr *cast)
 {
     struct diag ignored = {0};
     struct sql_context quiet = *cx;
-    bool is_mutable = false;
     quiet.diag = &ignored;
-    expr_walk(cast, 0, note_mutable, &is_mutable);
-    return !is_mutable && quiet.evaluate(&quiet, cast, &(struct value){0}) == STATUS_OK;
+    return !is_mutable(cast) && quiet.evaluate(&quiet, cast, &(struct value){0}) == STATUS_OK;
+}
+
+static enum status
+cast_value(struct binder *b, const struct type *type, struct value value,
+           struct expr **cast_out)
+{
+    struct expr *constant = bind__new(b, EXPR_CONST, type_without_domain(type), 0);
+    constant->constant = value;
+    return bind__coerce(b, constant, type, -1, CAST_ASSIGNMENT, 0, cast_out);
+}
+
+enum status
+bind_check_param(struct sql_context *cx, const struct type *type, struct value value)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena, .no_positions = true};
+    struct expr *cast;
+    TRY(bind_renew_type(cx, &type));
+    TRY(cast_value(&b, type, value, &cast));
+    return is_mutable(cast) ? STATUS_OK : cx->evaluate(cx, cast, &(struct value){0});
 }
 
 bool
@@ -129,7 +154,8 @@ bind__keys_keep_domains(const struct sql_context *cx)
            pages_versions(store_pages(cx->store)).cluster >= KEY_DOMAINS_SINCE;
 }
 
-/* Is it certain that the domains in `type` take this argument, which has no type yet? */
+/* Will it be known before the statement runs that the domains in `type` take this argument,
+ * which has no type yet? For a parameter, bind_check_param() tells. */
 static bool
 is_accepted(const struct binder *b, const struct expr *arg, const struct type *type)
 {
@@ -139,13 +165,47 @@ is_accepted(const struct binder *b, const struct expr *arg, const struct type *t
     struct expr literal = *arg, *cast;
     quiet.diag = &ignored;
     trial.cx = &quiet;
+    if (bind__is_open_param(b, arg)) {
+        return cast_value(&trial, type, (struct value){.is_null = true}, &cast) == STATUS_OK &&
+               !is_mutable(cast);
+    }
     return arg->kind == EXPR_CONST &&
            bind__coerce(&trial, &literal, type, -1, CAST_IMPLICIT, 0, &cast) == STATUS_OK &&
            bind__cast_succeeds(b->cx, cast);
 }
 
+/* Has the parameter been used before this call, in a place that gave it no type? */
+static bool
+has_other_use(const struct binder *b, struct expr *const *args, unsigned count,
+              const struct expr *param)
+{
+    unsigned uses = 0;
+    for (const struct param_use *use = b->open_params; use != NULL; use = use->next) {
+        uses += use->expr->kind == EXPR_PARAM && use->expr->param_no == param->param_no;
+    }
+    unsigned own = 0;
+    for (unsigned i = 0; i < count; i++) {
+        own += args[i]->kind == EXPR_PARAM && args[i]->param_no == param->param_no;
+    }
+    return uses > own;
+}
+
+/* The parameter's uses have the base type, so that each conversion to the domain checks it. */
+static void
+give_domain(struct binder *b, unsigned param_no, const struct type *type)
+{
+    b->params->types[param_no - 1] = type;
+    bind__note_former_type(b, param_no, type_without_domain(type));
+    for (const struct param_use *use = b->open_params; use != NULL; use = use->next) {
+        if (use->expr->kind == EXPR_PARAM && use->expr->param_no == param_no) {
+            use->expr->type = type_without_domain(type);
+        }
+    }
+}
+
 /* Release 0.6.0 takes array_remove(a, '') also if the domain refuses that value. So beside an
- * argument without a type, the domain stays only if it is known to accept that argument. */
+ * literal, the domain stays only if it is known to accept that literal. A parameter gets the
+ * domain as its type, and falls back to its former type for a value that the domain refuses. */
 void
 bind__keep_domains(struct binder *b, struct expr *const *args, const struct type *const *types,
                    unsigned count, struct func_match *match)
@@ -175,12 +235,16 @@ bind__keep_domains(struct binder *b, struct expr *const *args, const struct type
             kept[i] = polymorphic_meant(declared.args[i], &unified);
             args[i]->is_written = false; /* its value decides: see free_literals.h */
             if (!b->has_second_reading || kept[i] == NULL ||
-                !is_accepted(b, args[i], kept[i])) {
+                !is_accepted(b, args[i], kept[i]) ||
+                (args[i]->kind == EXPR_PARAM && has_other_use(b, args, count, args[i]))) {
                 return;
             }
         }
     }
     for (unsigned i = 0; i < count; i++) {
+        if (kept[i] != match->arg_types[i] && bind__is_open_param(b, args[i])) {
+            give_domain(b, args[i]->param_no, kept[i]);
+        }
         match->arg_types[i] = kept[i];
     }
     match->result = result;

@@ -233,15 +233,6 @@ deduce_params(const struct binder *b, struct expr *const *args, unsigned count,
 }
 
 static bool
-is_open_param(const struct binder *b, const struct expr *expr)
-{
-    const struct type *type = expr->kind == EXPR_PARAM && expr->type == TYPE_UNKNOWN
-                                  ? b->params->types[expr->param_no - 1]
-                                  : TYPE_TEXT;
-    return type == TYPE_INVALID || type == TYPE_UNKNOWN;
-}
-
-static bool
 is_about_types_or_values(const struct diag *diag)
 {
     return diag != NULL &&
@@ -266,7 +257,7 @@ type_params(struct binder *b, struct expr **args, unsigned count, const struct a
     struct expr ***open = arena_array(b->arena, struct expr **, count);
     unsigned open_count = 0;
     for (unsigned i = 0; i < count; i++) {
-        if (is_open_param(b, args[i])) {
+        if (bind__is_open_param(b, args[i])) {
             open[open_count++] = &args[i];
         }
     }
@@ -286,10 +277,7 @@ type_params(struct binder *b, struct expr **args, unsigned count, const struct a
         const struct type **type = &b->params->types[no - 1];
         *type = status == STATUS_OK && b->reading != READING_AS_0_6_0 ? *type : former;
         if (*type != former) {
-            struct former_param *note = arena_new(b->arena, struct former_param);
-            *note = (struct former_param){b->params->former, no, former};
-            b->params->former = note;
-            b->reading = READING_AS_POSTGRES;
+            bind__note_former_type(b, no, former);
         }
         TRY(bind__coerce(b, *open[i], *type, -1, CAST_IMPLICIT, ast->position, open[i]));
     }

@@ -202,6 +202,10 @@ typedef enum status bind_attempt_fn(struct binder *b, const void *arg,
 /* If both attempts fail, the error is that of the first. */
 MUST_CHECK enum status bind__either_reading(struct binder *b, bind_attempt_fn *attempt,
                                             const void *arg, struct query **query_out);
+/* Is it a parameter whose type is still to be inferred? */
+bool bind__is_open_param(const struct binder *b, const struct expr *expr);
+/* The parameter has got another type than `former`, which release 0.6.0 gave it. */
+void bind__note_former_type(struct binder *b, unsigned param_no, const struct type *former);
 /* For a system column that is not built, as cx->diag says, and has the name of a parameter.
  * Returns an expression of its type, which only serves to learn whether PostgreSQL would accept
  * the statement. It never leaves bind__either_reading(). */

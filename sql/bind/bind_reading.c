@@ -3,7 +3,7 @@
  * A query is bound as PostgreSQL reads it. If that made a difference and the query does not
  * bind, it is bound once more as 0.6.0 read it, so that what that release accepted still runs.
  * The differences are the type of frozen ids (bind_frozen_ids.c), the types of parameters in an
- * IN list (bind_in.c), the domain of a polymorphic result (bind_domain.c), t.* in VALUES
+ * IN list (bind_in.c), the domain of a polymorphic call (bind_domain.c), t.* in VALUES
  * (value_row.c), a cast that only drops a length or precision (bind_type.c), and a name that is
  * both a system column and a parameter or variable. If PostgreSQL reads a system column there
  * that is not built, the parameter counts, and the user gets a warning.
@@ -45,6 +45,24 @@ bind_warn_of_hidden_column(struct sql_context *cx, const struct bind_params *par
     diag_detail(&warning, "PostgreSQL reads the system column, which is not supported here.");
     diag_hint(&warning, "Rename the parameter, or write %s.%s.", routine, name);
     cx->session_hooks->notice(cx, "WARNING", &warning);
+}
+
+bool
+bind__is_open_param(const struct binder *b, const struct expr *expr)
+{
+    const struct type *type = expr->kind == EXPR_PARAM && expr->type == TYPE_UNKNOWN
+                                  ? b->params->types[expr->param_no - 1]
+                                  : TYPE_TEXT;
+    return type == TYPE_INVALID || type == TYPE_UNKNOWN;
+}
+
+void
+bind__note_former_type(struct binder *b, unsigned param_no, const struct type *former)
+{
+    struct former_param *note = arena_new(b->arena, struct former_param);
+    *note = (struct former_param){b->params->former, param_no, former};
+    b->params->former = note;
+    b->reading = READING_AS_POSTGRES;
 }
 
 /* Errors of class 42 are about names and types. Beside a stand-in, a literal may also be no

@@ -262,8 +262,21 @@ portal_new(struct sql_session *session, const char *name)
     return portal;
 }
 
-/* A name (regclass) and the fields of a row are looked up in the catalog, which takes a
- * transaction and what it sees now. */
+/* A look-up in the catalog takes a transaction and what it sees now. */
+static enum status
+open_catalog(struct sql_session *session, struct portal *portal, struct diag *diag)
+{
+    if (session->transaction.block == BLOCK_NONE) {
+        TRY(session__begin(session, BLOCK_IMPLICIT, diag));
+    }
+    TRY(session__await_read(session, portal->run.compiled->ast, diag));
+    TRY(session_snapshot(session, diag));
+    session->cx.arena = &portal->arena;
+    session->cx.diag = diag;
+    return STATUS_OK;
+}
+
+/* A name (regclass) and the fields of a row are looked up in the catalog. */
 static enum status
 read_param(struct sql_session *session, struct portal *portal, const struct type *type,
            const struct sql_param *param, struct value *value_out, struct diag *diag)
@@ -275,13 +288,7 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
     bool needs_catalog = (!param->binary && type_is_named(type_named(type))) ||
                          type_named(type) == TYPE_ACLITEM || type_is_row(type_named(type));
     if (needs_catalog && session->transaction.block != BLOCK_FAILED) {
-        if (session->transaction.block == BLOCK_NONE) {
-            TRY(session__begin(session, BLOCK_IMPLICIT, diag));
-        }
-        TRY(session__await_read(session, portal->run.compiled->ast, diag));
-        TRY(session_snapshot(session, diag));
-        session->cx.arena = &portal->arena;
-        session->cx.diag = diag;
+        TRY(open_catalog(session, portal, diag));
         TRY(bind_renew_type(&session->cx, &type));
     }
     /* The bytes are the client's buffer: values keep a copy. */
@@ -324,6 +331,22 @@ read_params(struct sql_session *session, struct portal *portal, const struct com
     return STATUS_OK;
 }
 
+/* Release 0.6.0 inferred no domain for a parameter. An inferred one is checked before the run,
+ * while the statement can still fall back to its former types. */
+static enum status
+check_inferred_domains(struct sql_session *session, struct portal *portal, struct diag *diag)
+{
+    const uint32_t *former = portal->run.compiled->former_types;
+    for (unsigned i = 0; former != NULL && i < portal->param_count; i++) {
+        const struct type *type = portal->param_types[i];
+        if (type_without_domain(type) != type && type_oid(type) != former[i]) {
+            TRY(open_catalog(session, portal, diag));
+            TRY(bind_check_param(&session->cx, type, portal->params[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
 /* A binary value can be read only as the type for which it was written. */
 static bool
 keeps_binary_types(const struct compiled *known, const struct compiled *other,
@@ -332,7 +355,8 @@ keeps_binary_types(const struct compiled *known, const struct compiled *other,
     bool keeps = true;
     for (unsigned i = 0; keeps && i < known->params.count; i++) {
         keeps = !params[i].binary || params[i].is_null ||
-                type_oid(known->params.types[i]) == type_oid(other->params.types[i]);
+                type_oid(type_without_domain(known->params.types[i])) ==
+                    type_oid(type_without_domain(other->params.types[i]));
     }
     return keeps;
 }
@@ -348,6 +372,7 @@ bind_params(struct sql_session *session, struct portal *portal, const struct sql
         return prepared__refuse_changed_result(diag);
     }
     enum status status = read_params(session, portal, run->compiled, params, count, diag);
+    status = status == STATUS_OK ? check_inferred_domains(session, portal, diag) : status;
     struct sql_prepared *retyped =
         status == STATUS_OK ? NULL : prepared__retyped(session, run->prepared, diag);
     if (retyped == NULL || !keeps_binary_types(run->compiled, retyped->statements, params)) {

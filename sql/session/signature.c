@@ -374,6 +374,22 @@ prepared__takes_params(const struct sql_prepared *prepared, const struct sql_par
     return true;
 }
 
+static bool
+differ_only_in_domains(struct sql_prepared *a, struct sql_prepared *b)
+{
+    const struct type *const *params;
+    const struct sql_column *of_a, *of_b;
+    unsigned param_count, count, other_count;
+    sql_prepared_describe(a, &params, &param_count, &of_a, &count);
+    sql_prepared_describe(b, &params, &param_count, &of_b, &other_count);
+    bool same = count == other_count;
+    for (unsigned i = 0; same && i < count; i++) {
+        same = strcmp(of_a[i].name, of_b[i].name) == 0 && of_a[i].typmod == of_b[i].typmod &&
+               type_without_domain(of_a[i].type)->oid == type_without_domain(of_b[i].type)->oid;
+    }
+    return same;
+}
+
 /* Returns NULL unless the client can read the rows of that copy by its description. */
 static struct sql_prepared *
 copy_with_former_types(struct sql_session *session, struct sql_prepared *prepared)
@@ -390,7 +406,7 @@ copy_with_former_types(struct sql_session *session, struct sql_prepared *prepare
     session__step_back(session, &aside);
     session->cx.diag = outer;
     session->cx.arena = outer_arena;
-    if (copy != NULL && hash_result(copy).exact != hash_result(prepared).exact) {
+    if (copy != NULL && !differ_only_in_domains(copy, prepared)) {
         prepared_unref(copy);
         return NULL;
     }
@@ -401,7 +417,7 @@ struct sql_prepared *
 prepared__retyped(struct sql_session *session, struct sql_prepared *prepared,
                   const struct diag *diag)
 {
-    if (strncmp(diag->sqlstate, "22", 2) != 0 &&
+    if (strncmp(diag->sqlstate, "22", 2) != 0 && strncmp(diag->sqlstate, "23", 2) != 0 &&
         strcmp(diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) != 0) {
         return NULL;
     }
