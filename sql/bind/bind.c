@@ -253,7 +253,7 @@ bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
     const struct definition computed = {ast, table, clause, &key_out->computed};
     const struct definition written = {ast, table, clause, &key_out->written};
     keeping.keeps_bare_casts = true;
-    if (!bind__keys_keep_domains(cx)) {
+    if (!bind_keys_keep_casts(cx)) {
         TRY(attempt_definition(&b, &computed, NULL));
         return attempt_definition(&keeping, &written, NULL);
     }

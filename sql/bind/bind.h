@@ -51,8 +51,12 @@ struct bound_key {
     struct expr *written;  /* for that text: with casts that only drop a length or precision */
 };
 
-/* Fails if a domain in `type` refuses the value of a parameter. It runs only conditions that are
- * built in and immutable; the statement itself checks all. */
+/* May a new key cast a constant to a domain, or show a lone cast of a column to its own type?
+ * Release 0.6.0 cannot read such keys. */
+bool bind_keys_keep_casts(const struct sql_context *cx);
+
+/* Fails if a domain in `type` refuses the value of a parameter. It runs only conditions that
+ * are built in and immutable; the statement itself checks all. */
 MUST_CHECK enum status bind_check_param(struct sql_context *cx, const struct type *type,
                                         struct value value);
 

@@ -7,7 +7,7 @@
 #include "sql/func/polymorphic.h"
 #include "storage/page/pages_versions.h"
 
-#define KEY_DOMAINS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define KEY_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
 
 /* expr_visit_fn; `arg` is the binder. */
 static void
@@ -148,10 +148,10 @@ bind_check_param(struct sql_context *cx, const struct type *type, struct value v
 }
 
 bool
-bind__keys_keep_domains(const struct sql_context *cx)
+bind_keys_keep_casts(const struct sql_context *cx)
 {
     return cx->store != NULL &&
-           pages_versions(store_pages(cx->store)).cluster >= KEY_DOMAINS_SINCE;
+           pages_versions(store_pages(cx->store)).cluster >= KEY_CASTS_SINCE;
 }
 
 /* Will it be known before the statement runs that the domains in `type` take this argument,

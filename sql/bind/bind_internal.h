@@ -417,8 +417,6 @@ void bind__keep_domains(struct binder *b, struct expr *const *args,
                         struct func_match *match);
 /* Is it certain that the cast of a constant succeeds, now and with the same domains later? */
 bool bind__cast_succeeds(const struct sql_context *cx, const struct expr *cast);
-/* May the text of a key cast a constant to a domain? Release 0.6.0 cannot compile that. */
-bool bind__keys_keep_domains(const struct sql_context *cx);
 /* bind_domain.c: as bind__try_coerce(), to a domain or an array of one. */
 MUST_CHECK enum status bind__to_domain(struct binder *b, struct expr *expr,
                                        const struct type *type, enum cast_context context,

@@ -20,8 +20,8 @@ bind_partition_expr(struct sql_context *cx, const struct ast_expr *ast,
     bool has_column = false;
     struct bound_key key;
     TRY(bind__over_row(cx, ast, table, CLAUSE_PARTITION_KEY, &key));
-    /* Release 0.6.0 took price::numeric for the column, which a unique key needs. */
-    *expr_out = key.computed->kind == EXPR_COLUMN ? key.computed : key.written;
+    const bool is_column = key.computed->kind == EXPR_COLUMN && !bind_keys_keep_casts(cx);
+    *expr_out = is_column ? key.computed : key.written;
     if (expr_calls_user_function(
             *expr_out)) { /* by a cast; a call is refused where it stands */
         return diag_fail(
@@ -56,15 +56,16 @@ bind_partition_value(struct sql_context *cx, const struct ast_expr *ast, const s
                                          bind__type_text(&b, key->type), name));
 }
 
-enum status
-stored_bind_partition_key(struct sql_context *cx, const struct table_def *table,
-                          struct expr ***keys_out)
+static enum status
+bind_key(struct sql_context *cx, const struct table_def *table, bool keeps_casts,
+         struct expr ***keys_out)
 {
     const struct partitioning *p = table->partitioning;
     struct expr **computed = NULL, **keys = arena_array(cx->arena, struct expr *, p->key_count);
     unsigned count = 0;
     if (p->expressions != NULL) {
-        TRY(stored_bind_list(cx, p->expressions, table, &computed, &count));
+        TRY((keeps_casts ? stored_bind_shown : stored_bind_list)(cx, p->expressions, table,
+                                                                 &computed, &count));
     }
     for (unsigned i = 0, next = 0; i < p->key_count; i++) {
         uint16_t no = p->keys[i].column_no;
@@ -81,6 +82,20 @@ stored_bind_partition_key(struct sql_context *cx, const struct table_def *table,
     }
     *keys_out = keys;
     return STATUS_OK;
+}
+
+enum status
+stored_bind_partition_key(struct sql_context *cx, const struct table_def *table,
+                          struct expr ***keys_out)
+{
+    return bind_key(cx, table, false, keys_out);
+}
+
+enum status
+stored_bind_shown_partition_key(struct sql_context *cx, const struct table_def *table,
+                                struct expr ***keys_out)
+{
+    return bind_key(cx, table, true, keys_out);
 }
 
 enum status

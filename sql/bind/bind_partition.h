@@ -22,6 +22,10 @@ MUST_CHECK enum status bind_partition_value(struct sql_context *cx, const struct
 MUST_CHECK enum status stored_bind_partition_key(struct sql_context *cx,
                                                  const struct table_def *table,
                                                  struct expr ***keys_out);
+/* The same with casts such as price::numeric, which keep a bound from being rounded. */
+MUST_CHECK enum status stored_bind_shown_partition_key(struct sql_context *cx,
+                                                       const struct table_def *table,
+                                                       struct expr ***keys_out);
 /* The basis on which this node computes that key. */
 MUST_CHECK enum status partition_key_basis(struct sql_context *cx,
                                            const struct table_def *table,

@@ -280,7 +280,7 @@ add_condition(struct sql_context *cx, const struct table_def *table, struct term
     TRY(thread_check_stack(cx->diag));
     TRY(catalog_table_by_id(cx, table->parent, &w.parent));
     TRY(table_is_parted(w.parent) ? STATUS_OK : add_condition(cx, w.parent, all));
-    TRY(stored_bind_partition_key(cx, w.parent, &w.keys));
+    TRY(stored_bind_shown_partition_key(cx, w.parent, &w.keys));
     w.p = w.parent->partitioning;
     const struct partition_bound *bound = bound_in(w.parent, table);
     struct terms others = {.word = "AND"};

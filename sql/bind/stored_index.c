@@ -59,7 +59,7 @@ settle_domain(void *creating, struct expr *expr, unsigned depth)
     UNUSED(depth);
     if (expr_checks_constant(expr) &&
         (creating == NULL ||
-         (bind__keys_keep_domains(creating) && bind__cast_succeeds(creating, expr)))) {
+         (bind_keys_keep_casts(creating) && bind__cast_succeeds(creating, expr)))) {
         expr->op.cast.method = CAST_RELABEL;
     }
 }
@@ -144,13 +144,27 @@ stored_make_index(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+static void
+keep_computed(const struct index_def *index, struct index_exprs *exprs)
+{
+    struct expr *const *next = exprs->exprs;
+    exprs->count = 0;
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        if (index->storage.columns[i].column_no == COLUMN_COMPUTED) {
+            exprs->exprs[exprs->count++] = *next;
+        }
+        next += index_key_has_text(index, i);
+    }
+}
+
 enum status
 stored_bind_index(struct sql_context *cx, const struct table_def *table,
                   const struct index_def *index, struct index_exprs *out)
 {
     *out = (struct index_exprs){.may_omit_keys = !index->storage.unique};
-    if (index->expressions != NULL) {
+    if (index_computes_keys(index)) {
         TRY(stored_bind_list(cx, index->expressions, table, &out->exprs, &out->count));
+        keep_computed(index, out);
     }
     if (index->condition != NULL) {
         TRY(stored_bind(cx, index->condition, table, &out->condition));

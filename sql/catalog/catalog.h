@@ -134,9 +134,12 @@ struct index_def {
     const struct operator_class *classes[INDEX_COLUMNS_MAX]; /* NULL in indexes of catalogs */
     uint32_t collations[INDEX_COLUMNS_MAX]; /* only shown: all have one order. 0: none */
     /* What is computed, as sql/bind/stored_index.h keeps it; NULL: nothing. */
-    const char *expressions; /* of the columns that are COLUMN_COMPUTED, in order */
+    const char *expressions; /* of the keys that index_key_has_text(), in order */
     const char *condition;   /* of a partial index */
     const struct type *computed[INDEX_COLUMNS_MAX]; /* types, by column of the index */
+    /* A bit for each key of a unique index written like price::numeric. The cast is only
+     * shown: the key is the column, because release 0.6.0 let constraints build on it. */
+    uint32_t cast_keys;
     unsigned include_count; /* INCLUDE (..): only shown, for a scan reads the row anyway */
     uint16_t includes[INDEX_COLUMNS_MAX]; /* columns, from 0 */
 };
@@ -147,9 +150,24 @@ index_is_unique(const struct index_def *index)
     return index->storage.unique || index->storage.deferrable;
 }
 static inline bool
+index_key_has_text(const struct index_def *index, unsigned no)
+{
+    return index->storage.columns[no].column_no == COLUMN_COMPUTED ||
+           (index->cast_keys >> no & 1) != 0;
+}
+static inline bool
+index_computes_keys(const struct index_def *index)
+{
+    bool computes = false;
+    for (unsigned i = 0; index->expressions != NULL && i < index->storage.column_count; i++) {
+        computes |= index->storage.columns[i].column_no == COLUMN_COMPUTED;
+    }
+    return computes;
+}
+static inline bool
 index_is_plain(const struct index_def *index) /* columns only, all rows */
 {
-    return index->expressions == NULL && index->condition == NULL;
+    return !index_computes_keys(index) && index->condition == NULL;
 }
 
 struct table_def {

@@ -40,7 +40,7 @@ compute(struct sql_context *cx, const struct table_def *table, const struct inde
     struct slice code;
     struct key_program *program = NULL;
     struct column_value reads[INDEX_READS_MAX];
-    if (index->expressions == NULL ||
+    if (!index_computes_keys(index) ||
         stored_bind_index(cx, table, index, &exprs) != STATUS_OK) {
         return false;
     }

@@ -206,6 +206,10 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
     (void)read_vector(TYPE_OIDVECTOR, &values[COL_PG_INDEX_INDCOLLATION], collations,
                       INDEX_COLUMNS_MAX);
     for (unsigned i = 0; i < count; i++) {
+        if (options[i] >= INDEX_OPTION_ATTRIBUTE) {
+            keys[i] = options[i] / INDEX_OPTION_ATTRIBUTE;
+            index->cast_keys |= 1U << i;
+        }
         if (keys[i] < 0 || (unsigned)keys[i] > table->def.column_count) {
             continue;
         }
@@ -216,8 +220,8 @@ read_index_row(struct cached_table *table, const struct value *values, struct in
         index->collations[i] = (uint32_t)collations[i];
         column->terms =
             (uint8_t)(index->classes[i] == NULL ? TERMS_NONE : index->classes[i]->terms);
-        column->descending = (options[i] & 1) != 0;
-        column->nulls_first = (options[i] & 2) != 0;
+        column->descending = (options[i] & INDEX_OPTION_DESCENDING) != 0;
+        column->nulls_first = (options[i] & INDEX_OPTION_NULLS_FIRST) != 0;
     }
 }
 

@@ -71,14 +71,47 @@ catalog_set_partition_key(struct sql_context *cx, struct object_id table,
     return catalog__mark_partitioned(cx, table);
 }
 
+/* The column whose values the key has, or COLUMN_COMPUTED. A key such as price::numeric counts
+ * as its column, because release 0.6.0 allowed unique indexes with it. */
+static enum status
+column_of_key(struct sql_context *cx, const struct table_def *table, unsigned key_no,
+              uint16_t *column_no_out)
+{
+    const struct partitioning *p = table->partitioning;
+    struct sql_context compared = sql_context_of_compared_text(cx);
+    struct buf key = BUF_EMPTY, name = BUF_EMPTY;
+    unsigned text_no = 0;
+    *column_no_out = p->keys[key_no].column_no;
+    if (*column_no_out != COLUMN_COMPUTED) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < key_no; i++) {
+        text_no += p->keys[i].column_no == COLUMN_COMPUTED;
+    }
+    const enum status status = cx->catalog->catalogs->show_index_key(
+        &compared, table, &(struct index_def){.expressions = p->expressions}, text_no, false,
+        &key, &(uint32_t){0});
+    for (unsigned i = 0; i < table->column_count; i++) {
+        name.size = 0;
+        catalog_quote_identifier(table->columns[i].name, &name);
+        if (slice_equal(buf_slice(&name), buf_slice(&key))) {
+            *column_no_out = (uint16_t)i;
+        }
+    }
+    buf_deinit(&key);
+    buf_deinit(&name);
+    return status;
+}
+
 enum status
 catalog__check_unique_key(struct sql_context *cx, const struct table_def *table,
                           const struct new_index *index)
 {
     const char *kind = index->constraint == CONSTRAINT_PRIMARY ? "PRIMARY KEY" : "UNIQUE";
     for (unsigned i = 0; index->unique && i < table->partitioning->key_count; i++) {
-        uint16_t no = table->partitioning->keys[i].column_no;
+        uint16_t no;
         bool found = false;
+        TRY(column_of_key(cx, table, i, &no));
         if (no == COLUMN_COMPUTED) {
             diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "unsupported %s constraint with partition key definition", kind);

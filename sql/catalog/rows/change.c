@@ -421,26 +421,42 @@ resolve_classes(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+/* The index as it will be, for texts about it. */
+static void
+describe_new_index(const struct new_index *index, const struct index_definition *definition,
+                   struct index_def *out)
+{
+    *out = (struct index_def){.id = definition->index,
+                              .name = index->name,
+                              .storage = *definition,
+                              .cast_keys = index->cast_keys,
+                              .include_count = index->include_count};
+    memcpy(out->includes, index->includes, sizeof(out->includes));
+    if (index->program != NULL) {
+        out->expressions = index->program->expressions;
+        out->condition = index->program->condition;
+        for (unsigned i = 0; i < index->column_count; i++) {
+            out->computed[i] = index->program->computed[i].type;
+        }
+    }
+}
+
 enum status
 catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
                        const struct index_definition *definition, const struct new_index *index)
 {
     const struct operator_class *classes[INDEX_COLUMNS_MAX];
     TRY(resolve_classes(cx, table, index, definition, classes));
-    struct buf key = BUF_EMPTY, option = BUF_EMPTY, collation = BUF_EMPTY, class = BUF_EMPTY;
+    struct index_def def;
+    describe_new_index(index, definition, &def);
+    struct buf collation = BUF_EMPTY, class = BUF_EMPTY;
     for (unsigned i = 0; i < definition->column_count; i++) {
         const struct index_column *column = &definition->columns[i];
         const char *gap = i == 0 ? "" : " ";
         const struct type *type = new_key_type(table, index, column, i);
-        buf_printf(&key, "%s%u", gap, (uint16_t)(column->column_no + 1u)); /* computed: 0 */
-        buf_printf(&option, "%s%u", gap,
-                   (column->descending ? 1u : 0u) | (column->nulls_first ? 2u : 0u));
         buf_printf(&collation, "%s%u", gap,
                    key_collation(table, index, i, column->column_no, type));
         buf_printf(&class, "%s%u", gap, classes[i]->oid);
-    }
-    for (unsigned i = 0; i < index->include_count; i++) {
-        buf_printf(&key, " %u", index->includes[i] + 1u);
     }
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_INDEX_OID);
@@ -456,16 +472,11 @@ catalog__add_index_row(struct sql_context *cx, const struct table_def *table,
     v[COL_PG_INDEX_INDISPRIMARY] = value_bool(index->constraint == CONSTRAINT_PRIMARY);
     v[COL_PG_INDEX_INDISVALID] = v[COL_PG_INDEX_INDISREADY] = v[COL_PG_INDEX_INDISLIVE] =
         value_bool(true); /* valid, ready, live */
-    v[COL_PG_INDEX_INDKEY] = take_vector(cx->arena, TYPE_INT2VECTOR, &key);
+    catalog__fill_index_keys(cx->arena, &def, v);
     v[COL_PG_INDEX_INDCOLLATION] = take_vector(cx->arena, TYPE_OIDVECTOR, &collation);
     v[COL_PG_INDEX_INDCLASS] = take_vector(cx->arena, TYPE_OIDVECTOR, &class);
-    v[COL_PG_INDEX_INDOPTION] = take_vector(cx->arena, TYPE_INT2VECTOR, &option);
-    if (index->program != NULL && index->program->expressions != NULL) {
-        v[COL_PG_INDEX_INDEXPRS] = value_text(index->program->expressions);
-    }
-    if (index->program != NULL && index->program->condition != NULL) {
-        v[COL_PG_INDEX_INDPRED] = value_text(index->program->condition);
-    }
+    v[COL_PG_INDEX_INDEXPRS] = value_text(def.expressions);
+    v[COL_PG_INDEX_INDPRED] = value_text(def.condition);
     return catalog__insert(cx, PG_INDEX_OID, row.values);
 }
 
@@ -512,6 +523,7 @@ catalog_add_key(struct sql_context *cx, const struct table_def *table,
 {
     struct value key = value_oid(index->id.v);
     TRY(add_constraint_row(cx, table, name, kind, &index->storage, false));
+    TRY(catalog_drop_key_casts(cx, index)); /* pg_dump reads the constraint from indkey */
     return catalog__set_field(cx, INDEX_ID_INDEX, &key, 1, COL_PG_INDEX_INDISPRIMARY,
                               value_bool(kind == CONSTRAINT_PRIMARY));
 }
@@ -530,22 +542,6 @@ catalog_note_has_index(struct sql_context *cx, struct object_id table)
     TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_has_index, &has_index));
     txn_next_command(cx->txn);
     return STATUS_OK;
-}
-
-/* The index as it will be, for texts about it. */
-static void
-describe_new_index(const struct new_index *index, const struct index_definition *definition,
-                   struct index_def *out)
-{
-    *out = (struct index_def){
-        .id = definition->index, .name = index->name, .storage = *definition};
-    if (index->program != NULL) {
-        out->expressions = index->program->expressions;
-        out->condition = index->program->condition;
-        for (unsigned i = 0; i < index->column_count; i++) {
-            out->computed[i] = index->program->computed[i].type;
-        }
-    }
 }
 
 /* "Key (a, b)=(1, x) is duplicated." of a row that the build stumbled over. */
@@ -633,6 +629,7 @@ add_index_attributes(struct sql_context *cx, const struct table_def *table, uint
             const struct column_def *column = &table->columns[no];
             copy = (struct new_column){
                 .name = column->name, .type = column->type, .typmod = column->typmod};
+            copy.typmod = i < count && (index->cast_keys >> i & 1) != 0 ? -1 : copy.typmod;
             TRY(dimensions_of_column(cx, table, no, &copy.dimensions));
         }
         const uint32_t collation =

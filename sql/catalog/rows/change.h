@@ -373,6 +373,7 @@ struct new_index {
     const char *class_names[INDEX_COLUMNS_MAX];     /* NULL: the default operator class */
     uint32_t collations[INDEX_COLUMNS_MAX];         /* 0: that of the column */
     const struct index_program *program;            /* what it computes; NULL: nothing */
+    uint32_t cast_keys;                             /* as in struct index_def */
     unsigned include_count;
     uint16_t includes[INDEX_COLUMNS_MAX];
 };
@@ -384,6 +385,9 @@ MUST_CHECK enum status catalog_index_by_id(struct sql_context *cx, uint32_t oid,
 MUST_CHECK enum status catalog_add_index(struct sql_context *cx, const struct table_def *table,
                                          const struct new_index *index,
                                          struct object_id *id_out);
+/* Clears index_def.cast_keys of an index that computes no key. */
+MUST_CHECK enum status catalog_drop_key_casts(struct sql_context *cx,
+                                              const struct index_def *index);
 MUST_CHECK enum status catalog_add_sequence(struct sql_context *cx, uint32_t schema,
                                             const char *name, const struct type *type,
                                             const struct sequence_definition *definition,

@@ -221,6 +221,12 @@ MUST_CHECK enum status catalog__add_class_row(struct sql_context *cx,
                                               const struct class_row *class_row);
 MUST_CHECK enum status catalog__add_attribute_row(struct sql_context *cx, uint32_t relation,
                                                   unsigned no, const struct new_column *column);
+/* An entry of pg_index.indoption. Above PostgreSQL's flags it has the attribute number of a key
+ * in index_def.cast_keys, whose entry of indkey is 0. */
+enum { INDEX_OPTION_DESCENDING = 1, INDEX_OPTION_NULLS_FIRST = 2, INDEX_OPTION_ATTRIBUTE = 4 };
+/* Sets indkey and indoption among the values of a row. */
+void catalog__fill_index_keys(struct arena *arena, const struct index_def *index,
+                              struct value *values);
 MUST_CHECK enum status catalog__add_index_row(struct sql_context *cx,
                                               const struct table_def *table,
                                               const struct index_definition *definition,

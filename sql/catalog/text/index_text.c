@@ -31,12 +31,16 @@ append_key(struct sql_context *cx, const struct table_def *table, const struct i
 {
     uint16_t column_no = index->storage.columns[no].column_no;
     *collation_out = 0;
-    if (column_no == COLUMN_COMPUTED) {
-        return cx->catalog->catalogs->show_index_key(
-            cx, table, index, index_computed_no(index, no), pretty, out, collation_out);
+    if (!index_key_has_text(index, no)) {
+        catalog_quote_identifier(table->columns[column_no].name, out);
+        return STATUS_OK;
     }
-    catalog_quote_identifier(table->columns[column_no].name, out);
-    return STATUS_OK;
+    unsigned text_no = 0;
+    for (unsigned i = 0; i < no; i++) {
+        text_no += index_key_has_text(index, i);
+    }
+    return cx->catalog->catalogs->show_index_key(cx, table, index, text_no, pretty, out,
+                                                 collation_out);
 }
 
 enum status

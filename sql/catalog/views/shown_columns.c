@@ -243,6 +243,22 @@ show_operators(const struct showing *s, struct value *value_io)
     return STATUS_OK;
 }
 
+/* ---- pg_index ---- */
+
+static enum status
+show_options(const struct showing *s, struct value *value_io)
+{
+    struct array stored = array_open(TYPE_INT2VECTOR, value_io->bytes);
+    const char *text = "";
+    bool has_attribute = false;
+    for (struct value option; array_next(&stored, &option);) {
+        has_attribute |= option.i16 >= INDEX_OPTION_ATTRIBUTE;
+        text = arena_printf(s->arena, "%s %d", text, option.i16 % INDEX_OPTION_ATTRIBUTE);
+    }
+    *value_io = has_attribute ? value_array(s->arena, TYPE_INT2VECTOR, text + 1) : *value_io;
+    return STATUS_OK;
+}
+
 /* ---- all rules ---- */
 
 #define OF_KEY                                                                                 \
@@ -276,6 +292,7 @@ static const struct rule {
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPFEQOP, show_operators, OF_KEY},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPPEQOP, show_operators, OF_KEY},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFFEQOP, show_operators, OF_KEY},
+    {PG_INDEX_OID, COL_PG_INDEX_INDOPTION, show_options, {COL_PG_INDEX_INDEXRELID}},
 };
 
 const unsigned *

@@ -155,9 +155,13 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
          at = expr_is_bare_cast(at) ? at->args[0] : NULL) {
         at->written_collation = NULL;
     }
-    /* A column in parentheses is no expression. In a unique index, neither is price::numeric,
-     * because release 0.6.0 let a foreign key or a constraint build on such an index. */
+    /* A column in parentheses is no expression; for a unique index, see index_def.cast_keys. */
     if ((m->index.unique ? expr : key.written)->kind == EXPR_COLUMN) {
+        if (key.written->kind != EXPR_COLUMN &&
+            bind_keys_keep_casts(session_context(m->session))) {
+            m->index.cast_keys |= 1U << no;
+            m->written.exprs[m->written.count++] = key.written;
+        }
         column->column_no = (uint16_t)expr->column.column_no;
         (void)add_name(m, m->table->columns[column->column_no].name);
         return STATUS_OK;
@@ -307,13 +311,15 @@ make_program(struct index_maker *m)
         exprs->condition = condition.computed;
         m->written.condition = condition.written;
     }
-    if (exprs->count == 0 && exprs->condition == NULL) {
+    if (m->written.count == 0 && exprs->condition == NULL) {
         return STATUS_OK;
     }
     index_exprs_note_reads(cx, exprs);
     struct sql_context of_owner;
     TRY(owner_context(m, &of_owner));
-    TRY(ddl__compile_index(&of_owner, m->table, exprs, &m->program.code));
+    TRY(exprs->count == 0 && exprs->condition == NULL
+            ? STATUS_OK
+            : ddl__compile_index(&of_owner, m->table, exprs, &m->program.code));
     m->program.read_count = exprs->read_count;
     m->program.reads = exprs->reads;
     m->index.program = &m->program;

@@ -273,7 +273,7 @@ partition__make_bound(struct sql_context *cx, const struct table_def *parent, co
 {
     struct bound_maker m = {cx, parent, parent->partitioning, NULL, name, ast, bound_out};
     *bound_out = (struct partition_bound){.is_default = ast->strategy == 0};
-    TRY(stored_bind_partition_key(cx, parent, &m.keys));
+    TRY(stored_bind_shown_partition_key(cx, parent, &m.keys));
     enum status status = make_bound(&m);
     if (ast->follows) {
         cx->diag->position = 0; /* its values were read as a text of their own */

@@ -102,7 +102,9 @@ take_collation(struct sql_context *cx, const struct table_def *table,
     key->collation = name != NULL   ? collation_by_name(name)->oid
                      : implied != 0 ? implied
                                     : index_usual_collation(table, key->column_no, key->type);
-    expr->written_collation = NULL;
+    for (; expr != NULL; expr = expr_is_bare_cast(expr) ? expr->args[0] : NULL) {
+        expr->written_collation = NULL;
+    }
     return STATUS_OK;
 }
 

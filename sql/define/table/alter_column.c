@@ -495,6 +495,14 @@ is_valid_index(const struct sql_context *cx, const struct table_def *table,
            bind_index_condition(&quiet, ast->where, table, &key) == STATUS_OK;
 }
 
+/* Does a key in index_def.cast_keys lose its cast? It must stay the column itself. */
+static bool
+loses_cast(const struct type_change *change, const struct table_def *now, unsigned column_no)
+{
+    const struct column_def *column = &now->columns[column_no];
+    return column->typmod < 0 || column->type->oid != change->old->columns[column_no].type->oid;
+}
+
 /* An index with expressions or collations: from its own text, as a default is. It may get the
  * text of release 0.6.0, as a CHECK does: see read_check(). */
 static enum status
@@ -510,6 +518,12 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     TRY(catalog_table_by_id(cx, change->old->id, &table));
     if (!is_valid_index(cx, table, ast) && is_valid_index(cx, table, plain)) {
         ast = plain;
+    }
+    for (unsigned i = 0; i < ast->column_count; i++) {
+        const unsigned no = old->storage.columns[i].column_no;
+        if (no != COLUMN_COMPUTED && loses_cast(change, table, no)) {
+            ast->columns[i] = plain->columns[i];
+        }
     }
     TRY(ddl__name_tablespace(cx, old->storage.tablespace, &ast->tablespace));
     const enum status status = ddl__create_index(change->session, ast, sink);
@@ -528,8 +542,11 @@ complete_indexes(struct type_change *change)
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         bool has = false;
-        TRY(index->lacks_partitions || index->parent.v != 0
+        TRY(index->lacks_partitions || index->parent.v != 0 || index->cast_keys != 0
                 ? index_has(cx, table, index, change->no, &has)
+                : STATUS_OK);
+        TRY(has && index_is_plain(index) && loses_cast(change, table, change->no)
+                ? catalog_drop_key_casts(cx, index)
                 : STATUS_OK);
         TRY(has && index->parent.v != 0 ? partition__rename_attached(change->session, index->id)
                                         : STATUS_OK);
@@ -551,7 +568,7 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
         if (!has) {
             continue;
         }
-        if (!index_is_plain(old) || names_collation(change->old, old)) {
+        if (!index_is_plain(old) || old->cast_keys != 0 || names_collation(change->old, old)) {
             TRY(restore_computed(change, old, sink));
             continue;
         }

@@ -155,7 +155,7 @@ check_identifies_rows(struct sql_context *cx, const struct table_def *table,
 {
     const char *fault = !index_is_unique(index)      ? "non-unique"
                         : index->storage.deferrable  ? "non-immediate"
-                        : index->expressions != NULL ? "expression"
+                        : index_computes_keys(index) ? "expression"
                         : index->condition != NULL   ? "partial"
                                                      : NULL;
     if (fault != NULL) {

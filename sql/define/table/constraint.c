@@ -273,7 +273,7 @@ index_fault(struct arena *arena, const struct table_def *table, const struct ind
     if (!index->storage.unique) {
         return arena_printf(arena, "\"%s\" is not a unique index", index->name);
     }
-    if (index->expressions != NULL) {
+    if (index_computes_keys(index)) {
         return arena_printf(arena, "index \"%s\" contains expressions", index->name);
     }
     if (index->condition != NULL) {

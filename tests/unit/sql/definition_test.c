@@ -244,6 +244,57 @@ bare_cast__in_key__refuses_nothing(void **state)
     }
 }
 
+/* After finalize such keys are shown as expressions, and still serve as their columns. */
+static void
+bare_cast__shown_in_key__counts_as_column(void **state)
+{
+    static const char *const scripts[] = {
+        "CREATE TABLE k (v varchar(5), p numeric(5, 2)); "
+        "CREATE UNIQUE INDEX kv ON k ((v::varchar)); CREATE UNIQUE INDEX kp ON k "
+        "((p::numeric)); "
+        "CREATE TABLE f (v text REFERENCES k (v), p int REFERENCES k (p)); "
+        "ALTER TABLE k ALTER v TYPE text, ALTER p TYPE bigint",
+        "INSERT INTO k VALUES ('a', 1) ON CONFLICT (v) DO NOTHING; INSERT INTO f TABLE k",
+        "CREATE TABLE u (p numeric(5, 2)); CREATE UNIQUE INDEX up ON u ((p::numeric)); "
+        "ALTER TABLE u ADD PRIMARY KEY USING INDEX up",
+        "CREATE TABLE a (p numeric(5, 2) UNIQUE) PARTITION BY LIST ((p::numeric))",
+    };
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    for (unsigned i = 0; i < ARRAY_SIZE(scripts); i++) {
+        expect_state(&f->a, scripts[i], NULL);
+    }
+    expect(&f->a,
+           "SELECT count(*) FROM pg_index WHERE indexprs IS NOT NULL OR 0 = ANY (indkey)",
+           "[count]\n0\nSELECT 1\n");
+}
+
+/* PostgreSQL refuses all but the first value, and release 0.6.0 took them. */
+static void
+polymorphic_call__domain_refuses_parameter__base_type(void **state)
+{
+    static const struct {
+        const char *value, *answer;
+    } cases[] = {{"b", "d[]|{a,b}"},
+                 {"", "character varying[]|{a,\"\"}"},
+                 {"long", "character varying[]|{a,long}"},
+                 {NULL, "character varying[]|{a,NULL}"}};
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE DOMAIN d AS varchar(3) NOT NULL CHECK (VALUE <> ''); "
+                 "CREATE TABLE t (a d[]); INSERT INTO t VALUES ('{a}')",
+                 NULL);
+    for (unsigned i = 0; i < ARRAY_SIZE(cases); i++) {
+        const char *answer =
+            lab_extended(&f->a, "SELECT pg_typeof(b)::text, b FROM t, array_append(a, $1) b",
+                         &cases[i].value, 1);
+        assert_non_null(strstr(answer, cases[i].answer));
+    }
+    const char *refusal =
+        lab_extended(&f->a, "UPDATE t SET a = array_append(a, $1)", &cases[1].value, 1);
+    assert_non_null(strstr(refusal, "ERROR 23514"));
+}
+
 /* PostgreSQL refuses the empty texts, and release 0.6.0 took them. The updates have one shape,
  * but must not share a plan. */
 static void
@@ -677,6 +728,8 @@ main(void)
         CASE(bare_cast__column_itself_needed__accepted),
         CASE(bare_cast__in_check__refuses_nothing),
         CASE(bare_cast__in_key__refuses_nothing),
+        CASE(bare_cast__shown_in_key__counts_as_column),
+        CASE(polymorphic_call__domain_refuses_parameter__base_type),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
         CASE(polymorphic_call__stored_with_base_type__is_found),
         CASE(parameter__hides_system_column__warns),
