@@ -236,10 +236,12 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         run->cx.sites = &run->sites;
         run->snapshot = txn_snapshot(session->transaction.txn);
         list_push_back(&session->transaction.open_runs, &run->link);
-        bool goes_on = attempt == RESTARTS_MAX || !may_renew ||
-                       (!session_definitions_moved(session) &&
-                        !txn_snapshot_outlived(session->transaction.txn));
-        if (goes_on) {
+        const bool is_outdated =
+            attempt < RESTARTS_MAX &&
+            (may_renew ? session_definitions_moved(session) ||
+                             txn_snapshot_outlived(session->transaction.txn)
+                       : run->keeps_snapshot && routine__follow_definitions(session));
+        if (!is_outdated) {
             return session_check_changed_tables(session, &run->cx, compiled->unit->query);
         }
         /* PostgreSQL lists children before it locks them, so a reader keeps one that leaves. */
@@ -250,7 +252,7 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         run_stop(run);
         plan_unit_unref(run->unit);
         run->unit = NULL;
-        TRY(session_snapshot(session, &result->diag));
+        TRY(may_renew ? session_snapshot(session, &result->diag) : STATUS_OK);
         refresh_context(session, run, result);
     }
 }

@@ -42,7 +42,7 @@ struct run {
     bool is_paced;       /* its execution is one of unit->paced */
     bool is_inner;       /* of EXECUTE, whose own run fails the transaction */
     bool is_of_script;   /* of the simple protocol, which takes rows that were not described */
-    bool keeps_snapshot; /* of a STABLE routine: it does not start again after a lock */
+    bool keeps_snapshot; /* of a STABLE routine: it takes no new snapshot after a lock */
     bool looks_at_keys;  /* it has changed its rows, and is checking foreign keys */
     uint64_t row_count, earlier_row_count; /* sent in this step, and in those before */
     int64_t start_us; /* its statement_timestamp(), if the clock is read already; else 0 */

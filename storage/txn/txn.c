@@ -118,7 +118,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->read_only = options->read_only;
     txn->usage = options->usage;
     txn->has_snapshot = txn->may_use_reserve = txn->is_serializable = false;
-    txn->own_csn = txn->keep_from = 0;
+    txn->own_csn = txn->keep_from = txn->catalog_csn_at_lock = 0;
     buf_clear(&txn->left_tables);
     txn->lock_timeout_ns = 0;
     txn->build_workers = (struct build_workers){0};

@@ -116,22 +116,23 @@ struct txn {
     bool may_use_reserve;  /* txn_grant_reserve() */
     int64_t lock_timeout_ns;
     struct build_workers build_workers;
-    struct usage *usage;         /* txn_options' */
-    struct snapshot snapshot;    /* what it looks through now */
-    struct memory_claim made;    /* for the generations that it made */
-    uint64_t own_csn;            /* while it looks at the newest (snapshot.h); else 0 */
-    uint64_t snapshot_rank;      /* last_rank just after its newest snapshot */
-    uint64_t first_csn;          /* of its first snapshot; only with has_snapshot */
-    uint64_t first_term;         /* store_writer_term() at that moment */
-    bool is_imported;            /* that snapshot is another transaction's */
-    uint64_t keep_from;          /* oldest CSN that it will look through again; 0: none */
-    uint64_t exported_from;      /* oldest CSN of `exports`; 0: none */
-    uint32_t command;            /* what it writes carries it */
-    uint32_t last_command;       /* the newest; see txn_resume_command() */
-    uint32_t locking_command;    /* that took the newest of `row_locks` */
-    uint32_t savepoint_id_count; /* ever given in this life */
-    uint64_t write_count;        /* see txn_write_count() */
-    uint64_t strong_ended;       /* the store's, before the snapshot was taken */
+    struct usage *usage;          /* txn_options' */
+    struct snapshot snapshot;     /* what it looks through now */
+    struct memory_claim made;     /* for the generations that it made */
+    uint64_t own_csn;             /* while it looks at the newest (snapshot.h); else 0 */
+    uint64_t catalog_csn_at_lock; /* table_lock_catalog_csn() */
+    uint64_t snapshot_rank;       /* last_rank just after its newest snapshot */
+    uint64_t first_csn;           /* of its first snapshot; only with has_snapshot */
+    uint64_t first_term;          /* store_writer_term() at that moment */
+    bool is_imported;             /* that snapshot is another transaction's */
+    uint64_t keep_from;           /* oldest CSN that it will look through again; 0: none */
+    uint64_t exported_from;       /* oldest CSN of `exports`; 0: none */
+    uint32_t command;             /* what it writes carries it */
+    uint32_t last_command;        /* the newest; see txn_resume_command() */
+    uint32_t locking_command;     /* that took the newest of `row_locks` */
+    uint32_t savepoint_id_count;  /* ever given in this life */
+    uint64_t write_count;         /* see txn_write_count() */
+    uint64_t strong_ended;        /* the store's, before the snapshot was taken */
     struct txn_level *levels;
     unsigned depth, level_capacity; /* levels[depth] is the innermost */
     uint64_t last_name, last_number;

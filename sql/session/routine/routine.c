@@ -402,6 +402,35 @@ routine__follow_search_path(struct sql_session *session)
     }
 }
 
+/* PostgreSQL tries to inline such a function, and so locks its tables before the statement
+ * takes its snapshot. It never finds them empty after a rewrite, as the newest definitions
+ * would. A FETCH is later than that. */
+static bool
+is_part_of_statement(const struct routine_call *call)
+{
+    const struct user_function *function = call->routine->function;
+    return !function->is_plpgsql && !function->security_definer &&
+           call->caller->acting.opener == 0 && !call->session->transaction.repeatable_read;
+}
+
+bool
+routine__follow_definitions(struct sql_session *session)
+{
+    const struct routine_call *call = session->routines.call;
+    if (call == NULL ||
+        table_lock_catalog_csn(session->transaction.txn) <= catalog_seen_csn(&session->cx).v ||
+        is_part_of_statement(call)) {
+        return false;
+    }
+    run_renew_present_of(session, call->caller);
+    struct catalog *present = call->caller->present;
+    if (present == NULL || present == session->cx.catalog) {
+        return false;
+    }
+    saved_context__look_back(session, present);
+    return true;
+}
+
 /* The clause itself changes no setting, so that plans outlive the call. As for other clauses,
  * a SET LOCAL in the body ends with the call, and a SET does not. */
 static enum status
@@ -457,6 +486,7 @@ visit(struct sql_context *caller, struct routine_call *call,
     struct sql_session *session = caller->session;
     TRY(thread_check_stack(caller->diag));
     call->session = session;
+    call->caller = caller;
     call->result = (struct value){.is_null = true};
     call->outer = session->routines.call;
     const struct refilling own = {caller->refilled,

@@ -57,6 +57,7 @@ struct refilling {
 
 struct routine_call {
     struct sql_session *session;
+    const struct sql_context *caller;
     struct routine *routine;
     const struct value *args;
     const struct user_function *callee; /* as the binder has chosen it; may be NULL */
@@ -126,6 +127,10 @@ struct routine *routine_ref_running(const struct sql_session *session);
 void routine_append_context(const struct routine_call *call, struct buf *out);
 /* After a change of the settings: a SET search_path overrides the clause of a routine. */
 void routine__follow_search_path(struct sql_session *session);
+/* For a statement that keeps the snapshot of the query that has called its function. As in
+ * PostgreSQL, both take the definitions that others had committed when the transaction got its
+ * last new lock. Returns true if the session's catalog has changed. */
+bool routine__follow_definitions(struct sql_session *session);
 /* Returns the arena for the texts of a raised error, which outlives the call that raises it.
  * The caller resets the arena first, because only the last error is kept. */
 struct arena *routine_error_arena(struct sql_session *session);

@@ -127,6 +127,9 @@ open_query(struct routine_query *query, struct sql_result *result)
     struct sql_session *session = query->call->session;
     struct run *run = &query->run;
     run->keeps_snapshot = !is_volatile(query->call);
+    if (run->keeps_snapshot) {
+        (void)routine__follow_definitions(session);
+    }
     TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
     TRY(check_plan(query, &result->diag));
     TRY(run_open(session, run, result));

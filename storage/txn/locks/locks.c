@@ -576,14 +576,10 @@ claim(struct txn *txn, struct diag *diag)
     return status;
 }
 
-enum status
-table_lock(struct txn *txn, struct object_id table, enum table_lock_mode mode,
-           enum lock_wait wait, struct diag *diag)
+static enum status
+take_new_lock(struct txn *txn, struct object_id table, enum table_lock_mode mode,
+              enum lock_wait wait, struct diag *diag)
 {
-    ASSERT(table.v != 0 && mode >= TABLE_LOCK_ACCESS_SHARE);
-    if (table_lock_held(txn, table, mode) && atomic_load(&txn->state) == TXN_RUNNING) {
-        return STATUS_OK;
-    }
     if (mode > TABLE_LOCK_ACCESS_SHARE) {
         TRY(claim(txn, diag));
     }
@@ -605,6 +601,25 @@ table_lock(struct txn *txn, struct object_id table, enum table_lock_mode mode,
         TRY(status);
     }
     return busy ? not_available(diag, "relation") : STATUS_OK;
+}
+
+enum status
+table_lock(struct txn *txn, struct object_id table, enum table_lock_mode mode,
+           enum lock_wait wait, struct diag *diag)
+{
+    ASSERT(table.v != 0 && mode >= TABLE_LOCK_ACCESS_SHARE);
+    if (table_lock_held(txn, table, mode) && atomic_load(&txn->state) == TXN_RUNNING) {
+        return STATUS_OK;
+    }
+    TRY(take_new_lock(txn, table, mode, wait, diag));
+    txn->catalog_csn_at_lock = atomic_load(&txn->store->catalog_csn);
+    return STATUS_OK;
+}
+
+uint64_t
+table_lock_catalog_csn(const struct txn *txn)
+{
+    return txn->catalog_csn_at_lock;
 }
 
 enum status

@@ -71,6 +71,8 @@ MUST_CHECK enum status table_await_users(struct txn *txn, struct object_id table
 MUST_CHECK enum status table_lock_pass(struct txn *txn, struct object_id table,
                                        struct diag *diag);
 bool table_lock_held(struct txn *txn, struct object_id table, enum table_lock_mode mode);
+/* store_catalog_csn() when the transaction got its last new table lock; or 0. */
+uint64_t table_lock_catalog_csn(const struct txn *txn);
 /* For layers that keep locks of their own and look for deadlocks: if the transaction of
  * `waiter` sleeps for a lock, calls `visit` with the waiter of each transaction that it waits
  * for, directly or through others. All lock mutexes are held meanwhile. */
