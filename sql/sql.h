@@ -125,8 +125,9 @@ struct sql_session_options {
     /* Session's thread: a commit is about to be proposed; sql_gtid() names it. NULL is fine. */
     void (*submitting)(void *arg);
     /* Session's thread: a CALL, DO or DETACH CONCURRENTLY is about to commit and go on.
-     * Whatever fails from here on, the statement must not be run again. NULL is fine. */
-    void (*commits_part)(void *arg);
+     * Whatever fails from here on, the statement must not be run again.
+     * False: it must not commit, because the primary is about to change. NULL is fine. */
+    bool (*commits_part)(void *arg);
     /* Any thread: pg_terminate_backend() of this session. NULL: it is refused. */
     void (*terminate)(void *arg);
     /* Any thread: sql_has_notifications() has become true. NULL: the session receives none. */

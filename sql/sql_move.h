@@ -241,6 +241,8 @@ void sql_leave_block(struct sql_session *session);
 bool sql_block_may_stay(const struct sql_session *session);
 /* The open block has only read, and can go on reading here when this node is a replica. */
 bool sql_block_may_read_on(struct sql_session *session);
+/* The same of any open transaction, also of that of a pipeline before its Sync. */
+bool sql_may_read_on(struct sql_session *session);
 /* The same, and it cannot move. So it stays on a former primary until it writes or ends. */
 bool sql_block_stays(struct sql_session *session);
 /* The open transaction has run a statement with a snapshot. */
@@ -255,11 +257,17 @@ bool sql_has_read_in_pipeline(const struct sql_session *session);
 bool sql_has_ended_transaction(const struct sql_session *session);
 /* One is open that has written or locked something, so it can go on nowhere else. */
 bool sql_has_written_in_pipeline(const struct sql_session *session);
-/* The session is outside a block, and has a portal that an Execute may still run. */
-bool sql_has_portal_in_pipeline(struct sql_session *session);
+/* The session is outside a block, and has a portal that an Execute may still run, or has read
+ * under REPEATABLE READ. */
+bool sql_has_snapshot_in_pipeline(struct sql_session *session);
 /* Any thread: the running statement only reads and would outlast a change of the primary, or it
  * waits for an advisory lock. */
 bool sql_only_reads_or_waits(const struct sql_session *session);
+/* Before a statement of the client: where it stands in its unit. */
+void sql_note_place(struct sql_session *session, bool follows_commit, bool is_unit_whole);
+/* Any thread: the unit could not run anew, but neither the running statement nor any behind it
+ * needs the primary. */
+bool sql_reads_to_end(const struct sql_session *session);
 /* Any thread: a CALL or DO counts as such only when the voters have confirmed, after its start,
  * that this node leads `term`. True: one waits for that. The caller then asks the voters, and
  * passes their answer on. */

@@ -496,10 +496,9 @@ client_answered(void *arg)
 }
 
 /* The router hears of it before the commit is submitted, together with the gtid. */
-void
-client_commits_part(void *arg)
+static void
+note_part(struct client *client)
 {
-    struct client *client = arg;
     if (client->is_relayed && !client->has_committed_part) {
         wire_parameter(&client->out, "rustydb.commits_part", "on");
     }
@@ -508,6 +507,16 @@ client_commits_part(void *arg)
     }
     client->has_committed_part = true;
     atomic_store_explicit(&client->is_behind_commit, true, memory_order_relaxed);
+}
+
+bool
+client_commits_part(void *arg)
+{
+    const bool is_admitted = hold_admits_part(arg);
+    if (is_admitted) {
+        note_part(arg);
+    }
+    return is_admitted;
 }
 
 void
@@ -530,7 +539,7 @@ client_submitting(void *arg)
     /* A driver shows only the error of a Query, and not the COMMIT before it. */
     if (client->script != NULL && client->script_left > 0 &&
         (!client->is_relayed || client->router_repeats)) {
-        client_commits_part(client);
+        note_part(client);
     }
     if (!client->is_relayed) {
         return;

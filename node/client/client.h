@@ -211,6 +211,13 @@ client_is(const struct client *client, uint32_t states)
     return (FROM(client->state) & states) != 0;
 }
 
+/* Of the message behind the one at hand; '\0': none has come. */
+static inline char
+client_next_type(const struct client *client)
+{
+    return (char)(client->in_used < client->in.size ? client->in.data[client->in_used] : 0);
+}
+
 /* Nothing of the session is under way, here or on the primary. */
 bool client_is_at_rest(const struct client *client);
 /* Runner: processes one step; false when nothing can go on now. What it awaits is known. */
@@ -243,7 +250,7 @@ void client_committed(void *arg);
 /* sql_session_options.submitting: a router is told the gtid before the log is. */
 void client_submitting(void *arg);
 /* sql_session_options.commits_part: neither this node nor a router runs the unit again. */
-void client_commits_part(void *arg);
+bool client_commits_part(void *arg);
 /* 08007 for such a unit, which has lost its primary or the outcome of a commit. */
 void client_describe_part(bool is_certain, struct diag *diag);
 /* sql_session_options.terminate; any thread, while the session is open. */
@@ -277,7 +284,7 @@ void client_report_settings(struct client *client);
 void client_report_parameters(struct client *client, const struct parameters *of_primary);
 /* Removes a ReadyForQuery outside a block from the end of `out`, so that messages can go before
  * it. True: there was one, and the caller must add it again. */
-bool client_take_back_ready(struct client *client);
+bool client_take_back_ready(struct client *client, enum sql_txn_status txn_status);
 
 /* ---- client_encoding.c; runner ---- */
 /* Converts the SQL text and the names of a message to UTF8, and its string literals to the

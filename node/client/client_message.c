@@ -183,6 +183,7 @@ tell_router_before_answer(struct client *client)
     if (client->script == NULL) {
         relay_pass_routines(client);
         replay_note_answer(client, false);
+        relay_tell_stay_in_unit(client);
     }
 }
 
@@ -237,7 +238,6 @@ client_statement_ended(struct client *client)
         break;
     case SQL_SUSPENDED:
         tell_router_before_answer(client);
-        relay_tell_stay(client);
         wire_empty(&client->out, 's');
         break;
     case SQL_COPY_IN:
@@ -282,6 +282,14 @@ finish_commit(struct client *client)
     } else {
         client_statement_ended(client);
     }
+}
+
+static void
+note_place(struct client *client, bool is_unit_whole)
+{
+    sql_note_place(client->session,
+                   atomic_load_explicit(&client->is_behind_commit, memory_order_relaxed),
+                   is_unit_whole);
 }
 
 /* ---- simple protocol ---- */
@@ -364,6 +372,7 @@ next_of_script(struct client *client)
     }
     client->script_left--;
     diag_clear(&client->result.diag);
+    note_place(client, true);
     sql_script_run_next(client->script, &client->sink, &client->result);
     client->lacks_name = false;
     client->script_left += client->result.state == SQL_READING;
@@ -570,6 +579,7 @@ execute(struct client *client, struct reader *body, struct diag *diag)
     diag_clear(&client->result.diag);
     bool began_failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
     struct sql_prepared *statement = sql_portal_hold_statement(client->session, portal);
+    note_place(client, client_next_type(client) == 'S');
     sql_portal_run(client->session, portal, row_limit, &client->sink, &client->result);
     if (statement != NULL && client->result.state != SQL_FAILED &&
         client->result.state != SQL_READING) {

@@ -61,9 +61,9 @@ client_report_parameters(struct client *client, const struct parameters *of_prim
 }
 
 bool
-client_take_back_ready(struct client *client)
+client_take_back_ready(struct client *client, enum sql_txn_status txn_status)
 {
-    static const uint8_t ready[] = {'Z', 0, 0, 0, 5, SQL_TXN_IDLE};
+    const uint8_t ready[] = {'Z', 0, 0, 0, 5, (uint8_t)txn_status};
     struct buf *out = &client->out;
     if (out->size < sizeof(ready) ||
         memcmp(out->data + out->size - sizeof(ready), ready, sizeof(ready)) != 0) {

@@ -135,6 +135,17 @@ hold_admits_own_work(struct client *client)
     return !atomic_load(&client->frontend->hold.stops) && admits(client);
 }
 
+/* Said before looking: the drain seals before its last look. So either the drain waits for
+ * this unit, or the unit is refused while it can still run anew. */
+bool
+hold_admits_part(struct client *client)
+{
+    const bool is_admitted = atomic_exchange(&client->is_behind_commit, true) ||
+                             !atomic_load(&client->frontend->hold.is_sealed);
+    atomic_store(&client->is_behind_commit, is_admitted);
+    return is_admitted;
+}
+
 void
 hold_keep_cancel(struct client *client)
 {
@@ -205,7 +216,8 @@ note_unit_end(struct client *client)
 static void
 note_pause(struct client *client, enum hold_state state)
 {
-    const bool may_write = state == HOLD_PAUSED && relay_block_stays(client) &&
+    const bool may_write = state == HOLD_PAUSED &&
+                           (relay_block_stays(client) || relay_part_stays(client)) &&
                            !sql_block_may_stay(client->session);
     if (may_write != (atomic_load(&client->stays_since_ns) != 0)) {
         atomic_store(&client->stays_since_ns, may_write ? MAX(now_ns(client), 1) : 0);
@@ -230,7 +242,7 @@ hold_note_step(struct client *client)
                        (!client->is_relayed && atomic_load(&client->frontend->hold.held));
     if (client_is_at_rest(client)) {
         note_pause(client, HOLD_AT_REST);
-    } else if (is_at_pause && relay_may_pause(client)) {
+    } else if ((is_at_pause && relay_may_pause(client)) || relay_part_stays(client)) {
         note_pause(client, HOLD_PAUSED);
     }
 }
@@ -280,6 +292,7 @@ hold_lane_init(struct lane *lane)
 void
 hold_release(struct frontend *frontend)
 {
+    atomic_store(&frontend->hold.is_sealed, false);
     atomic_store(&frontend->hold.held, false);
     hold_wake_clients(frontend);
 }
@@ -338,7 +351,8 @@ is_active(const struct client *client)
 static bool
 has_committed_part(const struct client *client)
 {
-    return is_active(client) && atomic_load(&client->is_behind_commit);
+    return is_active(client) && atomic_load(&client->is_behind_commit) &&
+           !sql_reads_to_end(client->session);
 }
 
 /* Who waits for an advisory lock does so in vain, unless the holder is waited for anyway. */
@@ -395,6 +409,7 @@ drain(struct frontend *frontend, bool is_for_stop, double seconds)
         if (!is_for_stop && (is_good || is_late || waited_ns >= GRACE_NS)) {
             atomic_store(&frontend->hold.young_since_ns, NOBODY_IS_YOUNG);
         }
+        atomic_store(&frontend->hold.is_sealed, is_good && !is_for_stop);
         if (is_good) {
             good_looks++;
             continue;

@@ -36,6 +36,7 @@ enum unit_state {
 struct hold {
     _Atomic(enum handover_stage) stage;
     _Atomic(bool) held;
+    _Atomic(bool) is_sealed; /* the drain is over, unless a unit has just committed a part */
     _Atomic(int64_t)
         young_since_ns;       /* a block that stays goes on while held, if it is younger */
     _Atomic(bool) stops;      /* unset only when a restart goes back to waiting */
@@ -53,6 +54,8 @@ enum hold_state {
 bool hold_admits(struct client *client);
 /* Runner: the same for work that no message has asked for. Such work does not wait. */
 bool hold_admits_own_work(struct client *client);
+/* Runner, before a routine commits and goes on. False: a drain has passed over it. */
+bool hold_admits_part(struct client *client);
 /* Runner, before a client that `is_held` does anything: notes a cancel request for its unit. */
 void hold_keep_cancel(struct client *client);
 /* Runner, when a statement is about to sleep or has run for a while. A cancel that is owed

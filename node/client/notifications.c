@@ -38,7 +38,8 @@ write_notification(void *arg, const struct sql_notification *notification)
 void
 client_notify_before_ready(struct client *client)
 {
-    if (sql_has_notifications(client->session) && client_take_back_ready(client)) {
+    if (sql_has_notifications(client->session) &&
+        client_take_back_ready(client, SQL_TXN_IDLE)) {
         /* A listener that has missed one hears of that when it is at rest. */
         UNUSED(sql_take_notifications(client->session, write_notification, client));
         wire_ready(&client->out, SQL_TXN_IDLE);

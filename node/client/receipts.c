@@ -126,20 +126,14 @@ may_be_logged(struct slice answers)
 }
 
 static bool
-is_sync_next(const struct client *client)
-{
-    return client->in_used < client->in.size && client->in.data[client->in_used] == 'S';
-}
-
-static bool
 ends_unit(const struct client *client, const char *tag)
 {
     if (tag == NULL) {
         return false;
     }
-    return client->script != NULL
-               ? client->script_left == 0
-               : tag[0] == '\0' || (strcmp(tag, "COMMIT") == 0 && is_sync_next(client));
+    return client->script != NULL ? client->script_left == 0
+                                  : tag[0] == '\0' || (strcmp(tag, "COMMIT") == 0 &&
+                                                       client_next_type(client) == 'S');
 }
 
 /* sql_write_receipt_fn */

@@ -78,8 +78,11 @@ bool relay_claim_locks(struct client *client);
 bool relay_may_pause(struct client *client);
 /* The block of the session here would read on after a change of the primary (relay_stay.c). */
 bool relay_block_stays(struct client *client);
-/* On the primary, before an answer behind which a router may wait: tells it that. */
+/* So would the transaction of its unit, whose client waits behind a Flush. */
+bool relay_part_stays(struct client *client);
+/* On the primary, before ReadyForQuery, or the answer to an Execute: tells a router that. */
 void relay_tell_stay(struct client *client);
+void relay_tell_stay_in_unit(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not
  * understand that. */
 bool relay_tell_locks(struct client *client);

@@ -72,6 +72,7 @@ struct relay {
     size_t customs_told;         /* how many of the custom settings here exist there, too */
     bool commits_part;           /* a statement of the unit there commits and goes on */
     bool has_committed_part;     /* it is certain that the unit has */
+    bool has_told_error;         /* to the client, since relay_stay.c has cleared this */
     bool part_is_settled;        /* the last answer to its parts is that of a COMMIT */
     char gtid[GTID_TEXT_MAX];    /* of the transaction there; "": it has written nothing */
     enum relay_there there;      /* changed by relay__move_there() alone */
@@ -346,6 +347,11 @@ void relay__tell_stays(struct client *client, bool stays); /* to a router, if th
 bool relay__serves_stay(struct client *client);
 /* Appends the record that goes before a unit which must not stay, or returns false. */
 bool relay__write_leave(struct relay *relay, struct slice unit, struct buf *out);
+/* relay__run_there(). If the unit begins with the end of a block that stays, only that end
+ * runs, and the rest becomes the client's next input. */
+bool relay__run_or_end_stay(struct client *client, struct slice unit);
+/* relay_route.c: the rest of a text as a Query, with blanks before it to keep its place. */
+void relay__make_rest(const char *text, size_t rest_at, struct buf *rest);
 
 /* ---- relay_there.c ---- */
 void relay__send_empty(struct relay *relay, char type);

@@ -243,15 +243,16 @@ block_is_there(struct client *client)
            relay__state_is_elsewhere(client);
 }
 
-/* The implicit transaction here can go on nowhere else: it has written, or it has a portal that
- * the router does not know. If this node does not lead any more, it fails here and is replayed.
- * That also holds if the session's locks have left, or its writes would be lost unnoticed. */
+/* The implicit transaction here can go on nowhere else: it has written, or it has a snapshot or
+ * a portal that the router does not know. If this node does not lead any more, a write fails
+ * here and is replayed. That also holds if the session's locks have left, or its writes would
+ * be lost unnoticed. */
 static bool
 pipeline_stays_here(struct client *client)
 {
     return !relay_in_block(client) &&
            (sql_has_written_in_pipeline(client->session) ||
-            (client->has_bound && sql_has_portal_in_pipeline(client->session)));
+            (client->has_bound && sql_has_snapshot_in_pipeline(client->session)));
 }
 
 static const char *
@@ -335,9 +336,8 @@ step_relayed(struct client *client, const struct wire_message *message)
     return true;
 }
 
-/* The rest of a text as a Query, with blanks before it: it stays at its place. */
-static void
-make_rest(const char *text, size_t rest_at, struct buf *rest)
+void
+relay__make_rest(const char *text, size_t rest_at, struct buf *rest)
 {
     size_t start = wire_begin(rest, 'Q'), text_at = rest->size;
     wire_cstring(rest, text);
@@ -345,13 +345,13 @@ make_rest(const char *text, size_t rest_at, struct buf *rest)
     memset(rest->data + text_at, ' ', rest_at);
 }
 
-/* The BEGIN of the block that AND CHAIN has just opened behind a failed one, if it cannot go on
- * here; else NULL. Such a block may be READ WRITE even if the failed one was not. */
+/* The BEGIN of the block that AND CHAIN has just opened, if it cannot go on here; else NULL.
+ * Behind a failed block it may be READ WRITE even if that one was not. */
 static const char *
 chained_block(struct client *client)
 {
-    if (!client->rolled_back || client->is_relayed ||
-        sql_txn_status(client->session) != SQL_TXN_BLOCK) {
+    if (!(client->rolled_back || (client->script != NULL && client->is_behind_commit)) ||
+        client->is_relayed || sql_txn_status(client->session) != SQL_TXN_BLOCK) {
         return NULL;
     }
     const bool may_stay =
@@ -461,7 +461,7 @@ relay_cuts_query(struct client *client)
         return false;
     }
     struct buf rest = BUF_EMPTY;
-    make_rest(text, rest_at, &rest);
+    relay__make_rest(text, rest_at, &rest);
     replay_note_rest(client,
                      &(struct wire_message){'Q', slice_make(rest.data + 5, rest.size - 5)});
     client_put_back(client, buf_slice(&rest));
@@ -486,7 +486,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     }
     if (goes_there) {
         UNUSED(relay_of(client)); /* makes the router, if this is its first unit */
-        if (relay__run_there(client, whole)) {
+        if (relay__run_or_end_stay(client, whole)) {
             return true;
         }
     } else if (check_cancel(client, &diag) != STATUS_OK) {
@@ -653,7 +653,7 @@ run_extended(struct client *client, struct slice unit)
         relay__leave_here(client->relay);
     }
     const bool tries_there = needs && relay->here != HERE_WROTE;
-    if (tries_there && relay__run_there(client, unit)) {
+    if (tries_there && relay__run_or_end_stay(client, unit)) {
         return;
     }
     if (tries_there && (sql_txn_status(client->session) == SQL_TXN_FAILED ||

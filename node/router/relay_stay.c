@@ -5,12 +5,14 @@
  * although another node leads. The first write or row lock is refused like any other on a
  * replica, which is a loss of the block: replay.c runs it again on the primary.
  *
+ * So does the transaction of a pipeline whose client waits behind a Flush, until its Sync.
+ *
  * The session sends its temporary objects and held cursors only when the block has ended or is
  * lost, or when its node waits for it no longer (relay_image.c).
  *
  * The former primary runs nothing behind the end of the block, and a unit cannot run again once
- * it has committed. So the router marks a unit that goes on behind that end, and it is refused
- * as a whole.
+ * it has committed. So the router splits a unit that begins with that end, and routes its rest
+ * anew. It marks any other unit that goes on behind that end, which is refused as a whole.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/router/relay_internal.h"
 #include "node/router/replay.h"
@@ -36,17 +38,38 @@ relay_tell_stay(struct client *client)
     }
 }
 
+/* Nothing moves in the middle of a unit, so any transaction that has only read stays. If more
+ * of the part follows, the router has not looked whether that goes on behind a COMMIT. */
+void
+relay_tell_stay_in_unit(struct client *client)
+{
+    const char next = client_next_type(client);
+    if (client->router_repeats && (next == 'H' || next == '\0')) {
+        relay__tell_stays(client, sql_may_read_on(client->session) &&
+                                      sessions_may_move(client->services));
+    }
+}
+
 /* Within a unit the block may have become one that could move, but its router does not know. */
 bool
 relay__serves_stay(struct client *client)
 {
-    return client->stays_told && !client->has_refused && sql_block_may_read_on(client->session);
+    return client->stays_told && !client->has_refused && sql_may_read_on(client->session);
 }
 
 bool
 relay_block_stays(struct client *client)
 {
     return (!client->is_relayed || client->stays_told) && sql_block_stays(client->session);
+}
+
+/* A replay is as good if the client has seen no rows. */
+bool
+relay_part_stays(struct client *client)
+{
+    return client->at_flush && !relay_in_block(client) && !client->is_behind_commit &&
+           sql_may_read_on(client->session) &&
+           (!client->is_relayed || client->stays_told || !sql_has_read(client->session));
 }
 
 /* ---- on the client's node ---- */
@@ -106,4 +129,106 @@ relay__write_leave(struct relay *relay, struct slice unit, struct buf *out)
         relay__write_record(out, slice_make(&(uint8_t){RECORD_LEAVE}, 1));
     }
     return leaves;
+}
+
+/* ---- a unit that begins with the end of such a block ---- */
+
+static bool
+ends_block(unsigned said)
+{
+    return (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
+}
+
+struct first_parts {
+    unsigned count, first_says;
+    size_t second_at;
+};
+
+/* sql_part_fn */
+static void
+note_first_parts(void *parts_io, const struct sql_part *part)
+{
+    struct first_parts *parts = parts_io;
+    parts->count++;
+    parts->first_says = parts->count == 1 ? part->says : parts->first_says;
+    parts->second_at = parts->count == 2 ? part->offset : parts->second_at;
+}
+
+static void
+split_query(struct client *client, struct buf *end_out, struct buf *rest_out)
+{
+    struct first_parts parts = {0};
+    if (client->query.chars != NULL) {
+        sql_text_each_part(&client->query, note_first_parts, &parts);
+    }
+    if (parts.count > 1 && ends_block(parts.first_says)) {
+        const size_t start = wire_begin(end_out, 'Q');
+        buf_append(end_out, client->query.chars, parts.second_at);
+        buf_u8(end_out, 0);
+        wire_end(end_out, start);
+        relay__make_rest(client->query.chars, parts.second_at, rest_out);
+    }
+}
+
+static void
+split_messages(struct client *client, struct slice unit, struct buf *end_out,
+               struct buf *rest_out)
+{
+    struct unit_reader reader = {unit};
+    struct wire_message message = {0};
+    struct slice whole;
+    unsigned bind_count = 0;
+    while (message.type != 'E' && relay__next_message(&reader, &message, &whole)) {
+        bind_count += message.type == 'B';
+    }
+    const struct slice end = slice_make(unit.data, unit.size - reader.rest.size);
+    if (reader.rest.size > 0 && reader.rest.data[0] != 'S' && !relay__is_part(unit) &&
+        bind_count == 1 && ends_block(relay__unit_says(client, end))) {
+        buf_append(end_out, end.data, end.size);
+        wire_empty(end_out, 'S');
+        buf_append(rest_out, reader.rest.data, reader.rest.size);
+    }
+}
+
+/* The record of the block ends with it, so the rest is recorded again. */
+static bool
+run_end_alone(struct client *client, struct slice end, struct slice rest)
+{
+    const bool is_query = end.data[0] == 'Q';
+    const char *text = client->query.chars;
+    const int64_t start_us = clock_wall_us(client->services->env.clock) - EPOCH_2000_US;
+    relay__set_text(client, &client->query, is_query ? (const char *)end.data + 5 : NULL);
+    client->relay->has_told_error = false;
+    const bool is_answered = relay__run_there(client, end);
+    relay__set_text(client, &client->query, text);
+    if (is_answered && !client->relay->has_told_error &&
+        (client_take_back_ready(client, SQL_TXN_IDLE) ||
+         client_take_back_ready(client, SQL_TXN_BLOCK))) {
+        client_put_back(client, rest);
+        client->in_decoded = 0;
+        client->in_rewound += rest.size;
+        client->rest_start_us = is_query ? start_us : 0;
+    }
+    return is_answered;
+}
+
+bool
+relay__run_or_end_stay(struct client *client, struct slice unit)
+{
+    struct relay *relay = client->relay;
+    struct buf end = BUF_EMPTY, rest = BUF_EMPTY;
+    if (UNLIKELY(relay->stays) && relay->there == THERE_NOTHING && client->in_decoded == 0 &&
+        relay__stays_behind(relay)) {
+        if (unit.data[0] == 'Q') {
+            split_query(client, &end, &rest);
+        } else {
+            split_messages(client, unit, &end, &rest);
+        }
+    }
+    const bool is_answered = end.size == 0
+                                 ? relay__run_there(client, unit)
+                                 : run_end_alone(client, buf_slice(&end), buf_slice(&rest));
+    buf_deinit(&end);
+    buf_deinit(&rest);
+    return is_answered;
 }

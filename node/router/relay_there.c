@@ -214,6 +214,7 @@ note_unit(struct client *client, const struct attempt *attempt)
         return;
     }
     client->relay->may_unlock = false;
+    client->relay->has_told_error |= attempt->failed;
     relay__adopt_routines(client->relay, UINT_MAX);
     relay_unit_ended(client, attempt->failed || attempt->is_skipped);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
@@ -321,6 +322,7 @@ static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
 {
+    client->relay->has_told_error = true;
     if (tells_termination(client, diag)) {
         return;
     }
@@ -641,7 +643,8 @@ look_up(struct client *client, struct attempt *attempt, unsigned said)
     }
     note_unit(client, attempt);
     relay_hang_up(relay);
-    if (client_take_back_ready(client)) { /* the client may have been told of local settings */
+    if (client_take_back_ready(
+            client, SQL_TXN_IDLE)) { /* the client may have been told of local settings */
         client_report_settings(client);
         wire_ready(&client->out, SQL_TXN_IDLE);
     }

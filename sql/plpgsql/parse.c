@@ -290,7 +290,6 @@ static enum status
 read_commit(struct pl_parser *p, struct pl_statement *s)
 {
     s->kind = pl__is(p->at++, "COMMIT") ? PL_COMMIT : PL_ROLLBACK;
-    p->program->may_end_transaction = true;
     if (pl__take(p, "AND")) {
         s->chains = !pl__take(p, "NO");
         TRY(pl__expect(p, "CHAIN"));

@@ -311,7 +311,6 @@ pl__read_sql(struct pl_parser *p, struct pl_statement *s)
     const struct pl_token *first = p->at;
     const bool defines = defines_routine(first);
     s->kind = pl__is(first, "CALL") ? PL_CALL : pl__is(first, "DO") ? PL_DO : PL_SQL;
-    p->program->may_end_transaction |= s->kind != PL_SQL;
     p->at = defines ? skip_atomic_body(first) : first;
     TRY(skip_to(p, ";", "statement"));
     const struct pl_token *end = p->at;

@@ -180,7 +180,6 @@ struct pl_program {
     const struct type *row_type; /* of NEW and OLD, from the first call on */
     uint64_t stretch_no;         /* see pl__end_stretch(); all its calls count it up */
     bool has_dynamic_sql;
-    bool may_end_transaction; /* it has a COMMIT, ROLLBACK, CALL or DO */
     bool prints_strict_params;
     struct variable_field *fields; /* if so: those that it names, each once, in that order */
 };

@@ -233,9 +233,6 @@ plpgsql_run(struct routine_call *call)
 {
     struct pl_frame frame = {
         .call = call, .cx = session_context(call->session), .program = call->routine->program};
-    if (frame.program->may_end_transaction) {
-        routine_expect_commit(call);
-    }
     arena_init(&frame.scratch);
     pl__open_variables(&frame);
     call->frame = &frame;

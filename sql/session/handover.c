@@ -416,6 +416,13 @@ has_only_read(const struct sql_session *session)
            list_empty(&session->notify.actions);
 }
 
+bool
+session__commit_leaves_nothing(struct sql_session *session)
+{
+    return has_only_read(session) && !session->transaction.id_was_shown &&
+           !sql_block_configures(session) && !sql_block_holds_cursor(session);
+}
+
 /* `runs`: the unnamed portal may be that of the running statement. */
 static bool
 has_live_portal(struct sql_session *session, bool runs)
@@ -484,11 +491,16 @@ sql_block_may_stay(const struct sql_session *session)
 /* The session's temporary objects and held cursors stay with the block. Its advisory locks are
  * reserved on the next primary meanwhile. */
 bool
+sql_may_read_on(struct sql_session *session)
+{
+    return has_only_read(session) && advisory_locks_are_safe(session);
+}
+
+bool
 sql_block_may_read_on(struct sql_session *session)
 {
-    const struct session_transaction *transaction = &session->transaction;
-    return (transaction->block == BLOCK_OPEN || transaction->block == BLOCK_FAILED) &&
-           has_only_read(session) && advisory_locks_are_safe(session);
+    const enum block block = session->transaction.block;
+    return (block == BLOCK_OPEN || block == BLOCK_FAILED) && sql_may_read_on(session);
 }
 
 /* Later primaries do not know what the temporary objects need until they have them. */
@@ -549,9 +561,12 @@ sql_has_written_in_pipeline(const struct sql_session *session)
 }
 
 bool
-sql_has_portal_in_pipeline(struct sql_session *session)
+sql_has_snapshot_in_pipeline(struct sql_session *session)
 {
-    return sql_txn_status(session) == SQL_TXN_IDLE && has_live_portal(session, false);
+    const struct session_transaction *transaction = &session->transaction;
+    return sql_txn_status(session) == SQL_TXN_IDLE &&
+           ((transaction->repeatable_read && transaction->has_read) ||
+            has_live_portal(session, false));
 }
 
 bool
@@ -583,8 +598,8 @@ is_read(const struct run *run)
     }
 }
 
-static bool
-reader_outlasts_primary(struct sql_session *session)
+bool
+session__reader_outlasts_primary(struct sql_session *session)
 {
     switch (session->transaction.block) {
     case BLOCK_NONE:
@@ -600,6 +615,7 @@ static void
 note_reading(struct sql_session *session, bool only_reads)
 {
     atomic_store_explicit(&session->only_reads, only_reads, memory_order_relaxed);
+    atomic_store_explicit(&session->reads_to_end, false, memory_order_relaxed);
 }
 
 void
@@ -607,7 +623,7 @@ session_begin_step(struct sql_session *session, const struct run *run, bool is_n
 {
     session->reader = is_nested ? NULL : run;
     if (!is_nested) {
-        note_reading(session, is_read(run) && reader_outlasts_primary(session));
+        note_reading(session, is_read(run) && session__reader_outlasts_primary(session));
     } else if (!is_read(run)) {
         note_reading(session, false);
     }
@@ -644,5 +660,5 @@ sql_only_reads_or_waits(const struct sql_session *session)
 {
     return (atomic_load(&session->only_reads) && !session__routine_is_unconfirmed(session) &&
             !atomic_load(&session->advisory.unit_has_changed)) ||
-           atomic_load(&session->advisory.is_blocked);
+           atomic_load(&session->advisory.is_blocked) || sql_reads_to_end(session);
 }

@@ -49,8 +49,12 @@ runs_routine(const struct ast_statement *ast)
 static bool
 has_stayed(struct sql_session *session)
 {
-    return session__in_recovery(&session->cx) && sql_block_may_read_on(session) &&
-           !txn_read_only(session->transaction.txn);
+    const struct session_transaction *transaction = &session->transaction;
+    return session__in_recovery(&session->cx) &&
+           (keeps_snapshot(session) && transaction->snapshot_term != 0
+                ? sql_may_read_on(session)
+                : sql_block_may_read_on(session)) &&
+           !txn_read_only(transaction->txn);
 }
 
 static enum status
@@ -178,6 +182,23 @@ void
 sql_read_admitted(struct sql_session *session, bool admitted)
 {
     session->read_gate = admitted ? READ_GATE_OPEN : READ_GATE_REFUSED;
+}
+
+/* A unit that cannot run anew reads on here, as on a replica. */
+enum status
+session__pass_gate(struct sql_session *session, struct diag *diag)
+{
+    if (LIKELY(session->read_gate != READ_GATE_REFUSED)) {
+        return STATUS_OK;
+    }
+    if (!session__is_in_reading_rest(session) || !session__reader_outlasts_primary(session)) {
+        return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                         "this node is not the primary any more");
+    }
+    TRY(await(session, 0, diag));
+    session->read_gate = READ_GATE_OPEN;
+    session->read_awaited = true;
+    return STATUS_OK;
 }
 
 /* ---- a switchover asks for routines ----

@@ -26,6 +26,8 @@ may_miss_revokes(struct sql_session *session)
                                : sql_may_miss_revokes(session->engine);
 }
 
+/* A block that has stayed on a former primary asks the present one instead of the voters. The
+ * right stands if no definition has changed since it was checked. */
 enum status
 rights_vouch(struct sql_context *cx)
 {
@@ -33,6 +35,12 @@ rights_vouch(struct sql_context *cx)
     if (session->activity.router_id == 0 || cx->host->confirm_term == NULL ||
         !may_miss_revokes(session)) {
         return STATUS_OK;
+    }
+    if (session__in_recovery(cx) && sql_block_may_read_on(session)) {
+        TRY(cx->host->await_read(cx->host_arg, session->waiter, 0, cx->diag));
+        if (!session_definitions_moved(session)) {
+            return STATUS_OK;
+        }
     }
     return cx->host->confirm_term(cx->host_arg, session->waiter,
                                   session->transaction.snapshot_term, cx->diag);

@@ -676,10 +676,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     const struct parallel_limits *limits = &session->settings.parallel;
     txn_set_build_workers(session->transaction.txn,
                           (struct build_workers){limits->build_count, limits->is_forced});
-    if (session->read_gate == READ_GATE_REFUSED) {
-        return diag_fail(&result->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
-                         "this node is not the primary any more");
-    }
+    TRY(session__pass_gate(session, &result->diag));
     if ((statement_kind(ast->kind)->flags & (STATEMENT_SNAPSHOT | STATEMENT_PRIMARY)) != 0) {
         TRY(rights_check_unconfirmed(session, &result->diag));
     }
@@ -830,6 +827,9 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             run->started = run->finished = true;
             session__run_transaction(session, &ast->transaction, sink, result);
             return; /* it fails by itself */
+        }
+        if (!resumes) {
+            session__judge_rest(session, run);
         }
         struct unsent_notice unsent = {0}, *outer = session->unsent;
         session->unsent = commits_itself ? NULL : &unsent;

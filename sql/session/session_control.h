@@ -93,9 +93,19 @@ MUST_CHECK enum status run__nested(struct sql_session *session, struct run *run,
 /* ---- portal.c ---- */
 size_t portal__held_count(struct sql_session *session);
 
+/* ---- reading_rest.c ---- */
+/* A query of the client has its snapshot, and is about to run: sql_reads_to_end(). */
+void session__judge_rest(struct sql_session *session, const struct run *run);
+/* An earlier statement of the open script has been judged so. */
+bool session__is_in_reading_rest(const struct sql_session *session);
+
 /* ---- handover.c ---- */
 /* The running statement is no reader any more: see session_begin_step(). */
 void session__note_effect(struct sql_context *cx);
+/* A commit would change neither the database nor the session, so it could be done again. */
+bool session__commit_leaves_nothing(struct sql_session *session);
+/* Whatever this statement reads, its transaction would outlast a change of the primary. */
+bool session__reader_outlasts_primary(struct sql_session *session);
 /* With the snapshot of a statement. STATUS_NOT_LEADER: its transaction has stayed on a former
  * primary, and something that the session's temporary objects need has changed since. */
 MUST_CHECK enum status session__check_stay(struct sql_session *session, struct diag *diag);

@@ -50,6 +50,8 @@ bool session__routine_is_unconfirmed(const struct sql_session *session); /* any 
 /* Must the primary ask the voters whether it still leads before this strong read starts? A
  * transaction that has written finds that out at its commit. */
 bool session__must_ask(struct sql_session *session, const struct ast_statement *ast);
+/* At the start of a statement. STATUS_NOT_LEADER: the voters have refused it. */
+MUST_CHECK enum status session__pass_gate(struct sql_session *session, struct diag *diag);
 /* Asks the voters about a snapshot that was taken without asking, if no commit will show that
  * this node was the primary: after "UPDATE 0" or a 23505, and before a read by the snapshot of
  * an earlier Parse. `ast` is NULL for an error in the data of a COPY or in the checks of a

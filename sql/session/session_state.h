@@ -68,6 +68,10 @@ struct sql_script {
     bool open;
     bool is_rest;   /* of a longer text */
     bool has_begun; /* a statement was tried, though it may have to be tried again */
+    /* reading_rest.c: the statements from this one on only read, by their kinds (SEEN) and by
+     * the functions that they call (JUDGED). */
+    unsigned reads_from_no;
+    enum { REST_UNSEEN, REST_SEEN, REST_JUDGED } rest_stage;
 };
 
 enum block {
@@ -233,7 +237,7 @@ struct sql_session {
     struct waiter *waiter;
     void (*committed)(void *arg);
     void (*submitting)(void *arg);
-    void (*commits_part)(void *arg);
+    bool (*commits_part)(void *arg);
     void (*terminate)(void *arg);
     bool (*term_ended)(void *arg);
     sql_write_receipt_fn write_receipt; /* NULL: its commits have none */
@@ -261,8 +265,10 @@ struct sql_session {
     struct statement_cache cache;
 
     /* the running statement */
-    const char *query;        /* the client's text; NULL between statements */
-    _Atomic(bool) only_reads; /* sql_only_reads_or_waits() */
+    const char *query;                  /* the client's text; NULL between statements */
+    _Atomic(bool) only_reads;           /* sql_only_reads_or_waits() */
+    _Atomic(bool) reads_to_end;         /* sql_reads_to_end() */
+    bool follows_commit, is_unit_whole; /* sql_note_place() */
     /* sql_ask_for_routines(): the term of a CALL or DO whose snapshot is not confirmed, or 0 */
     _Atomic(uint64_t) routine_term;
     /* While `only_reads`: its statement, or NULL once another has run in it. Else stale. */

@@ -281,7 +281,7 @@ begin_detach(struct sql_session *session, const struct table_def *table)
     TRY(partition__keep_bound(session, table));
     TRY(catalog_table_by_id(cx, table->id, &table));
     TRY(catalog_begin_detach(cx, table));
-    maintenance_forbid_rerun(session);
+    TRY(maintenance_forbid_rerun(session));
     return maintenance_end(&m, maintenance_commit(&m));
 }
 

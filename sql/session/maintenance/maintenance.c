@@ -234,12 +234,13 @@ maintenance_is_alone(const struct sql_session *session)
     return session->script.open && is_only_statement(session);
 }
 
-void
+enum status
 maintenance_forbid_rerun(struct sql_session *session)
 {
-    if (session->commits_part != NULL) {
-        session->commits_part(session->node_arg);
-    }
+    return session->commits_part == NULL || session->commits_part(session->node_arg)
+               ? STATUS_OK
+               : diag_fail(session->cx.diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                           "the primary is changing");
 }
 
 static bool

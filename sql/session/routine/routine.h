@@ -225,8 +225,6 @@ bool routine__may_commit(const struct sql_session *session, const struct run *ru
                          const struct user_function *function);
 /* 0A000 until finalize: a router of release 0.6.0 could run a CALL again that has committed. */
 MUST_CHECK enum status routine_require_commits(struct sql_context *cx);
-/* At the start of a call whose body has a statement that could end the transaction. */
-void routine_expect_commit(struct routine_call *call);
 /* COMMIT or ROLLBACK [AND CHAIN], after which a new transaction has begun. 2D000 where the call
  * may not. After another failure the session may have no transaction. */
 MUST_CHECK enum status routine_end_transaction(struct routine_call *call, bool commits,

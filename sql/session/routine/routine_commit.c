@@ -32,16 +32,6 @@ routine__may_commit(const struct sql_session *session, const struct run *run,
     return outer->may_commit && is_static && session->transaction.savepoints == NULL;
 }
 
-/* A routine that has committed cannot run anew. So a switchover waits for it from its start:
- * its first COMMIT could otherwise come between the end of the drain and the handover. */
-void
-routine_expect_commit(struct routine_call *call)
-{
-    if (call->may_commit) {
-        session__note_effect(&call->session->cx);
-    }
-}
-
 enum status
 routine_require_commits(struct sql_context *cx)
 {
@@ -72,13 +62,15 @@ check_allowed(const struct routine_call *call, bool commits)
                                        : "cannot roll back while a subtransaction is active");
 }
 
-/* Without this, a loop that only reads would go on after the node has become a replica. */
+/* A routine that has only read goes on at a former primary, like any other reader. It does not
+ * if this node could have been deposed before the routine began. */
 static enum status
-check_primary(const struct routine_call *call)
+check_primary(const struct routine_call *call, bool leaves_nothing)
 {
     struct sql_context *cx = &call->session->cx;
     TRY(txn_check(cx->txn, cx->diag));
-    return store_writer_term(cx->store) == call->writer_term
+    return store_writer_term(cx->store) == call->writer_term ||
+                   (leaves_nothing && sql_only_reads_or_waits(call->session))
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                            "this node is not the primary any more");
@@ -108,7 +100,6 @@ commit(struct sql_session *session)
     struct saved_context *saved = session->routines.saved;
     struct arena arena;
     arena_init(&arena);
-    maintenance_forbid_rerun(session);
     session->cx.arena = &arena;
     session->routines.saved = NULL;
     enum status status = session__commit_and_wait(session);
@@ -126,8 +117,10 @@ routine_end_transaction(struct routine_call *call, bool commits, bool chains)
     struct sql_session *session = call->session;
     const int64_t statement_start_us = session->cx.statement_start_us;
     TRY(check_allowed(call, commits));
-    TRY(check_primary(call));
     TRY(finish_loops(session));
+    const bool leaves_nothing = !commits || session__commit_leaves_nothing(session);
+    TRY(check_primary(call, leaves_nothing));
+    TRY(leaves_nothing ? STATUS_OK : maintenance_forbid_rerun(session));
     const struct transaction_modes modes =
         session__modes_for_chain(&session->transaction, !commits);
     if (commits) {

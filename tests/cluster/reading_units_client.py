@@ -1,0 +1,114 @@
+"""reading_units_client.py ROUTINES|RESTS|PARTS PRIMARY PORTS SHELL: units that wait, for reading_units_test.sh.
+
+Sends those units to each port, runs the shell command while they wait, opens the gate, and checks their answers.
+"""
+import socket
+import subprocess
+import sys
+import time
+
+from conversations_client import encode
+from protocol_client import Client
+
+GATE = "SELECT await_gate()"
+WRITE = "INSERT INTO written VALUES ({k})"
+LOCK = "SELECT 1 FROM pg_advisory_lock({k})"
+TEMPORARY = "CREATE TEMP TABLE own AS SELECT 7"
+SERIALIZABLE = "SET default_transaction_isolation = serializable"
+POLLS = "CALL polls(NULL)"
+
+# Each case has: units before it, the unit, its answer, and the number of rows that it writes. A unit is a Query, or
+# steps of conversations_client.py with "|" between them. Those behind a ">" are sent when the gate is open.
+ROUTINES = {
+    "commits": ([], POLLS, "t CALL I", 0),
+    "extended": ([], f"P {POLLS}|R|S", "t CALL I", 0),
+    "flush": ([], f"P {POLLS}|R|H>S", "t CALL I", 0),
+    "nested": ([], "DO 'DECLARE b bool; BEGIN CALL polls(b); ASSERT b; END'", "DO I", 0),
+    "lock and temporary table": ([LOCK, TEMPORARY], POLLS, "t CALL I", 0),
+    "the same with a flush": ([LOCK, TEMPORARY], f"P {POLLS}|R|H>S", "t CALL I", 0),
+    "serializable": ([SERIALIZABLE], POLLS, "f CALL I", 0),
+    "writes later": ([], "CALL works({k}, NULL)", "f CALL I", 2),
+    "writes later, extended": ([LOCK, TEMPORARY], "P CALL works({k}, NULL)|R|S", "f CALL I", 2),
+    "writes later, flush": ([], "P CALL works({k}, NULL)|R|H>S", "f CALL I", 2),
+    "sets later": ([],
+                   "DO 'BEGIN PERFORM await_gate(); SET work_mem = 777; COMMIT; INSERT INTO written VALUES ({k}); END'",
+                   "DO I", 1),
+}
+RESTS = {
+    "behind a commit": (["BEGIN", WRITE], f"COMMIT; {GATE}", "COMMIT t SELECT 1 I", 1),
+    "whole": ([], f"BEGIN; {WRITE}; COMMIT; {GATE}; SELECT count(*) FROM written WHERE k = {{k}}",
+              "BEGIN INSERT 0 1 COMMIT t SELECT 1 1 SELECT 1 I", 1),
+    "pipeline": (["BEGIN", WRITE], f"P COMMIT|R|P {GATE}|R|S", "COMMIT t SELECT 1 I", 1),
+    "before a commit": ([], f"BEGIN; {GATE}; COMMIT; BEGIN; SELECT 2; ROLLBACK; SHOW bytea_output",
+                        "BEGIN t SELECT 1 COMMIT BEGIN 2 SELECT 1 ROLLBACK hex SHOW I", 0),
+    "lock": ([], f"{LOCK}; {GATE}", "1 SELECT 1 t SELECT 1 I", 0),
+    "lock in a pipeline": ([], f"P {LOCK}|R|P {GATE}|R|S", "1 SELECT 1 t SELECT 1 I", 0),
+    "keeps all": ([LOCK, TEMPORARY, "BEGIN", WRITE, "INSERT INTO own VALUES (8)"], f"COMMIT; {GATE}; TABLE own",
+                  "COMMIT t SELECT 1 7 8 SELECT 2 I", 1),
+    "many short reads": (["BEGIN", WRITE], "COMMIT; " + "SELECT FROM pg_sleep(0.002) WHERE random() < 0;" * 3000 + GATE,
+                         "COMMIT " + "SELECT 0 " * 3000 + "t SELECT 1 I", 1),
+}
+ROWS = "SELECT is_open::int + i, draws(false) FROM gate, generate_series(1, 3) i"
+READ = "SELECT is_open, draws(false) FROM gate"
+REPEATABLE = "SET default_transaction_isolation = 'repeatable read'"
+PARTS = {
+    "portal": ([], f"P {ROWS}|R 1|H>E 1|H|E|S", "1 2 3 SELECT 1 I", 0),
+    "portal and more": ([LOCK, TEMPORARY], f"P {ROWS}|R 1|H>E|S", "1 2 3 SELECT 2 I", 0),
+    "statement": ([], f"P {READ}|D|H>R|S", "t SELECT 1 I", 0),
+    "answered": ([], f"P {READ}|R|H>R|S", "f SELECT 1 t SELECT 1 I", 0),
+    "snapshot": ([REPEATABLE], f"P {READ}|R|H>R|S", "f SELECT 1 f SELECT 1 I", 0),
+    "serializable": ([SERIALIZABLE], f"P {READ}|R|H>R|S", "f SELECT 1 f SELECT 1 I", 0),
+    "block": (["BEGIN"], f"P {READ}|R|H>R|P COMMIT|R|S", "f SELECT 1 t SELECT 1 COMMIT I", 0),
+    "block writes": (["BEGIN"], f"P SELECT 1|R|H>P {WRITE}|R|P COMMIT|R|S", "1 SELECT 1 INSERT 0 1 COMMIT I", 1),
+    "writes": ([], f"P SELECT 1, draws(false)|R|H>P {WRITE}|R|S", "1 SELECT 1 INSERT 0 1 I", 1),
+    "snapshot writes": ([REPEATABLE], f"P SELECT 1, draws(false)|R|H>P {WRITE}|R|S", "1 SELECT 1 INSERT 0 1 I", 1),
+    "writes with all": ([LOCK, TEMPORARY], f"P SELECT 1|R|H>P {WRITE}|R|S", "1 SELECT 1 INSERT 0 1 I", 1),
+}
+
+
+def send(client, unit):
+    client.socket.sendall(b"".join(map(encode, unit.split("|") if "|" in unit or unit == "S" else ["Q " + unit])))
+
+
+def await_answers(client):
+    client.socket.recv(1, socket.MSG_PEEK)
+
+
+def finish(client, unit):
+    if ">" in unit:
+        await_answers(client)
+        send(client, unit.partition(">")[2])
+    return client.until_ready()
+
+
+def main(cases, primary, ports, shell):
+    admin = Client(primary)
+    admin.query("TRUNCATE written; UPDATE gate SET is_open = false")
+    runs = [(name, port, Client(port), case) for port in ports for name, case in cases.items()]
+    for k, (_, _, client, (before, unit, _, _)) in enumerate(runs):
+        for text in before:
+            client.query(text.format(k=k))
+        send(client, unit.format(k=k).partition(">")[0])
+        if cases is PARTS:
+            await_answers(client)
+    sleepers = set()
+    while cases is not PARTS and len(sleepers) < len(runs):
+        sleepers |= set(admin.query("SELECT -pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'").split()[:-3])
+        time.sleep(0.01)
+    said = subprocess.check_output(shell, shell=True, stderr=subprocess.STDOUT, text=True)
+    assert "40001" not in said, "the switchover has waited in vain: " + said
+    admin.query("UPDATE gate SET is_open = true")
+    wrong = []
+    for k, (name, port, client, (before, unit, answer, count)) in enumerate(runs):
+        checks = [(f"SELECT count(*) FROM written WHERE k = {k}", f"{count} SELECT 1 I")]
+        if LOCK in before or LOCK in unit:
+            checks.append((f"SELECT pg_advisory_unlock({k})", "t SELECT 1 I"))
+        if TEMPORARY in before:
+            checks.append(("SELECT min(own::text) FROM own", "(7) SELECT 1 I"))
+        results = [(unit, finish(client, unit.format(k=k)), answer)]
+        results += [(text, client.query(text), want) for text, want in checks]
+        wrong += [f"{name} at port {port}: {text[:80]}: {got[-80:]}" for text, got, want in results if got != want]
+    sys.exit("\n".join(wrong) or None)
+
+
+main(globals()[sys.argv[1]], int(sys.argv[2]), [int(port) for port in sys.argv[3].split()], sys.argv[4])
