@@ -454,6 +454,7 @@ merge_column(struct binder *b, enum ast_join_kind kind, struct expr *left, struc
     }
     if (kind == AST_JOIN_FULL) {
         struct expr *expr = bind__new(b, EXPR_COALESCE, type, 0);
+        expr->op.is_merged = true;
         expr->arg_count = 2;
         expr->args = arena_array(b->arena, struct expr *, 2);
         memcpy(expr->args, sides, sizeof(sides));

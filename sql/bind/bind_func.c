@@ -286,9 +286,17 @@ enum status
 bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
 {
-    if (b->no_positions && ast->op.schema != NULL && strcmp(ast->op.schema, "$") == 0 &&
-        strncmp(ast->op.name, "row_", 4) == 0) {
+    const bool is_mark = ast->op.schema != NULL && strcmp(ast->op.schema, "$") == 0;
+    if (is_mark && b->no_positions && strncmp(ast->op.name, "row_", 4) == 0) {
         return bind__stored_row(b, scope, ast, expr_out);
+    }
+    if (is_mark && b->stored_query && strcmp(ast->op.name, "using") == 0 &&
+        ast->args.count == 1) {
+        TRY(bind__expr(b, scope, ast->args.items[0], expr_out)); /* see show_join.c */
+        if ((*expr_out)->kind == EXPR_COALESCE) {
+            (*expr_out)->op.is_merged = (*expr_out)->arg_count == 2;
+        }
+        return STATUS_OK;
     }
     if (ast->op.of_procedure) {
         TRY(bind__procedure_call(b, scope, ast, expr_out));

@@ -760,6 +760,19 @@ show_listed(struct shower *s, const struct expr *expr, const char *begin, const 
 }
 
 static enum status
+show_coalesce(struct shower *s, const struct expr *expr)
+{
+    const char *name = show__merged_name(s, expr);
+    if (name != NULL) {
+        catalog_quote_identifier(name, s->out);
+        return STATUS_OK;
+    }
+    return expr->op.is_merged && s->form == EXPR_TEXT_STORED && show__is_finalized(s)
+               ? show_listed(s, expr, "\"$\".\"using\"(COALESCE(", "))")
+               : show_listed(s, expr, "COALESCE(", ")");
+}
+
+static enum status
 show_column(struct shower *s, const struct expr *expr)
 {
     unsigned no = expr->column.column_no;
@@ -888,7 +901,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_CASE:
         return expr->op.orders_rows ? show__row_order(s, expr) : show_case(s, expr);
     case EXPR_COALESCE:
-        return show_listed(s, expr, "COALESCE(", ")");
+        return show_coalesce(s, expr);
     case EXPR_GREATEST:
         return show_listed(s, expr, "GREATEST(", ")");
     case EXPR_LEAST:

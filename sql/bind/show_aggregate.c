@@ -17,7 +17,8 @@ show__key(struct shower *s, const struct expr *expr)
                    (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_FUNC) ||
                    expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW ||
                    expr->kind == EXPR_SET_CALL;
-    bool apart = expr->kind != EXPR_COLUMN && (s->form == EXPR_TEXT_PRETTY || is_call);
+    bool apart = expr->kind != EXPR_COLUMN && show__merged_name(s, expr) == NULL &&
+                 (s->form == EXPR_TEXT_PRETTY || is_call);
     buf_append_text(s->out, apart ? "(" : "");
     TRY(show__expr(s, expr, true));
     buf_append_text(s->out, apart ? ")" : "");

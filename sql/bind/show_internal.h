@@ -16,7 +16,8 @@ struct show_frame {
     const struct show_frame *outer;
     const struct query *query;
     const char **names; /* of its ranges: no two of the frames around it are the same */
-    bool is_of_row;     /* it is around a row that is compared with a query, and not written */
+    const char *const *result_names; /* NULL: those of its targets */
+    bool is_of_row; /* it is around a row that is compared with a query, and not written */
 };
 
 struct shower {
@@ -70,6 +71,9 @@ MUST_CHECK enum status show__window_call(struct shower *s, const struct expr *ex
 MUST_CHECK enum status show__named_window(struct shower *s, const struct window *window);
 /* In the place of an expression: "( SELECT ..)". */
 MUST_CHECK enum status show__subquery(struct shower *s, const struct query *query);
+/* The name that finds a column which a FULL JOIN merges. NULL: `expr` is no such column, or has
+ * to be written out. */
+const char *show__merged_name(const struct shower *s, const struct expr *expr);
 /* ON or USING, after both sides have been shown. */
 MUST_CHECK enum status show__join_condition(struct shower *s, const struct from_item *join);
 const char *show__column_name(const struct shower *s, const struct range *range, unsigned no);

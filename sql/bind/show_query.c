@@ -451,9 +451,11 @@ static const char *
 name_by_itself(const struct shower *s, const struct expr *expr)
 {
     expr = expr_calls(expr, "shown_column") ? expr->args[0] : expr;
-    if (expr->kind != EXPR_COLUMN || s->form == EXPR_TEXT_STORED ||
-        expr->written_collation != NULL) {
+    if (s->form == EXPR_TEXT_STORED || expr->written_collation != NULL) {
         return NULL;
+    }
+    if (expr->kind != EXPR_COLUMN) {
+        return show__merged_name(s, expr);
     }
     const struct show_frame *frame = s->frames;
     for (unsigned i = 0; i < expr->column.level; i++) {
@@ -853,7 +855,8 @@ static enum status
 show_query(struct shower *s, const struct query *query, const struct place *place)
 {
     TRY(thread_check_stack(s->cx->diag));
-    struct show_frame frame = {.outer = s->frames, .query = query};
+    struct show_frame frame = {
+        .outer = s->frames, .query = query, .result_names = place->names};
     const struct show_frame *outer = s->frames;
     show__name_ranges(s, &frame);
     s->frames = &frame;

@@ -116,12 +116,13 @@ show_fields(struct shower *s, const struct row_test *test, unsigned side)
     return STATUS_OK;
 }
 
-/* Stored texts over a table keep the CASE: they are compared with those of other releases. */
+/* A text that is compared keeps the CASE, which is all that release 0.6.0 has stored. */
 enum status
 show__ordered_rows(struct shower *s, const struct expr *expr, bool *is_shown_out)
 {
     struct row_test test = {0};
-    TRY(s->frames != NULL && shows_as_written(s) ? find_fields(s, expr, &test) : STATUS_OK);
+    TRY(!s->cx->shows_as_0_6_0 && shows_as_written(s) ? find_fields(s, expr, &test)
+                                                      : STATUS_OK);
     *is_shown_out = test.sign != NULL;
     if (test.sign == NULL) {
         return STATUS_OK;

@@ -100,6 +100,7 @@ struct expr {
             uint32_t field_collation; /* FUNC: that of the field that record_field selects */
             bool via_scalar;  /* FUNC: a scalar sub-query has made the row of record_field */
             bool has_operand; /* CASE x WHEN: each condition is x = args[1] */
+            bool is_merged;   /* COALESCE: a column of FULL JOIN .. USING (show_join.c) */
             bool is_tableoid; /* CASE: its condition is `column IS NULL` (bind_scope.c) */
             bool
                 orders_rows; /* CASE with operand: its conditions are =, < and > (bind_row.c) */

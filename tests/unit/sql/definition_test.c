@@ -269,6 +269,23 @@ bare_cast__shown_in_key__counts_as_column(void **state)
            "[count]\n0\nSELECT 1\n");
 }
 
+/* Before finalize, the comparison is stored as a CASE. */
+static void
+row_order__stored_before_finalize__matches_later_one(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE p (a int, b int, CONSTRAINT c CHECK ((a, b) < (1, 2))) "
+                 "PARTITION BY LIST (a); CREATE INDEX pi ON ONLY p (a) WHERE (a, b) > (0, 0)",
+                 NULL);
+    lab_finalize(&f->lab);
+    expect_state(&f->a,
+                 "CREATE TABLE t (a int, b int, CONSTRAINT c CHECK ((a, b) < (1, 2))); "
+                 "CREATE INDEX ti ON t (a) WHERE (a, b) > (0, 0); "
+                 "ALTER TABLE p ATTACH PARTITION t DEFAULT; ALTER INDEX pi ATTACH PARTITION ti",
+                 NULL);
+}
+
 /* PostgreSQL refuses all but the first value, and release 0.6.0 took them. */
 static void
 polymorphic_call__domain_refuses_parameter__base_type(void **state)
@@ -729,6 +746,7 @@ main(void)
         CASE(bare_cast__in_check__refuses_nothing),
         CASE(bare_cast__in_key__refuses_nothing),
         CASE(bare_cast__shown_in_key__counts_as_column),
+        CASE(row_order__stored_before_finalize__matches_later_one),
         CASE(polymorphic_call__domain_refuses_parameter__base_type),
         CASE(polymorphic_call__domain_refuses_literal__base_type),
         CASE(polymorphic_call__stored_with_base_type__is_found),
