@@ -6,7 +6,7 @@
 
 #define OPERATOR_FORMS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
-#define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define ROW_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SEVERAL_LOCKS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define ID_AGE_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -261,9 +261,10 @@ added_check_type(struct sql_context *cx, const struct type *type)
 }
 
 enum status
-added_check_generated_call(struct sql_context *cx)
+added_check_call(struct sql_context *cx, const char *place)
 {
     struct addition newest = no_addition(cx);
-    note(&newest, "a user-defined function in a generated column", GENERATED_CALLS_SINCE);
+    note(&newest, arena_printf(cx->arena, "a user-defined function in %s", place),
+         ROW_CALLS_SINCE);
     return refuse_addition(cx, newest);
 }

@@ -19,5 +19,5 @@ MUST_CHECK enum status added_check_query(struct sql_context *cx, const struct qu
 /* For a definition that keeps the function's number. */
 MUST_CHECK enum status added_check_function(struct sql_context *cx, const struct func *func);
 MUST_CHECK enum status added_check_type(struct sql_context *cx, const struct type *type);
-/* For the call of a user's function in a generated column. */
-MUST_CHECK enum status added_check_generated_call(struct sql_context *cx);
+/* For the call of a user's function in `place`, such as "a generated column". */
+MUST_CHECK enum status added_check_call(struct sql_context *cx, const char *place);

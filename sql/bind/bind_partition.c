@@ -1,5 +1,6 @@
 /* bind_partition.c: see bind_partition.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
+#include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/stored.h"
@@ -22,14 +23,10 @@ bind_partition_expr(struct sql_context *cx, const struct ast_expr *ast,
     TRY(bind__over_row(cx, ast, table, CLAUSE_PARTITION_KEY, &key));
     const bool is_column = key.computed->kind == EXPR_COLUMN && !bind_keys_keep_casts(cx);
     *expr_out = is_column ? key.computed : key.written;
-    if (expr_calls_user_function(
-            *expr_out)) { /* by a cast; a call is refused where it stands */
-        return diag_fail(
-            cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-            "user-defined functions in partition key expressions are not supported");
-    }
+    TRY(expr_calls_user_function(*expr_out) ? added_check_call(cx, "a partition key")
+                                            : STATUS_OK);
     expr_walk(*expr_out, 0, note_column, &has_column);
-    const char *fault = !expr_is_immutable(*expr_out)
+    const char *fault = !expr_counts_as_immutable(cx, *expr_out)
                             ? "functions in partition key expression must be marked IMMUTABLE"
                         : !has_column ? "cannot use constant expression as partition key"
                                       : NULL;

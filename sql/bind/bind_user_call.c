@@ -373,13 +373,8 @@ place_named(struct binder *b, const struct user_call *written, struct expr *call
 static enum status
 check_place(struct binder *b, const struct scope *scope)
 {
-    if (scope != NULL && scope->clause == CLAUSE_PARTITION_KEY) {
-        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "user-defined functions in %s are not supported",
-                         bind__clause_name(scope->clause));
-    }
     return scope != NULL && scope->clause == CLAUSE_GENERATED
-               ? added_check_generated_call(b->cx)
+               ? added_check_call(b->cx, "a generated column")
                : STATUS_OK;
 }
 

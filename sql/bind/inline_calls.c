@@ -471,3 +471,9 @@ inline_calls(struct sql_context *cx, const struct table_def *table, struct expr 
                  : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "this expression in an index is not supported");
 }
+
+bool
+expr_counts_as_immutable(struct sql_context *cx, const struct expr *expr)
+{
+    return expr_is_immutable(expr) || inlined_volatility(cx, expr) == VOLATILITY_IMMUTABLE;
+}

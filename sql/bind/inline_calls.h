@@ -31,6 +31,8 @@ bool expr_calls_user_function(const struct expr *expr); /* NULL is fine */
 bool query_calls_user_function(const struct query *query);
 /* As in PostgreSQL, a simple function in SQL is judged by its body, whatever its mark says. */
 enum volatility inlined_volatility(struct sql_context *cx, const struct expr *expr);
+/* Is it immutable by the marks of its functions, or by inlined_volatility()? */
+bool expr_counts_as_immutable(struct sql_context *cx, const struct expr *expr);
 
 /* ---- for those who translate a body ---- */
 /* Is it a SELECT of one value, with at most a WHERE, and without sub-queries? */

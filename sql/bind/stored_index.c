@@ -22,7 +22,7 @@ index_owner_context(const struct sql_context *cx, const struct table_def *table)
 static enum status
 check_immutable(struct sql_context *cx, struct expr *expr, const char *what)
 {
-    return expr_is_immutable(expr) || inlined_volatility(cx, expr) == VOLATILITY_IMMUTABLE
+    return expr_counts_as_immutable(cx, expr)
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                            "functions in index %s must be marked IMMUTABLE", what);

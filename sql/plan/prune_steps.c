@@ -197,7 +197,8 @@ prune_steps__make(const struct scan_request *request, const struct table_def *ta
         uint16_t no = m.p->keys[i].column_no;
         m.keys[i] = (struct index_key){.column_no = no, .type = m.p->keys[i].type};
         if (no == COLUMN_COMPUTED) {
-            m.keys[i].expr = expr_map_columns(cx->arena, keys[i], map, request->range_no);
+            m.keys[i].expr = plan__inline_calls(
+                request->pl, expr_map_columns(cx->arena, keys[i], map, request->range_no));
         } else {
             m.keys[i].column_no = map[no];
         }

@@ -45,6 +45,20 @@ done
 equal "other errors than a missing partition" "" "$(grep -h ERROR "$DIR"/client[12] | grep -v '23514: no partition' | sort -u)"
 written=$(cat "$DIR"/client[12] | grep -c '^INSERT 0 1')
 
+# A key whose function lies about being immutable is computed once, so the nodes agree. A dump restores honest keys.
+must "$replica" "CREATE FUNCTION coin(int) RETURNS bool IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN random() < 0.5; END';
+                 CREATE TABLE tossed (n int) PARTITION BY LIST (coin(n));
+                 CREATE TABLE heads PARTITION OF tossed FOR VALUES IN (true);
+                 CREATE TABLE tails PARTITION OF tossed FOR VALUES IN (false);
+                 INSERT INTO tossed SELECT generate_series(1, 100)"
+heads="SELECT string_agg(n::text, ',' ORDER BY n) FROM heads"
+equal "rows by a lying key" "$(must "$primary" "$heads")" "$(must "$replica" "$heads")"
+must "$primary" "CREATE OR REPLACE FUNCTION coin(int) RETURNS bool IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN \$1 < 4; END';
+                 UPDATE tossed SET n = n"
+must "$primary" "CREATE DATABASE restored"
+pg_dump -p "$replica" | psql -Xq -v ON_ERROR_STOP=1 -p "$replica" -d restored >/dev/null || fail "the dump does not restore"
+equal "restored rows" 1,2,3 "$(psql -XAt -p "$primary" -d restored -c "$heads")"
+
 kill_node $(node_names)
 up_again
 for port in "$primary" "$replica"; do
