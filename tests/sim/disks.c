@@ -101,7 +101,7 @@ lose_log_end(void *arg)
 void
 disks_lose_writes(struct simulation *simulation, struct sim_member *lagging)
 {
-    if (simulation->options.plan == PLAN_FIXED) {
+    if (!plan_changes_members(simulation->options.plan)) {
         simulation->lagging = lagging->number;
         weather_isolate(simulation, lagging->number);
         sim_world_at(simulation->world, LAG_NS, lose_log_end, simulation);

@@ -53,18 +53,20 @@ static const char *const canary_names[] = {[CANARY_NONE] = "none",
                                            [CANARY_BLIND_REPLAY] = "blind-replay",
                                            [CANARY_BLIND_RETAKE] = "blind-retake",
                                            [CANARY_NO_BARRIER] = "no-barrier",
-                                           [CANARY_WRITE_SKEW] = "write-skew"};
+                                           [CANARY_WRITE_SKEW] = "write-skew",
+                                           [CANARY_EARLY_REPORT] = "early-report"};
 static const char *const plan_names[] = {[PLAN_FIXED] = "fixed",
                                          [PLAN_MEMBERS] = "members",
                                          [PLAN_SITES] = "sites",
-                                         [PLAN_UPGRADES] = "upgrades"};
+                                         [PLAN_UPGRADES] = "upgrades",
+                                         [PLAN_SWITCHOVERS] = "switchovers"};
 
 /* By the last digit of the seed, unless the command line says otherwise. */
 static const struct shape {
     enum plan plan;
     unsigned member_count;
-} shapes[] = {{PLAN_FIXED, 3},    {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
-              {PLAN_MEMBERS, 1},  {PLAN_FIXED, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
+} shapes[] = {{PLAN_FIXED, 3},    {PLAN_SWITCHOVERS, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
+              {PLAN_MEMBERS, 1},  {PLAN_SWITCHOVERS, 3}, {PLAN_MEMBERS, 3}, {PLAN_SITES, 3},
               {PLAN_UPGRADES, 3}, {PLAN_FIXED, 5}};
 
 static int
@@ -72,12 +74,13 @@ usage(const char *name)
 {
     fprintf(stderr,
             "usage: %s [--seed N] [--runs N] [--seconds S] [--members N] [--jobs N]\n"
-            "       [--plan fixed|members|sites|upgrades] [--no-proof] [--twice] [--verbose]\n"
+            "       [--plan fixed|members|sites|upgrades|switchovers]\n"
+            "       [--no-proof] [--twice] [--verbose]\n"
             "       [--canary early-ack|apply-skips|early-root|root-ahead|old-id|\n"
             "                 old-checkpoint|wrong-majority|no-rewind|\n"
             "                 early-entry-format|early-page-format|\n"
             "                 cache-trusted|short-log-votes|blind-replay|\n"
-            "                 blind-retake|no-barrier|write-skew]\n",
+            "                 blind-retake|no-barrier|write-skew|early-report]\n",
             name);
     return 2;
 }
@@ -91,6 +94,8 @@ plan_that_shows(enum canary canary)
     case CANARY_EARLY_ENTRY_FORMAT:
     case CANARY_EARLY_PAGE_FORMAT:
         return PLAN_UPGRADES;
+    case CANARY_EARLY_REPORT:
+        return PLAN_SWITCHOVERS;
     default:
         return PLAN_FIXED;
     }
@@ -202,7 +207,15 @@ print_counts(uint64_t seed, struct shape shape, const struct simulation_result *
            result->failed_sync_count, result->full_disk_count, result->lost_write_count);
     printf(" snapshot_reads=%" PRIu64 " moves=%" PRIu64, result->snapshot_read_count,
            result->move_count);
-    if (shape.plan != PLAN_FIXED) {
+    if (shape.plan == PLAN_SWITCHOVERS) {
+        printf(" calm_switchovers=%" PRIu64 " moved_unlocks=%" PRIu64 " moved_routines=%" PRIu64
+               " staying_routines=%" PRIu64 " staying_holders=%" PRIu64
+               " staying_auditors=%" PRIu64,
+               result->calm_switchover_count, result->moved_unlock_count,
+               result->moved_routine_count, result->staying_routine_count,
+               result->staying_holder_count, result->staying_auditor_count);
+    }
+    if (plan_changes_members(shape.plan)) {
         printf(" changes=%" PRIu64 " dismissals=%" PRIu64 " site_switches=%" PRIu64
                " recoveries=%" PRIu64 " rewinds=%" PRIu64 " resyncs=%" PRIu64
                " lost_commits=%" PRIu64,

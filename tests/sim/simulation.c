@@ -111,7 +111,7 @@ draw_world(struct simulation *simulation, struct sim_member_options *options)
         options->keep_bytes *= 8; /* a rewind needs the log back to the fork */
     }
     if (simulation->options.plan != PLAN_FIXED) {
-        simulation->think_ns *= 3; /* the operator's machines take the processor time instead */
+        simulation->think_ns *= 3; /* more machines or clients take the processor time */
     }
     simulation->fault_ns = NS_PER_MS * fault_ms[rng_below(rng, ARRAY_SIZE(fault_ms))];
 }
@@ -224,11 +224,19 @@ prepare(struct simulation *simulation)
     if (!simulation->loaded) {
         violate(simulation, "the bank did not open");
     }
-    if (simulation->options.plan != PLAN_FIXED) {
+    if (plan_changes_members(simulation->options.plan)) {
         sim_world_start(simulation->world, OPERATOR_HOST, "operator", operator_run, simulation);
         run_until(simulation, &simulation->is_built, LOAD_NS_MOST);
         if (!simulation->is_built) {
             violate(simulation, "node %u does not join", roster_unsettled(simulation));
+        }
+    }
+    if (simulation->options.plan == PLAN_SWITCHOVERS) {
+        sim_world_start(simulation->world, OPERATOR_HOST, "operator", switchovers_run,
+                        simulation);
+        run_until(simulation, &simulation->is_built, LATE_NS);
+        if (!simulation->is_built) {
+            violate(simulation, "the switchovers of the calm do not end");
         }
     }
     set_canary_of_open_bank(simulation);
@@ -240,7 +248,7 @@ has_done_enough(const struct simulation *simulation)
 {
     const struct simulation_result *result = simulation->result;
     return result->commit_count >= SIM_COMMITS_LEAST &&
-           (simulation->options.plan == PLAN_FIXED ||
+           (!plan_changes_members(simulation->options.plan) ||
             result->change_count + result->upgrade_count > 0);
 }
 
@@ -256,7 +264,7 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
     simulation->world = sim_world_new(options->seed);
     simulation->rng = sim_world_rng(simulation->world);
     simulation->machine_count =
-        options->member_count + (options->plan == PLAN_FIXED ? 0 : SPARE_MACHINES);
+        options->member_count + (plan_changes_members(options->plan) ? SPARE_MACHINES : 0);
     start_machines(simulation);
     prepare(simulation);
     if (options->has_administrator) {

@@ -8,6 +8,8 @@
  *   - a named snapshot shows the same on every node that has it, and at the end, too;
  *   - no two clients that were told of no error have held one advisory lock at the same time;
  *   - no snapshot shows write skew between SERIALIZABLE transactions;
+ *   - switchovers alone cost holders of advisory locks and callers of routines no error;
+ *   - a strong read in a routine is not stale, also if it ends on a former primary;
  *   - statements fail only for reasons that the weather explains;
  *   - no member takes itself for damaged, and none stops unless it was removed or replaced;
  *   - no member refuses to start, unless it has no root from before a forced recovery
@@ -25,6 +27,8 @@
  *     at most once and as rustydb_transaction_status() says;
  *   - a forced recovery has lost only transfers behind the position that it reported, and has
  *     kept no more refused ones than it reported as uncertain;
+ *   - no part of a routine is there twice, and none is missing that was acknowledged;
+ *   - what a SERIALIZABLE reader has counted in a closed batch is still true;
  *   - balances are what the history makes them; storage's own checkers find nothing.
  * Thread: simulation_run() once in a process, for what lost its power keeps its memory.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -51,8 +55,9 @@ enum canary {
     CANARY_SHORT_LOG_VOTES, /* a member whose disk has lost log votes as if it never had it */
     CANARY_BLIND_REPLAY,    /* a replay does not compare its answers (rule 16) */
     CANARY_BLIND_RETAKE,    /* a lock is taken again though another session has had it */
-    CANARY_NO_BARRIER, /* a router does not wait for the commits of a lost link (rule 15) */
-    CANARY_WRITE_SKEW, /* clerks get only snapshot isolation */
+    CANARY_NO_BARRIER,   /* a router does not wait for the commits of a lost link (rule 15) */
+    CANARY_WRITE_SKEW,   /* clerks get only snapshot isolation */
+    CANARY_EARLY_REPORT, /* so do auditors */
 };
 
 /* What the operator does; the weather is the same in all plans. */
@@ -61,8 +66,15 @@ enum plan {
     PLAN_MEMBERS,  /* adds, removes, replaces, moves, promotes and demotes; forces a quorum */
     PLAN_SITES,    /* builds a standby site, and changes sites by plan and by force */
     PLAN_UPGRADES, /* upgrades, rolls back and finalizes, among changes of members */
+    PLAN_SWITCHOVERS, /* only changes the primary, often, beside clients that aim at that */
     PLAN_COUNT,
 };
+
+static inline bool
+plan_changes_members(enum plan plan)
+{
+    return plan != PLAN_FIXED && plan != PLAN_SWITCHOVERS;
+}
 
 struct simulation_options {
     uint64_t seed;
@@ -81,6 +93,10 @@ struct simulation_result {
     uint64_t commit_count, doubt_count, refused_count, read_count;
     uint64_t crash_count, disk_loss_count, renewal_count, partition_count, leader_count,
         switchover_count;
+    uint64_t calm_switchover_count; /* that clients were not allowed to notice */
+    /* Statements and blocks that have succeeded across a change of the primary. */
+    uint64_t moved_unlock_count, moved_routine_count, staying_routine_count,
+        staying_holder_count, staying_auditor_count;
     uint64_t failed_sync_count, full_disk_count, lost_write_count;
     uint64_t snapshot_read_count, move_count;
     uint64_t change_count, dismissal_count, site_switch_count, recovery_count;

@@ -5,7 +5,11 @@
  *   administrator.c  a client that keeps snapshots and moves tables
  *   wardens.c      clients that take turns with an advisory lock
  *   clerks.c       clients that number tickets under SERIALIZABLE
- *   visitors.c     what these two share
+ *   switchovers.c  the plan of many switchovers, with the next three kinds of clients
+ *   key_holders.c  clients that unlock or stay behind with advisory locks
+ *   callers.c      clients whose routines only read at first
+ *   auditors.c     SERIALIZABLE readers that stay behind
+ *   visitors.c     what the clients beside the bank share
  *   weather.c      faults
  *   disks.c        faults of disks
  *   operator.c     changes of members and sites
@@ -32,6 +36,7 @@
 #define ADMINISTRATOR_HOST 22
 #define WARDEN_HOST 23
 #define CLERK_HOST 19
+#define REGULAR_HOST 18 /* of the clients of switchovers.c */
 #define SNAPSHOTS_KEPT 2
 #define ACCOUNT_COUNT 24
 #define START_BALANCE 1000
@@ -91,6 +96,23 @@ struct snapshot_note {
     char answer[128];
 };
 
+/* From the answer that gave an advisory lock to the end of the work under it. */
+struct tenure {
+    unsigned node, key;
+    int64_t from_ns, to_ns;
+};
+
+/* Of PLAN_SWITCHOVERS. */
+struct switchovers {
+    int64_t next_ns; /* when the next one begins */
+    bool is_calm, holds_rounds;
+    unsigned round_count; /* that its clients have under way */
+    char calm_error[320]; /* the first one */
+    struct buf visits;    /* of callers.c */
+    size_t newest_visit;  /* that was acknowledged; 0: none */
+    struct buf reports;   /* of auditors.c */
+};
+
 struct simulation {
     struct simulation_options options;
     struct simulation_result *result;
@@ -106,6 +128,7 @@ struct simulation {
     uint64_t transfer_count, transfer_capacity;
     bool has_ordered_failed_sync; /* a statement may meet it before its node has ended */
     struct buf tenures;           /* of wardens.c */
+    struct switchovers switchovers;
     struct snapshot_note snapshots[SNAPSHOTS_KEPT];
     unsigned snapshot_count; /* that were ever asked for */
     bool loaded;             /* the bank is open */
@@ -146,15 +169,42 @@ void administrator_audit(struct simulation *simulation, struct sim_client *clien
 
 /* ---- wardens.c ---- */
 void wardens_start(struct simulation *simulation);
+/* It must overlap no other tenure of its key. */
+void wardens_note_tenure(struct simulation *simulation, struct tenure tenure);
 
 /* ---- clerks.c ---- */
 void clerks_start(struct simulation *simulation);
 void clerks_audit(struct simulation *simulation, struct sim_client *client); /* on a thread */
 
+/* ---- switchovers.c ---- */
+void switchovers_run(void *simulation); /* a thread, to the end of the run */
+int64_t switchovers_left_ns(const struct simulation *simulation); /* until the next one */
+/* A time from now that ends within the next switchover, if that is near. */
+int64_t switchovers_aim_ns(struct simulation *simulation);
+/* Sleeps until the primary has changed, or for a while. */
+void switchovers_await(struct simulation *simulation);
+/* As run_or_close(), for a statement that a switchover alone must not fail. */
+bool run_unnoticed(struct simulation *simulation, struct sim_client *client, const char *sql);
+
+/* ---- its clients: key_holders.c, callers.c and auditors.c; all on a thread ---- */
+/* One piece of work of a connected client. Those of one kind are numbered from 0. */
+typedef void (*round_fn)(struct simulation *simulation, struct sim_client *client,
+                         unsigned number);
+void key_holders_round(struct simulation *simulation, struct sim_client *client,
+                       unsigned number);
+void callers_round(struct simulation *simulation, struct sim_client *client, unsigned number);
+void auditors_round(struct simulation *simulation, struct sim_client *client, unsigned number);
+extern const char callers_schema[], auditors_schema[];
+void callers_audit(struct simulation *simulation, struct sim_client *client);
+void auditors_audit(struct simulation *simulation, struct sim_client *client);
+
 /* ---- visitors.c ---- */
 bool keep_connected(struct simulation *simulation, struct sim_client *client);
 /* A failure must be one that the weather explains. It closes the connection. */
 bool run_or_close(struct simulation *simulation, struct sim_client *client, const char *sql);
+/* For the verdict: any failure is a violation. */
+void read_rows(struct simulation *simulation, struct sim_client *client, const char *sql,
+               sim_row_fn on_row, void *arg);
 
 /* ---- weather.c ---- */
 /* May a statement get this error because of the faults so far? */
@@ -166,6 +216,9 @@ void weather_clear(struct simulation *simulation);
 /* After each step: whose power went at a sync? */
 void weather_watch(struct simulation *simulation);
 
+/* Begins it on the primary `from`, which must be up and not busy. */
+void weather_switch_over(struct simulation *simulation, unsigned from, unsigned to,
+                         double drain_seconds);
 /* Nothing happens to a member that is down. */
 void weather_crash(struct simulation *simulation, struct sim_member *member);
 void weather_crash_all(struct simulation *simulation);

@@ -276,6 +276,10 @@ audit(struct simulation *simulation, struct sim_client *client, unsigned node)
     } else {
         compare(&books);
         administrator_audit(simulation, client);
+        if (simulation->options.plan == PLAN_SWITCHOVERS) {
+            callers_audit(simulation, client);
+            auditors_audit(simulation, client);
+        }
         clerks_audit(simulation, client);
     }
     free(books.seen);

@@ -1,4 +1,5 @@
-/* visitors.c: what wardens and clerks share: they connect to any node, and anew after an error.
+/* visitors.c: what the clients beside the bank share. They connect to any node, and anew after
+ * an error.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/sim/simulation_internal.h"
 
@@ -22,4 +23,17 @@ run_or_close(struct simulation *simulation, struct sim_client *client, const cha
         sim_client_close(client);
     }
     return answer == SIM_DONE;
+}
+
+void
+read_rows(struct simulation *simulation, struct sim_client *client, const char *sql,
+          sim_row_fn on_row, void *arg)
+{
+    client->on_row = on_row;
+    client->row_arg = arg;
+    if (sim_client_query(client, sql) != SIM_DONE) {
+        violate(simulation, "node %u cannot be read: %s %s", client->node + 1, client->sqlstate,
+                client->message);
+    }
+    client->on_row = NULL;
 }

@@ -10,12 +10,6 @@
 #define THINK_NS (200 * NS_PER_MS)
 #define LONG_WORK_NS (5 * NS_PER_S)
 
-/* From the answer that gave the lock to the end of the work. */
-struct tenure {
-    unsigned node;
-    int64_t from_ns, to_ns;
-};
-
 static const struct way {
     const char *begin, *take, *release; /* NULL: not needed */
 } ways[] = {
@@ -25,8 +19,8 @@ static const struct way {
 };
 
 /* After a forced recovery two primaries may commit. */
-static void
-note_tenure(struct simulation *simulation, struct tenure tenure)
+void
+wardens_note_tenure(struct simulation *simulation, struct tenure tenure)
 {
     if (simulation->force_is_open || simulation->is_split || roster_timeline(simulation) != 0) {
         return;
@@ -34,7 +28,8 @@ note_tenure(struct simulation *simulation, struct tenure tenure)
     for (size_t at = 0; at < simulation->tenures.size; at += sizeof(tenure)) {
         struct tenure other;
         memcpy(&other, simulation->tenures.data + at, sizeof(other));
-        if (tenure.from_ns < other.to_ns && other.from_ns < tenure.to_ns) {
+        if (tenure.key == other.key && tenure.from_ns < other.to_ns &&
+            other.from_ns < tenure.to_ns) {
             violate(simulation, "clients of nodes %u and %u have held one lock at %lld ms",
                     other.node + 1, tenure.node + 1,
                     (long long)(MAX(tenure.from_ns, other.from_ns) / NS_PER_MS));
@@ -71,7 +66,8 @@ guard(struct simulation *simulation, struct sim_client *client, const struct way
         UNUSED(way->begin != NULL && run_or_close(simulation, client, "ROLLBACK"));
         return;
     }
-    struct tenure tenure = {client->node, .from_ns = sim_world_now_ns(simulation->world)};
+    struct tenure tenure = {client->node, .key = 1,
+                            .from_ns = sim_world_now_ns(simulation->world)};
     sleep_ns(NS_PER_MS);
     if (is_slow) {
         work_long(simulation);
@@ -81,7 +77,7 @@ guard(struct simulation *simulation, struct sim_client *client, const struct way
         (way->begin != NULL && !run_or_close(simulation, client, "COMMIT"))) {
         return;
     }
-    note_tenure(simulation, tenure);
+    wardens_note_tenure(simulation, tenure);
     if (way->release != NULL && run_or_close(simulation, client, way->release) &&
         strcmp(client->value, "t") != 0) {
         violate(simulation, "a client of node %u has outlived its lock", client->node + 1);

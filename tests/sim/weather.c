@@ -290,6 +290,23 @@ hand_over(void *arg)
     free(handover);
 }
 
+void
+weather_switch_over(struct simulation *simulation, unsigned from, unsigned to,
+                    double drain_seconds)
+{
+    struct sim_member *member = &simulation->members[from];
+    struct handover *handover = calloc(1, sizeof(*handover));
+    ASSERT(handover != NULL);
+    handover->simulation = simulation;
+    handover->member = member;
+    handover->node = member->node;
+    member->busy = true;
+    handover->request.drain_seconds = drain_seconds;
+    snprintf(handover->request.from, sizeof(handover->request.from), "n%u", from + 1);
+    snprintf(handover->request.to, sizeof(handover->request.to), "n%u", to + 1);
+    sim_member_run(member, hand_over, handover);
+}
+
 static void
 switch_over(struct simulation *simulation)
 {
@@ -298,16 +315,7 @@ switch_over(struct simulation *simulation)
         unsigned to = (unsigned)rng_below(simulation->rng, simulation->machine_count);
         if (member->state == SIM_UP && !member->busy && sim_member_is_primary(member) &&
             to != i) {
-            struct handover *handover = calloc(1, sizeof(*handover));
-            ASSERT(handover != NULL);
-            handover->simulation = simulation;
-            handover->member = member;
-            handover->node = member->node;
-            member->busy = true;
-            handover->request.drain_seconds = rng_double(simulation->rng);
-            snprintf(handover->request.from, sizeof(handover->request.from), "n%u", i + 1);
-            snprintf(handover->request.to, sizeof(handover->request.to), "n%u", to + 1);
-            sim_member_run(member, hand_over, handover);
+            weather_switch_over(simulation, i, to, rng_double(simulation->rng));
             return;
         }
     }
