@@ -31,7 +31,6 @@ struct routine {
     uint8_t committed; /* its effects in the log */
     bool is_stale;     /* a commit that it does not see was acknowledged before its start */
     bool has_committed_nothing, is_passed_over;
-    bool has_committed_late; /* its first part, behind the drain */
 };
 
 struct routine_state {
@@ -106,16 +105,14 @@ start_unit(struct step *step)
     return step_say(step, "the client sends \"%s\"", unit_at_hand(step));
 }
 
-/* A unit that has committed a part behind the drain has raced with the handover. Apart from
- * that, a drain that has ended in time costs no error, and no reader a second run. */
+/* A drain that has ended in time costs no error, and no reader a second run. */
 static bool
 refuse(struct step *step, bool is_reader)
 {
     struct routine_state *state = step->state;
     const struct routine routine = state->routine;
     step_require(step, INVARIANT_DRAINED,
-                 state->is_deposed || state->has_timed_out || routine.has_committed_late ||
-                     !(routine.has_part || is_reader));
+                 state->is_deposed || state->has_timed_out || !(routine.has_part || is_reader));
     end_unit(step);
     if (routine.has_part) {
         step->goals |= GOAL_PARTLY;
@@ -140,7 +137,6 @@ commit(struct step *step)
         routine->must_ask &= step->flaw != FLAW_EMPTY_CONFIRMS;
         return;
     }
-    routine->has_committed_late |= routine->committed == 0 && state->stage == PRIMARY_DRAINED;
     routine->has_part |=
         routine->effects != effect_of('n') || step->flaw != FLAW_ONLY_ROWS_COUNT;
     routine->committed |= routine->effects;
@@ -165,6 +161,15 @@ answer(struct step *step)
     return step_say(step, "  the client gets its answer");
 }
 
+/* As hold_admits_part(): behind the drain, a unit is refused while it can still run anew. */
+static bool
+is_sealed(const struct step *step)
+{
+    const struct routine_state *state = step->state;
+    return state->stage == PRIMARY_DRAINED && !state->has_timed_out &&
+           !state->routine.has_part && step->flaw != FLAW_NO_SEAL;
+}
+
 /* The last transaction of a unit commits behind its last statement. */
 static bool
 run_statement(struct step *step)
@@ -179,6 +184,9 @@ run_statement(struct step *step)
     step_say(step, "the unit runs '%c'", statement == '\0' ? '.' : statement);
     if (effect_of(statement) != 0 ? state->stage == PRIMARY_FORMER
                                   : commits && routine->effects != 0 && !leads(state)) {
+        return refuse(step, false);
+    }
+    if (statement == 'c' && routine->effects != 0 && is_sealed(step)) {
         return refuse(step, false);
     }
     routine->effects |= effect_of(statement);
