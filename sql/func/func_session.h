@@ -103,6 +103,14 @@ struct func_session_hooks {
     void (*list_locks)(struct sql_engine *engine, struct buf *locks_out);
     /* An enum usage_counter of the relation, with what the other nodes have told last. */
     uint64_t (*table_count)(struct sql_context *cx, uint32_t relation, unsigned counter);
+    /* Its live or dead rows on this node; 0 if the database has no such table. */
+    enum status (*table_rows)(struct sql_context *cx, uint32_t relation, bool of_dead,
+                              int64_t *count_out);
+    /* These three are those of sql/session/monitor/kept_statistics.h. */
+    enum status (*keep_statistics)(struct sql_context *cx, const struct table_def *view,
+                                   struct value *values_io, unsigned row_count);
+    void (*clear_statistics)(struct sql_session *session);
+    bool (*statistics_time)(const struct sql_session *session, int64_t *at_us_out);
     /* pg_ls_tmpdir(): as temp_files_list(); 42501 without pg_monitor. */
     enum status (*list_temp_files)(struct sql_context *cx, uint32_t tablespace,
                                    struct buf *files_out);

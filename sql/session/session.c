@@ -17,6 +17,7 @@
 #include "sql/session/maintenance/restore_statistics.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
+#include "sql/session/monitor/kept_statistics.h"
 #include "sql/session/monitor/monitored.h"
 #include "sql/session/notice.h"
 #include "sql/session/rights.h"
@@ -707,6 +708,10 @@ session__hooks(void)
         .audit = audited_call,
         .list_locks = sql_list_locks,
         .table_count = monitored_table_count,
+        .table_rows = monitored_table_rows,
+        .keep_statistics = kept_statistics_merge,
+        .clear_statistics = kept_statistics_clear,
+        .statistics_time = kept_statistics_time,
         .list_temp_files = monitored_temp_files,
         .sleep = hook_sleep,
         .advisory = advisory_run,

@@ -15,6 +15,7 @@
 #include "sql/session/advisory.h"
 #include "sql/session/monitor/accounted.h"
 #include "sql/session/monitor/activity.h"
+#include "sql/session/monitor/kept_statistics.h"
 #include "sql/session/notify/notify.h"
 #include "sql/session/routine/routine_effects.h"
 #include "sql/session/run.h"
@@ -146,6 +147,7 @@ struct session_transaction {
     const struct long_default *long_defaults;    /* in `arena`; the newest first */
     struct savepoint *savepoints;                /* innermost first */
     struct large_descriptors *large_descriptors; /* in `arena`; NULL: none was opened */
+    struct kept_statistics *statistics;          /* owned; NULL: none are kept */
     struct buf configured;  /* names that set_config() has set, each with a zero byte */
     struct buf reported;    /* the same, of those that sql_report_configured() keeps */
     uint64_t reported_at;   /* settings.change_count at its last call */

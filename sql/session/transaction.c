@@ -279,12 +279,12 @@ static void
 forget_transaction(struct sql_session *session, enum block block_after)
 {
     saved_context__look_ahead(session);
-    session->transaction.txn = NULL;
-    session->cx.txn = NULL;
+    session->transaction.txn = session->cx.txn = NULL;
     session->transaction.block = block_after;
     session->transaction.snapshot_taken = session->transaction.has_read = false;
     session->transaction.id_was_shown = session->transaction.is_lost = false;
     session->transaction.kept_csn.v = 0;
+    kept_statistics_clear(session);
     session->transaction.in_pipeline = session->transaction.executed.is_pending = false;
     session->transaction.savepoints = NULL;
     session->transaction.large_descriptors = NULL;

@@ -18,7 +18,7 @@ struct txn *session_txn(const struct sql_session *session);
 /* Returns an arena that is reset when the transaction ends. */
 struct arena *session_txn_arena(struct sql_session *session);
 bool session_is_repeatable_read(const struct sql_session *session); /* or SERIALIZABLE */
-/* 0A000 for a default of SERIALIZABLE that would be stored before `finalize`. */
+/* 0A000 for storing a value before `finalize` that the earlier release does not take. */
 MUST_CHECK enum status session_check_stored_value(struct sql_context *cx, const char *name,
                                                   const char *value);
 /* Returns whether the transaction may have several statements: it is a block, a text of more

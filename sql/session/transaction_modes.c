@@ -268,8 +268,21 @@ session__defer_snapshot(struct sql_session *session, struct diag *diag)
 enum status
 session_check_stored_value(struct sql_context *cx, const char *name, const char *value)
 {
-    return value != NULL && strcasecmp(name, "default_transaction_isolation") == 0 &&
-                   strcasecmp(value, "serializable") == 0
-               ? catalog_require_release(cx, SERIALIZABLE_SINCE, "a default of SERIALIZABLE")
-               : STATUS_OK;
+    static const struct {
+        const char *name, *value; /* value NULL: any */
+        uint32_t release;
+        const char *what;
+    } added[] = {
+        {"default_transaction_isolation", "serializable", SERIALIZABLE_SINCE,
+         "a default of SERIALIZABLE"},
+        {"stats_fetch_consistency", NULL, RELEASE_NUMBER(0, 6, 1),
+         "a stored stats_fetch_consistency"},
+    };
+    for (size_t i = 0; value != NULL && i < ARRAY_SIZE(added); i++) {
+        if (strcasecmp(name, added[i].name) == 0 &&
+            (added[i].value == NULL || strcasecmp(value, added[i].value) == 0)) {
+            return catalog_require_release(cx, added[i].release, added[i].what);
+        }
+    }
+    return STATUS_OK;
 }

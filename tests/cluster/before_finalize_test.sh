@@ -57,6 +57,7 @@ WAITING=(
     "CREATE DATABASE shop"
     "ALTER SCHEMA public RENAME TO common; ALTER SCHEMA common RENAME TO public"
     "ALTER ROLE postgres SET default_transaction_isolation = serializable; ALTER ROLE postgres RESET ALL"
+    "ALTER ROLE postgres SET stats_fetch_consistency = cache; ALTER ROLE postgres RESET ALL"
     "LISTEN news"
     "CREATE TABLE heir () INHERITS (old_arrays)"
     "SELECT pg_notify('news', '')"

@@ -47,7 +47,7 @@ equal "the same columns as oid" "0|0" "$(must "$P" "SELECT max(relfrozenxid), su
 equal "in a view" "oid" "$(must "$P" "SELECT DISTINCT pg_typeof(relminmxid) FROM as_oid")"
 
 say "functions that are not built"
-for call in '* FROM pg_ls_waldir()' 'pg_switch_wal()' 'pg_stat_get_live_tuples(1)'; do
+for call in '* FROM pg_ls_waldir()' 'pg_switch_wal()' 'pg_stat_get_xact_numscans(1)'; do
     equal "$call" 0A000 "$(sqlstate_of "$P" "SELECT $call")"
 done
 equal "wrong arguments of one that is" 42883 "$(sqlstate_of "$P" "SELECT pg_stat_get_last_vacuum_time()")"

@@ -5,6 +5,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
+#include "sql/func/func_session.h"
 #include "sql/host.h"
 #include "sql/types/utf8.h"
 
@@ -131,5 +132,8 @@ view_of_host(const struct table_def *table, struct sql_context *cx, struct value
     view_rows_init(&out.rows, table, cx);
     TRY(view->rows(cx->host->view_owner(cx->host_arg, view), &out));
     ASSERT(out.column_no == 0);
+    TRY(cx->session == NULL
+            ? STATUS_OK
+            : cx->session_hooks->keep_statistics(cx, table, out.rows.values, out.rows.count));
     return view_rows_give(&out.rows, values_out, row_count_out);
 }

@@ -82,6 +82,21 @@ DEFINE_ROWS(format_type, 2)
     return STATUS_OK;
 }
 
+DEFINE_ROWS(oidvector_types, 1)
+{
+    struct array oids = array_open(TYPE_OIDVECTOR, v[0].bytes);
+    struct value args[] = {{0}, {.is_null = true}}, name;
+    struct buf list = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    while (array_next(&oids, &args[0]) &&
+           (status = format_type_row(call, args, &name)) == STATUS_OK) {
+        buf_append_text(&list, list.size > 0 ? ", " : "");
+        buf_append(&list, name.bytes.data, name.bytes.size);
+    }
+    take_text(call, &list, true, out);
+    return status;
+}
+
 /* A text that is no value any more, such as a label that was renamed, stays as it is. */
 static enum status
 show_stored_text(struct func_call *call, const struct type *type, const struct type *read_as,

@@ -10,6 +10,7 @@
 #include "sql/host.h"
 #include "sql/sql.h"
 #include "sql/types/array.h"
+#include "sql/types/datetime.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/locks/lock_list.h"
 #include "storage/txn/serial/serial.h"
@@ -265,15 +266,34 @@ DEFINE_ROWS(safe_snapshot_blocking_pids, 1)
     buf_deinit(&owners);
     return STATUS_OK;
 }
-DEFINE_ROWS(sleep_seconds, 1)
+
+static enum status
+sleep_a_while(struct func_call *call, double seconds, struct value *out)
 {
     const struct func_session_hooks *hooks = hooks_of(call);
     if (hooks->sleep == NULL) {
         return func__unsupported(call, "pg_sleep()");
     }
-    out->bytes = slice_make(NULL, 0);             /* void */
-    double seconds = v[0].f64 > 0 ? v[0].f64 : 0; /* NaN: not at all */
+    out->bytes = slice_make(NULL, 0);    /* void */
+    seconds = seconds > 0 ? seconds : 0; /* NaN: not at all */
     return hooks->sleep(call->cx, (int64_t)(MIN(seconds, SLEEP_SECONDS_MAX) * 1e9));
+}
+
+DEFINE_ROWS(sleep_seconds, 1)
+{
+    return sleep_a_while(call, v[0].f64, out);
+}
+
+DEFINE_ROWS(sleep_for, 1)
+{
+    return sleep_a_while(call, (double)interval_span(&v[0].interval) / 1e6, out);
+}
+
+DEFINE_ROWS(sleep_until, 1)
+{
+    const struct func_session_hooks *hooks = hooks_of(call);
+    const int64_t now_us = hooks->now_us != NULL ? hooks->now_us(call->cx) : 0;
+    return sleep_a_while(call, ((double)v[0].i64 - (double)now_us) / 1e6, out);
 }
 
 /* ---- both ends of the connection ---- */

@@ -2,8 +2,10 @@
 #include "sql/session/monitor/monitored.h"
 #include "sql/accounting/accounting.h"
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/session/session_state.h"
+#include "storage/heap/own_size.h"
 
 uint64_t
 monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counter)
@@ -12,6 +14,22 @@ monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counte
                          : accounting_read_table(cx->engine->accounting, cx->database_id,
                                                  (struct object_id){relation})
                                .values[counter];
+}
+
+enum status
+monitored_table_rows(struct sql_context *cx, uint32_t relation, bool of_dead,
+                     int64_t *count_out)
+{
+    const struct object_id id = {relation};
+    const char *schema, *name;
+    *count_out = 0;
+    TRY(catalog_relation_name(cx, relation, &schema, &name));
+    if (name != NULL) {
+        struct object_size size = table_committed_rows(cx->store, id);
+        TRY(catalog_keep_own_size(cx, id, &size));
+        *count_out = (int64_t)(of_dead ? size.dead_rows : size.live_rows);
+    }
+    return STATUS_OK;
 }
 
 enum status
