@@ -127,6 +127,80 @@ bind__order_args(struct binder *b, struct scope *scope, const struct ast_expr *a
     return STATUS_OK;
 }
 
+/* ---- beside functions of users that have the same name ---- */
+
+static bool
+rearrange(struct binder *b, const struct ast_expr *ast, struct ast_expr_list *placed_out)
+{
+    const struct func_parameters *parameters = func_parameters(ast->op.name);
+    const unsigned count = ast->args.count;
+    return parameters != NULL && place_args(b, ast, parameters, placed_out) &&
+           (placed_out->count != count ||
+            (count > 0 && ast->args.items[count - 1]->kind == AST_NAMED));
+}
+
+bool
+bind__rearranges_args(struct binder *b, const struct ast_expr *ast)
+{
+    return rearrange(b, ast, &(struct ast_expr_list){0});
+}
+
+struct described_builtins {
+    struct arena *arena;
+    const char *name;
+    struct user_function *list;
+};
+
+/* builtin_proc_visit */
+static void
+describe_if_named(void *arg, const struct builtin_proc *proc)
+{
+    struct described_builtins *all = arg;
+    bool is_wanted = strcmp(proc->func.name, all->name) == 0;
+    for (const struct user_function *one = all->list; is_wanted && one != NULL;
+         one = one->next) {
+        is_wanted = one->func.oid != proc->func.oid;
+    }
+    if (is_wanted) {
+        struct user_function *described = builtin_proc_describe(proc, all->arena);
+        described->next = all->list;
+        all->list = described;
+    }
+}
+
+const struct user_function *
+bind__described_builtins(struct binder *b, const char *name, const struct user_function *rest)
+{
+    struct described_builtins all = {b->arena, name, (struct user_function *)rest};
+    builtin_procs_each(describe_if_named, &all);
+    return all.list;
+}
+
+enum status
+bind__order_bound_args(struct binder *b, struct scope *scope, const struct ast_expr **ast_io,
+                       struct expr ***args_io)
+{
+    const struct ast_expr_list written = (*ast_io)->args;
+    struct ast_expr *whole = arena_new(b->arena, struct ast_expr);
+    *whole = **ast_io;
+    if (!rearrange(b, *ast_io, &whole->args)) {
+        return STATUS_OK;
+    }
+    const struct func_parameters *parameters = func_parameters(whole->op.name);
+    struct expr **args = arena_array(b->arena, struct expr *, whole->args.count);
+    for (unsigned i = 0; i < written.count; i++) {
+        const struct ast_expr *arg = written.items[i];
+        args[arg->kind == AST_NAMED ? find_parameter(parameters, arg->text) : i] =
+            (*args_io)[i];
+    }
+    for (unsigned i = 0; i < whole->args.count; i++) {
+        TRY(args[i] == NULL ? bind__expr(b, scope, whole->args.items[i], &args[i]) : STATUS_OK);
+    }
+    *ast_io = whole;
+    *args_io = args;
+    return STATUS_OK;
+}
+
 /* ---- f(a, VARIADIC array) ---- */
 
 static const struct func *

@@ -322,6 +322,8 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     struct expr *cast = NULL; /* or any other call that is complete */
     TRY(of_users != NULL ? bind__user_call(b, scope, ast, of_users, args, &cast)
                          : bind__args(b, scope, ast, args));
+    TRY(of_users != NULL && cast == NULL ? bind__order_bound_args(b, scope, &ast, &args)
+                                         : STATUS_OK);
     struct expr *first = ast->args.count > 0 ? args[0] : NULL;
     struct func_match match;
     if (ast->op.variadic && cast == NULL) {

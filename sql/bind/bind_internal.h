@@ -516,6 +516,15 @@ MUST_CHECK enum status bind__constructor(struct binder *b, const struct ast_expr
 MUST_CHECK enum status bind__order_args(struct binder *b, struct scope *scope,
                                         const struct ast_expr *ast,
                                         const struct ast_expr **out);
+/* The same for the arguments that bind__user_call() has bound for a built-in function. */
+MUST_CHECK enum status bind__order_bound_args(struct binder *b, struct scope *scope,
+                                              const struct ast_expr **ast_io,
+                                              struct expr ***args_io);
+/* Would a built-in function take the call by its names or defaults? */
+bool bind__rearranges_args(struct binder *b, const struct ast_expr *ast);
+/* Puts the built-in functions of that name before `rest`, in the form of users' functions. */
+const struct user_function *bind__described_builtins(struct binder *b, const char *name,
+                                                     const struct user_function *rest);
 /* f(a, VARIADIC array). *expr_out NULL: no variadic function fits, so it is a plain call. */
 MUST_CHECK enum status bind__variadic_call(struct binder *b, const struct ast_expr *ast,
                                            struct expr **args, struct expr **expr_out);

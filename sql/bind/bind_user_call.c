@@ -610,6 +610,10 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     bool has_names;
     *expr_out = NULL;
     TRY(bind__check_arg_names(b, &ast->args, &has_names));
+    if (choices.with_builtins && bind__rearranges_args(b, ast)) {
+        list = bind__described_builtins(b, ast->op.name, list);
+        choices.with_builtins = false;
+    }
     choices.with_builtins &= !has_names;
     for (unsigned i = 0; i < ast->args.count; i++) {
         const struct ast_expr *arg = ast->args.items[i];
@@ -724,15 +728,11 @@ bind_as_call(struct sql_context *cx, struct query *query)
 #define ROW_RESULTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define DEFAULT_CALLS_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 would let the callee be dropped */
 
-/* Finds what needs dependencies that functions do not have. */
 static void
-note_unsupported(void *arg, struct expr *expr, unsigned depth)
+note_field(void *found, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
-    *(bool *)arg |= expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
-                    expr_calls(expr, "record_field");
-    *(bool *)arg |=
-        (expr->kind == EXPR_CAST || expr->kind == EXPR_FUNC) && expr->op.user_cast != NULL;
+    *(bool *)found |= expr_calls(expr, "record_field");
 }
 
 enum status
@@ -756,13 +756,11 @@ bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
         TRY(catalog_require_release(cx, DEFAULT_CALLS_SINCE,
                                     "a relation or a change in the default of a parameter"));
     }
-    bool is_unsupported = false;
-    expr_walk(*expr_out, 0, note_unsupported, &is_unsupported);
-    return !is_unsupported
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "a function whose default uses a field or a "
-                           "user-defined cast is not supported");
+    bool has_field = false;
+    expr_walk(*expr_out, 0, note_field, &has_field);
+    return has_field ? catalog_require_release(cx, DEFAULT_CALLS_SINCE,
+                                               "a field in the default of a parameter")
+                     : STATUS_OK;
 }
 
 const struct ast_expr *
@@ -873,10 +871,9 @@ cast_result(struct binder *b, struct query *query)
                    ? make_result_row(b, query, function->columns, function->column_count)
                    : make_result_row(b, query, own_fields(b, query), query->target_count);
     }
-    if (lone != NULL && type_is_row(type) && type_is_row(lone->type)) {
-        return diag_fail(
-            b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-            "a function result that is one row value of another type is not supported");
+    if (lone != NULL && type_is_composite(type) && lone->type == TYPE_RECORD) {
+        return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_CANNOT_COERCE,
+                         "cannot cast type record to %s", bind__type_text(b, type));
     }
     if (function->output_count > 1) {
         return make_result_row(b, query, function->outputs, function->output_count);

@@ -415,14 +415,15 @@ forget_if_taken(void *name_io, const struct builtin_proc *proc)
     *name = *name != NULL && strcmp(*name, proc->func.name) == 0 ? NULL : *name;
 }
 
-/* The binder looks at these names before it looks at types. */
+/* The binder tells an aggregate by its name, before it looks at types. */
 static enum status
 check_name(struct sql_context *cx, const struct ast_signature *ast)
 {
     const char *name = ast->name.name;
     if (ast->kind != ROUTINE_AGGREGATE) {
         return func_parameters(name) != NULL
-                   ? unsupported(cx, "named like a built-in function with named parameters")
+                   ? catalog_require_routines(
+                         cx, "a function named like a built-in one with named parameters")
                    : STATUS_OK;
     }
     if (func_is_aggregate(name)) {

@@ -141,7 +141,9 @@ ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation
     struct user_function *routine;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &routine));
     for (; routine != NULL; routine = routine->next) {
-        if (is_used_in(&use, function_stored_body(routine))) {
+        const char *defaults = catalog_default_list(cx->arena, routine);
+        if (is_used_in(&use, function_stored_body(routine)) ||
+            (defaults != NULL && strstr(defaults, use.texts[0]) != NULL)) {
             return refuse(cx, relation,
                           arena_printf(cx->arena, "function %s", routine->func.name));
         }
