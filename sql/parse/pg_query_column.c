@@ -21,10 +21,6 @@ read_key(struct reader *reader, const PgQuery__Constraint *node,
          struct ast_constraint *constraint)
 {
     bool is_primary = node->contype == PG_QUERY__CONSTR_TYPE__CONSTR_PRIMARY;
-    if (node->deferrable && node->indexname[0] != 0) {
-        return parse__unsupported(reader, "USING INDEX for a DEFERRABLE constraint",
-                                  node->location);
-    }
     constraint->nulls_not_distinct = node->nulls_not_distinct;
     constraint->kind = is_primary ? AST_CONSTRAINT_PRIMARY : AST_CONSTRAINT_UNIQUE;
     constraint->columns = parse__names(reader, node->n_keys, node->keys);

@@ -8,6 +8,7 @@
 #include "sql/define/drop/dependents.h"
 #include "sql/define/index/index.h"
 #include "sql/define/inherit/inherit.h"
+#include "sql/define/table/remarks.h"
 #include "sql/define/table/table.h"
 #include "sql/define/table/trigger.h"
 #include "sql/define/tablespace.h"
@@ -324,6 +325,45 @@ find_key_index(struct sql_context *cx, const struct table_def *table, const char
     return STATUS_INVALID;
 }
 
+/* Storage knows from its creation on whether an index is deferrable, so it is made again. */
+static enum status
+remake_deferrable(struct sql_session *session, struct object_id index_id,
+                  const struct ast_constraint *constraint, struct sql_sink *sink)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table;
+    const struct index_def *old;
+    struct remark *remarks;
+    TRY(catalog_index_by_id(cx, index_id.v, &table, &old));
+    if (old->parent.v != 0) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a DEFERRABLE constraint using an attached index is not supported");
+    }
+    struct new_index index = {.name = old->name,
+                              .tablespace = old->storage.tablespace,
+                              .unique = true,
+                              .nulls_not_distinct = old->storage.nulls_not_distinct,
+                              .deferrable = true,
+                              .deferred = constraint->deferred,
+                              .constraint = constraint->kind == AST_CONSTRAINT_PRIMARY
+                                                ? CONSTRAINT_PRIMARY
+                                                : CONSTRAINT_UNIQUE,
+                              .column_count = old->storage.column_count,
+                              .include_count = old->include_count};
+    memcpy(index.columns, old->storage.columns, sizeof(index.columns));
+    memcpy(index.includes, old->includes, sizeof(index.includes));
+    struct dependents dependents = {.session = session,
+                                    .hint = "A DEFERRABLE constraint makes its index again."};
+    TRY(dependents__add_index(&dependents, table, old));
+    TRY(dependents__release(&dependents, dependents__index_name(cx, table, old), sink));
+    TRY(remarks_save(cx, table->id, &remarks));
+    TRY(catalog_drop_index(cx, table, old));
+    TRY(catalog_table_by_id(cx, table->id, &table));
+    TRY(catalog_add_index(cx, table, &index, &index_id));
+    TRY(maintenance_count_indexed(session, table, index_id));
+    return remarks_restore(cx, remarks);
+}
+
 /* USING INDEX: the index takes the name of the constraint. */
 static enum status
 add_key_of_index(struct sql_session *session, const struct table_def *table,
@@ -350,8 +390,10 @@ add_key_of_index(struct sql_session *session, const struct table_def *table,
     for (unsigned i = 0; primary && i < index->storage.column_count; i++) {
         TRY(ddl__set_not_null(session, table->id, index->storage.columns[i].column_no));
     }
-    return catalog_add_key(cx, table, index, name,
-                           primary ? CONSTRAINT_PRIMARY : CONSTRAINT_UNIQUE);
+    return constraint->deferrable
+               ? remake_deferrable(session, index->id, constraint, sink)
+               : catalog_add_key(cx, table, index, name,
+                                 primary ? CONSTRAINT_PRIMARY : CONSTRAINT_UNIQUE);
 }
 
 static enum status
