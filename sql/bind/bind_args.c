@@ -148,7 +148,7 @@ bind__rearranges_args(struct binder *b, const struct ast_expr *ast)
 struct described_builtins {
     struct arena *arena;
     const char *name;
-    struct user_function *list;
+    struct user_function *list, **place;
 };
 
 /* builtin_proc_visit */
@@ -163,15 +163,21 @@ describe_if_named(void *arg, const struct builtin_proc *proc)
     }
     if (is_wanted) {
         struct user_function *described = builtin_proc_describe(proc, all->arena);
-        described->next = all->list;
-        all->list = described;
+        described->next = *all->place;
+        *all->place = described;
     }
 }
 
 const struct user_function *
 bind__described_builtins(struct binder *b, const char *name, const struct user_function *rest)
 {
-    struct described_builtins all = {b->arena, name, (struct user_function *)rest};
+    struct described_builtins all = {.arena = b->arena, .name = name, .place = &all.list};
+    for (; rest != NULL && rest->hides_builtin; rest = rest->next) {
+        struct user_function *copy = *all.place = arena_new(b->arena, struct user_function);
+        *copy = *rest;
+        all.place = &copy->next;
+    }
+    *all.place = (struct user_function *)rest;
     builtin_procs_each(describe_if_named, &all);
     return all.list;
 }

@@ -195,15 +195,22 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
     return bind__cast_to_own_text(b, match_out->func, args, count);
 }
 
+/* NULL: a function could be called so. */
+static const char *
+aggregate_syntax(const struct ast_expr *ast)
+{
+    return ast->op.within_group         ? "WITHIN GROUP"
+           : ast->op.star               ? "(*)"
+           : ast->op.distinct           ? "DISTINCT"
+           : ast->op.filter != NULL     ? "FILTER"
+           : ast->op.order_by.count > 0 ? "ORDER BY"
+                                        : NULL;
+}
+
 static enum status
 refuse_aggregate_syntax(struct binder *b, const struct ast_expr *ast)
 {
-    const char *what = ast->op.within_group         ? "WITHIN GROUP"
-                       : ast->op.star               ? "(*)"
-                       : ast->op.distinct           ? "DISTINCT"
-                       : ast->op.filter != NULL     ? "FILTER"
-                       : ast->op.order_by.count > 0 ? "ORDER BY"
-                                                    : NULL;
+    const char *what = aggregate_syntax(ast);
     if (what == NULL) {
         return STATUS_OK;
     }
@@ -270,7 +277,7 @@ without_void_params(struct binder *b, const struct ast_expr *ast)
     return call;
 }
 
-/* A function of a user may have the name of one, with another number of arguments. */
+/* A function of a user may have the name of one. */
 static bool
 means_builtin_aggregate(const struct user_function *of_users, const struct ast_expr *ast)
 {
@@ -278,8 +285,7 @@ means_builtin_aggregate(const struct user_function *of_users, const struct ast_e
         of_users = of_users->next;
     }
     return func_is_aggregate(ast->op.name) &&
-           (of_users == NULL ||
-            aggregate_takes_between(ast->op.name, ast->args.count, ast->args.count));
+           (of_users == NULL || aggregate_takes(ast->op.name, ast->args.count));
 }
 
 enum status
@@ -305,17 +311,19 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     ast = without_void_params(b, ast);
     struct user_function *of_users;
     TRY(bind__user_functions(b, ast, &of_users));
-    bool is_user_aggregate = bind__means_user_aggregate(of_users, ast);
+    const struct user_function *own = bind__user_aggregate(of_users, ast);
     const bool is_builtin_aggregate = means_builtin_aggregate(of_users, ast);
-    if (of_users == NULL ||
-        (!is_user_aggregate && (ast->op.over != NULL || is_builtin_aggregate))) {
+    const bool has_rival = aggregate_syntax(ast) == NULL &&
+                           bind__has_rival(of_users, is_builtin_aggregate ? NULL : own, ast);
+    const bool is_aggregate = (own != NULL || is_builtin_aggregate) && !has_rival;
+    if (of_users == NULL || (own == NULL && (ast->op.over != NULL || is_aggregate))) {
         TRY(check_schema(b, scope, ast));
         TRY(bind__order_args(b, scope, ast, &ast));
     }
     if (ast->op.over != NULL) {
         return bind__window_call(b, scope, ast, expr_out);
     }
-    if (is_user_aggregate || is_builtin_aggregate) {
+    if (is_aggregate) {
         return bind__aggregate(b, scope, ast, expr_out);
     }
     struct expr **args = arena_array(b->arena, struct expr *, ast->args.count);

@@ -357,8 +357,12 @@ MUST_CHECK enum status bind__procedure_call(struct binder *b, struct scope *scop
 const struct ast_expr *bind__named_parameter(struct binder *b, const struct ast_expr *column);
 
 /* ---- bind_user_aggregate.c ---- */
-/* `list`: from bind__user_functions(). */
-bool bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast);
+/* An aggregate that the call may mean, or NULL. `list`: from bind__user_functions(). */
+const struct user_function *bind__user_aggregate(const struct user_function *list,
+                                                 const struct ast_expr *ast);
+/* May the call mean a function of `list` as well? `aggregate` NULL: it is built in. */
+bool bind__has_rival(const struct user_function *list, const struct user_function *aggregate,
+                     const struct ast_expr *ast);
 /* bind__resolve_call() where the call may mean an aggregate of a user. */
 MUST_CHECK enum status bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast,
                                                struct expr **args, unsigned count,
@@ -522,7 +526,7 @@ MUST_CHECK enum status bind__order_bound_args(struct binder *b, struct scope *sc
                                               struct expr ***args_io);
 /* Would a built-in function take the call by its names or defaults? */
 bool bind__rearranges_args(struct binder *b, const struct ast_expr *ast);
-/* Puts the built-in functions of that name before `rest`, in the form of users' functions. */
+/* Adds the built-in functions of that name to `rest`, where the search path has them. */
 const struct user_function *bind__described_builtins(struct binder *b, const char *name,
                                                      const struct user_function *rest);
 /* f(a, VARIADIC array). *expr_out NULL: no variadic function fits, so it is a plain call. */

@@ -1,7 +1,9 @@
 /* bind_user_aggregate.c: which aggregate of a user a call means.
  *
  * The arguments of an aggregate are bound by other rules than those of a function. So the name
- * and the number of arguments decide between the two, before any type is known.
+ * and the number of arguments decide between the two, before any type is known. If one schema
+ * has both, or the aggregate is built in, they are rivals: bind__user_call() chooses by the
+ * types, and an aggregate that wins binds its arguments again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/extensions/extension.h"
@@ -20,15 +22,40 @@ collects(const struct user_function *function, const struct ast_expr *ast)
            stored_function_oid(ast->op.schema, ast->op.name) == 0;
 }
 
-bool
-bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast)
+static bool
+takes_as_many(const struct user_function *function, const struct ast_expr *ast)
 {
-    while (list != NULL && (ast->op.within_group ? list->kind != ROUTINE_AGGREGATE
-                                                 : list->func.arg_count != ast->args.count &&
-                                                       !collects(list, ast))) {
+    return ast->op.within_group
+               ? function->kind == ROUTINE_AGGREGATE
+               : function->func.arg_count == ast->args.count || collects(function, ast);
+}
+
+const struct user_function *
+bind__user_aggregate(const struct user_function *list, const struct ast_expr *ast)
+{
+    const struct user_function *first = NULL;
+    for (; list != NULL; list = list->next) {
+        if (takes_as_many(list, ast)) {
+            first = first != NULL ? first : list;
+            if (list->kind == ROUTINE_AGGREGATE && list->schema == first->schema) {
+                return list;
+            }
+        }
+    }
+    return NULL;
+}
+
+bool
+bind__has_rival(const struct user_function *list, const struct user_function *aggregate,
+                const struct ast_expr *ast)
+{
+    while (list != NULL &&
+           (list->kind == ROUTINE_AGGREGATE ||
+            (aggregate != NULL && (list->schema != aggregate->schema ||
+                                   !(takes_as_many(list, ast) || collects(aggregate, ast)))))) {
         list = list->next;
     }
-    return list != NULL && list->kind == ROUTINE_AGGREGATE;
+    return list != NULL && !ast->op.of_procedure;
 }
 
 struct aggregate_candidate {
@@ -145,7 +172,7 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     struct user_function *list;
     struct expr *cast;
     TRY(bind__user_functions(b, ast, &list));
-    if (!bind__means_user_aggregate(list, ast)) {
+    if (bind__user_aggregate(list, ast) == NULL) {
         return bind__resolve_call(b, ast, args, count, match_out, &cast);
     }
     const struct type **types = arena_array(b->arena, const struct type *, count + 1);

@@ -171,13 +171,16 @@ list_candidates(struct binder *b, const struct user_function *list, const struct
 {
     struct candidate *all = NULL;
     bool has_exact = false;
-    for (struct candidate **end = &all; list != NULL; list = list->next) {
-        *end = list->kind == ROUTINE_AGGREGATE || user_function_is_io(list)
-                   ? NULL
-                   : make_candidate(b, list, ast, args);
-        if (*end != NULL) {
-            has_exact |= (*end)->is_exact;
-            end = &(*end)->next;
+    struct candidate **last = &all;
+    for (const struct user_function *one = list; one != NULL; one = one->next) {
+        const bool competes =
+            one->kind != ROUTINE_AGGREGATE ||
+            bind__has_rival(list, func_is_aggregate(one->func.name) ? NULL : one, ast);
+        *last =
+            competes && !user_function_is_io(one) ? make_candidate(b, one, ast, args) : NULL;
+        if (*last != NULL) {
+            has_exact |= (*last)->is_exact;
+            last = &(*last)->next;
         }
     }
     struct user_function *first = NULL, **end = &first;
@@ -654,10 +657,16 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         return refuse_unresolved(b, ast, args, status);
     }
     if (match.func == NULL || match.func->oid < CATALOG_OBJECT_ID_END) {
-        return ast->op.of_procedure ? refuse_kind(b, ast, args) : STATUS_OK;
+        return ast->op.of_procedure                ? refuse_kind(b, ast, args)
+               : match.kind == FUNC_KIND_AGGREGATE ? bind__aggregate(b, scope, ast, expr_out)
+                                                   : STATUS_OK;
     }
     const struct candidate *chosen =
         CONTAINER_OF(match.func, const struct candidate, seen.func);
+    if (chosen->seen.kind == ROUTINE_AGGREGATE) {
+        return has_names ? bind__no_such_function(b, scope, ast)
+                         : bind__aggregate(b, scope, ast, expr_out);
+    }
     if (ast->op.of_procedure != (chosen->seen.kind == ROUTINE_PROCEDURE)) {
         return refuse_kind(b, ast, args);
     }

@@ -54,6 +54,7 @@ WAITING=(
     "CREATE FUNCTION g2(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT \$1'; CREATE TABLE g2 (n int) PARTITION BY LIST (g2(n))"
     "CREATE FUNCTION make_date(text) RETURNS int LANGUAGE sql AS 'SELECT 1'"
     "CREATE TYPE d1 AS (n int); CREATE FUNCTION d1(n int DEFAULT ('(1)'::d1).n) RETURNS int LANGUAGE sql AS 'SELECT 1'"
+    "CREATE AGGREGATE a1(int) (SFUNC = int4pl, STYPE = int); CREATE FUNCTION a1(text) RETURNS int LANGUAGE sql AS 'SELECT 1'"
     "DO 'BEGIN COMMIT; END'"
     "SET client_encoding = latin1"
     "CREATE DATABASE shop"

@@ -16,13 +16,6 @@
 #include "sql/types/postgres_names.h"
 
 static enum status
-unsupported(struct sql_context *cx, const char *what)
-{
-    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "a function %s is not supported", what);
-}
-
-static enum status
 invalid(struct sql_context *cx, const char *message)
 {
     return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION, "%s",
@@ -312,19 +305,11 @@ has_same_name(const struct user_function *a, const struct user_function *b)
     return a->schema == b->schema && strcmp(a->func.name, b->func.name) == 0;
 }
 
-/* The number of arguments alone must tell its calls from those of built-in aggregates. */
 static enum status
 check_builtin_aggregates(struct sql_context *cx, const struct user_function *new)
 {
-    const struct func *func = &new->func;
-    if (new->kind == ROUTINE_AGGREGATE || !func_is_aggregate(func->name)) {
-        return STATUS_OK;
-    }
-    const unsigned least =
-        new->kind == ROUTINE_PROCEDURE ? 0 : func->arg_count - new->default_count;
-    const bool is_open = new->variadic_element != NULL || new->kind == ROUTINE_PROCEDURE;
-    return aggregate_takes_between(func->name, least, is_open ? FUNC_ARGS_MAX : func->arg_count)
-               ? unsupported(cx, "with the name and the number of parameters of an aggregate")
+    return new->kind == ROUTINE_AGGREGATE || !func_is_aggregate(new->func.name)
+               ? STATUS_OK
                : catalog_require_routines(cx, "a function named like a built-in aggregate");
 }
 
@@ -347,8 +332,8 @@ ddl__check_namesakes(struct sql_context *cx, const struct user_function *all,
             (one->kind == ROUTINE_AGGREGATE) != (new->kind == ROUTINE_AGGREGATE) &&
             (one->kind == ROUTINE_AGGREGATE ? takes_as_many(one, new)
                                             : takes_as_many(new, one))) {
-            return unsupported(cx,
-                               "with the name and the number of parameters of an aggregate");
+            return catalog_require_routines(
+                cx, "a function with the name and the number of parameters of an aggregate");
         }
     }
     return STATUS_OK;
@@ -381,7 +366,6 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
         TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
         if (old->func.oid == locked) {
             function->func.oid = locked;
-            TRY(check_builtin_aggregates(cx, function)); /* it may have got defaults */
             return operator_is_shell(old) ? STATUS_OK : check_replacement(cx, old, function);
         }
         locked = old->func.oid;

@@ -73,8 +73,8 @@ MUST_CHECK enum status ddl__store_routine(struct sql_session *session, bool may_
 MUST_CHECK enum status ddl__place_routine(struct sql_session *session,
                                           const struct ast_signature *ast,
                                           uint32_t *schema_out);
-/* A call tells an aggregate from another routine by its name and number of arguments alone, so
- * `new` must differ in these from those of `all`; else 0A000. */
+/* Release 0.6.0 tells an aggregate from another routine by its name and number of arguments
+ * alone. Until `finalize`, `new` must differ in these from those of `all`; else 0A000. */
 MUST_CHECK enum status ddl__check_namesakes(struct sql_context *cx,
                                             const struct user_function *all,
                                             const struct user_function *new);

@@ -250,13 +250,12 @@ init(void *state)
 }
 
 bool
-aggregate_takes_between(const char *name, unsigned least, unsigned most)
+aggregate_takes(const char *name, unsigned arg_count)
 {
     unsigned count;
     for (const struct aggregate *one = aggregate_table(&count); count > 0; count--, one++) {
         if (strcmp(one->name, name) == 0 &&
-            (one->kind != AGGREGATE_PLAIN ||
-             (one->arg_count >= least && one->arg_count <= most))) {
+            (one->kind != AGGREGATE_PLAIN || one->arg_count == arg_count)) {
             return true;
         }
     }

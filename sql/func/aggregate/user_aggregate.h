@@ -64,8 +64,8 @@ bool aggregate_runs_routine(const struct aggregate *aggregate);
 /* Is it that of a user, with a VARIADIC parameter? A bound call passes the array. */
 bool aggregate_is_variadic(const struct aggregate *aggregate);
 
-/* May a built-in aggregate of this name be called with a number of arguments in that range? */
-bool aggregate_takes_between(const char *name, unsigned least, unsigned most);
+/* May a built-in aggregate of this name be called with so many arguments? */
+bool aggregate_takes(const char *name, unsigned arg_count);
 
 static inline bool
 aggregate_is_of_user(const struct aggregate *aggregate)

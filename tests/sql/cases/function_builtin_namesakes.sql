@@ -22,6 +22,9 @@ SELECT json_extract_path(1), json_extract_path('{"a": {"b": 1}}', 'a', 'b'),
 SELECT json_populate_record(1), json_populate_record(NULL::pair, '{"a": 1}');
 CREATE VIEW v AS SELECT public.make_date(2020, 2, 3) AS own, make_date(2020, 2, 3) AS builtin;
 SELECT pg_get_viewdef('v'), * FROM v;
+SET search_path = public, pg_catalog;
+SELECT make_date(2020, 2, 3), make_date(day => 3, month => 2, year => 2020), make_interval(days => 1);
+RESET search_path;
 DROP VIEW v;
 DROP TYPE pair;
 DROP FUNCTION public.jsonb_set, public.make_date(int, int), public.make_date(int, int, int), public.make_interval,

@@ -509,26 +509,6 @@ standard_body__what_cannot_be_kept__0a000(void **state)
 }
 
 static void
-function__with_the_arguments_of_an_aggregate__0a000(void **state)
-{
-#define LIKE_AGGREGATE                                                                         \
-    "ERROR 0A000: a function with the name and the number of parameters of an aggregate is "   \
-    "not supported\n"
-    static const struct sql_case cases[] = {
-        {"CREATE FUNCTION sum(text) RETURNS int LANGUAGE sql AS 'SELECT 1'", LIKE_AGGREGATE},
-        {"CREATE FUNCTION rank(int, int, int) RETURNS int LANGUAGE sql AS 'SELECT 1'",
-         LIKE_AGGREGATE},
-        {"CREATE FUNCTION sum(int, int) RETURNS int LANGUAGE sql AS 'SELECT 1'",
-         "CREATE FUNCTION\n"},
-        {"CREATE OR REPLACE FUNCTION sum(int, int = 0) RETURNS int LANGUAGE sql AS 'SELECT 1'",
-         LIKE_AGGREGATE},
-        {"ALTER FUNCTION sum(int, int) RENAME TO corr", LIKE_AGGREGATE},
-    };
-    struct fixture *f = *state;
-    EXPECT_ALL(&f->a, cases);
-}
-
-static void
 record__system_column_outside_triggers__0a000(void **state)
 {
     static const struct sql_case cases[] = {
@@ -758,7 +738,6 @@ main(void)
         CASE(rule__sets_in_values_and_action__0a000),
         CASE(variadic_aggregate__distinct_in_a_view__shown_as_written),
         CASE(standard_body__what_cannot_be_kept__0a000),
-        CASE(function__with_the_arguments_of_an_aggregate__0a000),
         CASE(record__system_column_outside_triggers__0a000),
         CASE(serial__column__owns_its_sequence),
         CASE(drop__held_by_many_defaults__refused),
