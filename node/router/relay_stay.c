@@ -12,7 +12,8 @@
  *
  * The former primary runs nothing behind the end of the block, and a unit cannot run again once
  * it has committed. So the router splits a unit that begins with that end, and routes its rest
- * anew. It marks any other unit that goes on behind that end, which is refused as a whole.
+ * anew. It does so at all times, because it cannot know whether the primary is about to change.
+ * It marks any other unit that goes on behind that end, which is refused as a whole.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/router/relay_internal.h"
 #include "node/router/replay.h"
@@ -116,15 +117,20 @@ messages_outlast_block(struct client *client, struct slice unit)
            relay__commit_form(client, unit) != COMMIT_FORM_OPENING;
 }
 
+static bool
+outlasts_stay(struct relay *relay, struct slice unit)
+{
+    struct client *client = relay->client;
+    return relay->stays && (unit.data[0] != 'Q' ? messages_outlast_block(client, unit)
+                                                : client->query.chars != NULL &&
+                                                      relay__may_have_several(relay, unit) &&
+                                                      query_outlasts_block(client));
+}
+
 bool
 relay__write_leave(struct relay *relay, struct slice unit, struct buf *out)
 {
-    struct client *client = relay->client;
-    const bool leaves =
-        relay->stays && (unit.data[0] != 'Q' ? messages_outlast_block(client, unit)
-                                             : client->query.chars != NULL &&
-                                                   relay__may_have_several(relay, unit) &&
-                                                   query_outlasts_block(client));
+    const bool leaves = outlasts_stay(relay, unit);
     if (leaves) {
         relay__write_record(out, slice_make(&(uint8_t){RECORD_LEAVE}, 1));
     }
@@ -158,9 +164,7 @@ static void
 split_query(struct client *client, struct buf *end_out, struct buf *rest_out)
 {
     struct first_parts parts = {0};
-    if (client->query.chars != NULL) {
-        sql_text_each_part(&client->query, note_first_parts, &parts);
-    }
+    sql_text_each_part(&client->query, note_first_parts, &parts);
     if (parts.count > 1 && ends_block(parts.first_says)) {
         const size_t start = wire_begin(end_out, 'Q');
         buf_append(end_out, client->query.chars, parts.second_at);
@@ -217,8 +221,8 @@ relay__run_or_end_stay(struct client *client, struct slice unit)
 {
     struct relay *relay = client->relay;
     struct buf end = BUF_EMPTY, rest = BUF_EMPTY;
-    if (UNLIKELY(relay->stays) && relay->there == THERE_NOTHING && client->in_decoded == 0 &&
-        relay__stays_behind(relay)) {
+    if (relay->there == THERE_NOTHING && client->in_decoded == 0 && !replay_runs(client) &&
+        outlasts_stay(relay, unit)) {
         if (unit.data[0] == 'Q') {
             split_query(client, &end, &rest);
         } else {
