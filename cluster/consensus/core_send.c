@@ -78,8 +78,8 @@ send_append(struct core *core, const struct raft_message *raft)
     sender_append(core->sender, raft->server_id, &message, count);
 }
 
-/* Before a refusal of a member that begins at a checkpoint: all it has is agreed, and so the
- * leader has it, too. A leader that has once found this member left behind would else go on
+/* Before a refusal, a member confirms what it has on its disk and knows as agreed, because the
+ * leader has that, too. A leader that has once found this member left behind would else go on
  * from what it had then, and find it left behind again. */
 static void
 tell_known(struct core *core, uint64_t leader_id)
@@ -87,10 +87,10 @@ tell_known(struct core *core, uint64_t leader_id)
     const struct raft *raft = &core->raft;
     struct peer_message message = {.kind = PEER_APPEND_RESULT,
                                    .term = raft_current_term(raft),
-                                   .last_index = raft_commit_index(raft)};
+                                   .last_index =
+                                       MIN(raft_commit_index(raft), raft->last_stored)};
     if (raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id == leader_id &&
-        message.last_index > 0 && message.last_index == raft->last_stored &&
-        message.last_index == wal_last_index(core->options.wal)) {
+        message.last_index > 0 && message.last_index <= wal_last_index(core->options.wal)) {
         core->options.ops->send(core->options.arg, leader_id, &message);
     }
 }

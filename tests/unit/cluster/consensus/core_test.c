@@ -44,6 +44,7 @@ struct fixture {
     struct peer_message vote_request; /* the last one */
     unsigned appends, entries;        /* that were sent to FOLLOWER */
     unsigned results, votes;
+    uint64_t confirmed_index; /* by the last result that was no refusal */
     bool is_cut_off;
 };
 
@@ -62,6 +63,9 @@ on_send(void *arg, uint64_t to_id, const struct peer_message *message)
     }
     f->votes += message->kind == PEER_VOTE_RESULT && message->granted;
     f->results += message->kind == PEER_APPEND_RESULT;
+    if (message->kind == PEER_APPEND_RESULT && message->rejected == 0) {
+        f->confirmed_index = message->last_index;
+    }
 }
 
 static bool
@@ -397,6 +401,30 @@ core_follower__entries_wait_for_the_disk__still_answers(void **state)
     fixture_delete(f);
 }
 
+/* Goal: a leader that takes a member for left behind learns how far it can go on, also if that
+ * member has entries that are not agreed. Method: an append comes behind a gap. */
+static void
+core_follower__refuses_append__confirms_what_is_agreed(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new(ELECTION_TIMEOUT_MS);
+    struct peer_entry entry = {.term = 2, .type = CORE_COMMAND, .bytes = slice_from_text("x")};
+    struct peer_message append = {.kind = PEER_APPEND,
+                                  .term = 2,
+                                  .prev_index = 1,
+                                  .prev_term = 1,
+                                  .entries = &entry,
+                                  .entry_count = 1};
+    hear_leader(f, 2);
+    core_receive(f->core, LEADER, &append);
+    f->confirmed_index = 0;
+    append.prev_index = 9;
+    append.prev_term = 2;
+    core_receive(f->core, LEADER, &append);
+    assert_int_equal(f->confirmed_index, 1);
+    fixture_delete(f);
+}
+
 static void
 submit(struct fixture *f)
 {
@@ -688,6 +716,7 @@ main(void)
         cmocka_unit_test(core_was_held_up__leader_is_silent__excuses_it_once),
         cmocka_unit_test(core_promise__leader_is_gone__neither_votes_nor_stands),
         cmocka_unit_test(core_follower__entries_wait_for_the_disk__still_answers),
+        cmocka_unit_test(core_follower__refuses_append__confirms_what_is_agreed),
         cmocka_unit_test(core_leader__follower_answers_late__sends_at_once),
         cmocka_unit_test(core_leader__message_in_every_turn__still_sends_heartbeats),
         cmocka_unit_test(core_leader__follower_is_long_silent__repeats_only_what_it_refuses),
