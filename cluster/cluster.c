@@ -615,6 +615,15 @@ cluster_leader_id(struct cluster *cluster)
     return leader_id;
 }
 
+uint64_t
+cluster_term_led_by(struct cluster *cluster, uint64_t id)
+{
+    mutex_lock(&cluster->mu);
+    const uint64_t term = cluster->role.leader_id == id ? cluster->role.term : 0;
+    mutex_unlock(&cluster->mu);
+    return term;
+}
+
 void
 cluster_note_commit_time(struct cluster *cluster, int64_t commit_time_us)
 {

@@ -312,6 +312,8 @@ bool cluster_pages_hang(struct cluster *cluster);
 bool cluster_has_dropped_out(struct cluster *cluster);
 /* The `leader_id` of cluster_state() alone. */
 uint64_t cluster_leader_id(struct cluster *cluster);
+/* The present term if this node knows that member as its leader; else 0. */
+uint64_t cluster_term_led_by(struct cluster *cluster, uint64_t id);
 /* A node tells its applied commit time along with its heartbeats. */
 void cluster_note_commit_time(struct cluster *cluster, int64_t commit_time_us);
 /* The same for the cluster version that it has applied, which also decides the format of new

@@ -126,7 +126,7 @@ struct sql_session_options {
     void (*submitting)(void *arg);
     /* Session's thread: a CALL, DO or DETACH CONCURRENTLY is about to commit and go on.
      * Whatever fails from here on, the statement must not be run again.
-     * False: it must not commit, because the primary is about to change. NULL is fine. */
+     * False: it must not commit, for a change of the primary or a cancel. NULL is fine. */
     bool (*commits_part)(void *arg);
     /* Any thread: pg_terminate_backend() of this session. NULL: it is refused. */
     void (*terminate)(void *arg);

@@ -84,8 +84,8 @@ void hold_close(struct frontend *frontend);
 void hold_release(struct frontend *frontend);
 /* Waits until a change of the primary would harm no session, for `seconds` at most; false: it
  * still would. The sessions of jobs_count_waiting_sessions() are not waited for. They may still
- * begin to write. */
-bool hold_drain(struct frontend *frontend, double seconds);
+ * begin to write. Nor are writers that wait for a reader's lock, unless it `spares_writers`. */
+bool hold_drain(struct frontend *frontend, double seconds, bool spares_writers);
 /* Waits briefly for a reader that has taken or released an advisory lock between the drain and
  * the freeze of the locks. It could not run anew. */
 void hold_await_late_writers(struct frontend *frontend);

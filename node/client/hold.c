@@ -9,10 +9,12 @@
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
 #include "storage/page/pages_versions.h"
+#include "storage/txn/locks/locks.h"
 
 #include <stdatomic.h>
 
 #define DRAIN_POLL_US 1000
+#define SEAL_POLL_NS (INT64_C(1000) * DRAIN_POLL_US)
 /* A short read is waited for, because its unit may go on with a write. */
 #define SHORT_READ_NS (INT64_C(20) * 1000 * 1000)
 /* So is a young block that has only read and cannot move. If it writes after the change, it is
@@ -136,14 +138,21 @@ hold_admits_own_work(struct client *client)
 }
 
 /* Said before looking: the drain seals before its last look. So either the drain waits for
- * this unit, or the unit is refused while it can still run anew. */
+ * this unit, or the unit waits for the end of the switchover while it can still run anew. */
 bool
 hold_admits_part(struct client *client)
 {
-    const bool is_admitted = atomic_exchange(&client->is_behind_commit, true) ||
-                             !atomic_load(&client->frontend->hold.is_sealed);
-    atomic_store(&client->is_behind_commit, is_admitted);
-    return is_admitted;
+    while (!atomic_exchange(&client->is_behind_commit, true) &&
+           atomic_load(&client->frontend->hold.is_sealed)) {
+        atomic_store(&client->is_behind_commit, false);
+        waiter_arm(&client->waiter);
+        const enum status status = waiter_wait(&client->waiter, now_ns(client) + SEAL_POLL_NS);
+        if ((status != STATUS_OK && status != STATUS_TIMEOUT) ||
+            store_writer_term(client->services->store) == 0) {
+            return false;
+        }
+    }
+    return true;
 }
 
 void
@@ -363,10 +372,62 @@ would_be_harmed(const struct client *client)
            (is_active(client) && !sql_only_reads_or_waits(client->session));
 }
 
+/* The waiters of sessions, as pointers that are only compared. */
+struct lock_parties {
+    struct buf sleepers; /* the drain waits for them, and they could run again */
+    struct buf passed;   /* it does not wait for their open transactions */
+    bool awaits_passed;
+};
+
+static void
+sort_party(void *parties_io, const struct client *client)
+{
+    struct lock_parties *parties = parties_io;
+    const struct waiter *waiter = &client->waiter;
+    if (!would_be_harmed(client)) {
+        buf_append(&parties->passed, &waiter, is_in_transaction(client) ? sizeof(void *) : 0);
+    } else if (atomic_load(&waiter->sleeps) && !has_committed_part(client)) {
+        buf_append(&parties->sleepers, &waiter, sizeof(void *));
+    }
+}
+
+static void
+note_awaited(void *parties_io, const struct waiter *awaited)
+{
+    struct lock_parties *parties = parties_io;
+    const struct waiter *const *passed = (const void *)parties->passed.data;
+    for (size_t i = 0; i < parties->passed.size / sizeof(void *); i++) {
+        parties->awaits_passed |= passed[i] == awaited;
+    }
+}
+
+/* Are there `count` writers that wait for the lock of a reader, as an ALTER TABLE may? That
+ * reader is held or not waited for, so waiting for them would be in vain. */
+static bool
+wait_for_readers(struct frontend *frontend, unsigned count)
+{
+    struct lock_parties parties = {BUF_EMPTY, BUF_EMPTY, false};
+    clients_each(&frontend->clients, sort_party, &parties);
+    const struct waiter *const *sleepers = (const void *)parties.sleepers.data;
+    size_t left = parties.passed.size == 0 ? 0 : parties.sleepers.size / sizeof(void *);
+    while (count > 0 && left >= count) {
+        parties.awaits_passed = false;
+        locks_visit_awaited(frontend->services->store, sleepers[--left], note_awaited,
+                            &parties);
+        count -= parties.awaits_passed;
+    }
+    buf_deinit(&parties.sleepers);
+    buf_deinit(&parties.passed);
+    return count == 0;
+}
+
+enum drain_kind { DRAIN_FOR_STOP, DRAIN_FOR_SWITCHOVER, DRAIN_EVERY_WRITER };
+
 /* The sessions are counted first, so that one that leaves its job meanwhile hides no other. */
 static bool
-is_drained(struct frontend *frontend, bool is_for_stop, int64_t waited_ns)
+is_drained(struct frontend *frontend, enum drain_kind kind, int64_t waited_ns)
 {
+    const bool is_for_stop = kind == DRAIN_FOR_STOP;
     bool (*counts)(const struct client *) = would_be_harmed;
     if (is_for_stop || !sessions_may_move(frontend->services)) {
         counts = is_for_stop ? delays_stop : is_in_transaction;
@@ -374,7 +435,10 @@ is_drained(struct frontend *frontend, bool is_for_stop, int64_t waited_ns)
         counts = is_active;
     }
     unsigned count = clients_count_if(&frontend->clients, counts);
-    return count <= (is_for_stop ? 0 : jobs_count_waiting_sessions(frontend->jobs));
+    const unsigned in_jobs = is_for_stop ? 0 : jobs_count_waiting_sessions(frontend->jobs);
+    return count <= in_jobs ||
+           (kind == DRAIN_FOR_SWITCHOVER && counts == would_be_harmed &&
+            waited_ns >= GRACE_NS && wait_for_readers(frontend, count - in_jobs));
 }
 
 static void
@@ -395,8 +459,9 @@ confirm_routines(struct services *services)
 /* It looks twice, because a session that has left may have woken one that was passed over. The
  * grace ends before the last look, so that nothing is admitted behind it. */
 static bool
-drain(struct frontend *frontend, bool is_for_stop, double seconds)
+drain(struct frontend *frontend, enum drain_kind kind, double seconds)
 {
+    const bool is_for_stop = kind == DRAIN_FOR_STOP;
     struct clock *clock = frontend->services->env.clock;
     int64_t start_ns = clock_monotonic_ns(clock);
     for (unsigned good_looks = 0; good_looks < 2;) {
@@ -405,7 +470,7 @@ drain(struct frontend *frontend, bool is_for_stop, double seconds)
         if (!is_for_stop && (is_late || waited_ns >= SHORT_READ_NS)) {
             confirm_routines(frontend->services);
         }
-        const bool is_good = is_drained(frontend, is_for_stop, waited_ns);
+        const bool is_good = is_drained(frontend, kind, waited_ns);
         if (!is_for_stop && (is_good || is_late || waited_ns >= GRACE_NS)) {
             atomic_store(&frontend->hold.young_since_ns, NOBODY_IS_YOUNG);
         }
@@ -415,7 +480,7 @@ drain(struct frontend *frontend, bool is_for_stop, double seconds)
             continue;
         }
         if (is_late) {
-            return is_drained(frontend, is_for_stop, INT64_MAX);
+            return is_drained(frontend, kind, INT64_MAX);
         }
         good_looks = 0;
         jobs_end_waits(frontend->jobs);
@@ -425,9 +490,9 @@ drain(struct frontend *frontend, bool is_for_stop, double seconds)
 }
 
 bool
-hold_drain(struct frontend *frontend, double seconds)
+hold_drain(struct frontend *frontend, double seconds, bool spares_writers)
 {
-    return drain(frontend, false, seconds);
+    return drain(frontend, spares_writers ? DRAIN_EVERY_WRITER : DRAIN_FOR_SWITCHOVER, seconds);
 }
 
 static void
@@ -459,13 +524,13 @@ hold_drain_for_stop(struct frontend *frontend, double seconds)
 {
     atomic_store(&frontend->hold.stops, true);
     handover_thaw(frontend); /* the stop may have overtaken a restart */
-    if (drain(frontend, true, seconds)) {
+    if (drain(frontend, DRAIN_FOR_STOP, seconds)) {
         return true;
     }
     /* A reader that has stayed here has kept its session from sending the image. */
     atomic_store(&frontend->hold.interrupts, true);
     hold_wake_clients(frontend);
-    UNUSED(drain(frontend, true, IMAGE_SECONDS));
+    UNUSED(drain(frontend, DRAIN_FOR_STOP, IMAGE_SECONDS));
     return false;
 }
 

@@ -54,7 +54,8 @@ enum hold_state {
 bool hold_admits(struct client *client);
 /* Runner: the same for work that no message has asked for. Such work does not wait. */
 bool hold_admits_own_work(struct client *client);
-/* Runner, before a routine commits and goes on. False: a drain has passed over it. */
+/* Runner, before a routine commits and goes on. It waits if a drain has passed over it.
+ * False: the primary has changed meanwhile, or the wait was cancelled. */
 bool hold_admits_part(struct client *client);
 /* Runner, before a client that `is_held` does anything: notes a cancel request for its unit. */
 void hold_keep_cancel(struct client *client);

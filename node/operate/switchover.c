@@ -290,7 +290,8 @@ drain_and_transfer(struct switchover *switchover, const struct switchover_reques
 {
     const uint64_t term = toll_io->term;
     struct lock_move locks = {.term = term, .target_id = id_of(switchover, request->to)};
-    const bool is_drained = hold_drain(switchover->frontend, request->drain_seconds);
+    const bool is_drained =
+        hold_drain(switchover->frontend, request->drain_seconds, request->spares_transactions);
     if (!is_drained && request->spares_transactions) {
         return refuse_for_now(diag, request->from,
                               "stays the primary, because transactions are still running");

@@ -45,13 +45,18 @@ is_fenced(struct relay *relay, struct fence *fence)
     return fence->index != 0 && store_applied_index(services->store) >= fence->index;
 }
 
-/* The primary may have won another term since the link was made. The term of another node is no
- * use to a block that stays, because it need never end. */
+/* The primary may have won another term since the link was made, of which this node has applied
+ * nothing yet. It would refuse a unit of an earlier term, and that costs the session its locks.
+ * The term of another node is no use to a block that stays, because it need never end. */
 uint64_t
 relay__term_there(const struct relay *relay)
 {
-    const uint64_t applied_term = store_applied_term(relay->client->services->store);
-    return MAX(relay->primary_term, relay__primary_moved(relay) ? 0 : applied_term);
+    const struct services *services = relay->client->services;
+    uint64_t term = cluster_term_led_by(services->cluster, relay->primary_id);
+    if (term == 0 && !relay__primary_moved(relay)) {
+        term = store_applied_term(services->store);
+    }
+    return MAX(relay->primary_term, term);
 }
 
 /* ---- a unit with a name ---- */

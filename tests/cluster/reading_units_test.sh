@@ -21,3 +21,28 @@ for cases in ROUTINES RESTS PARTS; do
     python3 -B "$ROOT/tests/cluster/reading_units_client.py" $cases "$own" "$own $others" \
         "$BIN/rusty-db-cluster switchover --drain-timeout 20 --dir $DIR" || fail "reading_units_client.py $cases"
 done
+
+say "nor does it wait for a writer that waits for the lock of a reader"
+choose_nodes
+must "$P" "CREATE TABLE a (k int); CREATE TABLE b (k int); CREATE TABLE c (k int); TRUNCATE written"
+open_session 1 "$own"
+expect 1 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM a, b, c" "BEGIN; count; 0"
+open_session 2 "$own"
+send 2 "ALTER TABLE a ADD n int"
+open_session 3 "${others% *}"
+expect 3 "BEGIN; INSERT INTO written VALUES (1)" "BEGIN; INSERT 0 1"
+send 3 "ALTER TABLE b ADD n int; COMMIT"
+open_session 4 "${others% *}"
+expect 4 "SET client_min_messages = warning" SET
+send 4 "VACUUM FULL c"
+wait_for 60 sessions_are "$own" 3 "wait_event_type = 'Lock'"
+open_session 5 "$own"
+send 5 "INSERT INTO a VALUES (1)"
+wait_for 60 sessions_are "$own" 4 "wait_event_type = 'Lock'"
+said=$(cluster switchover --drain-timeout 20 --dir "$DIR" 2>&1) || fail "switchover: $said"
+[[ $said != *40001* ]] || fail "the switchover has waited in vain: $said"
+expect 1 COMMIT COMMIT
+answers=
+for n in 2 3 4 5; do answer $n && answers+="$GOT. "; done
+equal "the writers' answers" "ALTER TABLE. ALTER TABLE; COMMIT. VACUUM. INSERT 0 1. " "$answers"
+equal "rows written" 1 "$(must "$P" "SELECT count(*) FROM written")"

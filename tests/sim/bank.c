@@ -520,8 +520,7 @@ one_act(struct teller *teller)
     case 3:
         if (chance(simulation, 4)) {
             UNUSED(run(simulation, client, "CHECKPOINT"));
-        } else if (chance(simulation, 4) && !simulation->switchovers.is_calm) {
-            /* A VACUUM FULL that waits for a held reader would make a drain time out. */
+        } else if (chance(simulation, 4)) {
             UNUSED(run(simulation, client,
                        chance(simulation, 3)   ? "VACUUM FULL account"
                        : chance(simulation, 2) ? "VACUUM account"

@@ -124,14 +124,12 @@ some_member_is_busy(const struct simulation *simulation)
     return is_busy;
 }
 
-/* In the calm the role goes round. If it went straight back, a router that lags and has kept
- * its link could name a unit for the term in between, and the client may get that refusal. */
 static unsigned
 draw_target(struct simulation *simulation, unsigned from)
 {
     const unsigned count = simulation->machine_count;
     const unsigned skipped = (unsigned)rng_below(simulation->rng, count - 1);
-    return (from + 1 + (simulation->switchovers.is_calm ? 0 : skipped)) % count;
+    return (from + 1 + skipped) % count;
 }
 
 static void

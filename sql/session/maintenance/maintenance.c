@@ -237,8 +237,11 @@ maintenance_is_alone(const struct sql_session *session)
 enum status
 maintenance_forbid_rerun(struct sql_session *session)
 {
-    return session->commits_part == NULL || session->commits_part(session->node_arg)
-               ? STATUS_OK
+    if (session->commits_part == NULL || session->commits_part(session->node_arg)) {
+        return STATUS_OK;
+    }
+    return waiter_cancelled(session->waiter)
+               ? waiter_report_cancel(session->waiter, session->cx.diag)
                : diag_fail(session->cx.diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                            "the primary is changing");
 }

@@ -41,7 +41,7 @@ MUST_CHECK enum status maintenance_on_each_node(struct maintenance *m);
 bool maintenance_is_alone(const struct sql_session *session);
 /* Before a commit that leaves the statement half done, so that a second run would meet that
  * half. If the primary changes from here on, the client gets 08007.
- * STATUS_NOT_LEADER: it is about to change, and the statement can still run anew. */
+ * STATUS_NOT_LEADER: it is changing, and the statement can still run anew. */
 MUST_CHECK enum status maintenance_forbid_rerun(struct sql_session *session);
 /* Commits the statement's transaction, waits for the log, and begins one that has no snapshot
  * yet. The statement's run and all that lay in its arena may be gone afterwards; its tree and
