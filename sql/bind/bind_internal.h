@@ -360,7 +360,7 @@ const struct ast_expr *bind__named_parameter(struct binder *b, const struct ast_
 /* An aggregate that the call may mean, or NULL. `list`: from bind__user_functions(). */
 const struct user_function *bind__user_aggregate(const struct user_function *list,
                                                  const struct ast_expr *ast);
-/* May the call mean a function of `list` as well? `aggregate` NULL: it is built in. */
+/* May the call mean a function as well? `aggregate` NULL: a built-in one. */
 bool bind__has_rival(const struct user_function *list, const struct user_function *aggregate,
                      const struct ast_expr *ast);
 /* bind__resolve_call() where the call may mean an aggregate of a user. */

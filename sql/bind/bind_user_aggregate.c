@@ -2,12 +2,13 @@
  *
  * The arguments of an aggregate are bound by other rules than those of a function. So the name
  * and the number of arguments decide between the two, before any type is known. If one schema
- * has both, or the aggregate is built in, they are rivals: bind__user_call() chooses by the
+ * has both, or one of them is built in, they are rivals: bind__user_call() chooses by the
  * types, and an aggregate that wins binds its arguments again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/instance.h"
 #include "sql/func/polymorphic.h"
 
@@ -55,7 +56,9 @@ bind__has_rival(const struct user_function *list, const struct user_function *ag
                                    !(takes_as_many(list, ast) || collects(aggregate, ast)))))) {
         list = list->next;
     }
-    return list != NULL && !ast->op.of_procedure;
+    return !ast->op.of_procedure &&
+           (list != NULL || (aggregate != NULL && ast->op.schema == NULL &&
+                             builtin_proc_has_name(ast->op.name)));
 }
 
 struct aggregate_candidate {
@@ -182,14 +185,15 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     struct func_choices choices = {.name = ast->op.name,
                                    .of_users = list_candidates(b, list, ast, types, count)};
     choices.with_builtins =
-        func_is_aggregate(choices.name) &&
+        (func_is_aggregate(choices.name) || ast->op.over != NULL) &&
         (ast->op.schema == NULL || strcmp(ast->op.schema, "pg_catalog") == 0) &&
         !is_for_domain(choices.of_users, types);
     enum status status = bind__choose(b, choices, args, count, match_out, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }
-    if (match_out->kind != FUNC_KIND_PLAIN) { /* a built-in aggregate fits best */
+    if (match_out->kind != FUNC_KIND_PLAIN ||
+        match_out->func->oid < CATALOG_OBJECT_ID_END) { /* built in */
         return bind__resolve_call(b, ast, args, count, match_out, &cast);
     }
     const struct user_function *function =

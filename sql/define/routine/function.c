@@ -391,15 +391,7 @@ ddl__store_routine(struct sql_session *session, bool may_replace,
     return catalog_put_function(cx, function);
 }
 
-/* builtin_proc_visit: forgets the name if a built-in function has it. */
-static void
-forget_if_taken(void *name_io, const struct builtin_proc *proc)
-{
-    const char **name = name_io;
-    *name = *name != NULL && strcmp(*name, proc->func.name) == 0 ? NULL : *name;
-}
-
-/* The binder tells an aggregate by its name, before it looks at types. */
+/* Release 0.6.0 looks at these names before it looks at types. */
 static enum status
 check_name(struct sql_context *cx, const struct ast_signature *ast)
 {
@@ -410,15 +402,13 @@ check_name(struct sql_context *cx, const struct ast_signature *ast)
                          cx, "a function named like a built-in one with named parameters")
                    : STATUS_OK;
     }
-    if (func_is_aggregate(name)) {
-        return catalog_require_routines(cx, "an aggregate named like a built-in one");
+    if (type_by_name(name) != NULL) { /* a call with one argument may be a cast */
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "an aggregate named like a built-in type is not supported");
     }
-    builtin_procs_each(forget_if_taken, &name);
-    return name != NULL && type_by_name(name) == NULL
-               ? STATUS_OK
-               : diag_fail(
-                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "an aggregate named like a built-in function or type is not supported");
+    return func_is_aggregate(name) || builtin_proc_has_name(name)
+               ? catalog_require_routines(cx, "an aggregate named like a built-in function")
+               : STATUS_OK;
 }
 
 enum status

@@ -23,6 +23,24 @@ SELECT pg_get_viewdef('v');
 SELECT * FROM v;
 CREATE INDEX ON t (sum(list));
 DO $$DECLARE a int[] := '{1,2}'; n int := 4; BEGIN RAISE NOTICE '% % %', sum(a), sum(n), median(n); END$$;
+
+-- An aggregate has the name of a built-in function.
+CREATE AGGREGATE concat(text) (SFUNC = textcat, STYPE = text);
+CREATE AGGREGATE array_cat(int[]) (SFUNC = array_cat, STYPE = int[]);
+CREATE AGGREGATE abs(int) (SFUNC = int4pl, STYPE = int);
+CREATE AGGREGATE lag(text) (SFUNC = textcat, STYPE = text);
+CREATE AGGREGATE make_interval(text) (SFUNC = textcat, STYPE = text);
+SELECT concat(n::text), concat(1), concat('a', 'b'), array_cat(list), array_cat('{1}'::int[], '{2}'), abs(-1), public.abs(n) FROM t;
+SELECT make_interval(n::text), make_interval(1), make_interval(days => 1) FROM t;
+SELECT lag(n) OVER w, lag(n::text) OVER w, concat(n::text) OVER w FROM t WINDOW w AS (ORDER BY n);
+SELECT abs(n) OVER () FROM t;
+CREATE VIEW u AS SELECT concat(n::text) AS a, concat(1) AS b, abs(-1) AS c, public.abs(n) AS d FROM t;
+SELECT * FROM u;
+DO $$BEGIN EXECUTE 'CREATE OR REPLACE VIEW u AS ' || pg_get_viewdef('u'); END$$;
+SELECT * FROM u;
+DROP VIEW u;
+DROP AGGREGATE concat(text), array_cat(int[]), public.abs(int), lag(text), make_interval(text);
+
 DROP FUNCTION median(numeric);
 DROP AGGREGATE median(numeric[]);
 DROP TABLE t CASCADE;
