@@ -2,8 +2,8 @@
  *
  * The arguments of an aggregate are bound by other rules than those of a function. So the name
  * and the number of arguments decide between the two, before any type is known. If one schema
- * has both, or one of them is built in, they are rivals: bind__user_call() chooses by the
- * types, and an aggregate that wins binds its arguments again.
+ * has both, or a built-in function has the name, they are rivals: bind__user_call() chooses by
+ * the types, and an aggregate that wins binds its arguments again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/extensions/extension.h"
@@ -38,7 +38,8 @@ bind__user_aggregate(const struct user_function *list, const struct ast_expr *as
     for (; list != NULL; list = list->next) {
         if (takes_as_many(list, ast)) {
             first = first != NULL ? first : list;
-            if (list->kind == ROUTINE_AGGREGATE && list->schema == first->schema) {
+            if (list->kind == ROUTINE_AGGREGATE &&
+                (list->schema == first->schema || builtin_proc_has_name(ast->op.name))) {
                 return list;
             }
         }
@@ -50,15 +51,15 @@ bool
 bind__has_rival(const struct user_function *list, const struct user_function *aggregate,
                 const struct ast_expr *ast)
 {
+    const bool all_compete = aggregate == NULL || builtin_proc_has_name(ast->op.name);
     while (list != NULL &&
            (list->kind == ROUTINE_AGGREGATE ||
-            (aggregate != NULL && (list->schema != aggregate->schema ||
-                                   !(takes_as_many(list, ast) || collects(aggregate, ast)))))) {
+            (!all_compete && (list->schema != aggregate->schema ||
+                              !(takes_as_many(list, ast) || collects(aggregate, ast)))))) {
         list = list->next;
     }
     return !ast->op.of_procedure &&
-           (list != NULL || (aggregate != NULL && ast->op.schema == NULL &&
-                             builtin_proc_has_name(ast->op.name)));
+           (list != NULL || (aggregate != NULL && all_compete && ast->op.schema == NULL));
 }
 
 struct aggregate_candidate {
@@ -168,6 +169,16 @@ pass_arguments(struct binder *b, const struct ast_expr *ast, struct expr **args,
     return STATUS_OK;
 }
 
+/* Also behind a function of an earlier schema: the caller has already ruled functions out. */
+static bool
+has_aggregate(const struct user_function *list, const struct ast_expr *ast)
+{
+    while (list != NULL && !(list->kind == ROUTINE_AGGREGATE && takes_as_many(list, ast))) {
+        list = list->next;
+    }
+    return list != NULL;
+}
+
 enum status
 bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct expr **args,
                         unsigned count, struct func_match *match_out)
@@ -175,7 +186,7 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     struct user_function *list;
     struct expr *cast;
     TRY(bind__user_functions(b, ast, &list));
-    if (bind__user_aggregate(list, ast) == NULL) {
+    if (!has_aggregate(list, ast)) {
         return bind__resolve_call(b, ast, args, count, match_out, &cast);
     }
     const struct type **types = arena_array(b->arena, const struct type *, count + 1);
