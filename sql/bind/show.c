@@ -3,7 +3,9 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/show_internal.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/instance.h"
 #include "sql/func/user_function.h"
 
 #define CASE_INDENT 4
@@ -334,6 +336,9 @@ show__find_rival(struct shower *s, struct function_search search, const struct f
         is_exact = args[i]->type == func->args[i];
     }
     const struct user_function *twin = user_function_like(rivals, func);
+    for (const struct user_function *one = rivals; one != NULL; one = one->next) {
+        is_exact &= !(one->hides_builtin && user_function_varies_in_count(one));
+    }
     while (search.of_operators && rivals != NULL && rivals->library != NULL) {
         rivals = rivals->next; /* no role chooses what the operator of an extension does */
     }
@@ -398,21 +403,26 @@ without_path(const struct sql_context *cx)
     return bare;
 }
 
-/* With its schema if defaults or named arguments let a function of another schema take the
- * call; see show_builtin_name(). */
+/* With its schema if a built-in function or one of another schema could take the call: by
+ * defaults, by named arguments, or by types that fit better. See show_builtin_name(). */
 static enum status
 show_user_name(struct shower *s, const struct user_function *function,
                const struct user_call *call)
 {
     struct sql_context bare = without_path(s->cx);
     struct user_function *rival;
-    bool is_hidden = false;
-    TRY(user_functions_find(s->cx, &(struct function_search){.name = function->func.name},
-                            &rival));
-    for (; call != NULL && rival != NULL; rival = rival->next) {
+    const char *name = function->func.name;
+    const bool is_aggregate = function->kind == ROUTINE_AGGREGATE;
+    const bool is_inexact = user_function_is_polymorphic(function) ||
+                            (is_aggregate && function->variadic_element != NULL);
+    bool is_hidden =
+        func_parameters(name) != NULL || (is_inexact && builtin_proc_has_name(name));
+    TRY(user_functions_find(s->cx, &(struct function_search){.name = name}, &rival));
+    for (; (call != NULL || is_aggregate) && rival != NULL; rival = rival->next) {
         is_hidden |= rival->schema != function->schema &&
-                     (rival->default_count > 0 || rival->variadic_element != NULL ||
-                      call->positional_count < function->func.arg_count);
+                     (is_inexact || user_function_varies_in_count(rival) ||
+                      (rival->kind == ROUTINE_AGGREGATE) != is_aggregate ||
+                      (call != NULL && call->positional_count < function->func.arg_count));
     }
     return user_function_show(is_hidden ? &bare : s->cx, function, false, s->out);
 }

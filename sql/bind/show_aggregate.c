@@ -47,23 +47,25 @@ show_filter(struct shower *s, const struct expr *call)
     return STATUS_OK;
 }
 
-/* Could an aggregate of a user take this call of a built-in one if its text were read again?
+/* Could a routine of a user take this call of a built-in one if its text were read again?
  * Only arguments of exactly the declared types rule out a better match. */
 static enum status
-find_overload(struct shower *s, const struct expr *call, bool *found_out)
+find_overload(struct shower *s, const struct expr *call, const struct func *builtin,
+              bool *found_out)
 {
-    const struct aggregate *builtin = call->op.aggregate;
     const unsigned count = MIN(builtin->arg_count, call->arg_count);
     struct user_function *one;
     TRY(user_functions_find(s->cx, &(struct function_search){.name = builtin->name}, &one));
     for (; one != NULL && !*found_out; one = one->next) {
         bool fits = one->func.arg_count == count, is_exact = true;
-        for (unsigned i = 0; fits && i < count; i++) {
-            const struct type *given = call->args[i]->type, *wanted = one->func.args[i];
+        for (unsigned i = 0; i < count; i++) {
+            const struct type *given = call->args[i]->type;
             is_exact &= given == builtin->args[i];
-            fits = given == wanted || type_is_polymorphic(wanted);
+            fits = fits && (given == one->func.args[i] || builtin->args[i] == TYPE_ANY ||
+                            type_is_polymorphic(one->func.args[i]));
         }
-        *found_out = fits && (!is_exact || one->hides_builtin);
+        *found_out =
+            (fits || user_function_varies_in_count(one)) && (!is_exact || one->hides_builtin);
     }
     return STATUS_OK;
 }
@@ -76,11 +78,14 @@ show_name(struct shower *s, const struct expr *call)
         return show__routine(s, aggregate->oid, NULL);
     }
     bool is_hidden = false;
-    TRY(aggregate == NULL || s->form == EXPR_TEXT_STORED ? STATUS_OK
-                                                         : find_overload(s, call, &is_hidden));
+    const struct window_func *window = aggregate == NULL ? call->op.window_func : NULL;
+    const struct func builtin = {.name = window != NULL ? window->name : aggregate->name,
+                                 .arg_count =
+                                     window != NULL ? window->arg_count : aggregate->arg_count,
+                                 .args = window != NULL ? window->args : aggregate->args};
+    TRY(s->form == EXPR_TEXT_STORED ? STATUS_OK : find_overload(s, call, &builtin, &is_hidden));
     buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
-    catalog_quote_identifier(aggregate != NULL ? aggregate->name : call->op.window_func->name,
-                             s->out);
+    catalog_quote_identifier(builtin.name, s->out);
     return STATUS_OK;
 }
 

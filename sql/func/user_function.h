@@ -165,6 +165,13 @@ user_function_has_output_row(const struct user_function *function)
     return function->output_count > (function->kind == ROUTINE_PROCEDURE ? 0U : 1U);
 }
 
+/* May a call have another number of arguments than the function has parameters? */
+static inline bool
+user_function_varies_in_count(const struct user_function *function)
+{
+    return function->default_count > 0 || function->variadic_element != NULL;
+}
+
 /* Is that function or operator a part of this aggregate, operator or cast? */
 bool user_function_has_part(const struct user_function *function, uint32_t oid);
 
