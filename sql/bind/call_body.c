@@ -5,11 +5,37 @@
 #include "sql/bind/inline_calls.h"
 
 static bool
-runs_as_its_caller(const struct sql_context *cx, const struct user_function *function)
+is_plain_sql(const struct user_function *function)
 {
     return function->kind == ROUTINE_FUNCTION && !function->is_plpgsql &&
            function->library == NULL && !function->security_definer &&
-           function->setting_count == 0 && cx->acting.exempt[0] == 0 && cx->trigger == NULL;
+           function->setting_count == 0;
+}
+
+static bool
+runs_as_its_caller(const struct sql_context *cx, const struct user_function *function)
+{
+    return is_plain_sql(function) && cx->acting.exempt[0] == 0 && cx->trigger == NULL;
+}
+
+bool
+call_body_may_be_inlined(const struct user_function *function)
+{
+    const struct func *func = &function->func;
+    return is_plain_sql(function) &&
+           (function->returns_set ? func->volatility != VOLATILITY_VOLATILE && !func->strict
+                                  : func->result != TYPE_RECORD);
+}
+
+/* NULL: the body is not one SELECT. */
+static const struct ast_statement *
+parse_body(struct sql_context *quiet, const struct user_function *function)
+{
+    struct parsed_script script;
+    return parse_script(function->body, quiet->arena, &script, quiet->diag) == STATUS_OK &&
+                   script.count == 1 && script.statements[0]->kind == AST_SELECT
+               ? script.statements[0]
+               : NULL;
 }
 
 /* query_visit_fn. Grouping sets tell their keys from other values by the form of expressions,
@@ -27,23 +53,22 @@ static struct query *
 bind_body(struct sql_context *quiet, const struct expr *call, bool may_have_from)
 {
     const struct user_function *function = call->op.user_call->function;
-    struct parsed_script script;
     struct query *query = NULL;
     if (quiet->txn == NULL || call->op.user_call->form != CALL_PLAIN ||
         !runs_as_its_caller(quiet, function) ||
-        (quiet->style != NULL && quiet->style->escapes_strings) ||
-        parse_script(function->body, quiet->arena, &script, quiet->diag) != STATUS_OK ||
-        script.count != 1 || script.statements[0]->kind != AST_SELECT ||
-        (!may_have_from && script.statements[0]->select.from.count > 0)) {
+        (quiet->style != NULL && quiet->style->escapes_strings)) {
+        return NULL;
+    }
+    const struct ast_statement *body = parse_body(quiet, function);
+    if (body == NULL || (!may_have_from && body->select.from.count > 0)) {
         return NULL;
     }
     struct bind_params params = bind_params_of_routine(function, quiet->arena);
     params.is_ascii = call_is_ascii(quiet, call);
     quiet->now_was_read = quiet->style_was_read = false;
-    const bool is_bound =
-        bind_query(quiet, script.statements[0], &params, &query) == STATUS_OK &&
-        params.hidden_column == NULL && /* only a call gives the warning */
-        query_authorize(quiet, query) == STATUS_OK && query->refusal == NULL;
+    const bool is_bound = bind_query(quiet, body, &params, &query) == STATUS_OK &&
+                          params.hidden_column == NULL && /* only a call gives the warning */
+                          query_authorize(quiet, query) == STATUS_OK && query->refusal == NULL;
     return is_bound && !quiet->now_was_read && !quiet->style_was_read ? query : NULL;
 }
 
@@ -58,6 +83,41 @@ call_body(struct sql_context *cx, const struct expr *call)
         note_grouping_sets(&has_grouping_sets, query);
     }
     return query == NULL || has_grouping_sets || query_has_effects(query) ? NULL : query;
+}
+
+/* A body that fails to bind waits for those who are changing its tables. */
+static bool
+has_wait_failed(enum status status, const struct diag *diag)
+{
+    return status == STATUS_CANCELLED ||
+           strcmp(diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0;
+}
+
+enum status
+call_body_for_locks(struct sql_context *cx, const struct expr *call, struct query **body_out)
+{
+    const struct user_function *function = call->op.user_call->function;
+    struct sql_context quiet = *cx;
+    quiet.diag = &(struct diag){0};
+    quiet.trigger = NULL;
+    memset(quiet.acting.exempt, 0, sizeof(quiet.acting.exempt));
+    *body_out = NULL;
+    const struct ast_statement *body = cx->txn != NULL ? parse_body(&quiet, function) : NULL;
+    if (body == NULL) {
+        return STATUS_OK;
+    }
+    struct bind_params params = bind_params_of_routine(function, quiet.arena);
+    params.is_ascii = call_is_ascii(&quiet, call);
+    enum status status = bind_query(&quiet, body, &params, body_out);
+    if (status == STATUS_OK && function->returns_set) {
+        status = query_authorize(&quiet, *body_out);
+    }
+    if (!has_wait_failed(status, quiet.diag)) {
+        return STATUS_OK;
+    }
+    *cx->diag = *quiet.diag;
+    return status;
 }
 
 struct expr *

@@ -15,6 +15,12 @@
 struct query *call_body(struct sql_context *cx, const struct expr *call);
 /* call_body() without FROM, WHERE and sub-queries, as a value of the result's type. */
 struct expr *call_body_value(struct sql_context *cx, const struct expr *call);
+/* Would PostgreSQL read the body when it plans a call? Only the declaration counts. */
+bool call_body_may_be_inlined(const struct user_function *function);
+/* The body of such a function, only to find its tables: it may have effects, and only that of a
+ * set has its policies. NULL: it is not one valid SELECT. Only a wait for a lock can fail. */
+MUST_CHECK enum status call_body_for_locks(struct sql_context *cx, const struct expr *call,
+                                           struct query **body_out);
 /* By the number in call->args: the body is one expression that does not read the argument. That
  * body may have effects. */
 const bool *call_body_ignored_args(struct sql_context *cx, const struct expr *call);

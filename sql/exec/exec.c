@@ -202,6 +202,10 @@ lock_tables(struct execution *ex)
             ex->awaited = lock->table;
         }
     }
+    for (unsigned i = 0; i < ex->plan->call_locks.count; i++) {
+        TRY(table_lock(ex->cx->txn, ex->plan->call_locks.ids[i], TABLE_LOCK_ACCESS_SHARE,
+                       LOCK_WAIT, ex->cx->diag));
+    }
     return STATUS_OK;
 }
 

@@ -433,6 +433,11 @@ struct plan_lock {
     const struct table_def *def; /* as it was planned; NULL for a domain */
 };
 
+struct plan_ids {
+    unsigned count;
+    struct object_id *ids;
+};
+
 /* A column of the root whose long values are loaded last. Until then a value that is long is a
  * slice with SLICE_LATE in its size, which points to its place in the stored row; operators in
  * between move slices and look at none of this column. */
@@ -466,6 +471,9 @@ struct plan {
     unsigned body_count;       /* of functions that were read to be inlined */
     unsigned lock_count;
     struct plan_lock *locks;
+    /* call_locks.c: tables that only its functions read, and the functions that were read for
+     * that. They get ACCESS SHARE, but the plan's own session may alter them while it runs. */
+    struct plan_ids call_locks, called;
     const struct scanned_index *indexes;
     const struct bound_index *bound_indexes; /* index_keys.c */
     bool changes;                            /* INSERT, UPDATE, DELETE */

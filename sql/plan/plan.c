@@ -835,6 +835,7 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
     struct plan *plan = arena_new(cx->arena, struct plan);
     plan->has_values = general != NULL;
     plan->bound_indexes = general != NULL ? general->bound_indexes : NULL;
+    plan->call_locks = general != NULL ? general->call_locks : (struct plan_ids){0};
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     ASSERT(query->is_authorized || cx->roles == NULL);
     if (query->refusal != NULL) {

@@ -362,6 +362,11 @@ const struct expr *plan__inline_call(struct planner *pl,
                                      const struct expr *expr); /* at its top */
 const struct query *plan__inline_functions(struct planner *pl, const struct query *query);
 
+/* ---- call_locks.c ---- */
+/* For any expression that stays in the plan; only the call of a function in SQL counts. */
+MUST_CHECK enum status plan__lock_for_call(struct planner *pl, const struct expr *expr);
+void plan__add_call_lock(struct planner *pl, struct object_id table);
+
 /* ---- unused_join.c ---- */
 /* Replaces pl->query by one without the outer joins that change nothing in its result. */
 void plan__drop_unused_joins(struct planner *pl);

@@ -24,6 +24,9 @@ add_step(struct planner *pl, const struct plan *step)
     for (unsigned i = 0; i < step->lock_count; i++) {
         plan__lock(pl, step->locks[i]);
     }
+    for (unsigned i = 0; i < step->call_locks.count; i++) {
+        plan__add_call_lock(pl, step->call_locks.ids[i]);
+    }
     for (const struct scanned_index *at = step->indexes; at != NULL; at = at->next) {
         struct scanned_index *own = arena_new(pl->cx->arena, struct scanned_index);
         *own = (struct scanned_index){at->id, plan->indexes};

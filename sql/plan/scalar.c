@@ -497,6 +497,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
                          "aggregate functions are not allowed here");
     }
     TRY(plan__require_call(pl, expr));
+    TRY(plan__lock_for_call(pl, expr));
     expr = plan__measure_in_row(pl, expr, layout);
     struct px *px = new_px(pl, expr->kind, expr->type, expr->typmod);
     px->position = expr->position;

@@ -402,24 +402,12 @@ routine__follow_search_path(struct sql_session *session)
     }
 }
 
-/* PostgreSQL tries to inline such a function, and so locks its tables before the statement
- * takes its snapshot. It never finds them empty after a rewrite, as the newest definitions
- * would. A FETCH is later than that. */
-static bool
-is_part_of_statement(const struct routine_call *call)
-{
-    const struct user_function *function = call->routine->function;
-    return !function->is_plpgsql && !function->security_definer &&
-           call->caller->acting.opener == 0 && !call->session->transaction.repeatable_read;
-}
-
 bool
 routine__follow_definitions(struct sql_session *session)
 {
     const struct routine_call *call = session->routines.call;
     if (call == NULL ||
-        table_lock_catalog_csn(session->transaction.txn) <= catalog_seen_csn(&session->cx).v ||
-        is_part_of_statement(call)) {
+        table_lock_catalog_csn(session->transaction.txn) <= catalog_seen_csn(&session->cx).v) {
         return false;
     }
     run_renew_present_of(session, call->caller);

@@ -2,6 +2,7 @@
  * the result.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
+#include "sql/bind/call_body.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
@@ -51,14 +52,8 @@ read_statements(struct sql_session *session, struct routine *routine)
 static const char *
 phase_of_reading(const struct routine *routine)
 {
-    const struct user_function *function = routine->function;
-    const struct func *func = &function->func;
-    const bool may_inline =
-        function->kind == ROUTINE_FUNCTION && !function->security_definer &&
-        function->setting_count == 0 &&
-        (routine->texts.size == 0 || body_of(routine)->count == 1) &&
-        (function->returns_set ? func->volatility != VOLATILITY_VOLATILE && !func->strict
-                               : func->result != TYPE_RECORD);
+    const bool may_inline = call_body_may_be_inlined(routine->function) &&
+                            (routine->texts.size == 0 || body_of(routine)->count == 1);
     return may_inline ? " during inlining" : " during startup";
 }
 
