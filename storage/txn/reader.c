@@ -69,6 +69,7 @@ txn_reader_close(struct txn *reader)
     }
     view_cache_free(&reader->views);
     buf_deinit(&reader->left_tables);
+    buf_deinit(&reader->late_tables);
     free(reader->xids);
     free(reader);
 }

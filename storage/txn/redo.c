@@ -359,5 +359,6 @@ redo_free(struct txn *txn)
     buf_deinit(&txn->redo);
     buf_deinit(&txn->rolled_back);
     buf_deinit(&txn->left_tables);
+    buf_deinit(&txn->late_tables);
     free(txn->chunks);
 }

@@ -163,6 +163,25 @@ txn_relies_on_rows(struct txn *txn, struct object_id table)
 }
 
 bool
+txn_came_late(const struct txn *txn, struct object_id table)
+{
+    const struct object_id *late = (const void *)txn->late_tables.data;
+    bool came = false;
+    for (size_t i = 0; i < txn->late_tables.size / sizeof(*late); i++) {
+        came |= late[i].v == table.v;
+    }
+    return came;
+}
+
+void
+txn_note_late(struct txn *txn, struct object_id table)
+{
+    if (!txn_came_late(txn, table)) {
+        buf_append(&txn->late_tables, &table, sizeof(table));
+    }
+}
+
+bool
 txn_has_left_rows(struct txn *txn, struct object_id table)
 {
     return txn__reads_newest(txn, table, false);

@@ -44,6 +44,9 @@ bool txn_has_renewed_alone(struct txn *txn, struct object_id table);
 /* Would a lock have kept others from replacing the rows, had this node been the primary since
  * the snapshot? It is the transaction's own lock, or perhaps that of the exporter. */
 bool txn_relies_on_rows(struct txn *txn, struct object_id table);
+/* Remembers that the table had changed before the transaction locked it. */
+void txn_note_late(struct txn *txn, struct object_id table);
+bool txn_came_late(const struct txn *txn, struct object_id table);
 /* From now on the transaction's earlier snapshots read the newest rows and indexes of that
  * table instead. */
 void txn_leave_replaced_rows(struct txn *txn, struct object_id table);

@@ -52,6 +52,28 @@ expect 2 "FETCH c" "asked; 42P01"
 expect 2 "FETCH c" "asked; 42501"
 close_session 2
 
+# As on the primary, only a lock keeps a table's name. A lock after the change does not bring the name back.
+must "$P" "CREATE SCHEMA open; GRANT USAGE ON SCHEMA open TO fetcher; CREATE TABLE open.inside AS SELECT 1 AS n"
+for table in held hidden renamed restored dropped; do must "$P" "CREATE TABLE $table AS SELECT 1 AS n"; done
+must "$P" "CREATE VIEW behind AS TABLE restored; GRANT SELECT ON ALL TABLES IN SCHEMA public, open TO fetcher"
+must "$replica" "TABLE behind" >/dev/null
+open_session 3 "$replica"
+expect 3 "SET ROLE fetcher" SET
+expect 3 "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY" BEGIN
+expect 3 "SELECT held.n FROM held, open.inside" "n; 1"
+must "$P" "SET lock_timeout = '10s'; ALTER TABLE held RENAME TO loose; ALTER TABLE hidden SET SCHEMA closed; ALTER TABLE renamed RENAME TO called;
+           ALTER TABLE restored ADD long text DEFAULT repeat('x', 5000); ALTER TABLE restored SET SCHEMA closed; DROP TABLE dropped;
+           REVOKE USAGE ON SCHEMA open FROM fetcher; ALTER SCHEMA open RENAME TO shut"
+for round in 1 2; do
+    must "$P" "CREATE TABLE round$round ()"
+    must "$replica" "TABLE round$round" >/dev/null
+    expect 3 "SELECT held.n FROM held, called, behind" "n; 1"
+    for table in hidden renamed restored dropped open.inside; do
+        expect 3 "SELECT asked('SELECT n FROM $table')" "asked; 42P01"
+    done
+done
+close_session 3
+
 mkfifo "$WORK/in"
 timeout 60 psql -XAtq -p "$replica" <"$WORK/in" >"$WORK/session.log" 2>&1 &
 session=$!

@@ -6,11 +6,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/facts.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/cache/reads.h"
+#include "sql/catalog/cache/replaced_rows.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/temporary.h"
@@ -395,8 +397,8 @@ static struct cached_table *
 find_cached_name(struct catalog *catalog, uint32_t schema, const char *name)
 {
     struct cached_table *table = *bucket_of_name(catalog, schema, name);
-    while (table != NULL &&
-           (table->def.schema != schema || strcmp(table->def.name, name) != 0)) {
+    while (table != NULL && (table->is_nameless || table->def.schema != schema ||
+                             strcmp(table->def.name, name) != 0)) {
         table = table->next_by_name;
     }
     return table;
@@ -589,6 +591,21 @@ find_by_name(struct sql_context *cx, const char *schema, const char *name,
     return STATUS_OK;
 }
 
+/* A schema that was dropped keeps the privileges of the snapshot, which have been checked. */
+static enum status
+may_use_former_schema(struct sql_context *cx, uint32_t schema, bool *may_out)
+{
+    const char *name_now;
+    uint32_t rights = RIGHT_USAGE;
+    TRY(catalog__find_schema_name(cx, schema, cx->arena, &name_now));
+    if (name_now != NULL) {
+        TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_SCHEMA, schema, 0},
+                          &rights));
+    }
+    *may_out = (rights & RIGHT_USAGE) != 0;
+    return STATUS_OK;
+}
+
 /* The table that the name meant in the snapshot, if its schema has lost its name since. */
 static enum status
 find_in_former_schema(struct sql_context *cx, const char *schema, const char *name,
@@ -605,8 +622,10 @@ find_in_former_schema(struct sql_context *cx, const char *schema, const char *na
         return STATUS_OK;
     }
     TRY(catalog_schema_id(cx, former->schema_name, &schema_now));
-    return schema_now == former->schema ? STATUS_OK
-                                        : catalog_find_table_by_id(cx, former->id, table_out);
+    bool keeps = false;
+    TRY(schema_now == former->schema ? STATUS_OK : catalog__keeps_name(cx, former->id, &keeps));
+    TRY(keeps ? may_use_former_schema(cx, former->schema, &keeps) : STATUS_OK);
+    return keeps ? catalog_find_table_by_id(cx, former->id, table_out) : STATUS_OK;
 }
 
 enum status

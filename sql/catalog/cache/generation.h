@@ -20,6 +20,7 @@ struct cached_table {
     struct arena arena;
     uint64_t stamp;          /* of the rows that it was loaded from: reads.h */
     bool has_dropped_column; /* it is the snapshot's, and shows a column that is gone */
+    bool is_nameless;        /* it is the snapshot's, and only its id finds it */
     struct table_def def;
 };
 
@@ -113,7 +114,7 @@ struct sql_context catalog__behind(const struct sql_context *cx);
  * or reshaped since the snapshot may stay as the snapshot has it. False on the primary, and if
  * the catalog is not ahead. */
 bool catalog__keeps_tables(const struct sql_context *cx);
-/* Such a table also keeps its name, except in READ COMMITTED. */
+/* Such a table may also keep its name (catalog__keeps_name()), except in READ COMMITTED. */
 bool catalog__keeps_names(const struct sql_context *cx);
 /* Does the table, as the context has it, show a column that has been dropped since? */
 bool catalog__shows_dropped_column(const struct sql_context *cx, uint32_t table);

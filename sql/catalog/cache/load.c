@@ -658,6 +658,25 @@ has_lost_column(const struct table_def *old, const struct table_def *newest)
     return has;
 }
 
+/* Gives `old` the newest name, unless a lock keeps its own. `newest` may be NULL. */
+static enum status
+follow_name(struct sql_context *cx, struct cached_table *old, const struct cached_table *newest,
+            bool *keeps_out)
+{
+    struct table_def *def = &old->def;
+    *keeps_out = newest != NULL && def->schema == newest->def.schema &&
+                 strcmp(def->name, newest->def.name) == 0 &&
+                 strcmp(def->schema_name, newest->def.schema_name) == 0;
+    TRY(*keeps_out ? STATUS_OK : catalog__keeps_name(cx, def->id, keeps_out));
+    old->is_nameless = !*keeps_out && newest == NULL;
+    if (!*keeps_out && newest != NULL) {
+        def->schema = newest->def.schema;
+        def->schema_name = arena_strdup(&old->arena, newest->def.schema_name);
+        def->name = arena_strdup(&old->arena, newest->def.name);
+    }
+    return STATUS_OK;
+}
+
 /* The snapshot's definition of a table that has been dropped or reshaped since; else NULL.
  * Privileges are the newest all the same. The newest policies may not fit the old columns. */
 static enum status
@@ -674,6 +693,10 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     struct value id = value_oid(old->def.id.v);
     bool keeps = relation_stores_rows(&old->def);
     enum status status = keeps ? load_as_seen(cx, CLASS_OID_INDEX, &id, 1, &newest) : STATUS_OK;
+    if (keeps && status == STATUS_OK) {
+        status = follow_name(cx, old, newest, &keeps);
+        keeps |= index_id != CLASS_NAME_INDEX;
+    }
     if (keeps && status == STATUS_OK) {
         status = may_keep(cx, &old->def, newest != NULL ? &newest->def : NULL, &keeps);
     }

@@ -18,6 +18,29 @@ catalog__is_relied_on(struct sql_context *cx, const struct table_def *table, boo
     return STATUS_OK;
 }
 
+/* pg_dump locks after it has taken its snapshot. */
+static enum status
+is_dump(struct sql_context *cx, bool *is_out)
+{
+    *is_out = false;
+    return txn_read_only(cx->txn) ? func_client_is_pg_dump(cx, is_out) : STATUS_OK;
+}
+
+enum status
+catalog__keeps_name(struct sql_context *cx, struct object_id table, bool *keeps_out)
+{
+    *keeps_out = false;
+    if (!catalog__keeps_names(cx) || txn_came_late(cx->txn, table)) {
+        return STATUS_OK;
+    }
+    *keeps_out = txn_relies_on_rows(cx->txn, table);
+    TRY(*keeps_out ? STATUS_OK : is_dump(cx, keeps_out));
+    if (!*keeps_out) {
+        txn_note_late(cx->txn, table);
+    }
+    return STATUS_OK;
+}
+
 enum status
 catalog__loses_rows(struct sql_context *cx, const struct table_def *old, bool *loses_out)
 {
@@ -27,9 +50,7 @@ catalog__loses_rows(struct sql_context *cx, const struct table_def *old, bool *l
         return STATUS_OK;
     }
     TRY(catalog__is_relied_on(cx, old, &keeps));
-    if (!keeps && txn_read_only(cx->txn)) { /* pg_dump locks after it has taken its snapshot */
-        TRY(func_client_is_pg_dump(cx, &keeps));
-    }
+    TRY(keeps ? STATUS_OK : is_dump(cx, &keeps));
     *loses_out = !keeps;
     return STATUS_OK;
 }

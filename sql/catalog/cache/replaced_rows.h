@@ -13,6 +13,10 @@
 /* On a primary, would a lock of the transaction have kept the table as it was? */
 MUST_CHECK enum status catalog__is_relied_on(struct sql_context *cx,
                                              const struct table_def *table, bool *is_out);
+/* For a table that has lost the name that it has in the snapshot: does that name still find it?
+ * It does if the transaction locked the table first. A no holds until the transaction ends. */
+MUST_CHECK enum status catalog__keeps_name(struct sql_context *cx, struct object_id table,
+                                           bool *keeps_out);
 /* `old` is the table's definition in the snapshot. */
 MUST_CHECK enum status catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
                                            bool *loses_out);
