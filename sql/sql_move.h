@@ -54,9 +54,6 @@ void sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t no
                          struct slice stamps);
 
 uint64_t sql_lock_stamp(const struct sql_session *session); /* 0: it has no such locks */
-/* At ReadyForQuery. Until then a unit that has changed the session's locks is no reader,
- * because it could not run anew. */
-void sql_locks_end_unit(struct sql_session *session);
 /* It has a stamp, but the locks are on another node, or are reserved here. */
 bool sql_locks_are_away(const struct sql_session *session);
 /* The client's session on the primary has this stamp. */
@@ -265,6 +262,9 @@ bool sql_has_snapshot_in_pipeline(struct sql_session *session);
 bool sql_only_reads_or_waits(const struct sql_session *session);
 /* Before a statement of the client: where it stands in its unit. */
 void sql_note_place(struct sql_session *session, bool follows_commit, bool is_unit_whole);
+/* At ReadyForQuery. Until then a unit that has changed the session's locks, or has used a held
+ * cursor, cannot run anew. */
+void sql_end_unit(struct sql_session *session);
 /* Any thread: the unit could not run anew, but neither the running statement nor any behind it
  * needs the primary. */
 bool sql_reads_to_end(const struct sql_session *session);

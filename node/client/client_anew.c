@@ -45,8 +45,12 @@ client_put_back(struct client *client, struct slice bytes)
 void
 client_mark_start(struct client *client)
 {
-    /* The statement cannot run anew without what its transaction has written before. */
-    client->answers_sent = sql_has_written_in_pipeline(client->session);
+    /* The statement cannot run anew without what its transaction has written, read or set. */
+    struct sql_session *session = client->session;
+    client->answers_sent =
+        sql_txn_status(session) == SQL_TXN_IDLE &&
+        (sql_has_written_in_pipeline(session) || sql_has_snapshot_in_pipeline(session) ||
+         sql_setting_changes(session) > 0);
     client->script_out = client->out.size;
     client->query_series = sql_series(client->session);
     sql_mark_currvals(client->session, CURRVALS_OF_STATEMENT);

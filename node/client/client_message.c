@@ -36,7 +36,7 @@ ready_for_query(struct client *client, bool failed)
     client->at_unit_end = true;
     client->has_committed_part = client->has_bound = false;
     atomic_store_explicit(&client->is_behind_commit, false, memory_order_relaxed);
-    sql_locks_end_unit(client->session);
+    sql_end_unit(client->session);
     sql_mark_prepared(client->session); /* frees what the unit has deallocated */
     if (client->repeated.size > 0) {
         sql_repeat_prepare(client->session, NULL);
@@ -423,6 +423,7 @@ parse(struct client *client, struct reader *body, struct diag *diag)
     if (status == STATUS_OK) {
         sql_prepare_notices(client->session, name, &client->sink);
         relay_tell_signature(client, name);
+        relay_tell_stay_in_unit(client);
         wire_empty(&client->out, '1');
     }
     return status;
@@ -517,6 +518,7 @@ bind_portal(struct client *client, struct reader *body, struct diag *diag)
         bind_params(client, body, portal, prepared, &client->message_arena, diag);
     arena_reset(&client->message_arena);
     if (status == STATUS_OK) {
+        relay_tell_stay_in_unit(client);
         wire_empty(&client->out, '2');
     }
     return status;
@@ -564,6 +566,7 @@ describe(struct client *client, struct reader *body, struct diag *diag)
         wire_parameter_description(&client->out, params, param_count);
         client->row_format_count = 0;
     }
+    relay_tell_stay_in_unit(client);
     return describe_columns(client, columns, count, diag);
 }
 

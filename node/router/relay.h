@@ -80,7 +80,7 @@ bool relay_may_pause(struct client *client);
 bool relay_block_stays(struct client *client);
 /* So would the transaction of its unit, whose client waits behind a Flush. */
 bool relay_part_stays(struct client *client);
-/* On the primary, before ReadyForQuery, or the answer to an Execute: tells a router that. */
+/* On the primary: tells a router that, before ReadyForQuery or an answer within a unit. */
 void relay_tell_stay(struct client *client);
 void relay_tell_stay_in_unit(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not

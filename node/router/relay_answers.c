@@ -282,7 +282,9 @@ relay__pass_answers(struct relay *relay, struct attempt *attempt, struct diag *d
             take_begin_answer(relay, &message, attempt);
         } else if (status == STATUS_OK) {
             relay__take_answer(relay, &message, attempt);
+            /* A refusal follows the word that the unit cannot be replayed. It may run anew. */
             if (relay->client->out.size > PUSH_BYTES && !attempt->ended &&
+                message.data[0] != 'S' && !attempt->not_primary &&
                 !replay_keeps_answers(relay->client)) {
                 attempt->pushed = true;
                 status = client_push(relay->client);

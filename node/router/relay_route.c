@@ -425,7 +425,10 @@ relay_follow_primary(struct client *client)
     if (relay_in_block(client) || pipeline_stays_here(client)) {
         return true;
     }
-    if (sql_has_read_in_pipeline(client->session)) { /* it began while this node led */
+    if (sql_has_ended_transaction(client->session) &&
+        sql_must_pack(client->session)) { /* a block may have ended in this unit */
+        relay__pack_here(client);
+    } else if (sql_has_read_in_pipeline(client->session)) { /* it began while this node led */
         relay__move_here(relay_of(client), HERE_ON_READ_PART);
     } else if (block_is_here(client) && !sql_block_may_stay(client->session) &&
                cluster_leader_id(client->services->cluster) != 0 &&
@@ -456,8 +459,9 @@ relay_cuts_query(struct client *client)
     client->may_cut_script = false;
     const char *text = sql_script_text(client->script);
     size_t rest_at = sql_script_rest_offset(client->script);
-    if (rest_at == 0 || !(block_is_here(client) || relay__state_is_elsewhere(client) ||
-                          chars_need_primary(client, text + rest_at))) {
+    if (rest_at == 0 ||
+        !(block_is_here(client) || relay__state_is_elsewhere(client) ||
+          sql_must_pack(client->session) || chars_need_primary(client, text + rest_at))) {
         return false;
     }
     struct buf rest = BUF_EMPTY;
@@ -621,11 +625,11 @@ write_follows(struct client *client)
 }
 
 /* Could what comes behind this part need its transaction on the primary? Only one session can
- * follow a trace. */
+ * follow a trace, and a portal that a replay binds here might not be able to follow. */
 static bool
 goes_there_early(struct client *client, struct slice part)
 {
-    return replay_trace_to_follow(client).size > 0 || write_follows(client) ||
+    return replay_runs(client) || write_follows(client) ||
            (sql_may_change_node(client->session) &&
             cluster_leader_id(client->services->cluster) != 0 &&
             leaves_repeatable_read_open(client, part));

@@ -64,12 +64,13 @@ relay_block_stays(struct client *client)
     return (!client->is_relayed || client->stays_told) && sql_block_stays(client->session);
 }
 
-/* A replay is as good if the client has seen no rows. */
+/* A replay is as good if the client has seen no rows. A Parse may not even have begun a
+ * transaction. */
 bool
 relay_part_stays(struct client *client)
 {
     return client->at_flush && !relay_in_block(client) && !client->is_behind_commit &&
-           sql_may_read_on(client->session) &&
+           (sql_may_read_on(client->session) || sql_has_ended_transaction(client->session)) &&
            (!client->is_relayed || client->stays_told || !sql_has_read(client->session));
 }
 
@@ -181,13 +182,17 @@ split_messages(struct client *client, struct slice unit, struct buf *end_out,
     struct unit_reader reader = {unit};
     struct wire_message message = {0};
     struct slice whole;
+    const char *bound = NULL;
     unsigned bind_count = 0;
     while (message.type != 'E' && relay__next_message(&reader, &message, &whole)) {
         bind_count += message.type == 'B';
+        bound = message.type == 'B' ? relay__portal_named(&message) : bound;
     }
+    const char *executed = message.type == 'E' ? relay__portal_named(&message) : NULL;
     const struct slice end = slice_make(unit.data, unit.size - reader.rest.size);
     if (reader.rest.size > 0 && reader.rest.data[0] != 'S' && !relay__is_part(unit) &&
-        bind_count == 1 && ends_block(relay__unit_says(client, end))) {
+        bind_count == 1 && bound != NULL && executed != NULL && strcmp(bound, executed) == 0 &&
+        ends_block(relay__unit_says(client, end))) {
         buf_append(end_out, end.data, end.size);
         wire_empty(end_out, 'S');
         buf_append(rest_out, reader.rest.data, reader.rest.size);

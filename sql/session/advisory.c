@@ -242,12 +242,6 @@ renew_stamp(struct advisory_locks *locks, struct advisory_owner *owner)
     atomic_store(&owner->unit_has_changed, true);
 }
 
-void
-sql_locks_end_unit(struct sql_session *session)
-{
-    atomic_store_explicit(&session->advisory.unit_has_changed, false, memory_order_relaxed);
-}
-
 static void
 add_hold(struct sql_session *session, struct advisory_lock *lock,
          const struct advisory_request *request)
@@ -300,11 +294,15 @@ refuse_as_replica(struct sql_context *cx, const char *verb)
                      "cannot %s an advisory lock: this node is not the primary", verb);
 }
 
-/* The mutex is held, so a node that steps down later sees a hold that is added now. */
+/* The mutex is held, so a node that steps down later sees a hold that is added now. A unit that
+ * was named in an earlier term can commit nothing, and could not run anew with a new lock. */
 static enum status
 check_role(struct sql_context *cx)
 {
-    return session__in_recovery(cx) || sql_locks_are_away(cx->session)
+    const struct sql_session *session = cx->session;
+    return session__in_recovery(cx) || sql_locks_are_away(session) ||
+                   (session->write_receipt != NULL &&
+                    cx->engine->advisory.term > session->receipt_term)
                ? refuse_as_replica(cx, "take")
                : STATUS_OK;
 }

@@ -80,7 +80,7 @@ struct advisory_owner {
     _Atomic(uint64_t) stamp; /* sql_lock_stamp() */
     _Atomic(bool) is_away;   /* sql_locks_are_away() */
     _Atomic(bool) is_blocked;
-    _Atomic(bool) unit_has_changed;   /* the session's own locks: sql_locks_end_unit() */
+    _Atomic(bool) unit_has_changed;   /* the session's own locks: sql_end_unit() */
     _Atomic(uint64_t) forfeited_term; /* the last one in which the log has a forfeit of it */
     _Atomic(int64_t) forfeited_us;    /* the latest start of a transaction that has one */
     _Atomic(uint64_t) logged_stamp;   /* that a commit of the unit at hand has carried; or 0 */

@@ -67,7 +67,12 @@ bool
 portal_note_use(struct sql_session *session, const struct portal *portal)
 {
     const bool outlasts_rollback = is_held(portal) && !portal->awaits_commit;
-    session->has_used_held |= outlasts_rollback;
+    if (outlasts_rollback) {
+        session->has_used_held = session->unit_has_used_held = true;
+    }
+    if (outlasts_rollback && session->routines.call != NULL) {
+        session__note_effect(&session->cx); /* it could not run anew if it wrote later */
+    }
     return outlasts_rollback;
 }
 

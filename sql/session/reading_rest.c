@@ -2,8 +2,13 @@
  *
  * A switchover waits for a unit that commits and goes on, or has changed its session's advisory
  * locks, because a later write would be refused for good. It need not wait if nothing that is
- * left of the unit needs the primary. That is judged as a replica's router judges it.
+ * left of the unit needs the primary. The statements are bound to find that out, because a view
+ * or an operator may hide a write.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
+#include "sql/bind/tree_walk.h"
+#include "sql/catalog/objects/functions.h"
+#include "sql/func/aggregate/user_aggregate.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
@@ -18,21 +23,69 @@ sql_note_place(struct sql_session *session, bool follows_commit, bool is_unit_wh
     session->is_unit_whole = is_unit_whole;
 }
 
+void
+sql_end_unit(struct sql_session *session)
+{
+    atomic_store_explicit(&session->advisory.unit_has_changed, false, memory_order_relaxed);
+    session->unit_has_used_held = false;
+}
+
 bool
 sql_reads_to_end(const struct sql_session *session)
 {
     return atomic_load(&session->reads_to_end);
 }
 
-/* The name in an EXECUTE does not tell what it runs. */
 static bool
 is_plain_read(const struct ast_statement *ast)
 {
-    return run__reads_for_client(ast) && statement__executed_name(ast) == NULL &&
-           !statement__needs_primary(ast);
+    return statement_planned_query(ast) != NULL && !statement__needs_primary(ast);
 }
 
-/* Only the primary can begin a SERIALIZABLE transaction. */
+/* expr_visit_fn */
+static void
+note_user_code(void *may_write_io, struct expr *expr, unsigned depth)
+{
+    bool *may_write = may_write_io;
+    UNUSED(depth);
+    if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
+        expr->op.user_call != NULL) {
+        *may_write |= expr->op.user_call->function->func.volatility == VOLATILITY_VOLATILE;
+    } else if (expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW) {
+        *may_write |= expr->op.aggregate != NULL && aggregate_is_of_user(expr->op.aggregate);
+    }
+}
+
+/* Of a plain read. If it cannot be bound now, it may be by the time that it runs. */
+static bool
+may_write(struct sql_session *session, const struct compiled *compiled)
+{
+    struct arena arena;
+    struct diag ignored;
+    struct query *query = NULL;
+    struct sql_context cx = session->cx;
+    struct bind_params params = compiled->params;
+    arena_init(&arena);
+    arena.budget_bytes = session->settings.statement_memory_bytes;
+    diag_clear(&ignored);
+    cx.arena = &arena;
+    cx.diag = &ignored;
+    params.types = arena_array(&arena, const struct type *, params.capacity + 1);
+    for (unsigned i = 0; i < params.count; i++) {
+        params.types[i] = compiled->params.types[i];
+    }
+    bool may =
+        bind_query(&cx, statement_planned_query(compiled->ast), &params, &query) != STATUS_OK ||
+        !query->reads_only;
+    if (!may) {
+        query_walk(query, 0, note_user_code, &may);
+    }
+    arena_deinit(&arena);
+    return may;
+}
+
+/* Only the primary can begin a SERIALIZABLE transaction. A block of a session with advisory
+ * locks outlasts only one change of the primary. */
 static bool
 suits_replica(const struct sql_session *session, const struct ast_statement *ast)
 {
@@ -40,11 +93,11 @@ suits_replica(const struct sql_session *session, const struct ast_statement *ast
         return ast->kind == AST_SHOW || (is_plain_read(ast) && !session->settings.serializable);
     }
     return !ast->transaction.chain &&
+           !(ast_opens_block(&ast->transaction) && sql_lock_stamp(session) != 0) &&
            (transaction_modes_level_in(ast) & MODE_SERIALIZABLE) == 0;
 }
 
-/* Each statement is looked at once. Calls are judged last, when no statement before them can
- * change a function any more. */
+/* The statements are bound last, when no statement before them can change a definition. */
 static bool
 script_only_reads_on(struct sql_session *session, struct sql_script *script)
 {
@@ -62,8 +115,8 @@ script_only_reads_on(struct sql_session *session, struct sql_script *script)
         script->rest_stage = REST_JUDGED;
         for (script->reads_from_no = count; script->reads_from_no > script->next_no;
              script->reads_from_no--) {
-            const struct ast_statement *ast = statements[script->reads_from_no - 1].ast;
-            if (ast->kind != AST_TRANSACTION && statement__may_write(session, ast)) {
+            const struct compiled *compiled = &statements[script->reads_from_no - 1];
+            if (is_plain_read(compiled->ast) && may_write(session, compiled)) {
                 break;
             }
         }
@@ -91,7 +144,7 @@ session__judge_rest(struct sql_session *session, const struct run *run)
     if (session->reader == run && session->is_unit_whole && is_plain_read(ast) &&
         session__reader_outlasts_primary(session) &&
         (!run->is_of_script || script_only_reads_on(session, &session->script)) &&
-        !statement__may_write(session, ast)) {
+        !may_write(session, run->compiled)) {
         atomic_store(&session->reads_to_end, true);
     }
 }

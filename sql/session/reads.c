@@ -11,6 +11,7 @@
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_move.h"
+#include "storage/txn/serial/serial.h"
 
 enum settings_reads
 session__read_level(struct sql_session *session)
@@ -124,6 +125,18 @@ session__await_lookup(struct sql_session *session, struct diag *diag)
     return await(session, STALENESS_UNBOUNDED, diag);
 }
 
+/* A former primary cannot confirm the snapshot that a Parse took. Nothing was read by it. */
+static void
+drop_snapshot_of_parse(struct sql_session *session)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    if (keeps_snapshot(session) && !transaction->has_read &&
+        transaction->snapshot_unconfirmed && transaction->snapshot_term != 0 &&
+        !txn_is_serializable(transaction->txn)) {
+        session__forget_snapshot(session);
+    }
+}
+
 enum status
 session__await_read(struct sql_session *session, const struct ast_statement *ast,
                     struct diag *diag)
@@ -141,6 +154,8 @@ session__await_read(struct sql_session *session, const struct ast_statement *ast
     } else if (is_write(ast) && !(runs_routine(ast) && has_stayed(session)) &&
                !(session->transaction.txn != NULL && txn_read_only(session->transaction.txn))) {
         return STATUS_OK; /* a former primary refuses the write at once */
+    } else {
+        drop_snapshot_of_parse(session);
     }
     TRY(await_level(session, level, diag));
     session->read_awaited = true;

@@ -23,6 +23,8 @@ MUST_CHECK enum status session__interrupt(struct sql_context *cx, uint64_t sessi
                                           bool terminates, bool *found_out);
 
 /* ---- reads.c ---- */
+/* Any thread: the voters have yet to confirm the snapshot of the running CALL or DO. */
+bool session__routine_is_unconfirmed(const struct sql_session *session);
 bool run__reads_for_client(const struct ast_statement *ast);
 /* Tries to bring a replica up to date. False: its definitions may be behind the primary's. */
 bool session__catch_up(struct sql_session *session);

@@ -46,7 +46,6 @@ MUST_CHECK enum status session__await_read(struct sql_session *session,
                                            const struct ast_statement *ast, struct diag *diag);
 /* After the snapshot for `ast` was taken: see sql_ask_for_routines(). */
 void session__note_routine(struct sql_session *session, const struct ast_statement *ast);
-bool session__routine_is_unconfirmed(const struct sql_session *session); /* any thread */
 /* Must the primary ask the voters whether it still leads before this strong read starts? A
  * transaction that has written finds that out at its commit. */
 bool session__must_ask(struct sql_session *session, const struct ast_statement *ast);

@@ -69,8 +69,8 @@ struct sql_script {
     bool open;
     bool is_rest;   /* of a longer text */
     bool has_begun; /* a statement was tried, though it may have to be tried again */
-    /* reading_rest.c: the statements from this one on only read, by their kinds (SEEN) and by
-     * the functions that they call (JUDGED). */
+    /* reading_rest.c: the statements from this one on only read, by their kinds (SEEN) and as
+     * they are bound (JUDGED). */
     unsigned reads_from_no;
     enum { REST_UNSEEN, REST_SEEN, REST_JUDGED } rest_stage;
 };
@@ -286,9 +286,10 @@ struct sql_session {
     struct temp_use temp_use;
     struct temporary temporary;
     struct own_changes changes;
-    struct buf on_commit; /* define/table/temporary.c */
-    uint64_t ended_terms; /* the engine's, when the session had nothing to move: kept.c */
-    bool has_used_held;   /* sql_has_used_held_cursor() */
+    struct buf on_commit;    /* define/table/temporary.c */
+    uint64_t ended_terms;    /* the engine's, when the session had nothing to move: kept.c */
+    bool has_used_held;      /* sql_has_used_held_cursor() */
+    bool unit_has_used_held; /* so the next transaction of the unit begins with that mark */
 
     struct advisory_owner advisory;
     struct session_notify notify;

@@ -58,7 +58,7 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
 {
     ASSERT(session->transaction.txn == NULL);
     ASSERT(session->transaction.block == BLOCK_NONE);
-    session->has_used_held = false;
+    session->has_used_held = session->unit_has_used_held;
     session->transaction.has_unconfirmed_role = false;
     session->transaction.has_unconfirmed_setting = false;
     session->transaction.repeatable_read = session->settings.repeatable_read;

@@ -64,6 +64,8 @@ KEEPERS = {
     "temporary write in a pipeline": ([TEMPORARY, REPEATABLE, OTHER],
                                       [(f"P COMMIT|R|P {ADD}|R|S", "COMMIT INSERT 0 1 I"), SUM]),
     "temporary writes too late": ([TEMPORARY, REPEATABLE, READ], [*LOST, (ADD, "INSERT 0 1 I"), SUM]),
+    "temporary discarded": ([TEMPORARY, REPEATABLE, READ], [("ROLLBACK; DISCARD TEMP", "ROLLBACK DISCARD TEMP I")]),
+    "a pool's reset": ([TEMPORARY, REPEATABLE, READ], [("P ROLLBACK|R|P DISCARD ALL|R|S", "ROLLBACK DISCARD ALL I")]),
     "temporary chain": ([TEMPORARY, REPEATABLE, READ],
                         [("COMMIT AND CHAIN", "COMMIT T"), NEW, (ADD, "INSERT 0 1 T"), COMMIT, SUM]),
     "held cursor": ([f"DECLARE c CURSOR WITH HOLD FOR {ROWS}", "FETCH c", REPEATABLE, READ],

@@ -30,6 +30,8 @@ ROUTINES = {
     "writes later": ([], "CALL works({k}, NULL)", "f CALL I", 2),
     "writes later, extended": ([LOCK, TEMPORARY], "P CALL works({k}, NULL)|R|S", "f CALL I", 2),
     "writes later, flush": ([], "P CALL works({k}, NULL)|R|H>S", "f CALL I", 2),
+    "notices": ([], "DO 'BEGIN FOR i IN 1..3000 LOOP RAISE NOTICE ''%'', repeat(''x'', 100); COMMIT; END LOOP;"
+                f"PERFORM await_gate(); {WRITE}; END'", "DO I", 1),
     "sets later": ([],
                    "DO 'BEGIN PERFORM await_gate(); SET work_mem = 777; COMMIT; INSERT INTO written VALUES ({k}); END'",
                    "DO I", 1),
@@ -55,6 +57,13 @@ PARTS = {
     "portal": ([], f"P {ROWS}|R 1|H>E 1|H|E|S", "1 2 3 SELECT 1 I", 0),
     "portal and more": ([LOCK, TEMPORARY], f"P {ROWS}|R 1|H>E|S", "1 2 3 SELECT 2 I", 0),
     "statement": ([], f"P {READ}|D|H>R|S", "t SELECT 1 I", 0),
+    "statement and snapshot": ([REPEATABLE], f"P {READ}|D|H>R|S", "t SELECT 1 I", 0),
+    "snapshot of a Parse": ([REPEATABLE], "P SELECT {k} = {k} FROM gate|H>R|S", "t SELECT 1 I", 0),
+    "portal behind a write": ([], f"P {READ}|B@p|H>P {WRITE}|R|E@p|S", "INSERT 0 1 t SELECT 1 I", 1),
+    "setting before a Query": ([LOCK], "P SELECT set_config('app.n', '3', false)|R|P VALUES (1), (2)|R 1|H>"
+                               f"Q {WRITE}; SHOW app.n|H", "3 SELECT 1 1 INSERT 0 1 3 SHOW I", 1),
+    "known statement": ([f"P {READ}|R|S"], f"P {READ}|H>R|S", "t SELECT 1 I", 0),
+    "bound": (["BEGIN"], f"P {READ}|B@p|D@p|H>E@p|P COMMIT|R|S", "f SELECT 1 COMMIT I", 0),
     "answered": ([], f"P {READ}|R|H>R|S", "f SELECT 1 t SELECT 1 I", 0),
     "snapshot": ([REPEATABLE], f"P {READ}|R|H>R|S", "f SELECT 1 f SELECT 1 I", 0),
     "serializable": ([SERIALIZABLE], f"P {READ}|R|H>R|S", "f SELECT 1 f SELECT 1 I", 0),
@@ -87,7 +96,8 @@ def main(cases, primary, ports, shell):
     runs = [(name, port, Client(port), case) for port in ports for name, case in cases.items()]
     for k, (_, _, client, (before, unit, _, _)) in enumerate(runs):
         for text in before:
-            client.query(text.format(k=k))
+            send(client, text.format(k=k))
+            client.until_ready()
         send(client, unit.format(k=k).partition(">")[0])
         if cases is PARTS:
             await_answers(client)

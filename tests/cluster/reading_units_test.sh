@@ -4,9 +4,10 @@
 source "$(dirname "$0")/replay_lib.sh"
 up 3
 must "$P" "CREATE TABLE gate (is_open bool); INSERT INTO gate VALUES (false); CREATE TABLE written (k int);
-    CREATE FUNCTION await_gate() RETURNS bool LANGUAGE plpgsql AS 'BEGIN
+    CREATE FUNCTION poll_gate() RETURNS bool LANGUAGE plpgsql AS 'BEGIN
         WHILE NOT (SELECT is_open FROM gate) LOOP PERFORM pg_sleep(0.05); END LOOP;
         RETURN pg_is_in_recovery(); END';
+    CREATE FUNCTION await_gate() RETURNS bool STABLE LANGUAGE plpgsql AS 'BEGIN RETURN poll_gate(); END';
     CREATE SEQUENCE s; CREATE FUNCTION draws(really bool) RETURNS int LANGUAGE plpgsql AS 'BEGIN
         IF really THEN RETURN nextval(''s''); END IF; RETURN 0; END';
     CREATE PROCEDURE polls(INOUT was_moved bool) LANGUAGE plpgsql AS 'BEGIN
@@ -46,3 +47,40 @@ answers=
 for n in 2 3 4 5; do answer $n && answers+="$GOT. "; done
 equal "the writers' answers" "ALTER TABLE. ALTER TABLE; COMMIT. VACUUM. INSERT 0 1. " "$answers"
 equal "rows written" 1 "$(must "$P" "SELECT count(*) FROM written")"
+for n in 1 2 3 4 5; do close_session $n; done
+
+say "it waits for a unit that could not run anew and may still write, also unseen"
+choose_nodes
+must "$P" "TRUNCATE written; CREATE VIEW drawn AS SELECT nextval('s') > 0 AS is_drawn"
+n=0
+for port in "$own" "${others% *}"; do
+    open_session $((++n)) "$port"
+    send $n "BEGIN \\; INSERT INTO written VALUES (0) \\; COMMIT \\; SELECT FROM pg_sleep(2) \\; TABLE drawn"
+    open_session $((++n)) "$port"
+    expect $n "DECLARE c CURSOR WITH HOLD FOR SELECT generate_series(1, 2)" "DECLARE CURSOR"
+    send $n "DO 'DECLARE c refcursor := ''c''; k int; BEGIN
+        FETCH c INTO k; ROLLBACK; PERFORM pg_sleep(2); INSERT INTO written VALUES (k); END'"
+done
+sleep_or_wrote() { sessions_are "$own" 4 "wait_event = 'PgSleep'" || [[ $(sql "$own" "SELECT count(*) FROM written") -gt 2 ]]; }
+wait_for 60 sleep_or_wrote
+cluster switchover --drain-timeout 20 --dir "$DIR" >/dev/null || fail "switchover"
+for n in 1 2 3 4; do
+    answer $n
+    [[ $GOT != *ERROR* ]] || fail "session $n: $GOT"
+done
+equal "rows written" "{0,0,1,1}" "$(must "$P" "SELECT array_agg(k ORDER BY k) FROM written")"
+
+say "a routine that has used a held cursor does not run anew when it is cut off"
+choose_nodes
+must "$P" "UPDATE gate SET is_open = false"
+for n in 2 4; do
+    send $n "DO 'DECLARE c refcursor := ''c''; k int; BEGIN
+        FETCH c INTO k; ROLLBACK; PERFORM await_gate(); INSERT INTO written VALUES (k); END'"
+done
+wait_for 60 sessions_are "$own" 2 "wait_event = 'PgSleep'"
+cluster switchover --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
+must "$P" "UPDATE gate SET is_open = true"
+for n in 2 4; do
+    answer $n
+    [[ $GOT == "ERROR:  40001"* ]] || fail "session $n: $GOT"
+done

@@ -179,22 +179,6 @@ prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepare
     return needs;
 }
 
-bool
-statement__may_write(struct sql_session *session, const struct ast_statement *ast)
-{
-    struct arena arena;
-    struct diag ignored;
-    struct call_walk w = {
-        .walk.call_needs = call_needs, .cx = session->cx, .has_snapshot = true};
-    arena_init(&arena);
-    diag_clear(&ignored);
-    w.cx.arena = &arena;
-    w.cx.diag = &ignored;
-    const bool needs = route__needs_primary(&w.walk, ast);
-    arena_deinit(&arena);
-    return needs;
-}
-
 uint64_t
 sql_routing_version(const struct sql_session *session)
 {

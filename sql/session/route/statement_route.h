@@ -22,8 +22,6 @@ bool statement__only_unlocks(const struct ast_statement *statement);
 /* ---- route_calls.c ---- */
 /* Does the text call a routine that may write, directly or through other routines? */
 bool prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepared);
-/* Does it need the primary, also for such a call? The session must have a snapshot. */
-bool statement__may_write(struct sql_session *session, const struct ast_statement *ast);
 
 /* ---- routing.c ---- */
 /* For sql_each_configured(). */

@@ -62,15 +62,16 @@ check_allowed(const struct routine_call *call, bool commits)
                                        : "cannot roll back while a subtransaction is active");
 }
 
-/* A routine that has only read goes on at a former primary, like any other reader. It does not
- * if this node could have been deposed before the routine began. */
+/* A routine that has only read goes on at a former primary, like any other reader, and may
+ * write if that node leads again. Not so if the node may have been deposed before it began. */
 static enum status
 check_primary(const struct routine_call *call, bool leaves_nothing)
 {
     struct sql_context *cx = &call->session->cx;
     TRY(txn_check(cx->txn, cx->diag));
-    return store_writer_term(cx->store) == call->writer_term ||
-                   (leaves_nothing && sql_only_reads_or_waits(call->session))
+    const uint64_t term = store_writer_term(cx->store);
+    return term == call->writer_term || ((leaves_nothing || term != 0) &&
+                                         !session__routine_is_unconfirmed(call->session))
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                            "this node is not the primary any more");
