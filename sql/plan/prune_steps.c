@@ -2,6 +2,7 @@
  * (prune.h). A condition counts if it could bound an index over that key (key_match.c); AND and
  * OR of such conditions count, too.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/plan/access.h"
 #include "sql/plan/prune.h"
@@ -183,6 +184,15 @@ make_and(const struct step_maker *m, struct fixed_columns fixed,
     return STATUS_OK;
 }
 
+/* Conditions have the bodies of simple functions in place of their calls. A body that is not
+ * immutable, whatever its function says, may have had another value when a row was routed. */
+static const struct expr *
+compared_key(struct planner *pl, const struct expr *key)
+{
+    const struct expr *inlined = plan__inline_calls(pl, key);
+    return expr_is_immutable(inlined) ? inlined : key;
+}
+
 enum status
 prune_steps__make(const struct scan_request *request, const struct table_def *table,
                   struct prune_step **step_out)
@@ -197,7 +207,7 @@ prune_steps__make(const struct scan_request *request, const struct table_def *ta
         uint16_t no = m.p->keys[i].column_no;
         m.keys[i] = (struct index_key){.column_no = no, .type = m.p->keys[i].type};
         if (no == COLUMN_COMPUTED) {
-            m.keys[i].expr = plan__inline_calls(
+            m.keys[i].expr = compared_key(
                 request->pl, expr_map_columns(cx->arena, keys[i], map, request->range_no));
         } else {
             m.keys[i].column_no = map[no];
