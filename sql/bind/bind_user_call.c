@@ -884,6 +884,11 @@ cast_result(struct binder *b, struct query *query)
         return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_CANNOT_COERCE,
                          "cannot cast type record to %s", bind__type_text(b, type));
     }
+    if (lone != NULL && type_is_row(type) && type_is_row(lone->type) &&
+        b->params->is_definition) {
+        TRY(catalog_require_release(b->cx, ROW_RESULTS_SINCE,
+                                    "a row as the only field of a composite result"));
+    }
     if (function->output_count > 1) {
         return make_result_row(b, query, function->outputs, function->output_count);
     }
