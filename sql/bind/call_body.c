@@ -19,12 +19,19 @@ runs_as_its_caller(const struct sql_context *cx, const struct user_function *fun
 }
 
 bool
-call_body_may_be_inlined(const struct user_function *function)
+call_body_is_locked_early(const struct user_function *function)
 {
     const struct func *func = &function->func;
     return is_plain_sql(function) &&
-           (function->returns_set ? func->volatility != VOLATILITY_VOLATILE && !func->strict
+           (function->returns_set ? func->volatility != VOLATILITY_VOLATILE
                                   : func->result != TYPE_RECORD);
+}
+
+bool
+call_body_may_be_inlined(const struct user_function *function)
+{
+    return call_body_is_locked_early(function) &&
+           !(function->returns_set && function->func.strict);
 }
 
 /* NULL: the body is not one SELECT. */

@@ -17,6 +17,8 @@ struct query *call_body(struct sql_context *cx, const struct expr *call);
 struct expr *call_body_value(struct sql_context *cx, const struct expr *call);
 /* Would PostgreSQL read the body when it plans a call? Only the declaration counts. */
 bool call_body_may_be_inlined(const struct user_function *function);
+/* That, or a STRICT set, whose table PostgreSQL locks as early if it has the result's type. */
+bool call_body_is_locked_early(const struct user_function *function);
 /* The body of such a function, only to find its tables: it may have effects, and only that of a
  * set has its policies. NULL: it is not one valid SELECT. Only a wait for a lock can fail. */
 MUST_CHECK enum status call_body_for_locks(struct sql_context *cx, const struct expr *call,

@@ -109,7 +109,7 @@ plan__lock_for_call(struct planner *pl, const struct expr *expr)
         return STATUS_OK;
     }
     const struct user_function *function = expr->op.user_call->function;
-    if (!call_body_may_be_inlined(function) ||
+    if (!call_body_is_locked_early(function) ||
         !add_id(pl->cx->arena, &pl->plan->called, (struct object_id){function->func.oid})) {
         return STATUS_OK;
     }
