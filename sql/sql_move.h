@@ -248,6 +248,8 @@ bool sql_has_read(const struct sql_session *session);
 bool sql_commit_checks_reads(const struct sql_session *session);
 /* Between two messages: a change of the primary would not harm the open transaction. */
 bool sql_transaction_outlasts_primary(struct sql_session *session);
+/* On a former primary, which cannot confirm a snapshot that only a Parse has taken. */
+void sql_drop_snapshot_of_parse(struct sql_session *session);
 /* An implicit transaction is open, and has neither written nor locked anything. */
 bool sql_has_read_in_pipeline(const struct sql_session *session);
 /* After a statement: it has done so, as DISCARD ALL does, or counts as such, like VACUUM. */

@@ -429,6 +429,7 @@ relay_follow_primary(struct client *client)
         sql_must_pack(client->session)) { /* a block may have ended in this unit */
         relay__pack_here(client);
     } else if (sql_has_read_in_pipeline(client->session)) { /* it began while this node led */
+        sql_drop_snapshot_of_parse(client->session);
         relay__move_here(relay_of(client), HERE_ON_READ_PART);
     } else if (block_is_here(client) && !sql_block_may_stay(client->session) &&
                cluster_leader_id(client->services->cluster) != 0 &&

@@ -46,8 +46,10 @@ relay_tell_stay_in_unit(struct client *client)
 {
     const char next = client_next_type(client);
     if (client->router_repeats && (next == 'H' || next == '\0')) {
-        relay__tell_stays(client, sql_may_read_on(client->session) &&
-                                      sessions_may_move(client->services));
+        struct sql_session *session = client->session;
+        const bool stays =
+            sql_has_read(session) ? sql_may_read_on(session) : sql_block_stays(session);
+        relay__tell_stays(client, stays && sessions_may_move(client->services));
     }
 }
 

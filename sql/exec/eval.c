@@ -115,8 +115,7 @@ px__call(struct execution *ex, const struct px *px, const struct func *func,
     if (func->volatility == VOLATILITY_VOLATILE && (func->flags & FUNC_REPEATS) == 0) {
         note_unrepeatable(ex->cx);
     }
-    if (UNLIKELY((func->flags & (FUNC_WRITES | FUNC_ON_PRIMARY)) != 0 &&
-                 (func->flags & FUNC_SETS_CONFIG) == 0)) {
+    if (UNLIKELY(func_needs_primary(func))) {
         note_effect(ex->cx);
     }
     TRY(px__run(ex, px, func, args, arg_count, rows, arena, out));

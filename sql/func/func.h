@@ -105,6 +105,14 @@ struct func {
     const struct func_origin *origin; /* NULL: it is built in, or has a body */
 };
 
+/* A former primary could not carry a call out. */
+static inline bool
+func_needs_primary(const struct func *func)
+{
+    return (func->flags & (FUNC_WRITES | FUNC_ON_PRIMARY)) != 0 &&
+           (func->flags & FUNC_SETS_CONFIG) == 0;
+}
+
 /* Returns the number of the argument that is computed as the nth of `count`, from 0. */
 static inline unsigned
 func_nth_argument(const struct func *func, unsigned count, unsigned n)

@@ -44,12 +44,14 @@ is_plain_read(const struct ast_statement *ast)
 
 /* expr_visit_fn */
 static void
-note_user_code(void *may_write_io, struct expr *expr, unsigned depth)
+note_possible_write(void *may_write_io, struct expr *expr, unsigned depth)
 {
     bool *may_write = may_write_io;
     UNUSED(depth);
-    if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
-        expr->op.user_call != NULL) {
+    if (expr->kind == EXPR_FUNC && func_needs_primary(expr->op.func)) {
+        *may_write = true;
+    } else if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
+               expr->op.user_call != NULL) {
         *may_write |= expr->op.user_call->function->func.volatility == VOLATILITY_VOLATILE;
     } else if (expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW) {
         *may_write |= expr->op.aggregate != NULL && aggregate_is_of_user(expr->op.aggregate);
@@ -78,7 +80,7 @@ may_write(struct sql_session *session, const struct compiled *compiled)
         bind_query(&cx, statement_planned_query(compiled->ast), &params, &query) != STATUS_OK ||
         !query->reads_only;
     if (!may) {
-        query_walk(query, 0, note_user_code, &may);
+        query_walk(query, 0, note_possible_write, &may);
     }
     arena_deinit(&arena);
     return may;

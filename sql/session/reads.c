@@ -125,9 +125,8 @@ session__await_lookup(struct sql_session *session, struct diag *diag)
     return await(session, STALENESS_UNBOUNDED, diag);
 }
 
-/* A former primary cannot confirm the snapshot that a Parse took. Nothing was read by it. */
-static void
-drop_snapshot_of_parse(struct sql_session *session)
+void
+sql_drop_snapshot_of_parse(struct sql_session *session)
 {
     const struct session_transaction *transaction = &session->transaction;
     if (keeps_snapshot(session) && !transaction->has_read &&
@@ -155,7 +154,7 @@ session__await_read(struct sql_session *session, const struct ast_statement *ast
                !(session->transaction.txn != NULL && txn_read_only(session->transaction.txn))) {
         return STATUS_OK; /* a former primary refuses the write at once */
     } else {
-        drop_snapshot_of_parse(session);
+        sql_drop_snapshot_of_parse(session);
     }
     TRY(await_level(session, level, diag));
     session->read_awaited = true;

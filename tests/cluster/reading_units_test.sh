@@ -51,11 +51,11 @@ for n in 1 2 3 4 5; do close_session $n; done
 
 say "it waits for a unit that could not run anew and may still write, also unseen"
 choose_nodes
-must "$P" "TRUNCATE written; CREATE VIEW drawn AS SELECT nextval('s') > 0 AS is_drawn"
+must "$P" "TRUNCATE written; CREATE VIEW locked AS SELECT pg_try_advisory_lock_shared(1) AS got"
 n=0
 for port in "$own" "${others% *}"; do
     open_session $((++n)) "$port"
-    send $n "BEGIN \\; INSERT INTO written VALUES (0) \\; COMMIT \\; SELECT FROM pg_sleep(2) \\; TABLE drawn"
+    send $n "BEGIN \\; INSERT INTO written VALUES (0) \\; COMMIT \\; SELECT FROM pg_sleep(2) \\; TABLE locked"
     open_session $((++n)) "$port"
     expect $n "DECLARE c CURSOR WITH HOLD FOR SELECT generate_series(1, 2)" "DECLARE CURSOR"
     send $n "DO 'DECLARE c refcursor := ''c''; k int; BEGIN
