@@ -31,6 +31,7 @@ static const struct way {
     {"DO $$ BEGIN PERFORM", "COMMIT;", "; END $$", false},
     {"BEGIN; SELECT", "COMMIT;", "", false},
     {"DO $$ BEGIN PERFORM", "COMMIT;", "; END $$", true},
+    {"BEGIN; SELECT", "", "; COMMIT; SELECT pg_sleep(0.1); SELECT count(*) FROM visit", false},
 };
 
 static double

@@ -58,6 +58,7 @@ static const struct scenario scenarios[] = {
     {"reading routines", ROUTINES("rr", "rr"), GOAL_STAY},
     {"empty COMMIT", ROUTINES("rc", "rcrX"), GOAL_STAY | GOAL_REPEAT},
     {"COMMIT of a part", ROUTINES("rcXcrcY", "ncrcX"), GOAL_REPEAT | GOAL_PARTLY},
+    {"reads behind a part", ROUTINES("Xcrcr", "XcrY"), GOAL_STAY},
     {"lease", &lease_model, NULL, GOAL_LEASE | GOAL_HANDOVER},
 };
 

@@ -161,7 +161,7 @@ answer(struct step *step)
     return step_say(step, "  the client gets its answer");
 }
 
-/* As hold_admits_part(): behind the drain, a unit is refused while it can still run anew. */
+/* As hold_admits_part(): behind the drain, a unit waits while it can still run anew. */
 static bool
 is_sealed(const struct step *step)
 {
@@ -176,7 +176,8 @@ run_statement(struct step *step)
 {
     struct routine_state *state = step->state;
     struct routine *routine = &state->routine;
-    if (!routine->is_running) {
+    if (!routine->is_running || (unit_at_hand(step)[routine->statement_no] == 'c' &&
+                                 routine->effects != 0 && is_sealed(step))) {
         return false;
     }
     const char statement = unit_at_hand(step)[routine->statement_no++];
@@ -184,9 +185,6 @@ run_statement(struct step *step)
     step_say(step, "the unit runs '%c'", statement == '\0' ? '.' : statement);
     if (effect_of(statement) != 0 ? state->stage == PRIMARY_FORMER
                                   : commits && routine->effects != 0 && !leads(state)) {
-        return refuse(step, false);
-    }
-    if (statement == 'c' && routine->effects != 0 && is_sealed(step)) {
         return refuse(step, false);
     }
     routine->effects |= effect_of(statement);
@@ -199,12 +197,27 @@ run_statement(struct step *step)
 
 /* ---- the switchover ---- */
 
+/* As sql/session/reading_rest.c. */
+static bool
+has_only_reads_left(const struct step *step)
+{
+    const struct routine *routine = &((const struct routine_state *)step->state)->routine;
+    const char *rest = unit_at_hand(step) + routine->statement_no;
+    if (step->flaw == FLAW_NEXT_READ_COUNTS) {
+        return rest[0] == 'r';
+    }
+    while (*rest != '\0' && effect_of(*rest) == 0) {
+        rest++;
+    }
+    return *rest == '\0' || step->flaw == FLAW_PASSES_PART;
+}
+
 static bool
 only_reads(const struct step *step)
 {
     const struct routine *routine = &((const struct routine_state *)step->state)->routine;
     return routine->is_running && routine->effects == 0 &&
-           (!routine->has_part || step->flaw == FLAW_PASSES_PART);
+           (!routine->has_part || has_only_reads_left(step));
 }
 
 static bool
