@@ -256,8 +256,8 @@ bool sql_has_read_in_pipeline(const struct sql_session *session);
 bool sql_has_ended_transaction(const struct sql_session *session);
 /* One is open that has written or locked something, so it can go on nowhere else. */
 bool sql_has_written_in_pipeline(const struct sql_session *session);
-/* The session is outside a block, and has a portal that an Execute may still run, or has read
- * under REPEATABLE READ. */
+/* The session is outside a block, and has a portal that an Execute may still run or an open
+ * large object, or has read under REPEATABLE READ. */
 bool sql_has_snapshot_in_pipeline(struct sql_session *session);
 /* Any thread: the running statement only reads and would outlast a change of the primary, or it
  * waits for an advisory lock. */

@@ -161,6 +161,7 @@ struct client {
     uint64_t channels_there;         /* the sql_channels_version() that it agrees with */
     struct sql_series query_series;  /* before the latest Query that ran here */
     uint64_t query_lock_stamp;       /* the same */
+    size_t query_custom_count;       /* the same */
     int64_t rest_start_us;           /* of the text whose rest the next Query is; 0: none */
     _Atomic(uint64_t) router_id;     /* whose; any thread reads it */
     char peer[80];                   /* stream_peer_name(), for the runner */

@@ -53,6 +53,7 @@ client_mark_start(struct client *client)
          sql_setting_changes(session) > 0);
     client->script_out = client->out.size;
     client->query_series = sql_series(client->session);
+    client->query_custom_count = sql_custom_setting_count(client->session);
     sql_mark_currvals(client->session, CURRVALS_OF_STATEMENT);
     sql_mark_prepared(client->session);
     client->query_lock_stamp = sql_lock_stamp(client->session);

@@ -128,11 +128,12 @@ report_failure(struct client *client, const struct diag *diag)
         client_describe_part(is_certain, &refusal);
         diag = &refusal;
     } else if (diag->status == STATUS_NOT_LEADER) {
-        bool by_router =
-            client->is_relayed &&
-            (replay_tell_refusal(client) || sql_txn_status(client->session) == SQL_TXN_IDLE ||
-             client->block_told.size > 0) &&
-            !sql_trace_sets_sequences(client->session);
+        bool by_router = client->is_relayed &&
+                         (replay_tell_refusal(client) ||
+                          (sql_txn_status(client->session) == SQL_TXN_IDLE &&
+                           !sql_has_used_held_cursor(client->session)) ||
+                          client->block_told.size > 0) &&
+                         !sql_trace_sets_sequences(client->session);
         if (!client->is_relayed) {
             replay_note_loss(client, LOSS_HERE);
         } else if (!by_router) {
@@ -183,7 +184,7 @@ tell_router_before_answer(struct client *client)
     if (client->script == NULL) {
         relay_pass_routines(client);
         replay_note_answer(client, false);
-        relay_tell_stay_in_unit(client);
+        relay_tell_part_end(client);
     }
 }
 
@@ -423,7 +424,7 @@ parse(struct client *client, struct reader *body, struct diag *diag)
     if (status == STATUS_OK) {
         sql_prepare_notices(client->session, name, &client->sink);
         relay_tell_signature(client, name);
-        relay_tell_stay_in_unit(client);
+        relay_tell_part_end(client);
         wire_empty(&client->out, '1');
     }
     return status;
@@ -518,7 +519,7 @@ bind_portal(struct client *client, struct reader *body, struct diag *diag)
         bind_params(client, body, portal, prepared, &client->message_arena, diag);
     arena_reset(&client->message_arena);
     if (status == STATUS_OK) {
-        relay_tell_stay_in_unit(client);
+        relay_tell_part_end(client);
         wire_empty(&client->out, '2');
     }
     return status;
@@ -566,7 +567,7 @@ describe(struct client *client, struct reader *body, struct diag *diag)
         wire_parameter_description(&client->out, params, param_count);
         client->row_format_count = 0;
     }
-    relay_tell_stay_in_unit(client);
+    relay_tell_part_end(client);
     return describe_columns(client, columns, count, diag);
 }
 

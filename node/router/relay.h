@@ -80,9 +80,10 @@ bool relay_may_pause(struct client *client);
 bool relay_block_stays(struct client *client);
 /* So would the transaction of its unit, whose client waits behind a Flush. */
 bool relay_part_stays(struct client *client);
-/* On the primary: tells a router that, before ReadyForQuery or an answer within a unit. */
+/* On the primary, before ReadyForQuery: tells a router whether the block stays. */
 void relay_tell_stay(struct client *client);
-void relay_tell_stay_in_unit(struct client *client);
+/* On the primary, before the answer to a message that may be the last before a Flush. */
+void relay_tell_part_end(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not
  * understand that. */
 bool relay_tell_locks(struct client *client);

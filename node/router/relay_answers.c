@@ -61,7 +61,6 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
     } else if (message_is(message, "rustydb.locks")) {
         relay__hear_locks(relay, value);
     } else if (message_is(message, "rustydb.sequences")) {
-        buf_clear(&relay->sequences);
         wire_cstring(&relay->sequences, value);
     } else if (message_is(message, "rustydb.keeps")) {
         relay->keeps = relay->lacks_role || strcmp(value, "on") == 0;

@@ -314,8 +314,8 @@ relay_tell_sequences(struct client *client)
 void
 relay__adopt_sequences(struct relay *relay)
 {
-    if (relay->sequences.size > 0) {
-        sql_adopt_sequences(relay->client->session, (const char *)relay->sequences.data);
-        buf_clear(&relay->sequences);
+    for (struct reader in = reader_make(buf_slice(&relay->sequences)); reader_left(&in) > 0;) {
+        sql_adopt_sequences(relay->client->session, read_cstring(&in));
     }
+    buf_clear(&relay->sequences);
 }

@@ -343,6 +343,7 @@ void relay__write_portal_close(struct buf *out, const char *name, const uint64_t
 /* ---- relay_stay.c ---- */
 #define STAYS_PARAMETER "rustydb.stays"
 void relay__tell_stays(struct client *client, bool stays); /* to a router, if that is news */
+void relay__tell_stay_in_unit(struct client *client);
 /* A router's session on a former primary may run the next message. */
 bool relay__serves_stay(struct client *client);
 /* Appends the record that goes before a unit which must not stay, or returns false. */

@@ -10,6 +10,7 @@
 #include "node/router/relay_internal.h"
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
+#include "sql/sql_trace.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -530,6 +531,8 @@ relay_before_anew(struct client *client, struct diag *diag)
     struct relay *relay = relay_of(client);
     sql_set_series(client->session, client->query_series); /* it draws the same again */
     sql_restore_currvals(client->session, CURRVALS_OF_STATEMENT);
+    sql_forget_custom_settings(client->session,
+                               MAX(client->query_custom_count, relay->customs_told));
     const enum status status = sql_restore_prepared(client->session, diag);
     relay_block_ended(client, false); /* notes the names of routines as they are now */
     TRY(status);
@@ -903,6 +906,33 @@ hides_temporary(const struct client *client)
            !(client->router_repeats && sessions_may_move(client->services));
 }
 
+static bool
+keeps_more_than_locks(const struct client *client)
+{
+    return sql_session_keeps(client->session) || hides_temporary(client) ||
+           sql_has_configured(client->session) || sql_has_routine_effects(client->session);
+}
+
+/* The router may go on with a new session behind this part, as it does behind a unit. */
+void
+relay_tell_part_end(struct client *client)
+{
+    const char next = client_next_type(client);
+    struct sql_session *session = client->session;
+    if (!client->router_repeats || (next != 'H' && next != '\0')) {
+        return;
+    }
+    relay__tell_stay_in_unit(client);
+    if (sql_has_ended_transaction(session)) {
+        relay__tell_series(client);
+        relay_tell_sequences(client);
+    }
+    if (sessions_may_move(client->services) && !keeps_more_than_locks(client) &&
+        (sql_has_ended_transaction(session) || sql_may_read_on(session))) {
+        tell_keeps(client, false);
+    }
+}
+
 void
 relay_tell_position(struct client *client)
 {
@@ -930,10 +960,7 @@ relay_tell_position(struct client *client)
     }
     relay_tell_stay(client);
     sql_locks_expect_release(client->session, false);
-    bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session) ||
-                 hides_temporary(client) || sql_has_configured(client->session) ||
-                 sql_has_routine_effects(client->session);
-    tell_keeps(client, keeps);
+    tell_keeps(client, !relay_tell_locks(client) || keeps_more_than_locks(client));
     tell_block_gtid(client);
 }
 

@@ -39,18 +39,16 @@ relay_tell_stay(struct client *client)
     }
 }
 
-/* Nothing moves in the middle of a unit, so any transaction that has only read stays. If more
- * of the part follows, the router has not looked whether that goes on behind a COMMIT. */
+/* Nothing moves in the middle of a unit, so any transaction that has only read stays. This is
+ * told only at the end of a part, because the router must look at what follows. */
 void
-relay_tell_stay_in_unit(struct client *client)
+relay__tell_stay_in_unit(struct client *client)
 {
-    const char next = client_next_type(client);
-    if (client->router_repeats && (next == 'H' || next == '\0')) {
-        struct sql_session *session = client->session;
-        const bool stays =
-            sql_has_read(session) ? sql_may_read_on(session) : sql_block_stays(session);
-        relay__tell_stays(client, stays && sessions_may_move(client->services));
-    }
+    struct sql_session *session = client->session;
+    const bool stays = sql_has_read(session) || sql_has_used_held_cursor(session)
+                           ? sql_may_read_on(session)
+                           : sql_block_stays(session);
+    relay__tell_stays(client, stays && sessions_may_move(client->services));
 }
 
 /* Within a unit the block may have become one that could move, but its router does not know. */
@@ -71,7 +69,12 @@ relay_block_stays(struct client *client)
 bool
 relay_part_stays(struct client *client)
 {
-    return client->at_flush && !relay_in_block(client) && !client->is_behind_commit &&
+    if (relay_in_block(client)) { /* the unit began while this node was a replica */
+        const struct relay *relay = client->relay;
+        return relay->batch.size == 0 &&
+               (relay->here == HERE_READ ? client->at_flush : relay->there == THERE_PART);
+    }
+    return client->at_flush && !client->is_behind_commit &&
            (sql_may_read_on(client->session) || sql_has_ended_transaction(client->session)) &&
            (!client->is_relayed || client->stays_told || !sql_has_read(client->session));
 }

@@ -209,6 +209,9 @@ note_unit(struct client *client, const struct attempt *attempt)
     if (client->relay->there != THERE_NOTHING) {
         client->relay->may_unlock &= !attempt->is_part || attempt->failed;
         note_part_status(client, attempt);
+        if (client->relay->part_is_settled) {
+            relay__adopt_sequences(client->relay);
+        }
         relay__adopt_session(client->relay);
         relay__adopt_locks(client->relay);
         return;

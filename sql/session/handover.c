@@ -420,7 +420,8 @@ bool
 session__commit_leaves_nothing(struct sql_session *session)
 {
     return has_only_read(session) && !session->transaction.id_was_shown &&
-           !sql_block_configures(session) && !sql_block_holds_cursor(session);
+           !session->transaction.in_pipeline && !sql_block_configures(session) &&
+           !sql_block_holds_cursor(session);
 }
 
 /* `runs`: the unnamed portal may be that of the running statement. */
@@ -566,7 +567,7 @@ sql_has_snapshot_in_pipeline(struct sql_session *session)
     const struct session_transaction *transaction = &session->transaction;
     return sql_txn_status(session) == SQL_TXN_IDLE &&
            ((transaction->repeatable_read && transaction->has_read) ||
-            has_live_portal(session, false));
+            transaction->large_descriptors != NULL || has_live_portal(session, false));
 }
 
 bool

@@ -104,7 +104,8 @@ bool session__is_in_reading_rest(const struct sql_session *session);
 /* ---- handover.c ---- */
 /* The running statement is no reader any more: see session_begin_step(). */
 void session__note_effect(struct sql_context *cx);
-/* A commit would change neither the database nor the session, so it could be done again. */
+/* A commit would change neither the database nor the session, nor end the transaction of an
+ * earlier Execute. So it could be done again. */
 bool session__commit_leaves_nothing(struct sql_session *session);
 /* Whatever this statement reads, its transaction would outlast a change of the primary. */
 bool session__reader_outlasts_primary(struct sql_session *session);

@@ -1,4 +1,4 @@
-"""reading_units_client.py ROUTINES|RESTS|PARTS PRIMARY PORTS SHELL: units that wait, for reading_units_test.sh.
+"""reading_units_client.py CASES PRIMARY PORTS SHELL: units that wait, for reading_units_test.sh.
 
 Sends those units to each port, runs the shell command while they wait, opens the gate, and checks their answers.
 """
@@ -16,6 +16,7 @@ LOCK = "SELECT 1 FROM pg_advisory_lock({k})"
 TEMPORARY = "CREATE TEMP TABLE own AS SELECT 7"
 SERIALIZABLE = "SET default_transaction_isolation = serializable"
 POLLS = "CALL polls(NULL)"
+HELD = "DECLARE c CURSOR WITH HOLD FOR SELECT 1"
 
 # Each case has: units before it, the unit, its answer, and the number of rows that it writes. A unit is a Query, or
 # steps of conversations_client.py with "|" between them. Those behind a ">" are sent when the gate is open.
@@ -32,6 +33,10 @@ ROUTINES = {
     "writes later, flush": ([], "P CALL works({k}, NULL)|R|H>S", "f CALL I", 2),
     "notices": ([], "DO 'BEGIN FOR i IN 1..3000 LOOP RAISE NOTICE ''%'', repeat(''x'', 100); COMMIT; END LOOP;"
                 f"PERFORM await_gate(); {WRITE}; END'", "DO I", 1),
+    "new setting": ([], "DO 'BEGIN IF current_setting(''app.done'', true) IS NULL THEN SET app.done = on;"
+                    f"PERFORM await_gate(); {WRITE}; END IF; END'", "DO I", 1),
+    "closes later": ([HELD], "DO 'DECLARE c refcursor := ''c''; BEGIN IF EXISTS (TABLE pg_cursors) THEN "
+                     f"PERFORM await_gate(); CLOSE c; {WRITE}; END IF; END'", "ERROR 40001 I", 0),
     "sets later": ([],
                    "DO 'BEGIN PERFORM await_gate(); SET work_mem = 777; COMMIT; INSERT INTO written VALUES ({k}); END'",
                    "DO I", 1),
@@ -62,6 +67,10 @@ PARTS = {
     "portal behind a write": ([], f"P {READ}|B@p|H>P {WRITE}|R|E@p|S", "INSERT 0 1 t SELECT 1 I", 1),
     "setting before a Query": ([LOCK], "P SELECT set_config('app.n', '3', false)|R|P VALUES (1), (2)|R 1|H>"
                                f"Q {WRITE}; SHOW app.n|H", "3 SELECT 1 1 INSERT 0 1 3 SHOW I", 1),
+    "closed cursor": ([HELD], "P CLOSE c|R|H>S", "CLOSE CURSOR I", 0),
+    "large object": (["SELECT lo_from_bytea({k} + 100, 'a')"],
+                     f"P SELECT lo_open({{k}} + 100, 262144)|R|H>P {WRITE}|R|P SELECT loread(0, 1)|R|S",
+                     "0 SELECT 1 INSERT 0 1 \\x61 SELECT 1 I", 1),
     "known statement": ([f"P {READ}|R|S"], f"P {READ}|H>R|S", "t SELECT 1 I", 0),
     "bound": (["BEGIN"], f"P {READ}|B@p|D@p|H>E@p|P COMMIT|R|S", "f SELECT 1 COMMIT I", 0),
     "answered": ([], f"P {READ}|R|H>R|S", "f SELECT 1 t SELECT 1 I", 0),
@@ -72,6 +81,18 @@ PARTS = {
     "writes": ([], f"P SELECT 1, draws(false)|R|H>P {WRITE}|R|S", "1 SELECT 1 INSERT 0 1 I", 1),
     "snapshot writes": ([REPEATABLE], f"P SELECT 1, draws(false)|R|H>P {WRITE}|R|S", "1 SELECT 1 INSERT 0 1 I", 1),
     "writes with all": ([LOCK, TEMPORARY], f"P SELECT 1|R|H>P {WRITE}|R|S", "1 SELECT 1 INSERT 0 1 I", 1),
+}
+RETURNS = {
+    "here": ([], "P SELECT 1|R|H>S", "1 SELECT 1 I", 0),
+    "there": ([], "P SELECT 1, draws(false)|R|H>S", "1 SELECT 1 I", 0),
+}
+# The drain times out on these.
+COMMITTED = {
+    "sequence": (["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN"],
+                 "P SELECT nextval('s{k}')|R|P COMMIT|R|H>P SELECT currval('s{k}')|R|S",
+                 "2 SELECT 1 COMMIT 2 SELECT 1 I", 0),
+    "dropped table": (["CREATE TEMP TABLE gone ()", "BEGIN"], "P DROP TABLE gone|R|P COMMIT|R|H>S",
+                      "DROP TABLE COMMIT I", 0),
 }
 
 
@@ -91,7 +112,7 @@ def finish(client, unit):
 
 
 def main(cases, primary, ports, shell):
-    admin = Client(primary)
+    admin, is_idle = Client(primary), cases in (PARTS, RETURNS, COMMITTED)
     admin.query("TRUNCATE written; UPDATE gate SET is_open = false")
     runs = [(name, port, Client(port), case) for port in ports for name, case in cases.items()]
     for k, (_, _, client, (before, unit, _, _)) in enumerate(runs):
@@ -99,14 +120,14 @@ def main(cases, primary, ports, shell):
             send(client, text.format(k=k))
             client.until_ready()
         send(client, unit.format(k=k).partition(">")[0])
-        if cases is PARTS:
+        if is_idle:
             await_answers(client)
     sleepers = set()
-    while cases is not PARTS and len(sleepers) < len(runs):
+    while not is_idle and len(sleepers) < len(runs):
         sleepers |= set(admin.query("SELECT -pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'").split()[:-3])
         time.sleep(0.01)
     said = subprocess.check_output(shell, shell=True, stderr=subprocess.STDOUT, text=True)
-    assert "40001" not in said, "the switchover has waited in vain: " + said
+    assert "40001" not in said or cases is COMMITTED, "the switchover has waited in vain: " + said
     admin.query("UPDATE gate SET is_open = true")
     wrong = []
     for k, (name, port, client, (before, unit, answer, count)) in enumerate(runs):

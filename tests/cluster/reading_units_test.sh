@@ -16,11 +16,11 @@ must "$P" "CREATE TABLE gate (is_open bool); INSERT INTO gate VALUES (false); CR
         was_moved := pg_is_in_recovery(); END';
     CREATE PROCEDURE works(k int, INOUT was_moved bool) LANGUAGE plpgsql AS 'BEGIN
         CALL polls(was_moved); INSERT INTO written VALUES (k); COMMIT; INSERT INTO written VALUES (k); END'"
-for cases in ROUTINES RESTS PARTS; do
+for cases in ROUTINES:20 RESTS:20 PARTS:20 COMMITTED:0; do
     say "$cases"
     choose_nodes
-    python3 -B "$ROOT/tests/cluster/reading_units_client.py" $cases "$own" "$own $others" \
-        "$BIN/rusty-db-cluster switchover --drain-timeout 20 --dir $DIR" || fail "reading_units_client.py $cases"
+    python3 -B "$ROOT/tests/cluster/reading_units_client.py" "${cases%:*}" "$own" "$own $others" \
+        "$BIN/rusty-db-cluster switchover --drain-timeout ${cases#*:} --dir $DIR" || fail "reading_units_client.py $cases"
 done
 
 say "nor does it wait for a writer that waits for the lock of a reader"
@@ -84,3 +84,10 @@ for n in 2 4; do
     answer $n
     [[ $GOT == "ERROR:  40001"* ]] || fail "session $n: $GOT"
 done
+
+say "a reader that began on a replica is not waited for when that node hands over"
+choose_nodes
+for node in $(node_names); do [[ $(port_of "$node") != "${others% *}" ]] || next=$node; done
+switch="$BIN/rusty-db-cluster switchover --drain-timeout 20 --dir $DIR"
+python3 -B "$ROOT/tests/cluster/reading_units_client.py" RETURNS "$own" "${others% *}" \
+    "$switch --to $next && $switch --to $primary" || fail "reading_units_client.py RETURNS"
