@@ -59,10 +59,12 @@ note_end(struct simulation *simulation, uint64_t id, enum transfer_state state,
 }
 
 /* A forced recovery agrees on the commits that wait on its survivor. Their positions lie beyond
- * the top of the timeline on which they began. */
+ * the top of the timeline on which they began. A router passes such an answer on before its own
+ * node has entered the new timeline. */
 static void
-note_later_timeline(struct simulation *simulation, uint64_t id, uint64_t timeline)
+note_later_timeline(struct simulation *simulation, uint64_t id)
 {
+    const uint64_t timeline = roster_timeline(simulation);
     struct stamp *told = &simulation->transfers[id].told;
     const struct stamp *top = &simulation->branches[timeline].top;
     if (timeline > told->timeline && top->index > told->index) {
@@ -218,7 +220,7 @@ learn(struct simulation *simulation, struct sim_client *client, uint64_t id,
     uint64_t timeline = simulation->transfers[id].timeline;
     if (answer == SIM_DONE) {
         note_end(simulation, id, TRANSFER_COMMITTED, timeline);
-        note_later_timeline(simulation, id, timeline_of(simulation, client));
+        note_later_timeline(simulation, id);
         simulation->result->commit_count++;
     } else if (answer == SIM_ERROR && strncmp(client->sqlstate, "40", 2) == 0) {
         note_end(simulation, id, TRANSFER_REFUSED, timeline);
