@@ -396,11 +396,12 @@ unsigned sql_script_says(const struct sql_script *script);
  * and SET TRANSACTION are the transaction's. */
 enum sql_own {
     SQL_OWN_NOT,
-    SQL_OWN_SETTING,  /* SET, RESET */
-    SQL_OWN_ROLE,     /* SET ROLE, SET SESSION AUTHORIZATION: RESET ALL leaves them */
-    SQL_OWN_PREPARED, /* PREPARE, DEALLOCATE */
-    SQL_OWN_PLANS,    /* DISCARD PLANS */
-    SQL_OWN_ALL       /* DISCARD ALL */
+    SQL_OWN_SETTING,   /* SET, RESET */
+    SQL_OWN_ROLE,      /* SET ROLE, SET SESSION AUTHORIZATION: RESET ALL leaves them */
+    SQL_OWN_PREPARED,  /* PREPARE, DEALLOCATE */
+    SQL_OWN_PLANS,     /* DISCARD PLANS */
+    SQL_OWN_SEQUENCES, /* DISCARD SEQUENCES */
+    SQL_OWN_ALL        /* DISCARD ALL */
 };
 enum sql_savepoint {
     SQL_SAVEPOINT_NOT,

@@ -283,8 +283,8 @@ void client_say_ready(struct client *client, enum sql_txn_status txn_status);
 void client_report_settings(struct client *client);
 /* The same before a ReadyForQuery that the router passes on. */
 void client_report_parameters(struct client *client, const struct parameters *of_primary);
-/* Removes a ReadyForQuery outside a block from the end of `out`, so that messages can go before
- * it. True: there was one, and the caller must add it again. */
+/* Removes a ReadyForQuery with that status from the end of `out`, so that messages can go
+ * before it. True: there was one, and the client is still owed one. */
 bool client_take_back_ready(struct client *client, enum sql_txn_status txn_status);
 
 /* ---- client_encoding.c; runner ---- */

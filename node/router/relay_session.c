@@ -66,7 +66,8 @@ forget_executed(struct relay *relay)
 static bool
 outlasts_rollback(const struct relay_note *note)
 {
-    return note->own == SQL_OWN_PREPARED || note->own == SQL_OWN_PLANS;
+    return note->own == SQL_OWN_PREPARED || note->own == SQL_OWN_PLANS ||
+           note->own == SQL_OWN_SEQUENCES;
 }
 
 /* A PREPARE does not replace a DEALLOCATE: the session there needs both, or it would refuse the

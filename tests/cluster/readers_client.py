@@ -99,6 +99,8 @@ SEQUELS = {
                                                   (WRITTEN, "0 SELECT 1 I")]),
     "role": ([REPEATABLE, READ], [("SET ROLE reader", "SET T"), OLD, COMMIT,
                                   ("SELECT current_user", "reader SELECT 1 I"), (WRITE, "ERROR 42501 I")]),
+    "discarded sequences": (["CREATE SEQUENCE q{k}", "SELECT nextval('q{k}')", "BEGIN", "DISCARD SEQUENCES"],
+                            [COMMIT, ("SELECT lastval()", "ERROR 55000 I")]),
     "earlier role": ([REPEATABLE, "SET ROLE reader", READ], [OLD, COMMIT, (WRITE, "ERROR 42501 I")]),
     "revoked role": (["CREATE ROLE r{k} IN ROLE reader", "SET SESSION AUTHORIZATION r{k}", "BEGIN", "SAVEPOINT a"],
                      [("@REVOKE reader FROM r{k}", "REVOKE ROLE I"), ("SET ROLE reader", "ERROR 42501 E")]),

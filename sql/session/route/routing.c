@@ -245,9 +245,11 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
         name = ast->deallocate.name == NULL ? "" : ast->deallocate.name;
         break;
     case AST_DISCARD:
-        part->own = ast->discard.target == AST_DISCARD_PLANS ? SQL_OWN_PLANS : SQL_OWN_ALL;
+        part->own = ast->discard.target == AST_DISCARD_PLANS       ? SQL_OWN_PLANS
+                    : ast->discard.target == AST_DISCARD_SEQUENCES ? SQL_OWN_SEQUENCES
+                                                                   : SQL_OWN_ALL;
         part->undoes = true;
-        if (ast->discard.target != AST_DISCARD_ALL && part->own != SQL_OWN_PLANS) {
+        if (ast->discard.target != AST_DISCARD_ALL && part->own == SQL_OWN_ALL) {
             part->own = SQL_OWN_SETTING; /* of no name that there is */
             part->name = part->text;
             return;
