@@ -196,10 +196,13 @@ statement_done(struct client *client)
                                : client->result.empty_query) {
         wire_empty(&client->out, 'I');
     } else if (!client->calls_function) {
+        const bool is_commit = strcmp(client->result.tag, "COMMIT") == 0;
+        if (is_commit) {
+            relay_tell_drawn(client);
+        }
         wire_complete(&client->out, client->result.tag);
         client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
-        if (strcmp(client->result.tag, "COMMIT") == 0 ||
-            (!client->rolled_back && sql_has_ended_transaction(client->session))) {
+        if (is_commit || (!client->rolled_back && sql_has_ended_transaction(client->session))) {
             atomic_store_explicit(&client->is_behind_commit, true, memory_order_relaxed);
         }
     }

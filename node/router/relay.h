@@ -82,6 +82,9 @@ bool relay_block_stays(struct client *client);
 bool relay_part_stays(struct client *client);
 /* On the primary, before ReadyForQuery: tells a router whether the block stays. */
 void relay_tell_stay(struct client *client);
+/* On the primary, before the tag COMMIT: the values of sequences and the random series. No
+ * replay draws them again, because the unit never runs again. */
+void relay_tell_drawn(struct client *client);
 /* On the primary, before the answer to a message that may be the last before a Flush. */
 void relay_tell_part_end(struct client *client);
 /* Tells a router that the advisory locks of its session have changed. False: it would not

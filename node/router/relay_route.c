@@ -913,6 +913,15 @@ keeps_more_than_locks(const struct client *client)
            sql_has_configured(client->session) || sql_has_routine_effects(client->session);
 }
 
+void
+relay_tell_drawn(struct client *client)
+{
+    if (client->router_repeats) {
+        relay__tell_series(client);
+        relay_tell_sequences(client);
+    }
+}
+
 /* The router may go on with a new session behind this part, as it does behind a unit. */
 void
 relay_tell_part_end(struct client *client)
@@ -923,10 +932,6 @@ relay_tell_part_end(struct client *client)
         return;
     }
     relay__tell_stay_in_unit(client);
-    if (sql_has_ended_transaction(session)) {
-        relay__tell_series(client);
-        relay_tell_sequences(client);
-    }
     if (sessions_may_move(client->services) && !keeps_more_than_locks(client) &&
         (sql_has_ended_transaction(session) || sql_may_read_on(session))) {
         tell_keeps(client, false);

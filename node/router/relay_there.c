@@ -209,7 +209,7 @@ note_unit(struct client *client, const struct attempt *attempt)
     if (client->relay->there != THERE_NOTHING) {
         client->relay->may_unlock &= !attempt->is_part || attempt->failed;
         note_part_status(client, attempt);
-        if (client->relay->part_is_settled) {
+        if (attempt->committed) {
             relay__adopt_sequences(client->relay);
         }
         relay__adopt_session(client->relay);
@@ -270,6 +270,7 @@ note_lost_commit(struct client *client, const struct attempt *attempt, bool take
     }
     if (attempt->committed) {
         relay__adopt_session(relay);
+        relay__adopt_sequences(relay);
     }
 }
 

@@ -91,6 +91,8 @@ COMMITTED = {
     "sequence": (["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN"],
                  "P SELECT nextval('s{k}')|R|P COMMIT|R|H>P SELECT currval('s{k}')|R|S",
                  "2 SELECT 1 COMMIT 2 SELECT 1 I", 0),
+    "sequence before a read": (["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN"],
+                               f"P SELECT nextval('s{{k}}')|R|P COMMIT|R|P SELECT 1|R|H>P {WRITE}|R|S", None, None),
     "dropped table": (["CREATE TEMP TABLE gone ()", "BEGIN"], "P DROP TABLE gone|R|P COMMIT|R|H>S",
                       "DROP TABLE COMMIT I", 0),
 }
@@ -132,6 +134,10 @@ def main(cases, primary, ports, shell):
     wrong = []
     for k, (name, port, client, (before, unit, answer, count)) in enumerate(runs):
         checks = [(f"SELECT count(*) FROM written WHERE k = {k}", f"{count} SELECT 1 I")]
+        if answer is None:  # The unit gets 40001 at some nodes, and keeps what it has committed.
+            finish(client, unit.format(k=k))
+            wrong += [f"{name} at port {port}"] if client.query(f"SELECT currval('s{k}')") != "2 SELECT 1 I" else []
+            continue
         if LOCK in before or LOCK in unit:
             checks.append((f"SELECT pg_advisory_unlock({k})", "t SELECT 1 I"))
         if TEMPORARY in before:
