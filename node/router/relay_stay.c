@@ -5,7 +5,7 @@
  * although another node leads. The first write or row lock is refused like any other on a
  * replica, which is a loss of the block: replay.c runs it again on the primary.
  *
- * So does the transaction of a pipeline whose client waits behind a Flush, until its Sync.
+ * A pipeline that has only read and waits behind a Flush stays in the same way, until its Sync.
  *
  * The session sends its temporary objects and held cursors only when the block has ended or is
  * lost, or when its node waits for it no longer (relay_image.c).
