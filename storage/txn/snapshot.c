@@ -162,22 +162,33 @@ txn_relies_on_rows(struct txn *txn, struct object_id table)
            (txn->is_imported || table_lock_held(txn, table, TABLE_LOCK_ACCESS_SHARE));
 }
 
-bool
-txn_came_late(const struct txn *txn, struct object_id table)
+static struct late_table *
+find_late(const struct txn *txn, struct object_id table)
 {
-    const struct object_id *late = (const void *)txn->late_tables.data;
-    bool came = false;
+    struct late_table *late = (void *)txn->late_tables.data;
     for (size_t i = 0; i < txn->late_tables.size / sizeof(*late); i++) {
-        came |= late[i].v == table.v;
+        if (late[i].table.v == table.v) {
+            return &late[i];
+        }
     }
-    return came;
+    return NULL;
+}
+
+struct late_table
+txn_lateness(const struct txn *txn, struct object_id table)
+{
+    const struct late_table *late = find_late(txn, table);
+    return late != NULL ? *late : (struct late_table){.table = table};
 }
 
 void
-txn_note_late(struct txn *txn, struct object_id table)
+txn_note_late(struct txn *txn, struct late_table late)
 {
-    if (!txn_came_late(txn, table)) {
-        buf_append(&txn->late_tables, &table, sizeof(table));
+    struct late_table *known = find_late(txn, late.table);
+    if (known != NULL) {
+        *known = late;
+    } else {
+        buf_append(&txn->late_tables, &late, sizeof(late));
     }
 }
 

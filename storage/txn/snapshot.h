@@ -44,9 +44,16 @@ bool txn_has_renewed_alone(struct txn *txn, struct object_id table);
 /* Would a lock have kept others from replacing the rows, had this node been the primary since
  * the snapshot? It is the transaction's own lock, or perhaps that of the exporter. */
 bool txn_relies_on_rows(struct txn *txn, struct object_id table);
-/* Remembers that the table had changed before the transaction locked it. */
-void txn_note_late(struct txn *txn, struct object_id table);
-bool txn_came_late(const struct txn *txn, struct object_id table);
+/* How a table had changed since the snapshot, before the transaction locked it. */
+struct late_table {
+    struct object_id table;
+    bool has_new_name, has_new_shape;
+    unsigned column_count; /* of the new shape */
+    uint64_t shape;        /* the caller's hash of it */
+};
+void txn_note_late(struct txn *txn, struct late_table late);
+/* No change, unless one was noted. */
+struct late_table txn_lateness(const struct txn *txn, struct object_id table);
 /* From now on the transaction's earlier snapshots read the newest rows and indexes of that
  * table instead. */
 void txn_leave_replaced_rows(struct txn *txn, struct object_id table);

@@ -153,7 +153,7 @@ struct txn {
     uint32_t redo_writer;   /* that EFFECT_WRITER last said in `redo`; 0: none */
     struct buf rolled_back; /* varints */
     struct buf left_tables; /* struct left_table of snapshot.c */
-    struct buf late_tables; /* struct object_id: txn_note_late() */
+    struct buf late_tables; /* struct late_table: txn_note_late() */
     uint64_t *part_indexes; /* under txns.mu: apply adds */
     size_t part_count, part_capacity;
     bool shipped;     /* a part was proposed: it may be in the log whatever the answer was */

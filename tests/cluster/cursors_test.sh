@@ -74,6 +74,35 @@ for round in 1 2; do
 done
 close_session 3
 
+# So it is with columns and partitions. No snapshot shows the columns between two changes.
+for table in early late twice swapped prepared; do must "$P" "CREATE TABLE $table AS SELECT 1 AS a, 2 AS b, 3 AS c"; done
+must "$P" "CREATE TABLE tree (a int, b int) PARTITION BY LIST (a); CREATE TABLE leaf PARTITION OF tree DEFAULT;
+           CREATE TABLE list (a int) PARTITION BY LIST (a); CREATE TABLE one PARTITION OF list FOR VALUES IN (1);
+           CREATE TABLE two PARTITION OF list DEFAULT; INSERT INTO list VALUES (1), (2)"
+must "$replica" "TABLE list" >/dev/null
+open_session 4 "$replica"
+expect 4 "PREPARE q AS SELECT to_json(prepared) AS j FROM prepared" PREPARE
+expect 4 "EXECUTE q" 'j; {"a":1,"b":2,"c":3}'
+expect 4 "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY" BEGIN
+expect 4 "TABLE early" "a|b|c; 1|2|3"
+must "$P" "SET lock_timeout = '10s'; ALTER TABLE early DROP b; ALTER TABLE late DROP b; ALTER TABLE twice DROP b; ALTER TABLE prepared DROP b;
+           ALTER TABLE swapped DROP b; ALTER TABLE swapped ADD b int DEFAULT 4; ALTER TABLE tree DROP b; ALTER TABLE list DETACH PARTITION two"
+for round in 3 4; do
+    must "$P" "CREATE TABLE round$round ()"
+    must "$replica" "TABLE round$round" >/dev/null
+    expect 4 "EXECUTE q" 'j; {"a":1,"c":3}'
+    expect 4 "TABLE early" "a|b|c; 1|2|3"
+    expect 4 "TABLE late" "a|c; 1|3"
+    expect 4 "TABLE twice" "a|c; 1|3"
+    expect 4 "SELECT b FROM swapped" "b; 4"
+    expect 4 "TABLE list" "a; 1"
+    expect 4 "SELECT asked('TABLE tree')" "asked; 40001"
+done
+must "$P" "SET lock_timeout = '10s'; ALTER TABLE twice DROP c; CREATE TABLE round5 ()"
+must "$replica" "TABLE round5" >/dev/null
+expect 4 "SELECT asked('TABLE twice')" "asked; 40001"
+close_session 4
+
 mkfifo "$WORK/in"
 timeout 60 psql -XAtq -p "$replica" <"$WORK/in" >"$WORK/session.log" 2>&1 &
 session=$!

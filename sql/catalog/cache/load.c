@@ -605,6 +605,25 @@ has_partitions_of(const struct partitioning *old, const struct partitioning *new
     return old == NULL || found == old->count;
 }
 
+static bool
+is_in_tree(const struct table_def *table)
+{
+    return table_has_tables_below(table) || table->parent.v != 0 || table->parent_count > 0;
+}
+
+static bool
+has_all_columns(const struct table_def *old, const struct table_def *newest, bool by_name)
+{
+    bool has = old->column_count <= newest->column_count;
+    for (unsigned i = 0; has && i < old->column_count; i++) {
+        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
+        has = a->dropped ||
+              (!b->dropped && a->type->oid == b->type->oid && a->typmod == b->typmod &&
+               (!by_name || strcmp(a->name, b->name) == 0));
+    }
+    return has;
+}
+
 /* Does each statement that read `old` read the same rows through `newest`? */
 static bool
 is_extended_by(struct sql_context *cx, const struct table_def *old,
@@ -613,33 +632,52 @@ is_extended_by(struct sql_context *cx, const struct table_def *old,
     /* Policies need the newest definition, and an open query finds it by its former names. But
      * the tables of a tree are matched by the names of their columns. */
     const bool may_be_renamed = cx->catalog->is_present && newest->row_security;
-    const bool is_alone =
-        !table_has_tables_below(newest) && newest->parent.v == 0 && newest->parent_count == 0;
-    bool is = (may_be_renamed ||
-               (old->schema == newest->schema && strcmp(old->name, newest->name) == 0)) &&
-              has_partitions_of(old->partitioning, newest->partitioning) &&
-              (old->column_count == newest->column_count ||
-               (old->column_count < newest->column_count &&
-                !txn_sees_replaced_rows(cx->txn, old->id)));
-    for (unsigned i = 0; is && i < old->column_count; i++) {
-        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
-        is = a->dropped ||
-             (!b->dropped && a->type->oid == b->type->oid && a->typmod == b->typmod &&
-              ((may_be_renamed && is_alone) || strcmp(a->name, b->name) == 0));
+    return (may_be_renamed ||
+            (old->schema == newest->schema && strcmp(old->name, newest->name) == 0)) &&
+           has_partitions_of(old->partitioning, newest->partitioning) &&
+           (old->column_count == newest->column_count ||
+            !txn_sees_replaced_rows(cx->txn, old->id)) &&
+           has_all_columns(old, newest, !may_be_renamed || is_in_tree(newest));
+}
+
+/* REPEATABLE READ on a replica. The tables of a tree are matched by the names of their columns,
+ * and another one of them may keep its old columns. */
+static enum status
+follow_shape(struct sql_context *cx, const struct table_def *old,
+             const struct table_def *newest, bool *keeps_io)
+{
+    const bool is_late = txn_lateness(cx->txn, old->id).has_new_shape;
+    if (newest == NULL) {
+        return is_late ? catalog__keeps_shape(cx, old, NULL, &(bool){false}) : STATUS_OK;
     }
-    return is;
+    const bool has_columns = has_all_columns(old, newest, true);
+    if (!is_late && has_columns && old->column_count == newest->column_count &&
+        has_partitions_of(old->partitioning, newest->partitioning)) {
+        return STATUS_OK;
+    }
+    TRY(catalog__keeps_shape(cx, old, newest, keeps_io));
+    return *keeps_io || has_columns || !(is_in_tree(old) || is_in_tree(newest)) ||
+                   txn_missed_truncation(cx->txn, old->id)
+               ? STATUS_OK
+               : catalog__report_outdated(cx);
 }
 
 /* The function of an open query goes back only to a table that a lock would have kept, or whose
- * rows do not fit the newest columns. `newest` is NULL if the table has been dropped. */
+ * rows do not fit the newest columns. So does REPEATABLE READ on a replica for a table of
+ * another shape. `newest` is NULL if the table has been dropped. */
 static enum status
 may_keep(struct sql_context *cx, const struct table_def *old, const struct table_def *newest,
          bool *may_out)
 {
+    const bool has_unfit_rows = newest != NULL && !has_columns_of(old, newest) &&
+                                txn_sees_replaced_rows(cx->txn, old->id);
     bool loses = false;
-    *may_out = !cx->catalog->is_present || (newest != NULL && !has_columns_of(old, newest) &&
-                                            txn_sees_replaced_rows(cx->txn, old->id));
+    *may_out = !cx->catalog->is_present || has_unfit_rows;
     TRY(*may_out ? STATUS_OK : catalog__is_relied_on(cx, old, may_out));
+    if (catalog__keeps_names(cx)) {
+        TRY(follow_shape(cx, old, newest, may_out));
+        *may_out |= has_unfit_rows;
+    }
     if (*may_out && newest != NULL) {
         TRY(catalog__loses_rows(cx, old, &loses));
         *may_out = !loses && !is_extended_by(cx, old, newest);

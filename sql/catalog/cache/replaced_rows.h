@@ -17,6 +17,12 @@ MUST_CHECK enum status catalog__is_relied_on(struct sql_context *cx,
  * It does if the transaction locked the table first. A no holds until the transaction ends. */
 MUST_CHECK enum status catalog__keeps_name(struct sql_context *cx, struct object_id table,
                                            bool *keeps_out);
+/* For a table whose columns or partitions are not those of `old`, its definition in the
+ * snapshot: does a reader on a replica keep the old ones? It does if it locked the table first.
+ * Otherwise it takes `newest` (NULL: dropped), and a change after its lock is 40001, because no
+ * snapshot shows the definition in between. */
+MUST_CHECK enum status catalog__keeps_shape(struct sql_context *cx, const struct table_def *old,
+                                            const struct table_def *newest, bool *keeps_out);
 /* `old` is the table's definition in the snapshot. */
 MUST_CHECK enum status catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
                                            bool *loses_out);
