@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 #include "sql/func/func_session.h"
+#include "sql/func/value_text.h"
 
 /* NULL in any argument is NULL in the result. True: in all rows. */
 static bool
@@ -161,6 +162,20 @@ eval_assignment(struct execution *ex, const struct px *px, const struct batch *i
     return px__call(ex, px, px->func, px->type, args, count, in->row_count, arena, out);
 }
 
+/* Has the selected attribute been dropped since the query began? */
+static enum status
+is_attribute_gone(struct execution *ex, const struct px *px, bool *is_out)
+{
+    const struct type *old = px->args[0]->type, *now = old;
+    const unsigned attribute_no = old->fields[px->args[1]->constant.i32].attribute_no;
+    TRY(type_as_present(ex->cx, &now));
+    *is_out = true;
+    for (unsigned i = 0; i < now->field_count; i++) {
+        *is_out &= now->fields[i].attribute_no != attribute_no;
+    }
+    return STATUS_OK;
+}
+
 static enum status
 eval_func(struct execution *ex, const struct px *px, const struct batch *in,
           struct arena *arena, struct vector *out)
@@ -176,6 +191,14 @@ eval_func(struct execution *ex, const struct px *px, const struct batch *in,
     if (UNLIKELY(px->func->run == NULL)) {
         return diag_fail(ex->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "function %s is not supported here", px->func->name);
+    }
+    if (UNLIKELY(ex->cx->present != NULL) && px_selects_attribute(px)) {
+        bool is_gone;
+        TRY(is_attribute_gone(ex, px, &is_gone));
+        if (is_gone) {
+            vector_set_constant(out, px->type, &(struct value){.is_null = true}, arena);
+            return STATUS_OK;
+        }
     }
     return px__call(ex, px, px->func, px->type, args, px->arg_count, in->row_count, arena, out);
 }

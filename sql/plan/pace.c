@@ -202,19 +202,44 @@ one_by_one(struct pacing *pacing, struct plan_node *input)
     return plan__filter_above(pacing->pl, input, NULL);
 }
 
+static bool
+is_fetched(const struct pacing *pacing)
+{
+    return pacing->copies || (pacing->pl->query != NULL && pacing->pl->query->is_cursor);
+}
+
+/* Such a field is NULL from the fetch on that follows its DROP ATTRIBUTE. */
+static bool
+selects_attribute(const struct px *px)
+{
+    bool selects = px_selects_attribute(px);
+    for (unsigned i = 0; !selects && i < px->arg_count; i++) {
+        selects = px->args[i] != NULL && selects_attribute(px->args[i]);
+    }
+    return selects;
+}
+
+static bool
+waits_for_its_row(const struct pacing *pacing, const struct px *condition)
+{
+    return condition != NULL &&
+           (px_needs_pacing(condition) || (is_fetched(pacing) && selects_attribute(condition)));
+}
+
 /* A condition of *link that needs pacing moves to an operator above it that gets single rows.
  * Its terms before the first such one stay, and keep their batches. */
 static void
 lift_condition(struct pacing *pacing, struct plan_node **link, struct px **condition)
 {
-    if (!needs_pacing(condition, 1) || gives_single_rows(*link)) {
+    if (!waits_for_its_row(pacing, *condition) || gives_single_rows(*link)) {
         return;
     }
     struct px *lifted = *condition;
     *condition = NULL;
     if (lifted->kind == EXPR_AND) {
         unsigned first = 0;
-        while (first + 1 < lifted->arg_count && !px_needs_pacing(lifted->args[first])) {
+        while (first + 1 < lifted->arg_count &&
+               !waits_for_its_row(pacing, lifted->args[first])) {
             first++;
         }
         *condition = plan__all_of(pacing->pl, lifted->args, first);
@@ -288,7 +313,7 @@ pace_pairs(struct pacing *pacing, struct plan_node *join)
 static bool
 reads_type(const struct px *px)
 {
-    bool reads = false;
+    bool reads = px_selects_attribute(px);
     if (px->kind == EXPR_CAST
             ? px->cast.method == CAST_TEXT
             : px->kind == EXPR_FUNC && px->func->volatility != VOLATILITY_IMMUTABLE) {
@@ -318,9 +343,7 @@ depends_on_fetch(struct px *const *exprs, unsigned count)
 static bool
 shows_state_of_fetch(const struct pacing *pacing, const struct plan_node *node)
 {
-    const struct query *query = pacing->pl->query;
-    bool is_fetched = pacing->copies || (query != NULL && query->is_cursor);
-    return is_fetched && node->kind == PLAN_PROJECT && node->left != NULL &&
+    return is_fetched(pacing) && node->kind == PLAN_PROJECT && node->left != NULL &&
            node->left->kind != PLAN_SORT &&
            depends_on_fetch(node->project.targets, node->column_count);
 }
@@ -333,7 +356,7 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
     if (is_join && node->join.kind == JOIN_INNER) {
         lift_condition(pacing, link, &node->join.on);
     }
-    if (node->kind == PLAN_FILTER && needs_pacing(&node->filter, 1)) {
+    if (node->kind == PLAN_FILTER && waits_for_its_row(pacing, node->filter)) {
         node->left = one_by_one(pacing, node->left);
     } else {
         lift_condition(pacing, link, &node->filter);

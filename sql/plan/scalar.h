@@ -67,6 +67,15 @@ px_needs_pacing(const struct px *px)
     return px->is_volatile || px->runs_routine;
 }
 
+/* Is it (r).name, for a value of a composite type that is not a routine's variable? */
+static inline bool
+px_selects_attribute(const struct px *px)
+{
+    return px->kind == EXPR_FUNC && px->arg_count == 3 && px->func->oid == 0 &&
+           px->args[0]->kind != EXPR_PARAM && type_is_composite(px->args[0]->type) &&
+           strcmp(px->func->name, "record_field") == 0;
+}
+
 /* The constraints that CAST_DOMAIN checks. The conditions read the value as slot 0. */
 struct px_domain {
     const struct type *domain;
