@@ -1,7 +1,7 @@
 /* reindex.c: REINDEX. An index gets a new generation under its old id, as from CREATE INDEX;
  * the log makes every other node build its own. Older snapshots keep the old generation. The
  * key program is compiled anew, so that its constants are today's results, too.
- * CONCURRENTLY takes no lock and logs nothing: one node after the other replaces its own tree.
+ * CONCURRENTLY waits for no lock and logs only counts: each node in turn replaces its own tree.
  * That is also the only way for catalogs, which sessions read without a lock, and the way for
  * a database, whose tables one transaction would all keep from their writers.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -427,6 +427,30 @@ choose_target(struct reindexing *r)
     }
 }
 
+/* Each node replaces its trees. The counts of a table's indexes then take one scan. */
+static enum status
+replace_trees(struct reindexing *r, bool says_concurrently)
+{
+    const struct slice works = buf_slice(&r->maintenance.works);
+    const bool of_index = r->ast->kind == AST_REINDEX_INDEX;
+    struct buf done = BUF_EMPTY;
+    struct object_id counted = {0};
+    buf_append(&done, works.data, works.size);
+    enum status status = maintenance_on_each_node(&r->maintenance);
+    for (size_t at = 0; status == STATUS_OK && at < done.size; at += sizeof(struct work)) {
+        struct work work;
+        memcpy(&work, done.data + at, sizeof(work));
+        if (work.table.v != counted.v) {
+            counted = work.table;
+            status = maintenance_count_replaced(r->session, counted,
+                                                of_index ? work.index : (struct object_id){0},
+                                                says_concurrently);
+        }
+    }
+    buf_deinit(&done);
+    return status;
+}
+
 static enum status
 reindex(struct reindexing *r)
 {
@@ -435,6 +459,7 @@ reindex(struct reindexing *r)
     bool of_relation = r->ast->kind == AST_REINDEX_INDEX || r->ast->kind == AST_REINDEX_TABLE;
     bool is_alone = maintenance_is_alone(session);
     TRY(read_options(r));
+    const bool says_concurrently = r->concurrently;
     TRY(choose_target(r));
     m->verbose = r->verbose && r->concurrently;
     TRY(maintenance_begin(m, r->concurrently ? "REINDEX CONCURRENTLY" : "REINDEX", r->target,
@@ -444,7 +469,7 @@ reindex(struct reindexing *r)
         return STATUS_OK;
     }
     TRY(maintenance_commit(m)); /* for CONCURRENTLY it only lets the snapshot go */
-    return r->concurrently ? maintenance_on_each_node(m) : maintenance_await_nodes(m);
+    return r->concurrently ? replace_trees(r, says_concurrently) : maintenance_await_nodes(m);
 }
 
 enum status

@@ -93,6 +93,11 @@ MUST_CHECK enum status maintenance_count_indexed(struct sql_session *session,
 MUST_CHECK enum status maintenance_count_rebuilt(struct sql_session *session,
                                                  const struct table_def *table,
                                                  struct object_id index);
+/* The same after each node has replaced the index's tree, if this node is still the primary
+ * and the table can be locked at once. With `is_concurrent`, an empty index gets 0. */
+MUST_CHECK enum status maintenance_count_replaced(struct sql_session *session,
+                                                  struct object_id id, struct object_id index,
+                                                  bool is_concurrent);
 /* In PostgreSQL, a rewrite by ALTER TABLE or REFRESH resets the table's counts, and only the
  * build of an index that finds rows sets them again. CLUSTER counts the rows itself. */
 enum rewrite_count { REWRITE_COUNTS_BY_INDEXES, REWRITE_COUNTS_ITSELF };

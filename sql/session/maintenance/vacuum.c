@@ -817,42 +817,76 @@ announce_tables(struct sql_session *session, const struct buf *tasks)
     return STATUS_OK;
 }
 
-/* VACUUM waits for no lock, so a table whose definition is being changed keeps its counts. */
+/* Gives NULL for a table whose definition is being changed. It keeps its counts, because VACUUM
+ * and REINDEX CONCURRENTLY wait for no lock. */
 static enum status
-count_vacuumed(struct sql_session *session, struct object_id id, enum count_cause cause)
+lock_for_counts(struct sql_session *session, struct object_id id,
+                const struct table_def **table_out)
 {
     struct sql_context *cx = &session->cx;
-    const struct table_def *table;
-    bool is_set;
+    *table_out = NULL;
+    if (id.v < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
     enum status status =
         table_lock(cx->txn, id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, LOCK_NOWAIT, cx->diag);
     if (status != STATUS_OK) {
         return pass_over_lock(cx, status);
     }
+    txn_grant_reserve(cx->txn); /* VACUUM must run on a full disk */
     TRY(session_refresh_latest(session, cx->diag));
-    TRY(catalog_find_table_by_id(cx, id, &table));
-    if (table == NULL) {
+    return catalog_find_table_by_id(cx, id, table_out);
+}
+
+enum status
+maintenance_count_replaced(struct sql_session *session, struct object_id id,
+                           struct object_id index, bool is_concurrent)
+{
+    const struct table_def *table = NULL;
+    TRY(store_writer_term(session->cx.store) != 0 ? lock_for_counts(session, id, &table)
+                                                  : STATUS_OK);
+    if (table == NULL || table->partitioning != NULL) {
         return STATUS_OK;
     }
-    struct counted c = {
-        .table = table, .rows = table_size(cx->txn, id).live_rows, .cause = cause};
-    txn_grant_reserve(cx->txn); /* VACUUM must run on a full disk */
-    TRY(cause == COUNT_OF_REBUILD ? statistics_index_shares(cx, table, c.only, &c.index_shares)
-                                  : STATUS_OK);
-    TRY(try_set_counts(session, &c, false, &is_set));
+    struct counted c = {.table = table,
+                        .rows = table_size(session->cx.txn, id).live_rows,
+                        .only = index,
+                        .cause = is_concurrent ? COUNT_ANYWAY : COUNT_OF_REBUILD};
+    TRY(statistics_index_shares(&session->cx, table, index, &c.index_shares));
+    TRY(set_index_counts(session, &c));
+    return has_news(table, c.rows) ? try_set_counts(session, &c, false, &(bool){false})
+                                   : STATUS_OK;
+}
+
+/* A partial index is counted by a scan, which is left until the work is done. */
+static enum status
+count_vacuumed(struct sql_session *session, struct object_id id, enum count_cause cause,
+               bool is_done)
+{
+    struct sql_context *cx = &session->cx;
+    struct counted c = {.cause = cause};
+    TRY(lock_for_counts(session, id, &c.table));
+    if (c.table == NULL) {
+        return STATUS_OK;
+    }
+    c.rows = table_size(cx->txn, id).live_rows;
+    TRY(is_done ? statistics_index_shares(cx, c.table, c.only, &c.index_shares) : STATUS_OK);
+    if (is_done && cause == COUNT_OF_VACUUM) {
+        return c.index_shares != NULL ? set_index_counts(session, &c) : STATUS_OK;
+    }
+    TRY(try_set_counts(session, &c, false, &(bool){false}));
     return set_index_counts(session, &c);
 }
 
 /* The counts are committed before the work on each node, which no switchover waits for. VACUUM
  * FULL changes the pages, so it counts afterwards, if its node is still the primary. */
 static enum status
-count_tables(struct sql_session *session, const struct buf *tasks, enum count_cause cause)
+count_tables(struct sql_session *session, const struct buf *tasks, enum count_cause cause,
+             bool is_done)
 {
     for (unsigned i = 0; i < task_count(tasks); i++) {
         const struct task task = task_at(tasks, i);
-        TRY(task.is_parent || task.table.v < CATALOG_OBJECT_ID_END
-                ? STATUS_OK
-                : count_vacuumed(session, task.table, cause));
+        TRY(task.is_parent ? STATUS_OK : count_vacuumed(session, task.table, cause, is_done));
     }
     return STATUS_OK;
 }
@@ -884,15 +918,16 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
         maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
     }
     TRY(options.analyze || options.full ? STATUS_OK
-                                        : count_tables(session, tasks, COUNT_OF_VACUUM));
+                                        : count_tables(session, tasks, COUNT_OF_VACUUM, false));
     TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
     const struct analyzing a = {session, options.verbose, options.skips_locked, m, true, NULL};
     if (options.analyze) {
         return analyze_tables(&a, tasks);
     }
-    return options.full && store_writer_term(session->cx.store) != 0
-               ? count_tables(session, tasks, COUNT_OF_REBUILD)
+    return store_writer_term(session->cx.store) != 0
+               ? count_tables(session, tasks, options.full ? COUNT_OF_REBUILD : COUNT_OF_VACUUM,
+                              true)
                : STATUS_OK;
 }
 

@@ -77,6 +77,18 @@ TABLE own;
 COMMIT;
 TABLE own;
 DROP VIEW own;
+-- REINDEX CONCURRENTLY counts, too, and VACUUM counts partial indexes.
+TRUNCATE t;
+CREATE INDEX t_few ON t (k) WHERE n < 30;
+REINDEX TABLE CONCURRENTLY t;
+TABLE counts;
+INSERT INTO t SELECT g, g FROM generate_series(1, 100) g;
+REINDEX INDEX CONCURRENTLY t_few;
+TABLE counts;
+SELECT reltuples FROM pg_class WHERE relname = 't';
+DELETE FROM t WHERE k <= 10;
+VACUUM t;
+TABLE counts;
 DROP TABLE t;
 CREATE TABLE t (k int) PARTITION BY LIST (k);
 CREATE TABLE t1 PARTITION OF t DEFAULT;
