@@ -233,7 +233,7 @@ may_read_children(struct query *query, unsigned first_range)
 }
 
 /* A dump hands the doubt about ONLY on to the database that loads it. Other clients get
- * PostgreSQL's text, and until finalize a dump is that of release 0.6.0. */
+ * PostgreSQL's text. */
 static enum status
 mark_lost_only(struct sql_context *cx, const char *stored, struct query *query,
                unsigned first_range, struct buf *out)
@@ -241,8 +241,7 @@ mark_lost_only(struct sql_context *cx, const char *stored, struct query *query,
     bool is_dump = false;
     TRY(stored == NULL || stored_keeps_only(stored) ? STATUS_OK
                                                     : func_client_is_pg_dump(cx, &is_dump));
-    if (is_dump && pages_versions(store_pages(cx->store)).cluster >= INHERITANCE_SINCE &&
-        may_read_children(query, first_range)) {
+    if (is_dump && may_read_children(query, first_range)) {
         buf_append_text(out, " " LOST_ONLY_MARK);
     }
     return STATUS_OK;

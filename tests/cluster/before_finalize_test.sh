@@ -158,6 +158,7 @@ repeated_keys() {
     PGOPTIONS="-c enable_seqscan=off" must "$P" "SELECT (SELECT count(*) FROM repeated WHERE a = 1), (SELECT count(*) FROM repeated WHERE -a = -2)"
 }
 must "$P" "CREATE DOMAIN new_grid AS int[][]; CREATE TABLE new_arrays AS TABLE old_arrays"
+equal "marks in a dump" 1 "$(pg_dump -p "$P" -t only_elder | grep -c 'ONLY unknown')"
 
 say "after a rollback"
 cluster upgrade --rollback --accept-downtime >/dev/null || fail "rollback"
