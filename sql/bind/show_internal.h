@@ -18,6 +18,7 @@ struct show_frame {
     const char **names; /* of its ranges: no two of the frames around it are the same */
     const char *const *result_names; /* NULL: those of its targets */
     bool is_of_row; /* it is around a row that is compared with a query, and not written */
+    const char **row_names; /* by target: see show__name_joined_rows(); NULL: none has one */
 };
 
 struct shower {
@@ -88,6 +89,11 @@ MUST_CHECK enum status show__type(struct shower *s, const struct type *type, int
 /* An item of a select list, of VALUES or of ROW(), where a bare t.* would be expanded. */
 MUST_CHECK enum status show__item(struct shower *s, const struct expr *expr, bool implicit_too);
 MUST_CHECK enum status show__row(struct shower *s, const struct expr *row);
+/* PostgreSQL finds no fields in a record that a scalar sub-query gives. So the row of a join
+ * that is a column of a sub-query in FROM or WITH comes from a LATERAL item of its own.
+ * The first function names these items, and the second shows them at the end of FROM. */
+void show__name_joined_rows(struct shower *s, struct show_frame *frame);
+MUST_CHECK enum status show__joined_rows(struct shower *s);
 MUST_CHECK enum status show__field(struct shower *s, const struct expr *field);
 /* Functions in FROM, with their alias. *has_columns_out: the names of the columns are written,
  * too. */
@@ -102,6 +108,8 @@ MUST_CHECK enum status show__routine(struct shower *s, uint32_t oid,
 /* ---- show_query.c, for show_body.c ---- */
 /* A clause begins `offset` columns to the right of its query. */
 void show__new_line(struct shower *s, unsigned offset, const char *word);
+/* Does one of the frame's first `count` ranges have the name, or a range around it? */
+bool show__is_name_used(const struct show_frame *frame, unsigned count, const char *name);
 void show__name_ranges(struct shower *s, struct show_frame *frame);
 void show__note_need(struct shower *s, struct object_id relation, unsigned attribute_no);
 MUST_CHECK enum status show__table(struct shower *s, const struct range *range);
@@ -137,6 +145,8 @@ void show__open(struct shower *s);
 void show__close(struct shower *s);
 
 /* ---- show_sublink.c ---- */
+/* Are comparisons with a query shown as they were written, and not in the binder's form? */
+bool show__is_as_written(const struct shower *s);
 MUST_CHECK enum status show__sublink(struct shower *s, const struct expr *expr);
 /* A CASE that was written as ROW(..) < ROW(..). *is_shown_out false: it is another one. */
 MUST_CHECK enum status show__ordered_rows(struct shower *s, const struct expr *expr,

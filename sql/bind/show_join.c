@@ -189,7 +189,7 @@ const char *
 show__merged_name(const struct shower *s, const struct expr *expr)
 {
     const bool may_name = is_merged(expr) && s->form != EXPR_TEXT_STORED && s->frames != NULL &&
-                          s->frames->query->table == NULL;
+                          s->frames->query->table == NULL && s->frames->row_names == NULL;
     const char *name = may_name ? first_name(s, expr) : NULL;
     if (name == NULL || names_other_target(s->frames, name, expr)) {
         return NULL;

@@ -83,7 +83,14 @@ show__any_array(struct shower *s, const struct expr *expr)
     const struct expr *left = expr->args[is_call], *array = expr->args[is_call + 1];
     const struct expr parent = {.kind = EXPR_ANY_ARRAY};
     const char *sign = own != NULL ? own->func.name : func_operator_sign(expr->op.func);
-    show__open(s);
+    const bool has_query = array->kind == EXPR_ARRAY_SUBQUERY && array->op.sql_syntax &&
+                           sign != NULL && show__is_as_written(s);
+    bool is_in = false;
+    if (has_query) { /* a pretty text keeps these parentheses, too */
+        buf_append_text(s->out, "(");
+    } else {
+        show__open(s);
+    }
     TRY(show__inside(s, left, true, &parent));
     buf_append_text(s->out, " ");
     if (own != NULL && s->form == EXPR_TEXT_STORED) {
@@ -92,13 +99,20 @@ show__any_array(struct shower *s, const struct expr *expr)
         buf_printf(s->out, ".%s)", sign);
     } else if (sign != NULL) {
         TRY(show__qualify_sign(s, expr, &sign));
-        buf_append_text(s->out, sign);
+        is_in = has_query && !is_all && strcmp(sign, "=") == 0;
+        buf_append_text(s->out, is_in ? "IN" : sign);
     } else if (is_call) { /* EXPLAIN knows only the function */
         TRY(show__routine(s, expr->args[0]->constant.u32, NULL));
     } else {
         buf_append_text(s->out, expr->op.func->name);
     }
-    buf_append_text(s->out, is_all ? " ALL (" : " ANY (");
+    buf_append_text(s->out, is_in ? " " : is_all ? " ALL " : " ANY ");
+    if (has_query) {
+        TRY(show__subquery(s, array->op.subquery));
+        buf_append_text(s->out, ")");
+        return STATUS_OK;
+    }
+    buf_append_text(s->out, "(");
     TRY(show__inside(s, array, true, &parent));
     if (array->kind == EXPR_SUBQUERY) { /* else it would be read as ANY (query) */
         buf_append_text(s->out, "::");

@@ -41,8 +41,8 @@ show__new_line(struct shower *s, unsigned offset, const char *word)
 }
 
 /* ---- names ---- */
-static bool
-is_name_used(const struct show_frame *frame, unsigned count, const char *name)
+bool
+show__is_name_used(const struct show_frame *frame, unsigned count, const char *name)
 {
     for (; frame != NULL; frame = frame->outer, count = UINT_MAX) {
         for (unsigned i = 0; i < MIN(count, frame->query->range_count); i++) {
@@ -63,7 +63,7 @@ show__name_ranges(struct shower *s, struct show_frame *frame)
     frame->names = arena_array(s->cx->arena, const char *, query->range_count + 1);
     for (unsigned i = 0; i < query->range_count; i++) {
         const char *name = query->ranges[i].alias;
-        for (unsigned no = 1; is_name_used(frame, i, name); no++) {
+        for (unsigned no = 1; show__is_name_used(frame, i, name); no++) {
             name = arena_printf(s->cx->arena, "%s_%u", query->ranges[i].alias, no);
         }
         frame->names[i] = name;
@@ -741,6 +741,7 @@ show_core(struct shower *s, const struct query *query, const struct place *place
     }
     TRY(show_targets(s, query, place));
     TRY(show_from(s, query));
+    TRY(show__joined_rows(s));
     TRY(show_clause(s, 2, "WHERE ", query->where));
     TRY(show_groups(s, query));
     TRY(show_clause(s, 1, "HAVING ", query->having));
@@ -859,6 +860,9 @@ show_query(struct shower *s, const struct query *query, const struct place *plac
         .outer = s->frames, .query = query, .result_names = place->names};
     const struct show_frame *outer = s->frames;
     show__name_ranges(s, &frame);
+    if (outer != NULL && place->names_matter) {
+        show__name_joined_rows(s, &frame);
+    }
     s->frames = &frame;
     enum status status;
     if (query->is_wrapper) {

@@ -96,6 +96,87 @@ has_own_names(struct arena *arena, const struct expr *row)
     return false;
 }
 
+static enum status
+show_named_fields(struct shower *s, const struct expr *row)
+{
+    struct array names = array_open(TYPE_TEXT_ARRAY, row->args[0]->constant.bytes);
+    struct value name;
+    for (unsigned no = 1; array_next(&names, &name); no++) {
+        buf_append_text(s->out, no == 1 ? "( SELECT " : ", ");
+        TRY(show__item(s, row->args[no], true));
+        buf_append_text(s->out, " AS ");
+        catalog_quote_identifier(arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size),
+                                 s->out);
+    }
+    buf_append_text(s->out, ") ");
+    return STATUS_OK;
+}
+
+/* A query that aggregates can read an item of FROM only by a key. */
+static bool
+may_come_from_item(struct shower *s, const struct query *query, const struct expr *row)
+{
+    bool may = query->group_count == 0 && !query->has_aggregates;
+    for (unsigned i = 0; i < query->group_count; i++) {
+        may |= expr_equal(query->targets[query->group_targets[i]].expr, row);
+    }
+    return may && expr_calls(row, "row_make") && row->type == TYPE_RECORD &&
+           !row->op.is_whole_row && has_own_names(s->cx->arena, row) &&
+           row->args[1]->kind != EXPR_SET_CALL;
+}
+
+/* The name of the first target that is this row. */
+static const char *
+joined_name(const struct show_frame *frame, const struct expr *row)
+{
+    for (unsigned i = 0; frame->row_names != NULL && i < frame->query->target_count; i++) {
+        if (frame->row_names[i] != NULL && expr_equal(frame->query->targets[i].expr, row)) {
+            return frame->row_names[i];
+        }
+    }
+    return NULL;
+}
+
+void
+show__name_joined_rows(struct shower *s, struct show_frame *frame)
+{
+    const struct query *query = frame->query;
+    if (s->form == EXPR_TEXT_STORED || query->kind != QUERY_SELECT || query->is_wrapper ||
+        query->set_operation != SET_NONE) {
+        return;
+    }
+    for (unsigned i = 0, no = 0; i < query->target_count; i++) {
+        const struct expr *row = query->targets[i].expr;
+        if (query->targets[i].junk || !may_come_from_item(s, query, row) ||
+            joined_name(frame, row) != NULL) {
+            continue;
+        }
+        if (frame->row_names == NULL) {
+            frame->row_names = arena_array(s->cx->arena, const char *, query->target_count);
+        }
+        do {
+            frame->row_names[i] = arena_printf(s->cx->arena, "joined_%u", ++no);
+        } while (show__is_name_used(frame, query->range_count, frame->row_names[i]));
+    }
+}
+
+enum status
+show__joined_rows(struct shower *s)
+{
+    const struct show_frame *frame = s->frames;
+    unsigned item_count = frame->query->from_count;
+    for (unsigned i = 0; frame->row_names != NULL && i < frame->query->target_count; i++) {
+        if (frame->row_names[i] != NULL) {
+            const bool is_first = item_count++ == 0;
+            buf_append_text(s->out, is_first ? "" : ",");
+            show__new_line(s, is_first ? 3 : 4, is_first ? "FROM LATERAL " : "LATERAL ");
+            TRY(show_named_fields(s, frame->query->targets[i].expr));
+            buf_append_text(s->out, frame->row_names[i]);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* A record with named fields is the result of a function like jsonb_each(), or the row of a
  * join. The alias of a join is not kept, so a sub-query gives the fields their names. */
 static enum status
@@ -106,16 +187,14 @@ show_named_record(struct shower *s, const struct expr *row)
         call.type = TYPE_RECORD;
         return show__expr(s, &call, true);
     }
-    struct array names = array_open(TYPE_TEXT_ARRAY, row->args[0]->constant.bytes);
-    struct value name;
-    for (unsigned no = 1; array_next(&names, &name); no++) {
-        buf_append_text(s->out, no == 1 ? "( SELECT joined.*::record FROM ( SELECT " : ", ");
-        TRY(show__item(s, row->args[no], true));
-        buf_append_text(s->out, " AS ");
-        catalog_quote_identifier(arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size),
-                                 s->out);
+    const char *item = joined_name(s->frames, row);
+    if (item != NULL) {
+        buf_printf(s->out, "%s.*", item);
+        return STATUS_OK;
     }
-    buf_printf(s->out, ") joined%s)",
+    buf_append_text(s->out, "( SELECT joined.*::record FROM ");
+    TRY(show_named_fields(s, row));
+    buf_printf(s->out, "joined%s)",
                expr_calls(row, "row_of_join") ? " WHERE NOT joined.* IS NULL" : "");
     return STATUS_OK;
 }

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-static bool
-shows_as_written(const struct shower *s)
+bool
+show__is_as_written(const struct shower *s)
 {
     return s->form != EXPR_TEXT_STORED || show__is_finalized(s);
 }
@@ -94,7 +94,7 @@ static enum status
 find_row_test(struct shower *s, const struct query *query, struct row_test *test_out)
 {
     *test_out = (struct row_test){0};
-    if (!query->compares_rows || !shows_as_written(s)) {
+    if (!query->compares_rows || !show__is_as_written(s)) {
         return STATUS_OK;
     }
     TRY(find_fields(s, query->target_count > 0 ? query->targets[0].expr : query->where,
@@ -121,8 +121,8 @@ enum status
 show__ordered_rows(struct shower *s, const struct expr *expr, bool *is_shown_out)
 {
     struct row_test test = {0};
-    TRY(!s->cx->shows_as_0_6_0 && shows_as_written(s) ? find_fields(s, expr, &test)
-                                                      : STATUS_OK);
+    TRY(!s->cx->shows_as_0_6_0 && show__is_as_written(s) ? find_fields(s, expr, &test)
+                                                         : STATUS_OK);
     *is_shown_out = test.sign != NULL;
     if (test.sign == NULL) {
         return STATUS_OK;
@@ -160,7 +160,7 @@ show_row_test(struct shower *s, const struct query *query, const struct row_test
 static bool
 is_shown_with_all(const struct shower *s, const struct expr *expr)
 {
-    return expr->kind == EXPR_IN_SUBQUERY && expr->op.sql_syntax && shows_as_written(s);
+    return expr->kind == EXPR_IN_SUBQUERY && expr->op.sql_syntax && show__is_as_written(s);
 }
 
 /* What stands between the left operand and the query. */
@@ -234,7 +234,7 @@ show__quantified(struct shower *s, const struct expr *expr)
 {
     const struct query *query = show__quantified_query(expr);
     const char *sign = NULL;
-    TRY(query != NULL && shows_as_written(s) ? find_bare_sign(s, expr, &sign) : STATUS_OK);
+    TRY(query != NULL && show__is_as_written(s) ? find_bare_sign(s, expr, &sign) : STATUS_OK);
     if (sign == NULL) {
         return show__any_array(s, expr);
     }
