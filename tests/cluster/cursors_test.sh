@@ -103,6 +103,18 @@ must "$replica" "TABLE round5" >/dev/null
 expect 4 "SELECT asked('TABLE twice')" "asked; 40001"
 close_session 4
 
+# A partition that was read by itself keeps its columns, and so do the tables below one that was read.
+must "$P" "CREATE TABLE whole (a int, b int) PARTITION BY LIST (a); CREATE TABLE part PARTITION OF whole DEFAULT; INSERT INTO whole VALUES (1, 2);
+           CREATE TABLE elder (a int, b int); CREATE TABLE child () INHERITS (elder); INSERT INTO child VALUES (1, 2)"
+must "$replica" "TABLE child" >/dev/null
+open_session 5 "$replica"
+expect 5 "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY" BEGIN
+expect 5 "SELECT * FROM part, elder" "a|b|a|b; 1|2|1|2"
+must "$P" "SET lock_timeout = '10s'; ALTER TABLE whole DROP b; ALTER TABLE elder DROP b; CREATE TABLE round6 ()"
+must "$replica" "TABLE round6" >/dev/null
+expect 5 "SELECT * FROM part, elder" "a|b|a|b; 1|2|1|2"
+close_session 5
+
 mkfifo "$WORK/in"
 timeout 60 psql -XAtq -p "$replica" <"$WORK/in" >"$WORK/session.log" 2>&1 &
 session=$!
