@@ -208,22 +208,38 @@ is_fetched(const struct pacing *pacing)
     return pacing->copies || (pacing->pl->query != NULL && pacing->pl->query->is_cursor);
 }
 
-/* Such a field is NULL from the fetch on that follows its DROP ATTRIBUTE. */
+/* Does it use the fields or labels of a type, which ALTER TYPE may change? */
 static bool
-selects_attribute(const struct px *px)
+reads_type(const struct px *px)
 {
-    bool selects = px_selects_attribute(px);
-    for (unsigned i = 0; !selects && i < px->arg_count; i++) {
-        selects = px->args[i] != NULL && selects_attribute(px->args[i]);
+    bool reads = px_selects_attribute(px);
+    if (px->kind == EXPR_CAST
+            ? px->cast.method == CAST_TEXT
+            : px->kind == EXPR_FUNC && px->func->volatility != VOLATILITY_IMMUTABLE) {
+        reads = type_can_be_altered(px->type);
+        for (unsigned i = 0; i < px->arg_count; i++) {
+            reads |= type_can_be_altered(px->args[i]->type);
+        }
     }
-    return selects;
+    return reads;
 }
 
+static bool
+depends_on_types(const struct px *px)
+{
+    bool depends = reads_type(px);
+    for (unsigned i = 0; !depends && i < px->arg_count; i++) {
+        depends = px->args[i] != NULL && depends_on_types(px->args[i]);
+    }
+    return depends;
+}
+
+/* Each fetch tests its rows with the newest types. */
 static bool
 waits_for_its_row(const struct pacing *pacing, const struct px *condition)
 {
     return condition != NULL &&
-           (px_needs_pacing(condition) || (is_fetched(pacing) && selects_attribute(condition)));
+           (px_needs_pacing(condition) || (is_fetched(pacing) && depends_on_types(condition)));
 }
 
 /* A condition of *link that needs pacing moves to an operator above it that gets single rows.
@@ -307,22 +323,6 @@ pace_pairs(struct pacing *pacing, struct plan_node *join)
     if (join->join.depends && needs_pacing(&join->join.on, 1)) {
         join->right = one_by_one(pacing, join->right);
     }
-}
-
-/* Does it use the fields or labels of a type, which ALTER TYPE may change? */
-static bool
-reads_type(const struct px *px)
-{
-    bool reads = px_selects_attribute(px);
-    if (px->kind == EXPR_CAST
-            ? px->cast.method == CAST_TEXT
-            : px->kind == EXPR_FUNC && px->func->volatility != VOLATILITY_IMMUTABLE) {
-        reads = type_can_be_altered(px->type);
-        for (unsigned i = 0; i < px->arg_count; i++) {
-            reads |= type_can_be_altered(px->args[i]->type);
-        }
-    }
-    return reads;
 }
 
 static bool
