@@ -106,12 +106,24 @@ name_in(const struct shower *s, const struct expr *operand, const struct from_it
                : NULL;
 }
 
-/* USING cannot name the schema of an operator, so that must be built in. */
+/* USING cannot name the schema of an operator, so an extension's must be on the search path. */
+static bool
+needs_no_schema(const struct shower *s, const struct expr *equal)
+{
+    const char *const bare = "=", *sign = bare;
+    struct sql_context quiet = *s->cx;
+    struct shower trial = *s;
+    quiet.diag = &(struct diag){0};
+    trial.cx = &quiet;
+    return equal->op.func->origin == NULL ||
+           (show__qualify_sign(&trial, equal, &sign) == STATUS_OK && sign == bare);
+}
+
 static const char *
 common_name(const struct shower *s, const struct from_item *join, const struct expr *equal)
 {
     if (equal->kind != EXPR_FUNC || equal->arg_count != 2 || equal->op.user_call != NULL ||
-        equal->op.user_operator != NULL || equal->op.func->origin != NULL) {
+        equal->op.user_operator != NULL || !needs_no_schema(s, equal)) {
         return NULL;
     }
     const char *left = name_in(s, equal->args[0], join->left);
