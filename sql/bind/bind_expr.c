@@ -3,6 +3,7 @@
 #include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/variables.h"
+#include "sql/func/polymorphic.h"
 #include "sql/types/collation.h"
 
 #include <errno.h>
@@ -841,6 +842,21 @@ bind_nullif(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 
 /* ---- casts ---- */
 
+/* A cast to a polymorphic type leaves a value of that form its own type, but takes the domain
+ * from an array or a range. Returns the type to cast to. */
+static const struct type *
+cast_target(const struct type *written, const struct type *given)
+{
+    if (!type_is_polymorphic(written) || given == TYPE_UNKNOWN ||
+        !polymorphic_takes(written, given)) {
+        return written;
+    }
+    while (polymorphic_form(written) != FORM_ELEMENT && given->base != NULL) {
+        given = given->base;
+    }
+    return given;
+}
+
 static enum status
 bind_cast(struct binder *b, struct scope *scope, const struct ast_expr *ast,
           struct expr **expr_out)
@@ -859,6 +875,7 @@ bind_cast(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     } else {
         TRY(bind__expr(b, scope, arg_ast, &arg));
     }
+    type = cast_target(type, arg->type);
     TRY(bind__coerce(b, arg, type, typmod, CAST_EXPLICIT, ast->position, expr_out));
     *expr_out = typmod < 0 ? bind__bare_cast(b, scope, *expr_out) : *expr_out;
     int position = bind__leftmost(ast->position, 1, &arg);

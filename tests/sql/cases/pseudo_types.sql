@@ -5,6 +5,15 @@ SELECT '{}'::jsonb ?| ANY ('{a}');
 PREPARE any_of AS SELECT ARRAY['a'] = ANY ($1);
 SELECT array_length(NULL::anyarray, 1), NULL::anyrange IS NULL;
 SELECT NULL::anyrange IS DISTINCT FROM NULL, NULL IS NOT DISTINCT FROM NULL::anyarray, '1'::json IS DISTINCT FROM NULL;
+-- A cast to a polymorphic type only checks the form.
+CREATE DOMAIN list AS int[];
+CREATE DOMAIN item AS int;
+SELECT pg_typeof(1::anyelement), pg_typeof(ARRAY[1]::anyarray), isempty(int4range(1, 2)::anyrange), int4multirange()::anycompatiblemultirange;
+SELECT pg_typeof('{1}'::list::anyelement), pg_typeof('{1}'::list::anyarray), pg_typeof(ARRAY[1::item]::anyarray);
+DROP DOMAIN list, item;
+SELECT 1::anyarray;
+SELECT 1::anyenum;
+SELECT ARRAY[1]::anynonarray;
 \set VERBOSITY sqlstate
 SELECT NULL::anymultirange + NULL::anymultirange;
 SELECT NULL::anyrange @> NULL::anymultirange;
