@@ -101,8 +101,10 @@ struct func_session_hooks {
     enum status (*has_session)(struct sql_context *cx, uint64_t session_no, bool *has_out);
     /* pg_blocking_pids(): as sql_list_locks(). */
     void (*list_locks)(struct sql_engine *engine, struct buf *locks_out);
-    /* An enum usage_counter of the relation, with what the other nodes have told last. */
-    uint64_t (*table_count)(struct sql_context *cx, uint32_t relation, unsigned counter);
+    /* An enum usage_counter of the relation, with what the other nodes have told last; 0 if
+     * the database has no such relation. */
+    enum status (*table_count)(struct sql_context *cx, uint32_t relation, unsigned counter,
+                               int64_t *count_out);
     /* Its live or dead rows on this node; 0 if the database has no such table. */
     enum status (*table_rows)(struct sql_context *cx, uint32_t relation, bool of_dead,
                               int64_t *count_out);

@@ -22,7 +22,8 @@ counted_time(struct func_call *call, uint32_t relation, enum usage_counter count
              struct value *out)
 {
     TRY(require_session(call));
-    int64_t at_us = (int64_t)call->cx->session_hooks->table_count(call->cx, relation, counter);
+    int64_t at_us;
+    TRY(call->cx->session_hooks->table_count(call->cx, relation, counter, &at_us));
     *out = (struct value){.is_null = at_us == 0, .i64 = at_us - EPOCH_2000_US};
     return STATUS_OK;
 }
@@ -51,8 +52,7 @@ DEFINE_ROWS(last_autoanalyze_time, 1)
     DEFINE_ROWS(name, 1)                                                                       \
     {                                                                                          \
         TRY(require_session(call));                                                            \
-        out->i64 = (int64_t)call->cx->session_hooks->table_count(call->cx, v[0].u32, counter); \
-        return STATUS_OK;                                                                      \
+        return call->cx->session_hooks->table_count(call->cx, v[0].u32, counter, &out->i64);   \
     }
 DEFINE_COUNT(stat_numscans, USAGE_SCANS)
 DEFINE_COUNT(stat_tuples_returned, USAGE_TUPLES_READ)

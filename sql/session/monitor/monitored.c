@@ -7,13 +7,19 @@
 #include "sql/session/session_state.h"
 #include "storage/heap/own_size.h"
 
-uint64_t
-monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counter)
+enum status
+monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counter,
+                      int64_t *count_out)
 {
-    return relation == 0 ? 0
-                         : accounting_read_table(cx->engine->accounting, cx->database_id,
-                                                 (struct object_id){relation})
-                               .values[counter];
+    const struct object_id id = {relation};
+    const char *schema, *name;
+    *count_out = 0;
+    TRY(catalog_relation_name(cx, relation, &schema, &name));
+    if (name != NULL) { /* The counts of a dropped relation stay for a while. */
+        *count_out = (int64_t)accounting_read_table(cx->engine->accounting, cx->database_id, id)
+                         .values[counter];
+    }
+    return STATUS_OK;
 }
 
 enum status

@@ -5,7 +5,8 @@
 
 #include "sql/func/func_session.h"
 
-uint64_t monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counter);
+MUST_CHECK enum status monitored_table_count(struct sql_context *cx, uint32_t relation,
+                                             unsigned counter, int64_t *count_out);
 MUST_CHECK enum status monitored_table_rows(struct sql_context *cx, uint32_t relation,
                                             bool of_dead, int64_t *count_out);
 MUST_CHECK enum status monitored_temp_files(struct sql_context *cx, uint32_t tablespace,
