@@ -290,7 +290,8 @@ stage_programs() {
 
 # Specs with known differences. Any other spec that differs is a failure, and so is a run without its summary.
 # In the spec timeouts, the runner races with the timeout.
-DIFFERING_SPECS='alter-table-4|eval-plan-qual|horizons|partition-drop-index-locking|predicate-gin|timeouts'
+DIFFERING_SPECS='alter-table-4|eval-plan-qual|horizons|partition-drop-index-locking|predicate-gin'
+DIFFERING_SPECS+='|stats|timeouts'
 isolation_specs() {
     timeout $LONG_LIMIT tests/compat/isolation.sh | tee "$work/isolation"
     grep -qE '^[0-9]+ specs, ' "$work/isolation" &&

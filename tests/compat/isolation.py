@@ -105,12 +105,13 @@ def _without_explain(step: Step) -> Step:
 
 
 def _read_tables(control: wire.Connection) -> dict[str, tuple[str, ...]]:
-    """Leaves out tables of process ids or OIDs, which differ between any two servers."""
-    names = control.run("SELECT oid::regclass FROM pg_class c"
-                        " WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace"
-                        " AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0"
-                        " AND attname NOT IN ('pid', 'oid'))")
-    return {str(name): tuple(sorted(map(str, control.run(f"SELECT * FROM {name}")))) for (name,) in names}
+    """Leaves out columns of process ids or OIDs, which differ between any two servers."""
+    tables = control.run("SELECT c.oid::regclass, string_agg(quote_ident(attname), ', ' ORDER BY attnum)"
+                         " FROM pg_class c JOIN pg_attribute ON attrelid = c.oid"
+                         " WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace"
+                         " AND attnum > 0 AND NOT attisdropped AND attname NOT IN ('pid', 'oid') GROUP BY c.oid")
+    return {str(name): tuple(sorted(map(str, control.run(f"SELECT {columns} FROM {name}"))))
+            for name, columns in tables}
 
 
 def _refused_step(theirs: Trace, ours: Trace) -> Step | None:
