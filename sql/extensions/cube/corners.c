@@ -34,6 +34,28 @@ cube_edge(const struct cube *cube, size_t axis)
     return (struct cube_edge){cube_least(first, second), cube_greatest(first, second)};
 }
 
+/* Compares all lower bounds of the axes from `begin` to before `end`, then the upper ones. */
+static int
+compare_axes(const struct cube *a, const struct cube *b, unsigned begin, unsigned end)
+{
+    int by_low = 0, by_high = 0;
+    for (unsigned i = begin; by_low == 0 && i < end; i++) {
+        const struct cube_edge x = cube_edge(a, i), y = cube_edge(b, i);
+        by_low = (x.low > y.low) - (x.low < y.low);
+        by_high = by_high != 0 ? by_high : (x.high > y.high) - (x.high < y.high);
+    }
+    return by_low != 0 ? by_low : by_high;
+}
+
+int
+cube_compare(const struct cube *a, const struct cube *b)
+{
+    const unsigned common = MIN(a->count, b->count);
+    int order = compare_axes(a, b, 0, common);
+    order = order != 0 ? order : compare_axes(a, b, common, MAX(a->count, b->count));
+    return order != 0 ? order : (a->count > b->count) - (a->count < b->count);
+}
+
 /* The order of the cubes matters only between equal infinities, and for the sign of a zero. */
 double
 cube_gap(const struct cube *a, const struct cube *b, unsigned axis)

@@ -49,6 +49,9 @@ cube_greatest(double a, double b)
 
 /* An axis that the cube does not have runs from 0 to 0. */
 struct cube_edge cube_edge(const struct cube *cube, size_t axis);
+/* Returns -1, 0 or 1, as PostgreSQL's operators compare. That is not transitive: NaN equals
+ * every number, and the common dimensions come first. So values are sorted by their keys. */
+int cube_compare(const struct cube *a, const struct cube *b);
 /* The distance between the cubes along one axis. */
 double cube_gap(const struct cube *a, const struct cube *b, unsigned axis);
 double cube_distance(const struct cube *a, const struct cube *b);

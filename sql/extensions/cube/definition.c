@@ -293,14 +293,13 @@ DEFINE_OF_PAIR(taxicab, f64, along_axes(&a, &b, true))
 DEFINE_OF_PAIR(chebyshev, f64, along_axes(&a, &b, false))
 DEFINE_OF_PAIR(united, bytes, combine(&a, &b, true, call->arena))
 DEFINE_OF_PAIR(intersected, bytes, combine(&a, &b, false, call->arena))
-
-EXTENSION_ROWS(order_of)
-{
-    UNUSED(call);
-    const int order = value_compare(TYPE_CUBE, &v[0], &v[1]);
-    out->i32 = (order > 0) - (order < 0);
-    return STATUS_OK;
-}
+DEFINE_OF_PAIR(order_of, i32, cube_compare(&a, &b))
+DEFINE_OF_PAIR(cubes_eq, b, cube_compare(&a, &b) == 0)
+DEFINE_OF_PAIR(cubes_ne, b, cube_compare(&a, &b) != 0)
+DEFINE_OF_PAIR(cubes_lt, b, cube_compare(&a, &b) < 0)
+DEFINE_OF_PAIR(cubes_gt, b, cube_compare(&a, &b) > 0)
+DEFINE_OF_PAIR(cubes_le, b, cube_compare(&a, &b) <= 0)
+DEFINE_OF_PAIR(cubes_ge, b, cube_compare(&a, &b) >= 0)
 
 /* ---- the members ---- */
 
@@ -320,12 +319,12 @@ static const struct operator_class btree_class = {.oid = BTREE_CLASS,
 static const struct extension_function functions[] = {
     {MAKER("cube_a_f8_f8", from_arrays, TYPE_FLOAT8_ARRAY, TYPE_FLOAT8_ARRAY)},
     {MAKER("cube_a_f8", from_arrays, TYPE_FLOAT8_ARRAY)},
-    {PAIR("cube_eq", any_eq, TYPE_BOOL), .signs = {"="}},
-    {PAIR("cube_ne", any_ne, TYPE_BOOL), .signs = {"<>"}},
-    {PAIR("cube_lt", any_lt, TYPE_BOOL), .signs = {"<"}},
-    {PAIR("cube_gt", any_gt, TYPE_BOOL), .signs = {">"}},
-    {PAIR("cube_le", any_le, TYPE_BOOL), .signs = {"<="}},
-    {PAIR("cube_ge", any_ge, TYPE_BOOL), .signs = {">="}},
+    {PAIR("cube_eq", cubes_eq, TYPE_BOOL), .signs = {"="}},
+    {PAIR("cube_ne", cubes_ne, TYPE_BOOL), .signs = {"<>"}},
+    {PAIR("cube_lt", cubes_lt, TYPE_BOOL), .signs = {"<"}},
+    {PAIR("cube_gt", cubes_gt, TYPE_BOOL), .signs = {">"}},
+    {PAIR("cube_le", cubes_le, TYPE_BOOL), .signs = {"<="}},
+    {PAIR("cube_ge", cubes_ge, TYPE_BOOL), .signs = {">="}},
     {PAIR("cube_cmp", order_of, TYPE_INT4)},
     {PAIR("cube_contains", is_around, TYPE_BOOL), .signs = {"@>"}},
     {PAIR("cube_contained", is_inside, TYPE_BOOL), .signs = {"<@"}},
