@@ -83,6 +83,7 @@ bind_whole(struct binder *b, const void *statement, struct query **query_out)
     for (unsigned i = 0; status != STATUS_OK && i < b->params->count; i++) {
         b->params->types[i] = i < before.count ? given[i] : TYPE_INVALID;
         b->params->former = before.former;
+        b->params->domains = before.domains;
     }
     return status;
 }

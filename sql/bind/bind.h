@@ -15,9 +15,9 @@ struct bind_variables;
 struct bound_names;
 struct user_function;
 
-/* The type that release 0.6.0 inferred for $no, where PostgreSQL infers another. */
-struct former_param {
-    const struct former_param *next;
+/* A second type of $no, beside the one in bind_params.types. */
+struct param_note {
+    const struct param_note *next;
     unsigned no;
     const struct type *type;
 };
@@ -38,9 +38,12 @@ struct bind_params {
     bool is_stored;      /* the tree is for stored_make_query(), and keeps all its casts */
     struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
-    const struct former_param *former;  /* in cx->arena; the binder adds to it */
-    const struct written_note *notes;   /* likewise, if it `is_only_shown` */
-    struct bound_names *names;          /* bound_names.h; or NULL */
+    /* The types that release 0.6.0 inferred, where PostgreSQL infers others. The list lies in
+     * cx->arena, and the binder adds to it. */
+    const struct param_note *former;
+    const struct param_note *domains; /* likewise: see bind_described_param() */
+    const struct written_note *notes; /* likewise, if it `is_only_shown` */
+    struct bound_names *names;        /* bound_names.h; or NULL */
     /* Set by the binder: a parameter that PostgreSQL takes for a system column; or NULL. */
     const char *hidden_column;
 };
@@ -59,6 +62,10 @@ bool bind_keys_keep_casts(const struct sql_context *cx);
  * are built in and immutable; the statement itself checks all. */
 MUST_CHECK enum status bind_check_param(struct sql_context *cx, const struct type *type,
                                         struct value value);
+
+/* Returns the type with which $no is described. A parameter that is converted to a domain runs
+ * as the base type, and the conversion checks its value. Clients are told the domain. */
+const struct type *bind_described_param(const struct bind_params *params, unsigned no);
 
 /* For a statement of a body in SQL. */
 struct bind_params bind_params_of_routine(const struct user_function *routine,

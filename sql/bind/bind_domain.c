@@ -58,10 +58,35 @@ collect(struct binder *b, const struct type *domain, struct domain_check *out)
     return STATUS_OK;
 }
 
+void
+bind__note_domain(struct binder *b, unsigned param_no, const struct type *type)
+{
+    if (type != NULL && type_without_domain(type) != type) {
+        struct param_note *note = arena_new(b->arena, struct param_note);
+        *note = (struct param_note){b->params->domains, param_no, type};
+        b->params->domains = note;
+    }
+}
+
+const struct type *
+bind_described_param(const struct bind_params *params, unsigned no)
+{
+    const struct type *type = params->types[no - 1];
+    for (const struct param_note *note = params->domains; note != NULL; note = note->next) {
+        if (note->no == no && type_without_domain(note->type) == type) {
+            return note->type;
+        }
+    }
+    return type;
+}
+
 enum status
 bind__to_domain(struct binder *b, struct expr *expr, const struct type *type,
                 enum cast_context context, struct expr **expr_out)
 {
+    if (bind__is_open_param(b, expr)) {
+        bind__note_domain(b, expr->param_no, type);
+    }
     const struct type *domain = type_named(type);
     /* The elements of an array literal are not cut to the domain's length. */
     bool is_read = domain != type && expr->type == TYPE_UNKNOWN;
@@ -154,21 +179,22 @@ bind_keys_keep_casts(const struct sql_context *cx)
            pages_versions(store_pages(cx->store)).cluster >= KEY_CASTS_SINCE;
 }
 
-/* Will it be known before the statement runs that the domains in `type` take this argument,
- * which has no type yet? For a parameter, bind_check_param() tells. */
+/* Will it be known before the statement runs that the domains in `type` take this literal
+ * without a type? NULL stands for a parameter, of which bind_check_param() tells. */
 static bool
 is_accepted(const struct binder *b, const struct expr *arg, const struct type *type)
 {
     struct diag ignored = {0};
     struct sql_context quiet = *b->cx;
     struct binder trial = *b;
-    struct expr literal = *arg, *cast;
+    struct expr *cast;
     quiet.diag = &ignored;
     trial.cx = &quiet;
-    if (bind__is_open_param(b, arg)) {
+    if (arg == NULL) {
         return cast_value(&trial, type, (struct value){.is_null = true}, &cast) == STATUS_OK &&
                !is_mutable(cast);
     }
+    struct expr literal = *arg;
     return arg->kind == EXPR_CONST &&
            bind__coerce(&trial, &literal, type, -1, CAST_IMPLICIT, 0, &cast) == STATUS_OK &&
            bind__cast_succeeds(b->cx, cast);
@@ -203,6 +229,51 @@ give_domain(struct binder *b, unsigned param_no, const struct type *type)
     }
 }
 
+void
+bind__reuse_param(struct binder *b, unsigned param_no)
+{
+    const struct type *domain = bind_described_param(b->params, param_no);
+    if (domain != b->params->types[param_no - 1] && b->has_second_reading &&
+        b->reading != READING_AS_0_6_0 && is_accepted(b, NULL, domain)) {
+        give_domain(b, param_no, domain);
+    }
+}
+
+void
+bind__note_common_domain(struct binder *b, struct expr *const *exprs, unsigned count)
+{
+    const struct type *common = NULL;
+    for (unsigned i = 0; i < count; i++) {
+        const struct type *type = exprs[i]->type;
+        if (type != TYPE_UNKNOWN &&
+            (type->base != NULL || (common != NULL && type != common))) {
+            return;
+        }
+        common = type != TYPE_UNKNOWN ? type : common;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (bind__is_open_param(b, exprs[i])) {
+            bind__note_domain(b, exprs[i]->param_no, common);
+        }
+    }
+}
+
+/* As in `a @> $1`, a polymorphic parameter takes the domain of another argument. */
+static void
+note_polymorphic_params(struct binder *b, struct expr *const *args,
+                        const struct type *const *types, const struct func *declared)
+{
+    const unsigned count = declared->arg_count;
+    struct unified unified;
+    for (unsigned i = 0; i < count; i++) {
+        if (bind__is_open_param(b, args[i]) && type_is_polymorphic(declared->args[i]) &&
+            polymorphic_unify(declared->args, count, types, count, &unified)) {
+            bind__note_domain(b, args[i]->param_no,
+                              polymorphic_meant(declared->args[i], &unified));
+        }
+    }
+}
+
 /* Release 0.6.0 takes array_remove(a, '') also if the domain refuses that value. So beside an
  * literal, the domain stays only if it is known to accept that literal. A parameter gets the
  * domain as its type, and falls back to its former type for a value that the domain refuses. */
@@ -211,8 +282,7 @@ bind__keep_domains(struct binder *b, struct expr *const *args, const struct type
                    unsigned count, struct func_match *match)
 {
     const struct func declared = signature_of(match);
-    if (!type_is_polymorphic(declared.result) || declared.arg_count != count ||
-        b->reading == READING_AS_0_6_0) {
+    if (declared.arg_count != count || b->reading == READING_AS_0_6_0) {
         return;
     }
     for (unsigned i = 0; i < count; i++) {
@@ -220,6 +290,10 @@ bind__keep_domains(struct binder *b, struct expr *const *args, const struct type
             !polymorphic_takes(declared.args[i], type_without_domain(types[i]))) {
             return;
         }
+    }
+    note_polymorphic_params(b, args, types, &declared);
+    if (!type_is_polymorphic(declared.result)) {
+        return;
     }
     struct unified unified;
     const struct type *result = polymorphic_unify(declared.args, count, types, count, &unified)
@@ -235,7 +309,7 @@ bind__keep_domains(struct binder *b, struct expr *const *args, const struct type
             kept[i] = polymorphic_meant(declared.args[i], &unified);
             args[i]->is_written = false; /* its value decides: see free_literals.h */
             if (!b->has_second_reading || kept[i] == NULL ||
-                !is_accepted(b, args[i], kept[i]) ||
+                !is_accepted(b, bind__is_open_param(b, args[i]) ? NULL : args[i], kept[i]) ||
                 (args[i]->kind == EXPR_PARAM && has_other_use(b, args, count, args[i]))) {
                 return;
             }

@@ -85,6 +85,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
     for (; params->count < no; params->count++) {
         params->types[params->count] = TYPE_INVALID;
     }
+    bind__reuse_param(b, no);
     TRY(bind_renew_type(b->cx, &params->types[no - 1]));
     const struct type *type = params->types[no - 1];
     struct expr *expr =

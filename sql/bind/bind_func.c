@@ -311,10 +311,10 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     ast = without_void_params(b, ast);
     struct user_function *of_users;
     TRY(bind__user_functions(b, ast, &of_users));
-    const struct user_function *own = bind__user_aggregate(of_users, ast);
+    const struct user_function *own = bind__user_aggregate(b, of_users, ast);
     const bool is_builtin_aggregate = means_builtin_aggregate(of_users, ast);
     const bool has_rival = aggregate_syntax(ast) == NULL &&
-                           bind__has_rival(of_users, is_builtin_aggregate ? NULL : own, ast);
+                           bind__has_rival(b, of_users, is_builtin_aggregate ? NULL : own, ast);
     const bool is_aggregate = (own != NULL || is_builtin_aggregate) && !has_rival;
     if (of_users == NULL || (own == NULL && (ast->op.over != NULL || is_aggregate))) {
         TRY(check_schema(b, scope, ast));
@@ -351,7 +351,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     } else {
         TRY(ast->args.count == 0 ? STATUS_OK
                                  : bind__check_inner_comparison(b, match.func->name, args[0]));
-        *expr_out = new_call(b, ast, &match, args);
+        *expr_out = bind__name_row_type(b, scope, new_call(b, ast, &match, args));
     }
     bool reads_fields = first != NULL && strstr(ast->op.name, "_populate_record") != NULL;
     return reads_fields ? bind__check_filled_row(b, first, expr_out) : STATUS_OK;

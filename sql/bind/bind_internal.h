@@ -192,6 +192,14 @@ MUST_CHECK enum status bind__lock_tables(const struct binder *b);
 MUST_CHECK enum status bind__sample(struct binder *b, struct scope *scope,
                                     const struct ast_from *ast, unsigned range_no);
 
+/* ---- bind_update_params.c ---- */
+typedef enum status bind_clauses_fn(struct binder *b, struct scope *scope,
+                                    const struct ast_update *ast);
+/* Binds SET, and WHERE and RETURNING by `bind_others`. */
+MUST_CHECK enum status bind__update_clauses(struct binder *b, struct scope *scope,
+                                            const struct ast_update *ast,
+                                            bind_clauses_fn *bind_others);
+
 /* ---- bind_frozen_ids.c ---- */
 /* A copy of pg_class or pg_database with columns of type xid, or `table` itself. */
 const struct table_def *bind__with_frozen_xids(struct binder *b, const struct table_def *table);
@@ -357,12 +365,15 @@ MUST_CHECK enum status bind__procedure_call(struct binder *b, struct scope *scop
 const struct ast_expr *bind__named_parameter(struct binder *b, const struct ast_expr *column);
 
 /* ---- bind_user_aggregate.c ---- */
+/* Notes if release 0.6.0 may have chosen another of these routines (bind_reading.c). */
+void bind__note_namesakes(struct binder *b, const struct user_function *list);
 /* An aggregate that the call may mean, or NULL. `list`: from bind__user_functions(). */
-const struct user_function *bind__user_aggregate(const struct user_function *list,
+const struct user_function *bind__user_aggregate(const struct binder *b,
+                                                 const struct user_function *list,
                                                  const struct ast_expr *ast);
 /* May the call mean a function as well? `aggregate` NULL: a built-in one. */
-bool bind__has_rival(const struct user_function *list, const struct user_function *aggregate,
-                     const struct ast_expr *ast);
+bool bind__has_rival(const struct binder *b, const struct user_function *list,
+                     const struct user_function *aggregate, const struct ast_expr *ast);
 /* bind__resolve_call() where the call may mean an aggregate of a user. */
 MUST_CHECK enum status bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast,
                                                struct expr **args, unsigned count,
@@ -419,6 +430,12 @@ struct expr *bind__convert(struct binder *b, struct expr *arg, const struct type
 void bind__keep_domains(struct binder *b, struct expr *const *args,
                         const struct type *const *types, unsigned count,
                         struct func_match *match);
+/* The parameter is about to get the base type of `type`: see bind_described_param(). */
+void bind__note_domain(struct binder *b, unsigned param_no, const struct type *type);
+/* The same for the open parameters beside arrays of one domain, as in COALESCE(a, $1). */
+void bind__note_common_domain(struct binder *b, struct expr *const *exprs, unsigned count);
+/* A parameter that is described with a domain gets that type for its further uses. */
+void bind__reuse_param(struct binder *b, unsigned param_no);
 /* Is it certain that the cast of a constant succeeds, now and with the same domains later? */
 bool bind__cast_succeeds(const struct sql_context *cx, const struct expr *cast);
 /* bind_domain.c: as bind__try_coerce(), to a domain or an array of one. */
@@ -660,6 +677,10 @@ MUST_CHECK enum status bind__row(struct binder *b, struct scope *scope,
 /* `ast` names a table, with or without `*`. */
 MUST_CHECK enum status bind__whole_row(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, struct expr **expr_out);
+/* The row of a temporary or system relation is a record. Replaces pg_typeof() of it by the
+ * relation's oid, which regtype shows as its name, and returns any other call as it is. */
+struct expr *bind__name_row_type(struct binder *b, const struct scope *scope,
+                                 struct expr *call);
 
 /* ---- bind_from.c ---- */
 MUST_CHECK enum status bind__from(struct binder *b, struct scope *scope,

@@ -635,6 +635,19 @@ bind__assignments(struct binder *b, struct scope *scope, const struct ast_target
     return STATUS_OK;
 }
 
+/* bind_clauses_fn */
+static enum status
+bind_rest_of_update(struct binder *b, struct scope *scope, const struct ast_update *ast)
+{
+    struct query *query = scope->query;
+    TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
+    scope->clause = CLAUSE_WHERE;
+    TRY(bind__current_of(b, scope, ast->current_of));
+    TRY(bind__condition(b, scope, ast->where, "WHERE", &query->where));
+    TRY(bind__view_conditions(b, query));
+    return bind_returning(b, scope, &ast->returning);
+}
+
 enum status
 bind__update(struct binder *b, struct scope *parent, const struct ast_update *ast,
              struct query **query_out)
@@ -644,13 +657,7 @@ bind__update(struct binder *b, struct scope *parent, const struct ast_update *as
         .parent = parent, .query = query, .with = parent == NULL ? NULL : parent->with};
     TRY(bind__push_with(b, &scope, &ast->with));
     TRY(bind_changed_from(b, &scope, &ast->table, &ast->from));
-    TRY(bind__assignments(b, &scope, &ast->set, &query->assignments, &query->assignment_count));
-    TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
-    scope.clause = CLAUSE_WHERE;
-    TRY(bind__current_of(b, &scope, ast->current_of));
-    TRY(bind__condition(b, &scope, ast->where, "WHERE", &query->where));
-    TRY(bind__view_conditions(b, query));
-    return bind_returning(b, &scope, &ast->returning);
+    return bind__update_clauses(b, &scope, ast, bind_rest_of_update);
 }
 
 enum status

@@ -3,10 +3,11 @@
  * A query is bound as PostgreSQL reads it. If that made a difference and the query does not
  * bind, it is bound once more as 0.6.0 read it, so that what that release accepted still runs.
  * The differences are the type of frozen ids (bind_frozen_ids.c), the types of parameters in an
- * IN list (bind_in.c), the domain of a polymorphic call (bind_domain.c), t.* in VALUES
- * (value_row.c), a cast that only drops a length or precision (bind_type.c), and a name that is
- * both a system column and a parameter or variable. If PostgreSQL reads a system column there
- * that is not built, the parameter counts, and the user gets a warning.
+ * IN list (bind_in.c) and in UPDATE (bind_update_params.c), the domain of a polymorphic call
+ * (bind_domain.c), t.* in VALUES (value_row.c), a cast that only drops a length or precision
+ * (bind_type.c), the routines that a call chooses among (bind_user_aggregate.c), and a name
+ * that is both a system column and a parameter or variable. If PostgreSQL reads a system column
+ * there that is not built, the parameter counts, and the user gets a warning.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/func/func_session.h"
@@ -59,8 +60,8 @@ bind__is_open_param(const struct binder *b, const struct expr *expr)
 void
 bind__note_former_type(struct binder *b, unsigned param_no, const struct type *former)
 {
-    struct former_param *note = arena_new(b->arena, struct former_param);
-    *note = (struct former_param){b->params->former, param_no, former};
+    struct param_note *note = arena_new(b->arena, struct param_note);
+    *note = (struct param_note){b->params->former, param_no, former};
     b->params->former = note;
     b->reading = READING_AS_POSTGRES;
 }

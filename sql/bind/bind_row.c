@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/bind/variables.h"
+#include "sql/bind/written.h"
 #include "sql/types/array.h"
 #include <stdlib.h>
 
@@ -227,6 +229,41 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
                  : bind__make_row(b, lacks, names, count, fields, position, expr_out));
     (*expr_out)->op.is_whole_row = range != NULL;
     return STATUS_OK;
+}
+
+/* Returns the relation without a row type whose row this record is, or 0. */
+static uint32_t
+relation_of_record(const struct binder *b, const struct scope *scope, const struct expr *row)
+{
+    if (row->kind == EXPR_PARAM) {
+        const struct bind_variables *variables = b->params->variables;
+        return variables != NULL && variables->relations != NULL
+                   ? variables->relations[row->param_no - 1]
+                   : 0;
+    }
+    if (!expr_makes_row(row) || !row->op.is_whole_row || row->args[1]->kind != EXPR_COLUMN) {
+        return 0;
+    }
+    const struct expr *first = row->args[1];
+    const struct table_def *table =
+        bind__query_at(scope, first->column.level)->ranges[first->column.range_no].table;
+    return table != NULL && !relation_has_row_type(table->id) ? table->id.v : 0;
+}
+
+struct expr *
+bind__name_row_type(struct binder *b, const struct scope *scope, struct expr *call)
+{
+    const bool is_text_kept = b->keeps_bare_casts || bind__is_only_shown(b);
+    const uint32_t relation = strcmp(call->op.func->name, "pg_typeof") == 0 &&
+                                      call->args[0]->type == TYPE_RECORD && !is_text_kept
+                                  ? relation_of_record(b, scope, call->args[0])
+                                  : 0;
+    if (relation == 0) {
+        return call;
+    }
+    struct expr *type = bind__new(b, EXPR_CONST, TYPE_REGTYPE, call->position);
+    type->constant.u32 = relation;
+    return type;
 }
 
 static struct expr *

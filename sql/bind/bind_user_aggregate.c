@@ -1,9 +1,10 @@
 /* bind_user_aggregate.c: which aggregate of a user a call means.
  *
  * The arguments of an aggregate are bound by other rules than those of a function. So the name
- * and the number of arguments decide between the two, before any type is known. If one schema
- * has both, or a built-in function has the name, they are rivals: bind__user_call() chooses by
- * the types, and an aggregate that wins binds its arguments again.
+ * and the number of arguments decide between the two, before any type is known. If both fit,
+ * or a built-in function has the name, they are rivals: bind__user_call() chooses by the types,
+ * and an aggregate that wins binds its arguments again. Between two schemas, release 0.6.0 went
+ * by the search path, and so does the second reading of a query (bind_reading.c).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/extensions/extension.h"
@@ -31,15 +32,28 @@ takes_as_many(const struct user_function *function, const struct ast_expr *ast)
                : function->func.arg_count == ast->args.count || collects(function, ast);
 }
 
+void
+bind__note_namesakes(struct binder *b, const struct user_function *list)
+{
+    for (const struct user_function *one = list; one != NULL; one = one->next) {
+        if (b->reading != READING_AS_0_6_0 &&
+            (one->schema != list->schema || one->kind != list->kind)) {
+            b->reading = READING_AS_POSTGRES;
+        }
+    }
+}
+
 const struct user_function *
-bind__user_aggregate(const struct user_function *list, const struct ast_expr *ast)
+bind__user_aggregate(const struct binder *b, const struct user_function *list,
+                     const struct ast_expr *ast)
 {
     const struct user_function *first = NULL;
     for (; list != NULL; list = list->next) {
         if (takes_as_many(list, ast)) {
             first = first != NULL ? first : list;
             if (list->kind == ROUTINE_AGGREGATE &&
-                (list->schema == first->schema || builtin_proc_has_name(ast->op.name))) {
+                (b->reading != READING_AS_0_6_0 || list->schema == first->schema ||
+                 builtin_proc_has_name(ast->op.name))) {
                 return list;
             }
         }
@@ -47,15 +61,22 @@ bind__user_aggregate(const struct user_function *list, const struct ast_expr *as
     return NULL;
 }
 
+static bool
+competes(const struct binder *b, const struct user_function *function,
+         const struct user_function *aggregate, const struct ast_expr *ast)
+{
+    const bool fits = takes_as_many(function, ast) || collects(aggregate, ast);
+    return b->reading == READING_AS_0_6_0 ? fits && function->schema == aggregate->schema
+                                          : fits || user_function_varies_in_count(function);
+}
+
 bool
-bind__has_rival(const struct user_function *list, const struct user_function *aggregate,
-                const struct ast_expr *ast)
+bind__has_rival(const struct binder *b, const struct user_function *list,
+                const struct user_function *aggregate, const struct ast_expr *ast)
 {
     const bool all_compete = aggregate == NULL || builtin_proc_has_name(ast->op.name);
-    while (list != NULL &&
-           (list->kind == ROUTINE_AGGREGATE ||
-            (!all_compete && (list->schema != aggregate->schema ||
-                              !(takes_as_many(list, ast) || collects(aggregate, ast)))))) {
+    while (list != NULL && (list->kind == ROUTINE_AGGREGATE ||
+                            !(all_compete || competes(b, list, aggregate, ast)))) {
         list = list->next;
     }
     return !ast->op.of_procedure &&
@@ -75,17 +96,20 @@ wanted_type(const struct user_function *function, const struct ast_expr *ast, un
                : function->func.args[arg_no];
 }
 
-/* Of two aggregates of a schema that want the same types, the one that collects gives way. */
+/* Of two aggregates that want the same types, that of the later schema gives way, and within a
+ * schema the one that collects. */
 static bool
 gives_way(const struct user_function *one, const struct user_function *all,
           const struct ast_expr *ast)
 {
-    bool gives = false;
-    for (; collects(one, ast) && !gives && all != NULL; all = all->next) {
-        gives = all->schema == one->schema && !collects(all, ast) &&
-                all->func.arg_count == ast->args.count;
+    bool gives = false, is_earlier = true;
+    for (; !gives && all != NULL && !ast->op.within_group; all = all->next) {
+        is_earlier &= all != one;
+        gives = takes_as_many(all, ast) &&
+                (all->schema == one->schema ? collects(one, ast) && !collects(all, ast)
+                                            : is_earlier && all->kind == ROUTINE_AGGREGATE);
         for (unsigned i = 0; gives && i < ast->args.count; i++) {
-            gives = all->func.args[i] == wanted_type(one, ast, i);
+            gives = wanted_type(all, ast, i) == wanted_type(one, ast, i);
         }
     }
     return gives;
@@ -98,8 +122,9 @@ list_candidates(struct binder *b, const struct user_function *all, const struct 
 {
     struct user_function *first = NULL;
     for (const struct user_function *list = all; list != NULL; list = list->next) {
-        if (list->kind != ROUTINE_AGGREGATE || gives_way(list, all, ast) ||
-            (list->func.arg_count != count && !collects(list, ast))) {
+        if (list->kind != ROUTINE_AGGREGATE ||
+            (list->func.arg_count != count && !collects(list, ast)) ||
+            gives_way(list, all, ast)) {
             continue;
         }
         struct aggregate_candidate *one = arena_new(b->arena, struct aggregate_candidate);

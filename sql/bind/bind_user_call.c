@@ -21,10 +21,17 @@ enum status
 bind__user_functions(struct binder *b, const struct ast_expr *ast,
                      struct user_function **list_out)
 {
-    const struct function_search search = {.schema = ast->op.schema, .name = ast->op.name};
+    const unsigned count = ast->args.count;
+    const struct function_search search = {
+        .schema = ast->op.schema,
+        .name = ast->op.name,
+        .of_call = b->reading != READING_AS_0_6_0,
+        .has_names = count > 0 && ast->args.items[count - 1]->kind == AST_NAMED};
     *list_out = NULL;
     if (!b->no_positions) {
-        return user_functions_find(b->cx, &search, list_out);
+        TRY(user_functions_find(b->cx, &search, list_out));
+        bind__note_namesakes(b, *list_out);
+        return STATUS_OK;
     }
     /* In a stored text a name means a built-in function; see STORED_FUNCTION_FORMAT. */
     const uint32_t oid = stored_function_oid(search.schema, search.name);
@@ -175,7 +182,7 @@ list_candidates(struct binder *b, const struct user_function *list, const struct
     for (const struct user_function *one = list; one != NULL; one = one->next) {
         const bool competes =
             one->kind != ROUTINE_AGGREGATE ||
-            bind__has_rival(list, func_is_aggregate(one->func.name) ? NULL : one, ast);
+            bind__has_rival(b, list, func_is_aggregate(one->func.name) ? NULL : one, ast);
         *last =
             competes && !user_function_is_io(one) ? make_candidate(b, one, ast, args) : NULL;
         if (*last != NULL) {

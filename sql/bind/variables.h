@@ -55,10 +55,11 @@ struct bind_variables {
     enum variable_conflict conflict;
     const struct row_shape **shapes; /* by number; NULL: no record, or it has no value yet */
     uint32_t *collations;            /* by number, as %TYPE gave them; 0: none */
-    const unsigned *system_nos;      /* by number: its first system column, or 0; NULL: all 0 */
-    bool *used;                      /* by number; the binder sets them */
-    bool *used_whole;                /* the same, without the uses of `fields` */
-    struct variable_field *fields;   /* only for print_strict_params */
+    uint32_t *relations; /* by number: whose row it is, without a row type; NULL: all 0 */
+    const unsigned *system_nos;    /* by number: its first system column, or 0; NULL: all 0 */
+    bool *used;                    /* by number; the binder sets them */
+    bool *used_whole;              /* the same, without the uses of `fields` */
+    struct variable_field *fields; /* only for print_strict_params */
     bool is_expression;      /* the text is no SQL statement, such as SELECT INTO or PERFORM */
     unsigned assigned_param; /* that gets the value: see bind_as_change(); 0: none */
 };

@@ -217,6 +217,8 @@ struct function_search {
     bool of_operators;
     bool of_casts;      /* all casts, and nothing else */
     bool of_extensions; /* by name: their members in any schema, and nothing else */
+    bool of_call;       /* also those that an earlier schema hides from only some calls */
+    bool has_names;     /* that call has named arguments */
 };
 /* *list_out NULL: there is none, or no catalog. */
 MUST_CHECK enum status user_functions_find(struct sql_context *cx,

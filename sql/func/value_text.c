@@ -68,7 +68,8 @@ listed_type_show(struct sql_context *cx, uint32_t oid, struct buf *out, bool *fo
     if (type != NULL) {
         buf_append_text(out, type->sql_name);
     } else if (hooks->is_system_relation != NULL && cx->txn != NULL &&
-               hooks->is_system_relation(cx, oid)) {
+               (hooks->is_system_relation(cx, oid) ||
+                object_is_temporary((struct object_id){oid}))) {
         TRY(hooks->relation_name(cx, oid, out, found_out));
     }
     return STATUS_OK;

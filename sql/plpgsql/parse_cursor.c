@@ -38,6 +38,7 @@ declare_arguments(struct pl_parser *p, struct pl_bound_cursor *bound)
         struct pl_variable *variable = pl__add_variable(p, name, read.declared.type);
         variable->declared = read.declared;
         variable->columns = read.columns;
+        variable->relation = read.relation;
         bound->arguments = bound->argument_count++ == 0 ? variable : bound->arguments;
         TRY(pl__check_size(p));
     } while (pl__take(p, ","));

@@ -168,6 +168,7 @@ find_row_type(struct pl_parser *p, const char *const *names, unsigned count,
     }
     out->declared.type = TYPE_RECORD;
     out->columns = shape;
+    out->relation = table->id.v;
     return STATUS_OK;
 }
 
@@ -182,6 +183,7 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
         const struct pl_variable *model = pl__variable(p->program, variable->no);
         out->declared = model->declared;
         out->columns = model->columns;
+        out->relation = model->relation;
         return STATUS_OK;
     }
     if (count == 1) {

@@ -37,6 +37,7 @@ struct pl_variable {
     bool is_constant, not_null;
     /* Of a record that is declared as %ROWTYPE of a relation without a row type; else NULL. */
     const struct row_shape *columns;
+    uint32_t relation;                   /* that has those columns; else 0 */
     struct pl_sql *initial;              /* NULL: it starts as NULL */
     const struct pl_bound_cursor *bound; /* NULL: it is no bound cursor */
     int line;

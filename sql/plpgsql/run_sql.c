@@ -2,6 +2,7 @@
  * variables of the frame.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/session/session.h"
 #include "sql/types/record.h"
@@ -40,10 +41,17 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
         variables->used_whole = arena_array(arena, bool, count);
         variables->shapes = arena_array(arena, const struct row_shape *, count);
         variables->collations = arena_array(arena, uint32_t, count);
+        variables->relations = arena_array(arena, uint32_t, count + 1);
         variables->system_nos = f->program->system_nos;
         for (const struct pl_variable *one = f->program->variables; one != NULL;
              one = one->next) {
             variables->collations[one->no] = one->declared.collation;
+            variables->relations[one->no] = one->relation;
+        }
+        if (f->call->trigger != NULL && f->program->row_type == TYPE_RECORD) {
+            const struct pl_variable *new = f->program->found->next, *old = new->next;
+            variables->relations[new->no] = variables->relations[old->no] =
+                f->call->trigger->table->id.v;
         }
         compiled->params =
             (struct bind_params){.count = count,

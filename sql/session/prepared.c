@@ -306,10 +306,11 @@ static void
 describe_unit(struct plan_unit *unit)
 {
     const struct query *query = unit->query;
-    unit->has_result = query->table == NULL || query->returning_count > 0;
-    unit->has_rule_rows =
-        !unit->has_result && query->steps != NULL && query->steps->answering != NULL;
-    query = unit->has_rule_rows ? query->steps->answering : query;
+    const struct rule_steps *steps = query->steps;
+    const bool has_uncounted = steps != NULL && steps->answering != steps->counted;
+    unit->has_result = query->table == NULL || (query->returning_count > 0 && !has_uncounted);
+    unit->has_rule_rows = !unit->has_result && steps != NULL && steps->answering != NULL;
+    query = unit->has_rule_rows ? steps->answering : query;
     unit->columns = prepared__columns_of(
         &unit->arena, query, unit->has_result ? &unit->column_count : &unit->rule_column_count);
 }
@@ -369,6 +370,12 @@ keep_param_types(struct compiled *compiled, const struct bind_params *params,
         memcpy(compiled->params.types, params->types, params->count * sizeof(*params->types));
     }
     compiled->params.count = params->count;
+    if (params->domains != NULL) {
+        compiled->described_types = arena_array(arena, const struct type *, params->count);
+        for (unsigned i = 0; i < params->count; i++) {
+            compiled->described_types[i] = bind_described_param(params, i + 1);
+        }
+    }
     if (params->former == NULL) {
         return;
     }
@@ -376,7 +383,7 @@ keep_param_types(struct compiled *compiled, const struct bind_params *params,
     for (unsigned i = 0; i < params->count; i++) {
         compiled->former_types[i] = type_oid(params->types[i]);
     }
-    for (const struct former_param *one = params->former; one != NULL; one = one->next) {
+    for (const struct param_note *one = params->former; one != NULL; one = one->next) {
         compiled->former_types[one->no - 1] = type_oid(one->type);
     }
 }
@@ -959,7 +966,7 @@ sql_prepared_describe(struct sql_prepared *prepared, const struct type *const **
         return;
     }
     const struct compiled *compiled = &prepared->statements[0];
-    *params_out = compiled->params.types;
+    *params_out = compiled_described_types(compiled);
     *param_count_out = compiled->params.count;
     if (compiled->columns != NULL) {
         *columns_out = compiled->columns;

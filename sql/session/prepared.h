@@ -61,7 +61,8 @@ struct plan_unit {
     unsigned vain_count;      /* of the last such units, how many had no other plan */
     bool is_direct;           /* plan_is_direct(), of the expression of a routine */
     bool has_result;          /* it returns rows, possibly without columns */
-    /* It has none, but the simple protocol gets the rows of a rule's SELECT, with `columns`. */
+    /* It has none, but the simple protocol gets rows with `columns`: those of a rule's SELECT,
+     * or the RETURNING of an action that does not give the command tag. */
     bool has_rule_rows;
     unsigned rule_column_count;
     unsigned column_count;
@@ -74,14 +75,23 @@ struct compiled {
     const struct ast_statement *ast;
     struct bind_params params; /* types in the owner's arena, once bound */
     uint32_t *former_types;    /* their oids with bind_params.former applied; or NULL */
-    uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
-    bool is_cursor;            /* OPEN of PL/pgSQL reads the query */
-    bool keeps_plan;           /* it belongs to a call site: see plan_unit_carry() */
-    bool described;            /* columns of a utility statement are known */
-    struct plan_unit *unit;    /* of the query, or of the one that EXPLAIN shows; else NULL */
-    unsigned column_count;     /* of utility statements that return rows */
+    /* By bind_described_param(); NULL: the same as params.types. */
+    const struct type **described_types;
+    uint64_t fingerprint;   /* of its normalized text; 0: not computed yet */
+    bool is_cursor;         /* OPEN of PL/pgSQL reads the query */
+    bool keeps_plan;        /* it belongs to a call site: see plan_unit_carry() */
+    bool described;         /* columns of a utility statement are known */
+    struct plan_unit *unit; /* of the query, or of the one that EXPLAIN shows; else NULL */
+    unsigned column_count;  /* of utility statements that return rows */
     const struct sql_column *columns;
 };
+
+static inline const struct type *const *
+compiled_described_types(const struct compiled *compiled)
+{
+    return compiled->described_types != NULL ? compiled->described_types
+                                             : compiled->params.types;
+}
 
 struct result_hashes {
     uint64_t exact;     /* of the names, types and type modifiers of the columns */

@@ -73,7 +73,7 @@ append_signature(const struct named_prepared *named, struct buf *out)
     for (unsigned i = 0; keeps_types(prepared) && prepared->count > 0 &&
                          i < prepared->statements[0].params.count;
          i++) {
-        buf_printf(out, " %x", type_oid(prepared->statements[0].params.types[i]));
+        buf_printf(out, " %x", type_oid(compiled_described_types(prepared->statements)[i]));
     }
 }
 
@@ -138,7 +138,8 @@ static bool
 has_known_type(const struct sql_prepared *prepared, const struct repetition *known, unsigned no)
 {
     return no < known->type_count &&
-           type_oid(prepared->statements[0].params.types[no]) == known->types[no];
+           (type_oid(prepared->statements[0].params.types[no]) == known->types[no] ||
+            type_oid(compiled_described_types(prepared->statements)[no]) == known->types[no]);
 }
 
 static bool

@@ -218,6 +218,33 @@ def extended(port):
         print(*bind(client, [b"1"], formats, result_formats))
 
 
+def described(port):
+    """The types of parameters, and the rows of RETURNING through a rule."""
+    client = Client(port)
+    client.query("CREATE DOMAIN small AS int CHECK (VALUE < 10); CREATE TABLE kept (s small);"
+                 "CREATE RULE keep AS ON DELETE TO kept DO INSTEAD UPDATE kept SET s = 0 RETURNING s")
+    client.send("P", b"\0INSERT INTO kept VALUES ($1)\0\0\0")
+    client.send("D", b"S\0")
+    client.send("S")
+    kind, body = client.message()
+    while kind != "t":
+        kind, body = client.message()
+    client.until_ready()
+    for value in (5, 50):
+        client.send("B", b"\0\0" + struct.pack("!hhhiih", 1, 1, 1, 4, value, 0))
+        client.send("E", b"\0\0\0\0\0")
+        client.send("S")
+        print(client.until_ready())
+    print(client.query("SELECT %d::regtype" % struct.unpack("!I", body[2:])))
+    client.send("P", b"\0DELETE FROM kept RETURNING s\0\0\0")
+    client.send("B", b"\0\0" + struct.pack("!hhh", 0, 0, 0))
+    client.send("E", b"\0\0\0\0\0")
+    client.send("S")
+    print(client.until_ready())
+    print(client.query("DELETE FROM kept RETURNING s"))
+    client.query("DROP TABLE kept; DROP DOMAIN small")
+
+
 def skips(port):
     """After an error of the extended protocol all is skipped up to Sync, a Query as well."""
     client = Client(port)

@@ -36,6 +36,13 @@ TimeZone=UTC" "$primary"
 equal "in_hot_standby of a standby" on "$(must "$standby" 'SHOW in_hot_standby')"
 
 for port in $primary $standby; do case_is reports "ERROR 22012 E UTC" "$port"; done
+for port in $primary $standby; do
+    case_is described "INSERT 0 1 I
+ERROR 23514 I
+small SELECT 1 I
+DELETE 0 I
+0 DELETE 0 I" "$port"
+done
 case_is literal_field 705 "$primary"
 case_is protocol_options "v 196608 2 _pq_.one _pq_.two I" "$primary"
 

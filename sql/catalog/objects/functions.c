@@ -321,6 +321,17 @@ read_named(struct sql_context *cx, const struct function_search *search, uint32_
     return STATUS_OK;
 }
 
+/* Two routines with the same parameter types may still take different calls. */
+static bool
+is_hidden(const struct function_search *search, struct user_function *earlier,
+          const struct user_function *function)
+{
+    const struct user_function *twin = user_function_like(earlier, &function->func);
+    return twin != NULL &&
+           !(search->of_call && (search->has_names || user_function_varies_in_count(twin) ||
+                                 user_function_varies_in_count(function)));
+}
+
 /* A temporary routine is found only by its schema's name, so that it hides no other one. */
 static enum status
 find_along_path(struct sql_context *cx, const struct function_search *search,
@@ -334,7 +345,7 @@ find_along_path(struct sql_context *cx, const struct function_search *search,
         before_catalog &= walk.schema != SCHEMA_PG_CATALOG;
         for (const struct user_function *one = all; one != NULL; one = one->next) {
             if (one->schema == walk.schema && !schema_is_temporary(one->schema) &&
-                user_function_like(*list_out, &one->func) == NULL) {
+                !is_hidden(search, *list_out, one)) {
                 struct user_function *copy = arena_new(cx->arena, struct user_function);
                 *copy = *one;
                 copy->next = NULL;
