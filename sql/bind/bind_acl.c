@@ -1,13 +1,69 @@
-/* bind_acl.c: operators between aclitem and what stands in for it. The catalogs keep ACLs as
- * text[], and makeaclitem() gives text.
+/* bind_acl.c: the type of ACLs.
+ *
+ * The catalogs and acldefault() have them as text[], and makeaclitem() gives text. After
+ * finalize, a query sees them as aclitem. One that does not bind so is bound once more with the
+ * texts, as in release 0.6.0 (bind_reading.c). Operators then convert a text beside an aclitem.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/views/shown_columns.h"
+
+/* The queries of system views work with the texts. */
+static bool
+sees_items(const struct binder *b)
+{
+    return b->has_second_reading && b->reading != READING_AS_0_6_0 &&
+           (!b->no_positions || b->stored_query) && shown_acls_are_typed(b->cx);
+}
+
+static struct expr *
+as_items(struct binder *b, struct expr *texts)
+{
+    if (!sees_items(b)) {
+        return texts;
+    }
+    const struct type *type = texts->type == TYPE_TEXT ? TYPE_ACLITEM : TYPE_ACLITEM_ARRAY;
+    struct expr *args[2 + SHOWN_INPUT_COUNT] = {texts, bind__int(b, shown_acl_rule(type))};
+    for (unsigned i = 2; i < ARRAY_SIZE(args); i++) {
+        args[i] = bind__bool(b, true);
+    }
+    b->reading = READING_AS_POSTGRES;
+    return bind__syntax_call(b, "shown_column", type, ARRAY_SIZE(args), args);
+}
+
+struct expr *
+bind__acl_column(struct binder *b, const struct table_def *table, struct expr *column)
+{
+    const bool is_acl = table != NULL && column->type == TYPE_TEXT_ARRAY &&
+                        shown_column_is_acl(table, column->column.column_no);
+    return is_acl ? as_items(b, column) : column;
+}
+
+static bool
+is_call_of(const struct expr *expr, const char *name)
+{
+    return expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
+           strcmp(expr->op.func->name, name) == 0;
+}
 
 static bool
 is_made_item(const struct expr *expr)
 {
-    return expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
-           strcmp(expr->op.func->name, "makeaclitem") == 0;
+    return is_call_of(expr, "makeaclitem");
+}
+
+struct expr *
+bind__acl_call(struct binder *b, struct expr *call)
+{
+    return is_made_item(call) || is_call_of(call, "acldefault") ? as_items(b, call) : call;
+}
+
+void
+bind__note_acl_param(struct binder *b, unsigned param_no, const struct type *type)
+{
+    if (b->reading == READING_AS_POSTGRES &&
+        (type == TYPE_ACLITEM || type == TYPE_ACLITEM_ARRAY)) {
+        bind__note_former_type(b, param_no, type == TYPE_ACLITEM ? TYPE_TEXT : TYPE_TEXT_ARRAY);
+    }
 }
 
 static bool
@@ -22,7 +78,8 @@ bind__acl_operands(struct binder *b, const char *name, struct expr **args)
     const bool contains = strcmp(name, "@>") == 0;
     const bool is_about_acls =
         has_acl_type(args[0]) || has_acl_type(args[1]) || (contains && is_made_item(args[1]));
-    if (!is_about_acls || !(contains || strcmp(name, "<@") == 0 || strcmp(name, "||") == 0)) {
+    if (!is_about_acls || sees_items(b) ||
+        !(contains || strcmp(name, "<@") == 0 || strcmp(name, "||") == 0)) {
         return STATUS_OK;
     }
     for (unsigned i = 0; i < 2; i++) {

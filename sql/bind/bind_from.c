@@ -71,7 +71,7 @@ bind__shown_column(struct binder *b, const struct query *query, unsigned range_n
     const unsigned *inputs =
         range->kind == RANGE_TABLE ? shown_column_find(range->table->id.v, no, &rule_no) : NULL;
     if (inputs == NULL) {
-        return args[0];
+        return bind__acl_column(b, range->table, args[0]);
     }
     args[1] = bind__int(b, rule_no);
     for (unsigned i = 0; i < SHOWN_INPUT_COUNT; i++) {

@@ -352,6 +352,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         TRY(ast->args.count == 0 ? STATUS_OK
                                  : bind__check_inner_comparison(b, match.func->name, args[0]));
         *expr_out = bind__name_row_type(b, scope, new_call(b, ast, &match, args));
+        *expr_out = bind__acl_call(b, *expr_out);
     }
     bool reads_fields = first != NULL && strstr(ast->op.name, "_populate_record") != NULL;
     return reads_fields ? bind__check_filled_row(b, first, expr_out) : STATUS_OK;

@@ -923,6 +923,13 @@ MUST_CHECK enum status bind__system_column(struct binder *b, const struct scope 
                                            const struct ast_expr *ast, struct expr **expr_out);
 
 /* ---- bind_acl.c ---- */
+/* These two return an ACL with the type aclitem or aclitem[], and anything else as it is.
+ * `table` is that of the column's range, or NULL. */
+struct expr *bind__acl_column(struct binder *b, const struct table_def *table,
+                              struct expr *column);
+struct expr *bind__acl_call(struct binder *b, struct expr *call);
+/* The parameter gets `type`. Release 0.6.0 took any text where that is aclitem. */
+void bind__note_acl_param(struct binder *b, unsigned param_no, const struct type *type);
 /* Converts those of an operator's two operands in which text stands in for aclitem. */
 MUST_CHECK enum status bind__acl_operands(struct binder *b, const char *name,
                                           struct expr **args);

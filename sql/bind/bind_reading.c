@@ -2,12 +2,13 @@
  *
  * A query is bound as PostgreSQL reads it. If that made a difference and the query does not
  * bind, it is bound once more as 0.6.0 read it, so that what that release accepted still runs.
- * The differences are the type of frozen ids (bind_frozen_ids.c), the types of parameters in an
- * IN list (bind_in.c) and in UPDATE (bind_update_params.c), the domain of a polymorphic call
- * (bind_domain.c), t.* in VALUES (value_row.c), a cast that only drops a length or precision
- * (bind_type.c), the routines that a call chooses among (bind_user_aggregate.c), and a name
- * that is both a system column and a parameter or variable. If PostgreSQL reads a system column
- * there that is not built, the parameter counts, and the user gets a warning.
+ * The differences are the types of frozen ids (bind_frozen_ids.c) and of ACLs (bind_acl.c), the
+ * types of parameters in an IN list (bind_in.c) and in UPDATE (bind_update_params.c), the
+ * domain of a polymorphic call (bind_domain.c), t.* in VALUES (value_row.c), a cast that only
+ * drops a length or precision (bind_type.c), the routines that a call chooses among
+ * (bind_user_aggregate.c), and a name that is both a system column and a parameter or variable.
+ * If PostgreSQL reads a system column there that is not built, the parameter counts, and the
+ * user gets a warning.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/func/func_session.h"
@@ -66,14 +67,15 @@ bind__note_former_type(struct binder *b, unsigned param_no, const struct type *f
     b->reading = READING_AS_POSTGRES;
 }
 
-/* Errors of class 42 are about names and types. Beside a stand-in, a literal may also be no
- * value of its type, which is of class 22. */
+/* Errors of class 42 are about names and types. A literal may also be no value of its type, and
+ * beside a stand-in that may be any error of class 22. */
 static bool
 may_be_about_types(const struct binder *b)
 {
     const struct diag *diag = b->cx->diag;
     return diag != NULL &&
            (strncmp(diag->sqlstate, "42", 2) == 0 || diag->status == STATUS_UNSUPPORTED ||
+            strcmp(diag->sqlstate, SQLSTATE_INVALID_TEXT_REPRESENTATION) == 0 ||
             (b->lacking != NULL && strncmp(diag->sqlstate, "22", 2) == 0));
 }
 

@@ -141,6 +141,7 @@ param_to(struct binder *b, struct expr *param, const struct type *type)
     const struct type **known = &b->params->types[param->param_no - 1];
     if (*known == TYPE_INVALID || *known == TYPE_UNKNOWN) {
         *known = type;
+        bind__note_acl_param(b, param->param_no, type);
     }
     if (*known != type) {
         enum status status =

@@ -36,19 +36,76 @@ pl__check_columns(struct pl_frame *f, struct typed_value row, const struct type_
     return STATUS_INVALID;
 }
 
-/* A `record` has no columns unless its parameters or its call name them. */
+/* A `record` has no columns unless its parameters or its call name them. A result that is no
+ * row counts as one column. */
 static enum status
-check_result_row(struct pl_frame *f, struct typed_value row, const char *message)
+result_columns(struct pl_frame *f, const struct type_field **columns_out, unsigned *count_out)
 {
     const struct user_function *function = function_of(f);
     const struct type *type = type_without_domain(function->func.result);
-    if (type != TYPE_RECORD) {
+    if (!type_is_row(type)) {
+        struct type_field *only = arena_new(&f->scratch, struct type_field);
+        *only = (struct type_field){.type = function->func.result, .typmod = -1};
+        *columns_out = only;
+        *count_out = 1;
+    } else if (type != TYPE_RECORD) {
         TRY(pl__renew_type(f, &type));
-        return pl__check_columns(f, row, type->fields, type->field_count, message);
+        *columns_out = type->fields;
+        *count_out = type->field_count;
+    } else {
+        *columns_out = function->output_count > 1 ? function->outputs : function->columns;
+        *count_out =
+            function->output_count > 1 ? function->output_count : function->column_count;
     }
-    return function->output_count > 1
-               ? pl__check_columns(f, row, function->outputs, function->output_count, message)
-               : pl__check_columns(f, row, function->columns, function->column_count, message);
+    return STATUS_OK;
+}
+
+static enum status
+check_result_row(struct pl_frame *f, struct typed_value row, const char *message)
+{
+    const struct type_field *columns;
+    unsigned count;
+    TRY(result_columns(f, &columns, &count));
+    return pl__check_columns(f, row, columns, count, message);
+}
+
+static bool
+has_acl_field(struct typed_value row)
+{
+    struct record fields = record_open(TYPE_RECORD, row.value.bytes);
+    bool has = false;
+    for (struct record_field field; !has && record_next(&fields, &field);) {
+        has = type_named(field.type) == TYPE_ACLITEM;
+    }
+    return has;
+}
+
+/* Release 0.6.0 has ACLs as text[], so its functions return them in columns of text. */
+static enum status
+convert_acls(struct pl_frame *f, struct typed_value *row_io)
+{
+    if (row_io->type != TYPE_RECORD || !has_acl_field(*row_io)) {
+        return STATUS_OK;
+    }
+    const struct type_field *columns;
+    unsigned count;
+    TRY(result_columns(f, &columns, &count));
+    struct record fields = record_open(TYPE_RECORD, row_io->value.bytes);
+    struct record_field field;
+    struct record_builder builder;
+    enum status status = STATUS_OK;
+    record_begin(&builder, TYPE_RECORD);
+    for (unsigned i = 0; status == STATUS_OK && record_next(&fields, &field); i++) {
+        const struct type *text = field.type == TYPE_ACLITEM ? TYPE_TEXT : TYPE_TEXT_ARRAY;
+        if (i < count && type_named(field.type) == TYPE_ACLITEM && columns[i].type == text) {
+            struct typed_value acl = {.type = field.type, .value = field.value};
+            status = pl__cast(f, &acl, &columns[i]);
+            field.type = text;
+            field.value = acl.value;
+        }
+        record_add(&builder, &field);
+    }
+    return record_finish(&builder, status, &f->scratch, &row_io->value.bytes, f->cx->diag);
 }
 
 static enum status
@@ -121,6 +178,7 @@ give_expression(struct pl_frame *f, const struct pl_statement *s)
     const struct type *result = function->func.result;
     /* Another version of the result's own type is converted by attribute numbers. */
     if (gives_row && (result == TYPE_RECORD ? has_columns : value.type->oid != result->oid)) {
+        TRY(convert_acls(f, &value));
         TRY(check_result_row(f, value,
                              is_next
                                  ? "wrong record type supplied in RETURN NEXT"
@@ -149,11 +207,7 @@ pl__run_return(struct pl_frame *f, const struct pl_statement *s)
 static enum status
 check_query_row(struct pl_frame *f, struct typed_value row)
 {
-    const struct type_field only = {.type = function_of(f)->func.result};
-    const char *message = "structure of query does not match function result type";
-    return type_is_row(type_without_domain(only.type))
-               ? check_result_row(f, row, message)
-               : pl__check_columns(f, row, &only, 1, message);
+    return check_result_row(f, row, "structure of query does not match function result type");
 }
 
 /* pl_rows.take */
@@ -161,6 +215,7 @@ static enum status
 give_query_row(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
 {
     const struct user_function *function = function_of(f);
+    TRY(convert_acls(f, &row));
     TRY(rows->taken_count == 0 ? check_query_row(f, row) : STATUS_OK);
     if (type_is_composite(type_without_domain(function->func.result))) {
         return give(f, row);
@@ -183,7 +238,10 @@ pl__run_return_query(struct pl_frame *f, const struct pl_statement *s)
     if (!rows.has_result) {
         return pl__error(f, "syntax_error", "query does not return tuples");
     }
-    TRY(rows.taken_count == 0 ? check_query_row(f, rows.no_row) : STATUS_OK);
+    if (rows.taken_count == 0) {
+        TRY(convert_acls(f, &rows.no_row));
+        TRY(check_query_row(f, rows.no_row));
+    }
     f->row_count = rows.taken_count;
     pl__set_found(f, rows.taken_count > 0);
     return STATUS_OK;

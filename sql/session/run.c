@@ -8,6 +8,7 @@
 #include "sql/define/define.h"
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/acl_rows.h"
 #include "sql/session/lifted.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/session_checks.h"
@@ -382,9 +383,11 @@ run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink)
     unsigned count = limit == 0 || limit >= left ? left : (unsigned)limit;
     const struct batch *part = run->batch;
     struct arena_mark mark = arena_mark(run->cx.arena);
-    if (count != run->batch->row_count || run->cx.present != NULL) {
+    const bool has_acls = sink == run->cx.session->sink && acl_rows_have_items(part);
+    if (count != run->batch->row_count || run->cx.present != NULL || has_acls) {
         struct batch *cut = run_cut_batch(run->cx.arena, run->batch, run->first_row, count);
         TRY(run->cx.present != NULL ? run_renew_types(&run->cx, cut) : STATUS_OK);
+        TRY(has_acls ? acl_rows_make_texts(&run->cx, cut) : STATUS_OK);
         part = cut;
     }
     enum status status = sink->rows(sink, part, run->cx.diag);

@@ -419,7 +419,8 @@ prepared__retyped(struct sql_session *session, struct sql_prepared *prepared,
                   const struct diag *diag)
 {
     if (strncmp(diag->sqlstate, "22", 2) != 0 && strncmp(diag->sqlstate, "23", 2) != 0 &&
-        strcmp(diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) != 0) {
+        strcmp(diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) != 0 &&
+        strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) != 0) {
         return NULL;
     }
     const struct compiled *compiled = &prepared->statements[0];

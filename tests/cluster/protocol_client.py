@@ -245,6 +245,16 @@ def described(port):
     client.query("DROP TABLE kept; DROP DOMAIN small")
 
 
+def binary_acl(port):
+    """Release 0.6.0 sends ACLs in binary, which PostgreSQL refuses."""
+    client = Client(port)
+    client.send("P", b"\0SELECT (acldefault('n', 10))[1], acldefault('n', 10)\0\0\0")
+    client.send("B", b"\0\0" + struct.pack("!hhhh", 0, 0, 1, 1))
+    client.send("E", b"\0\0\0\0\0")
+    client.send("S")
+    print(client.until_ready())
+
+
 def skips(port):
     """After an error of the extended protocol all is skipped up to Sync, a Query as well."""
     client = Client(port)

@@ -43,6 +43,7 @@ small SELECT 1 I
 DELETE 0 I
 0 DELETE 0 I" "$port"
 done
+case_is binary_acl "postgres=UC/postgres SELECT 1 I" "$primary"
 case_is literal_field 705 "$primary"
 case_is protocol_options "v 196608 2 _pq_.one _pq_.two I" "$primary"
 

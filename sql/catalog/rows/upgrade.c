@@ -13,6 +13,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/shown_columns.h"
 #include "storage/page/pages_versions.h"
 
 #include <string.h>
@@ -126,6 +127,14 @@ shown_kind(const struct table_def *table)
     return relation_is_computed_catalog(table) ? RELATION_TABLE : table->kind;
 }
 
+/* Returns the type that pg_attribute names for a column. */
+static const struct type *
+shown_type(const struct sql_context *cx, const struct table_def *table, unsigned no)
+{
+    return shown_column_is_acl(table, no) && shown_acls_are_typed(cx) ? TYPE_ACLITEM_ARRAY
+                                                                      : table->columns[no].type;
+}
+
 static enum status
 describe_relation(struct sql_context *cx, const struct table_def *table)
 {
@@ -133,8 +142,9 @@ describe_relation(struct sql_context *cx, const struct table_def *table)
                             shown_kind(table), table->column_count, NULL};
     TRY(catalog__add_class_row(cx, &row));
     for (unsigned i = 0; i < table->column_count; i++) {
-        const struct column_def *column = &table->columns[i];
-        TRY(describe_column(cx, table->id.v, i + 1, column, column->not_null));
+        struct column_def column = table->columns[i];
+        column.type = shown_type(cx, table, i);
+        TRY(describe_column(cx, table->id.v, i + 1, &column, column.not_null));
     }
     return STATUS_OK;
 }
@@ -203,10 +213,11 @@ compare_columns(struct sql_context *cx, const struct table_def *table, unsigned 
     bool found = false;
     enum status status;
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const uint32_t type = scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32;
         unsigned no = (*count_out)++;
         if (*same_out == no && no < table->column_count &&
             text_is(&scan.values[COL_PG_ATTRIBUTE_ATTNAME], table->columns[no].name) &&
-            scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32 == table->columns[no].type->oid) {
+            (type == table->columns[no].type->oid || type == shown_type(cx, table, no)->oid)) {
             (*same_out)++;
         }
     }
@@ -242,6 +253,36 @@ upgrade_indexes(struct sql_context *cx, const struct table_def *table, unsigned 
     return STATUS_OK;
 }
 
+/* A row of release 0.6.0 names the type in which the column is stored. */
+static enum status
+upgrade_column_type(struct sql_context *cx, const struct table_def *table, unsigned no,
+                    unsigned *changed_io)
+{
+    const struct type *type = shown_type(cx, table, no);
+    const struct value keys[] = {value_oid(table->id.v), value_i16((int)no + 1)};
+    struct catalog_scan scan;
+    bool found = false;
+    if (type == table->columns[no].type) {
+        return STATUS_OK;
+    }
+    txn_next_command(cx->txn);
+    TRY(catalog__scan(cx, ATTRIBUTE_INDEX, keys, 2, &scan));
+    const enum status status = catalog__scan_next(cx, &scan, &found);
+    const bool is_old =
+        status == STATUS_OK && found &&
+        scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32 == table->columns[no].type->oid;
+    catalog__scan_close(&scan);
+    if (!is_old) {
+        return status;
+    }
+    (*changed_io)++;
+    TRY(catalog__set_field(cx, ATTRIBUTE_INDEX, keys, 2, COL_PG_ATTRIBUTE_ATTTYPID,
+                           value_oid(type->oid)));
+    txn_next_command(cx->txn);
+    return catalog__set_field(cx, ATTRIBUTE_INDEX, keys, 2, COL_PG_ATTRIBUTE_ATTCOLLATION,
+                              value_oid(type_collation(type)));
+}
+
 static enum status
 upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned *changed_io)
 {
@@ -269,6 +310,9 @@ upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned
     if (!same) {
         (*changed_io)++;
         TRY(describe_anew(cx, table));
+    }
+    for (unsigned i = 0; i < table->column_count; i++) {
+        TRY(upgrade_column_type(cx, table, i, changed_io));
     }
     TRY(give_row_type(cx, table->id.v, changed_io));
     return upgrade_indexes(cx, table, changed_io);

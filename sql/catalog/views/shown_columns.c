@@ -1,5 +1,6 @@
 /* shown_columns.c: see shown_columns.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/views/shown_columns.h"
+#include "base/release.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/operator_class.h"
@@ -8,9 +9,12 @@
 #include "sql/catalog/rows/indexed_tables.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
+#include "sql/func/system/acl.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "sql/types/tid.h"
+#include "storage/page/pages_versions.h"
+#include "storage/store.h"
 
 #include <stdlib.h>
 
@@ -20,6 +24,60 @@ struct showing {
     unsigned column_no;
     const struct value *inputs; /* the first is not NULL */
 };
+
+/* ---- ACLs ---- */
+
+#define TYPED_ACLS_SINCE RELEASE_NUMBER(0, 6, 1)
+
+bool
+shown_acls_are_typed(const struct sql_context *cx)
+{
+    return cx->store != NULL &&
+           pages_versions(store_pages(cx->store)).cluster >= TYPED_ACLS_SINCE;
+}
+
+bool
+shown_column_is_acl(const struct table_def *table, unsigned column_no)
+{
+    static const char *const names[] = {"attacl", "datacl", "defaclacl", "fdwacl", "initprivs",
+                                        "lanacl", "lomacl", "nspacl",    "paracl", "proacl",
+                                        "relacl", "spcacl", "srvacl",    "typacl"};
+    const bool is_built_in = table->id.v != 0 && table->id.v < CATALOG_OBJECT_ID_END;
+    bool is_acl = false;
+    for (size_t i = 0; is_built_in && i < ARRAY_SIZE(names); i++) {
+        is_acl |= strcmp(table->columns[column_no].name, names[i]) == 0;
+    }
+    return is_acl;
+}
+
+static enum status
+show_acl_item(const struct showing *s, struct value *value_io)
+{
+    if (value_io->is_null) {
+        return STATUS_OK;
+    }
+    struct sql_context cx = *s->cx;
+    cx.arena = s->arena;
+    return acl_item_from_stored(&cx, value_io->bytes, &value_io->bytes);
+}
+
+static enum status
+show_acl(const struct showing *s, struct value *value_io)
+{
+    if (value_io->is_null) {
+        return STATUS_OK;
+    }
+    struct array stored = array_open(TYPE_TEXT_ARRAY, value_io->bytes);
+    struct array_builder shown;
+    enum status status = STATUS_OK;
+    array_begin(&shown, TYPE_ACLITEM);
+    for (struct value item; status == STATUS_OK && array_next(&stored, &item);) {
+        status = show_acl_item(s, &item);
+        array_add(&shown, &item);
+    }
+    value_io->bytes = array_finish(&shown, s->arena);
+    return status;
+}
 
 /* ---- pg_attribute ---- */
 
@@ -267,12 +325,16 @@ show_options(const struct showing *s, struct value *value_io)
     }
 
 /* An input that is left out is the first column, which is the oid. */
+enum { RULE_ACL_ITEM, RULE_ACL, FIRST_RULE_OF_COLUMN };
+
 static const struct rule {
     uint32_t relation;
     unsigned column_no;
     enum status (*show)(const struct showing *s, struct value *value_io);
     unsigned inputs[SHOWN_INPUT_COUNT];
 } rules[] = {
+    [RULE_ACL_ITEM] = {.show = show_acl_item},
+    [RULE_ACL] = {.show = show_acl},
     {PG_ATTRIBUTE_OID,
      COL_PG_ATTRIBUTE_ATTMISSINGVAL,
      show_missing,
@@ -295,10 +357,17 @@ static const struct rule {
     {PG_INDEX_OID, COL_PG_INDEX_INDOPTION, show_options, {COL_PG_INDEX_INDEXRELID}},
 };
 
+unsigned
+shown_acl_rule(const struct type *type)
+{
+    return type == TYPE_ACLITEM ? RULE_ACL_ITEM : RULE_ACL;
+}
+
 const unsigned *
 shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
 {
-    for (unsigned i = 0; relation < CATALOG_OBJECT_ID_END && i < ARRAY_SIZE(rules); i++) {
+    for (unsigned i = FIRST_RULE_OF_COLUMN;
+         relation < CATALOG_OBJECT_ID_END && i < ARRAY_SIZE(rules); i++) {
         if (rules[i].relation == relation && rules[i].column_no == column_no) {
             *rule_no_out = i;
             return rules[i].inputs;

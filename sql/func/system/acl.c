@@ -305,12 +305,30 @@ acl_item_from_text(struct sql_context *cx, struct slice text, struct slice *valu
                                        "role \"%s\" does not exist", lacking);
 }
 
+/* A row of an older snapshot may name a role that has been renamed or dropped since. Such an
+ * item keeps its text. */
+static enum status
+rewrite_item(struct sql_context *cx, struct slice text,
+             enum status (*write_role)(struct sql_context *, uint32_t, struct buf *),
+             struct slice *text_out)
+{
+    struct acl_item item;
+    const char *lacking = NULL;
+    TRY(parse_item(cx, text, &item, &lacking));
+    *text_out = text;
+    return lacking == NULL ? write_item(cx, item, write_role, text_out) : STATUS_OK;
+}
+
+enum status
+acl_item_from_stored(struct sql_context *cx, struct slice text, struct slice *value_out)
+{
+    return rewrite_item(cx, text, write_number, value_out);
+}
+
 enum status
 acl_item_to_text(struct sql_context *cx, struct slice value, struct slice *text_out)
 {
-    struct acl_item item;
-    TRY(acl_item_open(cx, value, &item));
-    return acl_write_item(cx, item, text_out);
+    return rewrite_item(cx, value, write_name, text_out);
 }
 
 enum status

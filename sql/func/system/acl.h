@@ -101,6 +101,9 @@ MUST_CHECK enum status acl_item_from_text(struct sql_context *cx, struct slice t
 /* Its output. A role that is gone is shown as its number. */
 MUST_CHECK enum status acl_item_to_text(struct sql_context *cx, struct slice value,
                                         struct slice *text_out);
+/* The same for an item of a catalog, which may name a role that exists no more. */
+MUST_CHECK enum status acl_item_from_stored(struct sql_context *cx, struct slice text,
+                                            struct slice *value_out);
 /* The roles and rights of a value of aclitem. */
 MUST_CHECK enum status acl_item_open(struct sql_context *cx, struct slice value,
                                      struct acl_item *item_out);

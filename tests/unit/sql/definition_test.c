@@ -286,6 +286,55 @@ row_order__stored_before_finalize__matches_later_one(void **state)
                  NULL);
 }
 
+/* PostgreSQL refuses these. Release 0.6.0 has ACLs as text[], and took them. */
+static void
+acl__used_as_texts__runs(void **state)
+{
+    static const char *const texts[] = {
+        "SELECT 'met' FROM pg_namespace WHERE NOT nspacl @> ARRAY['nobody=U/postgres']",
+        "SELECT 'met' FROM pg_namespace WHERE nspacl && '{=U/pg_database_owner,nothing}'",
+        "SELECT 'met' FROM pg_namespace, unnest(nspacl) item WHERE item LIKE '=%' ORDER BY "
+        "item",
+        "SELECT (nspacl || ARRAY['met'])[3] FROM pg_namespace",
+        "SELECT coalesce(nspacl[9], 'met') FROM pg_namespace",
+        "SELECT 'met' FROM listed() WHERE item = '=U/pg_database_owner' AND item = list[2]"};
+    struct fixture *f = *state;
+    expect_state(
+        &f->a,
+        "CREATE VIEW acl AS SELECT nspacl FROM pg_namespace WHERE nspname = 'public';"
+        "CREATE FUNCTION listed(OUT item text, OUT list text[]) RETURNS SETOF record "
+        "LANGUAGE plpgsql AS 'BEGIN RETURN QUERY SELECT nspacl[2], nspacl FROM acl; END'",
+        NULL);
+    for (unsigned i = 0; i < ARRAY_SIZE(texts); i++) {
+        const char *answer = lab_run(&f->a, texts[i]);
+        if (strstr(answer, "met") == NULL || strstr(answer, "ERROR") != NULL) {
+            fail_msg("%s: %s", texts[i], answer);
+        }
+    }
+    const char *nobody = "nobody=U/postgres";
+    assert_null(
+        strstr(lab_extended(&f->a, "SELECT $1 = ANY (nspacl) FROM pg_namespace", &nobody, 1),
+               "ERROR"));
+}
+
+/* PostgreSQL refuses these, and release 0.6.0 took them. */
+static void
+parameter__suits_only_former_type__runs(void **state)
+{
+    struct fixture *f = *state;
+    const char *large = "5000000000";
+    expect_state(
+        &f->a,
+        "CREATE DOMAIN d AS bigint CHECK (VALUE < 10); CREATE TABLE t (i int, b bigint, d d)",
+        NULL);
+    static const char *const texts[] = {
+        "UPDATE t SET b = $1 WHERE i < $1", "UPDATE t SET d = $1",
+        "UPDATE t SET b = $1 RETURNING $1", "INSERT INTO t (d, b) SELECT $1, $1 WHERE false"};
+    for (unsigned i = 0; i < ARRAY_SIZE(texts); i++) {
+        assert_null(strstr(lab_extended(&f->a, texts[i], &large, 1), "ERROR"));
+    }
+}
+
 /* PostgreSQL refuses all but the first value, and release 0.6.0 took them. */
 static void
 polymorphic_call__domain_refuses_parameter__base_type(void **state)
@@ -741,6 +790,8 @@ main(void)
         CASE(record__system_column_outside_triggers__0a000),
         CASE(serial__column__owns_its_sequence),
         CASE(drop__held_by_many_defaults__refused),
+        CASE(acl__used_as_texts__runs),
+        CASE(parameter__suits_only_former_type__runs),
         CASE(key_using_index__column_twice__refused),
         CASE(create_table__redundant_key_run_again__same_names),
         CASE(alter_table__rows_there__are_checked),

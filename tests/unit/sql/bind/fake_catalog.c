@@ -309,6 +309,28 @@ catalog_shows_built_in(struct sql_context *cx, uint32_t schema, const char *name
     return STATUS_OK;
 }
 
+bool
+shown_acls_are_typed(const struct sql_context *cx)
+{
+    UNUSED(cx);
+    return false;
+}
+
+bool
+shown_column_is_acl(const struct table_def *table, unsigned column_no)
+{
+    UNUSED(table);
+    UNUSED(column_no);
+    return false;
+}
+
+unsigned
+shown_acl_rule(const struct type *type)
+{
+    UNUSED(type);
+    return 0;
+}
+
 const unsigned *
 shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
 {
