@@ -239,23 +239,47 @@ bind__reuse_param(struct binder *b, unsigned param_no)
     }
 }
 
-void
-bind__note_common_domain(struct binder *b, struct expr *const *exprs, unsigned count)
+/* Returns the array of a domain that all expressions with a type have, or NULL. */
+static const struct type *
+common_array_of_domain(struct expr *const *exprs, unsigned count)
 {
     const struct type *common = NULL;
     for (unsigned i = 0; i < count; i++) {
         const struct type *type = exprs[i]->type;
-        if (type != TYPE_UNKNOWN &&
-            (type->base != NULL || (common != NULL && type != common))) {
-            return;
+        if (type != TYPE_UNKNOWN && common != NULL && type != common) {
+            return NULL;
         }
         common = type != TYPE_UNKNOWN ? type : common;
     }
+    return common != type_without_domain(common) && common->base == NULL ? common : NULL;
+}
+
+const struct type *
+bind__keep_common_domain(struct binder *b, struct expr *const *exprs, unsigned count,
+                         const struct type *plain)
+{
+    const struct type *common = common_array_of_domain(exprs, count);
+    if (common == NULL || common == plain) {
+        return plain;
+    }
+    bool keeps = b->has_second_reading && b->reading != READING_AS_0_6_0;
     for (unsigned i = 0; i < count; i++) {
         if (bind__is_open_param(b, exprs[i])) {
             bind__note_domain(b, exprs[i]->param_no, common);
+            keeps = keeps && is_accepted(b, NULL, common) &&
+                    !has_other_use(b, exprs, count, exprs[i]);
+        } else if (exprs[i]->type == TYPE_UNKNOWN) {
+            exprs[i]->is_written = false; /* its value decides: see free_literals.h */
+            keeps = keeps && is_accepted(b, exprs[i], common);
         }
     }
+    for (unsigned i = 0; keeps && i < count; i++) {
+        if (bind__is_open_param(b, exprs[i])) {
+            give_domain(b, exprs[i]->param_no, common);
+        }
+    }
+    b->reading = keeps ? READING_AS_POSTGRES : b->reading;
+    return keeps ? common : plain;
 }
 
 /* As in `a @> $1`, a polymorphic parameter takes the domain of another argument. */

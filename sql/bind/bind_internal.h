@@ -432,8 +432,10 @@ void bind__keep_domains(struct binder *b, struct expr *const *args,
                         struct func_match *match);
 /* The parameter is about to get the base type of `type`: see bind_described_param(). */
 void bind__note_domain(struct binder *b, unsigned param_no, const struct type *type);
-/* The same for the open parameters beside arrays of one domain, as in COALESCE(a, $1). */
-void bind__note_common_domain(struct binder *b, struct expr *const *exprs, unsigned count);
+/* Returns the type of COALESCE(a, '{}') and its like. That is the array of a domain which `a`
+ * has, unless the domain may refuse a literal. Then it is `plain`, as in release 0.6.0. */
+const struct type *bind__keep_common_domain(struct binder *b, struct expr *const *exprs,
+                                            unsigned count, const struct type *plain);
 /* A parameter that is described with a domain gets that type for its further uses. */
 void bind__reuse_param(struct binder *b, unsigned param_no);
 /* Is it certain that the cast of a constant succeeds, now and with the same domains later? */

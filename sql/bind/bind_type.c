@@ -285,7 +285,7 @@ bind__common(struct binder *b, unsigned count, struct expr **exprs, const char *
         }
         return bind__fail_at(b, fitting < count ? exprs[fitting]->position : position, status);
     }
-    bind__note_common_domain(b, exprs, count);
+    *type_out = bind__keep_common_domain(b, exprs, count, *type_out);
     for (unsigned i = 0; i < count; i++) {
         struct expr *as_common = NULL;
         TRY(bind__try_coerce(b, exprs[i], *type_out, -1, CAST_IMPLICIT, &as_common));
