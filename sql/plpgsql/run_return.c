@@ -69,22 +69,33 @@ check_result_row(struct pl_frame *f, struct typed_value row, const char *message
     return pl__check_columns(f, row, columns, count, message);
 }
 
+/* Returns the type that release 0.6.0 gives to the columns of the catalogs with this type, or
+ * NULL if it is the same. Its functions and the row types of the catalogs have those types. */
+static const struct type *
+former_type(const struct type *type)
+{
+    return type == TYPE_ACLITEM         ? TYPE_TEXT
+           : type == TYPE_ACLITEM_ARRAY ? TYPE_TEXT_ARRAY
+           : type == TYPE_XID           ? TYPE_OID
+                                        : NULL;
+}
+
 static bool
-has_acl_field(struct typed_value row)
+has_retyped_field(struct typed_value row)
 {
     struct record fields = record_open(TYPE_RECORD, row.value.bytes);
     bool has = false;
     for (struct record_field field; !has && record_next(&fields, &field);) {
-        has = type_named(field.type) == TYPE_ACLITEM;
+        has = former_type(field.type) != NULL;
     }
     return has;
 }
 
-/* Release 0.6.0 has ACLs as text[], so its functions return them in columns of text. */
+/* Converts the fields for which the result has their former_type(). */
 static enum status
-convert_acls(struct pl_frame *f, struct typed_value *row_io)
+convert_retyped(struct pl_frame *f, struct typed_value *row_io)
 {
-    if (row_io->type != TYPE_RECORD || !has_acl_field(*row_io)) {
+    if (row_io->type != TYPE_RECORD || !has_retyped_field(*row_io)) {
         return STATUS_OK;
     }
     const struct type_field *columns;
@@ -96,12 +107,12 @@ convert_acls(struct pl_frame *f, struct typed_value *row_io)
     enum status status = STATUS_OK;
     record_begin(&builder, TYPE_RECORD);
     for (unsigned i = 0; status == STATUS_OK && record_next(&fields, &field); i++) {
-        const struct type *text = field.type == TYPE_ACLITEM ? TYPE_TEXT : TYPE_TEXT_ARRAY;
-        if (i < count && type_named(field.type) == TYPE_ACLITEM && columns[i].type == text) {
-            struct typed_value acl = {.type = field.type, .value = field.value};
-            status = pl__cast(f, &acl, &columns[i]);
-            field.type = text;
-            field.value = acl.value;
+        const struct type *former = former_type(field.type);
+        if (i < count && columns[i].type == former) {
+            struct typed_value value = {.type = field.type, .value = field.value};
+            status = pl__cast(f, &value, &columns[i]);
+            field.type = former;
+            field.value = value.value;
         }
         record_add(&builder, &field);
     }
@@ -178,7 +189,7 @@ give_expression(struct pl_frame *f, const struct pl_statement *s)
     const struct type *result = function->func.result;
     /* Another version of the result's own type is converted by attribute numbers. */
     if (gives_row && (result == TYPE_RECORD ? has_columns : value.type->oid != result->oid)) {
-        TRY(convert_acls(f, &value));
+        TRY(convert_retyped(f, &value));
         TRY(check_result_row(f, value,
                              is_next
                                  ? "wrong record type supplied in RETURN NEXT"
@@ -215,7 +226,7 @@ static enum status
 give_query_row(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
 {
     const struct user_function *function = function_of(f);
-    TRY(convert_acls(f, &row));
+    TRY(convert_retyped(f, &row));
     TRY(rows->taken_count == 0 ? check_query_row(f, row) : STATUS_OK);
     if (type_is_composite(type_without_domain(function->func.result))) {
         return give(f, row);
@@ -239,7 +250,7 @@ pl__run_return_query(struct pl_frame *f, const struct pl_statement *s)
         return pl__error(f, "syntax_error", "query does not return tuples");
     }
     if (rows.taken_count == 0) {
-        TRY(convert_acls(f, &rows.no_row));
+        TRY(convert_retyped(f, &rows.no_row));
         TRY(check_query_row(f, rows.no_row));
     }
     f->row_count = rows.taken_count;

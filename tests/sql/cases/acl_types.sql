@@ -13,6 +13,10 @@ SELECT relacl @> 'reader=r/postgres'::aclitem, 'postgres=txDdwra/postgres' = ANY
     FROM pg_class WHERE relname = 't';
 SELECT DISTINCT item FROM pg_class, unnest(relacl) item WHERE relname = 't' AND item::text ~ '^r';
 SELECT relacl, count(*) FROM pg_class WHERE relname = 't' GROUP BY relacl;
+CREATE FUNCTION classes() RETURNS SETOF pg_class LANGUAGE plpgsql
+    AS $$BEGIN RETURN QUERY SELECT * FROM pg_class WHERE relname = 't'; END$$;
+SELECT relacl FROM classes();
+DROP FUNCTION classes;
 CREATE VIEW v AS SELECT relacl, coalesce(relacl, acldefault('r', relowner)) AS acl
     FROM pg_class WHERE relname = 't';
 CREATE TABLE kept AS TABLE v;
