@@ -18,7 +18,7 @@ CREATE FUNCTION classes() RETURNS SETOF pg_class LANGUAGE plpgsql
 SELECT relacl FROM classes();
 DROP FUNCTION classes;
 CREATE VIEW v AS SELECT relacl, coalesce(relacl, acldefault('r', relowner)) AS acl
-    FROM pg_class WHERE relname = 't';
+    FROM pg_class WHERE relname = 't' GROUP BY relacl, relowner;
 CREATE TABLE kept AS TABLE v;
 ALTER ROLE reader RENAME TO renamed;
 SELECT pg_typeof(v.acl), v.acl = kept.acl, kept.relacl FROM v, kept;
