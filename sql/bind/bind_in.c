@@ -185,6 +185,9 @@ in_listed(struct binder *b, const struct in_parts *parts, const struct ast_expr 
     const struct type *common = common_type_of(b, args, parts->listed_count);
     const bool types_literals = is_date_among_timestamps(args[0], common);
     for (unsigned i = 1; common != TYPE_INVALID && i < parts->listed_count; i++) {
+        if (bind__is_open_param(b, args[i]) && args[0]->type->base == NULL) {
+            bind__note_domain(b, args[i]->param_no, args[0]->type); /* an array of one */
+        }
         if (args[i]->type == TYPE_UNKNOWN && (types_literals || args[i]->kind == EXPR_PARAM)) {
             TRY(bind__coerce(b, args[i], common, -1, CAST_IMPLICIT, ast->position, &args[i]));
         }

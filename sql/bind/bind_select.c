@@ -304,6 +304,7 @@ join_branches(struct binder *b, const struct ast_select *ast, struct query *quer
         if (status != STATUS_OK) {
             return bind__fail_at(b, right->expr->position, status);
         }
+        type = bind__keep_common_domain(b, (struct expr *[]){left->expr, right->expr}, 2, type);
         typmod = types[0] == types[1] ? typmod : -1;
         query->targets[i].name = left->name;
         query->targets[i].expr = bind__null(b, type);
