@@ -264,7 +264,7 @@ def newest_rights(writer, replica):
     block = connect(replica, "strong")
     must(block, "SET ROLE reader")
     must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SELECT 1")
-    must(block, "LOCK guarded IN ACCESS SHARE MODE; SAVEPOINT s")
+    must(block, "LOCK parts, guarded IN ACCESS SHARE MODE; SAVEPOINT s")
     must(writer, "DROP TABLE part, gone; REVOKE ALL ON revoked FROM reader; ALTER TABLE revoked ALTER a TYPE text")
     must(writer, "ALTER TABLE guarded ALTER a TYPE text, ENABLE ROW LEVEL SECURITY")
     must(connect(replica, "strong"), "SELECT 1")
