@@ -426,6 +426,9 @@ struct sql_part {
 typedef void (*sql_part_fn)(void *arg, const struct sql_part *part);
 /* Calls `each` for the statements of a script in their order. */
 void sql_script_each_part(const struct sql_script *script, sql_part_fn each, void *arg);
+/* The same for those from `first_no` up to, but not including, `end_no`. */
+void sql_script_some_parts(const struct sql_script *script, unsigned first_no, unsigned end_no,
+                           sql_part_fn each, void *arg);
 void sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn each, void *arg);
 /* The whole text, lent until the script is closed. */
 const char *sql_script_text(const struct sql_script *script);

@@ -49,7 +49,8 @@ void sql_locks_note_relayed(struct sql_session *session, uint64_t term);
 /* Appends the u64 stamps of this node's clients. A client whose unit runs at a former primary
  * may have a stamp that is not known here yet, so its session's number is appended, too. */
 void sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out);
-/* Drops what is reserved for clients of that node, except for those in that list. */
+/* Drops what is reserved for clients of that node, except for those in that list. It also drops
+ * what a session here has discarded, because that session may wait for a rival by now. */
 void sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t node_id,
                          struct slice stamps);
 
@@ -262,10 +263,15 @@ bool sql_has_snapshot_in_pipeline(struct sql_session *session);
 /* Any thread: the running statement only reads and would outlast a change of the primary, or it
  * waits for an advisory lock. */
 bool sql_only_reads_or_waits(const struct sql_session *session);
-/* Before a statement of the client: where it stands in its unit. */
-void sql_note_place(struct sql_session *session, bool follows_commit, bool is_unit_whole);
-/* At ReadyForQuery. Until then a unit that has changed the session's locks, or has used a held
- * cursor, cannot run anew. */
+/* Where a statement of the client stands in its unit. */
+struct sql_place {
+    bool follows_commit; /* so it could not run anew */
+    bool is_unit_whole;  /* no message of the unit is still to come */
+    bool has_rests;      /* what follows a later COMMIT could run anew by itself */
+};
+void sql_note_place(struct sql_session *session, struct sql_place place); /* before it runs */
+/* At ReadyForQuery, and where the rest of a unit begins. Until then a unit that has changed the
+ * session's locks, or has used a held cursor, cannot run anew. */
 void sql_end_unit(struct sql_session *session);
 /* Any thread: the unit could not run anew, but neither the running statement nor any behind it
  * needs the primary. */

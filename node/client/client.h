@@ -34,6 +34,14 @@ struct memory_account;
 /* How far the unit at hand has come, if it may run anew on the next primary. */
 enum kept_stage { KEPT_NOT, KEPT_BEGUN, KEPT_BOUND, KEPT_EXECUTED, KEPT_REFUSED };
 
+/* What follows a COMMIT in the middle of the unit at hand: client_rest.c. */
+struct unit_rest {
+    bool is_at_start;  /* nothing of it has run */
+    bool has_copied;   /* the script has begun a COPY FROM STDIN, so no further one begins */
+    unsigned first_no; /* of its statements in the script; 0: that has no rest */
+    uint64_t commit_count; /* sql_commit_count() before it */
+};
+
 struct client {
     /* lane */
     struct list link, ready_link;
@@ -142,8 +150,9 @@ struct client {
     bool is_relayed;                 /* the other end is a replica's router */
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
-    bool has_committed_part;       /* a statement of the running unit has, or is about to */
-    uint64_t commits_before_part;  /* sql_commit_count() before that */
+    bool has_committed_part;      /* a statement of the running unit has, or is about to */
+    uint64_t commits_before_part; /* sql_commit_count() before that */
+    struct unit_rest rest;
     struct named_unit named;       /* by it */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
@@ -276,6 +285,17 @@ void client_take_unit_back(struct client *client);
 void client_note_wait(struct client *client);
 /* These decoded messages are the next of the input again. */
 void client_put_back(struct client *client, struct slice bytes);
+
+/* ---- client_rest.c; runner ---- */
+/* Adds the answer of a statement that has ended well to `out`. */
+void client_complete_statement(struct client *client);
+/* Before a statement runs. `is_unit_whole`: no message of its unit is still to come. */
+void client_note_place(struct client *client, bool is_unit_whole);
+void client_note_copy(struct client *client); /* a COPY FROM STDIN waits for its data */
+/* Before the script is closed: its first `done_count` statements have succeeded. */
+void client_note_script(struct client *client, unsigned done_count);
+/* The script has a rest, which has committed nothing. */
+bool client_rest_is_uncommitted(const struct client *client);
 
 /* ---- client_report.c; runner ---- */
 /* ReadyForQuery of this node's session, behind the settings that have changed. */

@@ -61,6 +61,7 @@ close_script(struct client *client)
     sql_script_close(client->script);
     client->script = NULL;
     client->calls_function = client->may_cut_script = false;
+    client->rest = (struct unit_rest){0};
     buf_deinit(&client->call);
     client_move(client, CLIENT_ON_QUERY_END);
 }
@@ -70,8 +71,7 @@ script_ended(struct client *client)
 {
     bool failed = client->result.state == SQL_FAILED;
     unsigned begun_count = sql_script_begun_count(client->script);
-    relay_note_script(client, client->began_in == SQL_TXN_FAILED,
-                      failed && begun_count > 0 ? begun_count - 1 : begun_count);
+    client_note_script(client, failed && begun_count > 0 ? begun_count - 1 : begun_count);
     close_script(client);
     ready_for_query(client, failed);
 }
@@ -103,14 +103,34 @@ run_anew(struct client *client)
 
 /* What failed because this node does not lead can be tried elsewhere: by a router at once, for
  * outside a block nothing of it is left, and a block may move or be replayed; else by a replay
- * of this node, or by the client. */
+ * of this node, or by the client. True: the router is to try. */
+static bool
+note_refusal(struct client *client)
+{
+    if (!client->is_relayed) {
+        replay_note_loss(client, LOSS_HERE);
+        return false;
+    }
+    const bool by_router = (replay_tell_refusal(client) ||
+                            (sql_txn_status(client->session) == SQL_TXN_IDLE &&
+                             !sql_has_used_held_cursor(client->session)) ||
+                            client->block_told.size > 0) &&
+                           !sql_trace_sets_sequences(client->session);
+    if (!by_router) {
+        replay_note_own_fate(client, REPLAY_UNREPEATABLE);
+    }
+    return by_router;
+}
+
 static void
 report_failure(struct client *client, const struct diag *diag)
 {
     struct diag refusal;
+    const bool is_refused = diag->status == STATUS_NOT_LEADER;
     const bool is_certain = client->has_committed_part &&
                             sql_commit_count(client->session) != client->commits_before_part;
-    if (diag->status == STATUS_NOT_LEADER) {
+    const bool may_go_on = is_refused && (!is_certain || client_rest_is_uncommitted(client));
+    if (is_refused) {
         sql_fail_by_loss(client->session);
     }
     const bool lacks_primary = diag->status == STATUS_TIMEOUT &&
@@ -118,27 +138,16 @@ report_failure(struct client *client, const struct diag *diag)
                                cluster_leader_id(client->services->cluster) == 0;
     if (lacks_primary || diag->status == STATUS_OUTCOME_UNKNOWN) {
         replay_note_own_fate(client, REPLAY_NO_PRIMARY);
-    } else if ((is_certain && diag->status == STATUS_NOT_LEADER) ||
-               sql_trace_is_refusal(client->session, diag)) {
+    } else if ((is_refused && !may_go_on) || sql_trace_is_refusal(client->session, diag)) {
         replay_note_own_fate(client, REPLAY_UNREPEATABLE);
     }
-    if ((is_certain && diag->status == STATUS_NOT_LEADER) ||
+    const bool by_router = may_go_on && note_refusal(client);
+    if ((is_certain && is_refused && !by_router) ||
         (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
         diag_clear(&refusal);
         client_describe_part(is_certain, &refusal);
         diag = &refusal;
-    } else if (diag->status == STATUS_NOT_LEADER) {
-        bool by_router = client->is_relayed &&
-                         (replay_tell_refusal(client) ||
-                          (sql_txn_status(client->session) == SQL_TXN_IDLE &&
-                           !sql_has_used_held_cursor(client->session)) ||
-                          client->block_told.size > 0) &&
-                         !sql_trace_sets_sequences(client->session);
-        if (!client->is_relayed) {
-            replay_note_loss(client, LOSS_HERE);
-        } else if (!by_router) {
-            replay_note_own_fate(client, REPLAY_UNREPEATABLE);
-        }
+    } else if (is_refused) {
         refusal = *diag;
         memcpy(refusal.sqlstate,
                by_router ? SQLSTATE_NOT_PRIMARY : SQLSTATE_SERIALIZATION_FAILURE,
@@ -196,15 +205,7 @@ statement_done(struct client *client)
                                : client->result.empty_query) {
         wire_empty(&client->out, 'I');
     } else if (!client->calls_function) {
-        const bool is_commit = strcmp(client->result.tag, "COMMIT") == 0;
-        if (is_commit) {
-            relay_tell_drawn(client);
-        }
-        wire_complete(&client->out, client->result.tag);
-        client->rolled_back = strcmp(client->result.tag, "ROLLBACK") == 0;
-        if (is_commit || (!client->rolled_back && sql_has_ended_transaction(client->session))) {
-            atomic_store_explicit(&client->is_behind_commit, true, memory_order_relaxed);
-        }
+        client_complete_statement(client);
     }
 }
 
@@ -245,6 +246,7 @@ client_statement_ended(struct client *client)
         wire_empty(&client->out, 's');
         break;
     case SQL_COPY_IN:
+        client_note_copy(client);
         client_move(client, CLIENT_ON_COPY);
         break;
     case SQL_COMMITTING:
@@ -286,14 +288,6 @@ finish_commit(struct client *client)
     } else {
         client_statement_ended(client);
     }
-}
-
-static void
-note_place(struct client *client, bool is_unit_whole)
-{
-    sql_note_place(client->session,
-                   atomic_load_explicit(&client->is_behind_commit, memory_order_relaxed),
-                   is_unit_whole);
 }
 
 /* ---- simple protocol ---- */
@@ -363,8 +357,7 @@ next_of_script(struct client *client)
         return;
     }
     if (relay_cuts_query(client)) {
-        relay_note_script(client, client->began_in == SQL_TXN_FAILED,
-                          sql_script_begun_count(client->script));
+        relay_note_script(client, sql_script_begun_count(client->script));
         close_script(client);
         relay_pass_configured(client);
         client->at_unit_end = false;
@@ -374,9 +367,13 @@ next_of_script(struct client *client)
         sql_script_set_rest_of(client->script, client->rest_start_us);
         client->rest_start_us = 0;
     }
+    if (UNLIKELY(client->rest.is_at_start)) {
+        hold_pause_script(client);
+        client->rest.is_at_start = false;
+    }
     client->script_left--;
     diag_clear(&client->result.diag);
-    note_place(client, true);
+    client_note_place(client, true);
     sql_script_run_next(client->script, &client->sink, &client->result);
     client->lacks_name = false;
     client->script_left += client->result.state == SQL_READING;
@@ -586,7 +583,7 @@ execute(struct client *client, struct reader *body, struct diag *diag)
     diag_clear(&client->result.diag);
     bool began_failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
     struct sql_prepared *statement = sql_portal_hold_statement(client->session, portal);
-    note_place(client, client_next_type(client) == 'S');
+    client_note_place(client, client_next_type(client) == 'S');
     sql_portal_run(client->session, portal, row_limit, &client->sink, &client->result);
     if (statement != NULL && client->result.state != SQL_FAILED &&
         client->result.state != SQL_READING) {
@@ -767,6 +764,7 @@ client_step_message(struct client *client, const struct wire_message *message)
     char type = message->type;
     client->at_unit_end = false;
     client->at_flush = type == 'H';
+    client->rest.is_at_start = false;
     if (client->at_flush) {
         sql_locks_expect_release(client->session, false); /* a router says so for each part */
     }

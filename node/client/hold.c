@@ -137,6 +137,30 @@ hold_admits_own_work(struct client *client)
     return !atomic_load(&client->frontend->hold.stops) && admits(client);
 }
 
+/* False: the primary has changed, or the wait was cancelled. */
+static bool
+wait_a_moment(struct client *client)
+{
+    waiter_arm(&client->waiter);
+    const enum status status = waiter_wait(&client->waiter, now_ns(client) + SEAL_POLL_NS);
+    return (status == STATUS_OK || status == STATUS_TIMEOUT) &&
+           store_writer_term(client->services->store) != 0;
+}
+
+/* Said before looking, as in admits(). */
+void
+hold_pause_script(struct client *client)
+{
+    bool goes_on_waiting = true;
+    while (goes_on_waiting && atomic_load(&client->frontend->hold.held)) {
+        atomic_store(&client->hold_state, HOLD_PAUSED);
+        do {
+            goes_on_waiting = wait_a_moment(client);
+        } while (goes_on_waiting && atomic_load(&client->frontend->hold.held));
+        atomic_store(&client->hold_state, HOLD_ACTIVE);
+    }
+}
+
 /* Said before looking: the drain seals before its last look. So either the drain waits for
  * this unit, or the unit waits for the end of the switchover while it can still run anew. */
 bool
@@ -145,10 +169,7 @@ hold_admits_part(struct client *client)
     while (!atomic_exchange(&client->is_behind_commit, true) &&
            atomic_load(&client->frontend->hold.is_sealed)) {
         atomic_store(&client->is_behind_commit, false);
-        waiter_arm(&client->waiter);
-        const enum status status = waiter_wait(&client->waiter, now_ns(client) + SEAL_POLL_NS);
-        if ((status != STATUS_OK && status != STATUS_TIMEOUT) ||
-            store_writer_term(client->services->store) == 0) {
+        if (!wait_a_moment(client)) {
             return false;
         }
     }
@@ -234,6 +255,14 @@ note_pause(struct client *client, enum hold_state state)
     atomic_store(&client->hold_state, state);
 }
 
+/* A Flush or Sync behind a COMMIT is not held, because its client waits for that answer. */
+static bool
+begins_rest(const struct client *client)
+{
+    const char next = client_next_type(client);
+    return client->rest.is_at_start && (next == 'P' || next == 'B');
+}
+
 void
 hold_note_step(struct client *client)
 {
@@ -251,7 +280,8 @@ hold_note_step(struct client *client)
                        (!client->is_relayed && atomic_load(&client->frontend->hold.held));
     if (client_is_at_rest(client)) {
         note_pause(client, HOLD_AT_REST);
-    } else if ((is_at_pause && relay_may_pause(client)) || relay_part_stays(client)) {
+    } else if ((is_at_pause && relay_may_pause(client)) || relay_part_stays(client) ||
+               begins_rest(client)) {
         note_pause(client, HOLD_PAUSED);
     }
 }

@@ -57,6 +57,8 @@ bool hold_admits_own_work(struct client *client);
 /* Runner, before a routine commits and goes on. It waits if a drain has passed over it.
  * False: the primary has changed meanwhile, or the wait was cancelled. */
 bool hold_admits_part(struct client *client);
+/* Runner, between two transactions of a script: waits while new transactions are held. */
+void hold_pause_script(struct client *client);
 /* Runner, before a client that `is_held` does anything: notes a cancel request for its unit. */
 void hold_keep_cancel(struct client *client);
 /* Runner, when a statement is about to sleep or has run for a while. A cancel that is owed

@@ -113,10 +113,14 @@ bool relay_idles_in_block(const struct client *client); /* on either node */
 /* Runner: a COPY FROM STDIN there takes the client's data. */
 bool relay_copies_in(const struct client *client);
 /* Runner, of what runs here: notes what the session must take along to a primary elsewhere. The
- * first `done_count` statements of the script have succeeded; `failed`: it began in a block
- * that was failed. */
+ * first `done_count` statements of the script have succeeded. */
 void relay_note_message(struct client *client, const struct wire_message *message);
-void relay_note_script(struct client *client, bool failed, unsigned done_count);
+void relay_note_script(struct client *client, unsigned done_count);
+/* Runner, between a COMMIT that has run here and its answer, if the unit goes on. True: the
+ * rest of the unit can be replayed by itself, and a router is told so. */
+bool relay_announce_rest(struct client *client);
+/* Runner, before the script is closed: adds it to the record from this offset on. */
+void relay_record_script(struct client *client, size_t rest_at);
 /* Between units: passes on what set_config() has committed here, to the router of a relayed
  * session or else to a later session on the primary. It waits while a change is uncommitted. */
 void relay_pass_configured(struct client *client);

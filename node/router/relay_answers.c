@@ -111,8 +111,13 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
         return true; /* a unit that is repeated draws the same numbers, in the same block */
     }
     if (type == 'S' && message_is(message, "rustydb.routine")) {
-        relay__hear_routine(relay, attempt->succeeded,
-                            strchr((const char *)message->data + 5, '\0') + 1);
+        relay__hear_routine(
+            relay, relay->there == THERE_QUERY ? attempt->front.completed : attempt->succeeded,
+            strchr((const char *)message->data + 5, '\0') + 1);
+        return true;
+    }
+    if (type == 'S' && message_is(message, REST_PARAMETER)) {
+        attempt->front.is_announced = !attempt->ends_copy && !attempt->checks_copy;
         return true;
     }
     if (type == 'S') {
@@ -190,6 +195,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
         attempt->completed++;
         attempt->has_tag_behind_gtid = true;
         attempt->committed |= attempt->ends_with_commit;
+        attempt->commit_count += attempt->ends_with_commit;
         relay->changes_session &= !attempt->ends_with_commit; /* the changes were reported */
         attempt->rolled_back = message_is(message, "ROLLBACK");
         /* ROLLBACK TO has the same tag, and the primary has told if it leaves a change. */
@@ -222,6 +228,9 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
         }
     }
     buf_append(&relay->client->out, message->data, message->size);
+    if (type == 'C') {
+        relay__note_front(relay, attempt);
+    }
 }
 
 /* The client's cancel request goes to the primary, whose answer then ends the unit as usual:
@@ -268,6 +277,15 @@ outwaits_stop(struct relay *relay, const struct attempt *attempt, int64_t *end_n
     return true;
 }
 
+static enum status
+push_answers(struct client *client, struct attempt *attempt)
+{
+    attempt->pushed |= client->out.size > attempt->out_size;
+    attempt->front.has_pushed_rest |= client->out.size > attempt->front.out_size;
+    attempt->out_size = attempt->front.out_size = 0;
+    return client_push(client);
+}
+
 enum status
 relay__pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
@@ -285,8 +303,7 @@ relay__pass_answers(struct relay *relay, struct attempt *attempt, struct diag *d
             if (relay->client->out.size > PUSH_BYTES && !attempt->ended &&
                 message.data[0] != 'S' && !attempt->not_primary &&
                 !replay_keeps_answers(relay->client)) {
-                attempt->pushed = true;
-                status = client_push(relay->client);
+                status = push_answers(relay->client, attempt);
             }
         }
         if (status == STATUS_CANCELLED && outwaits_stop(relay, attempt, &stop_end_ns)) {

@@ -5,6 +5,16 @@
 
 #include "node/router/relay_internal.h"
 
+/* A unit up to its last COMMIT behind which the primary has announced a rest. */
+struct unit_front {
+    unsigned succeeded, completed, commit_count; /* as in the attempt; 0: there is no front */
+    size_t out_size;                             /* of client->out, behind its answers */
+    size_t sequences_size;                       /* of relay->sequences */
+    bool is_announced;                           /* the next command tag ends a new one */
+    bool is_chained;                             /* its COMMIT has opened a block */
+    bool has_pushed_rest;                        /* answers behind it have left `out` */
+};
+
 /* A unit on its way, and what its answers have shown so far. */
 struct attempt {
     struct slice unit;
@@ -40,6 +50,10 @@ struct attempt {
     bool is_cancelled;        /* the client's cancel request was passed on */
     bool is_looked_up;        /* it has a name, and the log was asked about it */
     enum txn_outcome outcome; /* what the log has said then */
+    unsigned commit_count;    /* of the tags that have said COMMIT */
+    struct unit_front front;
+    bool has_committed_front; /* it is the rest of a Query whose front has written */
+    unsigned first_no; /* of `unit` among the messages sent; it is a rest if this is not 0 */
 };
 
 /* Takes one message of the primary, and adds it to client->out if it is for the client. */
@@ -48,6 +62,17 @@ void relay__take_answer(struct relay *relay, const struct buf *message,
 /* Passes answers on until the unit has ended. STATUS_IO: the link is lost. */
 MUST_CHECK enum status relay__pass_answers(struct relay *relay, struct attempt *attempt,
                                            struct diag *diag);
+/* ---- relay_unit_rest.c ---- */
+/* Behind a command tag that has gone to client->out. */
+void relay__note_front(struct relay *relay, struct attempt *attempt);
+/* Behind the exchange. If the unit has a front and has ended or was refused, the front is noted
+ * as done, and the attempt becomes that of the rest. `query` keeps the rest of a Query. */
+void relay__pass_front(struct client *client, struct attempt *attempt, enum status status,
+                       struct buf *query);
+/* ---- relay_there.c ---- */
+/* Notes the first `count` messages of the unit as done. */
+void relay__note_done(struct client *client, const struct attempt *attempt, unsigned count);
+
 /* Appends the answers that a committed unit lacks. False: they cannot be rebuilt. */
 bool relay__rebuild_answers(const struct attempt *attempt, const struct receipt *receipt,
                             struct buf *out);

@@ -312,10 +312,20 @@ relay_tell_sequences(struct client *client)
 }
 
 void
-relay__adopt_sequences(struct relay *relay)
+relay__adopt_first_sequences(struct relay *relay, size_t size)
 {
-    for (struct reader in = reader_make(buf_slice(&relay->sequences)); reader_left(&in) > 0;) {
+    if (size == 0) {
+        return;
+    }
+    struct reader in = reader_make(slice_make(relay->sequences.data, size));
+    while (reader_left(&in) > 0) {
         sql_adopt_sequences(relay->client->session, read_cstring(&in));
     }
-    buf_clear(&relay->sequences);
+    buf_consume(&relay->sequences, size);
+}
+
+void
+relay__adopt_sequences(struct relay *relay)
+{
+    relay__adopt_first_sequences(relay, relay->sequences.size);
 }

@@ -10,7 +10,8 @@
 #include "node/router/relay.h"
 #include "node/router/relay_state.h"
 
-#define LAST_ANSWERS "123TnCIs" /* one of them ends each extended message that succeeds */
+#define LAST_ANSWERS "123TnCIs"       /* one of them ends each extended message that succeeds */
+#define REST_PARAMETER "rustydb.rest" /* relay_unit_rest.c */
 #define SENT_AS_PLACEHOLDER UINT64_MAX
 #define RECORD_CLAIM 'A'       /* with a stamp of 8 bytes and a list: relay_locks.c */
 #define RECORD_UNLOCK 'W'      /* the unit may release locks: relay_locks.c */
@@ -62,6 +63,7 @@ struct relay {
     bool shows_activity;         /* sql_activity_begin() was called for a unit there */
     bool copy_unchecked;         /* COPY data was sent, and may have failed there */
     struct buf batch;            /* extended messages up to Sync or Flush */
+    bool runs_batch;             /* here, so its next messages are not in the input */
     struct sql_text bound;       /* of the Bind that relay_there.c asks about */
     struct list notes;           /* SET statements and their like: relay_session.c */
     struct list configured;      /* notes of what set_config() left there: after block_notes */
@@ -516,6 +518,7 @@ void relay__adopt_series(struct client *client, const char *value);
 /* The values of currval() and lastval(), as the channels. */
 bool relay__write_sequences(struct relay *relay, struct buf *out);
 void relay__adopt_sequences(struct relay *relay);
+void relay__adopt_first_sequences(struct relay *relay, size_t size); /* of relay->sequences */
 
 /* ---- relay_locks.c ---- */
 void relay__hear_locks(struct relay *relay, const char *value);

@@ -351,7 +351,8 @@ relay__make_rest(const char *text, size_t rest_at, struct buf *rest)
 static const char *
 chained_block(struct client *client)
 {
-    if (!(client->rolled_back || (client->script != NULL && client->is_behind_commit)) ||
+    const bool follows_commit = client->is_behind_commit || client->rest.is_at_start;
+    if (!(client->rolled_back || (client->script != NULL && follows_commit)) ||
         client->is_relayed || sql_txn_status(client->session) != SQL_TXN_BLOCK) {
         return NULL;
     }
@@ -674,7 +675,9 @@ run_extended(struct client *client, struct slice unit)
         relay__move_here(relay, !part   ? HERE_ON_SYNC
                                 : needs ? HERE_ON_WRITE_PART
                                         : HERE_ON_READ_PART);
+        relay->runs_batch = true;
         run_unit_here(client, unit);
+        relay->runs_batch = false;
     }
     if (relay->here == HERE_READ && block_is_here(client)) {
         relay__move_here(relay, HERE_ON_LEAVE); /* the block keeps the rest here */

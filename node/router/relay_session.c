@@ -393,8 +393,9 @@ gets_roles_by(struct relay *relay, const char *text)
 
 /* SET ROLE is tried alone first, because the session's user may have been renamed. */
 static void
-adopt_roles(struct relay *relay)
+adopt_roles(void *arg)
 {
+    struct relay *relay = arg;
     relay->has_new_roles = false;
     if (relay->roles[0] == '\0' || relay->lacks_role) {
         return;
@@ -673,11 +674,14 @@ relay_note_there(struct client *client, struct sql_text *text, bool failed,
 }
 
 void
-relay_note_script(struct client *client, bool failed, unsigned done_count)
+relay_note_script(struct client *client, unsigned done_count)
 {
-    struct noting noting = {client, .failed = failed, .parts_left = done_count};
+    const unsigned first_no = client->rest.first_no; /* those before it are noted */
+    struct noting noting = {client,
+                            .failed = first_no == 0 && client->began_in == SQL_TXN_FAILED,
+                            .parts_left = done_count};
     if (!client->is_relayed) {
-        sql_script_each_part(client->script, note_part, &noting);
+        sql_script_some_parts(client->script, first_no, done_count, note_part, &noting);
     } else if (client->router_repeats) {
         sql_script_each_part(client->script, tell_prepared, client);
     }
@@ -805,8 +809,9 @@ relay__adopt_session(struct relay *relay)
     if (!list_empty(&relay->configured)) {
         sql_trace_aside(relay->client->session, adopt_configured, relay);
     }
-    if (relay->has_new_roles ||
-        (relay->there == THERE_NOTHING && relay->txn_status == SQL_TXN_IDLE)) {
+    if (relay->has_new_roles) {
+        sql_trace_aside(relay->client->session, adopt_roles, relay);
+    } else if (relay->there == THERE_NOTHING && relay->txn_status == SQL_TXN_IDLE) {
         adopt_roles(relay);
     }
     relay__adopt_channels(relay);

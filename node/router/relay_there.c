@@ -178,9 +178,16 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
                 failed && message.type != 'E'; /* only the end of a failed block succeeds */
         }
         if (with_texts) {
-            relay__adopt_routines(relay, i);
+            relay__adopt_routines(relay,
+                                  message.type == 'Q' ? UINT_MAX : attempt->first_no + i);
         }
     }
+}
+
+void
+relay__note_done(struct client *client, const struct attempt *attempt, unsigned count)
+{
+    note_messages(client, attempt, count, true);
 }
 
 /* No ReadyForQuery tells that a part has begun or ended a block. ROLLBACK TO has the tag of
@@ -188,7 +195,8 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
 static void
 note_part_status(struct client *client, const struct attempt *attempt)
 {
-    client->relay->part_is_settled = false;
+    client->relay->part_is_settled =
+        attempt->first_no > 0 && attempt->unit.data[0] == 'H' && attempt->block == SQL_TXN_IDLE;
     if (attempt->is_part && attempt->last_control != 0) {
         const unsigned said = relay__unit_says(client, attempt->unit);
         bool ends = attempt->last_control != 'B' &&
@@ -460,6 +468,10 @@ describe_failure(struct client *client, const struct attempt *attempt, unsigned 
         bool alone =
             !loss->refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
         relay__describe_loss(relay, in_doubt, alone, diag);
+    }
+    if (attempt->has_committed_front) { /* a driver shows only the error of a Query */
+        diag_clear(diag);
+        client_describe_part(true, diag);
     }
 }
 
@@ -761,6 +773,34 @@ begin_attempt(struct client *client, struct slice unit)
                             .out_size = client->out.size};
 }
 
+/* Behind the exchange, which has ended with `status`. */
+static enum verdict
+conclude(struct client *client, struct attempt *attempt, enum status status, struct diag *diag)
+{
+    struct relay *relay = client->relay;
+    const struct slice unit = attempt->unit;
+    if (status != STATUS_OK || attempt->not_primary) {
+        return settle(client, attempt, relay__unit_says(client, unit), status, diag);
+    }
+    if (!relay_copies_in(client)) { /* else it goes on behind its data */
+        relay__forget_name(relay);
+    }
+    relay__resume_notes(relay, true);
+    if (relay_copies_in(client)) {
+        relay->has_committed_part = relay->commits_part;
+        relay->copy_says = relay__unit_says(client, unit);
+        relay->modes.after_loss |= relay__unit_isolation(client, unit);
+        relay->copy_done_count = attempt->completed;
+        buf_clear(&relay->copy_query);
+        if (client->query.chars != NULL && unit.data[0] == 'Q') {
+            wire_cstring(&relay->copy_query, client->query.chars);
+        }
+        refuse_stray_message(client, attempt);
+    }
+    note_unit(client, attempt);
+    return UNIT_TOLD;
+}
+
 /* One try. UNIT_TOLD: the client has its answer. */
 static enum verdict
 try_unit(struct client *client, struct slice unit)
@@ -810,26 +850,15 @@ try_unit(struct client *client, struct slice unit)
         return UNIT_TOLD;
     }
     status = exchange(relay, &attempt, &diag);
-    if (status != STATUS_OK || attempt.not_primary) {
-        return settle(client, &attempt, relay__unit_says(client, unit), status, &diag);
+    struct buf rest = BUF_EMPTY;
+    const char *text = client->query.chars;
+    relay__pass_front(client, &attempt, status, &rest);
+    const enum verdict verdict = conclude(client, &attempt, status, &diag);
+    if (rest.size > 0) {
+        relay__set_text(client, &client->query, text);
+        buf_deinit(&rest);
     }
-    if (!relay_copies_in(client)) { /* else it goes on behind its data */
-        relay__forget_name(relay);
-    }
-    relay__resume_notes(relay, true);
-    if (relay_copies_in(client)) {
-        relay->has_committed_part = relay->commits_part;
-        relay->copy_says = relay__unit_says(client, unit);
-        relay->modes.after_loss |= relay__unit_isolation(client, unit);
-        relay->copy_done_count = attempt.completed;
-        buf_clear(&relay->copy_query);
-        if (client->query.chars != NULL && unit.data[0] == 'Q') {
-            wire_cstring(&relay->copy_query, client->query.chars);
-        }
-        refuse_stray_message(client, &attempt);
-    }
-    note_unit(client, &attempt);
-    return UNIT_TOLD;
+    return verdict;
 }
 
 /* Shows the unit's first text as what the session works on. */

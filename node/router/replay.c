@@ -46,7 +46,8 @@ drop_record(struct client *client, enum replay_fate fate)
     struct replay *replay = client->replay;
     replay->stage = STAGE_UNRECORDED;
     replay->fate = fate;
-    replay->is_due = replay->lacks_first_trace = false;
+    replay->is_due = replay->lacks_first_trace = replay->lacks_rest = false;
+    replay->rest_start_us = 0;
     replay->answered_bytes = 0;
     empty(&replay->messages);
     empty(&replay->units);
@@ -303,6 +304,44 @@ record_opening(struct client *client)
         }
     }
     return true;
+}
+
+bool
+replay_begin_rest(struct client *client, bool is_chained)
+{
+    struct replay *replay = client->replay;
+    const uint64_t term = replay->term;
+    client->in_rewound += client->in_decoded; /* they are recorded again */
+    client->in_decoded = 0;
+    if (!is_chained || !record_opening(client)) {
+        drop_record(client, REPLAY_UNREPEATABLE);
+        begin_record(client, !is_chained);
+    }
+    buf_clear(&replay->opening);
+    sql_trace_set_second_run(client->session, false);
+    replay->term = MAX(term, replay->term); /* this may be a former primary by now */
+    replay->lacks_rest = client->script != NULL || relay_in_block(client);
+    return replay_is_recording(client);
+}
+
+void
+replay_record_rest(struct client *client, struct slice messages, int64_t start_us)
+{
+    struct replay *replay = client->replay;
+    struct wire_message message;
+    struct slice whole;
+    replay->lacks_rest = false;
+    replay->rest_start_us = start_us;
+    for (struct unit_reader reader = {messages};
+         relay__next_message(&reader, &message, &whole);) {
+        replay_note_message(client, &message);
+    }
+}
+
+void
+replay_drop_rest(struct client *client)
+{
+    drop_record(client, REPLAY_UNREPEATABLE);
 }
 
 /* All messages so far are answered, and the client may wait for that before it ends the
@@ -581,6 +620,7 @@ run_next_unit(struct client *client)
             waiter_owe_cancel(&client->waiter, CANCEL_USER);
         }
         client_put_back(client, unit_at_hand(replay));
+        client->rest_start_us = replay->answered_bytes == 0 ? replay->rest_start_us : 0;
         replay_note_fate(client, REPLAY_CARRIED);
         drop_record(client, REPLAY_LOST_AGAIN);
         return;
@@ -830,6 +870,7 @@ rewind_unit(struct client *client)
         return;
     }
     sql_set_series(client->session, replay->series);
+    client->rest_start_us = replay->rest_start_us;
     drop_record(client, REPLAY_UNREPEATABLE);
     replay->stage = STAGE_BETWEEN;
 }
@@ -888,6 +929,9 @@ replay_after_step(struct client *client)
     struct replay *replay = client->replay;
     if (replay == NULL || client_is(client, CLIENT_CLOSING)) {
         return;
+    }
+    if (UNLIKELY(replay->lacks_rest) && client->script == NULL) {
+        drop_record(client, REPLAY_UNREPEATABLE);
     }
     if (UNLIKELY(replay->begins_with_rest)) {
         replay->begins_with_rest = false;

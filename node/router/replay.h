@@ -7,7 +7,7 @@
  * Picture:  RECORDING --loss--> COMPARING --all the same--> UNRECORDED, with the unit at hand
  *               |                   +--else--> UNDOING --> UNRECORDED, with 40001
  *               +--what cannot be replayed--> UNRECORDED       all --block ends--> BETWEEN
- *           RECORDING, UNRECORDED --the block ends, and its unit opens another--> RECORDING
+ *           RECORDING, UNRECORDED --the block ends, and its unit goes on--> RECORDING
  * Owns:     client->replay, in the client's memory account.
  * Thread:   the client's runner, or its lane while it has none.
  * See:      docs/adr/0104-replay.md, sql/sql_trace.h.
@@ -24,6 +24,15 @@ struct replay;
 void replay_note_message(struct client *client, const struct wire_message *message);
 /* A Query has ended a block of the session here, and its rest is put back as this message. */
 void replay_note_rest(struct client *client, const struct wire_message *message);
+/* A later COMMIT of the unit at hand could be followed by replay_begin_rest(). */
+bool replay_takes_rests(const struct client *client);
+/* Behind the answer to a COMMIT in the middle of a unit: the record begins anew, with what is
+ * left of the unit. `is_chained`: the COMMIT has opened a block. False: there is no record. */
+bool replay_begin_rest(struct client *client, bool is_chained);
+/* Adds what is left of a Query, or of messages that have gone to the primary. `start_us`: of
+ * that Query, or 0. The record is dropped instead if the rest is not known. */
+void replay_record_rest(struct client *client, struct slice messages, int64_t start_us);
+void replay_drop_rest(struct client *client);
 /* Before a ReadyForQuery is added to `out`. */
 void replay_note_ready(struct client *client, enum sql_txn_status txn_status);
 /* The client gets the answers so far although it has sent no Flush: it has no more input, or a
@@ -108,6 +117,10 @@ void replay_expect_parts(struct client *client);
 /* Before an answer that may be the last of a part. The record gets the trace up to there, or
  * learns that the unit must not run again. */
 void replay_note_answer(struct client *client, bool starts_copy);
+/* On the primary: the trace begins anew, as the router's record will. False: it cannot. */
+bool replay_tell_rest(struct client *client);
+/* The primary has just told that a COMMIT has opened a block. */
+bool replay_has_heard_opening(const struct client *client);
 /* On the primary, before it refuses a unit. True: the router may replay the block. */
 bool replay_tell_refusal(struct client *client);
 void replay_hear_trace(struct client *client, const char *value);

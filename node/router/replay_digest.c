@@ -112,7 +112,8 @@ bool
 replay_keeps_answers(struct client *client)
 {
     struct replay *replay = client->replay;
-    if (!replay_is_recording(client) || replay->has_sent || replay->is_unrepeatable) {
+    if (!replay_is_recording(client) || replay->has_sent || replay->is_unrepeatable ||
+        client->out.size == replay->out_at) {
         return false;
     }
     replay->has_long_answer =

@@ -41,6 +41,8 @@ struct replay {
     int64_t start_us;         /* of the block, if it has one */
     bool lacks_first_trace;   /* its BEGIN has had no answer from the primary */
     bool begins_with_rest;    /* of a Query, whose first statements are yet to be noted */
+    bool lacks_rest;          /* replay_record_rest() is due */
+    int64_t rest_start_us;    /* of the Query with whose rest it begins; 0: there is none */
     bool has_failed;          /* a unit of it has, within a savepoint */
     bool has_stayed;          /* on a former primary, and is not counted yet */
     bool is_lost_to_router; /* of a router's session: its block would not outlast a handover */

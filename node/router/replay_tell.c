@@ -104,6 +104,36 @@ replay_note_answer(struct client *client, bool starts_copy)
 }
 
 bool
+replay_takes_rests(const struct client *client)
+{
+    return client->replay != NULL && !replay_runs(client) &&
+           (client->is_relayed ? client->replay->limit_bytes > 0
+                               : sessions_may_move(client->services) &&
+                                     sql_replay_limit_bytes(client->session) > 0);
+}
+
+/* A router that does not begin its record anew must not take the new trace for the old one. */
+bool
+replay_tell_rest(struct client *client)
+{
+    struct replay *replay = client->replay;
+    wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+    if (sql_txn_status(client->session) != SQL_TXN_IDLE && !tell_opening(client)) {
+        return false;
+    }
+    replay->is_lost_to_router = false;
+    sql_trace_set_second_run(client->session, false);
+    sql_trace_begin(client->session, replay->limit_bytes, slice_make("", 0));
+    return true;
+}
+
+bool
+replay_has_heard_opening(const struct client *client)
+{
+    return client->replay->opening.size > 0;
+}
+
+bool
 replay_tell_refusal(struct client *client)
 {
     const bool leaves_nothing = sql_trace_leaves_nothing(client->session);

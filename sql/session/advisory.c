@@ -516,6 +516,7 @@ advisory_release_session(struct sql_session *session)
 {
     struct advisory_locks *locks = &session->engine->advisory;
     if (sql_lock_stamp(session) != 0) {
+        atomic_store(&session->advisory.discarded_stamp, sql_lock_stamp(session));
         mutex_lock(&locks->mu);
         release_session_holds(locks, &session->advisory);
         mutex_unlock(&locks->mu);

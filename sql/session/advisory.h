@@ -77,8 +77,9 @@ struct advisory_owner {
     _Atomic(uint64_t) relayed_term; /* sql_locks_note_relayed() */
     uint64_t session_term, transaction_term; /* in which it has got the first of each list */
     _Atomic(unsigned) hold_count;
-    _Atomic(uint64_t) stamp; /* sql_lock_stamp() */
-    _Atomic(bool) is_away;   /* sql_locks_are_away() */
+    _Atomic(uint64_t) stamp;           /* sql_lock_stamp() */
+    _Atomic(uint64_t) discarded_stamp; /* that it had before its last DISCARD ALL */
+    _Atomic(bool) is_away;             /* sql_locks_are_away() */
     _Atomic(bool) is_blocked;
     _Atomic(bool) unit_has_changed;   /* the session's own locks: sql_end_unit() */
     _Atomic(uint64_t) forfeited_term; /* the last one in which the log has a forfeit of it */

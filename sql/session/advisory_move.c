@@ -358,13 +358,37 @@ sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out)
     mutex_unlock(&engine->sessions_mu);
 }
 
+static void
+list_discarded_stamps(struct sql_engine *engine, struct buf *stamps_out)
+{
+    mutex_lock(&engine->sessions_mu);
+    LIST_EACH(it, &engine->sessions)
+    {
+        const struct sql_session *session = LIST_ITEM(it, struct sql_session, link);
+        const uint64_t stamp = atomic_load(&session->advisory.discarded_stamp);
+        if (stamp != 0) {
+            buf_u64(stamps_out, stamp);
+        }
+    }
+    mutex_unlock(&engine->sessions_mu);
+}
+
 void
 sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t node_id,
                     struct slice stamps)
 {
     struct advisory_locks *locks = &engine->advisory;
-    struct reader in = reader_make(stamps);
+    struct buf discarded = BUF_EMPTY;
+    list_discarded_stamps(engine, &discarded);
     mutex_lock(&locks->mu);
+    for (struct reader in = reader_make(buf_slice(&discarded)); reader_left(&in) > 0;) {
+        struct reservation *stale = find_reservation(locks, read_u64(&in));
+        if (stale != NULL) {
+            drop_reservation(locks, stale);
+        }
+    }
+    buf_deinit(&discarded);
+    struct reader in = reader_make(stamps);
     while (reader_left(&in) >= sizeof(uint64_t)) {
         struct reservation *wanted = find_reservation(locks, read_u64(&in));
         if (wanted != NULL) {

@@ -577,12 +577,13 @@ sql_has_read_in_pipeline(const struct sql_session *session)
 }
 
 /* As far as is known before its step. Its plan and the functions that it calls tell of their
- * effects later. A text that has committed a part could not run anew if it were refused. */
+ * effects later. */
 static bool
-is_read(const struct run *run)
+is_read(const struct sql_session *session, const struct run *run)
 {
     const struct ast_statement *ast = run->compiled->ast;
-    if (run->prepared->commits_midway || (run->unit != NULL && !run->unit->query->reads_only)) {
+    if (session__is_tied_to_commit(session, run) ||
+        (run->unit != NULL && !run->unit->query->reads_only)) {
         return false;
     }
     switch (ast->kind) {
@@ -624,8 +625,9 @@ session_begin_step(struct sql_session *session, const struct run *run, bool is_n
 {
     session->reader = is_nested ? NULL : run;
     if (!is_nested) {
-        note_reading(session, is_read(run) && session__reader_outlasts_primary(session));
-    } else if (!is_read(run)) {
+        note_reading(session,
+                     is_read(session, run) && session__reader_outlasts_primary(session));
+    } else if (!is_read(session, run)) {
         note_reading(session, false);
     }
 }

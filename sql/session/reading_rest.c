@@ -1,9 +1,9 @@
 /* reading_rest.c: a unit that cannot run anew, but has only reads left.
  *
- * A switchover waits for a unit that commits and goes on, or has changed its session's advisory
- * locks, because a later write would be refused for good. It need not wait if nothing that is
- * left of the unit needs the primary. The statements are bound to find that out, because a view
- * or an operator may hide a write.
+ * A switchover waits for a unit that commits and goes on without a record for its replay, or
+ * has changed its session's advisory locks, because a later write would be refused for good. It
+ * need not wait if nothing that is left of the unit needs the primary. The statements are bound
+ * to find that out, because a view or an operator may hide a write.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/tree_walk.h"
@@ -17,10 +17,15 @@
 #include "sql/sql_move.h"
 
 void
-sql_note_place(struct sql_session *session, bool follows_commit, bool is_unit_whole)
+sql_note_place(struct sql_session *session, struct sql_place place)
 {
-    session->follows_commit = follows_commit;
-    session->is_unit_whole = is_unit_whole;
+    session->place = place;
+}
+
+bool
+session__is_tied_to_commit(const struct sql_session *session, const struct run *run)
+{
+    return run->prepared->commits_midway && !session->place.has_rests;
 }
 
 void
@@ -139,11 +144,11 @@ session__judge_rest(struct sql_session *session, const struct run *run)
 {
     const struct ast_statement *ast = run->compiled->ast;
     if (LIKELY(
-            !session->follows_commit && !run->prepared->commits_midway &&
+            !session->place.follows_commit && !session__is_tied_to_commit(session, run) &&
             !atomic_load_explicit(&session->advisory.unit_has_changed, memory_order_relaxed))) {
         return;
     }
-    if (session->reader == run && session->is_unit_whole && is_plain_read(ast) &&
+    if (session->reader == run && session->place.is_unit_whole && is_plain_read(ast) &&
         session__reader_outlasts_primary(session) &&
         (!run->is_of_script || script_only_reads_on(session, &session->script)) &&
         !may_write(session, run->compiled)) {

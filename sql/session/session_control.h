@@ -96,6 +96,8 @@ MUST_CHECK enum status run__nested(struct sql_session *session, struct run *run,
 size_t portal__held_count(struct sql_session *session);
 
 /* ---- reading_rest.c ---- */
+/* Its text ends a transaction and goes on, and could not run anew if it were refused. */
+bool session__is_tied_to_commit(const struct sql_session *session, const struct run *run);
 /* A query of the client has its snapshot, and is about to run: sql_reads_to_end(). */
 void session__judge_rest(struct sql_session *session, const struct run *run);
 /* An earlier statement of the open script has been judged so. */

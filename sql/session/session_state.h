@@ -267,10 +267,10 @@ struct sql_session {
     struct statement_cache cache;
 
     /* the running statement */
-    const char *query;                  /* the client's text; NULL between statements */
-    _Atomic(bool) only_reads;           /* sql_only_reads_or_waits() */
-    _Atomic(bool) reads_to_end;         /* sql_reads_to_end() */
-    bool follows_commit, is_unit_whole; /* sql_note_place() */
+    const char *query;          /* the client's text; NULL between statements */
+    _Atomic(bool) only_reads;   /* sql_only_reads_or_waits() */
+    _Atomic(bool) reads_to_end; /* sql_reads_to_end() */
+    struct sql_place place;
     /* sql_ask_for_routines(): the term of a CALL or DO whose snapshot is not confirmed, or 0 */
     _Atomic(uint64_t) routine_term;
     /* While `only_reads`: its statement, or NULL once another has run in it. Else stale. */

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # procedure_commit_test.sh: a procedure that commits, by both protocols and through a replica. When its primary hands over,
 # stops or dies after the first commit, the client gets 08007 and no node runs the CALL again. So it is with a Query
-# that has several transactions.
+# that has several transactions when its primary dies. After a switchover the rest of such a Query runs anew.
 source "$(dirname "$0")/lib.sh"
 up 3
 must "$P" "CREATE TABLE steps (run text, step int); CREATE TABLE go (run text);
@@ -77,8 +77,8 @@ interrupted() {
     "$@" >"$WORK/said" 2>&1 || fail "$name: $(cat "$WORK/said")"
     wait_for 30 sql "$port" "INSERT INTO go VALUES ('$name')"
     wait "$caller"
-    equal "the answer to '$name'" 08007 "$(cat "$WORK/state")"
-    equal "the steps of '$name'" 1 "$(steps_of "$port" "$name")"
+    equal "the answer to '$name'" "${ANSWER:-08007}" "$(cat "$WORK/state")"
+    equal "the steps of '$name'" "${DONE:-1}" "$(steps_of "$port" "$name")"
 }
 # by_messages PORT TEXT: the SQLSTATE by the extended protocol. $LAST is the message behind Execute: Sync or Flush.
 by_messages() {
@@ -114,8 +114,8 @@ stop_primary() {
 }
 interrupted "switchover, at the primary" "$(port_of "$(primary_name)")" hand_over
 interrupted "switchover, at a replica" "$(replica_port)" hand_over
-CALLER=as_query interrupted "a Query at the primary" "$(port_of "$(primary_name)")" hand_over
-CALLER=as_query interrupted "a Query at a replica" "$(replica_port)" hand_over
+ANSWER=ok DONE="1 2" CALLER=as_query interrupted "a Query at the primary" "$(port_of "$(primary_name)")" hand_over
+ANSWER=ok DONE="1 2" CALLER=as_query interrupted "a Query at a replica" "$(replica_port)" hand_over
 CALLER=as_copy interrupted "a Query with COPY" "$(replica_port)" kill_node "$(primary_name)"
 up_again
 wait_for 30 all_healthy

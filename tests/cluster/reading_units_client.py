@@ -41,6 +41,7 @@ ROUTINES = {
                    "DO 'BEGIN PERFORM await_gate(); SET work_mem = 777; COMMIT; INSERT INTO written VALUES ({k}); END'",
                    "DO I", 1),
 }
+# These run without a record, so they cannot be replayed.
 RESTS = {
     "behind a commit": (["BEGIN", WRITE], f"COMMIT; {GATE}", "COMMIT t SELECT 1 I", 1),
     "whole": ([], f"BEGIN; {WRITE}; COMMIT; {GATE}; SELECT count(*) FROM written WHERE k = {{k}}",
@@ -54,6 +55,30 @@ RESTS = {
                   "COMMIT t SELECT 1 7 8 SELECT 2 I", 1),
     "many short reads": (["BEGIN", WRITE], "COMMIT; " + "SELECT FROM pg_sleep(0.002) WHERE random() < 0;" * 3000 + GATE,
                          "COMMIT " + "SELECT 0 " * 3000 + "t SELECT 1 I", 1),
+}
+# These go on behind a COMMIT with what may write, so the rest is replayed by itself.
+POLL = "SELECT poll_gate() IS NULL"
+WROTE = ["BEGIN", WRITE]
+COMMITS = {
+    "volatile": ([], f"BEGIN; SELECT 1; COMMIT; {POLL}", "BEGIN 1 SELECT 1 COMMIT f SELECT 1 I", 0),
+    "writes": (WROTE, f"COMMIT; {POLL}; {WRITE}", "COMMIT f SELECT 1 INSERT 0 1 I", 2),
+    "reads first": ([], f"BEGIN; {POLL}; COMMIT; {WRITE}", "BEGIN f SELECT 1 COMMIT INSERT 0 1 I", 1),
+    "rolls back": ([], f"BEGIN; {POLL}; ROLLBACK; {WRITE}", "BEGIN f SELECT 1 ROLLBACK INSERT 0 1 I", 1),
+    "many": ([], f"BEGIN; {WRITE}; COMMIT; {WRITE}; COMMIT; BEGIN; {POLL}; {WRITE}; COMMIT; {WRITE}",
+             "BEGIN INSERT 0 1 COMMIT INSERT 0 1 COMMIT BEGIN f SELECT 1 INSERT 0 1 COMMIT INSERT 0 1 I", 4),
+    "long front": ([], f"BEGIN; SELECT repeat('x', 900000); COMMIT; {POLL}; {WRITE}",
+                   "BEGIN " + "x" * 900000 + " SELECT 1 COMMIT f SELECT 1 INSERT 0 1 I", 1),
+    "chain": (WROTE, f"COMMIT AND CHAIN; {POLL}; {WRITE}; COMMIT", "COMMIT f SELECT 1 INSERT 0 1 COMMIT I", 2),
+    "pipeline": (WROTE, f"P COMMIT|R|P {POLL}|R|P {WRITE}|R|S", "COMMIT f SELECT 1 INSERT 0 1 I", 2),
+    "chain in a pipeline": (WROTE, f"P COMMIT AND CHAIN|R|P {POLL}|R|P {WRITE}|R|P COMMIT|R|S",
+                            "COMMIT f SELECT 1 INSERT 0 1 COMMIT I", 2),
+    "session": ([LOCK, TEMPORARY, "CREATE SEQUENCE c{k}", "BEGIN", "SET work_mem = 777"],
+                f"PREPARE a AS {WRITE}; SELECT nextval('c{{k}}'), set_config('app.n', '3', false); COMMIT;"
+                f"PREPARE b AS SELECT currval('c{{k}}'); {POLL}; EXECUTE a; EXECUTE b; SHOW work_mem; SHOW app.n",
+                "PREPARE 1 SELECT 1 COMMIT PREPARE f SELECT 1 INSERT 0 1 1 SELECT 1 777kB SHOW 3 SHOW I", 1),
+    "lock": ([], f"BEGIN; {LOCK}; COMMIT; {POLL}; {WRITE}", "BEGIN 1 SELECT 1 COMMIT f SELECT 1 INSERT 0 1 I", 1),
+    "routine's statement": ([], f"BEGIN; DO 'BEGIN EXECUTE ''PREPARE a AS {WRITE}''; END'; COMMIT; {POLL}; EXECUTE a",
+                            "BEGIN DO COMMIT f SELECT 1 INSERT 0 1 I", 1),
 }
 ROWS = "SELECT is_open::int + i, draws(false) FROM gate, generate_series(1, 3) i"
 READ = "SELECT is_open, draws(false) FROM gate"
@@ -86,15 +111,27 @@ RETURNS = {
     "here": ([], "P SELECT 1|R|H>S", "1 SELECT 1 I", 0),
     "there": ([], "P SELECT 1, draws(false)|R|H>S", "1 SELECT 1 I", 0),
 }
-# The drain times out on these.
+DRAWN = ["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN"]
+DRAW = "P SELECT nextval('s{k}')|R|P COMMIT|R"
+CURRVAL = "P SELECT currval('s{k}')|R"
+SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ"
+# These are idle behind a COMMIT.
 COMMITTED = {
-    "sequence": (["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN"],
-                 "P SELECT nextval('s{k}')|R|P COMMIT|R|H>P SELECT currval('s{k}')|R|S",
-                 "2 SELECT 1 COMMIT 2 SELECT 1 I", 0),
-    "sequence before a read": (["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN"],
-                               f"P SELECT nextval('s{{k}}')|R|P COMMIT|R|P SELECT 1|R|H>P {WRITE}|R|S", None, None),
+    "alone": (WROTE, "P COMMIT|R|H>S", "COMMIT I", 1),
+    "second": (WROTE, f"P COMMIT|R|P {WRITE}|R|P COMMIT|R|H>P {WRITE}|R|S", "COMMIT INSERT 0 1 COMMIT INSERT 0 1 I", 3),
+    "sequence": (DRAWN, f"{DRAW}|H>{CURRVAL}|S", "2 SELECT 1 COMMIT 2 SELECT 1 I", 0),
+    "sequence before a read": (DRAWN, f"{DRAW}|P SELECT 1|R|H>P {WRITE}|R|{CURRVAL}|S",
+                               "2 SELECT 1 COMMIT 1 SELECT 1 INSERT 0 1 2 SELECT 1 I", 1),
+    "read": (WROTE, f"P COMMIT|R|P {READ}|R|H>R|S", "COMMIT f SELECT 1 t SELECT 1 I", 1),
+    "block": (WROTE, f"P COMMIT|R|P {SNAPSHOT}|R|P SELECT 1|R|H>P {WRITE}|R|P COMMIT|R|S",
+              "COMMIT BEGIN 1 SELECT 1 INSERT 0 1 COMMIT I", 2),
+    "chain": (WROTE, f"P COMMIT AND CHAIN|R|H>P {WRITE}|R|P COMMIT|R|S", "COMMIT INSERT 0 1 COMMIT I", 2),
+    "block of a Query": (WROTE + [f"COMMIT; {SNAPSHOT}; SELECT 1"], f"P SELECT 2|R|H>P {WRITE}|R|P COMMIT|R|S",
+                         "2 SELECT 1 INSERT 0 1 COMMIT I", 2),
     "dropped table": (["CREATE TEMP TABLE gone ()", "BEGIN"], "P DROP TABLE gone|R|P COMMIT|R|H>S",
                       "DROP TABLE COMMIT I", 0),
+    "keeps all": ([LOCK, TEMPORARY] + WROTE, f"P COMMIT|R|P SELECT 1|R|H>P {WRITE}|R|S",
+                  "COMMIT 1 SELECT 1 INSERT 0 1 I", 2),
 }
 
 
@@ -118,7 +155,7 @@ def main(cases, primary, ports, shell):
     admin.query("TRUNCATE written; UPDATE gate SET is_open = false")
     runs = [(name, port, Client(port), case) for port in ports for name, case in cases.items()]
     for k, (_, _, client, (before, unit, _, _)) in enumerate(runs):
-        for text in before:
+        for text in ["SET rustydb.replay_limit = 0"] * (cases is RESTS) + before:
             send(client, text.format(k=k))
             client.until_ready()
         send(client, unit.format(k=k).partition(">")[0])
@@ -129,15 +166,11 @@ def main(cases, primary, ports, shell):
         sleepers |= set(admin.query("SELECT -pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'").split()[:-3])
         time.sleep(0.01)
     said = subprocess.check_output(shell, shell=True, stderr=subprocess.STDOUT, text=True)
-    assert "40001" not in said or cases is COMMITTED, "the switchover has waited in vain: " + said
+    assert "40001" not in said, "the switchover has waited in vain: " + said
     admin.query("UPDATE gate SET is_open = true")
     wrong = []
     for k, (name, port, client, (before, unit, answer, count)) in enumerate(runs):
         checks = [(f"SELECT count(*) FROM written WHERE k = {k}", f"{count} SELECT 1 I")]
-        if answer is None:  # The unit gets 40001 at some nodes, and keeps what it has committed.
-            finish(client, unit.format(k=k))
-            wrong += [f"{name} at port {port}"] if client.query(f"SELECT currval('s{k}')") != "2 SELECT 1 I" else []
-            continue
         if LOCK in before or LOCK in unit:
             checks.append((f"SELECT pg_advisory_unlock({k})", "t SELECT 1 I"))
         if TEMPORARY in before:

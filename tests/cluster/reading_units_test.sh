@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# reading_units_test.sh: a switchover does not wait for a routine that has only read although it may commit, nor for a unit
-# that has committed or taken a lock and has only reads left, nor for a reader that waits behind a Flush.
+# reading_units_test.sh: a switchover does not wait for a routine that has only read although it may commit, nor for the
+# reading rest of a unit that has committed or taken a lock, nor for a reader that waits behind a Flush.
 source "$(dirname "$0")/replay_lib.sh"
 up 3
 must "$P" "CREATE TABLE gate (is_open bool); INSERT INTO gate VALUES (false); CREATE TABLE written (k int);
@@ -16,11 +16,11 @@ must "$P" "CREATE TABLE gate (is_open bool); INSERT INTO gate VALUES (false); CR
         was_moved := pg_is_in_recovery(); END';
     CREATE PROCEDURE works(k int, INOUT was_moved bool) LANGUAGE plpgsql AS 'BEGIN
         CALL polls(was_moved); INSERT INTO written VALUES (k); COMMIT; INSERT INTO written VALUES (k); END'"
-for cases in ROUTINES:20 RESTS:20 PARTS:20 COMMITTED:0; do
+for cases in ROUTINES RESTS COMMITS PARTS COMMITTED; do
     say "$cases"
     choose_nodes
-    python3 -B "$ROOT/tests/cluster/reading_units_client.py" "${cases%:*}" "$own" "$own $others" \
-        "$BIN/rusty-db-cluster switchover --drain-timeout ${cases#*:} --dir $DIR" || fail "reading_units_client.py $cases"
+    python3 -B "$ROOT/tests/cluster/reading_units_client.py" "$cases" "$own" "$own $others" \
+        "$BIN/rusty-db-cluster switchover --drain-timeout 20 --dir $DIR" || fail "reading_units_client.py $cases"
 done
 
 say "nor does it wait for a writer that waits for the lock of a reader"
@@ -55,6 +55,7 @@ must "$P" "TRUNCATE written; CREATE VIEW locked AS SELECT pg_try_advisory_lock_s
 n=0
 for port in "$own" "${others% *}"; do
     open_session $((++n)) "$port"
+    expect $n "SET rustydb.replay_limit = 0" SET
     send $n "BEGIN \\; INSERT INTO written VALUES (0) \\; COMMIT \\; SELECT FROM pg_sleep(2) \\; TABLE locked"
     open_session $((++n)) "$port"
     expect $n "DECLARE c CURSOR WITH HOLD FOR SELECT generate_series(1, 2)" "DECLARE CURSOR"

@@ -65,14 +65,16 @@ WHO = "SELECT concat(current_user, current_setting('app.t'))"
 HAS_BECOME = [(WHO, "r{k}a SELECT 1 I"), (WHO + " FROM account WHERE k = {k} FOR UPDATE", "r{k}a SELECT 1 I")]
 TENANT = "SELECT current_setting('app.t', true) IS NULL"
 CONFIGURE = "SELECT set_config('app.t', lower('A'), false), set_config('work_mem', concat(7, 'MB'), false)"
+ADDED_ONCE = [ROLLBACK, (READ, "1 SELECT 1 I")]
 FAILS = [(ADD, LOST), (ADD, "ERROR 25P02 E"), ROLLBACK, (READ, "0 SELECT 1 I")]
 
 
-def case(before, after, meanwhile=None, waits=None):
+def case(before, after, meanwhile=None, waits=None, deposed=None):
     """A unit is a Query, or steps of conversations_client.py with "|" between them. `after` has units and their
     answers, in which * is anything and {told} is the row that the last INSERT of `before` has returned. With `waits`,
-    the first of them is sent before the primary changes. Another session runs `meanwhile` after that change."""
-    return before, after, meanwhile, waits
+    the first of them is sent before the primary changes. Another session runs `meanwhile` after that change.
+    `deposed` stands for `after` in round 2, in which the former primary lives."""
+    return before, {1: after, 2: deposed or after}, meanwhile, waits
 
 
 CASES = {
@@ -226,7 +228,7 @@ CASES = {
                             [(f"P {ADD}|R|S", "UPDATE 1 I"), (READ, "2 SELECT 1 I")]),
     "only the sync is left": case(["BEGIN", ADD, "P COMMIT|R|H"], [("H|S", "I"), (READ, "1 SELECT 1 I")]),
     "part behind a commit": case(["BEGIN", ADD, "P COMMIT|R|H", f"P {ADD}|R|H"],
-                                 [("H|S", "ERROR 40001 I"), (READ, "1 SELECT 1 I")]),
+                                 [("H|S", "I"), (READ, "2 SELECT 1 I")]),
     "parts": case([f"P:s {ADD}|R:s|H", "R:s|H"], [("R:s|S", "UPDATE 1 I"), (READ, "3 SELECT 1 I")]),
     "parts in a block": case(["BEGIN", ADD, f"P {ADD}|R|H"], [("R|S", "UPDATE 1 T"), COMMIT, (READ, "3 SELECT 1 I")]),
     "query behind a part": case([f"P {ADD}|R|H"], [(ADD, "UPDATE 1 I"), (READ, "2 SELECT 1 I")]),
@@ -330,16 +332,19 @@ CASES = {
                                   [COMMIT, (READ, "1 SELECT 1 I")]),
     "chained behind a reader": case(["BEGIN READ ONLY", "SELECT 1 / 0" + EXPECTED, "ROLLBACK AND CHAIN", ADD],
                                     [COMMIT, (READ, "1 SELECT 1 I")]),
-    "used in its opening": case(["BEGIN", "COMMIT; BEGIN; SET CONSTRAINTS ALL DEFERRED", ADD], FAILS),
+    "used in its opening": case(["BEGIN", "COMMIT; BEGIN; SET CONSTRAINTS ALL DEFERRED", ADD],
+                                [(ADD, "UPDATE 1 T"), COMMIT, (READ, "2 SELECT 1 I")]),
     "block behind a commit": case(["BEGIN", ADD], [("COMMIT; BEGIN; INSERT INTO locked VALUES (0)", "*ERROR * E"),
-                                                   *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True),
+                                                   *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True,
+                                  deposed=[(f"COMMIT; BEGIN; {WAIT}", "COMMIT BEGIN INSERT 0 1 T"), *ADDED_ONCE]),
     "bound behind a commit": case(["BEGIN", ADD],
                                   [("P COMMIT AND CHAIN|R|P INSERT INTO locked VALUES (0)|R|S", "*ERROR * E"),
-                                   *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True),
+                                   *STILL_FAILED, (READ, "1 SELECT 1 I")], waits=True,
+                                  deposed=[(f"P COMMIT AND CHAIN|R|P {WAIT}|R|S", "COMMIT INSERT 0 1 T"), *ADDED_ONCE]),
     "chained in a part": case(["BEGIN", ADD, "P COMMIT AND CHAIN|R|H", f"P {ADD}|R|H"],
-                              [(f"P {ADD}|R|S", "*ERROR * E"), *STILL_FAILED]),
+                              [(f"P {ADD}|R|S", "UPDATE 1 T"), COMMIT, (READ, "3 SELECT 1 I")]),
     "role before a block": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT; BEGIN; RESET ROLE; SET app.t = b; {ADD}"],
-                                FAILS + HAS_BECOME),
+                                [(ADD, "UPDATE 1 T"), ROLLBACK, *HAS_BECOME]),
     "role before a block that moves": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT AND CHAIN"],
                                            [(ADD, "UPDATE 1 T"), (WHO, "r{k}a SELECT 1 T"), COMMIT, *HAS_BECOME]),
     "role before a lost statement": case([ROLE],
@@ -348,9 +353,9 @@ CASES = {
     "role at a flush": case(["BEGIN", ROLE, BECOME, "LISTEN c{k}", "P COMMIT|R|H"],
                             [("H|S", "I"), *HAS_BECOME, ("SELECT pg_listening_channels()", "c{k} SELECT 1 I")]),
     "role chained at a flush": case(["BEGIN", ROLE, BECOME, "P COMMIT AND CHAIN|R|H", f"P {ADD}|R|H"],
-                                    [(f"P {ADD}|R|S", "*ERROR * E"), ROLLBACK, *HAS_BECOME]),
+                                    [(f"P {ADD}|R|S", "UPDATE 1 T"), ROLLBACK, *HAS_BECOME]),
     "set behind a computed value": case([f"BEGIN; {ROLE}; {BECOME}; COMMIT; SET app.t = b; COMMIT; BEGIN; {ADD}"],
-                                        FAILS + [(WHO, "r{k}b SELECT 1 I")]),
+                                        [(ADD, "UPDATE 1 T"), ROLLBACK, (WHO, "r{k}b SELECT 1 I")]),
     "savepoint is lost": case(["BEGIN", READ, ADD, "SAVEPOINT a"],
                               [(ADD, LOST), (BACK[0], LOST), ROLLBACK, ("BEGIN; " + BACK[0], "BEGIN ERROR 3B001 E")],
                               CHANGE),
@@ -506,7 +511,7 @@ def cases(round_no, primary, ports, shell):
         for unit in before:
             told[k] = must(client, unit, k).rpartition(" INSERT")[0]
         if waits:
-            send(client, after[0][0], k)
+            send(client, after[round_no][0][0], k)
     waiting = sum(bool(CASES[name][3]) for _, name, _, _ in sessions)
     end = time.monotonic() + 60
     question = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
@@ -519,7 +524,7 @@ def cases(round_no, primary, ports, shell):
         _, after, meanwhile, waits = CASES[name]
         if meanwhile:
             must(other, meanwhile, k)
-        for i, (unit, wanted) in enumerate(after):
+        for i, (unit, wanted) in enumerate(after[round_no]):
             if i > 0 or not waits:
                 send(client, unit, k)
             said = client.until_ready()

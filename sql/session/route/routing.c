@@ -325,6 +325,16 @@ sql_script_each_part(const struct sql_script *script, sql_part_fn each, void *ar
     sql_prepared_each_part(script->prepared, each, arg);
 }
 
+void
+sql_script_some_parts(const struct sql_script *script, unsigned first_no, unsigned end_no,
+                      sql_part_fn each, void *arg)
+{
+    for (unsigned i = first_no; i < end_no; i++) {
+        struct sql_part part = part_of(script->prepared, script->prepared->statements[i].ast);
+        each(arg, &part);
+    }
+}
+
 const char *
 sql_script_text(const struct sql_script *script)
 {

@@ -55,10 +55,13 @@ static const struct scenario scenarios[] = {
     {"own reservation", RESERVATIONS({"a", "D", "a", "A"}, .rival = "aA", .goes_back = true),
      GOAL_OWN_DROPPED | GOAL_UNWANTED},
     {"stale reservation", RESERVATIONS({"a", "D", "b", "B"}, .rival = "baAB"), GOAL_UNWANTED},
+    {"discard and return",
+     RESERVATIONS({"a", "D", "b", "B"}, .rival = "baAB", .goes_back = true), GOAL_UNWANTED},
     {"reading routines", ROUTINES("rr", "rr"), GOAL_STAY},
     {"empty COMMIT", ROUTINES("rc", "rcrX"), GOAL_STAY | GOAL_REPEAT},
     {"COMMIT of a part", ROUTINES("rcXcrcY", "ncrcX"), GOAL_REPEAT | GOAL_PARTLY},
     {"reads behind a part", ROUTINES("Xcrcr", "XcrY"), GOAL_STAY},
+    {"rest of a unit", ROUTINES("rCXCrY", "XCYcrX"), GOAL_REST | GOAL_PARTLY},
     {"lease", &lease_model, NULL, GOAL_LEASE | GOAL_HANDOVER},
 };
 

@@ -43,7 +43,8 @@ struct reservation_setup {
 
 /* Each unit is a routine, or a Query of several statements, outside a block:
  *
- *     r  read    X Y  write that row    n  NOTIFY    c  COMMIT */
+ *     r  read    X Y  write that row    n  NOTIFY
+ *     c  COMMIT    C  a COMMIT behind which the rest is recorded as a unit of its own */
 struct routine_setup {
     const char *units[ROUTINE_UNIT_COUNT];
 };

@@ -24,7 +24,7 @@ enum client_stage {
 /* The client's session at the other end of its router's link. */
 struct lock_session {
     uint8_t link_term; /* 0: there is none */
-    uint8_t keys, stamp;
+    uint8_t keys, stamp, discarded_stamp;
     uint8_t lock_term; /* in which it has got its locks */
     uint8_t statement_no;
     bool is_away, is_in_block, unit_has_changed;
@@ -210,7 +210,10 @@ drop_unwanted(struct step *step)
 {
     struct reservation_state *state = step->state;
     const uint8_t stamp = state->reserved[step->choice];
-    if (stamp == 0 || state->applied_term < state->term || is_wanted(step, stamp)) {
+    const bool is_discarded = link_leads(step) && stamp == state->session.discarded_stamp &&
+                              step->flaw != FLAW_DISCARD_FORGOTTEN;
+    if (stamp == 0 || state->applied_term < state->term ||
+        (is_wanted(step, stamp) && !is_discarded)) {
         return false;
     }
     step->goals |= GOAL_UNWANTED;
@@ -236,8 +239,7 @@ lock(struct step *step, char statement)
 {
     struct reservation_state *state = step->state;
     const uint8_t own_stamp = state->reserved[key_no_of(statement)];
-    if (state->is_frozen || (state->rival_keys & key_of(statement)) != 0 ||
-        (own_stamp != 0 && step->flaw == FLAW_AWAITS_OWN)) {
+    if (state->is_frozen || (state->rival_keys & key_of(statement)) != 0) {
         return false;
     }
     step->goals |= drop_reservation(state, own_stamp) != 0 ? GOAL_OWN_DROPPED : 0;
@@ -268,6 +270,7 @@ execute(struct step *step, char statement)
         return unlock(step, statement);
     }
     if (statement == 'D') {
+        state->session.discarded_stamp = state->session.stamp;
         set_keys(state, 0);
         return true;
     }

@@ -26,9 +26,10 @@ struct routine {
     uint8_t confirmation;
     uint8_t effects; /* of its open transaction */
     bool has_part;   /* it counts as partly committed */
+    bool has_rest;   /* only what follows its last 'C' would run anew */
     bool must_ask;   /* it has read from a snapshot that is not confirmed */
     /* Only the checks read these. */
-    uint8_t committed; /* its effects in the log */
+    uint8_t committed; /* its effects in the log that a second run would repeat */
     bool is_stale;     /* a commit that it does not see was acknowledged before its start */
     bool has_committed_nothing, is_passed_over;
 };
@@ -120,6 +121,7 @@ refuse(struct step *step, bool is_reader)
     }
     step_require(step, INVARIANT_ONCE, routine.committed == 0);
     step->goals |= routine.is_passed_over && routine.has_committed_nothing ? GOAL_REPEAT : 0;
+    step->goals |= routine.is_passed_over && routine.has_rest ? GOAL_REST : 0;
     return step_say(step, "  it is refused, and runs anew on the next primary");
 }
 
@@ -138,7 +140,8 @@ commit(struct step *step)
         return;
     }
     routine->has_part |=
-        routine->effects != effect_of('n') || step->flaw != FLAW_ONLY_ROWS_COUNT;
+        (routine->effects != effect_of('n') || step->flaw != FLAW_ONLY_ROWS_COUNT) &&
+        !(routine->has_rest && step->flaw == FLAW_REST_HIDES_PART);
     routine->committed |= routine->effects;
     routine->effects = 0;
     routine->must_ask = false;
@@ -161,6 +164,22 @@ answer(struct step *step)
     return step_say(step, "  the client gets its answer");
 }
 
+/* As client_complete_statement(). The statements before the COMMIT have their answers. */
+static bool
+begin_rest(struct step *step)
+{
+    struct routine_state *state = step->state;
+    struct routine *routine = &state->routine;
+    if (routine->must_ask && routine->confirmation != ROUTINE_CONFIRMED && !leads(state)) {
+        return refuse(step, true);
+    }
+    step_require(step, INVARIANT_FRESH, !routine->is_stale);
+    routine->has_rest = true;
+    routine->has_part = false;
+    routine->committed = step->flaw == FLAW_FRONT_RUNS_ANEW ? routine->committed : 0;
+    return true;
+}
+
 /* As hold_admits_part(): behind the drain, a unit waits while it can still run anew. */
 static bool
 is_sealed(const struct step *step)
@@ -181,7 +200,7 @@ run_statement(struct step *step)
         return false;
     }
     const char statement = unit_at_hand(step)[routine->statement_no++];
-    const bool commits = statement == 'c' || statement == '\0';
+    const bool commits = statement == 'c' || statement == 'C' || statement == '\0';
     step_say(step, "the unit runs '%c'", statement == '\0' ? '.' : statement);
     if (effect_of(statement) != 0 ? state->stage == PRIMARY_FORMER
                                   : commits && routine->effects != 0 && !leads(state)) {
@@ -192,7 +211,7 @@ run_statement(struct step *step)
     if (statement == 'c' || (commits && routine->effects != 0)) {
         commit(step);
     }
-    return statement != '\0' || answer(step);
+    return statement == 'C' ? begin_rest(step) : statement != '\0' || answer(step);
 }
 
 /* ---- the switchover ---- */

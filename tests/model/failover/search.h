@@ -58,6 +58,7 @@ enum goal {
     GOAL_UNLOCK_MOVES = 1 << 15,     /* a former primary refuses an unlock */
     GOAL_OWN_DROPPED = 1 << 16,      /* a session drops its own reservation */
     GOAL_UNWANTED = 1 << 17,         /* a reservation is dropped that no client wants */
+    GOAL_REST = 1 << 18,             /* the rest of a unit runs anew behind its COMMIT */
 };
 
 /* One move from one state. */
