@@ -189,7 +189,7 @@ streams(const struct plan_node *plan)
     case PLAN_PROJECT:
         return true;
     case PLAN_FILTER:
-        return plan->filter != NULL && !plan->filters_once;
+        return plan->filter != NULL && !plan->filters_once && !plan->filters_at_fetch;
     case PLAN_NEST_LOOP:
     case PLAN_HASH_JOIN:
         return !plan_node_gives_all_right(plan);

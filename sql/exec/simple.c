@@ -48,6 +48,9 @@ struct filter_node {
     struct batch *in; /* whose rows are passed on one at a time */
     uint16_t next_row;
     bool was_asked, holds; /* filters_once */
+    /* filters_at_fetch: `matches` are those that pass of the first `tested_count` rows. */
+    uint16_t *matches;
+    unsigned tested_count, match_count, next_match;
 };
 
 static void
@@ -77,6 +80,56 @@ pass_one_row(struct filter_node *filter, struct batch **batch_out)
     return STATUS_OK;
 }
 
+/* While no definition has changed under the query, a whole batch can be tested ahead. */
+static enum status
+take_and_test_batch(struct filter_node *filter)
+{
+    struct node *node = &filter->node;
+    filter->next_row = 0;
+    filter->tested_count = filter->match_count = filter->next_match = 0;
+    TRY(exec__next(node->left, &filter->in));
+    TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
+    scratch__reset(&node->scratch);
+    if (filter->in == NULL || node->ex->cx->present != NULL) {
+        return STATUS_OK;
+    }
+    struct batch good = *filter->in;
+    filter->matches = arena_array(&node->scratch.arena, uint16_t, good.row_count);
+    TRY(exec__select_good_rows(node, node->plan->filter, &good, &node->scratch.arena,
+                               filter->matches, &filter->match_count));
+    filter->tested_count = good.row_count; /* a row that fails is tested again in its turn */
+    return STATUS_OK;
+}
+
+static enum status
+pass_next_match(struct filter_node *filter, struct batch **batch_out)
+{
+    struct node *node = &filter->node;
+    struct arena *arena = &node->scratch.arena;
+    for (bool holds = false; !holds;) {
+        if (filter->in == NULL || filter->next_row == filter->in->row_count) {
+            TRY(take_and_test_batch(filter));
+        }
+        if (filter->in == NULL) {
+            return STATUS_OK;
+        }
+        if (node->ex->cx->present == NULL && filter->next_row < filter->tested_count) {
+            holds = filter->next_match < filter->match_count;
+            filter->next_row =
+                holds ? filter->matches[filter->next_match++] : (uint16_t)filter->tested_count;
+            if (!holds) {
+                continue;
+            }
+        }
+        batch__gather(&node->out, filter->in, &filter->next_row, 1, NULL, 0, arena);
+        filter->next_row++;
+        TRY(holds ? STATUS_OK
+                  : px__holds(node->ex, node->plan->filter, &node->out, arena, &holds));
+    }
+    *batch_out = &node->out;
+    return STATUS_OK;
+}
+
 static enum status
 pass_all_or_none(struct filter_node *filter, struct batch **batch_out)
 {
@@ -95,6 +148,9 @@ filter_next(struct node *node, struct batch **batch_out)
 {
     if (node->plan->filters_once) {
         return pass_all_or_none((struct filter_node *)node, batch_out);
+    }
+    if (node->plan->filters_at_fetch) {
+        return pass_next_match((struct filter_node *)node, batch_out);
     }
     if (node->plan->filter == NULL) {
         return pass_one_row((struct filter_node *)node, batch_out);

@@ -272,6 +272,7 @@ struct plan_node {
     struct plan_node *left, *right; /* outer and inner; the only input is `left` */
     struct px *filter;              /* on the rows given out */
     bool filters_once; /* FILTER: its condition reads no slot, and is asked before any row */
+    bool filters_at_fetch; /* FILTER: gives single rows, each tested by the newest types */
     /* Of a scan whose filter has a range of ctids: its bounds, for sql/exec/tid_range.h. If
      * both are open, the query picks rows by their position in a way that cannot be checked. */
     struct index_bounds *filtered_ctids;

@@ -189,7 +189,8 @@ streams(const struct plan_node *node)
 static bool
 gives_single_rows(const struct plan_node *node)
 {
-    return node->kind == PLAN_RESULT || (node->kind == PLAN_FILTER && node->filter == NULL);
+    return node->kind == PLAN_RESULT ||
+           (node->kind == PLAN_FILTER && (node->filter == NULL || node->filters_at_fetch));
 }
 
 static struct plan_node *
@@ -242,6 +243,16 @@ waits_for_its_row(const struct pacing *pacing, const struct px *condition)
            (px_needs_pacing(condition) || (is_fetched(pacing) && depends_on_types(condition)));
 }
 
+static void
+pace_filter(struct pacing *pacing, struct plan_node *filter)
+{
+    if (px_needs_pacing(filter->filter) || filter->filters_once) {
+        filter->left = one_by_one(pacing, filter->left);
+    } else {
+        pacing->has_changed = filter->filters_at_fetch = true;
+    }
+}
+
 /* A condition of *link that needs pacing moves to an operator above it that gets single rows.
  * Its terms before the first such one stay, and keep their batches. */
 static void
@@ -261,7 +272,8 @@ lift_condition(struct pacing *pacing, struct plan_node **link, struct px **condi
         *condition = plan__all_of(pacing->pl, lifted->args, first);
         lifted = plan__all_of(pacing->pl, lifted->args + first, lifted->arg_count - first);
     }
-    *link = plan__filter_above(pacing->pl, one_by_one(pacing, *link), lifted);
+    *link = plan__filter_above(pacing->pl, *link, lifted);
+    pace_filter(pacing, *link);
 }
 
 static void *
@@ -357,7 +369,7 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
         lift_condition(pacing, link, &node->join.on);
     }
     if (node->kind == PLAN_FILTER && waits_for_its_row(pacing, node->filter)) {
-        node->left = one_by_one(pacing, node->left);
+        pace_filter(pacing, node);
     } else {
         lift_condition(pacing, link, &node->filter);
     }
