@@ -23,7 +23,6 @@
 
 #define SAMPLE_ROWS_MIN 30000U
 #define ROWS_PER_TARGET 300U
-#define CONDITION_SAMPLE_ROWS 30000U   /* as many as ANALYZE takes by default */
 #define WIDE_BYTES 1024U               /* longer values are counted, and not kept */
 #define GIVE_WAY_NS INT64_C(100000000) /* between looks for waiters; a short run always ends */
 

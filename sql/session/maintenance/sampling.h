@@ -5,6 +5,8 @@
 
 #include "sql/catalog/partition/partition.h"
 
+#define CONDITION_SAMPLE_ROWS 30000U /* as many as ANALYZE takes by default */
+
 struct sample_counts {
     uint64_t rows, sampled;
     /* Of the first table, by index: the part of the rows that a partial index holds, 0 to 1. */

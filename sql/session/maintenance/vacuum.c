@@ -28,8 +28,9 @@
 /* A table to be looked at, and which of its columns. */
 struct task {
     struct object_id table;
-    bool *columns;  /* by column, free_tasks(); NULL: all */
-    bool is_parent; /* it is partitioned, and has no rows to vacuum */
+    bool *columns;     /* by column, free_tasks(); NULL: all */
+    bool is_parent;    /* it is partitioned, and has no rows to vacuum */
+    bool is_unchanged; /* it is large, and has the rows that were last counted */
 };
 
 struct analyzing {
@@ -860,16 +861,21 @@ maintenance_count_replaced(struct sql_session *session, struct object_id id,
 
 /* A partial index is counted by a scan, which is left until the work is done. */
 static enum status
-count_vacuumed(struct sql_session *session, struct object_id id, enum count_cause cause,
+count_vacuumed(struct sql_session *session, struct task *task, enum count_cause cause,
                bool is_done)
 {
     struct sql_context *cx = &session->cx;
     struct counted c = {.cause = cause};
-    TRY(lock_for_counts(session, id, &c.table));
+    TRY(task->is_parent || task->is_unchanged
+            ? STATUS_OK
+            : lock_for_counts(session, task->table, &c.table));
     if (c.table == NULL) {
         return STATUS_OK;
     }
-    c.rows = table_size(cx->txn, id).live_rows;
+    const struct object_size size = table_size(cx->txn, task->table);
+    c.rows = size.live_rows;
+    task->is_unchanged =
+        c.rows > CONDITION_SAMPLE_ROWS && size.dead_rows == 0 && !has_news(c.table, c.rows);
     TRY(is_done ? statistics_index_shares(cx, c.table, c.only, &c.index_shares) : STATUS_OK);
     if (is_done && cause == COUNT_OF_VACUUM) {
         return c.index_shares != NULL ? set_index_counts(session, &c) : STATUS_OK;
@@ -881,12 +887,11 @@ count_vacuumed(struct sql_session *session, struct object_id id, enum count_caus
 /* The counts are committed before the work on each node, which no switchover waits for. VACUUM
  * FULL changes the pages, so it counts afterwards, if its node is still the primary. */
 static enum status
-count_tables(struct sql_session *session, const struct buf *tasks, enum count_cause cause,
+count_tables(struct sql_session *session, struct buf *tasks, enum count_cause cause,
              bool is_done)
 {
     for (unsigned i = 0; i < task_count(tasks); i++) {
-        const struct task task = task_at(tasks, i);
-        TRY(task.is_parent ? STATUS_OK : count_vacuumed(session, task.table, cause, is_done));
+        TRY(count_vacuumed(session, (struct task *)(void *)tasks->data + i, cause, is_done));
     }
     return STATUS_OK;
 }
