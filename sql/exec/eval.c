@@ -3,6 +3,7 @@
  * NULL first: a strict function never sees a row with a NULL argument; it is marked in the
  * result beforehand. What is the same for all rows is computed once (a constant vector).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/rows/change.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/func/func_session.h"
 #include "sql/func/value_text.h"
@@ -192,7 +193,8 @@ eval_func(struct execution *ex, const struct px *px, const struct batch *in,
         return diag_fail(ex->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "function %s is not supported here", px->func->name);
     }
-    if (UNLIKELY(ex->cx->present != NULL) && px_selects_attribute(px)) {
+    if (UNLIKELY(ex->cx->present != NULL) && px_selects_attribute(px) &&
+        catalog_is_heard(ex->cx->present)) {
         bool is_gone;
         TRY(is_attribute_gone(ex, px, &is_gone));
         if (is_gone) {

@@ -30,8 +30,12 @@ run__renew_present(struct sql_session *session, struct run *run)
         run->present_for = catalog_number(own);
     }
     /* PostgreSQL hears of another session's ALTER TYPE when it takes a new lock. It takes one
-     * for nearly every query, and to look up the types of a cursor's first row. */
+     * for nearly every query, and to look up the types of a cursor's first row. The
+     * selection of a field looks nothing up. */
     if (run->cx.present != NULL && session->transaction.catalog_heard > run->snapshot.csn.v) {
+        catalog_hear(run->cx.present);
+    } else if (run->cx.present != NULL &&
+               session->transaction.catalog_shown > run->snapshot.csn.v) {
         catalog_show_types(run->cx.present);
     }
 }

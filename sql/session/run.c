@@ -296,7 +296,7 @@ void
 run_enter(struct sql_session *session, struct run *run, struct sql_result *result)
 {
     if (!run->was_entered && !run->sent_columns) {
-        session->transaction.catalog_heard = store_catalog_csn(session->cx.store);
+        session->transaction.catalog_shown = store_catalog_csn(session->cx.store);
     }
     run->was_entered = true;
     run__renew_present(session, run);

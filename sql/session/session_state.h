@@ -166,6 +166,7 @@ struct session_transaction {
     struct csn kept_csn;       /* of session_hold_snapshot(); 0: none */
     uint64_t catalog_seen;     /* the catalog CSN when the catalog was chosen */
     uint64_t catalog_heard;    /* the same when a query last began: run__renew_present() */
+    uint64_t catalog_shown;    /* the same at the last first FETCH of a cursor */
     struct catalog *catalog_ahead;    /* the last result of catalogs_ahead(), or NULL */
     struct old_catalogs old_catalogs; /* that the running statement has used before */
 

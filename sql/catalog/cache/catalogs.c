@@ -191,7 +191,7 @@ catalogs_present(struct catalogs *catalogs, const struct txn *txn, bool has_own_
     struct catalog *catalog = catalogs_ahead(catalogs, NULL, now.csn);
     catalog->ahead_command = now.command;
     catalog->is_present = true;
-    catalog->has_own_present = catalog->shows_types = has_own_changes;
+    catalog->has_own_present = catalog->shows_types = catalog->is_heard = has_own_changes;
     catalog->long_defaults = long_defaults;
     return catalog;
 }
@@ -203,6 +203,19 @@ catalog_show_types(struct catalog *present)
         present->shows_types = true;
         memset(present->renewed, 0, sizeof(present->renewed));
     }
+}
+
+void
+catalog_hear(struct catalog *present)
+{
+    catalog_show_types(present);
+    present->is_heard = true;
+}
+
+bool
+catalog_is_heard(const struct catalog *present)
+{
+    return present->is_heard;
 }
 
 bool

@@ -51,6 +51,7 @@ struct catalog {
     bool is_present;              /* private: see catalogs_present() */
     bool has_own_present;         /* the same */
     bool shows_types;             /* the same: catalog_show_types() */
+    bool is_heard;                /* the same: catalog_hear() */
     const struct long_default *long_defaults; /* the same; borrowed from the transaction */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they

@@ -101,6 +101,9 @@ struct catalog *catalogs_present(struct catalogs *catalogs, const struct txn *tx
                                  const struct long_default *long_defaults);
 /* From now on, its query shows the labels and fields that other sessions have given, too. */
 void catalog_show_types(struct catalog *present);
+/* The same, and the query selects NULL for a field that has been dropped. */
+void catalog_hear(struct catalog *present);
+bool catalog_is_heard(const struct catalog *present);
 /* Is it a result of catalogs_present() with `has_own_changes`? NULL is none. */
 bool catalog_is_own_present(const struct catalog *catalog);
 struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahead */
