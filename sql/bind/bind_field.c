@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/variables.h"
 #include "sql/types/array.h"
@@ -208,6 +209,7 @@ bind__field(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                                        "row expansion via \"*\" is not supported here"));
     }
     const char *name = ast->op.name;
+    TRY(bound_names__field(b, of.row->type, &name));
     bool by_number =
         b->no_positions && name[0] == '$' && type_is_composite(of.row->type); /* show_row.c */
     for (unsigned i = 0; i < of.count; i++) {

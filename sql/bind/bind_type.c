@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/written.h"
+#include "sql/catalog/cache/former_names.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
@@ -460,6 +461,7 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
     const struct type *info = NULL;
     TRY(catalog_find_type(b->cx, name->schema, name->name, &info));
     bool is_spelling = info != NULL && strcmp(info->name, name->name) != 0; /* "integer" */
+    TRY(info == NULL ? catalog_former_type(b->cx, name->schema, name->name, &info) : STATUS_OK);
     if (info == NULL || is_spelling || name->is_setof) {
         return no_such_type(b, name);
     }

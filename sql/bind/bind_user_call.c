@@ -8,6 +8,7 @@
 #include "base/release.h"
 #include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/rows/change.h"
@@ -29,7 +30,7 @@ bind__user_functions(struct binder *b, const struct ast_expr *ast,
         .has_names = count > 0 && ast->args.items[count - 1]->kind == AST_NAMED};
     *list_out = NULL;
     if (!b->no_positions) {
-        TRY(user_functions_find(b->cx, &search, list_out));
+        TRY(bound_names__functions(b, &search, list_out));
         bind__note_namesakes(b, *list_out);
         return STATUS_OK;
     }

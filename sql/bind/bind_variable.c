@@ -1,6 +1,7 @@
 /* bind_variable.c: names of PL/pgSQL variables in SQL; see variables.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/variables.h"
 #include "sql/func/value_text.h"
 
@@ -99,8 +100,10 @@ check_field(struct binder *b, struct variable_use use, struct diag *diag)
         return variable_report_unassigned(diag, use.variable->name);
     }
     const struct type_field *fields = type == TYPE_RECORD ? shape->fields : type->fields;
+    const char *name = use.field;
+    TRY(bound_names__field(b, type, &name));
     for (unsigned i = 0; i < (type == TYPE_RECORD ? shape->count : type->field_count); i++) {
-        if (strcmp(fields[i].name, use.field) == 0) {
+        if (strcmp(fields[i].name, name) == 0) {
             return STATUS_OK;
         }
     }
@@ -156,8 +159,10 @@ bind_use(struct binder *b, struct scope *scope, struct variable_use use, struct 
 {
     struct bind_variables *variables = variables_of(b);
     unsigned no = use.variable->no;
+    const char *name = use.field;
+    TRY(bound_names__field(b, type_without_domain(b->params->types[no]), &name));
     struct variable_field *field =
-        use.field == NULL ? NULL : variable_find_field(variables->fields, no, use.field);
+        name == NULL ? NULL : variable_find_field(variables->fields, no, name);
     bool was_used_whole = variables->used_whole[no];
     TRY(bind__expr(b, scope, as_parameter(b, use, false), expr_out));
     if (field != NULL) {

@@ -1,6 +1,7 @@
 /* bound_names.c: see bound_names.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bound_names.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/cache/former_names.h"
 
 struct bound_name {
     const struct bound_name *next;
@@ -13,6 +14,12 @@ static struct bound_names *
 names_of(const struct binder *b)
 {
     return b->params != NULL && !b->stored_query ? b->params->names : NULL;
+}
+
+static bool
+is_of_snapshot(const struct binder *b)
+{
+    return names_of(b) != NULL && names_of(b)->is_of_snapshot && !b->no_positions;
 }
 
 static const struct table_def *
@@ -61,6 +68,23 @@ with_names_of(struct arena *arena, const struct table_def *table,
     return named;
 }
 
+/* It fails for a table that is gone, since another one with its name is not what was meant. */
+static enum status
+find_of_snapshot(struct binder *b, const struct ast_relation *relation,
+                 struct former_table *out)
+{
+    const struct table_def *newest = NULL;
+    TRY(catalog_former_table(b->cx, relation->schema, relation->name, out));
+    TRY(names_of(b)->lacks_relation
+            ? STATUS_OK
+            : catalog_find_table(b->cx, relation->schema, relation->name, &newest));
+    return out->then == NULL ||
+                   (out->now != NULL && (newest == NULL || newest->id.v == out->now->id.v))
+               ? STATUS_OK
+               : diag_fail(b->cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                           "relation \"%s\" does not exist", relation->name);
+}
+
 enum status
 bound_names__find(struct binder *b, const struct ast_relation *relation,
                   const struct table_def **table_out)
@@ -70,8 +94,13 @@ bound_names__find(struct binder *b, const struct ast_relation *relation,
     if (names != NULL && names->earlier != NULL) {
         earlier = find_written(names->earlier, relation);
     }
-    if (earlier != NULL && earlier->id.v >= CATALOG_OBJECT_ID_END &&
-        earlier->kind != RELATION_INDEX) {
+    if (is_of_snapshot(b)) {
+        struct former_table former;
+        TRY(find_of_snapshot(b, relation, &former));
+        earlier = former.then;
+        table = former.now;
+    } else if (earlier != NULL && earlier->id.v >= CATALOG_OBJECT_ID_END &&
+               earlier->kind != RELATION_INDEX) {
         bool exists;
         TRY(catalog_has_relation(b->cx, earlier->id, &exists));
         TRY(exists ? catalog_find_table_by_id(b->cx, earlier->id, &table) : STATUS_OK);
@@ -94,7 +123,7 @@ const struct table_def *
 bound_names__of(const struct binder *b, const struct table_def *table)
 {
     const struct bound_names *names = table->as_of == NULL ? names_of(b) : NULL;
-    if (names == NULL || names->earlier == NULL) {
+    if (names == NULL || (names->earlier == NULL && !names->is_of_snapshot)) {
         return table;
     }
     for (const struct bound_name *one = names->first; one != NULL; one = one->next) {
@@ -104,6 +133,40 @@ bound_names__of(const struct binder *b, const struct table_def *table)
         }
     }
     return table;
+}
+
+enum status
+bound_names__field(struct binder *b, const struct type *type, const char **name_io)
+{
+    return is_of_snapshot(b) && *name_io != NULL ? catalog_follow_field(b->cx, type, name_io)
+                                                 : STATUS_OK;
+}
+
+enum status
+bound_names__functions(struct binder *b, const struct function_search *search,
+                       struct user_function **list_out)
+{
+    *list_out = NULL;
+    TRY(is_of_snapshot(b) ? catalog_former_functions(b->cx, search, list_out) : STATUS_OK);
+    return *list_out != NULL ? STATUS_OK : user_functions_find(b->cx, search, list_out);
+}
+
+bool
+bound_names_are_former(const struct bound_names *names, const struct table_def *table)
+{
+    bool are = false;
+    for (const struct bound_name *one = names->first; one != NULL; one = one->next) {
+        const struct table_def *named = one->named;
+        if (named->id.v != table->id.v) {
+            continue;
+        }
+        are |= strcmp(named->name, table->name) != 0 ||
+               strcmp(named->schema_name, table->schema_name) != 0;
+        for (unsigned i = 0; i < MIN(named->column_count, table->column_count); i++) {
+            are |= strcmp(named->columns[i].name, table->columns[i].name) != 0;
+        }
+    }
+    return are;
 }
 
 bool

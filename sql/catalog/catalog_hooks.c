@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/former_names.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/outlines.h"
 #include "sql/catalog/cache/search_path.h"
@@ -154,6 +155,12 @@ role_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out)
 static enum status
 relation_by_name(struct sql_context *cx, struct slice text, bool missing_ok, uint32_t *oid_out)
 {
+    if (cx->present != NULL && cx->present->shows_types) { /* an open query has heard of it */
+        struct sql_context now = *cx;
+        now.catalog = cx->present;
+        now.present = NULL;
+        return relation_by_name(&now, text, missing_ok, oid_out);
+    }
     *oid_out = 0;
     const char *schema, *name;
     TRY(split_name(cx, text, &schema, &name));
@@ -170,6 +177,12 @@ relation_by_name(struct sql_context *cx, struct slice text, bool missing_ok, uin
         return STATUS_OK;
     }
     if (missing_ok) {
+        return STATUS_OK;
+    }
+    struct former_table former;
+    TRY(catalog_former_table(cx, schema, name, &former));
+    if (former.now != NULL) {
+        *oid_out = former.now->id.v;
         return STATUS_OK;
     }
     if (schema != NULL) {

@@ -1,6 +1,7 @@
 /* copy.c: columns of COPY, and COPY TO STDOUT.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/cache/former_names.h"
 #include "sql/copy/copy_internal.h"
 #include "sql/foreign_key/foreign_key.h"
 
@@ -205,11 +206,13 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
 {
     struct sql_context *cx = session_context(session);
     const struct table_def *table;
-    TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
+    TRY(catalog_get_table_or_former(cx, statement->table.schema, statement->table.name,
+                                    &table));
     TRY(table_lock(cx->txn, table->id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
     if (session_definitions_moved(session)) {
         TRY(session_snapshot(session, cx->diag));
-        TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
+        TRY(catalog_get_table_or_former(cx, statement->table.schema, statement->table.name,
+                                        &table));
     }
     TRY(relation_refuse_composite(table, cx->diag));
     if (table->kind != RELATION_TABLE) {

@@ -1,6 +1,7 @@
 /* plan.c: from a query to its operators: FROM, WHERE, groups, targets, order, limit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
+#include "sql/bind/bound_names.h"
 #include "sql/bind/dead_calls.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/plan/first_rows.h"
@@ -879,6 +880,23 @@ bool
 plan_has_zoned_constant(const struct plan *plan)
 {
     return plan->has_zoned_constant;
+}
+
+enum status
+plan_check_former_names(struct sql_context *cx, const struct bound_names *names,
+                        const struct plan *plan)
+{
+    for (unsigned i = 0; i < plan->lock_count; i++) {
+        const struct table_def *table = NULL;
+        TRY(plan->locks[i].mode < TABLE_LOCK_ROW_EXCLUSIVE
+                ? STATUS_OK
+                : catalog_find_table_by_id(cx, plan->locks[i].table, &table));
+        if (table != NULL && bound_names_are_former(names, table)) {
+            return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                             "relation \"%s\" has been renamed", table->name);
+        }
+    }
+    return STATUS_OK;
 }
 
 enum status

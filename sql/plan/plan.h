@@ -35,6 +35,11 @@ const struct plan *plan_paced(struct sql_context *cx, const struct plan *plan);
 
 /* 42501 if the role that it was made for may not run or see it. */
 MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *diag);
+/* 42P01 if it changes a table that `names` reach by a former name, as release 0.6.0 did not. */
+struct bound_names;
+MUST_CHECK enum status plan_check_former_names(struct sql_context *cx,
+                                               const struct bound_names *names,
+                                               const struct plan *plan);
 
 /* Was a cast between dates and times computed while planning, in the session's time zone? */
 bool plan_has_zoned_constant(const struct plan *plan);

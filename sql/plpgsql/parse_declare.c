@@ -2,6 +2,7 @@
 #include "base/release.h"
 #include "sql/bind/added.h"
 #include "sql/bind/bind.h"
+#include "sql/catalog/cache/former_names.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/polymorphic.h"
 #include "sql/parse/parse_limits.h"
@@ -150,7 +151,8 @@ find_row_type(struct pl_parser *p, const char *const *names, unsigned count,
 {
     struct sql_context *cx = p->cx;
     const struct table_def *table;
-    TRY(catalog_get_table(cx, count > 1 ? names[count - 2] : NULL, names[count - 1], &table));
+    TRY(catalog_get_table_or_former(cx, count > 1 ? names[count - 2] : NULL, names[count - 1],
+                                    &table));
     out->declared.type = catalog_row_type(cx, table);
     if (out->declared.type != NULL) {
         return STATUS_OK;
@@ -190,10 +192,13 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
         return pl__fail_at(p, p->at - 3, SQLSTATE_SYNTAX_ERROR,
                            "\"%s\" is not a known variable", names[0]);
     }
-    TRY(catalog_get_table(p->cx, count > 2 ? names[0] : NULL, names[count - 2], &table));
+    TRY(catalog_get_table_or_former(p->cx, count > 2 ? names[0] : NULL, names[count - 2],
+                                    &table));
+    const char *name = names[count - 1];
+    TRY(catalog_follow_missing_field(p->cx, catalog_row_type(p->cx, table), &name));
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
-        if (!column->dropped && strcmp(column->name, names[count - 1]) == 0) {
+        if (!column->dropped && strcmp(column->name, name) == 0) {
             out->declared = field_of_column(p->arena, column);
             return STATUS_OK;
         }

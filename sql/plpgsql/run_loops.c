@@ -1,4 +1,5 @@
 /* run_loops.c: loops, EXIT and CONTINUE. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/former_names.h"
 #include "sql/plpgsql/frame.h"
 
 #define ROUNDS_UNCHECKED 64 /* a check reads the clock, which takes longer than a short round */
@@ -114,8 +115,10 @@ find_target_type(struct pl_frame *f, const struct pl_target *target,
         return variable_report_unassigned(f->cx->diag, variable->declared.name);
     }
     const struct type_field *fields = shape != NULL ? shape->fields : row->fields;
+    const char *name = target->field;
+    TRY(catalog_follow_missing_field(f->cx, row, &name));
     for (unsigned i = 0; i < (shape != NULL ? shape->count : row->field_count); i++) {
-        if (strcmp(fields[i].name, target->field) == 0) {
+        if (strcmp(fields[i].name, name) == 0) {
             *type_out = fields[i].type;
             return STATUS_OK;
         }

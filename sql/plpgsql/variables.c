@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/bind/bind.h"
+#include "sql/catalog/cache/former_names.h"
 #include "sql/func/value_text.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/types/record.h"
@@ -435,6 +436,8 @@ set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value
     if (new.type == TYPE_RECORD && old->is_null) {
         return variable_report_unassigned(f->cx->diag, variable->declared.name);
     }
+    const char *name = target->field;
+    TRY(catalog_follow_missing_field(f->cx, new.type, &name));
     struct record row = record_open(new.type, old->is_null ? (struct slice){0} : old->bytes);
     struct record_builder builder;
     struct record_field field;
@@ -442,7 +445,7 @@ set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value
     bool found = false;
     record_begin(&builder, new.type);
     while (status == STATUS_OK && record_next(&row, &field)) {
-        if (!found && slice_equal(field.name, slice_from_text(target->field))) {
+        if (!found && slice_equal(field.name, slice_from_text(name))) {
             found = true;
             status = pl__cast(f, &value,
                               &(struct type_field){.type = field.type, .typmod = field.typmod});

@@ -8,6 +8,7 @@
 #include "sql/bind/plan_needs.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
+#include "sql/catalog/cache/former_names.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/parse/long_names.h"
 #include "sql/session/literals.h"
@@ -424,7 +425,7 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
         memcpy(params.types, compiled->params.types, params.count * sizeof(*params.types));
     }
     params.marks_literals = prepared->is_model;
-    params.names = unit->needs != NULL ? &names : NULL;
+    params.names = unit->needs != NULL || names.is_of_snapshot ? &names : NULL;
     session->cache.planning_count++;
     enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
@@ -432,6 +433,9 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
                                     : plan_query(&cx, unit->query, &unit->plan);
     }
     session->cache.planning_count--;
+    if (status == STATUS_OK && names.is_of_snapshot) {
+        status = plan_check_former_names(&cx, &names, unit->plan);
+    }
     if (status != STATUS_OK) {
         plan_unit_unref(unit);
         return status;
@@ -449,19 +453,27 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
 }
 
 /* A call site keeps the meaning of its names, as in PostgreSQL. If its statement is invalid by
- * them, as after DROP COLUMN, the newest names are tried before it is refused. */
+ * them, as after DROP COLUMN, the newest names are tried before it is refused, and then those
+ * of an older snapshot. A statement is never read by a mixture of names. */
 static enum status
 make_unit(struct sql_session *session, struct compiled *compiled, struct sql_prepared *prepared,
           struct plan_unit **unit_out, struct diag *diag)
 {
-    const struct bound_names *earlier =
-        compiled->keeps_plan && compiled->unit != NULL ? &compiled->unit->names : NULL;
-    enum status status = make_unit_by(session, compiled, prepared,
-                                      (struct bound_names){.earlier = earlier}, unit_out, diag);
-    if (earlier != NULL && bound_names_may_help(status, diag)) {
+    struct bound_names tries[3] = {0};
+    unsigned count = 0;
+    if (compiled->keeps_plan && compiled->unit != NULL) {
+        tries[count++].earlier = &compiled->unit->names;
+    }
+    count++;
+    if (catalog_has_former_names(&session->cx)) {
+        tries[count++].is_of_snapshot = true;
+    }
+    enum status status = make_unit_by(session, compiled, prepared, tries[0], unit_out, diag);
+    for (unsigned i = 1; i < count && bound_names_may_help(status, diag); i++) {
         struct diag other = {0};
-        const enum status again = make_unit_by(session, compiled, prepared,
-                                               (struct bound_names){0}, unit_out, &other);
+        tries[i].lacks_relation = strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_TABLE) == 0;
+        const enum status again =
+            make_unit_by(session, compiled, prepared, tries[i], unit_out, &other);
         if (!bound_names_may_help(again, &other)) {
             status = again;
             *diag = other;
@@ -480,15 +492,6 @@ same_columns(const struct plan_unit *a, const struct plan_unit *b)
                strcmp(a->columns[i].name, b->columns[i].name) == 0;
     }
     return same;
-}
-
-/* asyncpg, JDBC and Rails know this error by its routine, and then prepare anew. */
-enum status
-prepared__refuse_changed_result(struct diag *diag)
-{
-    diag->routine = "RevalidateCachedQuery";
-    return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "cached plan must not change result type");
 }
 
 /* A statement without a plan gives its parameters no type: the client must have declared all.

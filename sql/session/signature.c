@@ -320,6 +320,15 @@ prepared__settle_executed(struct sql_session *session, const struct ast_statemen
 
 /* ---- uses ---- */
 
+/* asyncpg, JDBC and Rails know this error by its routine, and then prepare anew. */
+enum status
+prepared__refuse_changed_result(struct diag *diag)
+{
+    diag->routine = "RevalidateCachedQuery";
+    return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "cached plan must not change result type");
+}
+
 bool
 prepared__allows_result(const struct sql_prepared *prepared, const struct plan_unit *unit)
 {

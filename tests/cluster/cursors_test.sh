@@ -52,7 +52,7 @@ expect 2 "FETCH c" "asked; 42P01"
 expect 2 "FETCH c" "asked; 42501"
 close_session 2
 
-# As on the primary, only a lock keeps a table's name. A lock after the change does not bring the name back.
+# Without a lock from before the change, a former name finds only a table that exists in a schema with USAGE.
 must "$P" "CREATE SCHEMA open; GRANT USAGE ON SCHEMA open TO fetcher; CREATE TABLE open.inside AS SELECT 1 AS n"
 for table in held hidden renamed restored dropped; do must "$P" "CREATE TABLE $table AS SELECT 1 AS n"; done
 must "$P" "CREATE VIEW behind AS TABLE restored; GRANT SELECT ON ALL TABLES IN SCHEMA public, open TO fetcher"
@@ -68,7 +68,8 @@ for round in 1 2; do
     must "$P" "CREATE TABLE round$round ()"
     must "$replica" "TABLE round$round" >/dev/null
     expect 3 "SELECT held.n FROM held, called, behind" "n; 1"
-    for table in hidden renamed restored dropped open.inside; do
+    expect 3 "TABLE renamed" "n; 1"
+    for table in hidden restored dropped open.inside; do
         expect 3 "SELECT asked('SELECT n FROM $table')" "asked; 42P01"
     done
 done

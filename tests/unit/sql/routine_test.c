@@ -276,6 +276,104 @@ function__with_set_clause__shows_and_keeps_its_path(void **state)
     expect(&f->a, "SELECT ask('SHOW search_path')", "[ask]\nown\nSELECT 1\n");
 }
 
+/* PostgreSQL refuses these calls, but release 0.6.0 gave their rows. */
+static void
+function__first_fetched_after_a_rename__uses_former_names(void **state)
+{
+    static const char *const changes[] = {
+        "ALTER TABLE named RENAME TO other",
+        "ALTER TABLE named RENAME word TO other",
+        "ALTER TABLE named RENAME word TO other; ALTER TABLE named RENAME id TO word",
+        "CREATE SCHEMA far; ALTER TABLE named SET SCHEMA far",
+        "ALTER SCHEMA public RENAME TO other",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE named AS SELECT 1 AS id, 'one' AS word; "
+                 "CREATE FUNCTION in_sql(int) RETURNS text STABLE LANGUAGE sql "
+                 "AS 'SELECT named.word FROM named WHERE id = $1'; "
+                 "CREATE FUNCTION in_pl(int) RETURNS text STABLE LANGUAGE plpgsql "
+                 "AS 'BEGIN RETURN (SELECT word || in_sql(id) FROM named WHERE id = $1); END'",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
+        expect_state(&f->a,
+                     "BEGIN; DECLARE c CURSOR FOR "
+                     "SELECT in_pl(i) AS words FROM generate_series(1, 2) i",
+                     NULL);
+        expect_state(&f->a, changes[i], NULL);
+        expect(&f->a, "FETCH c", "[words]\noneone\nFETCH 1\n");
+        assert_non_null(strstr(lab_run(&f->a, "SELECT in_pl(1)"), "does not exist"));
+        expect_state(&f->a, "ROLLBACK", NULL);
+    }
+}
+
+/* The names of types and fields go back, too, also after another session's change. So do those
+ * in a statement of REPEATABLE READ. */
+static void
+function__names_a_renamed_row_type__uses_former_names(void **state)
+{
+    static const char *const changes[][2] = {
+        {"ALTER TABLE typed RENAME TO other", "ALTER TABLE other RENAME TO typed"},
+        {"ALTER TABLE typed RENAME n TO m", "ALTER TABLE typed RENAME m TO n"},
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE typed AS SELECT 7 AS n; "
+                 "CREATE FUNCTION declares(int) RETURNS int STABLE LANGUAGE plpgsql "
+                 "AS 'DECLARE r typed%ROWTYPE; k typed.n%TYPE; "
+                 "BEGIN SELECT * INTO r FROM typed; k := r.n; r.n := k + 1; "
+                 "RETURN (ROW(r.n)::typed).n; END'",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
+        expect_state(&f->a,
+                     "BEGIN ISOLATION LEVEL REPEATABLE READ; "
+                     "DECLARE c CURSOR FOR SELECT declares(i) FROM generate_series(1, 2) i",
+                     NULL);
+        expect_state(&f->b, changes[i][0], NULL);
+        expect(&f->a, "FETCH c", "[declares]\n8\nFETCH 1\n");
+        expect(&f->a, "SELECT n FROM typed", "[n]\n7\nSELECT 1\n");
+        expect_state(&f->a, "UPDATE typed SET n = 0", i == 0 ? "42P01" : "42703");
+        expect_state(&f->a, "ROLLBACK", NULL);
+        expect_state(&f->a, "SELECT n FROM typed", i == 0 ? "42P01" : "42703");
+        expect_state(&f->b, changes[i][1], NULL);
+    }
+}
+
+/* The former names bring back no privilege and nothing that is dropped, and hide no policy. */
+static void
+function__with_former_names__obeys_newest_rights(void **state)
+{
+    static const struct {
+        const char *change, *sqlstate;
+    } cases[] = {
+        {"REVOKE SELECT ON guarded FROM fetcher", "42501"},
+        {"REVOKE USAGE ON SCHEMA public FROM PUBLIC", "42P01"},
+        {"CREATE SCHEMA closed; ALTER TABLE guarded SET SCHEMA closed", "42P01"},
+        {"ALTER TABLE guarded DROP m", "42703"},
+        {"DROP TABLE guarded", "42P01"},
+        {"ALTER TABLE guarded RENAME TO retired; CREATE TABLE guarded ()", "42703"},
+        {("ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; "
+          "CREATE POLICY fails ON guarded USING (1 / (m - 1) = 0)"),
+         "22012"},
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE ROLE fetcher; CREATE TABLE guarded AS SELECT 1 AS n; "
+                 "GRANT SELECT ON guarded TO fetcher; CREATE FUNCTION guard(int) RETURNS int "
+                 "STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT n FROM guarded); END'",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        expect_state(
+            &f->a,
+            "BEGIN; DECLARE c CURSOR FOR SELECT guard(i) FROM generate_series(1, 2) i; "
+            "ALTER TABLE guarded RENAME n TO m",
+            NULL);
+        expect_state(&f->a, cases[i].change, NULL);
+        expect_state(&f->a, "SET ROLE fetcher; FETCH c", cases[i].sqlstate);
+        expect_state(&f->a, "ROLLBACK", NULL);
+    }
+}
+
 int
 main(void)
 {
@@ -291,6 +389,9 @@ main(void)
         CASE(function__uses_a_table_being_altered__0a000),
         CASE(function__fails_after_a_write__statement_fails),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
+        CASE(function__first_fetched_after_a_rename__uses_former_names),
+        CASE(function__names_a_renamed_row_type__uses_former_names),
+        CASE(function__with_former_names__obeys_newest_rights),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

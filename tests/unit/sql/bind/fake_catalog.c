@@ -3,6 +3,7 @@
 #include "sql/bind/bind.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/cache/former_names.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/inheritance.h"
@@ -11,6 +12,7 @@
 
 #include "base/errors.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/user_function.h"
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -372,4 +374,45 @@ catalog_has_relation(struct sql_context *cx, struct object_id id, bool *has_out)
     UNUSED(id);
     *has_out = true;
     return STATUS_OK;
+}
+
+enum status
+catalog_former_table(struct sql_context *cx, const char *schema, const char *name,
+                     struct former_table *out)
+{
+    UNUSED(cx);
+    UNUSED(schema);
+    UNUSED(name);
+    *out = (struct former_table){0};
+    return STATUS_OK;
+}
+
+enum status
+catalog_former_type(struct sql_context *cx, const char *schema, const char *name,
+                    const struct type **type_out)
+{
+    return catalog_find_type(cx, schema, name, type_out);
+}
+
+enum status
+catalog_former_functions(struct sql_context *cx, const struct function_search *search,
+                         struct user_function **list_out)
+{
+    return user_functions_find(cx, search, list_out);
+}
+
+enum status
+catalog_follow_field(struct sql_context *cx, const struct type *type, const char **name_io)
+{
+    UNUSED(cx);
+    UNUSED(type);
+    UNUSED(name_io);
+    return STATUS_OK;
+}
+
+enum status
+catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
+                   const struct table_def **table_out)
+{
+    return catalog_get_table(cx, schema, name, table_out);
 }
