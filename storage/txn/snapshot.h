@@ -48,8 +48,9 @@ bool txn_relies_on_rows(struct txn *txn, struct object_id table);
 struct late_table {
     struct object_id table;
     bool has_new_name, has_new_shape;
-    unsigned column_count; /* of the new shape */
-    uint64_t shape;        /* the caller's hash of it */
+    unsigned column_count;   /* of the new shape */
+    uint32_t last_partition; /* the highest id of its partitions */
+    uint64_t shape;          /* the caller's hash of it */
 };
 void txn_note_late(struct txn *txn, struct late_table late);
 /* No change, unless one was noted. */

@@ -77,7 +77,7 @@ close_session 3
 
 # So it is with columns and partitions. No snapshot shows the columns between two changes.
 for table in early late twice swapped prepared; do must "$P" "CREATE TABLE $table AS SELECT 1 AS a, 2 AS b, 3 AS c"; done
-must "$P" "CREATE TABLE tree (a int, b int) PARTITION BY LIST (a); CREATE TABLE leaf PARTITION OF tree DEFAULT;
+must "$P" "CREATE TABLE tree (a int, b int) PARTITION BY LIST (a); CREATE TABLE leaf PARTITION OF tree DEFAULT; INSERT INTO tree VALUES (1, 2);
            CREATE TABLE list (a int) PARTITION BY LIST (a); CREATE TABLE one PARTITION OF list FOR VALUES IN (1);
            CREATE TABLE two PARTITION OF list DEFAULT; INSERT INTO list VALUES (1), (2)"
 must "$replica" "TABLE list" >/dev/null
@@ -97,11 +97,12 @@ for round in 3 4; do
     expect 4 "TABLE twice" "a|c; 1|3"
     expect 4 "SELECT b FROM swapped" "b; 4"
     expect 4 "TABLE list" "a; 1"
-    expect 4 "SELECT asked('TABLE tree')" "asked; 40001"
+    expect 4 "TABLE tree" "a; 1"
 done
-must "$P" "SET lock_timeout = '10s'; ALTER TABLE twice DROP c; CREATE TABLE round5 ()"
+must "$P" "SET lock_timeout = '10s'; ALTER TABLE twice DROP c; CREATE TABLE three PARTITION OF list FOR VALUES IN (3); CREATE TABLE round5 ()"
 must "$replica" "TABLE round5" >/dev/null
 expect 4 "SELECT asked('TABLE twice')" "asked; 40001"
+expect 4 "TABLE list" "a; 1"
 close_session 4
 
 # A partition that was read by itself keeps its columns, and so do the tables below one that was read.
@@ -114,6 +115,7 @@ expect 5 "SELECT * FROM part, elder" "a|b|a|b; 1|2|1|2"
 must "$P" "SET lock_timeout = '10s'; ALTER TABLE whole DROP b; ALTER TABLE elder DROP b; CREATE TABLE round6 ()"
 must "$replica" "TABLE round6" >/dev/null
 expect 5 "SELECT * FROM part, elder" "a|b|a|b; 1|2|1|2"
+expect 5 "SELECT asked('TABLE whole')" "asked; 40001"
 close_session 5
 
 mkfifo "$WORK/in"

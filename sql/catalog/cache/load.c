@@ -656,10 +656,11 @@ follow_shape(struct sql_context *cx, const struct table_def *old,
         return STATUS_OK;
     }
     TRY(catalog__keeps_shape(cx, old, newest, keeps_io));
-    return *keeps_io || has_columns || !(is_in_tree(old) || is_in_tree(newest)) ||
-                   txn_missed_truncation(cx->txn, old->id)
-               ? STATUS_OK
-               : catalog__report_outdated(cx);
+    if (*keeps_io || has_columns || txn_missed_truncation(cx->txn, old->id)) {
+        return STATUS_OK;
+    }
+    TRY(catalog__check_relatives(cx, old));
+    return catalog__check_relatives(cx, newest);
 }
 
 /* The function of an open query goes back only to a table that a lock would have kept, or whose

@@ -1,6 +1,7 @@
 /* replaced_rows.c: see replaced_rows.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/replaced_rows.h"
 #include "base/hash.h"
+#include "base/thread.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/func/func_session.h"
@@ -45,18 +46,19 @@ catalog__keeps_name(struct sql_context *cx, struct object_id table, bool *keeps_
     return STATUS_OK;
 }
 
-/* Of the table's name, its partitions and its first `column_count` columns. */
+/* Of the table's name, and of its columns and partitions up to the last ones of `late`. */
 static uint64_t
-hash_shape(const struct table_def *table, unsigned column_count)
+hash_shape(const struct table_def *table, const struct late_table *late)
 {
     uint64_t hash = hash64(slice_from_text(table->name), table->schema);
-    for (unsigned i = 0; i < MIN(column_count, table->column_count); i++) {
+    for (unsigned i = 0; i < MIN(late->column_count, table->column_count); i++) {
         const struct column_def *column = &table->columns[i];
         hash = hash64(slice_from_text(column->name), hash) + column->type->oid;
         hash = hash_word(hash) + (uint32_t)column->typmod;
     }
     for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
-        hash = hash_word(hash) + table->partitioning->partitions[i].table.v;
+        const uint32_t id = table->partitioning->partitions[i].table.v;
+        hash = id <= late->last_partition ? hash_word(hash) + id : hash;
     }
     return hash;
 }
@@ -87,18 +89,68 @@ catalog__keeps_shape(struct sql_context *cx, const struct table_def *old,
     if (*keeps_out) {
         return STATUS_OK;
     }
-    if (late.has_new_shape && txn_relies_on_rows(cx->txn, old->id)) {
-        return newest != NULL && hash_shape(newest, late.column_count) == late.shape
-                   ? STATUS_OK
-                   : catalog__report_outdated(cx);
+    if (late.has_new_shape && txn_relies_on_rows(cx->txn, old->id) &&
+        (newest == NULL || hash_shape(newest, &late) != late.shape)) {
+        return catalog__report_outdated(cx);
     }
     if (newest != NULL) {
         late.has_new_shape = true;
         late.column_count = newest->column_count;
-        late.shape = hash_shape(newest, newest->column_count);
+        for (unsigned i = 0; newest->partitioning != NULL && i < newest->partitioning->count;
+             i++) {
+            late.last_partition =
+                MAX(late.last_partition, newest->partitioning->partitions[i].table.v);
+        }
+        late.shape = hash_shape(newest, &late);
         txn_note_late(cx->txn, late);
     }
     return STATUS_OK;
+}
+
+enum direction { UPWARDS, DOWNWARDS };
+
+static enum status find_kept(struct sql_context *behind, const struct table_def *table,
+                             enum direction direction, bool *found_io);
+
+static enum status
+find_kept_from(struct sql_context *behind, struct object_id id, enum direction direction,
+               bool *found_io)
+{
+    const struct table_def *table = NULL;
+    *found_io |=
+        txn_relies_on_rows(behind->txn, id) && !txn_lateness(behind->txn, id).has_new_shape;
+    TRY(thread_check_stack(behind->diag));
+    TRY(*found_io ? STATUS_OK : catalog_find_table_by_id(behind, id, &table));
+    return table != NULL ? find_kept(behind, table, direction, found_io) : STATUS_OK;
+}
+
+static enum status
+find_kept(struct sql_context *behind, const struct table_def *table, enum direction direction,
+          bool *found_io)
+{
+    const bool is_up = direction == UPWARDS;
+    const struct partitioning *below = is_up ? NULL : table->partitioning;
+    TRY(is_up && table->parent.v != 0
+            ? find_kept_from(behind, table->parent, direction, found_io)
+            : STATUS_OK);
+    for (unsigned i = 0; below != NULL && i < below->count; i++) {
+        TRY(find_kept_from(behind, below->partitions[i].table, direction, found_io));
+    }
+    for (unsigned i = 0; i < (is_up ? table->parent_count : table->child_count); i++) {
+        TRY(find_kept_from(behind, (is_up ? table->parents : table->children)[i], direction,
+                           found_io));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog__check_relatives(struct sql_context *cx, const struct table_def *table)
+{
+    struct sql_context behind = catalog__behind(cx);
+    bool has_kept = false;
+    TRY(find_kept(&behind, table, UPWARDS, &has_kept));
+    TRY(find_kept(&behind, table, DOWNWARDS, &has_kept));
+    return has_kept ? catalog__report_outdated(cx) : STATUS_OK;
 }
 
 enum status

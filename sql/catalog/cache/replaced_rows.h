@@ -23,6 +23,9 @@ MUST_CHECK enum status catalog__keeps_name(struct sql_context *cx, struct object
  * snapshot shows the definition in between. */
 MUST_CHECK enum status catalog__keeps_shape(struct sql_context *cx, const struct table_def *old,
                                             const struct table_def *newest, bool *keeps_out);
+/* For a table with its newest columns: 40001 if one above or below it keeps the old ones. */
+MUST_CHECK enum status catalog__check_relatives(struct sql_context *cx,
+                                                const struct table_def *table);
 /* `old` is the table's definition in the snapshot. */
 MUST_CHECK enum status catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
                                            bool *loses_out);
