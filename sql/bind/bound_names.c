@@ -172,6 +172,8 @@ bound_names_are_former(const struct bound_names *names, const struct table_def *
 bool
 bound_names_may_help(enum status status, const struct diag *diag)
 {
-    return status != STATUS_OK && strncmp(diag->sqlstate, "42", 2) == 0 &&
+    return status != STATUS_OK &&
+           (strncmp(diag->sqlstate, "42", 2) == 0 ||
+            strcmp(diag->sqlstate, SQLSTATE_INVALID_SCHEMA_NAME) == 0) &&
            strcmp(diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0;
 }

@@ -293,7 +293,8 @@ function__first_fetched_after_a_rename__uses_former_names(void **state)
                  "CREATE FUNCTION in_sql(int) RETURNS text STABLE LANGUAGE sql "
                  "AS 'SELECT named.word FROM named WHERE id = $1'; "
                  "CREATE FUNCTION in_pl(int) RETURNS text STABLE LANGUAGE plpgsql "
-                 "AS 'BEGIN RETURN (SELECT word || in_sql(id) FROM named WHERE id = $1); END'",
+                 "AS 'BEGIN PERFORM public.in_sql(0); "
+                 "RETURN (SELECT word || in_sql(id) FROM named WHERE id = $1); END'",
                  NULL);
     for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
         expect_state(&f->a,
