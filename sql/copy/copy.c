@@ -4,6 +4,7 @@
 #include "sql/catalog/cache/former_names.h"
 #include "sql/copy/copy_internal.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/acl_rows.h"
 
 #include <stdio.h>
 
@@ -255,6 +256,21 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
 }
 
 static enum status
+send_batch(struct copy_out *copy, const struct batch *batch, struct arena *arena)
+{
+    struct activity *activity = session_activity(copy->cx->session);
+    TRY(copy->options.format == COPY_BINARY ? acl_rows_make_texts(copy->cx, arena, &batch)
+                                            : STATUS_OK);
+    for (unsigned row = 0; row < batch->row_count; row++) {
+        TRY(append_row(copy, batch, row));
+        TRY(send_line(copy));
+        copy->progress.rows++;
+        activity_note_copy(activity, &copy->progress);
+    }
+    return STATUS_OK;
+}
+
+static enum status
 send_batches(struct copy_out *copy, struct execution *execution)
 {
     struct activity *activity = session_activity(copy->cx->session);
@@ -265,12 +281,11 @@ send_batches(struct copy_out *copy, struct execution *execution)
         if (batch == NULL) {
             return STATUS_OK;
         }
-        for (unsigned row = 0; row < batch->row_count; row++) {
-            TRY(append_row(copy, batch, row));
-            TRY(send_line(copy));
-            copy->progress.rows++;
-            activity_note_copy(activity, &copy->progress);
-        }
+        struct arena arena;
+        arena_init(&arena);
+        const enum status status = send_batch(copy, batch, &arena);
+        arena_deinit(&arena);
+        TRY(status);
     }
 }
 

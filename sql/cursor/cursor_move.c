@@ -5,6 +5,7 @@
  * FETCH FORWARD 2 of three rows leaves it on row 2, FETCH FORWARD 5 behind the last one.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/cursor/cursor_internal.h"
+#include "sql/session/acl_rows.h"
 #include "sql/session/session.h"
 
 static struct diag *
@@ -51,7 +52,7 @@ send(struct cursor *cursor, const struct batch *batch, unsigned row, unsigned co
     part->column_count = cursor->column_count;
     enum status status = renew_types(cursor, part);
     if (status == STATUS_OK) {
-        status = run_sink_status(&run->cx, sink->rows(sink, part, run->cx.diag));
+        status = run_sink_status(&run->cx, acl_rows_send(&run->cx, sink, part));
     }
     arena_deinit(&arena);
     return status;

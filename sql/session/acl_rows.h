@@ -9,7 +9,13 @@
 #include "sql/context.h"
 
 struct batch;
+struct sql_sink;
 
-bool acl_rows_have_items(const struct batch *batch);
-/* Turns aclitem into text and aclitem[] into text[]. The batch is a copy in cx->arena. */
-MUST_CHECK enum status acl_rows_make_texts(struct sql_context *cx, struct batch *batch);
+/* Returns text for aclitem, text[] for aclitem[], and any other type as it is. */
+const struct type *acl_type_as_text(const struct type *type);
+/* Replaces a batch with ACLs, also inside a `record`, by a copy in `arena` with texts. */
+MUST_CHECK enum status acl_rows_make_texts(struct sql_context *cx, struct arena *arena,
+                                           const struct batch **batch_io);
+/* sink->rows(), with those texts if the sink is the client's. */
+MUST_CHECK enum status acl_rows_send(struct sql_context *cx, struct sql_sink *sink,
+                                     const struct batch *batch);

@@ -308,10 +308,35 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
     return value_read(&session->cx, &source, &portal->arena, value_out, diag);
 }
 
+/* The binary form of an array names the type of its elements. A client that was told an array
+ * of a domain names the domain, also where the parameter runs as an array of the base type. */
+static struct sql_param
+with_element_type(struct arena *arena, struct sql_param param, const struct type *told,
+                  const struct type *type)
+{
+    enum { ELEMENT_TYPE_AT = 8, HEADER_BYTES = 12 };
+    while (told->base != NULL) {
+        told = told->base;
+    }
+    if (!param.binary || !type_is_array(told) || type->base != NULL || told->oid == type->oid ||
+        type_without_domain(told)->oid != type_without_domain(type)->oid ||
+        param.bytes.size < HEADER_BYTES ||
+        get_be32(param.bytes.data + ELEMENT_TYPE_AT) != told->element_type->oid) {
+        return param;
+    }
+    uint8_t *bytes = arena_alloc(arena, param.bytes.size);
+    memcpy(bytes, param.bytes.data, param.bytes.size);
+    put_be32(bytes + ELEMENT_TYPE_AT, type->element_type->oid);
+    param.bytes.data = bytes;
+    return param;
+}
+
+/* `known` is the statement as it is described to the client. The portal may run a variant. */
 static enum status
-read_params(struct sql_session *session, struct portal *portal, const struct compiled *compiled,
+read_params(struct sql_session *session, struct portal *portal, const struct compiled *known,
             const struct sql_param *params, unsigned count, struct diag *diag)
 {
+    const struct compiled *compiled = portal->run.compiled;
     portal->params = arena_alloc(&portal->arena, sizeof(struct value) * (count + 1));
     portal->param_types =
         arena_alloc(&portal->arena, sizeof(const struct type *) * (count + 1));
@@ -323,8 +348,10 @@ read_params(struct sql_session *session, struct portal *portal, const struct com
         if (params[i].is_null) {
             continue;
         }
+        const struct sql_param param = with_element_type(
+            &portal->arena, params[i], compiled_described_types(known)[i], type);
         enum status status =
-            read_param(session, portal, type, &params[i], &portal->params[i], diag);
+            read_param(session, portal, type, &param, &portal->params[i], diag);
         if (status != STATUS_OK) {
             diag_while(diag,
                        portal->named.name[0] == 0 ? "unnamed portal%s parameter $%u = '%s'"
@@ -367,7 +394,8 @@ keeps_binary_types(const struct compiled *known, const struct compiled *other,
 }
 
 /* A value that does not suit the type which the client knows may suit a variant of the
- * statement. The portal then runs that variant. */
+ * statement. The portal then runs that variant. A binary value that has not even the form of
+ * its type may have been written for the type that release 0.6.0 inferred. */
 static enum status
 bind_params(struct sql_session *session, struct portal *portal, const struct sql_param *params,
             unsigned count, struct diag *diag)
@@ -380,15 +408,21 @@ bind_params(struct sql_session *session, struct portal *portal, const struct sql
     status = status == STATUS_OK ? check_inferred_domains(session, portal, diag) : status;
     struct sql_prepared *retyped =
         status == STATUS_OK ? NULL : prepared__retyped(session, run->prepared, diag);
-    if (retyped == NULL || !keeps_binary_types(run->compiled, retyped->statements, params)) {
+    const struct repetition *repetition = run->prepared->repetition;
+    const bool is_for_former_types = retyped != NULL && prepared__has_other_binary_form(diag) &&
+                                     (repetition == NULL || repetition->retyped != retyped);
+    if (retyped == NULL || !(is_for_former_types ||
+                             keeps_binary_types(run->compiled, retyped->statements, params))) {
         prepared_unref(retyped);
         return status;
     }
     diag_clear(diag);
-    prepared_unref(run->prepared);
+    struct sql_prepared *known = run->prepared;
     run->prepared = retyped;
     run->compiled = &retyped->statements[0];
-    return read_params(session, portal, run->compiled, params, count, diag);
+    status = read_params(session, portal, known->statements, params, count, diag);
+    prepared_unref(known);
+    return status;
 }
 
 enum status

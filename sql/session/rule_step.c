@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/rule_steps.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/acl_rows.h"
 #include "sql/session/routine/saved_context.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -38,7 +39,7 @@ send_select(struct run *run, unsigned no, struct sql_sink *sink)
         if (batch == NULL) {
             return STATUS_OK;
         }
-        TRY(run_sink_status(&run->cx, sink->rows(sink, batch, run->cx.diag)));
+        TRY(run_sink_status(&run->cx, acl_rows_send(&run->cx, sink, batch)));
     }
 }
 

@@ -383,14 +383,12 @@ run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink)
     unsigned count = limit == 0 || limit >= left ? left : (unsigned)limit;
     const struct batch *part = run->batch;
     struct arena_mark mark = arena_mark(run->cx.arena);
-    const bool has_acls = sink == run->cx.session->sink && acl_rows_have_items(part);
-    if (count != run->batch->row_count || run->cx.present != NULL || has_acls) {
+    if (count != run->batch->row_count || run->cx.present != NULL) {
         struct batch *cut = run_cut_batch(run->cx.arena, run->batch, run->first_row, count);
         TRY(run->cx.present != NULL ? run_renew_types(&run->cx, cut) : STATUS_OK);
-        TRY(has_acls ? acl_rows_make_texts(&run->cx, cut) : STATUS_OK);
         part = cut;
     }
-    enum status status = sink->rows(sink, part, run->cx.diag);
+    enum status status = acl_rows_send(&run->cx, sink, part);
     if (part != run->batch) {
         arena_rewind(run->cx.arena, mark);
     }

@@ -255,6 +255,8 @@ bool prepared__fits_description(const struct sql_prepared *prepared,
 /* False if a binary value was written for another type than its parameter has. */
 bool prepared__takes_params(const struct sql_prepared *prepared, const struct sql_param *params,
                             unsigned count);
+/* Does the error say that a parameter has not the binary form of its type? */
+bool prepared__has_other_binary_form(const struct diag *diag);
 /* After reading the parameters has failed with `diag`: the same statement with the types that
  * its text gives them now, or gave them in release 0.6.0. Returns a reference, or NULL. */
 struct sql_prepared *prepared__retyped(struct sql_session *session,

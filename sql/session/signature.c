@@ -14,6 +14,7 @@
  * would misread its rows or the server its parameters.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
+#include "sql/session/acl_rows.h"
 #include "sql/session/literals.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
@@ -384,8 +385,15 @@ prepared__takes_params(const struct sql_prepared *prepared, const struct sql_par
     return true;
 }
 
+/* A domain is sent as its base type, and an ACL as texts. */
+static uint32_t
+sent_form(const struct sql_column *column)
+{
+    return acl_type_as_text(type_without_domain(column->type))->oid;
+}
+
 static bool
-differ_only_in_domains(struct sql_prepared *a, struct sql_prepared *b)
+are_sent_alike(struct sql_prepared *a, struct sql_prepared *b)
 {
     const struct type *const *params;
     const struct sql_column *of_a, *of_b;
@@ -395,7 +403,7 @@ differ_only_in_domains(struct sql_prepared *a, struct sql_prepared *b)
     bool same = count == other_count;
     for (unsigned i = 0; same && i < count; i++) {
         same = strcmp(of_a[i].name, of_b[i].name) == 0 && of_a[i].typmod == of_b[i].typmod &&
-               type_without_domain(of_a[i].type)->oid == type_without_domain(of_b[i].type)->oid;
+               sent_form(&of_a[i]) == sent_form(&of_b[i]);
     }
     return same;
 }
@@ -416,11 +424,21 @@ copy_with_former_types(struct sql_session *session, struct sql_prepared *prepare
     session__step_back(session, &aside);
     session->cx.diag = outer;
     session->cx.arena = outer_arena;
-    if (copy != NULL && !differ_only_in_domains(copy, prepared)) {
+    if (copy != NULL && !are_sent_alike(copy, prepared)) {
         prepared_unref(copy);
         return NULL;
     }
     return copy;
+}
+
+/* aclitem has no function that reads a binary form. */
+bool
+prepared__has_other_binary_form(const struct diag *diag)
+{
+    return strcmp(diag->sqlstate, SQLSTATE_INVALID_BINARY_REPRESENTATION) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_PROTOCOL_VIOLATION) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) == 0 ||
+           strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0;
 }
 
 struct sql_prepared *
@@ -428,7 +446,7 @@ prepared__retyped(struct sql_session *session, struct sql_prepared *prepared,
                   const struct diag *diag)
 {
     if (strncmp(diag->sqlstate, "22", 2) != 0 && strncmp(diag->sqlstate, "23", 2) != 0 &&
-        strcmp(diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) != 0 &&
+        !prepared__has_other_binary_form(diag) &&
         strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) != 0) {
         return NULL;
     }

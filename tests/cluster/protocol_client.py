@@ -253,6 +253,33 @@ def binary_acl(port):
     client.send("E", b"\0\0\0\0\0")
     client.send("S")
     print(client.until_ready())
+    query = "SELECT acldefault('n', 10), ARRAY[ROW(acldefault('n', 10))]"
+    for text in (f"COPY ({query}) TO STDOUT (FORMAT binary)", f"DECLARE c BINARY CURSOR WITH HOLD FOR {query}; FETCH c"):
+        client.send("Q", text.encode() + b"\0")
+        said = b"".join(body for _, body in iter(client.message, ("Z", b"I")))
+        print(said.count(b"postgres=UC/postgres"))
+
+
+def binary_params(port):
+    """A binary value may have the described type, or the one that release 0.6.0 inferred."""
+    client = Client(port)
+
+    def run(text, value):
+        client.send("P", b"\0" + text + b"\0\0\0")
+        client.send("B", b"\0\0" + struct.pack("!hhhi", 1, 1, 1, len(value)) + value + b"\0\0")
+        client.send("E", b"\0\0\0\0\0")
+        client.send("S")
+        print(client.until_ready())
+
+    client.query("CREATE DOMAIN digit AS int CHECK (VALUE < 10); CREATE TABLE digits (a digit[], i int, b bigint)")
+    digit = int(client.query("SELECT 'digit'::regtype::oid").split()[0])
+    for element in (digit, 23):
+        run(b"INSERT INTO digits VALUES ($1, 1) RETURNING a", struct.pack("!7i", 1, 0, element, 1, 1, 4, 5))
+    run(b"SELECT coalesce(NULL::digit[], $1)", struct.pack("!7i", 1, 0, digit, 1, 1, 4, 50))
+    run(b"UPDATE digits SET b = $1 WHERE i = $1", struct.pack("!q", 1))
+    run(b"UPDATE digits SET i = $1 WHERE b = $1", struct.pack("!i", 1))
+    run(b"SELECT $1 = ANY (acldefault('n', 10))", b"postgres=UC/postgres")
+    client.query("DROP TABLE digits; DROP DOMAIN digit")
 
 
 def skips(port):

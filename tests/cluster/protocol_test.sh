@@ -43,7 +43,15 @@ small SELECT 1 I
 DELETE 0 I
 0 DELETE 0 I" "$port"
 done
-case_is binary_acl "postgres=UC/postgres SELECT 1 I" "$primary"
+case_is binary_acl "postgres=UC/postgres SELECT 1 I
+2
+2" "$primary"
+case_is binary_params "{5} INSERT 0 1 I
+{5} INSERT 0 1 I
+{50} SELECT 1 I
+UPDATE 2 I
+UPDATE 2 I
+t SELECT 1 I" "$primary"
 case_is literal_field 705 "$primary"
 case_is protocol_options "v 196608 2 _pq_.one _pq_.two I" "$primary"
 
