@@ -36,8 +36,6 @@ def reason(kind, query, ours, theirs, ask_postgres):
     if kind == "formats" and their_error == "22007":
         if "conflicting values" in "".join(ask_postgres(f"\\set VERBOSITY terse\n{query}")):
             return "a field that a format has twice"
-    if '"makeaclitem"' in query and sorted(ours) == sorted(row.replace("|aclitem", "|text") for row in theirs):
-        return "text for aclitem"
     if their_error == "22003" and '"inet" - ' in query and any(row.startswith("-9223372036854775808|") for row in ours):
         return "an overflow in PostgreSQL's negation"
     if our_error == "22023" and re.search('"timezone"|"date_trunc"', query) and any("infinity|" in row for row in theirs):
