@@ -2,7 +2,8 @@
  *
  * The catalogs and acldefault() have them as text[], and makeaclitem() gives text. After
  * finalize, a query sees them as aclitem. One that does not bind so is bound once more with the
- * texts, as in release 0.6.0 (bind_reading.c). Operators then convert a text beside an aclitem.
+ * texts, as in release 0.6.0 (bind_reading.c). There, an ACL that a table, a parameter or a
+ * `record` holds becomes texts, too. Operators then convert a text beside an aclitem.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/catalog/views/shown_columns.h"
@@ -73,9 +74,42 @@ has_acl_type(const struct expr *expr)
 }
 
 enum status
+bind__held_acl(struct binder *b, struct expr **expr_io)
+{
+    struct expr *expr = *expr_io;
+    if (!has_acl_type(expr)) {
+        return STATUS_OK;
+    }
+    if (b->reading != READING_AS_0_6_0) {
+        b->reading = b->has_second_reading ? READING_AS_POSTGRES : b->reading;
+        return STATUS_OK;
+    }
+    return bind__coerce(b, expr, expr->type == TYPE_ACLITEM ? TYPE_TEXT : TYPE_TEXT_ARRAY, -1,
+                        CAST_EXPLICIT, expr->position, expr_io);
+}
+
+/* The values have numbers for their roles, so their order is not that of the texts. */
+enum status
+bind__check_acl_order(struct binder *b, const struct expr *expr)
+{
+    if (!has_acl_type(expr) || !sees_items(b)) {
+        return STATUS_OK;
+    }
+    b->reading = READING_AS_POSTGRES;
+    diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+              "could not identify an ordering operator for type %s",
+              bind__type_text(b, expr->type));
+    return bind__fail_at(b, expr->position, STATUS_INVALID);
+}
+
+enum status
 bind__acl_operands(struct binder *b, const char *name, struct expr **args)
 {
     const bool contains = strcmp(name, "@>") == 0;
+    if (contains && args[0]->type == TYPE_ACLITEM_ARRAY && sees_items(b) &&
+        bind__is_open_param(b, args[1])) { /* it becomes one item, and was a list */
+        bind__note_former_type(b, args[1]->param_no, TYPE_TEXT_ARRAY);
+    }
     const bool is_about_acls =
         has_acl_type(args[0]) || has_acl_type(args[1]) || (contains && is_made_item(args[1]));
     if (!is_about_acls || sees_items(b) ||

@@ -328,6 +328,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     arg_count = is_built_in ? arg_count : match.aggregate->arg_count; /* see VARIADIC */
     for (unsigned i = 0; ast->op.distinct && i < arg_count; i++) {
         TRY(bind__check_comparable(b, args[i], false, args[i]->position));
+        TRY(bind__check_acl_order(b, args[i])); /* the values come sorted */
     }
     TRY(check_form(b, ast, match.aggregate->kind));
     TRY(arg_count == 1 && is_built_in ? bind__check_inner_comparison(b, ast->op.name, args[0])

@@ -282,6 +282,18 @@ bind__keep_common_domain(struct binder *b, struct expr *const *exprs, unsigned c
     return keeps ? common : plain;
 }
 
+struct expr *
+bind__restore_array_of_domain(struct binder *b, struct expr *expr, const struct type *given)
+{
+    if (given->base != NULL || given == expr->type ||
+        type_without_domain(given) != expr->type || !b->has_second_reading ||
+        b->reading == READING_AS_0_6_0) {
+        return expr;
+    }
+    b->reading = READING_AS_POSTGRES;
+    return bind__convert(b, expr, given, -1, (struct cast){.method = CAST_RELABEL}, false);
+}
+
 /* As in `a @> $1`, a polymorphic parameter takes the domain of another argument. */
 static void
 note_polymorphic_params(struct binder *b, struct expr *const *args,

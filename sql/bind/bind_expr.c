@@ -833,11 +833,18 @@ bind_nullif(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (*expr_out != NULL) {
         return STATUS_OK;
     }
+    const struct type *given =
+        left->type == TYPE_UNKNOWN
+            ? bind__keep_common_domain(b, (struct expr *[]){left, right}, 2, TYPE_UNKNOWN)
+            : left->type;
+    TRY(given != left->type ? bind__coerce(b, left, given, -1, CAST_IMPLICIT, 0, &left)
+                            : STATUS_OK);
     TRY(bind__operator_of(b, how.schema, "=", &left, &right, ast->position, &func));
     *expr_out = new_logic(b, EXPR_NULLIF, left, right);
     (*expr_out)->type = left->type;
     (*expr_out)->typmod = left->typmod;
     (*expr_out)->op.func = func;
+    *expr_out = bind__restore_array_of_domain(b, *expr_out, given);
     return STATUS_OK;
 }
 
@@ -942,9 +949,11 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     case AST_BITS:
         return bind_constant(b, ast, expr_out);
     case AST_PARAM:
-        return bind_param(b, ast, expr_out);
+        TRY(bind_param(b, ast, expr_out));
+        return bind__held_acl(b, expr_out);
     case AST_COLUMN:
-        return bind__column_or_variable(b, scope, ast, expr_out);
+        TRY(bind__column_or_variable(b, scope, ast, expr_out));
+        return bind__held_acl(b, expr_out);
     case AST_ARRAY:
         return bind__array(b, scope, ast, TYPE_INVALID, -1, expr_out);
     case AST_ROW:
@@ -967,6 +976,7 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         enum status status = forms[ast->kind](b, scope, ast, expr_out);
         b->depth--;
         TRY(status);
+        TRY(ast->kind == AST_FIELD ? bind__held_acl(b, expr_out) : STATUS_OK);
         /* The caller may discard this expression, but it stays in the stored text. */
         if (b->params != NULL && b->params->is_definition) {
             TRY(added_check_expr(b->cx, *expr_out));

@@ -192,13 +192,12 @@ MUST_CHECK enum status bind__lock_tables(const struct binder *b);
 MUST_CHECK enum status bind__sample(struct binder *b, struct scope *scope,
                                     const struct ast_from *ast, unsigned range_no);
 
-/* ---- bind_update_params.c ---- */
-typedef enum status bind_clauses_fn(struct binder *b, struct scope *scope,
-                                    const struct ast_update *ast);
-/* Binds SET, and WHERE and RETURNING by `bind_others`. */
-MUST_CHECK enum status bind__update_clauses(struct binder *b, struct scope *scope,
-                                            const struct ast_update *ast,
-                                            bind_clauses_fn *bind_others);
+/* ---- bind_clause_order.c ---- */
+typedef enum status bind_clauses_fn(struct binder *b, struct scope *scope, const void *ast);
+/* Binds both groups of clauses. Release 0.6.0 took a parameter's type from `bind_first`, and
+ * PostgreSQL takes it from `bind_others`. */
+MUST_CHECK enum status bind__clauses(struct binder *b, struct scope *scope, const void *ast,
+                                     bind_clauses_fn *bind_first, bind_clauses_fn *bind_others);
 
 /* ---- bind_frozen_ids.c ---- */
 /* A copy of pg_class or pg_database with columns of type xid, or `table` itself. */
@@ -436,6 +435,10 @@ void bind__note_domain(struct binder *b, unsigned param_no, const struct type *t
  * has, unless the domain may refuse a literal. Then it is `plain`, as in release 0.6.0. */
 const struct type *bind__keep_common_domain(struct binder *b, struct expr *const *exprs,
                                             unsigned count, const struct type *plain);
+/* `expr` passes on a value of the type `given`, as NULLIF does. If that is an array of a
+ * domain, returns `expr` with that type. */
+struct expr *bind__restore_array_of_domain(struct binder *b, struct expr *expr,
+                                           const struct type *given);
 /* A parameter that is described with a domain gets that type for its further uses. */
 void bind__reuse_param(struct binder *b, unsigned param_no);
 /* Is it certain that the cast of a constant succeeds, now and with the same domains later? */
@@ -930,6 +933,10 @@ MUST_CHECK enum status bind__system_column(struct binder *b, const struct scope 
 struct expr *bind__acl_column(struct binder *b, const struct table_def *table,
                               struct expr *column);
 struct expr *bind__acl_call(struct binder *b, struct expr *call);
+/* For a column, parameter or field. The second reading converts an ACL to texts. */
+MUST_CHECK enum status bind__held_acl(struct binder *b, struct expr **expr_io);
+/* 42883 for an ACL, as in PostgreSQL. The second reading then sorts the texts. */
+MUST_CHECK enum status bind__check_acl_order(struct binder *b, const struct expr *expr);
 /* The parameter gets `type`. Release 0.6.0 took any text where that is aclitem. */
 void bind__note_acl_param(struct binder *b, unsigned param_no, const struct type *type);
 /* Converts those of an operator's two operands in which text stands in for aclitem. */

@@ -637,8 +637,19 @@ bind__assignments(struct binder *b, struct scope *scope, const struct ast_target
 
 /* bind_clauses_fn */
 static enum status
-bind_rest_of_update(struct binder *b, struct scope *scope, const struct ast_update *ast)
+bind_set(struct binder *b, struct scope *scope, const void *update)
 {
+    const struct ast_update *ast = update;
+    struct query *query = scope->query;
+    return bind__assignments(b, scope, &ast->set, &query->assignments,
+                             &query->assignment_count);
+}
+
+/* bind_clauses_fn */
+static enum status
+bind_rest_of_update(struct binder *b, struct scope *scope, const void *update)
+{
+    const struct ast_update *ast = update;
     struct query *query = scope->query;
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
     scope->clause = CLAUSE_WHERE;
@@ -657,7 +668,7 @@ bind__update(struct binder *b, struct scope *parent, const struct ast_update *as
         .parent = parent, .query = query, .with = parent == NULL ? NULL : parent->with};
     TRY(bind__push_with(b, &scope, &ast->with));
     TRY(bind_changed_from(b, &scope, &ast->table, &ast->from));
-    return bind__update_clauses(b, &scope, ast, bind_rest_of_update);
+    return bind__clauses(b, &scope, ast, bind_set, bind_rest_of_update);
 }
 
 enum status

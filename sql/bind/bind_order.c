@@ -127,6 +127,7 @@ enum status
 bind__check_comparable(struct binder *b, const struct expr *expr, bool orders, int position)
 {
     const struct type *type = type_named(expr->type)->acts_as;
+    TRY(orders ? bind__check_acl_order(b, expr) : STATUS_OK);
     if ((type->operator_class != 0 || operator_func("=", type, type) != NULL) &&
         incomparable_part(expr->type) == NULL) {
         return waiter_report_work(b->cx->diag);
@@ -158,6 +159,9 @@ bind__check_inner_comparison(struct binder *b, const char *name, const struct ex
         "record_gt", "record_ge", "min",      "max",      "array_larger", "array_smaller"};
     const char *lacking = NULL;
     const struct type *part = incomparable_part(first->type);
+    for (size_t i = 0; first->type == TYPE_ACLITEM_ARRAY && i < ARRAY_SIZE(orders); i++) {
+        TRY(strcmp(name, orders[i]) == 0 ? bind__check_acl_order(b, first) : STATUS_OK);
+    }
     if (part == NULL) {
         return waiter_report_work(b->cx->diag);
     }
@@ -686,11 +690,29 @@ bind_limit_expr(struct binder *b, struct scope *scope, const struct ast_expr *as
                   "argument of %s must not contain variables", bind__clause_name(clause)));
 }
 
+/* bind_clauses_fn */
+static enum status
+bind_count(struct binder *b, struct scope *scope, const void *select)
+{
+    const struct ast_select *ast = select;
+    return bind_limit_expr(b, scope, ast->limit, CLAUSE_LIMIT, &scope->query->limit);
+}
+
+/* bind_clauses_fn */
+static enum status
+bind_offset(struct binder *b, struct scope *scope, const void *select)
+{
+    const struct ast_select *ast = select;
+    return bind_limit_expr(b, scope, ast->offset, CLAUSE_OFFSET, &scope->query->offset);
+}
+
 enum status
 bind__limit(struct binder *b, struct scope *scope, const struct ast_select *ast)
 {
-    struct query *query = scope->query;
-    query->with_ties = ast->with_ties;
-    TRY(bind_limit_expr(b, scope, ast->limit, CLAUSE_LIMIT, &query->limit));
-    return bind_limit_expr(b, scope, ast->offset, CLAUSE_OFFSET, &query->offset);
+    scope->query->with_ties = ast->with_ties;
+    if (ast->limit != NULL && ast->offset != NULL) {
+        return bind__clauses(b, scope, ast, bind_count, bind_offset);
+    }
+    TRY(bind_count(b, scope, ast));
+    return bind_offset(b, scope, ast);
 }

@@ -3,9 +3,9 @@
  * A query is bound as PostgreSQL reads it. If that made a difference and the query does not
  * bind, it is bound once more as 0.6.0 read it, so that what that release accepted still runs.
  * The differences are the types of frozen ids (bind_frozen_ids.c) and of ACLs (bind_acl.c), the
- * types of parameters in an IN list (bind_in.c) and in UPDATE (bind_update_params.c), the
- * domain of a polymorphic call (bind_domain.c), t.* in VALUES (value_row.c), a cast that only
- * drops a length or precision (bind_type.c), the routines that a call chooses among
+ * types of parameters in an IN list (bind_in.c) and in several clauses (bind_clause_order.c),
+ * the domain of a polymorphic call (bind_domain.c), t.* in VALUES (value_row.c), a cast that
+ * only drops a length or precision (bind_type.c), the routines that a call chooses among
  * (bind_user_aggregate.c), and a name that is both a system column and a parameter or variable.
  * If PostgreSQL reads a system column there that is not built, the parameter counts, and the
  * user gets a warning.

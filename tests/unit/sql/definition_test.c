@@ -297,11 +297,18 @@ acl__used_as_texts__runs(void **state)
         "item",
         "SELECT (nspacl || ARRAY['met'])[3] FROM pg_namespace",
         "SELECT coalesce(nspacl[9], 'met') FROM pg_namespace",
+        "SELECT 'met' FROM kept WHERE NOT nspacl && ARRAY['nobody']",
+        "SELECT joined()",
         "SELECT 'met' FROM listed() WHERE item = '=U/pg_database_owner' AND item = list[2]"};
     struct fixture *f = *state;
+    lab_finalize(&f->lab);
     expect_state(
         &f->a,
         "CREATE VIEW acl AS SELECT nspacl FROM pg_namespace WHERE nspname = 'public';"
+        "CREATE TABLE kept AS TABLE acl; CREATE FUNCTION joined() RETURNS text LANGUAGE "
+        "plpgsql "
+        "AS $$DECLARE r record; BEGIN SELECT nspacl[2] AS item INTO r FROM acl; "
+        "IF r.item <> 'none' THEN RETURN r.item || 'met'; END IF; END$$;"
         "CREATE FUNCTION listed(OUT item text, OUT list text[]) RETURNS SETOF record "
         "LANGUAGE plpgsql AS 'BEGIN RETURN QUERY SELECT nspacl[2], nspacl FROM acl; END'",
         NULL);
@@ -311,6 +318,16 @@ acl__used_as_texts__runs(void **state)
             fail_msg("%s: %s", texts[i], answer);
         }
     }
+    expect(&f->a,
+           "CREATE ROLE z; CREATE ROLE a; SELECT makeaclitem(oid, 10, 'usage', false) AS item "
+           "FROM pg_roles WHERE rolname IN ('a', 'z') ORDER BY 1",
+           "CREATE ROLE\nCREATE ROLE\n[item]\na=U/postgres\nz=U/postgres\nSELECT 2\n");
+    const char *list = "{nobody}";
+    assert_null(
+        strstr(lab_extended(&f->a, "SELECT coalesce(nspacl, $1) FROM pg_namespace", &list, 1),
+               "ERROR"));
+    assert_null(strstr(lab_extended(&f->a, "SELECT nspacl @> $1 FROM pg_namespace", &list, 1),
+                       "ERROR"));
     const char *nobody = "nobody=U/postgres";
     assert_null(
         strstr(lab_extended(&f->a, "SELECT $1 = ANY (nspacl) FROM pg_namespace", &nobody, 1),
