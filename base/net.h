@@ -27,6 +27,12 @@ typedef void (*net_connect_fn)(void *arg, struct stream *stream, const struct di
 /* Gives the new stream to the callee. */
 typedef void (*net_accept_fn)(void *arg, struct stream *stream);
 
+/* When TCP gives up on a machine that does not answer. A field that is 0 has its default. */
+struct keepalive {
+    int idle_s, interval_s, count;
+    int user_timeout_ms; /* for data that is not acknowledged, also if the peer reads late */
+};
+
 struct stream_ops {
     enum status (*read)(struct stream *, void *data, size_t size, size_t *size_out,
                         struct diag *);
@@ -37,7 +43,7 @@ struct stream_ops {
     void (*finish)(struct stream *);
     void (*close)(struct stream *);
     const char *(*peer_name)(struct stream *);
-    void (*ping)(struct stream *); /* NULL: this kind of stream has no pings */
+    void (*keep_alive)(struct stream *, const struct keepalive *); /* NULL: it has no probes */
 };
 
 struct stream {
@@ -56,6 +62,8 @@ void stream_attach(struct stream *stream, struct loop *loop, stream_ready_fn on_
                    void *arg);
 /* What to report, a set of enum stream_ready; 0 mutes it. */
 void stream_watch(struct stream *stream, unsigned ready_wanted);
+/* A call with the present values is cheap. */
+void stream_keep_alive(struct stream *stream, const struct keepalive *keepalive);
 /* From now on the stream ends within STREAM_PING_NS when the other machine stops answering;
  * without this call that takes a minute. A peer that only does not read is not
  * affected. The stream must be attached. A second call changes nothing. */

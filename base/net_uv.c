@@ -38,8 +38,8 @@
 #define KEEPALIVE_IDLE_S 30
 #define KEEPALIVE_INTERVAL_S 10
 #define KEEPALIVE_COUNT 3
-#define PING_IDLE_S 2
-#define PING_INTERVAL_S 1
+#define KEEPALIVE_S_MAX 32767 /* Linux refuses more */
+#define KEEPALIVE_COUNT_MAX 127
 #define NS_PER_S INT64_C(1000000000)
 #define PEER_NAME_MAX 64
 
@@ -57,7 +57,7 @@ struct tcp_stream {
     unsigned watched;
     struct poll_box *poll;        /* NULL: not attached */
     struct loop_timer *ack_timer; /* with `poll` */
-    int idle_s, interval_s;       /* of keepalive */
+    struct keepalive keepalive;   /* with its defaults filled in */
     stream_ready_fn on_ready;
     void *arg;
     char peer_name[PEER_NAME_MAX];
@@ -184,13 +184,14 @@ static void
 look_for_acks(void *arg)
 {
     struct tcp_stream *stream = arg;
-    int patience_s = stream->idle_s + KEEPALIVE_COUNT * stream->interval_s;
+    const struct keepalive *keepalive = &stream->keepalive;
+    int patience_s = keepalive->idle_s + keepalive->count * keepalive->interval_s;
     struct tcp_info info = {0};
     socklen_t size = sizeof(info);
     (void)getsockopt(stream->fd, IPPROTO_TCP, TCP_INFO, &info, &size);
-    if (MAX(info.tcpi_retransmits, info.tcpi_probes) < KEEPALIVE_COUNT ||
+    if (MAX(info.tcpi_retransmits, info.tcpi_probes) < keepalive->count ||
         info.tcpi_last_ack_recv < patience_s * INT64_C(1000)) {
-        loop_timer_start(stream->ack_timer, stream->interval_s * NS_PER_S);
+        loop_timer_start(stream->ack_timer, keepalive->interval_s * NS_PER_S);
         return;
     }
     struct linger discard = {.l_onoff = 1}; /* unsent bytes must not arrive much later */
@@ -212,7 +213,7 @@ tcp_attach(struct stream *base, struct loop *loop, stream_ready_fn on_ready, voi
     ASSERT(stream->poll != NULL);
     stream->poll->stream = stream;
     stream->ack_timer = loop_timer_new(loop, look_for_acks, stream);
-    loop_timer_start(stream->ack_timer, stream->interval_s * NS_PER_S);
+    loop_timer_start(stream->ack_timer, stream->keepalive.interval_s * NS_PER_S);
     ASSERT(uv_poll_init(loop_uv_native(loop), &stream->poll->uv, stream->fd) == 0);
 }
 
@@ -238,24 +239,27 @@ tcp_peer_name(struct stream *base)
 }
 
 static void
-keep_alive(struct tcp_stream *stream, int idle_s, int interval_s)
-{
-    int fd = stream->fd, on = 1, count = KEEPALIVE_COUNT;
-    stream->idle_s = idle_s;
-    stream->interval_s = interval_s;
-    (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s));
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval_s, sizeof(interval_s));
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &count, sizeof(count));
-}
-
-static void
-tcp_ping(struct stream *base)
+tcp_keep_alive(struct stream *base, const struct keepalive *wanted)
 {
     struct tcp_stream *stream = of(base);
-    if (stream->idle_s != PING_IDLE_S) {
-        keep_alive(stream, PING_IDLE_S, PING_INTERVAL_S);
-        loop_timer_start(stream->ack_timer, PING_INTERVAL_S * NS_PER_S);
+    const struct keepalive now = {
+        wanted->idle_s == 0 ? KEEPALIVE_IDLE_S : MIN(wanted->idle_s, KEEPALIVE_S_MAX),
+        wanted->interval_s == 0 ? KEEPALIVE_INTERVAL_S
+                                : MIN(wanted->interval_s, KEEPALIVE_S_MAX),
+        wanted->count == 0 ? KEEPALIVE_COUNT : MIN(wanted->count, KEEPALIVE_COUNT_MAX),
+        wanted->user_timeout_ms};
+    if (LIKELY(memcmp(&now, &stream->keepalive, sizeof(now)) == 0)) {
+        return;
+    }
+    const int fd = stream->fd, on = 1;
+    (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(int));
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &now.idle_s, sizeof(int));
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &now.interval_s, sizeof(int));
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &now.count, sizeof(int));
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &now.user_timeout_ms, sizeof(int));
+    stream->keepalive = now;
+    if (stream->poll != NULL) {
+        loop_timer_start(stream->ack_timer, now.interval_s * NS_PER_S);
     }
 }
 
@@ -264,7 +268,7 @@ static struct stream *
 stream_of_fd(int fd, const struct sockaddr_storage *peer)
 {
     static const struct stream_ops ops = {tcp_read,   tcp_write, tcp_watch,     tcp_attach,
-                                          tcp_finish, tcp_close, tcp_peer_name, tcp_ping};
+                                          tcp_finish, tcp_close, tcp_peer_name, tcp_keep_alive};
     int on = 1;
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
     struct tcp_stream *stream = calloc(1, sizeof(*stream));
@@ -272,7 +276,7 @@ stream_of_fd(int fd, const struct sockaddr_storage *peer)
     stream->base.ops = &ops;
     stream->fd = fd;
     /* A client that vanished is noticed after a minute, and what it had locked is free. */
-    keep_alive(stream, KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S);
+    tcp_keep_alive(&stream->base, &(struct keepalive){0});
     name_address(peer, stream->peer_name);
     return &stream->base;
 }

@@ -29,11 +29,17 @@ stream_watch(struct stream *stream, unsigned ready_wanted)
 }
 
 void
+stream_keep_alive(struct stream *stream, const struct keepalive *keepalive)
+{
+    if (stream->ops->keep_alive != NULL) {
+        stream->ops->keep_alive(stream, keepalive);
+    }
+}
+
+void
 stream_ping(struct stream *stream)
 {
-    if (stream->ops->ping != NULL) {
-        stream->ops->ping(stream);
-    }
+    stream_keep_alive(stream, &(struct keepalive){.idle_s = 2, .interval_s = 1});
 }
 
 void

@@ -392,14 +392,14 @@ secure_peer_name(struct stream *base)
 }
 
 static void
-secure_ping(struct stream *base)
+secure_keep_alive(struct stream *base, const struct keepalive *keepalive)
 {
-    stream_ping(of(base)->plain);
+    stream_keep_alive(of(base)->plain, keepalive);
 }
 
-static const struct stream_ops secure_ops = {secure_read,      secure_write,  secure_watch,
-                                             secure_attach,    secure_finish, secure_close,
-                                             secure_peer_name, secure_ping};
+static const struct stream_ops secure_ops = {secure_read,      secure_write,     secure_watch,
+                                             secure_attach,    secure_finish,    secure_close,
+                                             secure_peer_name, secure_keep_alive};
 
 static SSL *
 connection_new(struct tls *tls, struct tls_stream *stream)

@@ -17,6 +17,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/net.h"
 #include "sql/host.h"
 #include "sql/parse/targets.h"
 #include "sql/types/encoding_map.h"
@@ -501,3 +502,5 @@ void sql_each_startup_setting(const struct sql_session *session,
 int64_t sql_statement_timeout_ns(const struct sql_session *session);
 int64_t sql_idle_in_transaction_timeout_ns(const struct sql_session *session);
 int64_t sql_idle_session_timeout_ns(const struct sql_session *session);
+/* The settings tcp_keepalives_* and tcp_user_timeout. Borrowed. */
+const struct keepalive *sql_keepalive(const struct sql_session *session);

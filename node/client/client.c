@@ -295,6 +295,8 @@ after_run(struct client *client)
     }
     if (client->is_relayed) {
         stream_ping(client->stream);
+    } else if (client->session != NULL) {
+        stream_keep_alive(client->stream, sql_keepalive(client->session));
     }
     client_limit(client);
     client->has_more = client->has_more || client_awaits_notifications(client) ||

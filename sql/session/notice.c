@@ -12,13 +12,17 @@
 #include <string.h>
 #include <strings.h>
 
-/* The order of client_min_messages. */
+/* The orders of client_min_messages and log_min_messages. RAISE DEBUG has the level debug1. */
+static const char *const client_levels[] = {"debug",   "log",   "info", "notice",
+                                            "warning", "error", NULL};
+static const char *const log_levels[] = {"debug", "info", "notice", "warning",
+                                         "error", "log",  NULL};
+
 static unsigned
-rank_of(const char *level)
+rank_of(const char *const *levels, const char *level)
 {
-    static const char *const levels[] = {"debug", "log", "info", "notice", "warning", "error"};
     unsigned rank = 0;
-    while (rank < ARRAY_SIZE(levels) &&
+    while (levels[rank] != NULL &&
            strncasecmp(level, levels[rank], strlen(levels[rank])) != 0) {
         rank++;
     }
@@ -75,7 +79,8 @@ void
 session_log_notice(struct sql_session *session, const char *severity, const struct diag *diag)
 {
     const bool is_warning = strcmp(severity, "WARNING") == 0;
-    if (is_warning || strcmp(severity, "LOG") == 0) {
+    const char *least = settings_get(session_settings(session), "log_min_messages");
+    if (rank_of(log_levels, severity) >= rank_of(log_levels, least)) {
         const struct diag_texts texts = diag_texts(diag);
         log_write(session->engine->options.env->log, is_warning ? LOG_WARNING : LOG_INFO, "sql",
                   "raised by %s in %s: %s%s%s%s%s", session->user, session->database,
@@ -90,7 +95,8 @@ session_send_notice(struct sql_session *session, struct sql_sink *sink, const ch
 {
     const char *least = settings_get(session_settings(session), "client_min_messages");
     if (sink != NULL && sink->notice != NULL &&
-        (rank_of(severity) >= rank_of(least) || strcmp(severity, "INFO") == 0) &&
+        (rank_of(client_levels, severity) >= rank_of(client_levels, least) ||
+         strcmp(severity, "INFO") == 0) &&
         can_send(session, diag)) {
         sink->notice(sink, severity, diag);
     }

@@ -32,6 +32,6 @@ void session_send_notice(struct sql_session *session, struct sql_sink *sink,
                          const char *severity, const struct diag *diag);
 /* Fails with 22P05, once, if a notice was not sent. */
 MUST_CHECK enum status session_check_notices(struct sql_session *session, struct diag *diag);
-/* Writes a LOG or a WARNING to the node's log. */
+/* Writes the message to the node's log if log_min_messages asks for its severity. */
 void session_log_notice(struct sql_session *session, const char *severity,
                         const struct diag *diag);

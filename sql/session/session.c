@@ -454,6 +454,12 @@ sql_idle_session_timeout_ns(const struct sql_session *session)
     return session->settings.idle_session_timeout_ns;
 }
 
+const struct keepalive *
+sql_keepalive(const struct sql_session *session)
+{
+    return &session->settings.keepalive;
+}
+
 /* ---- hooks of functions ---- */
 
 static int64_t

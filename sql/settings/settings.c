@@ -5,7 +5,6 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/release.h"
-#include "sql/catalog/columns.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/extensions/extension.h"
 #include "sql/settings/settings_number.h"
@@ -278,6 +277,17 @@ note_parallel_limits(struct settings *settings)
 }
 
 static void
+note_keepalive(struct settings *settings)
+{
+    settings->keepalive = (struct keepalive){
+        .idle_s = (int)number_of(settings, SETTING_TCP_KEEPALIVES_IDLE),
+        .interval_s = (int)number_of(settings, SETTING_TCP_KEEPALIVES_INTERVAL),
+        .count = (int)number_of(settings, SETTING_TCP_KEEPALIVES_COUNT),
+        .user_timeout_ms = (int)number_of(settings, SETTING_TCP_USER_TIMEOUT),
+    };
+}
+
+static void
 note_encoding(struct settings *settings)
 {
     const char *name = set_value(settings, SETTING_CLIENT_ENCODING);
@@ -334,6 +344,7 @@ note_change(struct settings *settings)
                                current_role(settings).id};
     settings->search_path = value_of(settings, SETTING_SEARCH_PATH);
     note_encoding(settings);
+    note_keepalive(settings);
     settings->change_count++;
     note_style(settings);
     note_disabled_methods(settings);
@@ -503,20 +514,28 @@ keep_shown(const struct settings *settings, size_t slot, const char *value, stru
 }
 
 /* A router and its primary each convert a part of the messages, and 0.6.0 converts none. It
- * also refuses other rules for string literals. */
+ * also lacks some settings or takes only their default, so a router could not pass them on. */
 static enum status
 require_release(const struct settings *settings, size_t slot, const char *value,
                 struct diag *diag)
 {
     struct sql_context cx = {.store = settings->facts.store, .diag = diag};
+    static const size_t newer[] = {
+        SETTING_BACKSLASH_QUOTE,         SETTING_CLIENT_CONNECTION_CHECK_INTERVAL,
+        SETTING_LOG_MIN_MESSAGES,        SETTING_STANDARD_CONFORMING_STRINGS,
+        SETTING_TCP_KEEPALIVES_COUNT,    SETTING_TCP_KEEPALIVES_IDLE,
+        SETTING_TCP_KEEPALIVES_INTERVAL, SETTING_TCP_USER_TIMEOUT};
+    char text[SETTING_VALUE_MAX];
     const char *what = NULL;
     if (slot == SETTING_CLIENT_ENCODING &&
         encoding_find(slice_from_text(value))->iconv_name != NULL) {
         what = "a client_encoding other than UTF8 or SQL_ASCII";
-    } else if ((slot == SETTING_STANDARD_CONFORMING_STRINGS ||
-                slot == SETTING_BACKSLASH_QUOTE) &&
-               strcmp(value, setting_table[slot].value) != 0) {
-        what = "another rule for backslashes in strings";
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(newer); i++) {
+        if (slot == newer[i] && strcmp(value, setting_table[slot].value) != 0) {
+            snprintf(text, sizeof(text), "another value of %s", setting_table[slot].name);
+            what = text;
+        }
     }
     return what == NULL ? STATUS_OK
                         : catalog_require_release(&cx, RELEASE_NUMBER(0, 6, 1), what);
@@ -951,48 +970,15 @@ settings_unpack(struct settings *settings, struct reader *in, struct diag *diag)
     return STATUS_OK;
 }
 
-static struct value
-text_value(const char *text)
+double
+settings_number(const struct settings *settings, enum setting_id id)
 {
-    return text == NULL ? (struct value){.is_null = true}
-                        : (struct value){.bytes = slice_from_text(text)};
+    return number_of(settings, id);
 }
 
-/* Numbers stand in pg_settings as they are counted, without a unit. */
-static const char *
-view_value(struct arena *arena, const struct settings *settings, enum setting_id id)
+const char *
+settings_reset_value(const struct settings *settings, enum setting_id id)
 {
-    enum setting_type type = setting_table[id].type;
-    return type == SETTING_INT || type == SETTING_REAL
-               ? arena_printf(arena, "%.15g", number_of(settings, id))
-               : arena_strdup(arena, value_of(settings, id));
-}
-
-void
-settings_view(const struct settings *settings, bool with_restricted, struct view_rows *rows)
-{
-    static const char *const types[] = {"bool", "integer", "real", "string", "enum"};
-    for (unsigned i = 0; i < SETTING_COUNT; i++) {
-        const struct setting *setting = &setting_table[i];
-        if (!with_restricted && settings_is_restricted(setting->name)) {
-            continue;
-        }
-        const struct setting_slot *slot = &settings->slots[i];
-        bool is_number = setting->type == SETTING_INT || setting->type == SETTING_REAL;
-        struct value *v = view_rows_add(rows);
-        v[COL_PG_SETTINGS_NAME] = text_value(setting->name);
-        v[COL_PG_SETTINGS_SETTING] =
-            text_value(view_value(rows->arena, settings, (enum setting_id)i));
-        v[COL_PG_SETTINGS_UNIT] = text_value(is_number ? setting->choices : NULL);
-        v[COL_PG_SETTINGS_CATEGORY] = text_value(setting->category);
-        v[COL_PG_SETTINGS_SHORT_DESC] = text_value(setting->about);
-        v[COL_PG_SETTINGS_CONTEXT] = text_value(setting->context == 'u' ? "user" : "internal");
-        v[COL_PG_SETTINGS_VARTYPE] = text_value(types[setting->type]);
-        v[COL_PG_SETTINGS_SOURCE] = text_value(slot->value == NULL ? "default" : "session");
-        v[COL_PG_SETTINGS_BOOT_VAL] = text_value(setting->value);
-        v[COL_PG_SETTINGS_RESET_VAL] = text_value(
-            slot->startup != NULL ? arena_strdup(rows->arena, startup_value(settings, i))
-                                  : setting->value);
-        v[COL_PG_SETTINGS_PENDING_RESTART] = (struct value){.b = 0};
-    }
+    return settings->slots[id].startup != NULL ? startup_value(settings, id)
+                                               : setting_table[id].value;
 }

@@ -11,6 +11,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/net.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/settings/settings_value.h"
@@ -98,6 +99,7 @@ struct settings {
     /* 0: none */
     int64_t lock_timeout_ns, statement_timeout_ns, idle_in_transaction_timeout_ns;
     int64_t idle_session_timeout_ns;
+    struct keepalive keepalive;
     uint64_t statement_memory_bytes, work_bytes, replay_limit_bytes;
     uint64_t temp_limit_bytes; /* 0: none */
     int64_t slow_statement_ns; /* -1: none is slow */
@@ -188,6 +190,10 @@ void settings_each_startup(const struct settings *settings,
                            void *arg);
 /* Name as it is written in the table ("TimeZone"); NULL: unknown. */
 const char *settings_name(const struct settings *settings, const char *name);
+/* The value as a number of its unit, whatever spelling it has. */
+double settings_number(const struct settings *settings, enum setting_id id);
+/* What RESET goes back to. Borrowed. */
+const char *settings_reset_value(const struct settings *settings, enum setting_id id);
 /* Rows of pg_settings. */
 void settings_view(const struct settings *settings, bool with_restricted,
                    struct view_rows *rows);

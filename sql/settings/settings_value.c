@@ -87,6 +87,8 @@ words_of_hint(const struct setting *setting)
     } elsewhere[] = {
         {"synchronous_commit", "local,remote_write,remote_apply,on,off"},
         {"client_min_messages", "debug5,debug4,debug3,debug2,debug1,log,notice,warning,error"},
+        {"log_min_messages",
+         "debug5,debug4,debug3,debug2,debug1,info,notice,warning,error,log,fatal,panic"},
     };
     for (unsigned i = 0; i < ARRAY_SIZE(elsewhere); i++) {
         if (strcmp(setting->name, elsewhere[i].name) == 0) {
@@ -121,7 +123,7 @@ refuse_word(const struct setting *setting, const char *value, struct diag *diag)
 static const char *
 normal_word(enum setting_id id, const char *word)
 {
-    if (id == SETTING_CLIENT_MIN_MESSAGES) {
+    if (id == SETTING_CLIENT_MIN_MESSAGES || id == SETTING_LOG_MIN_MESSAGES) {
         return strcmp(word, "debug") == 0 ? "debug2" : word;
     }
     return word;
@@ -169,7 +171,8 @@ setting_check_number(const struct setting *setting, const char **value,
                          given, unit != NULL ? " " : "", unit != NULL ? unit : "",
                          setting->name, min, max);
     }
-    number_show(number, unit, out);
+    /* PostgreSQL shows the options of the socket as it has read them back, without a unit. */
+    number_show(number, strncmp(setting->name, "tcp_", 4) == 0 ? NULL : unit, out);
     *value = out;
     return STATUS_OK;
 }
