@@ -88,6 +88,23 @@ relay__commit_form(struct client *client, struct slice unit)
     return form;
 }
 
+bool
+relay__executes_commit(struct client *client, struct slice unit, unsigned message_no)
+{
+    struct unit_reader reader = {unit};
+    struct wire_message message = {0};
+    struct slice whole;
+    const uint8_t *start = unit.data; /* of the messages of the last statement */
+    for (unsigned i = 0; i <= message_no; i++) {
+        start = message.type == 'E' ? reader.rest.data : start;
+        if (!relay__next_message(&reader, &message, &whole)) {
+            return false;
+        }
+    }
+    const struct slice last = slice_make(start, (size_t)(reader.rest.data - start));
+    return message.type == 'E' && relay__commit_form(client, last) == COMMIT_FORM_LONE;
+}
+
 /* An empty block stands in for the committed one. False: the next block could not move.
  * `result_out` has the tag of its BEGIN. */
 static bool

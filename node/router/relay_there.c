@@ -38,6 +38,9 @@ may_commit(const struct attempt *attempt, unsigned said)
 {
     const unsigned ends = SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK;
     bool goes_on_after = (said & ends) != 0 && (said & SQL_SAYS_OTHER) != 0;
+    if (attempt->is_skipped) {
+        return false;
+    }
     switch (attempt->block) {
     case SQL_TXN_BLOCK:
         return goes_on_after || (said & SQL_SAYS_COMMIT) != 0;
@@ -206,6 +209,10 @@ note_part_status(struct client *client, const struct attempt *attempt)
                                          !client->relay->commits_part &&
                                          relay__ends_with_only_commit(client, attempt->unit);
         client->relay->part_status = ends ? SQL_TXN_IDLE : SQL_TXN_BLOCK;
+    }
+    if (attempt->is_part && attempt->failed &&
+        relay__executes_commit(client, attempt->unit, attempt->succeeded)) {
+        client->relay->part_status = SQL_TXN_IDLE; /* a COMMIT that fails ends its block, too */
     }
 }
 

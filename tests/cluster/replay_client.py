@@ -4,10 +4,12 @@ cases ROUND PRIMARY PORTS SHELL   opens the blocks of CASES at each port, runs t
 silent 0 PRIMARY PORT SHELL       a pipeline at that port outlasts the shell command, and opens a block
 copy 0 PRIMARY PORT SHELL         a COPY at that port meets the shell command twice, with data in between
 long 0 PRIMARY PORT SHELL         a pipeline at that port meets the shell command behind a long answer
+failed 0 PID PORT                 pipelines at that port fail at a Flush, and the primary PID dies with their Sync
 writers ROUND PID PORTS [OWN]     prints what it wrote while the primary PID was killed, or hung with its OWN port
 """
 import fnmatch
 import os
+import pathlib
 import signal
 import subprocess
 import sys
@@ -576,6 +578,30 @@ def long_answer(port, shell):
     must(client, "COMMIT")
 
 
+def failed_parts(pid, port):
+    twice = "P INSERT INTO late VALUES (1), (1)|R"
+    runs = [(Client(port), *case) for case in [
+        ("P SELECT 1 / 0|R", "H|S", "I"),
+        ("P BEGIN|R|P SELECT 1 / 0|R", "P COMMIT|R|S", "E"),
+        (f"P BEGIN|R|{twice}|P COMMIT|R", "H|S", "I")]]
+    must(runs[0][0], "CREATE TABLE late (k int UNIQUE DEFERRABLE INITIALLY DEFERRED)")
+    for k, (client, part, _, _) in enumerate(runs):
+        must(client, f"{KEEP}, nextval('s')", -1 - k)
+        send(client, f"P {WAIT}|R|{part}|H")
+        while client.message()[0] != "E":
+            pass
+    os.kill(pid, signal.SIGSTOP)
+    while any(") T " not in path.read_text() for path in pathlib.Path(f"/proc/{pid}/task").glob("*/stat")):
+        time.sleep(0.01)
+    for client, _, rest, _ in runs:
+        send(client, rest)
+    time.sleep(0.1)
+    os.kill(pid, signal.SIGKILL)
+    for k, (client, part, _, status) in enumerate(runs):
+        said = client.until_ready(), client.query(f"ROLLBACK; SELECT lastval() > 0 AND pg_advisory_unlock({-1 - k})")
+        assert said == (status, "ROLLBACK t SELECT 1 I"), (part, said)
+
+
 def write(k, port, warm, lost):
     """Returns the rows that it was told, as the ledger must have them."""
     client, rows, left = Client(port), [], 5
@@ -615,6 +641,8 @@ elif sys.argv[1] == "silent":
     silent(arguments[2][0], sys.argv[5])
 elif sys.argv[1] == "long":
     long_answer(arguments[2][0], sys.argv[5])
+elif sys.argv[1] == "failed":
+    failed_parts(arguments[1], arguments[2][0])
 elif sys.argv[1] == "copy":
     copy(arguments[2][0], sys.argv[5])
 else:

@@ -75,6 +75,11 @@ wait_for 30 is_notified
 for n in 1 2 3; do close_session $n; done
 kill -CONT "$(node_pid "$primary")"
 
+say "what is skipped behind an error leaves no doubt, and a COMMIT that has failed leaves no block"
+choose_nodes
+client failed 0 "$(node_pid "$primary")" "${others% *}"
+restart_primary
+
 say "a transaction is replayed only once"
 choose_nodes
 open_session 1 "$own"
