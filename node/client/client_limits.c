@@ -57,6 +57,13 @@ awaits_voters(const struct client *client)
     return client_is(client, CLIENT_READING) && !client->answered && !client->out_broken;
 }
 
+/* Such a client is not idle: it waits for the node. */
+static bool
+has_held_message(const struct client *client)
+{
+    return client->is_held && client->in.size > client->in_used;
+}
+
 static int64_t
 idle_timeout_ns(const struct client *client)
 {
@@ -92,7 +99,7 @@ client_limit(struct client *client)
         }
     } else if (awaits_voters(client)) {
         client->deadline_ns = INT64_MAX; /* it is looked at, but no clock ends its wait */
-    } else if (!client_in_work(client)) {
+    } else if (!client_in_work(client) && !has_held_message(client)) {
         int64_t timeout_ns = idle_timeout_ns(client);
         if (timeout_ns != 0 && client->idle_since_ns == 0) {
             client->idle_since_ns = now(client);

@@ -92,3 +92,14 @@ for node in $(node_names); do [[ $(port_of "$node") != "${others% *}" ]] || next
 switch="$BIN/rusty-db-cluster switchover --drain-timeout 20 --dir $DIR"
 python3 -B "$ROOT/tests/cluster/reading_units_client.py" RETURNS "$own" "${others% *}" \
     "$switch --to $next && $switch --to $primary" || fail "reading_units_client.py RETURNS"
+
+say "a client whose statement is held is not idle"
+choose_nodes
+for n in 6 7; do
+    open_session $n "$own"
+    expect $n "BEGIN; INSERT INTO written VALUES (0)" "BEGIN; INSERT 0 1"
+done
+cluster switchover --drain-timeout 4 --dir "$DIR" >/dev/null 2>&1 &
+sleep 1
+expect 7 "SET idle_session_timeout = '1500ms'; COMMIT; RESET idle_session_timeout" "SET; COMMIT; RESET"
+wait $! || fail "switchover"
