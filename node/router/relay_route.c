@@ -11,6 +11,7 @@
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
 #include "sql/sql_trace.h"
+#include "sql/types/utf8.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -337,13 +338,15 @@ step_relayed(struct client *client, const struct wire_message *message)
     return true;
 }
 
+/* One blank stands for each character, because the position of an error counts those. */
 void
 relay__make_rest(const char *text, size_t rest_at, struct buf *rest)
 {
-    size_t start = wire_begin(rest, 'Q'), text_at = rest->size;
-    wire_cstring(rest, text);
+    const size_t blank_count = utf8_length(slice_make(text, rest_at));
+    const size_t start = wire_begin(rest, 'Q'), text_at = rest->size;
+    wire_cstring(rest, text + rest_at - blank_count);
     wire_end(rest, start);
-    memset(rest->data + text_at, ' ', rest_at);
+    memset(rest->data + text_at, ' ', blank_count);
 }
 
 /* The BEGIN of the block that AND CHAIN has just opened, if it cannot go on here; else NULL.

@@ -103,3 +103,9 @@ cluster switchover --drain-timeout 4 --dir "$DIR" >/dev/null 2>&1 &
 sleep 1
 expect 7 "SET idle_session_timeout = '1500ms'; COMMIT; RESET idle_session_timeout" "SET; COMMIT; RESET"
 wait $! || fail "switchover"
+
+say "the position of an error in the rest of a Query counts characters"
+choose_nodes
+said=$(PGCLIENTENCODING=UTF8 psql -X -v VERBOSITY=terse -p "${others% *}" -c "BEGIN READ ONLY" \
+    -c "SELECT '€'; COMMIT; DELETE FROM written WHERE unknown" 2>&1 >/dev/null)
+equal "the error" 'ERROR:  column "unknown" does not exist at character 47' "$said"
