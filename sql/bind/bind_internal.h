@@ -682,7 +682,7 @@ MUST_CHECK enum status bind__row(struct binder *b, struct scope *scope,
 /* `ast` names a table, with or without `*`. */
 MUST_CHECK enum status bind__whole_row(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast, struct expr **expr_out);
-/* The row of a temporary or system relation is a record. Replaces pg_typeof() of it by the
+/* The row of a temporary or system relation is a record. Makes pg_typeof() of it give the
  * relation's oid, which regtype shows as its name, and returns any other call as it is. */
 struct expr *bind__name_row_type(struct binder *b, const struct scope *scope,
                                  struct expr *call);

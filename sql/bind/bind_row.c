@@ -263,7 +263,13 @@ bind__name_row_type(struct binder *b, const struct scope *scope, struct expr *ca
     }
     struct expr *type = bind__new(b, EXPR_CONST, TYPE_REGTYPE, call->position);
     type->constant.u32 = relation;
-    return type;
+    /* The call is never computed. It stays so that GROUP BY and aggregates see its columns. */
+    struct expr *first = bind__new(b, EXPR_COALESCE, TYPE_REGTYPE, call->position);
+    first->arg_count = 2;
+    first->args = arena_array(b->arena, struct expr *, 2);
+    first->args[0] = type;
+    first->args[1] = call;
+    return first;
 }
 
 static struct expr *

@@ -4,6 +4,12 @@ INSERT INTO t VALUES (1, 'x');
 SELECT pg_typeof(t), format_type(pg_typeof(t.*), NULL), (SELECT pg_typeof(t)),
     pg_typeof(ROW(t.*)) FROM t;
 SELECT pg_typeof(n) FROM pg_namespace n LIMIT 1;
+SELECT pg_typeof(t), count(*) FROM t GROUP BY 1;
+SELECT pg_typeof(t), count(*) FROM t GROUP BY t;
+\set VERBOSITY sqlstate
+SELECT pg_typeof(t), count(*) FROM t;
+SELECT (SELECT pg_typeof(n)) FROM pg_namespace n GROUP BY nspowner;
+\set VERBOSITY default
 DO $$
 DECLARE
     r t%ROWTYPE;
