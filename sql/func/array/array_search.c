@@ -112,12 +112,15 @@ DEFINE_ROWS_OF(array_position, call->arg_count)
     struct array array = array_open(types[0], v[0].bytes);
     TRY(refuse_dimensions(call, &array, "searching for elements in"));
     bool has_start = call->arg_count == 3;
-    if (has_start && v[2].is_null && array.count > 0) {
-        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
-                         "initial position must not be null");
-    }
     struct value value;
     while (out->is_null && array_next(&array, &value) && !waiter_work(ROW_STEPS)) {
+        if (v[1].is_null && !value.is_null) {
+            continue; /* PostgreSQL checks the start only if the array can have a match. */
+        }
+        if (has_start && v[2].is_null) {
+            return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+                             "initial position must not be null");
+        }
         int32_t at = array.shape.lower[0] + (int32_t)array.position - 1;
         if ((!has_start || at >= v[2].i32) && same(array.element, &value, &v[1])) {
             *out = (struct value){.i32 = at};

@@ -60,3 +60,6 @@ SELECT jsonb_path_query_array('1', '$.**{last}'), jsonb_path_query_array('[1]', 
 SELECT t, count(*) OVER (ORDER BY t RANGE '1 day 1 hour' PRECEDING), count(*) OVER (ORDER BY t::timetz RANGE '1 month' PRECEDING),
     count(*) OVER (ORDER BY t RANGE '25 hours' PRECEDING) FROM unnest('{01:00,02:00,09:00}'::time[]) t ORDER BY t;
 SELECT array_position('{}'::int[], 1, NULL);
+SELECT array_position('{1}'::int[], NULL, NULL);
+SELECT array_position('{1,NULL}'::int[], NULL, NULL);
+SELECT array_position('{1}'::int[], 2, NULL);
