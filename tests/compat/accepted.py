@@ -5,14 +5,15 @@ import re
 
 # Of single calls: a pattern of the query, of our SQLSTATE and of PostgreSQL's ("": rows), and the name.
 CALLS = [
-    (r' \*[<=>]+ |text"? @@ |"age"\(c_xid|"length"\(\S*bytea"?, ', "0A000", ".*", "not built"),
+    (r' \*[<=>]+ |text"? @@ |"length"\(\S*bytea"?, ', "0A000", ".*", "not built"),
     (r'"(convert_from|convert_to|age|to_char|regexp_\w+)"\(', "0A000", ".*", "not built"),
-    (r'"(\w*cmp\w*|\w*hash\w*|in_range|bt\w*equalimage|gin_\w+)"\(', "0A000", ".*", "not built"),
+    (r'"(\w*cmp\w*|\w*hash\w*|in_range|bt\w*equalimage|gin_\w+|fmgr_\w+_validator)"\(', "0A000", ".*", "not built"),
     (r'"make_interval"|"int[24]_sum"|money', "2200[38]", "", "an overflow that PostgreSQL misses"),
+    (r'timestamp(tz)?"? - (c_timestamp|.*::"timestamp)', "22008", "", "an overflow that PostgreSQL misses"),
+    (r'"avg"\(c_float8', "", "22003", "an overflow in PostgreSQL's average"),
     (r'"overlay"|"regexp_|"date_part"\(\w+, c_date', "22...", "22...", "another of several errors"),
     (r'"to_char"', "", "22P02", "TH without a number"),
-    (r'"acldefault"', "22023", "XX000", "an internal error of PostgreSQL"),
-    (r"\"timezone\"\('(\d+|-?\d+\.\d+)'", "22023", "", "a bare number as a time zone"),
+    (r'"acldefault"|"float[48]_\w+"\((c__float8|\S*::float8\[)', "22023", "XX000", "an internal error of PostgreSQL"),
 ]
 # The same for the kind "formats".
 FORMATS = [
@@ -27,7 +28,7 @@ def sqlstate(rows):
     return next((row[-5:] for row in rows if row.startswith("ERROR:")), "")
 
 
-def reason(kind, query, ours, theirs, ask_postgres):
+def reason(kind, query, ours, theirs, ask_ours, ask_postgres):
     """The name of the accepted difference, or None. Different values are never accepted."""
     our_error, their_error = sqlstate(ours), sqlstate(theirs)
     for pattern, our_pattern, their_pattern, name in {"calls": CALLS, "formats": FORMATS}.get(kind, []):
@@ -36,10 +37,13 @@ def reason(kind, query, ours, theirs, ask_postgres):
     if kind == "formats" and their_error == "22007":
         if "conflicting values" in "".join(ask_postgres(f"\\set VERBOSITY terse\n{query}")):
             return "a field that a format has twice"
-    if their_error == "22003" and '"inet" - ' in query and any(row.startswith("-9223372036854775808|") for row in ours):
+    if their_error == "22003" and re.search('inet"? - ', query) and "-9223372036854775808" in query + "".join(ours):
         return "an overflow in PostgreSQL's negation"
     if our_error == "22023" and re.search('"timezone"|"date_trunc"', query) and any("infinity|" in row for row in theirs):
         return "a wrong zone for an infinite time"
+    if our_error == "22023" and not their_error and re.search('"timezone"|"date_trunc"', query):
+        if re.search(r'zone "(\d+|-?\d+\.\d+)" not recognized', "".join(ask_ours(f"\\set VERBOSITY terse\n{query}"))):
+            return "a bare number as a time zone"
     if kind == "types" and our_error.startswith("22") and not their_error and " IN (" in query:
         return "a failing member of an IN list"
     if kind == "types" and their_error.startswith("22"):

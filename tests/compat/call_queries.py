@@ -36,7 +36,8 @@ def prepare(ours, theirs):
     for row in theirs(SIGNATURES):
         kind, (name, types) = row[0], row[2:].rsplit("|", 1)
         wanted = kind == "o" or (name in values.VALUES if kind == "c" else name in names and not LEFT_OUT.match(name))
-        if wanted and all(t in values.VALUES or t == "record" or t.startswith("any") for t in types.split()):
+        is_age_of_id = types == "xid" and name.endswith("age")  # It depends on the server's history.
+        if wanted and not is_age_of_id and all(t in values.VALUES or t == "record" or t.startswith("any") for t in types.split()):
             is_comparison = name in ("=", "<>", "<", "<=", ">", ">=")
             signatures.extend([(kind, name, types.split())] * (1 if is_comparison else 3))
 

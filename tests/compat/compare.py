@@ -49,6 +49,11 @@ def answers(port, texts, settings):
     return [sorted(part.splitlines()) for part in parts[:-1]]
 
 
+def asker(port, settings):
+    """A function that gives the sorted rows of one query."""
+    return lambda query: answers(port, [query], settings)[0]
+
+
 def show(name, rows, others):
     only = list((collections.Counter(rows) - collections.Counter(others)).elements())
     print(f"{name}: {len(rows)} rows; only here: {'; '.join(only[:3])[:300]}")
@@ -70,7 +75,7 @@ def compare(args, seeds, outcomes):
     for seed, kind, pair, a, b in zip(seeds, kinds, pairs, ours, theirs):
         if a == b and accepted.sqlstate(a) != "57014":
             outcomes["the same error" if accepted.sqlstate(a) else "the same rows" if a else "no rows in both"] += 1
-        elif reason := accepted.reason(kind, pair[0], a, b, lambda query: answers(args.theirs, [query], args.set)[0]):
+        elif reason := accepted.reason(kind, pair[0], a, b, asker(args.ours, args.set), asker(args.theirs, args.set)):
             outcomes[f"accepted: {reason}"] += 1
         else:
             outcomes["different"] += 1
