@@ -161,6 +161,13 @@ sql_acts_as_replica(const struct sql_context *cx)
     return cx->is_replica != NULL && *cx->is_replica;
 }
 
+/* `cx` may be NULL. */
+static inline const struct text_style *
+sql_style(const struct sql_context *cx)
+{
+    return cx != NULL ? cx->style : NULL;
+}
+
 /* For texts that are stored, such as the default of a column: they must mean the same in every
  * session, so the session's settings have no say in how they are written and read. */
 static inline struct sql_context

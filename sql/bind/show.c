@@ -7,13 +7,26 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/instance.h"
 #include "sql/func/user_function.h"
+#include "sql/types/identifier.h"
 
 #define CASE_INDENT 4
+
+static const struct text_style *
+style_of(const struct shower *s)
+{
+    return s->form == EXPR_TEXT_STORED ? NULL : s->cx->style;
+}
+
+void
+show__name(const struct shower *s, const char *name)
+{
+    identifier_show(style_of(s), slice_from_text(name), s->out);
+}
 
 void
 show__literal(const struct shower *s, struct slice text)
 {
-    const struct text_style *style = s->form == EXPR_TEXT_STORED ? NULL : s->cx->style;
+    const struct text_style *style = style_of(s);
     struct buf *out = s->out;
     buf_append_text(out, "'");
     for (size_t i = 0; i < text.size; i++) {
@@ -59,7 +72,9 @@ show__type(struct shower *s, const struct type *type, int32_t typmod)
         buf_printf(s->out, STORED_TYPE_FORMAT, type->oid);
         return s->cx->catalog_hooks->hold_type(s->cx, type, 0);
     }
-    return type_show(s->cx, type, typmod, s->out);
+    struct sql_context styled = *s->cx;
+    styled.style = style_of(s);
+    return type_show(&styled, type, typmod, s->out);
 }
 
 static enum status
@@ -355,7 +370,7 @@ show_builtin_name(struct shower *s, const struct func *func, struct expr *const 
     TRY(show__find_rival(s, (struct function_search){.name = func->name}, func,
                          count == func->arg_count ? args : NULL, &is_hidden));
     buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
-    catalog_quote_identifier(func->name, s->out);
+    show__name(s, func->name);
     return STATUS_OK;
 }
 
@@ -375,7 +390,7 @@ show_set_call(struct shower *s, const struct expr *expr)
     buf_append_text(s->out, ")");
     if (is_column) {
         buf_append_text(s->out, ").");
-        catalog_quote_identifier(function->columns[expr->op.set_column].name, s->out);
+        show__name(s, function->columns[expr->op.set_column].name);
     }
     return STATUS_OK;
 }
@@ -474,7 +489,7 @@ show_user_call(struct shower *s, const struct expr *expr)
         buf_append_text(s->out, i == 0 ? "" : ", ");
         buf_append_text(s->out, is_variadic ? "VARIADIC " : "");
         if (i >= call->positional_count) {
-            catalog_quote_identifier(parameter->name, s->out);
+            show__name(s, parameter->name);
             buf_append_text(s->out, " => ");
         }
         TRY(show__list(s, &expr->args[call->places[i] + 1], 1));
@@ -774,7 +789,7 @@ show_coalesce(struct shower *s, const struct expr *expr)
 {
     const char *name = show__merged_name(s, expr);
     if (name != NULL) {
-        catalog_quote_identifier(name, s->out);
+        show__name(s, name);
         return STATUS_OK;
     }
     return expr->op.is_merged && s->form == EXPR_TEXT_STORED && show__is_finalized(s)
@@ -796,7 +811,7 @@ show_column(struct shower *s, const struct expr *expr)
     } else if (s->table->kind == RELATION_DOMAIN) {
         buf_append_text(s->out, "VALUE");
     } else {
-        catalog_quote_identifier(s->table->columns[no].name, s->out);
+        show__name(s, s->table->columns[no].name);
     }
     return STATUS_OK;
 }

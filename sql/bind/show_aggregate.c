@@ -86,7 +86,7 @@ show_name(struct shower *s, const struct expr *call)
                                  .args = window != NULL ? window->args : aggregate->args};
     TRY(s->form == EXPR_TEXT_STORED ? STATUS_OK : find_overload(s, call, &builtin, &is_hidden));
     buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
-    catalog_quote_identifier(builtin.name, s->out);
+    show__name(s, builtin.name);
     return STATUS_OK;
 }
 
@@ -177,7 +177,7 @@ show_window(struct shower *s, const struct window *window)
     const char *space = "";
     buf_append_text(s->out, "(");
     if (window->base != NULL) {
-        catalog_quote_identifier(window->base, s->out);
+        show__name(s, window->base);
         space = " ";
     }
     for (unsigned i = 0; window->base == NULL && i < window->partition_count; i++) {
@@ -212,7 +212,7 @@ show__window_call(struct shower *s, const struct expr *expr)
     TRY(show_filter(s, expr));
     buf_append_text(s->out, " OVER ");
     if (window->name != NULL) {
-        catalog_quote_identifier(window->name, s->out);
+        show__name(s, window->name);
         return STATUS_OK;
     }
     return show_window(s, window);
@@ -221,7 +221,7 @@ show__window_call(struct shower *s, const struct expr *expr)
 enum status
 show__named_window(struct shower *s, const struct window *window)
 {
-    catalog_quote_identifier(window->name, s->out);
+    show__name(s, window->name);
     buf_append_text(s->out, " AS ");
     return show_window(s, window);
 }

@@ -22,7 +22,7 @@ show_changed_column(struct shower *s, unsigned no)
         show__note_need(s, table->id, no + 1);
         buf_printf(s->out, "\"$%u\"", no + 1);
     } else {
-        catalog_quote_identifier(table->columns[no].name, s->out);
+        show__name(s, table->columns[no].name);
     }
 }
 
@@ -64,7 +64,7 @@ show_changed_field(struct shower *s, const struct ast_expr *ast)
     }
     buf_append_text(s->out, ".");
     if (s->form != EXPR_TEXT_STORED) {
-        catalog_quote_identifier(field->name, s->out);
+        show__name(s, field->name);
         return STATUS_OK;
     }
     type = type_without_domain(type);
@@ -146,7 +146,7 @@ show_others(struct shower *s, const struct query *query, const char *word)
     }
     if (query->current_of != NULL) {
         show__new_line(s, 2, "WHERE CURRENT OF ");
-        catalog_quote_identifier(query->current_of, s->out);
+        show__name(s, query->current_of);
     }
     return show_where(s, query->where);
 }
@@ -239,7 +239,7 @@ show_constraint(struct shower *s, struct object_id id)
         buf_printf(s->out, "((\"$\".\"%u\"))", id.v);
     } else {
         buf_append_text(s->out, " ON CONSTRAINT ");
-        catalog_quote_identifier(index->constraint_name, s->out);
+        show__name(s, index->constraint_name);
     }
 }
 
@@ -270,11 +270,11 @@ show_conflict_key(struct shower *s, const struct ast_index_column *key)
     }
     if (key->collation != NULL) {
         buf_append_text(s->out, " COLLATE ");
-        catalog_quote_identifier(key->collation, s->out);
+        show__name(s, key->collation);
     }
     if (key->operator_class != NULL) {
         buf_append_text(s->out, " ");
-        catalog_quote_identifier(key->operator_class, s->out);
+        show__name(s, key->operator_class);
     }
     return STATUS_OK;
 }
@@ -341,7 +341,7 @@ show_insert(struct shower *s, const struct ast_insert *ast, const struct query *
         s->form == EXPR_TEXT_STORED ? insert->ranges[0].alias : s->frames->names[0];
     if (insert->ranges[0].has_alias || strcmp(name, insert->ranges[0].alias) != 0) {
         buf_append_text(s->out, " AS ");
-        catalog_quote_identifier(name, s->out);
+        show__name(s, name);
     }
     TRY(show_insert_columns(s, ast, insert->insert_columns, insert->insert_column_count));
     buf_append_text(s->out, ast->source == NULL ? " DEFAULT VALUES" : "");
@@ -489,8 +489,8 @@ show__parameter(struct shower *s, const struct expr *expr)
         frame = frame->outer;
     }
     if (frame != NULL) {
-        catalog_quote_identifier(s->routine->func.name, s->out);
+        show__name(s, s->routine->func.name);
         buf_append_text(s->out, ".");
     }
-    catalog_quote_identifier(name, s->out);
+    show__name(s, name);
 }

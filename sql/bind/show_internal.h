@@ -40,6 +40,8 @@ struct shower {
 
 /* May a stored text have what release 0.6.0 would not read in the same way? */
 bool show__is_finalized(const struct shower *s);
+/* An identifier. */
+void show__name(const struct shower *s, const char *name);
 /* `implicit_too`: also conversions that nobody wrote. */
 MUST_CHECK enum status show__expr(struct shower *s, const struct expr *expr, bool implicit_too);
 /* With its type in any case: a plain number in GROUP BY would be a position. */

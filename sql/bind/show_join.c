@@ -163,7 +163,7 @@ show_using(struct shower *s, const struct from_item *join)
     }
     for (unsigned i = 0; i < count; i++) {
         buf_append_text(s->out, i == 0 ? " USING (" : ", ");
-        catalog_quote_identifier(columns[i].name, s->out);
+        show__name(s, columns[i].name);
     }
     buf_append_text(s->out, ")");
     return true;

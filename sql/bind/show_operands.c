@@ -81,7 +81,7 @@ show__compared_with(struct shower *s, const struct user_function *own,
         TRY(show__routine(s, own->func.oid, NULL));
     } else {
         buf_append_text(s->out, "OPERATOR(\"" MEMBER_OPERATORS_SCHEMA "\".=) (OPERATOR(");
-        catalog_quote_identifier(own->schema_name, s->out);
+        show__name(s, own->schema_name);
     }
     buf_append_text(s->out, ".=) (");
     TRY(show__expr(s, operand, !is_stored));

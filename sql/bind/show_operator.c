@@ -36,7 +36,9 @@ show__qualify_sign(struct shower *s, const struct expr *expr, const char **sign_
                   expr->op.func, expr->kind == EXPR_FUNC ? expr->args : NULL, &has_rival));
     if (!is_visible || has_rival) {
         struct buf text = BUF_EMPTY;
-        catalog_quote_identifier(own != NULL ? own->schema_name : "pg_catalog", &text);
+        struct shower aside = *s;
+        aside.out = &text;
+        show__name(&aside, own != NULL ? own->schema_name : "pg_catalog");
         *sign_io = arena_printf(s->cx->arena, "OPERATOR(%.*s.%s)", (int)text.size,
                                 (const char *)text.data, *sign_io);
         buf_deinit(&text);

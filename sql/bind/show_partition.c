@@ -34,7 +34,7 @@ partition_show_key(struct sql_context *cx, const struct table_def *table, bool p
         if (p->keys[i].column_no == COLUMN_COMPUTED) {
             TRY(stored_show_index_key(cx, table, &computed, next++, pretty, out, &implied));
         } else {
-            catalog_quote_identifier(table->columns[p->keys[i].column_no].name, out);
+            catalog_show_identifier(cx, table->columns[p->keys[i].column_no].name, out);
         }
         if (!pretty && p->keys[i].collation != implied) {
             show_collation(table, &p->keys[i], out);

@@ -209,10 +209,10 @@ show__range_column(struct shower *s, const struct expr *expr)
     const struct show_frame *written = s->frames->is_of_row ? s->frames->outer : s->frames;
     const bool is_top_of_policy = s->table != NULL && written->outer == NULL;
     if (!is_top_of_policy && !s->is_unqualified) {
-        catalog_quote_identifier(frame->names[range_no], s->out);
+        show__name(s, frame->names[range_no]);
         buf_append_text(s->out, ".");
     }
-    catalog_quote_identifier(show__column_name(s, range, no), s->out);
+    show__name(s, show__column_name(s, range, no));
     return STATUS_OK;
 }
 
@@ -280,7 +280,7 @@ show_column_names(struct shower *s, const struct range *range)
                                                   : range_field_is_dropped(range, i);
         if (!dropped || s->form == EXPR_TEXT_STORED) {
             buf_append_text(s->out, shown ? ", " : "(");
-            catalog_quote_identifier(show__column_name(s, range, i), s->out);
+            show__name(s, show__column_name(s, range, i));
             shown = true;
         }
     }
@@ -311,7 +311,7 @@ show__table(struct shower *s, const struct range *range)
                          "AS OF SNAPSHOT is not supported in views and policies");
     }
     if (range->table->is_transition && s->takes_params) {
-        catalog_quote_identifier(range->table->name, s->out);
+        show__name(s, range->table->name);
         return STATUS_OK;
     }
     if (range->table->is_transition) {
@@ -328,9 +328,9 @@ show__table(struct shower *s, const struct range *range)
         return STATUS_OK;
     }
     if (is_name_of_with(s, range->table->name)) {
-        catalog_quote_identifier(range->table->schema_name, s->out);
+        show__name(s, range->table->schema_name);
         buf_append_text(s->out, ".");
-        catalog_quote_identifier(range->table->name, s->out);
+        show__name(s, range->table->name);
         return STATUS_OK;
     }
     return value_show(s->cx, TYPE_REGCLASS, &(struct value){.u32 = range->table->id.v}, s->out);
@@ -346,7 +346,7 @@ show_alias(struct shower *s, const struct range *range, const char *name,
     if ((strcmp(name, plain_name) != 0 && (s->form != EXPR_TEXT_STORED || is_given)) ||
         renames_columns(s, range)) {
         buf_append_text(s->out, " ");
-        catalog_quote_identifier(s->form == EXPR_TEXT_STORED ? range->alias : name, s->out);
+        show__name(s, s->form == EXPR_TEXT_STORED ? range->alias : name);
     }
     show_column_names(s, range);
     return STATUS_OK;
@@ -383,7 +383,7 @@ show_range(struct shower *s, unsigned range_no)
     case RANGE_WITH:
     case RANGE_WORKING:
         plain_name = range->with->name;
-        catalog_quote_identifier(plain_name, s->out);
+        show__name(s, plain_name);
         break;
     case RANGE_SUBQUERY: {
         struct place place = {.names_matter = true};
@@ -490,7 +490,7 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
         TRY(collation != NULL ? show__collated(s, expr, collation) : show__item(s, expr, true));
         if (collation != NULL || strcmp(name, own) != 0) {
             buf_append_text(s->out, " AS ");
-            catalog_quote_identifier(name, s->out);
+            show__name(s, name);
         }
         shown++;
     }
@@ -566,8 +566,7 @@ show_locks(struct shower *s, const struct query *query)
             buf_append_text(s->out, " OF ");
             open = lock;
         }
-        catalog_quote_identifier(
-            is_stored ? arena_printf(s->cx->arena, "%u", i) : s->frames->names[i], s->out);
+        show__name(s, is_stored ? arena_printf(s->cx->arena, "%u", i) : s->frames->names[i]);
     }
     if (open.mode == 0) { /* no range can be named */
         open = query->lock;
@@ -641,7 +640,7 @@ show_values(struct shower *s, const struct query *query, const struct place *pla
     show__new_line(s, 3, "FROM (");
     TRY(show_value_rows(s, range));
     buf_append_text(s->out, ") ");
-    catalog_quote_identifier(s->frames->names[0], s->out);
+    show__name(s, s->frames->names[0]);
     return STATUS_OK;
 }
 
@@ -838,7 +837,7 @@ show__with(struct shower *s, const struct query *query)
         buf_append_text(s->out, i > 0                ? ", "
                                 : query->may_recurse ? " WITH RECURSIVE "
                                                      : " WITH ");
-        catalog_quote_identifier(with->name, s->out);
+        show__name(s, with->name);
         show_column_names(s, &named);
         buf_printf(s->out, " AS %s(", words[with->rows]);
         show__new_line(s, QUERY_INDENT, "");

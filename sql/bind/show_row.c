@@ -48,8 +48,7 @@ show_stored_row(struct shower *s, const struct expr *row)
         if (type_is_composite(row->type)) {
             buf_printf(s->out, "\"%u\"", row->type->fields[i].attribute_no);
         } else {
-            catalog_quote_identifier(
-                arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size), s->out);
+            show__name(s, arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size));
         }
         buf_append_text(s->out, " => ");
         TRY(show__expr(s, row_field_as_typed(s->cx->arena, row, i),
@@ -105,8 +104,7 @@ show_named_fields(struct shower *s, const struct expr *row)
         buf_append_text(s->out, no == 1 ? "( SELECT " : ", ");
         TRY(show__item(s, row->args[no], true));
         buf_append_text(s->out, " AS ");
-        catalog_quote_identifier(arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size),
-                                 s->out);
+        show__name(s, arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size));
     }
     buf_append_text(s->out, ") ");
     return STATUS_OK;
@@ -206,7 +204,7 @@ show__row(struct shower *s, const struct expr *row)
     bool is_whole = row->op.is_whole_row && frame != NULL && row->args[1]->kind == EXPR_COLUMN;
     if (frame == NULL && s->table != NULL && expr_is_row_of(row, s->table)) {
         if (s->form != EXPR_TEXT_STORED) {
-            catalog_quote_identifier(s->table->name, s->out);
+            show__name(s, s->table->name);
         }
         buf_append_text(s->out, s->form == EXPR_TEXT_STORED ? "\"$\".row_make()" : ".*");
         return STATUS_OK;
@@ -221,7 +219,7 @@ show__row(struct shower *s, const struct expr *row)
         for (unsigned i = 0; i < row->args[1]->column.level; i++) {
             frame = frame->outer;
         }
-        catalog_quote_identifier(frame->names[row->args[1]->column.range_no], s->out);
+        show__name(s, frame->names[row->args[1]->column.range_no]);
         buf_append_text(s->out, ".*");
         return STATUS_OK;
     }
@@ -270,7 +268,7 @@ show__field(struct shower *s, const struct expr *field)
     buf_append_text(s->out, is_chain ? "" : "(");
     TRY(show__expr(s, row, true));
     buf_append_text(s->out, is_chain ? "." : ").");
-    catalog_quote_identifier(arena_strndup(s->cx->arena, name.data, name.size), s->out);
+    show__name(s, arena_strndup(s->cx->arena, name.data, name.size));
     return STATUS_OK;
 }
 
@@ -280,8 +278,7 @@ show_definitions(struct shower *s, const struct type *row, const struct range_co
 {
     for (unsigned i = 0; i < row->field_count; i++) {
         buf_append_text(s->out, i == 0 ? "(" : ", ");
-        catalog_quote_identifier(columns != NULL ? columns[i].name : row->fields[i].name,
-                                 s->out);
+        show__name(s, columns != NULL ? columns[i].name : row->fields[i].name);
         buf_append_text(s->out, " ");
         TRY(show__type(s, row->fields[i].type, row->fields[i].typmod));
         const struct collation *collation = collation_by_oid(row->fields[i].collation);
@@ -376,7 +373,7 @@ show__functions(struct shower *s, const struct range *range, const char *alias,
     }
     buf_append_text(s->out, rows_from ? ")" : "");
     buf_append_text(s->out, range->with_ordinality ? " WITH ORDINALITY " : " ");
-    catalog_quote_identifier(alias, s->out);
+    show__name(s, alias);
     *has_columns_out = has_list && !rows_from;
     return *has_columns_out ? show_definitions(s, range->call_rows[0], range->columns)
                             : STATUS_OK;

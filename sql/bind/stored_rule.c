@@ -24,7 +24,7 @@ show_action(struct shower *s, const struct bound_rule *rule, unsigned no)
                                                 : show__statement(s, ast, rule->actions[no]);
     }
     show__new_line(s, QUERY_INDENT + 1, "NOTIFY ");
-    catalog_quote_identifier(ast->notify.channel, s->out);
+    show__name(s, ast->notify.channel);
     if (ast->notify.payload != NULL) {
         buf_append_text(s->out, ", ");
         show__literal(s, slice_from_text(ast->notify.payload));

@@ -234,10 +234,10 @@ relation_name(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found
         TRY(is_found_first(cx, schema, name, &visible));
     }
     if (!visible) {
-        catalog_quote_identifier(schema, out);
+        catalog_show_identifier(cx, schema, out);
         buf_append_text(out, ".");
     }
-    catalog_quote_identifier(name, out);
+    catalog_show_identifier(cx, name, out);
     return STATUS_OK;
 }
 
@@ -344,7 +344,7 @@ type_prefix(struct sql_context *cx, const struct type *type, struct buf *out)
     }
     const char *name;
     TRY(catalog__schema_name(cx, schema, cx->arena, &name));
-    catalog_quote_identifier(name, out);
+    catalog_show_identifier(cx, name, out);
     buf_append_text(out, ".");
     return STATUS_OK;
 }
@@ -416,7 +416,7 @@ index_definition(struct sql_context *cx, uint32_t oid, int column, bool pretty, 
         return catalog_index_column(cx, table, index, no, pretty, out);
     }
     if (column >= 1 && no - key_count < index->include_count) {
-        catalog_quote_identifier(table->columns[index->includes[no - key_count]].name, out);
+        catalog_show_identifier(cx, table->columns[index->includes[no - key_count]].name, out);
     }
     return STATUS_OK;
 }
@@ -508,7 +508,7 @@ constraint_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct 
     for (unsigned i = 0; i < table->index_count; i++) {
         if (table->indexes[i].id.v == place.index) {
             *found_out = true;
-            catalog_key_definition(table, &table->indexes[i], out);
+            catalog_key_definition(cx, table, &table->indexes[i], out);
         }
     }
     const struct trigger_def *trigger = trigger_by_constraint(table, oid);
@@ -707,9 +707,9 @@ serial_sequence(struct sql_context *cx, struct slice table_text, struct slice co
     TRY(catalog_relation_name(cx, sequence, &schema, &name));
     *found_out = name != NULL && schema != NULL;
     if (*found_out) {
-        catalog_quote_identifier(schema, out);
+        catalog_show_identifier(cx, schema, out);
         buf_append_text(out, ".");
-        catalog_quote_identifier(name, out);
+        catalog_show_identifier(cx, name, out);
     }
     return STATUS_OK;
 }

@@ -27,61 +27,6 @@ read_type(struct sql_context *cx, struct slice text, struct arena *arena, uint32
     return status;
 }
 
-/* ---- by number ---- */
-
-enum status
-proc_type_show(struct sql_context *cx, const struct type *type, struct buf *out)
-{
-    if (type->oid < CATALOG_OBJECT_ID_END && !type_is_composite(type)) {
-        buf_append_text(out, type->sql_name);
-        return STATUS_OK;
-    }
-    return type_show(cx, type, -1, out);
-}
-
-enum status
-proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args, struct buf *out,
-               bool *found_out)
-{
-    struct builtin_proc proc;
-    *found_out = builtin_proc_find(oid, &proc);
-    if (!*found_out) {
-        struct user_function *function = NULL;
-        TRY(oid == 0
-                ? STATUS_OK
-                : user_functions_find(cx, &(struct function_search){.oid = oid}, &function));
-        *found_out = function != NULL;
-        return function == NULL ? STATUS_OK : user_function_show(cx, function, with_args, out);
-    }
-    identifier_quote(slice_from_text(proc.func.name), out);
-    for (unsigned i = 0; with_args && i < proc.func.arg_count; i++) {
-        buf_append_text(out, i == 0 ? "(" : ",");
-        TRY(proc_type_show(cx, proc.func.args[i], out));
-    }
-    buf_append_text(out, !with_args ? "" : proc.func.arg_count == 0 ? "()" : ")");
-    return STATUS_OK;
-}
-
-enum status
-operator_name_show(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_out)
-{
-    struct user_function *own;
-    unsigned count;
-    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
-        if (one->oid == oid) {
-            const struct type *const *args = one->func.args;
-            const bool has_left = one->func.arg_count == 2;
-            buf_printf(out, "%s(%s,%s)", one->name, has_left ? args[0]->sql_name : "NONE",
-                       args[has_left]->sql_name);
-            *found_out = true;
-            return STATUS_OK;
-        }
-    }
-    TRY(user_functions_find(cx, &(struct function_search){.oid = oid}, &own));
-    *found_out = own != NULL && own->kind == ROUTINE_OPERATOR;
-    return *found_out ? user_function_show(cx, own, true, out) : STATUS_OK;
-}
-
 /* ---- by name ---- */
 
 struct search {
@@ -256,4 +201,104 @@ operator_by_signature(struct sql_context *cx, struct slice text, struct arena *a
                : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
                            "operator does not exist: %.*s", (int)text.size,
                            (const char *)text.data);
+}
+
+/* ---- by number ---- */
+
+enum status
+proc_type_show(struct sql_context *cx, const struct type *type, struct buf *out)
+{
+    if (type->oid < CATALOG_OBJECT_ID_END && !type_is_composite(type)) {
+        type_show_bare(cx, type, out);
+        return STATUS_OK;
+    }
+    return type_show(cx, type, -1, out);
+}
+
+static enum status
+show_signature(struct sql_context *cx, const struct func *builtin, struct buf *out)
+{
+    identifier_show(sql_style(cx), slice_from_text(builtin->name), out);
+    buf_append_text(out, "(");
+    for (unsigned i = 0; i < builtin->arg_count; i++) {
+        buf_append_text(out, i == 0 ? "" : ",");
+        TRY(proc_type_show(cx, builtin->args[i], out));
+    }
+    buf_append_text(out, ")");
+    return STATUS_OK;
+}
+
+/* Does the search path lead to this function and to no other of its name? PostgreSQL's
+ * built-in functions count, also those that are not built. */
+static enum status
+is_only_one_named(struct sql_context *cx, const struct func *func, bool is_builtin,
+                  bool *is_out)
+{
+    const struct postgres_name *first = postgres_name_next(POSTGRES_FUNCTION, func->name, NULL);
+    struct user_function *own;
+    TRY(user_functions_find(cx, &(struct function_search){.name = func->name}, &own));
+    if (is_builtin) {
+        *is_out =
+            own == NULL &&
+            (first == NULL || postgres_name_next(POSTGRES_FUNCTION, func->name, first) == NULL);
+    } else {
+        *is_out =
+            first == NULL && own != NULL && own->next == NULL && own->func.oid == func->oid;
+    }
+    return STATUS_OK;
+}
+
+enum status
+proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args, struct buf *out,
+               bool *found_out)
+{
+    struct builtin_proc builtin;
+    struct user_function *own = NULL;
+    *found_out = builtin_proc_find(oid, &builtin);
+    if (!*found_out && oid != 0) {
+        TRY(user_functions_find(cx, &(struct function_search){.oid = oid}, &own));
+        *found_out = own != NULL;
+    }
+    if (!*found_out) {
+        return STATUS_OK;
+    }
+    if (with_args) {
+        return own != NULL ? user_function_show(cx, own, true, out)
+                           : show_signature(cx, &builtin.func, out);
+    }
+    const struct func *func = own != NULL ? &own->func : &builtin.func;
+    bool is_only_one;
+    TRY(is_only_one_named(cx, func, own == NULL, &is_only_one));
+    if (!is_only_one) {
+        identifier_show(sql_style(cx),
+                        slice_from_text(own != NULL ? own->schema_name : "pg_catalog"), out);
+        buf_append_text(out, ".");
+    }
+    identifier_show(sql_style(cx), slice_from_text(func->name), out);
+    return STATUS_OK;
+}
+
+enum status
+operator_name_show(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_out)
+{
+    struct user_function *own;
+    unsigned count;
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        if (one->oid == oid) {
+            const struct type *const *args = one->func.args;
+            const bool has_left = one->func.arg_count == 2;
+            buf_printf(out, "%s(%s", one->name, has_left ? "" : "NONE");
+            if (has_left) {
+                type_show_bare(cx, args[0], out);
+            }
+            buf_append_text(out, ",");
+            type_show_bare(cx, args[has_left], out);
+            buf_append_text(out, ")");
+            *found_out = true;
+            return STATUS_OK;
+        }
+    }
+    TRY(user_functions_find(cx, &(struct function_search){.oid = oid}, &own));
+    *found_out = own != NULL && own->kind == ROUTINE_OPERATOR;
+    return *found_out ? user_function_show(cx, own, true, out) : STATUS_OK;
 }

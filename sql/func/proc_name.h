@@ -8,7 +8,8 @@
 
 #include "sql/func/func.h"
 
-/* "lower", or with its arguments "lower(text)"; false: there is none of that number. */
+/* "now", or with its arguments "lower(text)". A name alone has its schema unless it finds only
+ * this function. False: there is none of that number. */
 MUST_CHECK enum status proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args,
                                       struct buf *out, bool *found_out);
 MUST_CHECK enum status proc_by_name(struct sql_context *cx, struct slice name,

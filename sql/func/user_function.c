@@ -193,14 +193,14 @@ user_function_show(struct sql_context *cx, const struct user_function *function,
     bool visible;
     TRY(user_function_is_visible(cx, function, &visible));
     if (!visible) {
-        identifier_quote(slice_from_text(function->schema_name), out);
+        identifier_show(sql_style(cx), slice_from_text(function->schema_name), out);
         buf_append_text(out, ".");
     }
     bool is_operator = function->kind == ROUTINE_OPERATOR;
     if (is_operator) {
         buf_append_text(out, function->func.name);
     } else {
-        identifier_quote(slice_from_text(function->func.name), out);
+        identifier_show(sql_style(cx), slice_from_text(function->func.name), out);
     }
     if (with_args) {
         buf_append_text(out, is_operator && function->func.arg_count == 1 ? "(NONE," : "(");

@@ -48,6 +48,39 @@ type_as_present(struct sql_context *cx, const struct type **type_io)
                : STATUS_OK;
 }
 
+/* The text from `begin` on names the type. quote_all_identifiers applies where it is the name
+ * that pg_type has, and not a spelling of the grammar such as integer or numeric. */
+static void
+quote_type_name(const struct sql_context *cx, const struct type *type, size_t begin,
+                struct buf *out)
+{
+    if (sql_style(cx) == NULL || !cx->style->quotes_all_names || type == NULL) {
+        return;
+    }
+    const struct slice name = slice_from_text(type_named(type)->name);
+    struct buf text = BUF_EMPTY;
+    identifier_quote(name, &text);
+    const size_t end = begin + name.size;
+    if (text.size == name.size && out->size >= end &&
+        memcmp(out->data + begin, name.data, name.size) == 0 &&
+        (out->size == end || out->data[end] == '[' || out->data[end] == '(')) {
+        buf_clear(&text);
+        identifier_quote_always(name, &text);
+        buf_append(&text, out->data + end, out->size - end);
+        out->size = begin;
+        buf_append(out, text.data, text.size);
+    }
+    buf_deinit(&text);
+}
+
+void
+type_show_bare(const struct sql_context *cx, const struct type *type, struct buf *out)
+{
+    const size_t begin = out->size;
+    buf_append_text(out, type->sql_name);
+    quote_type_name(cx, type, begin, out);
+}
+
 enum status
 type_show(struct sql_context *cx, const struct type *type, int32_t typmod, struct buf *out)
 {
@@ -55,7 +88,9 @@ type_show(struct sql_context *cx, const struct type *type, int32_t typmod, struc
     if (type != NULL && hooks->type_prefix != NULL && cx->txn != NULL) {
         TRY(hooks->type_prefix(cx, type, out));
     }
+    const size_t begin = out->size;
     type_format(type, typmod, out);
+    quote_type_name(cx, type, begin, out);
     return STATUS_OK;
 }
 
@@ -66,7 +101,7 @@ listed_type_show(struct sql_context *cx, uint32_t oid, struct buf *out, bool *fo
     const struct type *type = signature_type_by_oid(oid);
     *found_out = type != NULL;
     if (type != NULL) {
-        buf_append_text(out, type->sql_name);
+        type_show_bare(cx, type, out);
     } else if (hooks->is_system_relation != NULL && cx->txn != NULL &&
                (hooks->is_system_relation(cx, oid) ||
                 object_is_temporary((struct object_id){oid}))) {
@@ -120,7 +155,7 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
             TRY(hooks->type_prefix(cx, type, out));
         }
         if (found) { /* no modifier, not even its lack */
-            buf_append_text(out, type->sql_name);
+            type_show_bare(cx, type, out);
         } else {
             TRY(listed_type_show(cx, oid, out, &found));
         }
@@ -134,7 +169,7 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
             struct buf name = BUF_EMPTY;
             buf_append(&name, out->data + begin, out->size - begin);
             out->size = begin;
-            identifier_quote(buf_slice(&name), out);
+            identifier_show(sql_style(cx), buf_slice(&name), out);
             buf_deinit(&name);
         }
     }
@@ -180,7 +215,7 @@ show_by_type(struct sql_context *cx, const struct type *type, const struct value
         return show_acl_item(cx, value->bytes, out);
     }
     if (!type_is_named(type) || value->u32 == 0) {
-        value_to_styled_text(type, value, cx != NULL ? cx->style : NULL, out);
+        value_to_styled_text(type, value, sql_style(cx), out);
         return STATUS_OK;
     }
     return show_name(cx, type->ops->names, value->u32, out);

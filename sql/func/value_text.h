@@ -24,6 +24,8 @@ void value_describe(const struct sql_context *cx, const struct type *type,
 /* format_type(): "numeric(10,2)", "hall.mood[]". */
 MUST_CHECK enum status type_show(struct sql_context *cx, const struct type *type,
                                  int32_t typmod, struct buf *out);
+/* Its name without a schema, and without a modifier or the mark of its lack. */
+void type_show_bare(const struct sql_context *cx, const struct type *type, struct buf *out);
 struct value_source {
     const struct type *type;
     int32_t typmod;

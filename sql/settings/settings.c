@@ -215,6 +215,8 @@ note_style(struct settings *settings)
     ASSERT(good);
     style->float_digits_cut = 1 - (int)number_of(settings, SETTING_EXTRA_FLOAT_DIGITS);
     style->bytea_escape = strcmp(value_of(settings, SETTING_BYTEA_OUTPUT), "escape") == 0;
+    style->quotes_all_names =
+        strcmp(value_of(settings, SETTING_QUOTE_ALL_IDENTIFIERS), "on") == 0;
     struct diag ignored = {0}; /* a zone that was found once stays */
     enum status status =
         zones_find(style->zones, value_of(settings, SETTING_TIMEZONE), &style->zone, &ignored);
@@ -359,10 +361,16 @@ holds_style(size_t slot)
 }
 
 /* A change of these settings gives texts another meaning. */
-static const size_t meaning_slots[] = {
-    SETTING_TIMEZONE,      SETTING_DATESTYLE,    SETTING_SESSION_REPLICATION_ROLE,
-    SETTING_INTERVALSTYLE, SETTING_SEARCH_PATH,  SETTING_EXTRA_FLOAT_DIGITS,
-    SETTING_BYTEA_OUTPUT,  SETTING_ROW_SECURITY, SETTING_STANDARD_CONFORMING_STRINGS};
+static const size_t meaning_slots[] = {SETTING_TIMEZONE,
+                                       SETTING_DATESTYLE,
+                                       SETTING_SESSION_REPLICATION_ROLE,
+                                       SETTING_INTERVALSTYLE,
+                                       SETTING_SEARCH_PATH,
+                                       SETTING_EXTRA_FLOAT_DIGITS,
+                                       SETTING_BYTEA_OUTPUT,
+                                       SETTING_ROW_SECURITY,
+                                       SETTING_STANDARD_CONFORMING_STRINGS,
+                                       SETTING_QUOTE_ALL_IDENTIFIERS};
 
 static bool
 gives_meaning(size_t slot)
@@ -520,11 +528,15 @@ require_release(const struct settings *settings, size_t slot, const char *value,
                 struct diag *diag)
 {
     struct sql_context cx = {.store = settings->facts.store, .diag = diag};
-    static const size_t newer[] = {
-        SETTING_BACKSLASH_QUOTE,         SETTING_CLIENT_CONNECTION_CHECK_INTERVAL,
-        SETTING_LOG_MIN_MESSAGES,        SETTING_STANDARD_CONFORMING_STRINGS,
-        SETTING_TCP_KEEPALIVES_COUNT,    SETTING_TCP_KEEPALIVES_IDLE,
-        SETTING_TCP_KEEPALIVES_INTERVAL, SETTING_TCP_USER_TIMEOUT};
+    static const size_t newer[] = {SETTING_BACKSLASH_QUOTE,
+                                   SETTING_CLIENT_CONNECTION_CHECK_INTERVAL,
+                                   SETTING_LOG_MIN_MESSAGES,
+                                   SETTING_QUOTE_ALL_IDENTIFIERS,
+                                   SETTING_STANDARD_CONFORMING_STRINGS,
+                                   SETTING_TCP_KEEPALIVES_COUNT,
+                                   SETTING_TCP_KEEPALIVES_IDLE,
+                                   SETTING_TCP_KEEPALIVES_INTERVAL,
+                                   SETTING_TCP_USER_TIMEOUT};
     char text[SETTING_VALUE_MAX];
     const char *what = NULL;
     if (slot == SETTING_CLIENT_ENCODING &&

@@ -1,6 +1,7 @@
 /* identifier.c: see identifier.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/types/identifier.h"
 #include "base/codec.h"
+#include "sql/types/text_style.h"
 
 #include <stdlib.h>
 
@@ -54,7 +55,13 @@ identifier_quote_always(struct slice name, struct buf *out)
 void
 identifier_quote(struct slice name, struct buf *out)
 {
-    if (is_plain(name)) {
+    identifier_show(NULL, name, out);
+}
+
+void
+identifier_show(const struct text_style *style, struct slice name, struct buf *out)
+{
+    if ((style == NULL || !style->quotes_all_names) && is_plain(name)) {
         buf_append(out, name.data, name.size);
     } else {
         identifier_quote_always(name, out);

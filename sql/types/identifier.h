@@ -8,6 +8,9 @@
 /* Appends the name, in double quotes where PostgreSQL's quote_ident() would write them. */
 void identifier_quote(struct slice name, struct buf *out);
 void identifier_quote_always(struct slice name, struct buf *out);
+/* For a client, which may have set quote_all_identifiers. `style` may be NULL. */
+struct text_style;
+void identifier_show(const struct text_style *style, struct slice name, struct buf *out);
 
 struct keyword {
     const char *word;

@@ -11,7 +11,7 @@
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
-#include "sql/func/proc_name.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
 
 const struct fixed_object catalog__fixed_objects[] = {
@@ -75,12 +75,9 @@ function_name(struct sql_context *cx, uint32_t id, const char **name_out)
         *name_out = function != NULL ? function->func.name : NULL;
         return STATUS_OK;
     }
-    struct buf text = BUF_EMPTY;
-    bool found = false;
-    enum status status = id == 0 ? STATUS_OK : proc_name_show(cx, id, false, &text, &found);
-    *name_out = found ? arena_strndup(cx->arena, text.data, text.size) : NULL;
-    buf_deinit(&text);
-    return status;
+    struct builtin_proc builtin;
+    *name_out = builtin_proc_find(id, &builtin) ? builtin.func.name : NULL;
+    return STATUS_OK;
 }
 
 static enum status

@@ -463,8 +463,8 @@ MUST_CHECK enum status catalog_index_column(struct sql_context *cx,
                                             const struct table_def *table,
                                             const struct index_def *index, unsigned no,
                                             bool pretty, struct buf *out);
-void catalog_key_definition(const struct table_def *table, const struct index_def *index,
-                            struct buf *out);
+void catalog_key_definition(const struct sql_context *cx, const struct table_def *table,
+                            const struct index_def *index, struct buf *out);
 MUST_CHECK enum status catalog_constraint_definition(struct sql_context *cx,
                                                      const struct table_def *table,
                                                      const struct constraint_def *constraint,
@@ -556,6 +556,8 @@ catalog_each_type(struct sql_context *cx,
 
 /* Appends an identifier, quoted when it must be. */
 void catalog_quote_identifier(const char *name, struct buf *out);
+/* The same in a text for the client, which quote_all_identifiers applies to. */
+void catalog_show_identifier(const struct sql_context *cx, const char *name, struct buf *out);
 
 /* The oids of COLLATION and SUBTYPE_DIFF; 0: not given. */
 struct range_options {

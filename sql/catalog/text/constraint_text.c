@@ -6,13 +6,13 @@
 #include "sql/func/value_text.h"
 
 static void
-append_names(const struct table_def *table, const uint16_t *attributes, unsigned count,
-             struct buf *out)
+append_names(const struct sql_context *cx, const struct table_def *table,
+             const uint16_t *attributes, unsigned count, struct buf *out)
 {
     buf_append_text(out, "(");
     for (unsigned i = 0; i < count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
-        catalog_quote_identifier(table->columns[attributes[i] - 1].name, out);
+        catalog_show_identifier(cx, table->columns[attributes[i] - 1].name, out);
     }
     buf_append_text(out, ")");
 }
@@ -35,11 +35,11 @@ append_foreign_key(struct sql_context *cx, const struct table_def *table,
     const struct table_def *referenced;
     TRY(catalog_table_by_id(cx, key->referenced, &referenced));
     buf_append_text(out, "FOREIGN KEY ");
-    append_names(table, key->columns, key->column_count, out);
+    append_names(cx, table, key->columns, key->column_count, out);
     buf_append_text(out, " REFERENCES ");
     struct value id = {.u32 = referenced->id.v};
     TRY(value_show(cx, TYPE_REGCLASS, &id, out));
-    append_names(referenced, key->referenced_columns, key->column_count, out);
+    append_names(cx, referenced, key->referenced_columns, key->column_count, out);
     buf_append_text(out, key->match == 'f' ? " MATCH FULL" : "");
     if (action_words(key->on_update) != NULL) {
         buf_printf(out, " ON UPDATE %s", action_words(key->on_update));
@@ -49,7 +49,7 @@ append_foreign_key(struct sql_context *cx, const struct table_def *table,
     }
     if (key->set_count > 0) {
         buf_append_text(out, " ");
-        append_names(table, key->set_columns, key->set_count, out);
+        append_names(cx, table, key->set_columns, key->set_count, out);
     }
     return STATUS_OK;
 }

@@ -17,10 +17,10 @@ append_class(struct sql_context *cx, const struct operator_class *class, struct 
         const char *name;
         TRY(operator_class_schema(cx, class, &schema));
         TRY(catalog__schema_name(cx, schema, cx->arena, &name));
-        catalog_quote_identifier(name, out);
+        catalog_show_identifier(cx, name, out);
         buf_append_text(out, ".");
     }
-    buf_append_text(out, class->name);
+    catalog_show_identifier(cx, class->name, out);
     return STATUS_OK;
 }
 
@@ -32,7 +32,7 @@ append_key(struct sql_context *cx, const struct table_def *table, const struct i
     uint16_t column_no = index->storage.columns[no].column_no;
     *collation_out = 0;
     if (!index_key_has_text(index, no)) {
-        catalog_quote_identifier(table->columns[column_no].name, out);
+        catalog_show_identifier(cx, table->columns[column_no].name, out);
         return STATUS_OK;
     }
     unsigned text_no = 0;
@@ -61,21 +61,22 @@ append_order(const struct index_column *column, struct buf *out)
 }
 
 static void
-append_names(const struct table_def *table, const uint16_t *columns, unsigned count,
-             struct buf *out)
+append_names(const struct sql_context *cx, const struct table_def *table,
+             const uint16_t *columns, unsigned count, struct buf *out)
 {
     for (unsigned i = 0; i < count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
-        catalog_quote_identifier(table->columns[columns[i]].name, out);
+        catalog_show_identifier(cx, table->columns[columns[i]].name, out);
     }
 }
 
 static void
-append_include(const struct table_def *table, const struct index_def *index, struct buf *out)
+append_include(const struct sql_context *cx, const struct table_def *table,
+               const struct index_def *index, struct buf *out)
 {
     if (index->include_count > 0) {
         buf_append_text(out, " INCLUDE (");
-        append_names(table, index->includes, index->include_count, out);
+        append_names(cx, table, index->includes, index->include_count, out);
         buf_append_text(out, ")");
     }
 }
@@ -88,9 +89,11 @@ append_options(struct sql_context *cx, const struct index_def *index, struct buf
     unsigned count;
     TRY(catalog_options(cx, index->id, &options, &count));
     for (unsigned i = 0; i < count; i++) {
-        buf_printf(out, "%s%s=", i == 0 ? " WITH (" : ", ", strsep(&options[i], "="));
+        buf_append_text(out, i == 0 ? " WITH (" : ", ");
+        catalog_show_identifier(cx, strsep(&options[i], "="), out);
+        buf_append_text(out, "=");
         size_t start = out->size;
-        catalog_quote_identifier(options[i], out);
+        catalog_show_identifier(cx, options[i], out);
         if (out->data[start] == '"') {
             out->data[start] = out->data[out->size - 1] = '\'';
         }
@@ -104,16 +107,18 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
                          const struct index_def *index, bool pretty, struct buf *out)
 {
     buf_append_text(out, index_is_unique(index) ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
-    catalog_quote_identifier(index->name, out);
+    catalog_show_identifier(cx, index->name, out);
     buf_append_text(out, table->partitioning != NULL ? " ON ONLY " : " ON ");
     if (pretty) { /* with a schema only outside the search path */
         TRY(value_show(cx, TYPE_REGCLASS, &(struct value){.u32 = table->id.v}, out));
     } else {
-        catalog_quote_identifier(table->schema_name, out);
+        catalog_show_identifier(cx, table->schema_name, out);
         buf_append_text(out, ".");
-        catalog_quote_identifier(table->name, out);
+        catalog_show_identifier(cx, table->name, out);
     }
-    buf_printf(out, " USING %s (", index_method_of(index)->name);
+    buf_append_text(out, " USING ");
+    catalog_show_identifier(cx, index_method_of(index)->name, out);
+    buf_append_text(out, " (");
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         buf_append_text(out, i == 0 ? "" : ", ");
         uint32_t implied;
@@ -121,14 +126,14 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
         const char *collation = index_collation_name(table, index, i);
         if (collation != NULL && index->collations[i] != implied) {
             buf_append_text(out, " COLLATE ");
-            catalog_quote_identifier(collation, out);
+            catalog_show_identifier(cx, collation, out);
         }
         TRY(index_class_name(index, i) == NULL ? STATUS_OK
                                                : append_class(cx, index->classes[i], out));
         append_order(&index->storage.columns[i], out);
     }
     buf_append_text(out, ")");
-    append_include(table, index, out);
+    append_include(cx, table, index, out);
     buf_append_text(out, index->storage.nulls_not_distinct ? " NULLS NOT DISTINCT" : "");
     TRY(append_options(cx, index, out));
     if (index->condition != NULL) {
@@ -139,8 +144,8 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
 }
 
 void
-catalog_key_definition(const struct table_def *table, const struct index_def *index,
-                       struct buf *out)
+catalog_key_definition(const struct sql_context *cx, const struct table_def *table,
+                       const struct index_def *index, struct buf *out)
 {
     uint16_t columns[INDEX_COLUMNS_MAX];
     for (unsigned i = 0; i < index->storage.column_count; i++) {
@@ -149,8 +154,8 @@ catalog_key_definition(const struct table_def *table, const struct index_def *in
     buf_append_text(out, index->constraint == CONSTRAINT_PRIMARY ? "PRIMARY KEY ("
                          : index->storage.nulls_not_distinct     ? "UNIQUE NULLS NOT DISTINCT ("
                                                                  : "UNIQUE (");
-    append_names(table, columns, index->storage.column_count, out);
+    append_names(cx, table, columns, index->storage.column_count, out);
     buf_append_text(out, ")");
-    append_include(table, index, out);
+    append_include(cx, table, index, out);
     catalog__append_timing(index->storage.deferrable, index->deferred, out);
 }

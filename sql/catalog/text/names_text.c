@@ -12,6 +12,12 @@ catalog_quote_identifier(const char *name, struct buf *out)
 }
 
 void
+catalog_show_identifier(const struct sql_context *cx, const char *name, struct buf *out)
+{
+    identifier_show(cx->style, slice_from_text(name), out);
+}
+
+void
 catalog_name_table(struct diag *diag, const struct table_def *table)
 {
     snprintf(diag->schema_name, sizeof(diag->schema_name), "%s", table->schema_name);

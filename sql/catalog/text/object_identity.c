@@ -37,7 +37,7 @@ static const char *
 quoted(struct sql_context *cx, const char *name)
 {
     struct buf text = BUF_EMPTY;
-    catalog_quote_identifier(name, &text);
+    catalog_show_identifier(cx, name, &text);
     return keep(cx, &text);
 }
 

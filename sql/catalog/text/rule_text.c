@@ -22,7 +22,7 @@ catalog__rule_text(struct sql_context *cx, uint32_t oid, bool pretty, struct buf
     }
     TRY(catalog_table_by_id(cx, rule->table, &table));
     buf_append_text(out, "CREATE RULE ");
-    catalog_quote_identifier(rule->name, out);
+    catalog_show_identifier(cx, rule->name, out);
     buf_printf(out, " AS\n    ON %s TO ", rule_event_name(rule->event));
     TRY(catalog__append_owning_table(cx, table, pretty, out));
     if (rule->event != RULE_SELECT) {

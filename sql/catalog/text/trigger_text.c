@@ -6,7 +6,8 @@
 #include "sql/func/builtin_proc.h"
 
 static void
-append_events(const struct table_def *table, const struct trigger_def *trigger, struct buf *out)
+append_events(const struct sql_context *cx, const struct table_def *table,
+              const struct trigger_def *trigger, struct buf *out)
 {
     const char *separator = " ";
     buf_printf(out, " %s", trigger_timing_name(trigger));
@@ -18,7 +19,7 @@ append_events(const struct table_def *table, const struct trigger_def *trigger, 
         separator = " OR ";
         for (unsigned i = 0; event == TRIGGER_UPDATE && i < trigger->column_count; i++) {
             buf_append_text(out, i == 0 ? " OF " : ", ");
-            catalog_quote_identifier(table->columns[trigger->columns[i] - 1].name, out);
+            catalog_show_identifier(cx, table->columns[trigger->columns[i] - 1].name, out);
         }
     }
 }
@@ -31,11 +32,11 @@ catalog__append_owning_table(struct sql_context *cx, const struct table_def *tab
     const struct table_def *found = NULL;
     TRY(pretty ? catalog_find_table(cx, NULL, table->name, &found) : STATUS_OK);
     if (found == NULL || found->id.v != table->id.v) {
-        catalog_quote_identifier(
-            object_is_temporary(table->id) ? "pg_temp" : table->schema_name, out);
+        catalog_show_identifier(
+            cx, object_is_temporary(table->id) ? "pg_temp" : table->schema_name, out);
         buf_append_text(out, ".");
     }
-    catalog_quote_identifier(table->name, out);
+    catalog_show_identifier(cx, table->name, out);
     return STATUS_OK;
 }
 
@@ -54,13 +55,14 @@ append_constraint(struct sql_context *cx, const struct trigger_def *trigger, str
 }
 
 static void
-append_transitions(const struct trigger_def *trigger, struct buf *out)
+append_transitions(const struct sql_context *cx, const struct trigger_def *trigger,
+                   struct buf *out)
 {
     buf_append_text(out, trigger_has_transitions(trigger) ? " REFERENCING" : "");
     for (unsigned side = 0; side < TRANSITION_SIDES; side++) {
         if (trigger->transitions[side] != NULL) {
             buf_printf(out, " %s TABLE AS ", side == TRANSITION_OLD ? "OLD" : "NEW");
-            catalog_quote_identifier(trigger->transitions[side], out);
+            catalog_show_identifier(cx, trigger->transitions[side], out);
         }
     }
 }
@@ -71,7 +73,7 @@ append_call(struct sql_context *cx, const struct trigger_def *trigger, struct bu
     buf_append_text(out, " EXECUTE FUNCTION ");
     struct builtin_proc builtin;
     if (builtin_proc_find(trigger->function, &builtin)) {
-        catalog_quote_identifier(builtin.func.name, out);
+        catalog_show_identifier(cx, builtin.func.name, out);
     } else {
         struct user_function *function;
         TRY(user_function_get(cx, trigger->function, &function));
@@ -105,12 +107,12 @@ catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty, struct 
     TRY(catalog_table_by_id(cx, trigger->table, &table));
     buf_append_text(out,
                     trigger->is_constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ");
-    catalog_quote_identifier(trigger->name, out);
-    append_events(table, trigger, out);
+    catalog_show_identifier(cx, trigger->name, out);
+    append_events(cx, table, trigger, out);
     buf_append_text(out, " ON ");
     TRY(catalog__append_owning_table(cx, table, pretty, out));
     TRY(trigger->is_constraint ? append_constraint(cx, trigger, out) : STATUS_OK);
-    append_transitions(trigger, out);
+    append_transitions(cx, trigger, out);
     buf_printf(out, " FOR EACH %s", (trigger->type & TRIGGER_ROW) != 0 ? "ROW" : "STATEMENT");
     if (trigger->condition != NULL) {
         buf_append_text(out, " WHEN (");

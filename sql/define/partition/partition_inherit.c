@@ -333,7 +333,7 @@ add_index(struct heir *h, const struct index_def *wanted)
     }
     if (wanted->constraint != CONSTRAINT_NONE) {
         struct buf key = BUF_EMPTY;
-        catalog_key_definition(h->parent, wanted, &key);
+        catalog_key_definition(cx, h->parent, wanted, &key);
         return add_constraint(h, NULL, take_text(cx, &key), true, tablespace);
     }
     TRY(index_text(cx, h->parent, wanted, true, &text));

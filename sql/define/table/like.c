@@ -103,7 +103,7 @@ write_elements(struct copier *copier)
     for (unsigned i = 0; copier->like->indexes && i < from->index_count; i++) {
         if (from->indexes[i].constraint != CONSTRAINT_NONE) {
             begin_item(copier);
-            catalog_key_definition(from, &from->indexes[i], &copier->text);
+            catalog_key_definition(&copier->full, from, &from->indexes[i], &copier->text);
         }
     }
     buf_append_text(&copier->text, ")");

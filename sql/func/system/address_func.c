@@ -25,7 +25,7 @@ quoted_value(struct func_call *call, const char *name)
         return (struct value){.is_null = true};
     }
     struct buf text = BUF_EMPTY;
-    identifier_quote(slice_from_text(name), &text);
+    identifier_show(sql_style(call->cx), slice_from_text(name), &text);
     const struct value value = {.bytes = arena_copy(call->arena, buf_slice(&text))};
     buf_deinit(&text);
     return value;

@@ -47,7 +47,7 @@ append_parameters(struct sql_context *cx, const struct user_function *proc,
                              : proc->kind == ROUTINE_PROCEDURE ? "IN "
                                                                : "");
         if (one->name[0] != '\0') {
-            identifier_quote(slice_from_text(one->name), out);
+            identifier_show(sql_style(cx), slice_from_text(one->name), out);
             buf_append_text(out, " ");
         }
         TRY(proc_type_show(cx, one->type, out));
@@ -125,7 +125,7 @@ append_setting(const struct text_style *style, const struct routine_setting *set
     const char *list = setting->value;
     char name[NAME_TEXT_MAX];
     buf_append_text(out, " SET ");
-    identifier_quote(slice_from_text(setting->name), out);
+    identifier_show(style, slice_from_text(setting->name), out);
     if (strcmp(setting->name, "search_path") != 0 || *list == '\0') {
         append_literal(style, " TO ", setting->value, out);
         list = "";
@@ -154,19 +154,21 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
     }
     bool is_procedure = proc->kind == ROUTINE_PROCEDURE;
     buf_printf(out, "CREATE OR REPLACE %s ", is_procedure ? "PROCEDURE" : "FUNCTION");
-    identifier_quote(slice_from_text(proc->schema_name), out);
+    identifier_show(sql_style(cx), slice_from_text(proc->schema_name), out);
     buf_append_text(out, ".");
-    identifier_quote(slice_from_text(proc->func.name), out);
+    identifier_show(sql_style(cx), slice_from_text(proc->func.name), out);
     buf_append_text(out, "(");
     TRY(append_arguments(cx, proc, out));
     buf_append_text(out, is_procedure ? ")" : ")\n RETURNS ");
     TRY(is_procedure ? STATUS_OK : append_result(cx, proc, out));
-    buf_printf(out, "\n LANGUAGE %s\n",
-               proc->func.oid < CATALOG_OBJECT_ID_END || user_function_is_internal(proc)
-                   ? "internal"
-               : proc->library != NULL ? "c"
-               : proc->is_plpgsql      ? "plpgsql"
-                                       : "sql");
+    const char *language =
+        proc->func.oid < CATALOG_OBJECT_ID_END || user_function_is_internal(proc) ? "internal"
+        : proc->library != NULL                                                   ? "c"
+        : proc->is_plpgsql                                                        ? "plpgsql"
+                                                                                  : "sql";
+    buf_append_text(out, "\n LANGUAGE ");
+    identifier_show(cx->style, slice_from_text(language), out);
+    buf_append_text(out, "\n");
     size_t before = out->size;
     buf_printf(out, "%s%s%s", volatilities[proc->func.volatility],
                proc->parallel == 's'   ? " PARALLEL SAFE"

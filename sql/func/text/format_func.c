@@ -128,30 +128,31 @@ func_quote_literal(struct slice text, struct buf *out)
     buf_append(out, "'", 1);
 }
 
-typedef void (*quote_fn)(struct slice text, struct buf *out);
 static struct slice
-quoted(struct func_call *call, struct slice text, quote_fn quote)
+quoted(struct func_call *call, struct slice text)
 {
     struct buf out = BUF_EMPTY;
-    quote(text, &out);
+    func_quote_literal(text, &out);
     struct slice copy = arena_copy(call->arena, buf_slice(&out));
     buf_deinit(&out);
     return copy;
 }
 DEFINE_ROWS(quote_ident, 1)
 {
-    out->bytes = quoted(call, v[0].bytes, identifier_quote);
+    struct buf text = BUF_EMPTY;
+    identifier_show(sql_style(call->cx), v[0].bytes, &text);
+    out->bytes = arena_copy(call->arena, buf_slice(&text));
+    buf_deinit(&text);
     return STATUS_OK;
 }
 DEFINE_ROWS(quote_literal, 1)
 {
-    out->bytes = quoted(call, v[0].bytes, func_quote_literal);
+    out->bytes = quoted(call, v[0].bytes);
     return STATUS_OK;
 }
 DEFINE_ROWS(quote_nullable, 1)
 {
-    out->bytes =
-        v[0].is_null ? func__text(call, "NULL") : quoted(call, v[0].bytes, func_quote_literal);
+    out->bytes = v[0].is_null ? func__text(call, "NULL") : quoted(call, v[0].bytes);
     return STATUS_OK;
 }
 
@@ -246,7 +247,7 @@ format_one(struct func_call *call, const struct format_spec *spec, const struct 
         status = diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
                            "null values cannot be formatted as an SQL identifier");
     } else if (spec->kind == 'I') {
-        identifier_quote(buf_slice(&raw), &shown);
+        identifier_show(sql_style(call->cx), buf_slice(&raw), &shown);
     } else if (is_null) {
         buf_append_text(&shown, "NULL");
     } else {
