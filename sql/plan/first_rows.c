@@ -1,6 +1,7 @@
 /* first_rows.c: see first_rows.h. Each of these reads about 20 keys of an index:
  *
  *   SELECT * FROM (SELECT row_number() OVER (ORDER BY id) AS n FROM t) s WHERE n <= 20
+ *   SELECT * FROM (SELECT rank() OVER (ORDER BY day) AS n FROM t) s WHERE n <= 20
  *   SELECT * FROM (SELECT * FROM t ORDER BY day, id) s LIMIT 20
  *   SELECT day, count(*) FROM t GROUP BY day LIMIT 20
  * SPDX-License-Identifier: Apache-2.0 */
@@ -20,7 +21,7 @@ numbers_its_result(const struct query *query)
 }
 
 static bool
-is_row_number(const struct query *query, const struct expr *column)
+is_call_of(const struct query *query, const struct expr *column, enum window_kind kind)
 {
     if (column->kind != EXPR_COLUMN || column->column.level != 0 ||
         column->column.column_no >= COLUMN_NO_ROW_ID) {
@@ -29,25 +30,37 @@ is_row_number(const struct query *query, const struct expr *column)
     const struct expr *call =
         query->targets[query__target_of_column(query, column->column.column_no)].expr;
     return call->kind == EXPR_WINDOW && call->op.window_func != NULL &&
-           call->op.window_func->kind == WINDOW_ROW_NUMBER;
+           call->op.window_func->kind == kind;
 }
 
 /* No row with a higher number fits the condition. The result is negative if any row may. */
 static double
-last_number(const struct query *query, const struct expr *condition)
+last_number(const struct query *query, const struct expr *condition, enum window_kind kind)
 {
     const char *name = condition->kind == EXPR_FUNC && condition->arg_count == 2
                            ? func_comparison_name(condition->op.func)
                            : NULL;
     for (unsigned i = 0; name != NULL && strcmp(name, "<>") != 0 && i < 2; i++) {
         if ((name[0] == '=' || name[0] == (i == 0 ? '<' : '>')) &&
-            is_row_number(query, condition->args[i])) {
+            is_call_of(query, condition->args[i], kind)) {
             return plan__constant_rows(condition->args[1 - i]);
         }
     }
     return -1;
 }
 
+static double
+least_bound(const struct query *query, const struct conjuncts *conds, enum window_kind kind)
+{
+    double rows = NUMBERED_ROWS_MAX;
+    for (unsigned i = 0; i < conds->count; i++) {
+        const double last = last_number(query, conds->list[i].expr, kind);
+        rows = last >= 0 ? MIN(rows, last) : rows;
+    }
+    return rows;
+}
+
+/* The rows with a rank() of at most n are the first n rows and their ties. */
 const struct query *
 query__limit_numbered(struct arena *arena, const struct query *query,
                       const struct conjuncts *conds)
@@ -55,15 +68,16 @@ query__limit_numbered(struct arena *arena, const struct query *query,
     if (!numbers_its_result(query)) {
         return query;
     }
-    double rows = NUMBERED_ROWS_MAX;
-    for (unsigned i = 0; i < conds->count; i++) {
-        const double last = last_number(query, conds->list[i].expr);
-        rows = last >= 0 ? MIN(rows, last) : rows;
-    }
+    double rows = least_bound(query, conds, WINDOW_ROW_NUMBER);
+    const bool has_ties = rows >= NUMBERED_ROWS_MAX && query->windows[0]->order_count > 0 &&
+                          !query__is_volatile(query);
+    rows = has_ties ? least_bound(query, conds, WINDOW_RANK) : rows;
     if (rows >= NUMBERED_ROWS_MAX) {
         return query;
     }
+    query = has_ties ? query__ordered_by_window(arena, query, query->windows[0]) : query;
     struct query *limited = memcpy(arena_new(arena, struct query), query, sizeof(*query));
+    limited->with_ties = has_ties;
     limited->limit = plan__row_count(arena, rows);
     return limited;
 }

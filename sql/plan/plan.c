@@ -391,9 +391,8 @@ sort_above(struct planner *pl, struct plan_node *input)
     return node;
 }
 
-/* Before the targets are computed. */
-static enum status
-sort_rows(struct planner *pl, struct rel *rel)
+enum status
+plan__sort_rows(struct planner *pl, struct rel *rel)
 {
     const struct query *query = pl->query;
     if (query->sort_count > 0 && !rel->ordered) {
@@ -538,7 +537,7 @@ sort_before_targets(struct planner *pl, struct rel *rel)
     node->column_count = rel->layout.count;
     plan__order_sequences(pl, node);
     rel->node = node;
-    TRY(sort_rows(pl, rel));
+    TRY(plan__sort_rows(pl, rel));
     rel->node = query->distinct_on_count > 0 ? distinct_on(pl, rel->node, place) : rel->node;
     return STATUS_OK;
 }
@@ -716,7 +715,7 @@ plan_select(struct planner *pl, struct plan_node **node_out)
     TRY(plan_groups(pl, &rel));
     TRY(plan__windows(pl, &rel));
     if (pl->query->lock.mode != 0) {
-        TRY(sort_rows(pl, &rel));
+        TRY(plan__sort_rows(pl, &rel));
         rel.node = above(pl, PLAN_LOCK_ROWS, rel.node);
         pl->plan->row_lock_count++;
         TRY(plan__row_locks(pl, &rel));

@@ -133,11 +133,12 @@ struct planner {
     double *total_rows;       /* [range]: before any condition; once its leaf is planned */
     struct index_keys ***index_keys; /* [range][index]; made when they are asked for */
     enum wanted_order wants_order;
-    double rows_wanted;     /* by LIMIT; 0: all, < 0: some, it is not known yet */
-    double rows_asked;      /* the same, as the query around it guesses */
+    double rows_wanted; /* by LIMIT; 0: all, < 0: some, it is not known yet */
+    double rows_asked;  /* the same, as the query around it guesses */
+    /* The windows stream, and the rows are in the order of this query. NULL: they do not. */
+    const struct query *window_order;
     unsigned order_keys;    /* the leading keys of ORDER BY that a scan may serve */
     bool may_segment;       /* an order by some of them is of use, too: segments.c */
-    bool has_window_order;  /* FROM gives its rows in the order of the only window */
     bool has_segments;      /* a SEGMENT waits for its INCREMENTAL */
     bool has_params;        /* of the client, in its conditions or its LIMIT */
     bool has_switch;        /* a condition asks whether one of them is NULL */
@@ -234,11 +235,26 @@ void plan__grouping_sets(struct planner *pl, unsigned group_count, struct plan_n
 /* The expressions of a window, which may be NULL. */
 void window__each(const struct window *window,
                   void (*visit)(void *arg, const struct expr *expr), void *arg);
-/* window_order.c: plans FROM, after plan__want_order(), if a window can use its order. */
-MUST_CHECK enum status plan__from_for_window(struct planner *pl, struct rel *rel_out,
-                                             bool *is_planned_out);
+/* Of the windows that are used, finds the one that runs first, or NULL. */
+MUST_CHECK enum status plan__first_window(struct planner *pl, const bool *is_used,
+                                          const struct window **window_out);
 /* Calls over windows join the columns of `rel`. */
 MUST_CHECK enum status plan__windows(struct planner *pl, struct rel *rel);
+
+/* ---- window_order.c ---- */
+/* Returns a copy of the query whose ORDER BY has the keys of the window. */
+const struct query *query__ordered_by_window(struct arena *arena, const struct query *query,
+                                             const struct window *window);
+/* Plans FROM, after plan__want_order(), if the windows can use its order. */
+MUST_CHECK enum status plan__from_for_window(struct planner *pl, struct rel *rel_out,
+                                             bool *is_planned_out);
+/* Gives the rows the order of the next window, if the windows stream. */
+MUST_CHECK enum status plan__sort_for_window(struct planner *pl, const struct window *window,
+                                             struct rel *rel);
+/* Lets ORDER BY use the order that the windows leave. `sorted_by` is the last window that has
+ * sorted its input, or NULL. */
+MUST_CHECK enum status
+plan__order_after_windows(struct planner *pl, const struct window *sorted_by, struct rel *rel);
 
 /* ---- case_operand.c ---- */
 /* CASE x WHEN .. with an x that differs each time it is computed. */
@@ -295,6 +311,8 @@ MUST_CHECK enum status plan__child_for_rows(struct planner *pl, const struct que
                                             struct plan_node **node_out);
 /* A SORT of the columns of `input` by the ORDER BY of the set operation being planned. */
 struct plan_node *plan__sort_columns(struct planner *pl, struct plan_node *input);
+/* Sorts by ORDER BY before the targets are computed, unless the rows are in order. */
+MUST_CHECK enum status plan__sort_rows(struct planner *pl, struct rel *rel);
 /* Checks stack, cancel and memory; `steps` as for waiter_work(). */
 MUST_CHECK enum status plan__proceed(struct planner *pl, uint64_t steps);
 void plan__lock(struct planner *pl, struct plan_lock lock);

@@ -263,8 +263,8 @@ plan_window(const struct window_parts *parts, bool is_sorted, struct rel *rel)
     node->left = input;
     node->rows = input->rows;
     node->cost = input->cost + input->rows * 3;
-    window->is_sorted = is_sorted || pl->has_window_order;
-    window->is_paced = pl->has_window_order;
+    window->is_sorted = is_sorted;
+    window->is_paced = pl->window_order != NULL;
     window->mode = from->mode;
     window->exclusion = from->exclusion;
     TRY(compile_keys(&list, from));
@@ -293,7 +293,6 @@ plan_window(const struct window_parts *parts, bool is_sorted, struct rel *rel)
                     (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = parts->calls[i]});
     }
     rel->node = node;
-    rel->ordered = pl->has_window_order ? pl->query->sort_count : 0;
     return STATUS_OK;
 }
 
@@ -512,6 +511,34 @@ expand_set_keys(struct planner *pl, struct rel *rel)
 
 /* ---- all windows ---- */
 
+static enum status
+sort_windows(struct planner *pl, struct key_list *list, struct window_order **all_out)
+{
+    const struct query *query = pl->query;
+    struct window_order *all = *all_out =
+        arena_array(list->arena, struct window_order, query->window_count);
+    for (unsigned i = 0; i < query->window_count; i++) {
+        all[i] = order_of_window(list, query->windows[i], i);
+        TRY(plan__proceed(pl, list->count));
+    }
+    qsort(all, query->window_count, sizeof(*all), compare_windows);
+    return STATUS_OK;
+}
+
+enum status
+plan__first_window(struct planner *pl, const bool *is_used, const struct window **window_out)
+{
+    const struct query *query = pl->query;
+    struct key_list list = list_query_keys(pl->cx->arena, query);
+    struct window_order *all;
+    *window_out = NULL;
+    TRY(sort_windows(pl, &list, &all));
+    for (unsigned i = 0; *window_out == NULL && i < query->window_count; i++) {
+        *window_out = is_used[all[i].window_no] ? query->windows[all[i].window_no] : NULL;
+    }
+    return STATUS_OK;
+}
+
 enum status
 plan__windows(struct planner *pl, struct rel *rel)
 {
@@ -521,14 +548,10 @@ plan__windows(struct planner *pl, struct rel *rel)
     }
     TRY(query->has_set_keys ? expand_set_keys(pl, rel) : STATUS_OK);
     struct key_list list = list_query_keys(pl->cx->arena, query);
-    struct window_order *all =
-        arena_array(list.arena, struct window_order, query->window_count);
-    for (unsigned i = 0; i < query->window_count; i++) {
-        all[i] = order_of_window(&list, query->windows[i], i);
-        TRY(plan__proceed(pl, list.count));
-    }
-    qsort(all, query->window_count, sizeof(*all), compare_windows);
+    struct window_order *all;
+    TRY(sort_windows(pl, &list, &all));
     struct window_order given = order_of_input(&list, query);
+    const struct window *sorted_by = NULL;
     for (const struct window_order *one = all; one < all + query->window_count; one++) {
         struct window_parts parts = {.pl = pl,
                                      .window = query->windows[one->window_no],
@@ -540,12 +563,15 @@ plan__windows(struct planner *pl, struct rel *rel)
         }
         TRY(parts.status);
         if (parts.call_count > 0) {
-            bool is_sorted =
-                one->key_count <= given.key_count && compare_keys(one, &given) == 0;
+            const bool is_sorted =
+                pl->window_order != NULL ||
+                (one->key_count <= given.key_count && compare_keys(one, &given) == 0);
+            TRY(plan__sort_for_window(pl, parts.window, rel));
             ASSERT(rel->layout.count == rel->node->column_count);
             TRY(plan_window(&parts, is_sorted, rel));
             given = is_sorted ? given : *one;
+            sorted_by = is_sorted ? sorted_by : parts.window;
         }
     }
-    return STATUS_OK;
+    return plan__order_after_windows(pl, sorted_by, rel);
 }

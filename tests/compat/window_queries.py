@@ -10,6 +10,13 @@ DROP TABLE IF EXISTS rw;
 CREATE TABLE rw (id int PRIMARY KEY, g int, h text, n int, m numeric, d date, f float8);
 INSERT INTO rw SELECT i, nullif(i * 7 % 5, 0), nullif(chr(97 + i * 3 % 4), 'a'), nullif(i * 11 % 13, 3),
     (i * 17 % 23) / 4.0, date '2024-01-01' + i * 5 % 60, nullif(i % 6, 2) FROM generate_series(1, 70) i;
+DROP TABLE IF EXISTS rw_indexed;
+CREATE TABLE rw_indexed (LIKE rw INCLUDING ALL);
+INSERT INTO rw_indexed SELECT i, nullif(i * 7 % 150, 0), nullif(chr(97 + i * 3 % 20), 'a'), nullif(i * 11 % 613, 3),
+    (i * 17 % 230) / 4.0, date '2024-01-01' + i / 9, nullif(i % 6, 2) FROM generate_series(1, 2500) i;
+CREATE INDEX ON rw_indexed (g, n); CREATE INDEX ON rw_indexed (h); CREATE INDEX ON rw_indexed (n NULLS FIRST);
+CREATE INDEX ON rw_indexed (d DESC, id); CREATE INDEX ON rw_indexed (m);
+ANALYZE rw_indexed;
 """
 COLUMNS = ["g", "h", "n", "m", "d", "f", "id"]
 NUMBERS = ["g", "n", "m", "id"]
@@ -46,8 +53,7 @@ def over(rng):
     return by, "(" + " ".join(words) + ")"
 
 
-def call(rng):
-    by, window = over(rng)
+def call(rng, by, window):
     number, value = rng.choice(NUMBERS), rng.choice(COLUMNS)
     calls = [f"sum({number})", "count(*)", f"count({value})", f"min({value})", f"max({value})", f"avg({number})",
              f"sum({number}) FILTER (WHERE id % 3 > 0)", "rank()", "dense_rank()", "percent_rank()", "cume_dist()"]
@@ -60,7 +66,39 @@ def call(rng):
 
 def windows(rng):
     where = rng.choice(["", "", " WHERE n > 4", " WHERE g IS NULL OR id % 2 = 0"])
-    return f"SELECT id, {', '.join(call(rng) for _ in range(rng.randrange(1, 4)))} FROM rw{where} ORDER BY id"
+    calls = ", ".join(call(rng, *over(rng)) for _ in range(rng.randrange(1, 4)))
+    return f"SELECT id, {calls} FROM rw{where} ORDER BY id"
+
+
+def over_keys(rng, keys):
+    """A window that begins with some of `keys`, which may have directions."""
+    own = keys[:rng.randrange(1, len(keys) + 1)]
+    own += [each for each in rng.sample(COLUMNS, rng.randrange(2)) if each not in [key.split()[0] for key in own]]
+    split = rng.choice([0, 0, 1])
+    by = [key.split()[0] for key in own[split:]]
+    words = ["PARTITION BY " + own[0].split()[0]] * split + ["ORDER BY " + ", ".join(own[split:])] * bool(by)
+    return by, "(" + " ".join(words + [frame(rng, by)] * rng.randrange(2)) + ")"
+
+
+def pages(rng):
+    """The windows and ORDER BY begin with the same keys, of which an index may have some."""
+    keys = [rng.choice([each, each, order(rng, [each])]) for each in rng.sample(COLUMNS, 2)]
+    source = "rw_indexed" + rng.choice(["", "", " WHERE n > 400", " JOIN (SELECT id AS k FROM rw) s ON k = g"])
+    by = ", ".join(keys[:rng.randrange(1, 3)] + ["id"])
+    end = f"ORDER BY {by} LIMIT {rng.choice([1, 7, 60])} OFFSET {rng.choice([0, 0, 30, 1100])}"
+    chance = rng.random()
+    if chance < 0.1:
+        window = f"(ORDER BY {', '.join(keys[:rng.randrange(1, 3)])})"
+        return (f"SELECT * FROM (SELECT id, rank() OVER {window} AS r, count(*) OVER {window} FROM {source}) s"
+                f" WHERE r {rng.choice(['<', '<=', '='])} {rng.randrange(30)} ORDER BY id")
+    if chance < 0.2:
+        grouped = ", ".join(key.split()[0] for key in keys)
+        return (f"SELECT {grouped}, sum(count(*)) OVER (ORDER BY {keys[0]}), rank() OVER (ORDER BY {keys[0]}, sum(n))"
+                f" FROM {source} GROUP BY {grouped} ORDER BY {', '.join(keys)} LIMIT {rng.choice([1, 7, 60])}")
+    calls = ", ".join(f"md5(({call(rng, *over_keys(rng, keys))})::text) AS c{i}" for i in range(rng.randrange(1, 4)))
+    if chance < 0.35:
+        return f"SELECT * FROM (SELECT {', '.join(COLUMNS)}, {calls} FROM {source}) s {end}"
+    return f"SELECT id, {calls} FROM {source} {end}"
 
 
 def aggregate(rng):
@@ -106,4 +144,4 @@ def schema():
 
 def statement(seed):
     rng = random.Random(seed)
-    return rng.choice([windows] * 5 + [groups] * 3 + [firsts, sets])(rng)
+    return rng.choice([windows] * 5 + [pages] * 5 + [groups] * 3 + [firsts, sets])(rng)

@@ -31,6 +31,25 @@ SELECT e.id, row_number() OVER (ORDER BY e.id) FROM events e JOIN events next ON
 SELECT id, (SELECT row_number() OVER (ORDER BY i.id) + i.id FROM events i WHERE i.id > o.id LIMIT 1 OFFSET 1) FROM events o WHERE id < 4 ORDER BY id;
 SELECT rows_read('SELECT row_number() OVER (ORDER BY id) FROM events LIMIT 3') < 2000,
     rows_read('SELECT sum(amount) OVER (ORDER BY id) FROM events ORDER BY id LIMIT 3') < 2000;
+
+-- So do several windows with the same first key. Further keys, also those of ORDER BY, are sorted in segments.
+CREATE TABLE window_pages (no serial, query text);
+INSERT INTO window_pages (query) VALUES
+    ('SELECT id, row_number() OVER (ORDER BY id), sum(amount) OVER (ORDER BY id ROWS 1 PRECEDING) FROM events LIMIT 3'),
+    ('SELECT id, rank() OVER (ORDER BY day), lead(id, 4) OVER (ORDER BY day, id DESC) FROM events ORDER BY day, id LIMIT 4'),
+    ('SELECT id, lag(id) OVER (ORDER BY day, kind), lag(id) OVER (ORDER BY day, amount DESC) FROM events ORDER BY day, id LIMIT 4'),
+    ('SELECT id, count(*) OVER (ORDER BY day DESC) FROM events ORDER BY day DESC, id LIMIT 3 OFFSET 2'),
+    ('SELECT id, row_number() OVER (PARTITION BY kind ORDER BY id DESC) FROM events ORDER BY kind, id DESC LIMIT 3'),
+    ('SELECT day, sum(sum(amount)) OVER (ORDER BY day) FROM events GROUP BY day ORDER BY day LIMIT 3'),
+    ('SELECT * FROM (SELECT id, day, rank() OVER (ORDER BY day) FROM events) s ORDER BY day, id DESC LIMIT 3'),
+    ('SELECT row_number() OVER () FROM events LIMIT 3'),
+    ('SELECT * FROM (SELECT id, rank() OVER (ORDER BY day) FROM events) s WHERE rank <= 3 ORDER BY id');
+SELECT query FROM window_pages ORDER BY no \gexec
+SELECT no FROM window_pages WHERE rows_read(query) > 2000 ORDER BY no;
+SELECT id, rank() OVER (ORDER BY day), rank() OVER (ORDER BY amount DESC), count(*) OVER () FROM events ORDER BY day, id LIMIT 3;
+SELECT id, rank() OVER (ORDER BY -amount / 20) FROM events WHERE id < 6 ORDER BY -amount / 20, id;
+SELECT * FROM (SELECT id, rank() OVER (ORDER BY -amount / 30) FROM events) s WHERE rank < 5 ORDER BY id;
+DROP TABLE window_pages;
 CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id);
 CREATE TABLE parts1 PARTITION OF parts FOR VALUES FROM (0) TO (4);
 CREATE TABLE parts2 PARTITION OF parts DEFAULT;
