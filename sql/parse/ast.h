@@ -425,6 +425,7 @@ struct ast_column_def {
     struct ast_expr *default_expr; /* NULL: none */
     struct ast_expr *generated;    /* GENERATED ALWAYS AS (..) STORED; NULL: it is not */
     const char *collation;         /* NULL: none given */
+    const char *compression;       /* NULL: none given */
     struct ast_foreign_options foreign_options;
     int position;
 };

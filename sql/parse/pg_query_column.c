@@ -295,13 +295,7 @@ parse__column_def(struct column_reader *cr, const PgQuery__ColumnDef *node)
         TRY(parse__type(reader, node->type_name, &column->type));
         find_serial(column);
     }
-    if (parse__text(reader, node->compression) != NULL &&
-        strcmp(node->compression, "default") != 0) {
-        return strcmp(node->compression, "pglz") == 0 || strcmp(node->compression, "lz4") == 0
-                   ? parse__unsupported(reader, "COMPRESSION", node->location)
-                   : diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                               "invalid compression method \"%s\"", node->compression);
-    }
+    column->compression = parse__text(reader, node->compression);
     if (node->coll_clause != NULL) {
         size_t count = node->coll_clause->n_collname;
         column->collation = parse__string(reader, node->coll_clause->collname[count - 1]);

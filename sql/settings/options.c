@@ -61,6 +61,9 @@ static const struct storage_parameter of_tables[] = {
     {"autovacuum_freeze_max_age", PARAMETER_INT, 100000, 2000000000, 0},
     {"autovacuum_freeze_min_age", PARAMETER_INT, 0, 1000000000, 0},
     {"autovacuum_freeze_table_age", PARAMETER_INT, 0, 2000000000, 0},
+    {"autovacuum_multixact_freeze_max_age", PARAMETER_INT, 10000, 2000000000, 0},
+    {"autovacuum_multixact_freeze_min_age", PARAMETER_INT, 0, 1000000000, 0},
+    {"autovacuum_multixact_freeze_table_age", PARAMETER_INT, 0, 2000000000, 0},
     {"autovacuum_vacuum_cost_delay", PARAMETER_REAL, 0, 100, 0},
     {"autovacuum_vacuum_cost_limit", PARAMETER_INT, 1, 10000, 0},
     {"autovacuum_vacuum_insert_scale_factor", PARAMETER_REAL, 0, 100, 0},
@@ -115,8 +118,7 @@ static enum status
 refuse_parameter(struct sql_context *cx, const struct ast_option *option, bool is_index)
 {
     bool is_known = !is_index && (strcmp(option->name, "user_catalog_table") == 0 ||
-                                  strcmp(option->name, "vacuum_index_cleanup") == 0 ||
-                                  strncmp(option->name, "autovacuum_", 11) == 0);
+                                  strcmp(option->name, "vacuum_index_cleanup") == 0);
     return is_known ? diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                                 "storage parameter \"%s\" is not supported", option->name)
                     : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,

@@ -530,6 +530,10 @@ require_release(const struct settings *settings, size_t slot, const char *value,
     struct sql_context cx = {.store = settings->facts.store, .diag = diag};
     static const size_t newer[] = {SETTING_BACKSLASH_QUOTE,
                                    SETTING_CLIENT_CONNECTION_CHECK_INTERVAL,
+                                   SETTING_LC_MESSAGES,
+                                   SETTING_LC_MONETARY,
+                                   SETTING_LC_NUMERIC,
+                                   SETTING_LC_TIME,
                                    SETTING_LOG_MIN_MESSAGES,
                                    SETTING_QUOTE_ALL_IDENTIFIERS,
                                    SETTING_STANDARD_CONFORMING_STRINGS,
@@ -544,7 +548,7 @@ require_release(const struct settings *settings, size_t slot, const char *value,
         what = "a client_encoding other than UTF8 or SQL_ASCII";
     }
     for (size_t i = 0; i < ARRAY_SIZE(newer); i++) {
-        if (slot == newer[i] && strcmp(value, setting_table[slot].value) != 0) {
+        if (slot == newer[i] && strcasecmp(value, setting_table[slot].value) != 0) {
             snprintf(text, sizeof(text), "another value of %s", setting_table[slot].name);
             what = text;
         }

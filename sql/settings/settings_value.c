@@ -343,6 +343,18 @@ check_extra_checks(const struct setting *setting, const char *value, struct diag
     return STATUS_OK;
 }
 
+/* The locales that give the texts of C. en_US differs only in the sign of its currency. */
+static enum status
+check_locale(enum setting_id id, const char *value, struct diag *diag)
+{
+    char ignored[SETTING_VALUE_MAX];
+    const bool is_like_c = *value == '\0' ||
+                           find_choice("C,POSIX,C.UTF-8,C.utf8", value, ignored) ||
+                           (id != SETTING_LC_MONETARY &&
+                            find_choice("en_US,en_US.UTF-8,en_US.utf8", value, ignored));
+    return is_like_c ? STATUS_OK : not_supported(&setting_table[id], value, diag);
+}
+
 static enum status
 check_text(enum setting_id id, const struct text_style *style, const char **value,
            char out[SETTING_VALUE_MAX], struct diag *diag)
@@ -356,6 +368,11 @@ check_text(enum setting_id id, const struct text_style *style, const char **valu
         return check_zone(style, value, out, diag);
     case SETTING_SESSION_REPLICATION_ROLE: /* release 0.6.0 lists it as a string */
         return check_word(id, value, out, diag);
+    case SETTING_LC_MESSAGES:
+    case SETTING_LC_MONETARY:
+    case SETTING_LC_NUMERIC:
+    case SETTING_LC_TIME:
+        return check_locale(id, *value, diag);
     case SETTING_SEARCH_PATH:
         return check_name_list(&setting_table[id], *value, diag);
     case SETTING_PLPGSQL_EXTRA_ERRORS:

@@ -206,6 +206,7 @@ pass_column(struct sql_session *session, const struct table_def *before,
     struct ast_alter_command command = {.kind = AST_ALTER_ADD_COLUMN,
                                         .column = all.columns[all.column_count - 1]};
     command.column.type.dimensions = written->type.dimensions;
+    command.column.compression = written->compression;
     return add_column_below(session, table, &table->columns[before->column_count], &command);
 }
 

@@ -223,6 +223,7 @@ merge_own(struct inherited_columns *in, const struct ast_column_def *own, unsign
         made->type.dimensions = 0; /* the type is the inherited one */
     }
     made->not_null = not_null;
+    made->compression = own->compression;
     merged->origin.is_local = true;
     return STATUS_OK;
 }

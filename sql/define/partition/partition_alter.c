@@ -318,6 +318,7 @@ take_new_column(struct sql_session *session, const struct table_def *parent,
         }
     }
     command->column.type.dimensions = written.type.dimensions;
+    command->column.compression = written.compression;
     if (has_other_default) {
         command->column.default_expr = written.default_expr;
     }

@@ -174,15 +174,17 @@ ddl__set_storage(struct sql_session *session, struct object_id relation,
 
 /* Long values are always compressed with lz4, so that is the default, too. */
 enum status
-ddl__set_compression(struct sql_session *session, struct object_id relation,
-                     const struct ast_alter_command *command, struct sql_sink *sink)
+ddl__compress_column(struct sql_session *session, struct object_id relation, const char *column,
+                     const char *method)
 {
-    UNUSED(sink);
+    if (method == NULL) {
+        return STATUS_OK;
+    }
     struct sql_context *cx = session_context(session);
     const struct table_def *table;
     unsigned no;
-    TRY(ddl_find_column(session, relation, command->name, &table, &no));
-    if (strcmp(command->word, "default") == 0) {
+    TRY(ddl_find_column(session, relation, column, &table, &no));
+    if (strcmp(method, "default") == 0) {
         return catalog_set_compression(cx, relation, no + 1, 0);
     }
     const struct type *type = table->columns[no].type;
@@ -190,14 +192,22 @@ ddl__set_compression(struct sql_session *session, struct object_id relation,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "column data type %s does not support compression", type->sql_name);
     }
-    if (strcmp(command->word, "pglz") == 0) {
+    if (strcmp(method, "pglz") == 0) {
         diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "compression method pglz is not supported");
         diag_hint(cx->diag, "Use lz4 or default.");
         return STATUS_UNSUPPORTED;
     }
-    return strcmp(command->word, "lz4") == 0
+    return strcmp(method, "lz4") == 0
                ? catalog_set_compression(cx, relation, no + 1, 'l')
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                           "invalid compression method \"%s\"", command->word);
+                           "invalid compression method \"%s\"", method);
+}
+
+enum status
+ddl__set_compression(struct sql_session *session, struct object_id relation,
+                     const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    return ddl__compress_column(session, relation, command->name, command->word);
 }

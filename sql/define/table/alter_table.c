@@ -227,6 +227,7 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     TRY(catalog_table_by_id(cx, table_id, &table));
     TRY(add_new_column(session, table, &column, ast->generated, sequence));
     TRY(foreign__finish_column(session, table_id, ast));
+    TRY(ddl__compress_column(session, table_id, ast->name, ast->compression));
     bool is_rewrite;
     TRY(rewrite_fills_column(cx, ast, &column, &is_rewrite));
     TRY(is_rewrite ? maintenance_count_rewritten(session, table_id, REWRITE_COUNTS_BY_INDEXES)

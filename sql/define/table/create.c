@@ -450,6 +450,10 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
                                    : typed__attach(session, table, statement->of_type));
     TRY(partition__create(session, statement, table));
     TRY(inherited == NULL ? STATUS_OK : inherit__finish_create(inherited, table));
+    for (unsigned i = 0; i < statement->column_count; i++) {
+        const struct ast_column_def *column = &statement->columns[i];
+        TRY(ddl__compress_column(session, table, column->name, column->compression));
+    }
     TRY(ddl__keep_toast_options(cx, table, &statement->options));
     TRY(add_constraints(session, statement, table, sink));
     TRY(ddl__finish_likes(session, statement, table, sink));

@@ -150,6 +150,10 @@ MUST_CHECK enum status ddl__alter_types(struct sql_session *session, struct obje
 
 /* ---- alter_options.c ---- */
 alter_command_fn ddl__set_compression;
+/* `method` NULL: the column's definition names none, and nothing changes. */
+MUST_CHECK enum status ddl__compress_column(struct sql_session *session,
+                                            struct object_id relation, const char *column,
+                                            const char *method);
 alter_command_fn ddl__alter_column_options, ddl__switch_user_triggers, ddl__switch_all_triggers;
 MUST_CHECK enum status ddl__alter_options(struct sql_context *cx, struct object_id relation,
                                           enum relation_kind kind,

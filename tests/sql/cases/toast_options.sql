@@ -34,3 +34,7 @@ DROP TABLE with_short, with_parts, with_temp;
 DROP MATERIALIZED VIEW with_view;
 SELECT count(*) FROM pg_class WHERE oid = ANY (:'ids');
 DROP VIEW options;
+CREATE TABLE frozen (a text) WITH (autovacuum_multixact_freeze_max_age = 20000, toast.autovacuum_multixact_freeze_min_age = 0);
+SELECT reloptions FROM pg_class WHERE relname = 'frozen';
+ALTER TABLE frozen SET (autovacuum_often = 1);
+DROP TABLE frozen;
