@@ -176,6 +176,9 @@ statement_failed(struct client *client, const struct diag *diag)
     if (client->script == NULL) {
         relay_pass_routines(client);
     }
+    if (client->router_repeats) {
+        relay_tell_sequences(client); /* a part that has failed is not replayed */
+    }
     report_failure(client, diag);
     if (client->script != NULL) {
         script_ended(client);

@@ -102,7 +102,7 @@ relay__executes_commit(struct client *client, struct slice unit, unsigned messag
         }
     }
     const struct slice last = slice_make(start, (size_t)(reader.rest.data - start));
-    return message.type == 'E' && relay__commit_form(client, last) == COMMIT_FORM_LONE;
+    return message.type == 'E' && relay__commit_form(client, last) != COMMIT_FORM_OTHER;
 }
 
 /* An empty block stands in for the committed one. False: the next block could not move.

@@ -416,7 +416,7 @@ enum commit_form {
     COMMIT_FORM_OPENING, /* it has AND CHAIN, or only a BEGIN follows it */
 };
 enum commit_form relay__commit_form(struct client *client, struct slice unit);
-/* That message of the unit is the Execute of a plain COMMIT. */
+/* That message of the unit is the Execute of a COMMIT, with or without AND CHAIN. */
 bool relay__executes_commit(struct client *client, struct slice unit, unsigned message_no);
 /* After the hang-up. The commit went through: answers as the primary would have. False: an
  * answer is not known here, or the next block could not move. */

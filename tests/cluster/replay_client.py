@@ -583,11 +583,12 @@ def failed_parts(pid, port):
     runs = [(Client(port), *case) for case in [
         ("P SELECT 1 / 0|R", "H|S", "I"),
         ("P BEGIN|R|P SELECT 1 / 0|R", "P COMMIT|R|S", "E"),
-        (f"P BEGIN|R|{twice}|P COMMIT|R", "H|S", "I")]]
-    must(runs[0][0], "CREATE TABLE late (k int UNIQUE DEFERRABLE INITIALLY DEFERRED)")
+        (f"P BEGIN|R|{twice}|P COMMIT|R", "H|S", "I"),
+        (f"P BEGIN|R|{twice}|P COMMIT AND CHAIN|R", "H|S", "I")]]
+    must(runs[0][0], "CREATE TABLE late (k int UNIQUE DEFERRABLE INITIALLY DEFERRED); CREATE SEQUENCE late_s")
     for k, (client, part, _, _) in enumerate(runs):
         must(client, f"{KEEP}, nextval('s')", -1 - k)
-        send(client, f"P {WAIT}|R|{part}|H")
+        send(client, f"P {WAIT}|R|P SELECT nextval('late_s')|R|{part}|H")
         while client.message()[0] != "E":
             pass
     os.kill(pid, signal.SIGSTOP)
@@ -598,7 +599,8 @@ def failed_parts(pid, port):
     time.sleep(0.1)
     os.kill(pid, signal.SIGKILL)
     for k, (client, part, _, status) in enumerate(runs):
-        said = client.until_ready(), client.query(f"ROLLBACK; SELECT lastval() > 0 AND pg_advisory_unlock({-1 - k})")
+        kept = f"currval('s') > 0 AND lastval() = {k + 1} AND pg_advisory_unlock({-1 - k})"
+        said = client.until_ready(), client.query(f"ROLLBACK; SELECT {kept}")
         assert said == (status, "ROLLBACK t SELECT 1 I"), (part, said)
 
 
