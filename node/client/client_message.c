@@ -122,11 +122,20 @@ note_refusal(struct client *client)
     return by_router;
 }
 
+/* A READ ONLY block of a replica would fail again, so it must not ask for a retry. */
+static bool
+is_refusal(const struct client *client, const struct diag *diag)
+{
+    return diag->status == STATUS_NOT_LEADER &&
+           !(strcmp(diag->sqlstate, SQLSTATE_READ_ONLY_SQL_TRANSACTION) == 0 &&
+             replay_block_is_local(client));
+}
+
 static void
 report_failure(struct client *client, const struct diag *diag)
 {
     struct diag refusal;
-    const bool is_refused = diag->status == STATUS_NOT_LEADER;
+    const bool is_refused = is_refusal(client, diag);
     const bool is_certain = client->has_committed_part &&
                             sql_commit_count(client->session) != client->commits_before_part;
     const bool may_go_on = is_refused && (!is_certain || client_rest_is_uncommitted(client));

@@ -4,6 +4,7 @@
 #include "node/client/client.h"
 #include "node/router/relay.h"
 #include "node/router/replay.h"
+#include "sql/sql_trace.h"
 
 /* The Describe of this portal fails the unit, on whichever node it runs. */
 #define NO_PORTAL "rustydb.interrupted"
@@ -21,11 +22,22 @@ interrupt_unit(struct client *client)
     }
 }
 
+/* A former primary ends the sessions that still hold advisory locks. Their 57P01 would not tell
+ * a router that the rest behind a COMMIT has committed nothing. */
+static bool
+ends_with_term(const struct client *client, const struct diag *error)
+{
+    return strcmp(error->sqlstate, SQLSTATE_ADMIN_SHUTDOWN) == 0 &&
+           store_writer_term(client->services->store) == 0 &&
+           sql_trace_leaves_nothing(client->session);
+}
+
 const struct diag *
 interrupt_as_refusal(const struct client *client, const struct diag *error, struct diag *room)
 {
     if (!client->is_relayed || error->status != STATUS_CANCELLED ||
-        atomic_load(&client->interruption) == INTERRUPTION_NONE) {
+        (atomic_load(&client->interruption) == INTERRUPTION_NONE &&
+         !ends_with_term(client, error))) {
         return error;
     }
     diag_clear(room);

@@ -24,7 +24,8 @@ enum interruption {
 /* Lane. A cancel may hit nothing, so a restart repeats this until the unit has ended. */
 void interrupt_unit(struct client *client);
 /* For the error of a statement. One that was interrupted in a router's session is refused, so
- * that the router runs it on the primary. Any other error is returned as it is. */
+ * that the router runs it on the primary. So is one that has left nothing, if its session ends
+ * with the term. Any other error is returned as it is. */
 const struct diag *interrupt_as_refusal(const struct client *client, const struct diag *error,
                                         struct diag *room);
 /* The input has no whole message. True: now it has some, which end the unit. */

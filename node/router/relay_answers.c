@@ -135,8 +135,9 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     bool skips_query = type == 'E' && is_own && relay->there == THERE_QUERY;
     if (type == 'E' && (has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
                         has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN))) {
+        attempt->is_stopped |=
+            !attempt->not_primary && has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN);
         attempt->not_primary = true;
-        attempt->is_stopped |= has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN);
         attempt->ended = skips_query || attempt->due > 0; /* no ReadyForQuery will come */
         return true;
     }

@@ -143,6 +143,12 @@ leaves_repeatable_read_open(struct client *client, struct slice part)
 
 /* ---- running a unit here ---- */
 
+static bool
+block_is_here(struct client *client)
+{
+    return sql_txn_status(client->session) != SQL_TXN_IDLE;
+}
+
 /* A cancel request may have come while the router parsed a long text. */
 static enum status
 check_cancel(struct client *client, struct diag *diag)
@@ -177,6 +183,10 @@ run_unit_here(struct client *client, struct slice unit)
         }
         if (client->relay->here == HERE_READ && client->state == CLIENT_IDLE) {
             relay__note_portal_here(client->relay, &message);
+            if (block_is_here(client)) { /* what follows its end is routed and recorded anew */
+                client_put_back(client, reader.rest);
+                return;
+            }
         }
     }
 }
@@ -232,12 +242,6 @@ relay_idle_timeout_ns(const struct client *client)
 }
 
 static bool
-block_is_here(struct client *client)
-{
-    return sql_txn_status(client->session) != SQL_TXN_IDLE;
-}
-
-static bool
 block_is_there(struct client *client)
 {
     const struct relay *relay = client->relay;
@@ -281,7 +285,8 @@ query_goes_there(struct client *client)
         return true; /* also what is no text: it fails the block, which a part may have begun */
     }
     return client->query.chars != NULL && !block_is_here(client) &&
-           sql_text_needs_primary(&client->query) && !sql_text_stays_here(&client->query);
+           (replay_compares(client) ||
+            (sql_text_needs_primary(&client->query) && !sql_text_stays_here(&client->query)));
 }
 
 static bool
@@ -632,15 +637,13 @@ write_follows(struct client *client)
     return follows;
 }
 
-/* Could what comes behind this part need its transaction on the primary? Only one session can
- * follow a trace, and a portal that a replay binds here might not be able to follow. */
+/* Could what comes behind this part need its transaction on the primary? */
 static bool
 goes_there_early(struct client *client, struct slice part)
 {
-    return replay_runs(client) || write_follows(client) ||
-           (sql_may_change_node(client->session) &&
-            cluster_leader_id(client->services->cluster) != 0 &&
-            leaves_repeatable_read_open(client, part));
+    return write_follows(client) || (sql_may_change_node(client->session) &&
+                                     cluster_leader_id(client->services->cluster) != 0 &&
+                                     leaves_repeatable_read_open(client, part));
 }
 
 /* Where the messages up to a Sync or Flush go. */
@@ -654,7 +657,8 @@ run_extended(struct client *client, struct slice unit)
     const bool ends_here =
         client->state == CLIENT_SKIPPING || (relay->here == HERE_READ && unit.data[0] == 'S');
     bool needs = relay__there_is(relay, THERE_IN_PART) ||
-                 (!ends_here && (block_is_there(client) || unit_needs_primary(client, unit) ||
+                 (!ends_here && (block_is_there(client) || replay_compares(client) ||
+                                 unit_needs_primary(client, unit) ||
                                  (part && goes_there_early(client, unit))));
     sql_stop_clock(client->session);
     if (relay->there == THERE_PART_FAILED && part) {

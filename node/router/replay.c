@@ -132,6 +132,9 @@ replay_note_message(struct client *client, const struct wire_message *message)
         begin_record(client, client_is_at_rest(client));
     }
     struct replay *replay = client->replay;
+    if (replay->is_local && replay->term == 0) {
+        replay->term = role_term(client->services->role);
+    }
     if (message->type == 'H') {
         sql_trace_flush(client->session);
     }
@@ -188,10 +191,23 @@ replay_lock_term(const struct client *client)
 }
 
 bool
+replay_block_is_local(const struct client *client)
+{
+    return client->replay != NULL && client->replay->is_local && client->replay->term == 0 &&
+           sql_txn_status(client->session) != SQL_TXN_IDLE;
+}
+
+bool
 replay_runs(const struct client *client)
 {
     return client->replay != NULL &&
            (client->replay->stage == STAGE_COMPARING || client->replay->stage == STAGE_UNDOING);
+}
+
+bool
+replay_compares(const struct client *client)
+{
+    return client->replay != NULL && client->replay->stage == STAGE_COMPARING;
 }
 
 /* Completes the digest of a unit that has ended. REPLAY_CARRIED: it may be run again. */

@@ -34,7 +34,7 @@ struct replay {
     struct statement_record statements;
     size_t answered_bytes;    /* of `messages`: all but the unit at hand */
     size_t limit_bytes;       /* of both buffers and statements.changes */
-    uint64_t term;            /* that this node led at the block's start; 0: none */
+    uint64_t term;            /* that this node led at its start, or since if local; or 0 */
     struct sql_series series; /* at the block's start */
     size_t custom_count;      /* of the session's custom settings at that time */
     uint64_t lock_term;       /* in which the block has got its first advisory lock; 0: none */

@@ -133,6 +133,10 @@ COMMITTED = {
     "keeps all": ([LOCK, TEMPORARY] + WROTE, f"P COMMIT|R|P SELECT 1|R|H>P {WRITE}|R|S",
                   "COMMIT 1 SELECT 1 INSERT 0 1 I", 2),
 }
+# These are idle and have written, so the drain timeout cuts them off.
+CUT = {
+    "behind a block here": (["P BEGIN READ ONLY|R|P COMMIT|R|H"], f"P {WRITE}|R|H>S", "INSERT 0 1 I", 1),
+}
 
 
 def send(client, unit):
@@ -143,6 +147,11 @@ def await_answers(client):
     client.socket.recv(1, socket.MSG_PEEK)
 
 
+def await_commit(client):
+    while client.message() != ("C", b"COMMIT\0"):
+        pass
+
+
 def finish(client, unit):
     if ">" in unit:
         await_answers(client)
@@ -151,13 +160,13 @@ def finish(client, unit):
 
 
 def main(cases, primary, ports, shell):
-    admin, is_idle = Client(primary), cases in (PARTS, RETURNS, COMMITTED)
+    admin, is_idle = Client(primary), cases in (PARTS, RETURNS, COMMITTED, CUT)
     admin.query("TRUNCATE written; UPDATE gate SET is_open = false")
     runs = [(name, port, Client(port), case) for port in ports for name, case in cases.items()]
     for k, (_, _, client, (before, unit, _, _)) in enumerate(runs):
         for text in ["SET rustydb.replay_limit = 0"] * (cases is RESTS) + before:
             send(client, text.format(k=k))
-            client.until_ready()
+            await_commit(client) if text.endswith("|H") else client.until_ready()
         send(client, unit.format(k=k).partition(">")[0])
         if is_idle:
             await_answers(client)
@@ -166,7 +175,7 @@ def main(cases, primary, ports, shell):
         sleepers |= set(admin.query("SELECT -pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'").split()[:-3])
         time.sleep(0.01)
     said = subprocess.check_output(shell, shell=True, stderr=subprocess.STDOUT, text=True)
-    assert "40001" not in said, "the switchover has waited in vain: " + said
+    assert cases is CUT or "40001" not in said, "the switchover has waited in vain: " + said
     admin.query("UPDATE gate SET is_open = true")
     wrong = []
     for k, (name, port, client, (before, unit, answer, count)) in enumerate(runs):

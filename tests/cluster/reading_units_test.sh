@@ -86,6 +86,31 @@ for n in 2 4; do
     [[ $GOT == "ERROR:  40001"* ]] || fail "session $n: $GOT"
 done
 
+say "a pipeline that is cut off behind a READ ONLY block is replayed"
+choose_nodes
+python3 -B "$ROOT/tests/cluster/reading_units_client.py" CUT "$own" "$own $others" \
+    "$BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR" || fail "reading_units_client.py CUT"
+
+say "so is a rest that holds an advisory lock, and a READ ONLY block of the former primary that notifies"
+choose_nodes
+must "$P" "UPDATE gate SET is_open = false; TRUNCATE written"
+for n in 5 6; do open_session $n "${others% *}"; done
+open_session 7 "$own"
+for n in 6 7; do expect $n "BEGIN READ ONLY" BEGIN; done
+send 6 "NOTIFY c"
+answer 6
+[[ $GOT == "ERROR:  25006"* ]] || fail "a block that has begun on a replica: $GOT"
+send 5 "BEGIN \\; INSERT INTO written VALUES (1) \\; COMMIT \\;
+    INSERT INTO written SELECT 2 FROM pg_advisory_xact_lock(-1) \\; SELECT FROM poll_gate()"
+wait_for 60 sessions_are "$own" 1 "wait_event = 'PgSleep'"
+cluster switchover --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
+must "$P" "UPDATE gate SET is_open = true"
+answer 5
+[[ $GOT != *ERROR* ]] || fail "the rest: $GOT"
+equal "rows written" "{1,2}" "$(must "$P" "SELECT array_agg(k ORDER BY k) FROM written")"
+expect 7 "NOTIFY c; SHOW transaction_read_only; COMMIT" "NOTIFY; transaction_read_only; on; (1 row); COMMIT"
+for n in 5 6 7; do close_session $n; done
+
 say "a reader that began on a replica is not waited for when that node hands over"
 choose_nodes
 for node in $(node_names); do [[ $(port_of "$node") != "${others% *}" ]] || next=$node; done
