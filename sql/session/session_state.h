@@ -214,6 +214,12 @@ struct statement_cache {
     struct names former_names;      /* prepared_undo.h */
 };
 
+/* Views and tables with policies that a replica can read, by their id modulo the length. */
+struct read_relations {
+    uint64_t version; /* sql_routing_version() */
+    uint32_t ids[32];
+};
+
 /* What the client's other session has of them: superuser_settings.c. */
 struct superuser_settings {
     struct buf there;    /* its values */
@@ -283,7 +289,8 @@ struct sql_session {
 
     struct settings settings;
     struct superuser_settings superuser_settings;
-    struct encoding_map *encoding_maps; /* those that it has needed */
+    struct read_relations read_relations; /* route_calls.c */
+    struct encoding_map *encoding_maps;   /* those that it has needed */
     struct temp_use temp_use;
     struct temporary temporary;
     struct own_changes changes;

@@ -85,6 +85,8 @@ static bool
 from_needs(struct route_walk *walk, const struct ast_from *from)
 {
     switch (from->kind) {
+    case AST_FROM_TABLE:
+        return walk != NULL && walk->relation_needs(walk, &from->table);
     case AST_FROM_SUBQUERY:
         return select_needs(walk, from->subquery);
     case AST_FROM_FUNCTION:
@@ -92,9 +94,8 @@ from_needs(struct route_walk *walk, const struct ast_from *from)
     case AST_FROM_JOIN:
         return from_needs(walk, from->join.left) || from_needs(walk, from->join.right) ||
                expr_needs(walk, from->join.on);
-    default:
-        return false;
     }
+    return false;
 }
 
 static bool

@@ -6,6 +6,8 @@
 struct route_walk {
     /* Asked for each call of a function whose name alone does not decide. */
     bool (*call_needs)(struct route_walk *walk, const struct ast_expr *call);
+    /* Asked for each name in FROM. */
+    bool (*relation_needs)(struct route_walk *walk, const struct ast_relation *relation);
 };
 
 /* `walk` NULL: by the text alone. */

@@ -1,10 +1,12 @@
-/* route_calls.c: does a text call a routine that may write?
+/* route_calls.c: does a text reach a routine, a view or a policy that may write?
  *
  * The text is not bound, so all functions of a name count, with the texts of their bodies. Any
  * doubt sends the statement to the primary, where it is always right: dynamic SQL, a body that
- * cannot be read, or a function that this replica does not know yet.
+ * cannot be read, or a function that this replica does not know yet. Views and policies are
+ * seldom meant to write, so of their functions only the VOLATILE ones count.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/plpgsql/plpgsql.h"
@@ -14,13 +16,17 @@
 #include "sql/session/session_state.h"
 #include "sql/sql_text.h"
 
+#include <stdlib.h>
+
 #define ROUTINES_SEEN_MAX 64u
 
 struct call_walk {
     struct route_walk walk;
     struct sql_context cx;
     bool has_snapshot, has_own_transaction, is_first_snapshot;
-    bool is_in_doubt; /* the answer may be another one next time */
+    bool is_in_doubt;     /* the answer may be another one next time */
+    bool is_in_stored;    /* the text at hand is that of a view or a policy */
+    struct buf relations; /* uint32_t: those whose stored texts were walked */
     unsigned seen_count;
     uint32_t seen[ROUTINES_SEEN_MAX];
 };
@@ -105,7 +111,8 @@ routine_needs(struct call_walk *w, const struct user_function *function)
             return false;
         }
     }
-    if (function->kind != ROUTINE_FUNCTION) {
+    if (function->kind != ROUTINE_FUNCTION ||
+        (w->is_in_stored && function->func.volatility != VOLATILITY_VOLATILE)) {
         return false;
     }
     if (w->seen_count == ROUTINES_SEEN_MAX ||
@@ -141,12 +148,87 @@ call_needs(struct route_walk *walk, const struct ast_expr *call)
         return !is_built_in(search.name);
     }
     if (list == NULL) {
-        return !is_built_in(search.name);
+        return !w->is_in_stored && !is_built_in(search.name);
     }
     while (list != NULL && !routine_needs(w, list)) {
         list = list->next;
     }
     return list != NULL;
+}
+
+static bool
+stored_text_needs(struct call_walk *w, const char *text)
+{
+    struct parsed_script script;
+    return text != NULL && (thread_check_stack(NULL) != STATUS_OK ||
+                            parse_script(text, w->cx.arena, &script, w->cx.diag) != STATUS_OK ||
+                            route__needs_primary(&w->walk, script.statements[0]));
+}
+
+static uint32_t *
+place_of(struct read_relations *known, uint32_t id)
+{
+    return &known->ids[id % ARRAY_SIZE(known->ids)];
+}
+
+static bool
+is_walked(const struct call_walk *w, uint32_t id)
+{
+    const uint32_t *ids = (const void *)w->relations.data;
+    bool is = *place_of(&w->cx.session->read_relations, id) == id;
+    for (size_t i = 0; !is && i < w->relations.size / sizeof(*ids); i++) {
+        is = ids[i] == id;
+    }
+    return is;
+}
+
+static enum status
+find_relation(struct call_walk *w, const struct ast_relation *name,
+              const struct table_def **table_out)
+{
+    TRY(begin_lookup(w));
+    if (w->is_in_stored && name->schema != NULL && strcmp(name->schema, "$") == 0) {
+        const struct object_id id = {(uint32_t)strtoul(name->name, NULL, 10)};
+        return catalog_find_table_by_id(&w->cx, id, table_out);
+    }
+    return catalog_find_table(&w->cx, name->schema, name->name, table_out);
+}
+
+/* A name that finds nothing may be that of a WITH query. */
+static bool
+relation_needs(struct route_walk *walk, const struct ast_relation *name)
+{
+    struct call_walk *w = CONTAINER_OF(walk, struct call_walk, walk);
+    const struct table_def *table;
+    if (find_relation(w, name, &table) != STATUS_OK) {
+        w->is_in_doubt = true;
+        return false;
+    }
+    if (table == NULL || !(relation_is_user_view(table) || table->row_security) ||
+        is_walked(w, table->id.v)) {
+        return false;
+    }
+    buf_append(&w->relations, &table->id.v, sizeof(table->id.v));
+    const bool was_in_stored = w->is_in_stored;
+    w->is_in_stored = true;
+    bool needs = relation_is_user_view(table) && stored_text_needs(w, table->view_query);
+    for (const struct policy_def *one = table->policies; !needs && one != NULL;
+         one = one->next) {
+        needs = (one->command == POLICY_ALL || one->command == POLICY_SELECT) &&
+                stored_text_needs(w, one->conditions[POLICY_USING]);
+    }
+    w->is_in_stored = was_in_stored;
+    return needs;
+}
+
+/* So that the next text which names them need not parse theirs. */
+static void
+keep_read_relations(const struct call_walk *w)
+{
+    const uint32_t *ids = (const void *)w->relations.data;
+    for (size_t i = 0; i < w->relations.size / sizeof(*ids); i++) {
+        *place_of(&w->cx.session->read_relations, ids[i]) = ids[i];
+    }
 }
 
 bool
@@ -159,7 +241,11 @@ prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepare
     }
     struct arena arena;
     struct diag ignored;
-    struct call_walk w = {.walk.call_needs = call_needs, .cx = session->cx};
+    struct call_walk w = {
+        .walk = {call_needs, relation_needs}, .cx = session->cx, .relations = BUF_EMPTY};
+    if (session->read_relations.version != version) {
+        session->read_relations = (struct read_relations){.version = version};
+    }
     arena_init(&arena);
     diag_clear(&ignored);
     w.cx.arena = &arena;
@@ -173,9 +259,16 @@ prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepare
     } else if (w.has_snapshot) {
         session_end_lookup(session, w.is_first_snapshot);
     }
+    if (!needs && !w.is_in_doubt) {
+        keep_read_relations(&w);
+    }
+    buf_deinit(&w.relations);
     arena_deinit(&arena);
     prepared->calls.version = w.is_in_doubt ? 0 : version;
     prepared->calls.may_write = needs;
+    if (prepared->model != NULL) {
+        prepared->model->calls = prepared->calls; /* its next copies begin with the answer */
+    }
     return needs;
 }
 
