@@ -77,7 +77,7 @@ factor_or(struct arena *arena, struct expr *expr)
 const struct expr *
 expr__factor(struct arena *arena, const struct expr *expr)
 {
-    expr = expr_lower_nots(arena, expr);
+    expr = expr != NULL ? expr__turn_nots(arena, expr_lower_nots(arena, expr)) : NULL;
     if (expr == NULL || (expr->kind != EXPR_AND && expr->kind != EXPR_OR)) {
         return expr;
     }

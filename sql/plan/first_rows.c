@@ -12,12 +12,13 @@
 
 /* Does row_number() count the rows of the result in the order in which they come? */
 static bool
-numbers_its_result(const struct query *query)
+numbers_its_result(struct arena *arena, const struct query *query)
 {
     return query->kind == QUERY_SELECT && query->window_count == 1 &&
-           query->windows[0]->partition_count == 0 && query->sort_count == 0 &&
-           !query->distinct && !query->has_set_calls && query->limit == NULL &&
-           query->offset == NULL && !query_has_effects(query);
+           query->windows[0]->partition_count == 0 && !query->distinct &&
+           !query->has_set_calls && query->limit == NULL && query->offset == NULL &&
+           !query_has_effects(query) &&
+           (query->sort_count == 0 || query__is_ordered_by_window(arena, query));
 }
 
 static bool
@@ -65,7 +66,7 @@ const struct query *
 query__limit_numbered(struct arena *arena, const struct query *query,
                       const struct conjuncts *conds)
 {
-    if (!numbers_its_result(query)) {
+    if (!numbers_its_result(arena, query)) {
         return query;
     }
     double rows = least_bound(query, conds, WINDOW_ROW_NUMBER);
@@ -78,6 +79,7 @@ query__limit_numbered(struct arena *arena, const struct query *query,
     query = has_ties ? query__ordered_by_window(arena, query, query->windows[0]) : query;
     struct query *limited = memcpy(arena_new(arena, struct query), query, sizeof(*query));
     limited->with_ties = has_ties;
+    limited->sort_count = has_ties ? limited->sort_count : 0; /* the window gives that order */
     limited->limit = plan__row_count(arena, rows);
     return limited;
 }

@@ -11,6 +11,39 @@ struct search {
     bool needs_group;
 };
 
+/* A bit for each group that all grouping sets have. */
+static uint64_t
+common_groups(const struct query *query)
+{
+    uint64_t common = UINT64_MAX;
+    for (unsigned i = 0; i < query->grouping_set_count; i++) {
+        common &= query->grouping_sets[i];
+    }
+    return common;
+}
+
+static bool
+is_among_groups(const struct query *query, uint64_t groups, const struct expr *expr)
+{
+    bool is = false;
+    for (unsigned i = 0; !is && i < query->group_count; i++) {
+        is = (groups >> i & 1) != 0 &&
+             expr_equal(query->targets[query->group_targets[i]].expr, expr);
+    }
+    return is;
+}
+
+/* A group is NULL in the rows of the grouping sets that lack it. */
+static bool
+may_depend_on_set(const struct query *query, const struct expr *expr)
+{
+    const uint64_t common = common_groups(query);
+    return query->grouping_set_count > 0 &&
+           (is_among_groups(query, ~common, expr) ||
+            (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
+             !is_among_groups(query, common, expr)));
+}
+
 /* expr_visit_fn */
 static void
 look_for_group(void *arg, struct expr *expr, unsigned depth)
@@ -18,7 +51,7 @@ look_for_group(void *arg, struct expr *expr, unsigned depth)
     struct search *search = arg;
     search->needs_group |=
         depth > 0 || expr_has_query(expr) || expr->kind == EXPR_AGGREGATE ||
-        expr->kind == EXPR_GROUPING ||
+        expr->kind == EXPR_GROUPING || may_depend_on_set(search->query, expr) ||
         (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
          search->query->ranges[expr->column.range_no].kind == RANGE_AGGREGATES);
 }
@@ -37,7 +70,8 @@ may_move(const struct query *query, const struct expr *term)
 const struct query *
 query__move_having(struct arena *arena, const struct query *query)
 {
-    if (query->having == NULL || query->group_count == 0 || query->grouping_set_count > 0) {
+    /* An empty grouping set has its row even if WHERE drops all rows. */
+    if (query->having == NULL || query->group_count == 0 || common_groups(query) == 0) {
         return query;
     }
     struct expr *all = expr__flatten(arena, query->having, EXPR_AND);

@@ -245,6 +245,8 @@ MUST_CHECK enum status plan__windows(struct planner *pl, struct rel *rel);
 /* Returns a copy of the query whose ORDER BY has the keys of the window. */
 const struct query *query__ordered_by_window(struct arena *arena, const struct query *query,
                                              const struct window *window);
+/* Do rows in the order of the query's first window satisfy its ORDER BY? */
+bool query__is_ordered_by_window(struct arena *arena, const struct query *query);
 /* Plans FROM, after plan__want_order(), if the windows can use its order. */
 MUST_CHECK enum status plan__from_for_window(struct planner *pl, struct rel *rel_out,
                                              bool *is_planned_out);
@@ -401,7 +403,7 @@ struct part_source *loop_part__source(struct planner *pl, struct from_item *item
 struct prefix_range {
     const struct expr *low, *high; /* with the first, without the second */
 };
-/* False: the condition is no LIKE with a beginning that is known. */
+/* False: the condition is no match with a pattern whose beginning is known. */
 bool plan__prefix_range(struct planner *pl, const struct expr *expr, struct prefix_range *out);
 
 /* ---- selectivity.c ---- */

@@ -1,27 +1,30 @@
-/* prefix.c: name LIKE 'abc%' and name ^@ 'abc' as a range: all texts from 'abc' up to 'abd',
- * and not that itself. Keys are in the order of their bytes, so this holds for every text.
+/* prefix.c: name LIKE 'abc%', name ~ '^abc' and name ^@ 'abc' as a range: all texts from 'abc'
+ * up to 'abd', and not that itself. Keys are in the order of their bytes, so this holds for
+ * every text.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 
 #define STARTS_WITH_OID 3696U
 
-/* *is_literal_out: no character of it is special. */
-static const struct expr *
-pattern_of(const struct expr *expr, bool *is_literal_out)
+enum pattern_kind { PATTERN_NONE, PATTERN_LITERAL, PATTERN_LIKE, PATTERN_REGEX };
+
+/* The pattern is the second argument, and a constant. */
+static enum pattern_kind
+kind_of_pattern(const struct expr *expr)
 {
-    if (expr->kind != EXPR_FUNC || expr->arg_count != 2) {
-        return NULL;
+    if (expr->kind != EXPR_FUNC || expr->arg_count != 2 || expr->op.func->origin != NULL ||
+        !type_is_text(expr->args[0]->type) || expr->args[0]->type == TYPE_BPCHAR ||
+        expr->args[1]->kind != EXPR_CONST || expr->args[1]->constant.is_null) {
+        return PATTERN_NONE;
     }
     const char *sign = func_operator_sign(expr->op.func);
-    *is_literal_out =
-        expr->op.func->oid == STARTS_WITH_OID || (sign != NULL && strcmp(sign, "^@") == 0);
-    if ((!*is_literal_out && (sign == NULL || strcmp(sign, "~~") != 0)) ||
-        !type_is_text(expr->args[0]->type) || expr->args[0]->type == TYPE_BPCHAR ||
-        expr->op.func->origin != NULL) {
-        return NULL;
+    if (sign == NULL) {
+        return expr->op.func->oid == STARTS_WITH_OID ? PATTERN_LITERAL : PATTERN_NONE;
     }
-    const struct expr *pattern = expr->args[1];
-    return pattern->kind == EXPR_CONST && !pattern->constant.is_null ? pattern : NULL;
+    return strcmp(sign, "^@") == 0   ? PATTERN_LITERAL
+           : strcmp(sign, "~~") == 0 ? PATTERN_LIKE
+           : strcmp(sign, "~") == 0  ? PATTERN_REGEX
+                                     : PATTERN_NONE;
 }
 
 static struct expr *
@@ -33,23 +36,84 @@ text_constant(struct planner *pl, struct slice bytes)
     return expr;
 }
 
-bool
-plan__prefix_range(struct planner *pl, const struct expr *expr, struct prefix_range *out)
+/* Writes the bytes with which every match begins, and returns their number. */
+static size_t
+like_prefix(struct slice from, bool is_literal, uint8_t *prefix)
 {
-    bool is_literal = false;
-    const struct expr *pattern = pattern_of(expr, &is_literal);
-    if (pattern == NULL) {
-        return false;
-    }
-    struct slice from = pattern->constant.bytes;
-    uint8_t *low = arena_alloc(pl->cx->arena, from.size + 1);
     size_t size = 0;
     for (size_t i = 0;
          i < from.size && (is_literal || (from.data[i] != '%' && from.data[i] != '_')); i++) {
         i += !is_literal && from.data[i] == '\\' && i + 1 < from.size;
-        low[size++] = from.data[i];
+        prefix[size++] = from.data[i];
     }
-    if (size == 0) {
+    return size;
+}
+
+static bool
+is_one_of(const char *characters, uint8_t byte)
+{
+    return byte != 0 && strchr(characters, byte) != NULL;
+}
+
+/* The same for a regular expression. A character is left out if it may be optional, which it
+ * also is in "a(?#comment)*". *is_whole_out: nothing but "$" follows. */
+static size_t
+regex_prefix(struct slice from, uint8_t *prefix, bool *is_whole_out)
+{
+    static const char special[] = "\\^$.[]()*+?{}";
+    size_t size = 0, at = 1;
+    if (from.size == 0 || from.data[0] != '^' || memchr(from.data, '|', from.size) != NULL) {
+        return 0;
+    }
+    for (; at < from.size; at++) {
+        const bool escapes = from.data[at] == '\\' && at + 1 < from.size &&
+                             is_one_of(special, from.data[at + 1]);
+        if (!escapes && is_one_of(special, from.data[at])) {
+            break;
+        }
+        at += escapes;
+        prefix[size++] = from.data[at];
+    }
+    *is_whole_out = at == from.size || (at + 1 == from.size && from.data[at] == '$');
+    if (size > 0 && at < from.size && is_one_of("*?{(", from.data[at])) {
+        do {
+            size--;
+        } while (size > 0 && (prefix[size] & 0xC0) == 0x80);
+    }
+    return size;
+}
+
+/* A range without rows would hide the error of an invalid pattern. */
+static bool
+is_valid_regex(struct planner *pl, const struct expr *expr)
+{
+    struct px subject = {.kind = EXPR_CONST, .type = TYPE_TEXT, .typmod = -1};
+    struct px pattern = subject, *args[] = {&subject, &pattern};
+    struct px match = {.kind = EXPR_FUNC,
+                       .type = TYPE_BOOL,
+                       .typmod = -1,
+                       .func = expr->op.func,
+                       .arg_count = 2,
+                       .args = args};
+    subject.constant.bytes = slice_make("", 0);
+    pattern.constant = expr->args[1]->constant;
+    plan__fold(pl->cx, &match);
+    return match.kind == EXPR_CONST;
+}
+
+bool
+plan__prefix_range(struct planner *pl, const struct expr *expr, struct prefix_range *out)
+{
+    const enum pattern_kind kind = kind_of_pattern(expr);
+    if (kind == PATTERN_NONE) {
+        return false;
+    }
+    const struct slice from = expr->args[1]->constant.bytes;
+    uint8_t *low = arena_alloc(pl->cx->arena, from.size + 1);
+    bool is_plain = true;
+    const size_t size = kind == PATTERN_REGEX ? regex_prefix(from, low, &is_plain)
+                                              : like_prefix(from, kind == PATTERN_LITERAL, low);
+    if (size == 0 || (!is_plain && !is_valid_regex(pl, expr))) {
         return false;
     }
     uint8_t *high = arena_alloc(pl->cx->arena, size);

@@ -73,7 +73,7 @@ struct expr *expr__in_by_fields(struct arena *arena, const struct expr *in);
 
 /* ---- common_terms.c ---- */
 /* The condition (or NULL) with the terms that all arms of an OR share in front of that OR,
- * and with no NOT over an AND or OR. */
+ * and with no NOT over an AND, an OR or a test that has an opposite. */
 const struct expr *expr__factor(struct arena *arena, const struct expr *expr);
 
 /* ---- having.c ---- */
@@ -145,3 +145,7 @@ struct expr *query__conditions(struct arena *arena, const struct query *query);
 /* Runs before and after sub-queries are pulled up. Before, it leaves alone those whose place a
  * table will take. */
 void query__test_whole_rows(struct arena *arena, struct query *query, bool is_pulled_up);
+
+/* ---- opposite.c ---- */
+/* Takes a condition whose NOTs are lowered. Returns the same node if no NOT can be removed. */
+struct expr *expr__turn_nots(struct arena *arena, const struct expr *condition);

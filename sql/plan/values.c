@@ -78,6 +78,19 @@ fold(struct planner *pl, struct expr **expr_io)
     return STATUS_OK;
 }
 
+/* The first operand of COALESCE may be a literal, which turns an optional filter on or off. */
+static enum status
+fold_literal_choice(struct planner *pl, struct expr **expr_io)
+{
+    struct expr *first = (*expr_io)->args[0];
+    TRY(first->kind == EXPR_CAST ? fold(pl, &first) : STATUS_OK);
+    if (first->kind == EXPR_CONST && !first->constant.is_null &&
+        first->type == (*expr_io)->type) {
+        *expr_io = first;
+    }
+    return STATUS_OK;
+}
+
 /* Sub-queries get their values when they are planned. They also must stay the same nodes, by
  * which the recheck of a changed row finds their plans. The conditions of CASE x WHEN must keep
  * their form. */
@@ -103,7 +116,10 @@ give_values(struct planner *pl, struct expr **expr_io)
         TRY(give_values(pl, &arg));
         *expr_io = expr__with_arg(pl->cx->arena, expr, *expr_io, i, arg);
     }
-    return *expr_io != expr ? fold(pl, expr_io) : STATUS_OK;
+    if (*expr_io != expr) {
+        return fold(pl, expr_io);
+    }
+    return expr->kind == EXPR_COALESCE ? fold_literal_choice(pl, expr_io) : STATUS_OK;
 }
 
 /* ---- arms that constants decide ---- */

@@ -66,6 +66,14 @@ keeps_window_order(const struct query *query)
     return !query->has_set_calls && !query->distinct && !query__is_volatile(query);
 }
 
+bool
+query__is_ordered_by_window(struct arena *arena, const struct query *query)
+{
+    return keeps_window_order(query) &&
+           shared_keys(query__ordered_by_window(arena, query, query->windows[0]), query) ==
+               query->sort_count;
+}
+
 static bool
 reads_whole_partition(const struct window *window, const struct expr *call)
 {

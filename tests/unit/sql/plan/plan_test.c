@@ -188,6 +188,8 @@ static const struct {
      "Index Scan using v_lower on v"},
     {"select max(id) from t where h = 3", "Aggregate; Seq Scan on t"},
     {"select g, count(*) from t group by g", "HashAggregate; Seq Scan on t"},
+    {"select count(*) from t group by id, rollup (h) having id = 5",
+     "MixedAggregate; Index Scan using t_pkey on t"},
     {"select 1 union select 2", "HashAggregate; Append; Result; Result"},
     {"update t set g = 1 where id = 4", "Update on t; Index Scan using t_pkey on t"},
     {"delete from t where id = 4", "Delete on t; Index Scan using t_pkey on t"},
