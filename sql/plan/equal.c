@@ -160,7 +160,7 @@ plan__drop_fixed_keys(struct planner *pl)
     unsigned count = 0;
     for (unsigned i = 0; i < query->sort_count; i++) {
         const struct expr *key = query->targets[query->sort_keys[i].target_no].expr;
-        if (key->kind != EXPR_CONST &&
+        if (plan__as_constant(pl, key) == NULL &&
             (!is_own_column(key) || known_value(&conds, key) == NULL)) {
             keys[count++] = query->sort_keys[i];
         }

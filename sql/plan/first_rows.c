@@ -36,7 +36,8 @@ is_call_of(const struct query *query, const struct expr *column, enum window_kin
 
 /* No row with a higher number fits the condition. The result is negative if any row may. */
 static double
-last_number(const struct query *query, const struct expr *condition, enum window_kind kind)
+last_number(struct planner *pl, const struct query *query, const struct expr *condition,
+            enum window_kind kind)
 {
     const char *name = condition->kind == EXPR_FUNC && condition->arg_count == 2
                            ? func_comparison_name(condition->op.func)
@@ -44,18 +45,19 @@ last_number(const struct query *query, const struct expr *condition, enum window
     for (unsigned i = 0; name != NULL && strcmp(name, "<>") != 0 && i < 2; i++) {
         if ((name[0] == '=' || name[0] == (i == 0 ? '<' : '>')) &&
             is_call_of(query, condition->args[i], kind)) {
-            return plan__constant_rows(condition->args[1 - i]);
+            return plan__constant_rows(plan__as_constant(pl, condition->args[1 - i]));
         }
     }
     return -1;
 }
 
 static double
-least_bound(const struct query *query, const struct conjuncts *conds, enum window_kind kind)
+least_bound(struct planner *pl, const struct query *query, const struct conjuncts *conds,
+            enum window_kind kind)
 {
     double rows = NUMBERED_ROWS_MAX;
     for (unsigned i = 0; i < conds->count; i++) {
-        const double last = last_number(query, conds->list[i].expr, kind);
+        const double last = last_number(pl, query, conds->list[i].expr, kind);
         rows = last >= 0 ? MIN(rows, last) : rows;
     }
     return rows;
@@ -63,16 +65,17 @@ least_bound(const struct query *query, const struct conjuncts *conds, enum windo
 
 /* The rows with a rank() of at most n are the first n rows and their ties. */
 const struct query *
-query__limit_numbered(struct arena *arena, const struct query *query,
-                      const struct conjuncts *conds)
+plan__limit_numbered(struct planner *pl, const struct query *query,
+                     const struct conjuncts *conds)
 {
+    struct arena *arena = pl->cx->arena;
     if (!numbers_its_result(arena, query)) {
         return query;
     }
-    double rows = least_bound(query, conds, WINDOW_ROW_NUMBER);
+    double rows = least_bound(pl, query, conds, WINDOW_ROW_NUMBER);
     const bool has_ties = rows >= NUMBERED_ROWS_MAX && query->windows[0]->order_count > 0 &&
                           !query__is_volatile(query);
-    rows = has_ties ? least_bound(query, conds, WINDOW_RANK) : rows;
+    rows = has_ties ? least_bound(pl, query, conds, WINDOW_RANK) : rows;
     if (rows >= NUMBERED_ROWS_MAX) {
         return query;
     }

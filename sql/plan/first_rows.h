@@ -9,8 +9,8 @@
 
 /* Returns `query`, a range of FROM, with a LIMIT if one of `conds` bounds its row_number()
  * or rank(). The conditions read no other range, and must still be applied. */
-const struct query *query__limit_numbered(struct arena *arena, const struct query *query,
-                                          const struct conjuncts *conds);
+const struct query *plan__limit_numbered(struct planner *pl, const struct query *query,
+                                         const struct conjuncts *conds);
 /* Returns how many rows pl->query reads of its only range, as for planner.rows_asked. `conds`
  * are applied to these rows. */
 double plan__rows_asked_of_range(const struct planner *pl, const struct conjuncts *conds);

@@ -96,7 +96,7 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
         conjuncts__add(pl, &outside, with != NULL ? NULL : expr);
     }
     *conjuncts = outside;
-    query = query__limit_numbered(pl->cx->arena, query, conjuncts);
+    query = plan__limit_numbered(pl, query, conjuncts);
     TRY(plan__ordered_subquery(pl, query, &child, rel));
     if (rel->ordered == 0) {
         const bool joins = joins_as_ranges(pl, range, query);

@@ -294,6 +294,10 @@ void plan__fold_null(const struct expr *expr, struct px *px);
 bool plan__present_value(struct sql_context *cx, const struct expr *expr,
                          struct value *value_out);
 
+/* ---- constant.c ---- */
+/* Returns a constant with the value of the expression, or NULL if that is not known yet. */
+const struct expr *plan__as_constant(struct planner *pl, const struct expr *expr);
+
 /* ---- plan.c ---- */
 /* What the query being planned reads of its ranges, and the locks it needs: comes first. */
 MUST_CHECK enum status plan__note_ranges(struct planner *pl);

@@ -8,13 +8,12 @@
 
 enum pattern_kind { PATTERN_NONE, PATTERN_LITERAL, PATTERN_LIKE, PATTERN_REGEX };
 
-/* The pattern is the second argument, and a constant. */
+/* The pattern is the second argument. */
 static enum pattern_kind
 kind_of_pattern(const struct expr *expr)
 {
     if (expr->kind != EXPR_FUNC || expr->arg_count != 2 || expr->op.func->origin != NULL ||
-        !type_is_text(expr->args[0]->type) || expr->args[0]->type == TYPE_BPCHAR ||
-        expr->args[1]->kind != EXPR_CONST || expr->args[1]->constant.is_null) {
+        !type_is_text(expr->args[0]->type) || expr->args[0]->type == TYPE_BPCHAR) {
         return PATTERN_NONE;
     }
     const char *sign = func_operator_sign(expr->op.func);
@@ -55,16 +54,31 @@ is_one_of(const char *characters, uint8_t byte)
     return byte != 0 && strchr(characters, byte) != NULL;
 }
 
-/* The same for a regular expression. A character is left out if it may be optional, which it
- * also is in "a(?#comment)*". *is_whole_out: nothing but "$" follows. */
+/* SIMILAR TO makes "^(?:abc.*)$" of its pattern. Returns what follows the "^", without such a
+ * group around it. */
+static struct slice
+regex_body(struct slice from)
+{
+    const size_t open = strlen("^(?:"), close = strlen(")$");
+    if (from.size >= open + close && memcmp(from.data, "^(?:", open) == 0 &&
+        memchr(from.data, ')', from.size) == from.data + from.size - close &&
+        from.data[from.size - 1] == '$') {
+        return slice_make(from.data + open, from.size - open - close);
+    }
+    return slice_make(from.data + 1, from.size - 1);
+}
+
+/* As like_prefix(), for a regular expression. A character is left out if it may be optional,
+ * which it also is in "a(?#comment)*". *is_whole_out: nothing but "$" follows. */
 static size_t
 regex_prefix(struct slice from, uint8_t *prefix, bool *is_whole_out)
 {
     static const char special[] = "\\^$.[]()*+?{}";
-    size_t size = 0, at = 1;
+    size_t size = 0, at = 0;
     if (from.size == 0 || from.data[0] != '^' || memchr(from.data, '|', from.size) != NULL) {
         return 0;
     }
+    from = regex_body(from);
     for (; at < from.size; at++) {
         const bool escapes = from.data[at] == '\\' && at + 1 < from.size &&
                              is_one_of(special, from.data[at + 1]);
@@ -85,7 +99,7 @@ regex_prefix(struct slice from, uint8_t *prefix, bool *is_whole_out)
 
 /* A range without rows would hide the error of an invalid pattern. */
 static bool
-is_valid_regex(struct planner *pl, const struct expr *expr)
+is_valid_regex(struct planner *pl, const struct expr *expr, struct slice text)
 {
     struct px subject = {.kind = EXPR_CONST, .type = TYPE_TEXT, .typmod = -1};
     struct px pattern = subject, *args[] = {&subject, &pattern};
@@ -96,7 +110,7 @@ is_valid_regex(struct planner *pl, const struct expr *expr)
                        .arg_count = 2,
                        .args = args};
     subject.constant.bytes = slice_make("", 0);
-    pattern.constant = expr->args[1]->constant;
+    pattern.constant.bytes = text;
     plan__fold(pl->cx, &match);
     return match.kind == EXPR_CONST;
 }
@@ -105,15 +119,17 @@ bool
 plan__prefix_range(struct planner *pl, const struct expr *expr, struct prefix_range *out)
 {
     const enum pattern_kind kind = kind_of_pattern(expr);
-    if (kind == PATTERN_NONE) {
+    const struct expr *pattern =
+        kind != PATTERN_NONE ? plan__as_constant(pl, expr->args[1]) : NULL;
+    if (pattern == NULL || pattern->constant.is_null) {
         return false;
     }
-    const struct slice from = expr->args[1]->constant.bytes;
+    const struct slice from = pattern->constant.bytes;
     uint8_t *low = arena_alloc(pl->cx->arena, from.size + 1);
     bool is_plain = true;
     const size_t size = kind == PATTERN_REGEX ? regex_prefix(from, low, &is_plain)
                                               : like_prefix(from, kind == PATTERN_LITERAL, low);
-    if (size == 0 || (!is_plain && !is_valid_regex(pl, expr))) {
+    if (size == 0 || (!is_plain && !is_valid_regex(pl, expr, from))) {
         return false;
     }
     uint8_t *high = arena_alloc(pl->cx->arena, size);

@@ -213,6 +213,19 @@ in_condition(struct arena *arena, const struct row_test *test, unsigned range_no
     return not_false;
 }
 
+/* Only columns can come first and be looked up in FROM (test_part.c). So the query of an IN
+ * that computes its value stays a range, of which that value is a column. With effects, the
+ * other order of the join would change the order in which they take place. */
+static bool
+stays_apart(const struct site *site, const struct row_test *test)
+{
+    if (test->in == NULL || test->negated || query_has_effects(site->query)) {
+        return false;
+    }
+    const struct expr *value = test->query->targets[0].expr;
+    return value->kind != EXPR_COLUMN && expr__mask(value) != 0;
+}
+
 static void join_tests(const struct site *site);
 
 /* What is left of the condition: NULL if it is a join now. */
@@ -239,7 +252,8 @@ join_test(const struct site *site, struct expr *expr)
     };
     join->right->range_no = range_no;
     *site->from = join;
-    if (!query__pull_up_range(arena, site->query, range_no) && must_move) {
+    if ((must_move || !stays_apart(site, &test)) &&
+        !query__pull_up_range(arena, site->query, range_no) && must_move) {
         *site->from = before;
         site->query->range_count--;
         return expr;

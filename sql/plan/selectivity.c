@@ -410,7 +410,10 @@ comparison_share(const struct planner *pl, const struct expr *expr, const char *
     const struct comparison read = read_comparison(pl, expr);
     const struct expr *column = read.column, *value = read.value;
     if (strcmp(name, "=") == 0) {
-        return equal_share(pl, column, value);
+        /* A value that the row itself gives, such as the last day of its account, is no random
+         * one of the column's values. */
+        const bool is_of_row = (expr__mask(column) & expr__mask(value)) != 0;
+        return MAX(equal_share(pl, column, value), is_of_row ? EQUAL_SELECTIVITY : 0);
     }
     if (strcmp(name, "<>") == 0) {
         return plan__column_stats(pl, column) == NULL

@@ -18,6 +18,7 @@
 #include "sql/plan/rewrite.h"
 
 #define ROWS_OF_CALL 1000.0
+#define ROWS_OF_JSON 100.0  /* the elements or fields of one value */
 #define ROWS_OF_TARGET 10.0 /* they are made for each row, mostly of arrays */
 
 static enum status
@@ -253,6 +254,16 @@ dropped_fields(struct planner *pl, const struct range *range, unsigned call_no)
     return is_dropped;
 }
 
+static double
+usual_rows(const struct expr *call)
+{
+    bool reads_json = false;
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        reads_json |= call->args[i]->type == TYPE_JSON || call->args[i]->type == TYPE_JSONB;
+    }
+    return call->kind != EXPR_SET_CALL ? 1 : reads_json ? ROWS_OF_JSON : ROWS_OF_CALL;
+}
+
 enum status
 plan__function_scan(struct planner *pl, const struct range *range, struct plan_node **node_out)
 {
@@ -272,8 +283,8 @@ plan__function_scan(struct planner *pl, const struct range *range, struct plan_n
             node->sets.calls[i].column_count = range->call_rows[i]->field_count;
             node->sets.calls[i].is_dropped = dropped_fields(pl, range, i);
         }
-        const double rows = range->calls[i]->kind == EXPR_SET_CALL ? ROWS_OF_CALL : 1;
-        node->rows = MAX(node->rows, declared_rows(range->calls[i], rows));
+        node->rows =
+            MAX(node->rows, declared_rows(range->calls[i], usual_rows(range->calls[i])));
     }
     node->cost = node->rows;
     return STATUS_OK;

@@ -78,17 +78,14 @@ fold(struct planner *pl, struct expr **expr_io)
     return STATUS_OK;
 }
 
-/* The first operand of COALESCE may be a literal, which turns an optional filter on or off. */
-static enum status
-fold_literal_choice(struct planner *pl, struct expr **expr_io)
+/* The first operand of COALESCE may be a literal, which turns an optional filter on. */
+static struct expr *
+literal_choice(struct planner *pl, struct expr *coalesce)
 {
-    struct expr *first = (*expr_io)->args[0];
-    TRY(first->kind == EXPR_CAST ? fold(pl, &first) : STATUS_OK);
-    if (first->kind == EXPR_CONST && !first->constant.is_null &&
-        first->type == (*expr_io)->type) {
-        *expr_io = first;
-    }
-    return STATUS_OK;
+    const struct expr *first = plan__as_constant(pl, coalesce->args[0]);
+    return first != NULL && !first->constant.is_null && first->type == coalesce->type
+               ? (struct expr *)first
+               : coalesce;
 }
 
 /* Sub-queries get their values when they are planned. They also must stay the same nodes, by
@@ -116,10 +113,9 @@ give_values(struct planner *pl, struct expr **expr_io)
         TRY(give_values(pl, &arg));
         *expr_io = expr__with_arg(pl->cx->arena, expr, *expr_io, i, arg);
     }
-    if (*expr_io != expr) {
-        return fold(pl, expr_io);
-    }
-    return expr->kind == EXPR_COALESCE ? fold_literal_choice(pl, expr_io) : STATUS_OK;
+    TRY(*expr_io != expr ? fold(pl, expr_io) : STATUS_OK);
+    *expr_io = (*expr_io)->kind == EXPR_COALESCE ? literal_choice(pl, *expr_io) : *expr_io;
+    return STATUS_OK;
 }
 
 /* ---- arms that constants decide ---- */
@@ -144,6 +140,12 @@ judge_term(struct planner *pl, const struct expr *term, enum truth *truth_out)
                px->args[0]->kind == EXPR_CONST && !type_is_row(px->args[0]->type)) {
         const bool holds = px->args[0]->constant.is_null == (px->kind == EXPR_IS_NULL);
         *truth_out = holds != negates ? TRUTH_ALWAYS : TRUTH_NEVER;
+    } else {
+        const struct expr *known = plan__as_constant(pl, term);
+        if (known != NULL) {
+            *truth_out =
+                !known->constant.is_null && known->constant.b ? TRUTH_ALWAYS : TRUTH_NEVER;
+        }
     }
     return STATUS_OK;
 }
@@ -214,7 +216,8 @@ equals_true(const struct expr *expr)
                 : tested->kind != EXPR_COLUMN && tested->kind != EXPR_CAST);
 }
 
-/* Uncovers the terms of a condition that stand in a CASE, or are compared with true. */
+/* Uncovers the terms of a condition that stand in a CASE, or are compared with true, and the
+ * value that a CASE gives to an operator. */
 static enum status
 uncover_terms(struct planner *pl, struct expr **expr_io)
 {
@@ -230,6 +233,12 @@ uncover_terms(struct planner *pl, struct expr **expr_io)
         TRY(thread_check_stack(pl->cx->diag));
         TRY(uncover_terms(pl, &arg));
         *expr_io = expr__with_arg(pl->cx->arena, expr, *expr_io, i, arg);
+    }
+    if (expr->kind == EXPR_FUNC && expr->arg_count == 2 &&
+        func_operator_sign(expr->op.func) != NULL) {
+        struct expr *value = expr->args[1];
+        TRY(choose_result(pl, &value));
+        *expr_io = expr__with_arg(pl->cx->arena, expr, *expr_io, 1, value);
     }
     return STATUS_OK;
 }
