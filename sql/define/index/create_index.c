@@ -343,7 +343,12 @@ ddl__compile_index(struct sql_context *cx, const struct table_def *table,
                                               .read_count = exprs->read_count,
                                               .reads = exprs->reads,
                                               .may_omit_keys = exprs->may_omit_keys};
-    return key_program_make(cx, &source, code_out);
+    /* Constants are computed now, and kept: quote_ident('a') must not follow this session. */
+    struct sql_context of_all = *cx;
+    struct text_style style = cx->style != NULL ? *cx->style : (struct text_style){0};
+    style.quotes_all_names = false;
+    of_all.style = cx->style != NULL ? &style : NULL;
+    return key_program_make(&of_all, &source, code_out);
 }
 
 static enum status

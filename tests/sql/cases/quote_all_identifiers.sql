@@ -19,6 +19,15 @@ SELECT pg_get_functiondef('qa.f'::regproc);
 RESET quote_all_identifiers;
 INSERT INTO qa.t (s) VALUES ('b'), ('b') ON CONFLICT (quote_ident(s)) WHERE s > 'a' DO NOTHING;
 SELECT pg_get_indexdef('qa.i'::regclass), pg_get_viewdef('qa.v');
+-- The setting does not live on in an index.
+CREATE TABLE qa.k (s text);
+SET quote_all_identifiers = on;
+CREATE INDEX ON qa.k ((s || quote_ident('k')));
+RESET quote_all_identifiers;
+INSERT INTO qa.k VALUES ('a');
+SET enable_seqscan = off;
+SELECT s FROM qa.k WHERE s || quote_ident('k') = 'ak';
+RESET enable_seqscan;
 -- A regproc has its schema unless the name finds only that function.
 CREATE FUNCTION qa.g(int) RETURNS int LANGUAGE sql AS 'SELECT 1';
 CREATE FUNCTION qa.g(text) RETURNS int LANGUAGE sql AS 'SELECT 1';
