@@ -30,4 +30,5 @@ for mode in extended prepared; do
     pgbench -n -M $mode -t 2 -f "$WORK/script" -p $((P + 1)) -U reader postgres >"$WORK/pgbench.log" 2>&1 ||
         fail "$mode: $(cat "$WORK/pgbench.log")"
 done
+equal "a role that no policy restricts" t "$(must $((P + 1)) "SELECT pg_is_in_recovery() FROM watched")"
 equal "the writes" "16|4" "$(must "$P" "SELECT count(*), (SELECT last_value FROM s) FROM log")"

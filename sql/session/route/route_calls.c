@@ -200,11 +200,14 @@ relation_needs(struct route_walk *walk, const struct ast_relation *name)
 {
     struct call_walk *w = CONTAINER_OF(walk, struct call_walk, walk);
     const struct table_def *table;
-    if (find_relation(w, name, &table) != STATUS_OK) {
+    bool has_policies = false;
+    if (find_relation(w, name, &table) != STATUS_OK ||
+        (table != NULL &&
+         policies_apply(&w->cx, sql_role(&w->cx), table, &has_policies) != STATUS_OK)) {
         w->is_in_doubt = true;
         return false;
     }
-    if (table == NULL || !(relation_is_user_view(table) || table->row_security) ||
+    if (table == NULL || !(relation_is_user_view(table) || has_policies) ||
         is_walked(w, table->id.v)) {
         return false;
     }
