@@ -229,16 +229,29 @@ unblock_indexes_of(struct sql_session *session, struct object_id id)
     return STATUS_OK;
 }
 
+/* The index of a partition may have the privileges of its parent's owner. */
+static bool
+changes_index_role(const struct ast_alter_table *alter)
+{
+    bool does = false;
+    for (unsigned i = 0; !does && i < alter->command_count; i++) {
+        const enum ast_alter_kind kind = alter->commands[i].kind;
+        does = kind == AST_ALTER_OWNER || kind == AST_ALTER_ATTACH || kind == AST_ALTER_DETACH;
+    }
+    return does;
+}
+
 static bool
 may_give_privileges(const struct ast_statement *ast)
 {
     switch (ast->kind) {
     case AST_GRANT:
         return !ast->grant.revokes && ast->grant.kind != ACL_RELATION;
+    case AST_ALTER_TABLE:
+        return changes_index_role(&ast->alter_table);
     case AST_GRANT_ROLE:
     case AST_ALTER_ROLE:
     case AST_SET_OWNER:
-    case AST_ALTER_TABLE:
     case AST_REASSIGN_OWNED:
     case AST_ALTER_ROUTINE:
     case AST_CREATE_FUNCTION:

@@ -240,7 +240,7 @@ store_computed_indexes(struct store *store, struct buf *out)
 {
     struct listing listing = {{atomic_load(&store->visible_csn)}, out};
     mutex_lock(&store->objects.mu);
-    objects_foreach(store, note_if_computed, &listing);
+    objects_foreach_computed(store, note_if_computed, &listing);
     mutex_unlock(&store->objects.mu);
 }
 
@@ -268,7 +268,7 @@ store_find_key_programs(struct store *store, struct slice part, struct buf *tabl
 {
     struct program_search search = {part, tables_out};
     mutex_lock(&store->objects.mu);
-    objects_foreach(store, note_if_holding, &search);
+    objects_foreach_computed(store, note_if_holding, &search);
     mutex_unlock(&store->objects.mu);
 }
 

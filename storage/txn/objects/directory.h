@@ -41,6 +41,9 @@ struct generation *objects_find(struct store *store, struct txn *txn, struct xid
                                 enum view_mode mode, struct object_id id);
 void objects_foreach(struct store *store, void (*each)(void *arg, struct generation *),
                      void *arg);
+/* The same for the indexes of which a generation has had a key program. */
+void objects_foreach_computed(struct store *store, void (*each)(void *arg, struct generation *),
+                              void *arg);
 
 struct body *body_new(enum object_kind kind);
 struct hash128 body_hash(const struct body *body); /* under state_mu; with its pieces */

@@ -2,13 +2,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/list.h"
 #include "base/lock.h"
 
 struct view_cache;
 
 #define OBJECT_BUCKETS 4096u
 
-struct object; /* objects.c */
+struct object; /* txn_objects.h */
 
 struct objects {
     struct mutex mu;           /* OBJECTS */
@@ -16,6 +17,7 @@ struct objects {
     struct object *buckets[OBJECT_BUCKETS]; /* guarded by mu */
     unsigned object_count, garbage_count;   /* guarded by mu; garbage: to be collected */
     bool has_garbage[OBJECT_BUCKETS];       /* guarded by mu */
+    struct list computed;                   /* indexes with key programs; guarded by mu */
     unsigned temporary_count;               /* of object_count; guarded by mu */
     bool has_misplaced;                     /* guarded by mu: see placement.c */
     uint32_t next_temporary;                /* guarded by mu */

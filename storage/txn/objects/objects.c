@@ -15,19 +15,12 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-struct object {
-    struct object_id id, table;
-    struct object *next;        /* of the bucket */
-    struct object *first_index; /* tables: their indexes */
-    struct object *next_index;
-    struct generation *newest;
-};
-
 void
 objects_init(struct store *store)
 {
     mutex_init(&store->objects.mu, LOCK_RANK_OBJECTS);
     atomic_init(&store->objects.version, 1);
+    list_init(&store->objects.computed);
     store->objects.apply_views = calloc(1, sizeof(*store->objects.apply_views));
     ASSERT(store->objects.apply_views != NULL);
 }
@@ -113,6 +106,7 @@ object_find_or_add(struct store *store, struct object_id id, struct object_id ta
     ASSERT(object != NULL);
     object->id = id;
     object->table = table;
+    list_init(&object->computed_link);
     object->next = *bucket_of(store, id);
     *bucket_of(store, id) = object;
     if (table.v != id.v) {
@@ -334,19 +328,6 @@ objects_tables(struct store *store, unsigned *count_out)
     return all;
 }
 
-void
-objects_foreach(struct store *store, void (*each)(void *arg, struct generation *), void *arg)
-{
-    ASSERT(mutex_held(&store->objects.mu));
-    for (unsigned i = 0; i < OBJECT_BUCKETS; i++) {
-        for (struct object *o = store->objects.buckets[i]; o != NULL; o = o->next) {
-            for (struct generation *g = o->newest; g != NULL; g = g->older) {
-                each(arg, g);
-            }
-        }
-    }
-}
-
 /* ---- making ---- */
 
 void
@@ -454,6 +435,7 @@ link_generation(struct store *store, struct txn *txn, struct xid xid, struct gen
     g->created_command = txn == NULL ? 0 : txn->command;
     g->older = object->newest;
     object->newest = g;
+    objects__list_if_computed(store, object, g);
     note(store, txn, xid, g, false);
 }
 
@@ -791,6 +773,7 @@ objects_collect(struct store *store)
             *has_garbage |= collect_object(store, object, horizon);
             if (object->newest == NULL && object->first_index == NULL) {
                 unlink_from_table(store, object);
+                list_remove(&object->computed_link);
                 *at = object->next;
                 store->objects.object_count--;
                 store->objects.temporary_count -= object_is_temporary(object->id);
@@ -957,6 +940,7 @@ load_generation(struct store *store, struct object *object, enum object_kind kin
     **tail = g;
     *tail = &g->older;
     TRY(decode_definition(store, g, diag));
+    objects__list_if_computed(store, object, g);
     if (!shares || (!g->created_aborted && dropped == 0)) {
         body_place(store, body, generation_tablespace(g));
     }

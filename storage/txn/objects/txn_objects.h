@@ -7,6 +7,15 @@
 struct ddl_list;
 struct view_cache;
 
+struct object {
+    struct object_id id, table;
+    struct object *next;        /* of the bucket */
+    struct object *first_index; /* tables: their indexes */
+    struct object *next_index;
+    struct list computed_link; /* in objects.computed, or else a ring of its own */
+    struct generation *newest;
+};
+
 /* ---- bodies.c ---- */
 /* Inside the gate. */
 struct body *body_create(struct store *store, enum object_kind kind, bool temporary);
@@ -41,3 +50,9 @@ void sequence_state_save(const struct sequence_state *state, struct buf *out);
 struct sequence_state *sequence_state_load(struct slice definition, struct reader *in);
 /* At submit: the final state of the sequences that this transaction made, as effects. */
 void sequences_log_final(struct txn *txn);
+
+/* ---- walks.c ---- */
+/* Takes the object into the list of objects_foreach_computed() if its new generation `g` has a
+ * key program. objects.mu held. */
+void objects__list_if_computed(struct store *store, struct object *object,
+                               const struct generation *g);
