@@ -6,7 +6,7 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
-#define NODES_MAX 64U /* bounds the and the work for operands that are read twice */
+#define NODES_MAX 64U /* bounds the depth of the recursion, and the work */
 
 static bool find_value(struct planner *pl, const struct expr *expr, struct value *value_out);
 
