@@ -149,3 +149,16 @@ void query__test_whole_rows(struct arena *arena, struct query *query, bool is_pu
 /* ---- opposite.c ---- */
 /* Takes a condition whose NOTs are lowered. Returns the same node if no NOT can be removed. */
 struct expr *expr__turn_nots(struct arena *arena, const struct expr *condition);
+
+/* ---- shifted.c ---- */
+/* An integer plus or minus a constant. `operand` is NULL for any other expression, and for
+ * "x + 0", which is written to keep an index out. */
+struct shifted {
+    const struct expr *operand;
+    int64_t offset;
+};
+struct shifted expr__as_shifted(const struct expr *expr);
+/* Returns "sum - offset" as an int8, or NULL if `sum` is no integer. It never overflows: where
+ * there is no such number, its value is arbitrary, so the equation must still be tested. */
+const struct expr *expr__shift_back(struct arena *arena, const struct expr *sum,
+                                    int64_t offset);

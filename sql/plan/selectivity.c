@@ -404,6 +404,15 @@ read_comparison(const struct planner *pl, const struct expr *expr)
     return read;
 }
 
+/* "id + 1" has as many values as "id". Returns 1 if that tells nothing. */
+static double
+shifted_share(const struct planner *pl, const struct expr *expr)
+{
+    const struct expr *operand = expr__as_shifted(expr).operand;
+    return operand != NULL && plan__column_stats(pl, operand) != NULL ? usual_share(pl, operand)
+                                                                      : 1;
+}
+
 static double
 comparison_share(const struct planner *pl, const struct expr *expr, const char *name)
 {
@@ -413,7 +422,9 @@ comparison_share(const struct planner *pl, const struct expr *expr, const char *
         /* A value that the row itself gives, such as the last day of its account, is no random
          * one of the column's values. */
         const bool is_of_row = (expr__mask(column) & expr__mask(value)) != 0;
-        return MAX(equal_share(pl, column, value), is_of_row ? EQUAL_SELECTIVITY : 0);
+        const double most = MIN(shifted_share(pl, column), shifted_share(pl, value));
+        return MAX(MIN(equal_share(pl, column, value), most),
+                   is_of_row ? EQUAL_SELECTIVITY : 0);
     }
     if (strcmp(name, "<>") == 0) {
         return plan__column_stats(pl, column) == NULL

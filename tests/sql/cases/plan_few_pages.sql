@@ -116,6 +116,16 @@ DROP ROLE few_pages_guest;
 DROP SEQUENCE ticket;
 DROP FUNCTION gives, given, same, either, twice, steps, taken;
 
+\echo a join to a key with a constant added
+SELECT few('SELECT loan.id FROM reader JOIN loan ON reader.id = loan.id OR reader.id = loan.id + 1 WHERE mail = ''m70'' ORDER BY 1 LIMIT 5');
+SELECT few('SELECT reader.id FROM loan JOIN reader ON reader.id - 2 = loan.id OR -3 + reader.id = giver WHERE day = 20 ORDER BY 1 LIMIT 5');
+SELECT few('SELECT amounts.id FROM reader JOIN amounts ON reader.id = amounts.id + 1 WHERE mail = ''m70'' ORDER BY 1 LIMIT 1');
+CREATE TABLE edge (small int, large bigint);
+INSERT INTO edge VALUES (-2147483648, -9223372036854775808), (2147483647, 9223372036854775807), (NULL, NULL), (7, 9);
+ANALYZE edge;
+SELECT large, id FROM edge LEFT JOIN loan ON id + 1 = large OR id - 1 = large OR giver + 1 = small OR giver - 1 = small ORDER BY 1, 2;
+DROP TABLE edge;
+
 \echo long lists
 PREPARE listed(int[]) AS SELECT count(*) FILTER (WHERE taker = ANY ($1)), count(*) FILTER (WHERE taker <> ALL ($1)),
     count(*) FILTER (WHERE (id = ANY ($1)) IS NULL), count(*) FILTER (WHERE (taker = ANY ($1)) IS NULL) FROM loan;
