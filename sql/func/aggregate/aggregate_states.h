@@ -83,7 +83,7 @@ struct moments_state {
     __int128 sum, squares; /* of int2 and int4 */
     double float_sum, float_squares;
     bool is_nan;                              /* a NaN or infinity was among them */
-    struct kept numeric_sum, numeric_squares; /* encoded; of int8 and numeric */
+    struct kept numeric_sum, numeric_squares; /* of int8 and numeric; see add_kept() */
 };
 enum status func__moments_int_update(UPDATE_PARAMETERS);
 enum status func__moments_numeric_update(UPDATE_PARAMETERS);

@@ -45,19 +45,29 @@ func__moments_int_update(UPDATE_PARAMETERS)
     return STATUS_OK;
 }
 
+static void
+read_kept(const struct kept *kept, struct arena *arena, struct numeric *out)
+{
+    memcpy(out, kept->data, sizeof(*out));
+    const size_t size = kept->size - sizeof(*out);
+    out->digits = memcpy(arena_alloc(arena, size + 1), kept->data + sizeof(*out), size);
+}
+
+/* Keeps the struct and its digits, because a sum may exceed the stored form of a numeric while
+ * the variance fits. */
 static enum status
 add_kept(struct func_call *call, struct kept *kept, const struct numeric *n)
 {
     struct numeric sum = *n, before;
-    struct slice bytes;
     if (kept->size > 0) {
-        numeric_decode(slice_make(kept->data, kept->size), call->arena, &before);
+        read_kept(kept, call->arena, &before);
         numeric_add(&before, n, call->arena, &sum);
     }
-    TRY(numeric_encode(&sum, call->arena, &bytes, call->diag));
-    TRY(func__row_done(call, bytes.size));
+    const struct slice digits = slice_make(sum.digits, (size_t)sum.count * sizeof(*sum.digits));
+    TRY(func__row_done(call, sizeof(sum) + digits.size));
     kept->size = 0;
-    func__keep(kept, call->state_arena, bytes);
+    func__keep(kept, call->state_arena, slice_make(&sum, sizeof(sum)));
+    func__keep(kept, call->state_arena, digits);
     return STATUS_OK;
 }
 
@@ -118,9 +128,8 @@ sums_of(struct func_call *call, const struct moments_state *s, struct numeric *s
         struct numeric *squares)
 {
     if (s->numeric_sum.size > 0) {
-        numeric_decode(slice_make(s->numeric_sum.data, s->numeric_sum.size), call->arena, sum);
-        numeric_decode(slice_make(s->numeric_squares.data, s->numeric_squares.size),
-                       call->arena, squares);
+        read_kept(&s->numeric_sum, call->arena, sum);
+        read_kept(&s->numeric_squares, call->arena, squares);
     } else {
         numeric_from_int128(s->sum, call->arena, sum);
         numeric_from_int128(s->squares, call->arena, squares);

@@ -47,3 +47,5 @@ DROP ROLE small_owner;
 -- the zeros inside a factor cost nothing
 SET statement_timeout = '20s';
 SELECT variance(9e65000 + g) FROM generate_series(1, 5) g;
+-- the sums need not fit into a numeric
+SELECT variance(9e131071 + g), stddev_pop(9e131071 + g) FROM generate_series(1, 5) g;
