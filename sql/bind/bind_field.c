@@ -74,7 +74,8 @@ describe_made(struct binder *b, const struct expr *maker, struct described_row *
     struct type_field *fields = arena_array(b->arena, struct type_field, maker->arg_count);
     struct array names = array_open(TYPE_TEXT_ARRAY, maker->args[0]->constant.bytes);
     struct value name;
-    for (out->fields = fields; array_next(&names, &name); out->count++) {
+    for (out->fields = fields; out->count + 1 < maker->arg_count && array_next(&names, &name);
+         out->count++) {
         struct expr **field = &maker->args[out->count + 1];
         TRY((*field)->kind == EXPR_CONST ? STATUS_OK : bind__resolve_unknown(b, field));
         fields[out->count] = (struct type_field){

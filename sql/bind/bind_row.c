@@ -7,7 +7,8 @@
 #include "sql/types/array.h"
 #include <stdlib.h>
 
-/* A call of row_make() or row_of_join(): the names of the fields, then the fields. */
+/* A call of row_make() or row_of_join(): the names of the fields, then the fields. If any field
+ * has a length or precision, the typmods of all follow the names in their array. */
 enum status
 bind__make_row(struct binder *b, bool or_null, const char *const *names, unsigned count,
                struct expr **fields, int position, struct expr **expr_out)
@@ -19,10 +20,17 @@ bind__make_row(struct binder *b, bool or_null, const char *const *names, unsigne
     expr->args = arena_array(b->arena, struct expr *, expr->arg_count);
     expr->args[0] = bind__new(b, EXPR_CONST, TYPE_TEXT_ARRAY, 0);
     array_begin(&builder, TYPE_TEXT);
+    bool has_typmod = false;
     for (unsigned i = 0; i < count; i++) {
         const struct value name = {.bytes = slice_from_text(names[i])};
         array_add(&builder, &name);
         expr->args[i + 1] = fields[i];
+        has_typmod |= fields[i]->typmod >= 0;
+    }
+    for (unsigned i = 0; has_typmod && i < count; i++) {
+        const char *digits =
+            fields[i]->typmod < 0 ? "" : arena_printf(b->arena, "%d", fields[i]->typmod);
+        array_add(&builder, &(struct value){.bytes = slice_from_text(digits)});
     }
     expr->args[0]->constant.bytes = array_finish(&builder, b->arena);
     *expr_out = expr;

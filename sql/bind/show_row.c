@@ -43,7 +43,7 @@ show_stored_row(struct shower *s, const struct expr *row)
     struct value name;
     buf_append_text(s->out, "NULL::");
     TRY(show__type(s, row->type, -1));
-    for (unsigned i = 0; array_next(&names, &name); i++) {
+    for (unsigned i = 0; i + 1 < row->arg_count && array_next(&names, &name); i++) {
         buf_append_text(s->out, ", ");
         if (type_is_composite(row->type)) {
             buf_printf(s->out, "\"%u\"", row->type->fields[i].attribute_no);
@@ -87,7 +87,7 @@ has_own_names(struct arena *arena, const struct expr *row)
 {
     struct array names = array_open(TYPE_TEXT_ARRAY, row->args[0]->constant.bytes);
     struct value name;
-    for (unsigned no = 1; array_next(&names, &name); no++) {
+    for (unsigned no = 1; no < row->arg_count && array_next(&names, &name); no++) {
         if (!slice_equal(name.bytes, slice_from_text(arena_printf(arena, "f%u", no)))) {
             return true;
         }
@@ -100,7 +100,7 @@ show_named_fields(struct shower *s, const struct expr *row)
 {
     struct array names = array_open(TYPE_TEXT_ARRAY, row->args[0]->constant.bytes);
     struct value name;
-    for (unsigned no = 1; array_next(&names, &name); no++) {
+    for (unsigned no = 1; no < row->arg_count && array_next(&names, &name); no++) {
         buf_append_text(s->out, no == 1 ? "( SELECT " : ", ");
         TRY(show__item(s, row->args[no], true));
         buf_append_text(s->out, " AS ");

@@ -13,7 +13,22 @@ finish(struct func_call *call, struct record_builder *builder, struct value *out
                          call->arena, &out->bytes, call->diag);
 }
 
-/* Arguments: the names of the fields, then their values. */
+/* Returns -1 for an empty text, and at the end of the array. */
+static int32_t
+next_typmod(struct array *typmods)
+{
+    struct value digits;
+    if (!array_next(typmods, &digits) || digits.bytes.size == 0) {
+        return -1;
+    }
+    int32_t typmod = 0;
+    for (size_t i = 0; i < digits.bytes.size; i++) {
+        typmod = typmod * 10 + (digits.bytes.data[i] - '0');
+    }
+    return typmod;
+}
+
+/* Arguments: the names of the fields, which their typmods may follow, then their values. */
 DEFINE_ROWS_OF(row_make, call->arg_count)
 {
     struct array names = array_open(types[0], v[0].bytes);
@@ -24,12 +39,17 @@ DEFINE_ROWS_OF(row_make, call->arg_count)
         size += !v[i].is_null && types[i]->physical == PHYSICAL_BYTES ? v[i].bytes.size : 0;
     }
     TRY(func__check_room(call, call->arena, size));
+    struct array typmods = {0};
+    if (names.count >= call->arg_count) {
+        typmods = names;
+        array_seek(&typmods, call->arg_count - 1);
+    }
     record_begin(&builder, call->result_type);
     for (unsigned i = 1; i < call->arg_count && array_next(&names, &name); i++) {
         bool is_literal = types[i] == TYPE_UNKNOWN;
         record_add(&builder,
-                   &(struct record_field){name.bytes, is_literal ? TYPE_TEXT : types[i], -1,
-                                          v[i], is_literal});
+                   &(struct record_field){name.bytes, is_literal ? TYPE_TEXT : types[i],
+                                          next_typmod(&typmods), v[i], is_literal});
     }
     return finish(call, &builder, out);
 }

@@ -8,3 +8,13 @@ DO $$DECLARE r record; s record; BEGIN
     END LOOP;
 END$$;
 DO $$DECLARE r record; BEGIN SELECT 'a'::varchar(3) v INTO r; r.v := 'long'; EXCEPTION WHEN others THEN RAISE NOTICE '%', SQLERRM; END$$;
+-- so do the fields of ROW() and of the whole row of a sub-query
+DO $$DECLARE r record; BEGIN
+    r := ROW('a', 1::numeric(4,2), 1.5); r.f2 := 1.234; r.f3 := 1.234; RAISE NOTICE '%', r;
+    r := (SELECT s FROM (SELECT 1::numeric(4,1) price) s); r.price := 1.26; RAISE NOTICE '%', r;
+END$$;
+CREATE FUNCTION third(r record) RETURNS numeric LANGUAGE plpgsql AS 'BEGIN r.price := r.price / 3; RETURN r.price; END';
+CREATE VIEW thirds AS SELECT third(s), (ROW(price, 2)).* FROM (SELECT g::numeric(8,2) price FROM generate_series(1, 2) g) s;
+SELECT * FROM thirds;
+DROP VIEW thirds;
+DROP FUNCTION third;
