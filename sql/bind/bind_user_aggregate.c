@@ -131,11 +131,14 @@ list_candidates(struct binder *b, const struct user_function *all, const struct 
         bool is_exact = true;
         *one = (struct aggregate_candidate){*list, list};
         const struct type **seen = arena_array(b->arena, const struct type *, count + 1);
+        const struct type **wanted = arena_array(b->arena, const struct type *, count + 1);
         one->seen.func.args = seen;
+        one->seen.args_with_domains = wanted;
         one->seen.func.arg_count = count;
         for (unsigned i = 0; i < count; i++) {
-            is_exact &= wanted_type(list, ast, i) == types[i];
-            seen[i] = type_without_domain(wanted_type(list, ast, i));
+            wanted[i] = wanted_type(list, ast, i);
+            is_exact &= wanted[i] == types[i];
+            seen[i] = type_without_domain(wanted[i]);
         }
         if (user_function_is_polymorphic(list)) {
             one->seen.func.result = TYPE_ANY; /* the instance tells it */

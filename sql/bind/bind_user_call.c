@@ -135,7 +135,9 @@ make_candidate(struct binder *b, const struct user_function *function,
                               .is_exact = true};
     one->seen.next = NULL;
     const struct type **seen = arena_array(b->arena, const struct type *, count + 1);
+    const struct type **wanted = arena_array(b->arena, const struct type *, count + 1);
     one->seen.func.args = seen;
+    one->seen.args_with_domains = wanted;
     one->seen.func.arg_count = count;
     for (unsigned i = 0; i < count; i++) {
         const struct type *type = type_without_domain(wanted_type(one, i));
@@ -144,7 +146,8 @@ make_candidate(struct binder *b, const struct user_function *function,
         seen[i] = is_row ? args[i]->type : type; /* pass_argument() converts it */
     }
     for (unsigned i = 0; i < count; i++) {
-        one->is_exact &= wanted_type(one, i) == args[i]->type;
+        wanted[i] = wanted_type(one, i);
+        one->is_exact &= wanted[i] == args[i]->type;
     }
     if (!user_function_is_generic(function) || count > FUNC_ARGS_MAX) {
         return one;

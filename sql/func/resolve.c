@@ -28,18 +28,28 @@ struct candidate {
     const struct aggregate *aggregate;
     const struct set_func *set_func;
     const struct window_func *window;
+    const struct type *const *with_domains; /* NULL unless a parameter is a domain */
 };
 
 struct candidates {
     unsigned count, capacity;
     struct candidate *list; /* free() it */
     const struct user_function *casts;
+    bool sees_domains; /* otherwise a parameter's domain counts as its base type */
 };
 
 static const struct type *
 declared(const struct candidate *candidate, unsigned a)
 {
     return candidate->args[MIN(a, candidate->arg_count - 1)];
+}
+
+/* A parameter of a domain is neither an exact nor a preferred type for another argument. */
+static bool
+wants_domain(const struct candidate *candidate, unsigned a)
+{
+    const struct type *const *types = candidate->with_domains;
+    return types != NULL && type_without_domain(types[a]) != types[a];
 }
 
 /* ---- polymorphic types ---- */
@@ -78,6 +88,12 @@ static bool
 is_preferred(const struct type *type)
 {
     return type->preferred;
+}
+
+static bool
+wants_preferred(const struct candidate *candidate, unsigned a)
+{
+    return is_preferred(declared(candidate, a)) && !wants_domain(candidate, a);
 }
 
 static char
@@ -148,7 +164,8 @@ score_exact(const struct candidate *candidate, const struct type *const *args,
 {
     unsigned score = 0;
     for (unsigned a = 0; a < arg_count; a++) {
-        score += args[a] != TYPE_UNKNOWN && args[a] == declared(candidate, a);
+        score += args[a] != TYPE_UNKNOWN && args[a] == declared(candidate, a) &&
+                 !wants_domain(candidate, a);
     }
     return score;
 }
@@ -160,7 +177,7 @@ score_preferred(const struct candidate *candidate, const struct type *const *arg
     unsigned score = 0;
     for (unsigned a = 0; a < arg_count; a++) {
         const struct type *type = declared(candidate, a);
-        score += args[a] != TYPE_UNKNOWN &&
+        score += args[a] != TYPE_UNKNOWN && !wants_domain(candidate, a) &&
                  (args[a] == type ||
                   (is_preferred(type) && category_of(type) == category_of(args[a])));
     }
@@ -190,7 +207,7 @@ any_preferred(const struct candidates *all, unsigned a, char category)
 {
     for (unsigned i = 0; i < all->count; i++) {
         const struct type *type = declared(&all->list[i], a);
-        if (category_of(type) == category && is_preferred(type)) {
+        if (category_of(type) == category && wants_preferred(&all->list[i], a)) {
             return true;
         }
     }
@@ -203,8 +220,8 @@ fits_categories(const struct candidate *candidate, const struct type *const *arg
 {
     for (unsigned a = 0; a < arg_count; a++) {
         const struct type *type = declared(candidate, a);
-        if (args[a] == TYPE_UNKNOWN &&
-            (category_of(type) != categories[a] || (preferred[a] && !is_preferred(type)))) {
+        if (args[a] == TYPE_UNKNOWN && (category_of(type) != categories[a] ||
+                                        (preferred[a] && !wants_preferred(candidate, a)))) {
             return false;
         }
     }
@@ -305,7 +322,7 @@ find_exact(const struct candidates *all, const struct type *const *args, unsigne
 {
     for (unsigned i = 0; i < all->count; i++) {
         const struct candidate *candidate = &all->list[i];
-        if (candidate->arg_count == arg_count &&
+        if (candidate->arg_count == arg_count && candidate->with_domains == NULL &&
             (arg_count == 0 ||
              memcmp(candidate->args, args, arg_count * sizeof args[0]) == 0)) {
             return candidate;
@@ -511,24 +528,59 @@ collect_operators(const char *name, unsigned arg_count, struct candidates *all)
 }
 
 /* Of two functions with the same parameters, the search path decides. */
+static bool
+has_domain_parameter(const struct user_function *function)
+{
+    const struct type *const *types = function->args_with_domains;
+    bool has = false;
+    for (unsigned a = 0; types != NULL && a < function->func.arg_count; a++) {
+        has |= type_without_domain(types[a]) != types[a];
+    }
+    return has;
+}
+
 static void
 collect_user_funcs(const struct user_function *list, struct candidates *all)
 {
     const unsigned builtin_count = all->count;
     for (; list != NULL; list = list->next) {
         const struct func *func = &list->func;
+        const bool has_domain = all->sees_domains && has_domain_parameter(list);
         const struct candidate one = {.kind = FUNC_KIND_PLAIN,
                                       .result = func->result,
                                       .args = func->args,
                                       .arg_count = func->arg_count,
-                                      .func = func};
+                                      .func = func,
+                                      .with_domains =
+                                          has_domain ? list->args_with_domains : NULL};
         const struct candidate *same = find_exact(all, func->args, func->arg_count);
-        if (same == NULL || same >= all->list + builtin_count) {
+        if (has_domain || same == NULL || same >= all->list + builtin_count) {
             add_candidate(all, &one);
         } else if (list->hides_builtin || (same->func != NULL && same->func->oid == 0)) {
             all->list[same - all->list] = one;
         }
     }
+}
+
+/* Fills `all` anew, and returns the operator that has exactly these types, or NULL. */
+static const struct candidate *
+collect_for_operands(const struct func_choices *choices, const struct type *const *args,
+                     unsigned arg_count, struct candidates *all)
+{
+    const char *name = choices->name;
+    all->count = 0;
+    if (choices->with_builtins) {
+        collect_operators(strcmp(name, "!=") == 0 ? "<>" : name, arg_count, all);
+    }
+    collect_user_funcs(choices->of_users, all);
+    const struct candidate *exact = find_exact(all, args, arg_count);
+    if (exact == NULL && arg_count == 2 &&
+        (args[0] == TYPE_UNKNOWN) != (args[1] == TYPE_UNKNOWN)) {
+        const struct type *known = args[0] == TYPE_UNKNOWN ? args[1] : args[0];
+        const struct type *assumed[2] = {known, known};
+        exact = find_exact(all, assumed, 2);
+    }
+    return exact;
 }
 
 static enum status
@@ -539,18 +591,8 @@ resolve_operator(const struct func_choices *choices, const struct type *const *g
     ASSERT(arg_count == 1 || arg_count == 2);
     const struct type *args[2];
     without_domains(given, arg_count, args);
-    struct candidates all = {.casts = choices->casts};
-    if (choices->with_builtins) {
-        collect_operators(strcmp(name, "!=") == 0 ? "<>" : name, arg_count, &all);
-    }
-    collect_user_funcs(choices->of_users, &all);
-    const struct candidate *chosen = find_exact(&all, args, arg_count);
-    if (chosen == NULL && arg_count == 2 &&
-        (args[0] == TYPE_UNKNOWN) != (args[1] == TYPE_UNKNOWN)) {
-        const struct type *known = args[0] == TYPE_UNKNOWN ? args[1] : args[0];
-        const struct type *assumed[2] = {known, known};
-        chosen = find_exact(&all, assumed, 2);
-    }
+    struct candidates all = {.casts = choices->casts, .sees_domains = true};
+    const struct candidate *chosen = collect_for_operands(choices, args, arg_count, &all);
     if (chosen == NULL && arg_count == 2 && joins_search_values(name, args)) {
         free(all.list);
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -558,6 +600,11 @@ resolve_operator(const struct func_choices *choices, const struct type *const *g
     }
     if (chosen == NULL) {
         chosen = find_best(&all, args, arg_count);
+    }
+    if (chosen == NULL && all.count > 1) { /* release 0.6.0 may have found one */
+        all.sees_domains = false;
+        chosen = collect_for_operands(choices, args, arg_count, &all);
+        chosen = chosen != NULL ? chosen : find_best(&all, args, arg_count);
     }
     *out = (struct func_match){0};
     enum status status = chosen == NULL
@@ -728,6 +775,37 @@ func_resolve(const char *name, const struct type *const *given, unsigned arg_cou
                               given, arg_count, out, diag);
 }
 
+/* Is a function declared for the very domains of the arguments? */
+static bool
+has_function_for_domains(const struct user_function *list, const struct type *const *given,
+                         unsigned arg_count)
+{
+    for (; list != NULL; list = list->next) {
+        if (list->func.arg_count == arg_count && has_domain_parameter(list) &&
+            memcmp(list->args_with_domains, given, arg_count * sizeof given[0]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Fills `all` anew. NULL: no function fits, or `all` keeps several. */
+static const struct candidate *
+choose_function(const struct func_choices *choices, bool with_builtins,
+                const struct type *const *args, unsigned arg_count, struct candidates *all)
+{
+    all->count = 0;
+    if (with_builtins) {
+        collect_funcs(choices->name, arg_count, all);
+    }
+    collect_user_funcs(choices->of_users, all);
+    const struct candidate *exact = find_exact(all, args, arg_count);
+    /* Functions of users can look alike to a call, so an exact one may have rivals. */
+    return exact == NULL || (exact->func != NULL && exact->func->oid >= CATALOG_OBJECT_ID_END)
+               ? find_best(all, args, arg_count)
+               : exact;
+}
+
 enum status
 func_resolve_among(const struct func_choices *choices, const struct type *const *given,
                    unsigned arg_count, struct func_match *out, struct diag *diag)
@@ -743,16 +821,14 @@ func_resolve_among(const struct func_choices *choices, const struct type *const 
     }
     const struct type *args[FUNC_ARGS_MAX];
     without_domains(given, arg_count, args);
-    struct candidates all = {.casts = choices->casts};
-    if (choices->with_builtins) {
-        collect_funcs(name, arg_count, &all);
-    }
-    collect_user_funcs(choices->of_users, &all);
-    const struct candidate *chosen = find_exact(&all, args, arg_count);
-    /* Functions of users can look alike to a call, so an exact one may have rivals. */
-    if (chosen == NULL ||
-        (chosen->func != NULL && chosen->func->oid >= CATALOG_OBJECT_ID_END)) {
-        chosen = find_best(&all, args, arg_count);
+    struct candidates all = {.casts = choices->casts, .sees_domains = true};
+    const bool with_builtins = choices->with_builtins &&
+                               !has_function_for_domains(choices->of_users, given, arg_count);
+    const struct candidate *chosen =
+        choose_function(choices, with_builtins, args, arg_count, &all);
+    if (chosen == NULL && all.count > 1) { /* release 0.6.0 may have found one */
+        all.sees_domains = false;
+        chosen = choose_function(choices, with_builtins, args, arg_count, &all);
     }
     enum status status =
         chosen == NULL

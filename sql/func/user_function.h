@@ -125,6 +125,8 @@ struct user_function {
     const struct routine_setting *settings; /* see user_function_set_settings() */
     const char *search_path;                /* the value of that setting; NULL: the caller's */
     bool hides_builtin; /* the search path has its schema before pg_catalog */
+    /* Of a candidate for a call, whose func.args have no domains: the types with them. */
+    const struct type *const *args_with_domains;
     /* of an instance (instance.h); else zero */
     const struct user_function *declared;
     unsigned column_count; /* of the column definition list of the call */

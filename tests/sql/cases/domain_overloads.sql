@@ -1,0 +1,28 @@
+-- A parameter of a domain fits that domain exactly, and is neither exact nor preferred for any other argument.
+CREATE SCHEMA own;
+SET search_path = own;
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE DOMAIN digit AS positive CHECK (VALUE < 10);
+CREATE DOMAIN word AS text;
+CREATE FUNCTION abs(positive) RETURNS text LANGUAGE sql AS $$SELECT 'own'$$;
+CREATE FUNCTION upper(word) RETURNS text LANGUAGE sql AS $$SELECT 'own'$$;
+SELECT abs(1::positive), abs(-1), abs(1::digit), upper('a'::word), upper('a');
+SET search_path = own, pg_catalog;
+SELECT abs(1::positive), abs(-1), abs(1::digit), upper('a'::word), upper('a');
+CREATE FUNCTION f(positive) RETURNS text LANGUAGE sql AS $$SELECT 'positive'$$;
+CREATE FUNCTION f(float8) RETURNS text LANGUAGE sql AS $$SELECT 'float8'$$;
+SELECT f(1), f(1::positive), f(1::digit), f('1');
+CREATE FUNCTION f(int) RETURNS text LANGUAGE sql AS $$SELECT 'int'$$;
+SELECT f(1), f(1::positive), f(1::digit);
+CREATE AGGREGATE total(positive) (SFUNC = int4pl, STYPE = int, INITCOND = 100);
+CREATE AGGREGATE total(float8) (SFUNC = float8pl, STYPE = float8, INITCOND = 200);
+SELECT total(1), total(1::positive);
+CREATE FUNCTION of_positives(positive, positive) RETURNS text LANGUAGE sql AS $$SELECT 'positive'$$;
+CREATE FUNCTION of_floats(float8, float8) RETURNS text LANGUAGE sql AS $$SELECT 'float8'$$;
+CREATE OPERATOR + (LEFTARG = positive, RIGHTARG = positive, FUNCTION = of_positives);
+CREATE OPERATOR ### (LEFTARG = positive, RIGHTARG = positive, FUNCTION = of_positives);
+CREATE OPERATOR ### (LEFTARG = float8, RIGHTARG = float8, FUNCTION = of_floats);
+SELECT -1 + 2, 1::positive + 2, 1::positive + '2', 1 ### 2, 1::positive ### 2::positive;
+RESET search_path;
+SET client_min_messages = warning;
+DROP SCHEMA own CASCADE;
