@@ -185,9 +185,7 @@ statement_failed(struct client *client, const struct diag *diag)
     if (client->script == NULL) {
         relay_pass_routines(client);
     }
-    if (client->router_repeats) {
-        relay_tell_sequences(client); /* a part that has failed is not replayed */
-    }
+    relay_tell_sequences(client); /* a part that has failed is not replayed */
     report_failure(client, diag);
     if (client->script != NULL) {
         script_ended(client);
@@ -206,6 +204,11 @@ tell_router_before_answer(struct client *client)
         relay_pass_routines(client);
         replay_note_answer(client, false);
         relay_tell_part_end(client);
+    }
+    /* A router takes no answers back that follow a commit, and a Close may end the part. */
+    if (client->script == NULL &&
+        (client->has_committed_part || client_next_type(client) == 'C')) {
+        relay_tell_sequences(client);
     }
 }
 

@@ -305,7 +305,7 @@ void
 relay_tell_sequences(struct client *client)
 {
     struct buf text = BUF_EMPTY;
-    if (sql_describe_sequences(client->session, &text)) {
+    if (client->router_repeats && sql_describe_sequences(client->session, &text)) {
         wire_parameter(&client->out, "rustydb.sequences", (const char *)text.data);
         buf_deinit(&text);
     }

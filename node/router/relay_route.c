@@ -941,6 +941,7 @@ relay_tell_part_end(struct client *client)
     if (!client->router_repeats || (next != 'H' && next != '\0')) {
         return;
     }
+    relay_tell_sequences(client);
     relay__tell_stay_in_unit(client);
     if (sessions_may_move(client->services) && !keeps_more_than_locks(client) &&
         (sql_has_ended_transaction(session) || sql_may_read_on(session))) {

@@ -224,9 +224,7 @@ note_unit(struct client *client, const struct attempt *attempt)
     if (client->relay->there != THERE_NOTHING) {
         client->relay->may_unlock &= !attempt->is_part || attempt->failed;
         note_part_status(client, attempt);
-        if (attempt->committed || attempt->failed) {
-            relay__adopt_sequences(client->relay);
-        }
+        relay__adopt_sequences(client->relay);
         relay__adopt_session(client->relay);
         relay__adopt_locks(client->relay);
         return;
@@ -510,6 +508,8 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (shows_commit ||
         (outcome == OUTCOME_COMMITTED && attempt->block == SQL_TXN_BLOCK && one_commit)) {
         note_lost_commit(client, attempt, !shows_commit);
+    } else if (!takes_back) {
+        relay__adopt_sequences(relay);
     }
     relay_hang_up(relay);
     const bool in_doubt = loss.in_doubt && outcome != OUTCOME_ABORTED;
@@ -549,8 +549,8 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (!shows_commit) {
         note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
     }
-    if (diag->status == STATUS_OUTCOME_UNKNOWN) { /* it may have drawn newer values */
-        sql_discard_sequences(client->session);
+    if (diag->status == STATUS_OUTCOME_UNKNOWN && !attempt->is_skipped) {
+        sql_discard_sequences(client->session); /* it may have drawn newer values */
     }
     tell_loss(client, attempt, said, diag);
     return UNIT_TOLD;

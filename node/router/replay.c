@@ -25,6 +25,7 @@ replay_delete(struct replay *replay)
         buf_deinit(&replay->opening);
         buf_deinit(&replay->part_trace);
         buf_deinit(&replay->piece);
+        buf_deinit(&replay->currvals);
         buf_deinit(&replay->statements.changes);
         buf_deinit(&replay->statements.told);
         memory_free(replay);
@@ -56,6 +57,7 @@ drop_record(struct client *client, enum replay_fate fate)
     empty(&replay->piece);
     empty(&replay->statements.changes);
     buf_deinit(&replay->statements.told);
+    buf_deinit(&replay->currvals);
     sql_trace_begin(client->session, 0, NO_TRACE);
 }
 
@@ -135,6 +137,8 @@ replay_note_message(struct client *client, const struct wire_message *message)
     if (replay->is_local && replay->term == 0) {
         replay->term = role_term(client->services->role);
     }
+    replay->reads_here = replay->term == 0 && !role_is_primary(client->services->role) &&
+                         sql_block_may_stay(client->session);
     if (message->type == 'H') {
         sql_trace_flush(client->session);
     }
@@ -188,13 +192,6 @@ uint64_t
 replay_lock_term(const struct client *client)
 {
     return replay_is_recording(client) ? client->replay->lock_term : 0;
-}
-
-bool
-replay_block_is_local(const struct client *client)
-{
-    return client->replay != NULL && client->replay->is_local && client->replay->term == 0 &&
-           sql_txn_status(client->session) != SQL_TXN_IDLE;
 }
 
 bool
@@ -705,7 +702,10 @@ take_error_back(struct client *client)
     relay_block_ended(client, false);
     relay__note_unnamed(client);
     replay_statements__rewind_block(client);
+    sql_untell_sequences(client->session); /* so that all of them are described */
+    UNUSED(sql_describe_sequences(client->session, &replay->currvals));
     sql_restore_currvals(client->session, CURRVALS_OF_UNIT);
+    sql_untell_sequences(client->session);
     sql_set_series(client->session, replay->series);
     /* Those that the present session on the primary has been told stay in both. */
     sql_forget_custom_settings(client->session,
@@ -820,6 +820,10 @@ report_failure(struct client *client)
     struct replay *replay = client->replay;
     struct diag diag = {0};
     replay_statements__restore(client);
+    if (replay->currvals.size > 0) { /* the replay may have ended before the newest values */
+        sql_adopt_sequences(client->session, (const char *)replay->currvals.data);
+        sql_untell_sequences(client->session);
+    }
     drop_record(client, replay->fate);
     if (replay->was_block_failed) {
         sql_enter_failed_block(client->session, replay->block_modes);

@@ -91,3 +91,13 @@ replay_count_fate(struct client *client)
         frontend_count_replay(client->frontend, replay->unit_fate);
     }
 }
+
+/* A block that is recorded is replayed on the primary instead. */
+bool
+replay_block_is_local(const struct client *client)
+{
+    const struct replay *replay = client->replay;
+    return replay != NULL && replay->stage == STAGE_UNRECORDED && replay->term == 0 &&
+           (replay->is_local || replay->reads_here) &&
+           sql_txn_status(client->session) != SQL_TXN_IDLE;
+}

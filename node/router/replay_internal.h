@@ -28,6 +28,7 @@ struct replay {
     enum stage stage;
     enum replay_fate fate; /* of a loss while it is UNRECORDED; or why it is UNDOING */
     bool is_local;         /* it is UNRECORDED because its block runs on this replica */
+    bool reads_here;       /* the message at hand has found a READ ONLY block on this replica */
 
     /* the record */
     struct buf messages, units;
@@ -79,6 +80,7 @@ struct replay {
     size_t unit_at, message_at;           /* of the unit that it runs */
     bool ends_in_part;                    /* the last of `units` has no end */
     bool was_unit_over, was_block_failed; /* behind the error that it has taken back */
+    struct buf currvals;                  /* sql_describe_sequences() at its start */
     unsigned cancel_count;                /* the waiter's request_count at its start */
     uint8_t block_modes;                  /* sql_modes_after_loss() at that time */
 };

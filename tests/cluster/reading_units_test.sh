@@ -100,6 +100,10 @@ for n in 6 7; do expect $n "BEGIN READ ONLY" BEGIN; done
 send 6 "NOTIFY c"
 answer 6
 [[ $GOT == "ERROR:  25006"* ]] || fail "a block that has begun on a replica: $GOT"
+for text in "COMMIT AND CHAIN \\; NOTIFY c" "ROLLBACK; SET rustydb.replay_limit = 0; BEGIN READ ONLY; NOTIFY c"; do
+    ask 6 "ROLLBACK; BEGIN READ ONLY; $text"
+    [[ $GOT == *"ERROR:  25006"* ]] || fail "$text on a replica: $GOT"
+done
 send 5 "BEGIN \\; INSERT INTO written VALUES (1) \\; COMMIT \\;
     INSERT INTO written SELECT 2 FROM pg_advisory_xact_lock(-1) \\; SELECT FROM poll_gate()"
 wait_for 60 sessions_are "$own" 1 "wait_event = 'PgSleep'"

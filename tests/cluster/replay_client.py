@@ -48,6 +48,10 @@ SPIN = "DO $$BEGIN WHILE NOT pg_try_advisory_xact_lock({k}, (" + READ + ")) LOOP
 TAKE_AND_WAIT = "DO $$BEGIN PERFORM pg_advisory_xact_lock({k}); INSERT INTO locked VALUES (0); END$$"
 RECALL_AND_WAIT = "DO $$BEGIN UPDATE account SET n = lastval() WHERE k = {k}; INSERT INTO locked VALUES (0); END$$"
 RECALL_DRAW_AND_WAIT = RECALL_AND_WAIT.replace("INSERT", "PERFORM nextval('s{k}'); INSERT")
+DRAW = "SELECT nextval('s{k}')"
+DRAWN = ["CREATE SEQUENCE s{k}", DRAW]
+SECOND = ("SELECT lastval() WHERE currval('s{k}') = 2", "2 SELECT 1 I")
+NO_RECORD = "SET rustydb.replay_limit = 0"
 KEEP = "SELECT pg_advisory_lock({k})"
 UNLOCK = "SELECT pg_advisory_unlock({k})"
 HOLDS = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = {k} AND pid = pg_backend_pid()"
@@ -109,6 +113,16 @@ CASES = {
                                            waits=True),
     "lastval before nextval alone": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')"],
                                          [(RECALL_DRAW_AND_WAIT, "DO I"), (READ, "1 SELECT 1 I")], waits=True),
+    "lastval behind a replay that differs": case(DRAWN[:1] + ["BEGIN", DRAW + ", clock_timestamp()", DRAW],
+                                                 [(ADD, LOST), ROLLBACK, SECOND]),
+    "lastval behind a lost part": case(DRAWN + [NO_RECORD, "BEGIN", ADD, f"P {DRAW}|R|H"],
+                                       [(f"P {ADD}|R|S", LOST), ROLLBACK, SECOND]),
+    "lastval behind a lost Close": case(DRAWN + [NO_RECORD, "BEGIN", ADD, f"P {DRAW}|R|C:x|H"],
+                                        [(f"P {ADD}|R|S", LOST), ROLLBACK, SECOND]),
+    "lastval behind a routine and an error": case(
+        DRAWN + [f"P DO $$BEGIN {ADD}; COMMIT; END$$|R|P {DRAW} / 0|R|H"], [("H|S", "ERROR 22012 I"), SECOND]),
+    "lastval discarded in its unit": case(DRAWN + [f"P {DRAW}|R|C:x|P DISCARD SEQUENCES|R|S"],
+                                          [("SELECT lastval()", "ERROR 55000 I")]),
     "lastval before a discard": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')"],
                                      [("UPDATE account SET n = lastval() WHERE k = {k}; DISCARD SEQUENCES; " + WAIT,
                                        "UPDATE 1 DISCARD SEQUENCES INSERT 0 1 I"), (READ, "1 SELECT 1 I"),

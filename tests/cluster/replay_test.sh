@@ -38,14 +38,14 @@ say "the primary is killed"
 choose_nodes
 client cases 1 "$own" "$others" "kill -9 $(node_pid "$primary")"
 for port in $others; do
-    equal "the counts of port $port" "134 37 12 5" "$(counts "$port" carried differed unrepeatable over_limit)"
+    equal "the counts of port $port" "134 38 13 7" "$(counts "$port" carried differed unrepeatable over_limit)"
 done
 # A busy machine may hold a second election, which has events of its own.
 history_counts() {
     [ "$(sql "${others% *}" "SELECT sum(substring(event, 'over (\\d+)')::int), sum(substring(cost, '(\\d+) other answers')::int)
                               FROM v_cluster_history WHERE kind = 'transactions'")" = "$1" ]
 }
-wait_for 30 history_counts "268|74"
+wait_for 30 history_counts "268|76"
 restart_primary
 
 say "the primary is deposed"
