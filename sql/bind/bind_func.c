@@ -114,6 +114,41 @@ try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
     return bind__try_coerce(b, arg, info, -1, CAST_EXPLICIT, expr_out);
 }
 
+/* As in PostgreSQL's catalog, where `name` converts by a function. */
+static bool
+is_cast_without_function(const struct type *from, const struct type *to)
+{
+    const enum cast_method method = cast_find(from, to, CAST_EXPLICIT).method;
+    return (method == CAST_RELABEL && (from != TYPE_NAME || to == TYPE_NAME)) ||
+           (method == CAST_TEXT && (from->category == 'S' || to->category == 'S'));
+}
+
+enum status
+bind__cast_before_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
+                       struct expr **cast_out)
+{
+    const struct type *type = NULL, *from = type_without_domain(arg->type);
+    struct user_function *casts;
+    *cast_out = NULL;
+    if (b->no_positions || b->reading == READING_AS_0_6_0 || ast->op.of_procedure ||
+        ast->op.schema != NULL || type_is_row(from)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_find_type(b->cx, NULL, ast->op.name, &type));
+    if (type == NULL || type_is_shell(type)) {
+        return STATUS_OK;
+    }
+    const struct type *to = type_without_domain(type);
+    TRY(user_casts_list(b->cx, &casts));
+    if (from == TYPE_UNKNOWN
+            ? arg->kind != EXPR_CONST
+            : user_cast_among(casts, from, to) != NULL || !is_cast_without_function(from, to)) {
+        return STATUS_OK;
+    }
+    b->reading = READING_AS_POSTGRES; /* release 0.6.0 called the function */
+    return try_cast_call(b, ast, arg, cast_out);
+}
+
 static enum status
 coerce_argument(struct binder *b, const struct func_match *match, unsigned no, int position,
                 struct expr **arg_io)

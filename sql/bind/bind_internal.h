@@ -529,6 +529,10 @@ MUST_CHECK enum status bind__function(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__resolve_call(struct binder *b, const struct ast_expr *ast,
                                           struct expr **args, unsigned count,
                                           struct func_match *match_out, struct expr **cast_out);
+/* A call by a type's name that no function fits exactly is a cast, if that needs no function.
+ * Otherwise *cast_out is NULL. */
+MUST_CHECK enum status bind__cast_before_call(struct binder *b, const struct ast_expr *ast,
+                                              struct expr *arg, struct expr **cast_out);
 MUST_CHECK enum status bind__args(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **args);
 /* bind_constructor.c: the type that the call is named after, and the call. NULL: there is none

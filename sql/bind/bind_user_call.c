@@ -613,6 +613,29 @@ refuse_unresolved(struct binder *b, const struct ast_expr *ast, struct expr *con
     return bind__fail_at(b, ast->position, status);
 }
 
+/* Leaves the call of a built-in function to the caller. */
+static enum status
+call_match(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+           const struct func_match *match, bool has_names, struct expr **args,
+           struct expr **expr_out)
+{
+    if (match->func == NULL || match->func->oid < CATALOG_OBJECT_ID_END) {
+        return ast->op.of_procedure                 ? refuse_kind(b, ast, args)
+               : match->kind == FUNC_KIND_AGGREGATE ? bind__aggregate(b, scope, ast, expr_out)
+                                                    : STATUS_OK;
+    }
+    const struct candidate *chosen =
+        CONTAINER_OF(match->func, const struct candidate, seen.func);
+    if (chosen->seen.kind == ROUTINE_AGGREGATE) {
+        return has_names ? bind__no_such_function(b, scope, ast)
+                         : bind__aggregate(b, scope, ast, expr_out);
+    }
+    if (ast->op.of_procedure != (chosen->seen.kind == ROUTINE_PROCEDURE)) {
+        return refuse_kind(b, ast, args);
+    }
+    return call_chosen(b, scope, chosen, match, ast, args, expr_out);
+}
+
 enum status
 bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 const struct user_function *list, struct expr **args, struct expr **expr_out)
@@ -645,6 +668,13 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         }
     }
     choices.of_users = list_candidates(b, list, ast, args);
+    if (choices.of_users != NULL && ast->args.count == 1 && !has_names &&
+        !CONTAINER_OF(choices.of_users, const struct candidate, seen)->is_exact) {
+        TRY(bind__cast_before_call(b, ast, args[0], expr_out));
+        if (*expr_out != NULL) {
+            return STATUS_OK;
+        }
+    }
     if (choices.of_users == NULL && list != NULL && user_function_is_io(list) &&
         !builtin_proc_has_name(ast->op.name)) {
         return diag_fail(
@@ -667,21 +697,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     if (status != STATUS_OK) {
         return refuse_unresolved(b, ast, args, status);
     }
-    if (match.func == NULL || match.func->oid < CATALOG_OBJECT_ID_END) {
-        return ast->op.of_procedure                ? refuse_kind(b, ast, args)
-               : match.kind == FUNC_KIND_AGGREGATE ? bind__aggregate(b, scope, ast, expr_out)
-                                                   : STATUS_OK;
-    }
-    const struct candidate *chosen =
-        CONTAINER_OF(match.func, const struct candidate, seen.func);
-    if (chosen->seen.kind == ROUTINE_AGGREGATE) {
-        return has_names ? bind__no_such_function(b, scope, ast)
-                         : bind__aggregate(b, scope, ast, expr_out);
-    }
-    if (ast->op.of_procedure != (chosen->seen.kind == ROUTINE_PROCEDURE)) {
-        return refuse_kind(b, ast, args);
-    }
-    return call_chosen(b, scope, chosen, &match, ast, args, expr_out);
+    return call_match(b, scope, ast, &match, has_names, args, expr_out);
 }
 
 /* In a CALL, each parameter of a procedure takes an argument. */
