@@ -105,6 +105,19 @@ relay__executes_commit(struct client *client, struct slice unit, unsigned messag
     return message.type == 'E' && relay__commit_form(client, last) != COMMIT_FORM_OTHER;
 }
 
+struct slice
+relay__executed_front(struct slice unit, unsigned count)
+{
+    struct unit_reader reader = {unit};
+    struct wire_message message;
+    struct slice whole;
+    size_t size = 0;
+    for (unsigned i = 0; i < count && relay__next_message(&reader, &message, &whole); i++) {
+        size = message.type == 'E' ? unit.size - reader.rest.size : size;
+    }
+    return slice_make(unit.data, size);
+}
+
 /* An empty block stands in for the committed one. False: the next block could not move.
  * `result_out` has the tag of its BEGIN. */
 static bool

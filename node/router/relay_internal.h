@@ -418,6 +418,8 @@ enum commit_form {
 enum commit_form relay__commit_form(struct client *client, struct slice unit);
 /* That message of the unit is the Execute of a COMMIT, with or without AND CHAIN. */
 bool relay__executes_commit(struct client *client, struct slice unit, unsigned message_no);
+/* The unit up to the last Execute among its first `count` messages. */
+struct slice relay__executed_front(struct slice unit, unsigned count);
 /* After the hang-up. The commit went through: answers as the primary would have. False: an
  * answer is not known here, or the next block could not move. */
 bool relay__answer_commit(struct client *client, struct slice unit);

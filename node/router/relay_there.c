@@ -201,10 +201,12 @@ note_part_status(struct client *client, const struct attempt *attempt)
     client->relay->part_is_settled =
         attempt->first_no > 0 && attempt->unit.data[0] == 'H' && attempt->block == SQL_TXN_IDLE;
     if (attempt->is_part && attempt->last_control != 0) {
-        const unsigned said = relay__unit_says(client, attempt->unit);
+        const unsigned said = relay__unit_says(
+            client, attempt->failed ? relay__executed_front(attempt->unit, attempt->succeeded)
+                                    : attempt->unit);
         bool ends = attempt->last_control != 'B' &&
                     (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0 &&
-                    (attempt->failed || (said & SAYS_REOPENS) == 0);
+                    (said & SAYS_REOPENS) == 0;
         client->relay->part_is_settled = attempt->ends_with_commit &&
                                          !client->relay->commits_part &&
                                          relay__ends_with_only_commit(client, attempt->unit);

@@ -597,6 +597,8 @@ def failed_parts(pid, port):
     runs = [(Client(port), *case) for case in [
         ("P SELECT 1 / 0|R", "H|S", "I"),
         ("P BEGIN|R|P SELECT 1 / 0|R", "P COMMIT|R|S", "E"),
+        ("P BEGIN|R|P ROLLBACK AND CHAIN|R|P SELECT 1 / 0|R", "H|S", "E"),
+        ("P BEGIN|R|P ROLLBACK|R|P SELECT 1 / 0|R|P BEGIN|R", "H|S", "I"),
         (f"P BEGIN|R|{twice}|P COMMIT|R", "H|S", "I"),
         (f"P BEGIN|R|{twice}|P COMMIT AND CHAIN|R", "H|S", "I")]]
     must(runs[0][0], "CREATE TABLE late (k int UNIQUE DEFERRABLE INITIALLY DEFERRED); CREATE SEQUENCE late_s")
