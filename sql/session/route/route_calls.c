@@ -24,6 +24,7 @@ struct call_walk {
     struct route_walk walk;
     struct sql_context cx;
     bool has_snapshot, has_own_transaction, is_first_snapshot;
+    enum status begun;    /* of taking the snapshot, which fails in a dropped database */
     bool is_in_doubt;     /* the answer may be another one next time */
     bool is_in_stored;    /* the text at hand is that of a view or a policy */
     struct buf relations; /* uint32_t: those whose stored texts were walked */
@@ -63,17 +64,17 @@ begin_lookup(struct call_walk *w)
 {
     struct sql_session *session = w->cx.session;
     if (w->has_snapshot) {
-        return STATUS_OK;
+        return w->begun;
     }
     w->has_own_transaction = session->transaction.block == BLOCK_NONE;
     w->is_first_snapshot = !session->transaction.snapshot_taken;
     TRY(w->has_own_transaction ? session__begin(session, BLOCK_IMPLICIT, w->cx.diag)
                                : STATUS_OK);
     w->has_snapshot = true;
-    TRY(session_snapshot(session, w->cx.diag));
+    w->begun = session_snapshot(session, w->cx.diag);
     w->cx.txn = session->cx.txn;
     w->cx.catalog = session->cx.catalog;
-    return STATUS_OK;
+    return w->begun;
 }
 
 static bool
