@@ -635,7 +635,14 @@ run_next_unit(struct client *client)
         client_put_back(client, unit_at_hand(replay));
         client->rest_start_us = replay->answered_bytes == 0 ? replay->rest_start_us : 0;
         replay_note_fate(client, REPLAY_CARRIED);
+        /* A unit that this node has refused, with nothing before it, only runs anew. */
+        const bool is_anew = replay->answered_bytes == 0 && replay->loss == LOSS_HERE;
         drop_record(client, REPLAY_LOST_AGAIN);
+        if (is_anew) {
+            client->in_rewound += client->in_decoded;
+            client->in_decoded = 0;
+            replay->stage = STAGE_BETWEEN;
+        }
         return;
     }
     if (runs_part(replay)) {

@@ -122,6 +122,25 @@ switch="$BIN/rusty-db-cluster switchover --drain-timeout 20 --dir $DIR"
 python3 -B "$ROOT/tests/cluster/reading_units_client.py" RETURNS "$own" "${others% *}" \
     "$switch --to $next && $switch --to $primary" || fail "reading_units_client.py RETURNS"
 
+say "a Query with a block runs anew as often as its own node refuses it"
+choose_nodes
+for node in $(node_names); do [[ $(port_of "$node") != "${others% *}" ]] || next=$node; done
+must "$P" "TRUNCATE written; CREATE TABLE turn AS SELECT 1 AS n; CREATE FUNCTION await_turn() RETURNS void LANGUAGE plpgsql AS '
+    DECLARE first int := n FROM turn; BEGIN RAISE LOG ''turn % has begun'', first;
+        WHILE first < 4 AND first = (SELECT n FROM turn) LOOP PERFORM pg_sleep(0.05); END LOOP; END'"
+open_session 5 "$own"
+send 5 "BEGIN \\; SELECT FROM await_turn() \\; INSERT INTO written VALUES (1) \\; COMMIT"
+turn=0
+for node in "$next" "$primary" "$next"; do
+    wait_for 60 grep -q "turn $((++turn)) has begun" "$DIR"/*/logs/rustydb.log
+    cluster switchover --to "$node" --drain-timeout 20 --dir "$DIR" >/dev/null || fail "switchover"
+    must "$own" "UPDATE turn SET n = n + 1"
+done
+answer 5
+equal "the answers" "BEGIN; ; (1 row); INSERT 0 1; COMMIT" "$GOT"
+equal "rows written" 1 "$(must "$P" "SELECT count(*) FROM written")"
+close_session 5
+
 say "a client whose statement is held is not idle"
 choose_nodes
 for n in 6 7; do
