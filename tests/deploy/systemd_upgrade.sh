@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # systemd_upgrade.sh: three nodes under the shipped unit and this machine's systemd are upgraded and rolled back, and keep their
-# connections, also over TLS. As root; not part of tests/run.sh. RUSTYDB_BUILD names the build folder (build).
+# connections, also over TLS. They also serve again by themselves while a client keeps sending a statement that crashes them.
+# As root; not part of tests/run.sh. RUSTYDB_BUILD names the build folder (build).
 # That systemd is the first process of namespaces of its own, with its own cgroup, network and copy-on-write root.
 set -euo pipefail
 ROOT=$(cd "$(dirname "$0")/../.." && pwd)
@@ -68,6 +69,24 @@ make_homes() {
 
 states() { systemctl show --property MainPID,ActiveState,NRestarts "${UNITS[@]}"; }
 
+# The fault point is a preloaded library, whose cbrt() crashes.
+outlast_crashes() {
+    local ports restarts end=$((SECONDS + 120))
+    cc -shared -fPIC -o /opt/rustydb/fault.so -x c - <<<'double cbrt(double x) { return x + *(volatile int *)8; }'
+    mkdir /etc/systemd/only/rustydb@.service.d
+    printf '[Service]\nEnvironment=LD_PRELOAD=/opt/rustydb/fault.so\n' >/etc/systemd/only/rustydb@.service.d/fault.conf
+    systemctl daemon-reload
+    systemctl start "${UNITS[@]}"
+    for ports in 5432,5433,5434 5432 5433 5434; do
+        until [[ $(psql -X -h "${ports//543?/localhost}" -p "$ports" -c "SELECT cbrt($RANDOM)" 2>&1) == *'it has crashed'* ]]; do
+            [ $SECONDS -lt $end ] || die "the statement is not refused at $ports: $(states)"
+        done
+    done
+    psql -Xq -c 'CREATE TABLE written_after_the_crashes ()'
+    restarts=$(systemctl show --value --property NRestarts "${UNITS[@]}" | sort -n | tail -n 1)
+    [ "$restarts" = 1 ] || die "the most restarts of a node are $restarts"
+}
+
 check() {
     local before CLUSTER=/opt/rustydb/current/bin/rusty-db-cluster
     export PGHOST=localhost PGPORT=5432 PGUSER=postgres
@@ -87,6 +106,8 @@ check() {
     [ "$(systemctl show --value --property Result,NRestarts "${UNITS[@]}" | sort -u | xargs)" = "0 success" ] ||
         die "a service has failed: $(states)"
     ! pgrep -a -u rustydb || die "processes are left"
+    say "a client that keeps sending a statement that crashes nodes"
+    outlast_crashes
 }
 
 # ---- outside ----
