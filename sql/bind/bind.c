@@ -246,6 +246,26 @@ bind_execute_cast(struct sql_context *cx, struct expr *expr, unsigned no,
     return bind__fail_at(&b, expr->position, STATUS_INVALID);
 }
 
+/* Binds a key without what only bind__either_reading() allows, since release 0.6.0 must be able
+ * to read it. That release's choice of overloads still gets its turn. */
+static enum status
+bind_key_of_0_6_0(struct binder *b, const struct definition *key)
+{
+    struct binder second = *b;
+    const enum status status = attempt_definition(b, key, NULL);
+    if (status == STATUS_OK || b->reading != READING_AS_POSTGRES) {
+        return status;
+    }
+    const struct diag first = *b->cx->diag;
+    diag_clear(b->cx->diag);
+    second.reading = READING_AS_0_6_0;
+    if (attempt_definition(&second, key, NULL) == STATUS_OK) {
+        return STATUS_OK;
+    }
+    *b->cx->diag = first;
+    return status;
+}
+
 enum status
 bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
                const struct table_def *table, enum clause clause, struct bound_key *key_out)
@@ -255,8 +275,8 @@ bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
     const struct definition written = {ast, table, clause, &key_out->written};
     keeping.keeps_bare_casts = true;
     if (!bind_keys_keep_casts(cx)) {
-        TRY(attempt_definition(&b, &computed, NULL));
-        return attempt_definition(&keeping, &written, NULL);
+        TRY(bind_key_of_0_6_0(&b, &computed));
+        return bind_key_of_0_6_0(&keeping, &written);
     }
     TRY(bind_definition(&b, computed));
     return bind_definition(&keeping, written);

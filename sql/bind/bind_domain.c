@@ -153,6 +153,19 @@ bind__cast_succeeds(const struct sql_context *cx, const struct expr *cast)
     return !is_mutable(cast) && quiet.evaluate(&quiet, cast, &(struct value){0}) == STATUS_OK;
 }
 
+bool
+bind__refuses_constant(const struct binder *b, const struct expr *constant,
+                       const struct type *type)
+{
+    struct sql_context quiet = *b->cx;
+    struct binder trial = *b;
+    struct expr copy = *constant, *cast;
+    quiet.diag = &(struct diag){0};
+    trial.cx = &quiet;
+    return bind__coerce(&trial, &copy, type, -1, CAST_EXPLICIT, 0, &cast) != STATUS_OK ||
+           (!is_mutable(cast) && !bind__cast_succeeds(b->cx, cast));
+}
+
 static enum status
 cast_value(struct binder *b, const struct type *type, struct value value,
            struct expr **cast_out)

@@ -145,6 +145,12 @@ bind__cast_before_call(struct binder *b, const struct ast_expr *ast, struct expr
             : user_cast_among(casts, from, to) != NULL || !is_cast_without_function(from, to)) {
         return STATUS_OK;
     }
+    if (arg->kind == EXPR_CONST) {
+        arg->is_written = false; /* its value decides: see free_literals.h */
+        if (bind__refuses_constant(b, arg, type)) {
+            return STATUS_OK;
+        }
+    }
     b->reading = READING_AS_POSTGRES; /* release 0.6.0 called the function */
     return try_cast_call(b, ast, arg, cast_out);
 }

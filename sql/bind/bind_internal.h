@@ -441,6 +441,9 @@ struct expr *bind__restore_array_of_domain(struct binder *b, struct expr *expr,
                                            const struct type *given);
 /* A parameter that is described with a domain gets that type for its further uses. */
 void bind__reuse_param(struct binder *b, unsigned param_no);
+/* Is it certain that an explicit cast of the constant to `type` fails? */
+bool bind__refuses_constant(const struct binder *b, const struct expr *constant,
+                            const struct type *type);
 /* Is it certain that the cast of a constant succeeds, now and with the same domains later? */
 bool bind__cast_succeeds(const struct sql_context *cx, const struct expr *cast);
 /* bind_domain.c: as bind__try_coerce(), to a domain or an array of one. */
@@ -529,8 +532,8 @@ MUST_CHECK enum status bind__function(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__resolve_call(struct binder *b, const struct ast_expr *ast,
                                           struct expr **args, unsigned count,
                                           struct func_match *match_out, struct expr **cast_out);
-/* A call by a type's name that no function fits exactly is a cast, if that needs no function.
- * Otherwise *cast_out is NULL. */
+/* A call by a type's name that no function fits exactly is a cast, if that needs no function
+ * and the argument is no constant that the type refuses. Otherwise *cast_out is NULL. */
 MUST_CHECK enum status bind__cast_before_call(struct binder *b, const struct ast_expr *ast,
                                               struct expr *arg, struct expr **cast_out);
 MUST_CHECK enum status bind__args(struct binder *b, struct scope *scope,

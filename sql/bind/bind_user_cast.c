@@ -25,6 +25,12 @@ bind__choose(struct binder *b, struct func_choices choices, struct expr *const *
     struct user_function *casts;
     TRY(list_casts(b, &casts));
     choices.casts = casts;
+    choices.ignores_domains = b->reading == READING_AS_0_6_0;
+    for (const struct user_function *one = choices.of_users; one != NULL; one = one->next) {
+        if (!b->no_positions && !choices.ignores_domains && user_function_wants_domain(one)) {
+            b->reading = READING_AS_POSTGRES; /* the rest may suit only the former choice */
+        }
+    }
     TRY(func_resolve_among(&choices, types, count, match_out, diag));
     bind__keep_domains(b, args, types, count, match_out);
     return STATUS_OK;

@@ -527,9 +527,8 @@ collect_operators(const char *name, unsigned arg_count, struct candidates *all)
     }
 }
 
-/* Of two functions with the same parameters, the search path decides. */
-static bool
-has_domain_parameter(const struct user_function *function)
+bool
+user_function_wants_domain(const struct user_function *function)
 {
     const struct type *const *types = function->args_with_domains;
     bool has = false;
@@ -539,13 +538,14 @@ has_domain_parameter(const struct user_function *function)
     return has;
 }
 
+/* Of two functions with the same parameters, the search path decides. */
 static void
 collect_user_funcs(const struct user_function *list, struct candidates *all)
 {
     const unsigned builtin_count = all->count;
     for (; list != NULL; list = list->next) {
         const struct func *func = &list->func;
-        const bool has_domain = all->sees_domains && has_domain_parameter(list);
+        const bool has_domain = all->sees_domains && user_function_wants_domain(list);
         const struct candidate one = {.kind = FUNC_KIND_PLAIN,
                                       .result = func->result,
                                       .args = func->args,
@@ -591,7 +591,8 @@ resolve_operator(const struct func_choices *choices, const struct type *const *g
     ASSERT(arg_count == 1 || arg_count == 2);
     const struct type *args[2];
     without_domains(given, arg_count, args);
-    struct candidates all = {.casts = choices->casts, .sees_domains = true};
+    struct candidates all = {.casts = choices->casts,
+                             .sees_domains = !choices->ignores_domains};
     const struct candidate *chosen = collect_for_operands(choices, args, arg_count, &all);
     if (chosen == NULL && arg_count == 2 && joins_search_values(name, args)) {
         free(all.list);
@@ -781,7 +782,7 @@ has_function_for_domains(const struct user_function *list, const struct type *co
                          unsigned arg_count)
 {
     for (; list != NULL; list = list->next) {
-        if (list->func.arg_count == arg_count && has_domain_parameter(list) &&
+        if (list->func.arg_count == arg_count && user_function_wants_domain(list) &&
             memcmp(list->args_with_domains, given, arg_count * sizeof given[0]) == 0) {
             return true;
         }
@@ -821,9 +822,11 @@ func_resolve_among(const struct func_choices *choices, const struct type *const 
     }
     const struct type *args[FUNC_ARGS_MAX];
     without_domains(given, arg_count, args);
-    struct candidates all = {.casts = choices->casts, .sees_domains = true};
-    const bool with_builtins = choices->with_builtins &&
-                               !has_function_for_domains(choices->of_users, given, arg_count);
+    struct candidates all = {.casts = choices->casts,
+                             .sees_domains = !choices->ignores_domains};
+    const bool with_builtins =
+        choices->with_builtins &&
+        !(all.sees_domains && has_function_for_domains(choices->of_users, given, arg_count));
     const struct candidate *chosen =
         choose_function(choices, with_builtins, args, arg_count, &all);
     if (chosen == NULL && all.count > 1) { /* release 0.6.0 may have found one */

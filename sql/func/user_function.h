@@ -249,10 +249,14 @@ MUST_CHECK enum status user_function_show(struct sql_context *cx,
                                           const struct user_function *function, bool with_args,
                                           struct buf *out);
 
+/* Has the candidate for a call a parameter that is a domain? */
+bool user_function_wants_domain(const struct user_function *function);
+
 /* func_resolve() or operator_resolve() over built-in candidates and those of users together. */
 struct func_choices {
     const char *name;
     bool with_builtins, of_operators;
+    bool ignores_domains;                 /* of parameters, as release 0.6.0 did */
     const struct user_function *of_users; /* without domains as parameters */
     const struct user_function *casts;    /* of users; the implicit ones count */
 };

@@ -375,6 +375,27 @@ function__with_former_names__obeys_newest_rights(void **state)
     }
 }
 
+/* PostgreSQL chooses another overload or the cast, and then refuses the statement. */
+static void
+call__valid_only_as_release_0_6_0_chose__runs(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(
+        &f->a,
+        "CREATE DOMAIN positive AS int CHECK (VALUE > 0); "
+        "CREATE DOMAIN email AS text CHECK (VALUE LIKE '%@%'); "
+        "CREATE FUNCTION abs(positive) RETURNS text LANGUAGE sql AS $$SELECT 'own'$$; "
+        "CREATE FUNCTION f(positive) RETURNS int LANGUAGE sql AS 'SELECT 7'; "
+        "CREATE FUNCTION f(float8) RETURNS text LANGUAGE sql AS $$SELECT 'own'$$; "
+        "CREATE FUNCTION email(text) RETURNS text LANGUAGE sql AS $$SELECT $1 || '@x'$$; "
+        "CREATE FUNCTION body(positive) RETURNS int LANGUAGE sql AS 'SELECT abs($1)'; "
+        "CREATE TABLE checked (p positive CHECK (abs(p) > 0))",
+        NULL);
+    expect(&f->a, "SELECT f(1) + body(2) AS n", "[n]\n9\nSELECT 1\n");
+    expect(&f->a, "SELECT email('a@b')", "[email]\na@b\nSELECT 1\n");
+    expect(&f->a, "SELECT email('a')", "[email]\na@x\nSELECT 1\n");
+}
+
 int
 main(void)
 {
@@ -393,6 +414,7 @@ main(void)
         CASE(function__first_fetched_after_a_rename__uses_former_names),
         CASE(function__names_a_renamed_row_type__uses_former_names),
         CASE(function__with_former_names__obeys_newest_rights),
+        CASE(call__valid_only_as_release_0_6_0_chose__runs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
