@@ -2,8 +2,11 @@
  *
  *   SELECT g, count(*) FROM t GROUP BY g HAVING g = 5 AND count(*) > 1
  *   SELECT g, count(*) FROM t WHERE g = 5 GROUP BY g HAVING count(*) > 1
+ *
+ * Without GROUP BY there is a group even of no rows, so the term also stays in HAVING.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
+#include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
 struct search {
@@ -44,16 +47,26 @@ may_depend_on_set(const struct query *query, const struct expr *expr)
              !is_among_groups(query, common, expr)));
 }
 
+/* A sub-query that has one value for all groups may spare the rows the effects of the query. */
+static bool
+is_asked_early(const struct query *query, const struct expr *subquery)
+{
+    return subquery->kind != EXPR_IN_SUBQUERY && expr__mask(subquery) == 0 &&
+           query_has_effects(query);
+}
+
 /* expr_visit_fn */
 static void
 look_for_group(void *arg, struct expr *expr, unsigned depth)
 {
     struct search *search = arg;
     search->needs_group |=
-        depth > 0 || expr_has_query(expr) || expr->kind == EXPR_AGGREGATE ||
-        expr->kind == EXPR_GROUPING || may_depend_on_set(search->query, expr) ||
-        (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
-         search->query->ranges[expr->column.range_no].kind == RANGE_AGGREGATES);
+        depth == 0 && expr_has_query(expr) && !is_asked_early(search->query, expr);
+    search->needs_group |=
+        depth == 0 && (expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_GROUPING ||
+                       may_depend_on_set(search->query, expr) ||
+                       (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
+                        search->query->ranges[expr->column.range_no].kind == RANGE_AGGREGATES));
 }
 
 /* In WHERE a term also meets rows that a join drops later. So one that can fail moves only to
@@ -70,8 +83,10 @@ may_move(const struct query *query, const struct expr *term)
 const struct query *
 query__move_having(struct arena *arena, const struct query *query)
 {
+    const bool is_one_group = query->group_count == 0;
     /* An empty grouping set has its row even if WHERE drops all rows. */
-    if (query->having == NULL || query->group_count == 0 || common_groups(query) == 0) {
+    if (query->having == NULL ||
+        (is_one_group ? !query->has_aggregates : common_groups(query) == 0)) {
         return query;
     }
     struct expr *all = expr__flatten(arena, query->having, EXPR_AND);
@@ -87,7 +102,11 @@ query__move_having(struct arena *arena, const struct query *query)
     }
     struct query *ours = arena_new(arena, struct query);
     *ours = *query;
+    if (is_one_group) {
+        moved = expr__duplicate(arena, moved);
+    } else {
+        ours->having = all->arg_count > 0 ? all : NULL;
+    }
     ours->where = expr__both(arena, query->where, moved);
-    ours->having = all->arg_count > 0 ? all : NULL;
     return ours;
 }
