@@ -268,30 +268,51 @@ update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
     return status;
 }
 
+/* What one aggregate takes from a batch. Grouping sets share it, so that a volatile argument
+ * has the same value in all of them. */
+struct operands {
+    struct vector *args; /* NULL: they are not computed yet */
+    uint16_t *rows;      /* those that its FILTER leaves */
+    unsigned count;
+};
+
+static enum status
+compute_operands(struct execution *ex, const struct plan_aggregate *one, const struct batch *in,
+                 struct arena *arena, struct operands *out)
+{
+    out->args = arena_array(arena, struct vector, MAX(one->arg_count, 1U));
+    out->count = in->row_count;
+    if (one->filter != NULL) {
+        out->rows = arena_alloc(arena, in->row_count * sizeof(*out->rows));
+        TRY(px__select(ex, one->filter, in, arena, out->rows, &out->count));
+    }
+    for (unsigned a = 0; out->count > 0 && a < one->arg_count; a++) {
+        TRY(one->filter == NULL ? px__eval(ex, one->args[a], in, arena, &out->args[a])
+                                : px__eval_rows(ex, one->args[a], in, out->rows, out->count,
+                                                arena, &out->args[a]));
+    }
+    return STATUS_OK;
+}
+
 /* One aggregate, all rows of a batch that its FILTER leaves. */
 static enum status
-feed(struct aggregate_node *agg, unsigned no, const struct batch *in, struct arena *arena)
+feed(struct aggregate_node *agg, unsigned no, const struct batch *in, struct operands *operands)
 {
     const struct plan_aggregate *one = &agg->node.plan->aggregate.aggregates[no];
-    struct execution *ex = agg->node.ex;
-    uint16_t rows[BATCH_ROWS_MAX];
+    struct arena *arena = &agg->input.arena;
     uint32_t left[BATCH_ROWS_MAX], *groups = agg->batch_groups;
-    unsigned count = in->row_count;
-    if (one->filter != NULL) {
-        TRY(px__select(ex, one->filter, in, arena, rows, &count));
-        for (unsigned i = 0; i < count; i++) {
-            left[i] = groups[rows[i]];
-        }
-        groups = left;
-    }
+    TRY(operands->args == NULL ? compute_operands(agg->node.ex, one, in, arena, operands)
+                               : STATUS_OK);
+    const struct vector *args = operands->args;
+    const unsigned count = operands->count;
     if (count == 0) {
         return STATUS_OK;
     }
-    struct vector *args = arena_array(arena, struct vector, MAX(one->arg_count, 1U));
-    for (unsigned a = 0; a < one->arg_count; a++) {
-        TRY(one->filter == NULL
-                ? px__eval(ex, one->args[a], in, arena, &args[a])
-                : px__eval_rows(ex, one->args[a], in, rows, count, arena, &args[a]));
+    if (operands->rows != NULL) {
+        for (unsigned i = 0; i < count; i++) {
+            left[i] = groups[operands->rows[i]];
+        }
+        groups = left;
     }
     if (one->aggregate->preview != NULL) {
         one->aggregate->preview(states_of(agg, one, groups, count), args, count);
@@ -332,16 +353,19 @@ feed_kept(struct aggregate_node *agg, unsigned no, uint32_t last_group)
     return STATUS_OK;
 }
 
-/* Rows into their groups, by complete keys. */
+/* Rows into their groups, by complete keys. `shared` is by aggregate, or NULL. It does not fit
+ * the rows that remain when some are put off. */
 static enum status
-take_rows(struct aggregate_node *agg, const struct batch *in, const struct vector *keys)
+take_rows(struct aggregate_node *agg, const struct batch *all, const struct vector *keys,
+          struct operands *shared)
 {
     const struct plan_node *plan = agg->node.plan;
-    struct arena *arena = &agg->input.arena;
-    TRY(find_groups(agg, &in, keys, arena));
+    const struct batch *in = all;
+    TRY(find_groups(agg, &in, keys, &agg->input.arena));
     for (unsigned i = 0; in->row_count > 0 && i < plan->aggregate.aggregate_count; i++) {
         if (plan->aggregate.aggregates[i].aggregate != NULL) {
-            TRY(feed(agg, i, in, arena));
+            struct operands own = {0};
+            TRY(feed(agg, i, in, shared != NULL && in == all ? &shared[i] : &own));
         }
     }
     return STATUS_OK;
@@ -357,15 +381,20 @@ take_batch(struct aggregate_node *agg, const struct batch *in)
     for (unsigned i = 0; i < group_count; i++) {
         TRY(px__eval(agg->node.ex, plan->aggregate.groups[i], in, arena, &keys[i]));
     }
+    if (plan->aggregate.set_count == 0) {
+        return take_rows(agg, in, keys, NULL);
+    }
+    struct operands *shared =
+        arena_array(arena, struct operands, plan->aggregate.aggregate_count + 1);
     for (unsigned s = 0; s < plan->aggregate.set_count; s++) {
         struct vector *of_set = arena_array(arena, struct vector, group_count + 1);
         memcpy(of_set, keys, group_count * sizeof(*keys));
         reduce_to_set(plan, s, of_set, arena);
-        TRY(take_rows(agg, in, of_set));
+        TRY(take_rows(agg, in, of_set, shared));
         TRY(txn_check(agg->node.ex->cx->txn,
                       agg->node.ex->cx->diag)); /* a CUBE has thousands */
     }
-    return plan->aggregate.set_count > 0 ? STATUS_OK : take_rows(agg, in, keys);
+    return STATUS_OK;
 }
 
 /* Takes a batch of aggregate__states(). Its groups get a place also if memory has become full
@@ -494,7 +523,7 @@ read_part(struct aggregate_node *agg, struct run_reader *reader)
         run_reader__lend(reader, columns);
         const struct batch in = {
             .row_count = reader->rows.count, .column_count = column_count, .columns = columns};
-        TRY(take_rows(agg, &in, columns + column_count));
+        TRY(take_rows(agg, &in, columns + column_count, NULL));
         TRY(check_memory(agg));
         note_memory(agg);
     }
