@@ -84,7 +84,12 @@ diag_texts(const struct diag *diag)
     const struct long_texts last = kept != NULL ? *kept : (struct long_texts){0};
     return (struct diag_texts){completed(diag->message, last.message),
                                completed(diag->detail, last.detail),
-                               completed(diag->hint, last.hint)};
+                               completed(diag->hint, last.hint),
+                               diag->schema_name,
+                               diag->table_name,
+                               diag->column_name,
+                               diag->constraint_name,
+                               diag->data_type_name};
 }
 
 const char *

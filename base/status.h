@@ -35,6 +35,7 @@ enum status {
 
 struct diag_texts {
     const char *message, *detail, *hint;
+    const char *schema_name, *table_name, *column_name, *constraint_name, *data_type_name;
 };
 
 struct diag {

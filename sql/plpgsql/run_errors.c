@@ -65,13 +65,21 @@ internal_query_of(const struct diag *caught)
 static void
 lend_texts(struct diag *diag, struct diag_texts texts, struct arena *arena)
 {
+    const char **const parts[] = {
+        &texts.message,         &texts.detail,        &texts.hint,
+        &texts.schema_name,     &texts.table_name,    &texts.column_name,
+        &texts.constraint_name, &texts.data_type_name};
+    bool is_cut = false;
+    for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+        is_cut |= strlen(*parts[i]) >= (i < 3 ? DIAG_TEXT_MAX : DIAG_NAME_MAX);
+    }
     diag->whole = NULL;
-    if (MAX(strlen(texts.message), MAX(strlen(texts.detail), strlen(texts.hint))) >=
-        DIAG_TEXT_MAX) {
+    if (is_cut) {
+        for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+            *parts[i] = arena_strdup(arena, *parts[i]);
+        }
         struct diag_texts *copy = arena_new(arena, struct diag_texts);
-        *copy = (struct diag_texts){arena_strdup(arena, texts.message),
-                                    arena_strdup(arena, texts.detail),
-                                    arena_strdup(arena, texts.hint)};
+        *copy = texts;
         diag->whole = copy;
     }
 }
@@ -167,12 +175,13 @@ pl__run_raise(struct pl_frame *f, const struct pl_statement *s)
     struct diag *diag = f->cx->diag;
     diag_fail(diag, STATUS_INVALID, parts[ITEM_SQLSTATE], "%s", parts[ITEM_MESSAGE]);
     for (unsigned kind = ITEM_DETAIL; kind < ITEM_CONTEXT; kind++) {
+        parts[kind] = parts[kind] != NULL ? parts[kind] : "";
         snprintf((char *)diag + pl__item_names[kind].offset, pl__item_names[kind].size, "%s",
-                 parts[kind] != NULL ? parts[kind] : "");
+                 parts[kind]);
     }
-    const struct diag_texts texts = {parts[ITEM_MESSAGE],
-                                     parts[ITEM_DETAIL] != NULL ? parts[ITEM_DETAIL] : "",
-                                     parts[ITEM_HINT] != NULL ? parts[ITEM_HINT] : ""};
+    const struct diag_texts texts = {
+        parts[ITEM_MESSAGE], parts[ITEM_DETAIL], parts[ITEM_HINT],       parts[ITEM_SCHEMA],
+        parts[ITEM_TABLE],   parts[ITEM_COLUMN], parts[ITEM_CONSTRAINT], parts[ITEM_DATATYPE]};
     if (raise->severity == NULL) {
         lend_error_texts(f, texts);
         return STATUS_INVALID;
@@ -202,7 +211,7 @@ pl__run_assert(struct pl_frame *f, const struct pl_statement *s)
     TRY(s->arguments != NULL ? pl__evaluate_text(f, s->arguments, &message) : STATUS_OK);
     message = message != NULL ? message : "assertion failed";
     enum status status = pl__error(f, "assert_failure", "%s", message);
-    lend_error_texts(f, (struct diag_texts){message, "", ""});
+    lend_error_texts(f, (struct diag_texts){message, "", "", "", "", "", "", ""});
     return status;
 }
 
@@ -221,11 +230,14 @@ static const char *
 caught_text(const struct diag *caught, enum pl_item_kind kind)
 {
     const struct diag_texts texts = diag_texts(caught);
-    return kind == ITEM_MESSAGE   ? texts.message
-           : kind == ITEM_DETAIL  ? texts.detail
-           : kind == ITEM_HINT    ? texts.hint
-           : kind == ITEM_CONTEXT ? context_of(caught)
-                                  : (const char *)caught + pl__item_names[kind].offset;
+    const char *const parts[] = {
+        [ITEM_SQLSTATE] = caught->sqlstate,     [ITEM_MESSAGE] = texts.message,
+        [ITEM_DETAIL] = texts.detail,           [ITEM_HINT] = texts.hint,
+        [ITEM_COLUMN] = texts.column_name,      [ITEM_CONSTRAINT] = texts.constraint_name,
+        [ITEM_DATATYPE] = texts.data_type_name, [ITEM_TABLE] = texts.table_name,
+        [ITEM_SCHEMA] = texts.schema_name,      [ITEM_CONTEXT] = context_of(caught)};
+    ASSERT(kind < ARRAY_SIZE(parts));
+    return parts[kind];
 }
 
 enum status
