@@ -4,6 +4,7 @@
 
 #include "base/wait.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/func_session.h"
 #include "sql/types/array.h"
 
 #include <ctype.h>
@@ -294,16 +295,133 @@ acl_write_item(struct sql_context *cx, struct acl_item item, struct slice *text_
     return write_item(cx, item, write_name, text_out);
 }
 
+/* ---- the input of aclitem: [group | user] [grantee] = letters [/ grantor] ---- */
+
+struct input_name {
+    const char *text; /* unquoted; it may be empty */
+    bool is_number;
+};
+
+static char *
+skip_blanks(char *at)
+{
+    return at + strspn(at, " \t\n\r\f\v");
+}
+
+/* Moves *at_io behind the name and the blanks around it. */
+static struct input_name
+take_name(struct arena *arena, char **at_io)
+{
+    char *first = skip_blanks(*at_io), *end = first + (*first == '#');
+    for (bool quoted = false;
+         *end != '\0' && (quoted || isalnum((uint8_t)*end) || *end == '_' || *end == '"' ||
+                          (uint8_t)*end >= 0x80);
+         end++) {
+        quoted ^= *end == '"';
+    }
+    char *name = arena_strndup(arena, first, (size_t)(end - first));
+    cut_name(name, '\0');
+    *at_io = skip_blanks(end);
+    return (struct input_name){name, *first == '#'};
+}
+
+static enum status
+refuse_input(struct sql_context *cx, const char *message)
+{
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TEXT_REPRESENTATION, "%s",
+                     message);
+}
+
+static enum status
+require_role(struct sql_context *cx, struct input_name name, uint32_t *role_out)
+{
+    TRY(find_role(cx, name.text, name.is_number, role_out));
+    return *role_out != 0 ? STATUS_OK
+                          : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                                      "role \"%s\" does not exist", name.text);
+}
+
+/* Leaves *at_io at the = sign. */
+static enum status
+take_grantee(struct sql_context *cx, char **at_io, struct input_name *name_out)
+{
+    *name_out = take_name(cx->arena, at_io);
+    if (**at_io == '=') {
+        return STATUS_OK;
+    }
+    if (strcmp(name_out->text, "group") != 0 && strcmp(name_out->text, "user") != 0) {
+        refuse_input(cx,
+                     arena_printf(cx->arena, "unrecognized key word: \"%s\"", name_out->text));
+        diag_hint(cx->diag, "ACL key word must be \"group\" or \"user\".");
+        return STATUS_INVALID;
+    }
+    *name_out = take_name(cx->arena, at_io);
+    if (name_out->text[0] == '\0') {
+        refuse_input(cx, "missing name");
+        diag_hint(cx->diag, "A name must follow the \"group\" or \"user\" key word.");
+        return STATUS_INVALID;
+    }
+    return **at_io == '=' ? STATUS_OK : refuse_input(cx, "missing \"=\" sign");
+}
+
+/* R stood for the privilege RULE, and is ignored. */
+static enum status
+take_rights(struct sql_context *cx, char **at_io, uint32_t *rights_out)
+{
+    uint32_t last = 0;
+    *rights_out = 0;
+    for (; isalpha((uint8_t) * *at_io) || **at_io == '*'; ++*at_io) {
+        const char *letter = strchr(letters, **at_io);
+        if (**at_io == '*') {
+            *rights_out |= GRANT_OPTIONS(last);
+        } else if (letter != NULL || **at_io == 'R') {
+            last = letter != NULL ? 1U << (letter - letters) : 0;
+            *rights_out |= last;
+        } else {
+            return refuse_input(cx,
+                                "invalid mode character: must be one of \"arwdDxtXUCTcsA\"");
+        }
+    }
+    return STATUS_OK;
+}
+
+static void
+warn_of_default_grantor(struct sql_context *cx)
+{
+    if (cx->session_hooks != NULL && cx->session_hooks->notice != NULL) {
+        struct diag *warning = arena_new(cx->arena, struct diag);
+        diag_fail(warning, STATUS_INVALID, SQLSTATE_INVALID_GRANTOR,
+                  "defaulting grantor to user ID %u", BOOTSTRAP_ROLE);
+        cx->session_hooks->notice(cx, "WARNING", warning);
+    }
+}
+
 enum status
 acl_item_from_text(struct sql_context *cx, struct slice text, struct slice *value_out)
 {
-    struct acl_item item;
-    const char *lacking = NULL;
-    TRY(parse_item(cx, text, &item, &lacking));
-    return lacking == NULL ? write_item(cx, item, write_number, value_out)
-                           : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                                       "role \"%s\" does not exist", lacking);
+    struct acl_item item = {.grantee = ROLE_PUBLIC, .grantor = BOOTSTRAP_ROLE};
+    struct input_name name;
+    char *at = arena_strndup(cx->arena, text.data, text.size);
+    TRY(take_grantee(cx, &at, &name));
+    at++;
+    TRY(take_rights(cx, &at, &item.rights));
+    TRY(name.text[0] == '\0' ? STATUS_OK : require_role(cx, name, &item.grantee));
+    if (*at == '/') {
+        at++;
+        name = take_name(cx->arena, &at);
+        TRY(name.text[0] == '\0' ? refuse_input(cx, "a name must follow the \"/\" sign")
+                                 : require_role(cx, name, &item.grantor));
+    } else {
+        warn_of_default_grantor(cx);
+    }
+    if (*skip_blanks(at) != '\0') {
+        return refuse_input(cx, "extra garbage at the end of the ACL specification");
+    }
+    TRY(waiter_progress(ITEM_STEPS, cx->diag));
+    return write_item(cx, item, write_number, value_out);
 }
+
+/* ---- stored items ---- */
 
 /* A row of an older snapshot may name a role that has been renamed or dropped since. Such an
  * item keeps its text. */
