@@ -8,6 +8,7 @@
 #include "sql/types/numeric_internal.h"
 
 #define DIGITS_PER 4
+#define GUESSED_SCALE 8    /* decimals of a root below 10000 that guess_root() has right */
 #define SIGNIFICANT_MIN 16 /* decimal digits that a quotient has at least */
 
 /* Products with a special: Infinity * 0 is NaN. */
@@ -267,8 +268,49 @@ guess_root(const struct numeric *n, struct arena *arena, struct numeric *out)
     out->weight += power / 2;
 }
 
-/* Newton's method: right digits double each time. The guess is a little off, so the last step
- * is done with more digits than asked for. */
+/* One step of Newton's method, which doubles the right digits of x. */
+static void
+improve_root(const struct numeric *n, const struct numeric *x, int scale, struct arena *arena,
+             struct numeric *out)
+{
+    struct numeric quotient, sum, two;
+    numeric_from_int64(2, arena, &two);
+    numeric_divide_scale(n, x, scale, true, arena, &quotient);
+    numeric_add(x, &quotient, arena, &sum);
+    numeric_divide_scale(&sum, &two, scale, true, arena, out);
+}
+
+/* The root of 1 <= n < 10^8, with an error below 10^-scale. Each step computes only the digits
+ * that it can get right, so all together cost little more than the last. */
+static void
+approach_root(const struct numeric *n, int scale, struct arena *arena, struct numeric *out)
+{
+    struct numeric rough;
+    if (scale <= GUESSED_SCALE) {
+        guess_root(n, arena, out);
+        return;
+    }
+    approach_root(n, scale / 2 + 2, arena, &rough);
+    improve_root(n, &rough, scale + 2, arena, out);
+}
+
+/* Returns false if x, whose error is below 10^-work, is too near a half to be rounded. */
+static bool
+round_root(const struct numeric *x, int work, int scale, struct arena *arena,
+           struct numeric *out)
+{
+    const struct numeric error = {
+        .scale = work, .weight = -work / DIGITS_PER, .count = 1, .digits = (uint16_t[]){1}};
+    struct numeric low;
+    numeric_subtract(x, &error, arena, &low);
+    numeric_add(x, &error, arena, out);
+    numeric_round(&low, scale, arena);
+    numeric_round(out, scale, arena);
+    out->scale = scale;
+    return numeric_compare(&low, out) == 0;
+}
+
+/* The root is computed with more digits than asked for. Near a half, its square decides. */
 void
 numeric_square_root(const struct numeric *n, int scale, struct arena *arena,
                     struct numeric *out)
@@ -278,14 +320,18 @@ numeric_square_root(const struct numeric *n, int scale, struct arena *arena,
         *out = (struct numeric){.scale = scale};
         return;
     }
-    struct numeric x, quotient, sum, next, two;
-    int work = scale + 8;
-    guess_root(n, arena, &x);
-    numeric_from_int64(2, arena, &two);
+    struct numeric x, sum, next, shifted = *n;
+    const int work = scale + 8, shift = (n->weight - (n->weight % 2 != 0)) / 2;
+    shifted.weight -= 2 * shift;
+    approach_root(&shifted, work + shift * DIGITS_PER, arena, &x);
+    x.weight += x.count > 0 ? shift : 0;
+    x.scale = work;
+    if (round_root(&x, work, scale, arena, &next)) {
+        *out = next; /* not earlier: it may be `n` */
+        return;
+    }
     for (int i = 0; i < 16; i++) {
-        numeric_divide_scale(n, &x, work, true, arena, &quotient);
-        numeric_add(&x, &quotient, arena, &sum);
-        numeric_divide_scale(&sum, &two, work, true, arena, &next);
+        improve_root(n, &x, work, arena, &next);
         bool done = next.count == 0 || numeric_compare(&next, &x) == 0; /* or below its scale */
         x = next;
         if (done) {

@@ -88,7 +88,7 @@ func__moments_numeric_update(UPDATE_PARAMETERS)
             s->is_nan = true;
             continue;
         }
-        numeric_multiply(&x, &x, call->arena, &square);
+        numeric_multiply_exact(&x, &x, call->arena, &square);
         TRY(add_kept(call, &s->numeric_sum, &x));
         TRY(add_kept(call, &s->numeric_squares, &square));
     }
@@ -150,8 +150,8 @@ finish_numeric(struct func_call *call, const struct moments_state *s, bool sampl
     sums_of(call, s, &sum, &squares);
     numeric_from_int64(s->count, arena, &n);
     numeric_from_int128((__int128)s->count * (s->count - (sample ? 1 : 0)), arena, &divisor);
-    numeric_multiply(&squares, &n, arena, &left);
-    numeric_multiply(&sum, &sum, arena, &right);
+    numeric_multiply_exact(&squares, &n, arena, &left);
+    numeric_multiply_exact(&sum, &sum, arena, &right);
     numeric_subtract(&left, &right, arena, &rest);
     if (numeric_sign(&rest) <= 0) {
         numeric_from_int64(0, arena, &result);
