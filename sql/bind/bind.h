@@ -58,8 +58,7 @@ struct bound_key {
  * Release 0.6.0 cannot read such keys. */
 bool bind_keys_keep_casts(const struct sql_context *cx);
 
-/* Fails if a domain in `type` refuses the value of a parameter. It runs only conditions that
- * are built in and immutable; the statement itself checks all. */
+/* Fails if a domain in `type` refuses the value of a parameter. */
 MUST_CHECK enum status bind_check_param(struct sql_context *cx, const struct type *type,
                                         struct value value);
 

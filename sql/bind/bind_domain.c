@@ -176,13 +176,27 @@ cast_value(struct binder *b, const struct type *type, struct value value,
 }
 
 enum status
+bind__check_read(struct binder *b, const struct type *type, struct expr **expr_io)
+{
+    const struct type *base = type_without_domain(type); /* it may be an array of a domain */
+    if (base == type) {
+        (*expr_io)->type = type;
+        return bind__check_fields(b, expr_io);
+    }
+    TRY(bind__check_read(b, base, expr_io));
+    return bind__to_domain(b, *expr_io, type, CAST_EXPLICIT, expr_io);
+}
+
+enum status
 bind_check_param(struct sql_context *cx, const struct type *type, struct value value)
 {
     struct binder b = {.cx = cx, .arena = cx->arena, .no_positions = true};
-    struct expr *cast;
+    struct expr *cast = bind__new(&b, EXPR_CONST, type, 0);
+    cast->constant = value;
     TRY(bind_renew_type(cx, &type));
-    TRY(cast_value(&b, type, value, &cast));
-    return is_mutable(cast) ? STATUS_OK : cx->evaluate(cx, cast, &(struct value){0});
+    TRY(bind__check_read(&b, type_without_domain(type), &cast));
+    TRY(bind__coerce(&b, cast, type, -1, CAST_ASSIGNMENT, 0, &cast)); /* it cuts no text */
+    return cx->evaluate(cx, cast, &(struct value){0});
 }
 
 bool

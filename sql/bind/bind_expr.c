@@ -100,9 +100,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
         return STATUS_OK;
     }
     if (type_without_domain(type) != type) { /* its text was read as the base type's */
-        expr->type = type_without_domain(type);
-        TRY(bind__check_fields(b, &expr));
-        return bind__to_domain(b, expr, type, CAST_EXPLICIT, expr_out);
+        return bind__check_read(b, type, expr_out);
     }
     if (expr->type == TYPE_UNKNOWN) {
         struct param_use *use = arena_new(b->arena, struct param_use);

@@ -441,6 +441,9 @@ struct expr *bind__restore_array_of_domain(struct binder *b, struct expr *expr,
                                            const struct type *given);
 /* A parameter that is described with a domain gets that type for its further uses. */
 void bind__reuse_param(struct binder *b, unsigned param_no);
+/* Gives `type` to a value that was read without regard to domains, and checks all of them. */
+MUST_CHECK enum status bind__check_read(struct binder *b, const struct type *type,
+                                        struct expr **expr_io);
 /* Is it certain that an explicit cast of the constant to `type` fails? */
 bool bind__refuses_constant(const struct binder *b, const struct expr *constant,
                             const struct type *type);

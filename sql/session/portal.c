@@ -363,15 +363,14 @@ read_params(struct sql_session *session, struct portal *portal, const struct com
     return STATUS_OK;
 }
 
-/* Release 0.6.0 inferred no domain for a parameter. An inferred one is checked before the run,
- * while the statement can still fall back to its former types. */
+/* The plan may never read a parameter, so its domains are checked before the run. Then a
+ * statement can also still fall back to the types that release 0.6.0 inferred. */
 static enum status
-check_inferred_domains(struct sql_session *session, struct portal *portal, struct diag *diag)
+check_domains(struct sql_session *session, struct portal *portal, struct diag *diag)
 {
-    const uint32_t *former = portal->run.compiled->former_types;
-    for (unsigned i = 0; former != NULL && i < portal->param_count; i++) {
+    for (unsigned i = 0; i < portal->param_count; i++) {
         const struct type *type = portal->param_types[i];
-        if (type_without_domain(type) != type && type_oid(type) != former[i]) {
+        if (type_contains_domain(type) && session->transaction.block != BLOCK_FAILED) {
             TRY(open_catalog(session, portal, diag));
             TRY(bind_check_param(&session->cx, type, portal->params[i]));
         }
@@ -405,7 +404,7 @@ bind_params(struct sql_session *session, struct portal *portal, const struct sql
         return prepared__refuse_changed_result(diag);
     }
     enum status status = read_params(session, portal, run->compiled, params, count, diag);
-    status = status == STATUS_OK ? check_inferred_domains(session, portal, diag) : status;
+    status = status == STATUS_OK ? check_domains(session, portal, diag) : status;
     struct sql_prepared *retyped =
         status == STATUS_OK ? NULL : prepared__retyped(session, run->prepared, diag);
     const struct repetition *repetition = run->prepared->repetition;
@@ -422,7 +421,7 @@ bind_params(struct sql_session *session, struct portal *portal, const struct sql
     run->compiled = &retyped->statements[0];
     status = read_params(session, portal, known->statements, params, count, diag);
     prepared_unref(known);
-    return status;
+    return status == STATUS_OK ? check_domains(session, portal, diag) : status;
 }
 
 enum status

@@ -245,6 +245,23 @@ def described(port):
     client.query("DROP TABLE kept; DROP DOMAIN small")
 
 
+def unread_domains(port):
+    """A parameter that is declared with a domain is checked, although no plan reads it."""
+    client = Client(port)
+    client.query("CREATE FUNCTION is_small(int) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN $1 < 10; END';"
+                 "CREATE DOMAIN small AS int NOT NULL CHECK (is_small(VALUE)); CREATE TYPE pair AS (s small, n int);"
+                 "CREATE DOMAIN smalls AS small[]")
+    for name, value in (("small", b"5"), ("small", b"50"), ("small", None), ("smalls", b"{50}"), ("pair", b"(50,1)")):
+        oid = int(client.query("SELECT '%s'::regtype::oid" % name).split()[0])
+        client.send("P", b"\0SELECT 1 WHERE false AND $1 IS NULL\0" + struct.pack("!hI", 1, oid))
+        sent = struct.pack("!i", -1) if value is None else struct.pack("!i", len(value)) + value
+        client.send("B", b"\0\0" + struct.pack("!hh", 0, 1) + sent + struct.pack("!h", 0))
+        client.send("E", b"\0\0\0\0\0")
+        client.send("S")
+        print(client.until_ready())
+    client.query("DROP TYPE pair; DROP DOMAIN smalls, small; DROP FUNCTION is_small")
+
+
 def binary_acl(port):
     """Release 0.6.0 sends ACLs in binary, which PostgreSQL refuses."""
     client = Client(port)

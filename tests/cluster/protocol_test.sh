@@ -42,6 +42,11 @@ ERROR 23514 I
 small SELECT 1 I
 DELETE 0 I
 0 DELETE 0 I" "$port"
+    case_is unread_domains "SELECT 0 I
+ERROR 23514 I
+ERROR 23502 I
+ERROR 23514 I
+ERROR 23514 I" "$port"
 done
 case_is binary_acl "postgres=UC/postgres SELECT 1 I
 2
