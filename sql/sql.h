@@ -137,9 +137,9 @@ struct sql_session_options {
      * the session must not be ended for its advisory locks. NULL is fine. */
     bool (*term_ended)(void *arg);
     /* Session's thread: runs a query for one number in the session that a router keeps for this
-     * one on the primary; `may_connect`: or in a new one. False: there is no such session, or
-     * it failed. NULL is fine. */
-    bool (*ask_primary)(void *arg, const char *query, bool may_connect, int64_t *number_out);
+     * one on the primary; `is_shared`: any session has that number, also a new one. False:
+     * there is no such session, it failed, or it tells its numbers unasked. NULL is fine. */
+    bool (*ask_primary)(void *arg, const char *query, bool is_shared, int64_t *number_out);
     void *arg;
     uint64_t session_no; /* pg_backend_pid() */
     struct sql_end client, server;

@@ -157,7 +157,9 @@ bool sql_block_holds_cursor(struct sql_session *session);
 /* Appends a text, with its zero byte, of the values that the client's other session lacks.
  * False: it lacks none. */
 bool sql_describe_sequences(struct sql_session *session, struct buf *text_out);
-void sql_adopt_sequences(struct sql_session *session, const char *text);
+void sql_adopt_sequences(struct sql_session *session, const char *text); /* empty: discards */
+/* True once after a discard. All values that the session has are then described anew. */
+bool sql_take_sequence_discard(struct sql_session *session);
 void sql_untell_sequences(struct sql_session *session); /* the other session is gone */
 
 /* What runs again must find the values that its first run has found, not those that it has

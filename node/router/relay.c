@@ -732,13 +732,16 @@ link_once(struct relay *relay)
 }
 
 bool
-relay_ask_primary(void *arg, const char *query, bool may_connect, int64_t *number_out)
+relay_ask_primary(void *arg, const char *query, bool is_shared, int64_t *number_out)
 {
-    struct relay *relay = may_connect ? relay_of(arg) : ((struct client *)arg)->relay;
+    struct relay *relay = is_shared ? relay_of(arg) : ((struct client *)arg)->relay;
     if (relay == NULL || relay->there != THERE_NOTHING || relay->txn_status != SQL_TXN_IDLE) {
         return false;
     }
-    if (!relay_is_up(relay) && !(may_connect && link_once(relay))) {
+    if (!is_shared && relay->primary_release > RELEASE_FIRST) {
+        return false; /* the session here has been told, and may have changed since */
+    }
+    if (!relay_is_up(relay) && !(is_shared && link_once(relay))) {
         return false;
     }
     struct buf message = BUF_EMPTY;

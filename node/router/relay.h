@@ -145,7 +145,7 @@ MUST_CHECK enum status relay_run_refused(struct client *client, struct slice who
                                          struct diag *diag);
 /* Runner, within a statement that runs here: sql_session_options.ask_primary, with the client
  * as `arg`. It tries only once to make a new link. */
-bool relay_ask_primary(void *arg, const char *query, bool may_connect, int64_t *number_out);
+bool relay_ask_primary(void *arg, const char *query, bool is_shared, int64_t *number_out);
 /* Runner, before ReadyForQuery: tells a router the position of the log that covers all that the
  * session has read or written. */
 void relay_tell_position(struct client *client);

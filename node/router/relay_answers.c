@@ -202,10 +202,6 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
         /* ROLLBACK TO has the same tag, and the primary has told if it leaves a change. */
         relay->changes_session &= !attempt->rolled_back || attempt->keeps_changes;
         attempt->keeps_changes = false;
-        if (message_is(message, "DISCARD SEQUENCES") || message_is(message, "DISCARD ALL")) {
-            /* They would be adopted behind the note of this statement. */
-            relay->sequences.size = attempt->front.sequences_size;
-        }
         if (message_is(message, "BEGIN") || message_is(message, "START TRANSACTION")) {
             attempt->last_control = 'B';
         } else if (message_is(message, "COMMIT") || attempt->rolled_back) {

@@ -305,6 +305,9 @@ void
 relay_tell_sequences(struct client *client)
 {
     struct buf text = BUF_EMPTY;
+    if (client->router_repeats && sql_take_sequence_discard(client->session)) {
+        wire_parameter(&client->out, "rustydb.sequences", "");
+    }
     if (client->router_repeats && sql_describe_sequences(client->session, &text)) {
         wire_parameter(&client->out, "rustydb.sequences", (const char *)text.data);
         buf_deinit(&text);

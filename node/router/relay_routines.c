@@ -54,11 +54,7 @@ note(struct client *client, enum sql_routine_effect effect, const char *subject,
         relay__note_statement(client, "DISCARD PLANS", there);
         break;
     case SQL_DISCARDED_SEQUENCES:
-        if (there) { /* now, because the values that were drawn since are adopted next */
-            sql_discard_sequences(client->session);
-        } else {
-            relay__note_statement(client, "DISCARD SEQUENCES", false);
-        }
+        relay__note_statement(client, "DISCARD SEQUENCES", there);
         break;
     }
 }

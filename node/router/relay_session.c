@@ -568,6 +568,11 @@ note_effect(void *arg, const struct sql_part *part)
             relay->primary_release != RELEASE_FIRST) {
             return; /* rustydb.changed has told it */
         }
+        if (part->own == SQL_OWN_SEQUENCES && noting->there) {
+            /* Not at the end of the block, by which newer values have been adopted. */
+            sql_discard_sequences(noting->client->session);
+            return;
+        }
         if (!relay__note_deallocate(relay, part, noting->there)) {
             struct relay_note *note = note_new(part, noting->there);
             if (noting->there && is_prepare(part)) {

@@ -143,6 +143,9 @@ sql_adopt_sequences(struct sql_session *session, const char *text)
 {
     bool had_untold = session->has_untold_sequences;
     char *rest = NULL;
+    if (text[0] == '\0') {
+        sql_discard_sequences(session);
+    }
     session->last_sequence = (uint32_t)strtoul(text, &rest, 10);
     for (uint32_t sequence; (sequence = (uint32_t)strtoul(rest, &rest, 10)) != 0;) {
         struct sequence_seen *seen = note_value(session, sequence, strtoll(rest, &rest, 10));
@@ -166,6 +169,19 @@ sql_discard_sequences(struct sql_session *session)
     }
     session->sequence_count = kept_count;
     session->last_sequence = 0;
+    session->has_untold_discard = true;
+    trace_forget_seen(&session->trace);
+}
+
+bool
+sql_take_sequence_discard(struct sql_session *session)
+{
+    const bool has_discarded = session->has_untold_discard;
+    session->has_untold_discard = false;
+    if (has_discarded) {
+        sql_untell_sequences(session);
+    }
+    return has_discarded;
 }
 
 void
@@ -215,6 +231,7 @@ currval_set(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_ca
     if (seen != NULL) {
         seen->cache = (struct sequence_cache){0};
     }
+    trace_forget_seen(&cx->session->trace);
     cx->session->trace.sets_sequences |= is_shared;
     return STATUS_OK;
 }
@@ -244,8 +261,8 @@ struct asked_sequence {
     int64_t value;
 };
 
-/* On a replica, nextval() has run in another session. Nothing runs in that session during a
- * transaction of this one, so one question is enough for all rows. */
+/* On a replica, nextval() has run in another session, which must be asked if it is of 0.6.0.
+ * Nothing runs there during a transaction of this one, so one question serves all rows. */
 static bool
 value_on_primary(struct sql_session *session, uint32_t sequence, int64_t *value_out)
 {

@@ -322,7 +322,7 @@ struct sql_session {
     unsigned sequence_count, sequence_capacity;
     uint32_t last_sequence;
     struct currvals_mark currvals_marks[CURRVALS_POINT_COUNT];
-    bool has_untold_sequences;
+    bool has_untold_sequences, has_untold_discard;
     bool primary_is_silent; /* it has not told a last_value in this transaction */
     struct asked_sequence *asked_sequences; /* the primary's answers, in transaction.arena */
 };

@@ -559,6 +559,12 @@ recall_seen(const struct trace *trace, uint32_t key, uint8_t seen_out[SEEN_BYTES
     return false;
 }
 
+void
+trace_forget_seen(struct trace *trace)
+{
+    trace->seen_at = trace->bytes.size;
+}
+
 /* The session of a replay has the values of the block's end from its start on. */
 bool
 trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *sequence_io,

@@ -46,6 +46,8 @@ void trace_chance(struct sql_context *cx, void *values_io, unsigned size, unsign
 MUST_CHECK enum status trace_redraw(struct sql_context *cx, uint32_t sequence,
                                     int64_t *value_out, bool *is_drawn_out, struct diag *diag);
 void trace_draw(struct sql_context *cx, uint32_t sequence, int64_t value); /* after a new one */
+/* After a change that has no entry: the same question may now have another answer. */
+void trace_forget_seen(struct trace *trace);
 /* After currval(), or lastval() for the key 0. Returns whether there is a value. */
 bool trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *sequence_io,
                 int64_t *value_io);
