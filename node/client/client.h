@@ -152,6 +152,9 @@ struct client {
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
     bool has_committed_part;      /* a statement of the running unit has, or is about to */
     uint64_t commits_before_part; /* sql_commit_count() before that */
+    /* The client's Query has committed writes, even if only its rest runs now. A driver shows
+     * only the error of a Query, so a loss must not ask for a retry. */
+    bool has_committed_front;
     struct unit_rest rest;
     struct named_unit named;       /* by it */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */

@@ -151,8 +151,13 @@ report_failure(struct client *client, const struct diag *diag)
         replay_note_own_fate(client, REPLAY_UNREPEATABLE);
     }
     const bool by_router = may_go_on && note_refusal(client);
-    if ((is_certain && is_refused && !by_router) ||
-        (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
+    if (client->has_committed_front &&
+        (is_refused || lacks_primary || diag->status == STATUS_OUTCOME_UNKNOWN)) {
+        diag_clear(&refusal);
+        client_describe_part(true, &refusal);
+        diag = &refusal;
+    } else if ((is_certain && is_refused && !by_router) ||
+               (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
         diag_clear(&refusal);
         client_describe_part(is_certain, &refusal);
         diag = &refusal;

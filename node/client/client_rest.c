@@ -50,6 +50,7 @@ begin_rest(struct client *client)
         const unsigned begun_count = sql_script_begun_count(client->script);
         if (!client->is_relayed) {
             relay_note_script(client, begun_count);
+            client->has_committed_front |= client->has_committed_part;
         }
         client->rest.first_no = begun_count;
         client->rest.commit_count = sql_commit_count(client->session);

@@ -52,7 +52,6 @@ struct attempt {
     enum txn_outcome outcome; /* what the log has said then */
     unsigned commit_count;    /* of the tags that have said COMMIT */
     struct unit_front front;
-    bool has_committed_front; /* it is the rest of a Query whose front has written */
     unsigned first_no; /* of `unit` among the messages sent; it is a rest if this is not 0 */
 };
 

@@ -248,6 +248,10 @@ relay__end_doubt(struct relay *relay, int64_t deadline_ns, struct diag *diag)
 void
 relay__describe_change(const struct client *client, struct diag *diag)
 {
+    if (client->has_committed_front) {
+        client_describe_part(true, diag);
+        return;
+    }
     UNUSED(diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                      "could not finish the transaction: %s",
                      client->restart_took_block ? "the node has restarted for an upgrade"
@@ -258,8 +262,9 @@ relay__describe_change(const struct client *client, struct diag *diag)
 void
 relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone, struct diag *diag)
 {
-    if (relay->commits_part || relay->has_committed_part) {
-        client_describe_part(relay->has_committed_part, diag);
+    const bool is_certain = relay->has_committed_part || relay->client->has_committed_front;
+    if (relay->commits_part || is_certain) {
+        client_describe_part(is_certain, diag);
         return;
     }
     if (!in_doubt && alone) {

@@ -341,6 +341,7 @@ static void
 tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
           const struct diag *diag)
 {
+    struct diag part = {0};
     client->relay->has_told_error = true;
     if (tells_termination(client, diag)) {
         return;
@@ -348,6 +349,10 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
     if (diag->status == STATUS_TIMEOUT &&
         strcmp(diag->sqlstate, SQLSTATE_CANNOT_CONNECT_NOW) == 0) {
         replay_note_fate(client, REPLAY_NO_PRIMARY);
+        if (client->has_committed_front) {
+            client_describe_part(true, &part);
+            diag = &part;
+        }
     }
     said = attempt->is_skipped ? SQL_SAYS_OTHER : said;
     bool in_block =
@@ -475,10 +480,6 @@ describe_failure(struct client *client, const struct attempt *attempt, unsigned 
         bool alone =
             !loss->refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
         relay__describe_loss(relay, in_doubt, alone, diag);
-    }
-    if (attempt->has_committed_front) { /* a driver shows only the error of a Query */
-        diag_clear(diag);
-        client_describe_part(true, diag);
     }
 }
 

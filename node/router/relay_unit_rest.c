@@ -142,7 +142,7 @@ become_rest(struct relay *relay, struct attempt *attempt, struct slice rest)
     attempt->out_size = front.out_size;
     relay->part_status = (char)attempt->block;
     if (is_query && attempt->not_primary) {
-        attempt->has_committed_front = relay->commits_part;
+        relay->client->has_committed_front |= relay->commits_part;
         relay->commits_part = false;
     }
 }

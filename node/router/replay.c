@@ -908,6 +908,7 @@ end_unit(struct client *client, char txn_status)
     struct replay *replay = client->replay;
     if (!replay_runs(client)) {
         replay_count_fate(client);
+        client->has_committed_front = false;
     }
     if (replay->stage != STAGE_COMPARING) {
         sql_trace_set_second_run(client->session, false);

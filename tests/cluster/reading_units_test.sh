@@ -157,3 +157,24 @@ choose_nodes
 said=$(PGCLIENTENCODING=UTF8 psql -X -v VERBOSITY=terse -p "${others% *}" -c "BEGIN READ ONLY" \
     -c "SELECT '€'; COMMIT; DELETE FROM written WHERE unknown" 2>&1 >/dev/null)
 equal "the error" 'ERROR:  column "unknown" does not exist at character 47' "$said"
+
+say "a Query that has committed a part gets no 40001 when the replay of its rest is lost"
+choose_nodes
+for node in $(node_names); do [[ $(port_of "$node") != "${others% *}" ]] || next=$node; done
+must "$own" "TRUNCATE written; UPDATE gate SET is_open = false"
+open_session 8 "$own"
+open_session 9 "${others#* }"
+for n in 8 9; do
+    send $n "BEGIN \\; INSERT INTO written VALUES ($n) \\; COMMIT AND CHAIN \\;
+        INSERT INTO written VALUES (0) \\; SELECT FROM poll_gate() \\; COMMIT"
+done
+wait_for 60 sessions_are "$own" 2 "wait_event = 'PgSleep'"
+cluster switchover --to "$next" --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
+wait_for 60 sessions_are "${others% *}" 2 "wait_event = 'PgSleep'"
+kill -9 "$(node_pid "$next")"
+for n in 8 9; do
+    answer $n
+    [[ $GOT == *"ERROR:  08007"* ]] || fail "the rest of session $n: $GOT"
+    close_session $n
+done
+equal "rows written" "{8,9}" "$(must "$own" "SELECT array_agg(k ORDER BY k) FROM written")"
