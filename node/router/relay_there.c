@@ -896,9 +896,8 @@ relay__run_there(struct client *client, struct slice unit)
     enum verdict verdict;
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->relay->patience_end_ns = client_patience_end(client);
-    /* The rest of a Query that is cut here may have been lost once with the whole Query. */
-    client->relay->lost_count =
-        client->rest_start_us != 0 && sql_trace_is_second_run(client->session);
+    /* The unit may have been lost once before this node ran and refused it, or cut it. */
+    client->relay->lost_count = sql_trace_is_second_run(client->session);
     relay_pass_configured(client); /* a block may have left this node before its unit ended */
     show_activity(client, unit);
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {

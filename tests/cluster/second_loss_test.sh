@@ -46,6 +46,24 @@ close_session 1
 wait "$client" || fail "the client has failed"
 equal "the rest of the unit, and the rows" "ERROR 40001 I / 0 SELECT 1 I" "$(cat "$WORK/said")"
 
+say "a statement is repeated once, even if its own node refuses it between two losses"
+for node in $(node_names); do [[ $(port_of "$node") != "${others% *}" ]] || home=$node; done
+port=${others% *}
+must "$own" "CREATE FUNCTION polls() RETURNS void LANGUAGE plpgsql AS 'BEGIN LOOP PERFORM pg_sleep(0.2), count(*) FROM t; END LOOP; END'"
+open_session 3 "$port"
+send 3 "INSERT INTO t VALUES (3) \\; SELECT polls()"
+wait_for 30 waits_at "$own" Timeout
+lose_primary
+[[ $own == "$port" ]] || wait_for 60 cluster switchover --to "$home" --drain-timeout 0 --dir "$DIR"
+wait_for 30 waits_at "$port" Timeout
+wait_for 60 cluster switchover --drain-timeout 0 --dir "$DIR"
+choose_nodes
+wait_for 30 waits_at "$own" Timeout
+lose_primary
+answer 3
+[[ $GOT == *"ERROR:  40001"* ]] || fail "the statement: $GOT"
+close_session 3
+
 say "a reader that has stayed on a former primary is not left in doubt when that is lost"
 open_session 2 "${others% *}"
 expect 2 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t" "BEGIN; count; 0"
