@@ -165,11 +165,11 @@ wire_report(struct buf *out, char type, const char *severity, const struct diag 
         report_field(out, 'q', query);
     }
     report_field(out, 'W', diag_context(diag));
-    report_field(out, 's', diag->schema_name);
-    report_field(out, 't', diag->table_name);
-    report_field(out, 'c', diag->column_name);
-    report_field(out, 'd', diag->data_type_name);
-    report_field(out, 'n', diag->constraint_name);
+    report_field(out, 's', texts.schema_name);
+    report_field(out, 't', texts.table_name);
+    report_field(out, 'c', texts.column_name);
+    report_field(out, 'd', texts.data_type_name);
+    report_field(out, 'n', texts.constraint_name);
     report_field(out, 'R', diag->routine == NULL ? "" : diag->routine);
     buf_u8(out, 0);
     wire_end(out, start);

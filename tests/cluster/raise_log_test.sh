@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # raise_log_test.sh: RAISE LOG and RAISE WARNING reach the node's log, whatever the client wants to hear,
-# and log_min_messages sets other levels.
+# and log_min_messages sets other levels. The client gets the names of a RAISE whole.
 source "$(dirname "$0")/lib.sh"
 up 1
 must "$P" "SET client_min_messages = error; DO \$\$BEGIN
@@ -14,3 +14,6 @@ for level in notice log fatal; do
         RAISE INFO 'i@$level'; RAISE NOTICE 'n@$level'; RAISE WARNING 'w@$level'; RAISE LOG 'l@$level'; END\$\$" 2>/dev/null
 done
 equal "other levels" "n@notice w@notice l@notice l@log" "$(grep -o '[a-z]@[a-z]*$' "$DIR/n1/logs/rustydb.log" | xargs)"
+
+said=$(psql -X -v VERBOSITY=verbose -p "$P" -c "DO \$\$BEGIN RAISE 'x' USING COLUMN = repeat('c', 900); END\$\$" 2>&1)
+[[ $said =~ COLUMN\ NAME:\ \ c{900} ]] || fail "the client gets a shortened name: $said"
