@@ -906,9 +906,12 @@ static void
 end_unit(struct client *client, char txn_status)
 {
     struct replay *replay = client->replay;
+    const bool is_rewound = UNLIKELY(replay->is_undone) && replay->stage == STAGE_RECORDING &&
+                            atomic_load(&client->interruption) == INTERRUPTION_CANCELLED &&
+                            may_rewind(client, txn_status);
     if (!replay_runs(client)) {
         replay_count_fate(client);
-        client->has_committed_front = false;
+        client->has_committed_front &= is_rewound;
     }
     if (replay->stage != STAGE_COMPARING) {
         sql_trace_set_second_run(client->session, false);
@@ -922,9 +925,7 @@ end_unit(struct client *client, char txn_status)
         } else {
             undo_replay(client); /* a cancel request has hit it */
         }
-    } else if (UNLIKELY(replay->is_undone) && replay->stage == STAGE_RECORDING &&
-               atomic_load(&client->interruption) == INTERRUPTION_CANCELLED &&
-               may_rewind(client, txn_status)) {
+    } else if (is_rewound) {
         rewind_unit(client);
     } else if (txn_status == SQL_TXN_IDLE) {
         drop_record(client, REPLAY_UNREPEATABLE);
