@@ -145,18 +145,19 @@ report_failure(struct client *client, const struct diag *diag)
     const bool lacks_primary = diag->status == STATUS_TIMEOUT &&
                                strcmp(diag->sqlstate, SQLSTATE_CANNOT_CONNECT_NOW) == 0 &&
                                cluster_leader_id(client->services->cluster) == 0;
+    const bool is_unrepeatable = sql_trace_is_refusal(client->session, diag);
     if (lacks_primary || diag->status == STATUS_OUTCOME_UNKNOWN) {
         replay_note_own_fate(client, REPLAY_NO_PRIMARY);
-    } else if ((is_refused && !may_go_on) || sql_trace_is_refusal(client->session, diag)) {
+    } else if ((is_refused && !may_go_on) || is_unrepeatable) {
         replay_note_own_fate(client, REPLAY_UNREPEATABLE);
     }
     const bool by_router = may_go_on && note_refusal(client);
-    if (client->has_committed_front &&
-        (is_refused || lacks_primary || diag->status == STATUS_OUTCOME_UNKNOWN)) {
+    if (client->has_committed_front && (is_refused || is_unrepeatable || lacks_primary ||
+                                        diag->status == STATUS_OUTCOME_UNKNOWN)) {
         diag_clear(&refusal);
         client_describe_part(true, &refusal);
         diag = &refusal;
-    } else if ((is_certain && is_refused && !by_router) ||
+    } else if ((is_certain && (is_refused || is_unrepeatable) && !by_router) ||
                (client->has_committed_part && diag->status == STATUS_OUTCOME_UNKNOWN)) {
         diag_clear(&refusal);
         client_describe_part(is_certain, &refusal);

@@ -175,6 +175,19 @@ take_begin_answer(struct relay *relay, const struct buf *message, struct attempt
     settle_modes(relay, type, attempt);
 }
 
+/* A primary that runs the rest of a Query does not know that its front has committed. */
+static void
+pass_answer(struct client *client, const struct buf *message, const struct attempt *attempt)
+{
+    if (message->data[0] == 'E' && attempt->has_heard_fate && client->has_committed_front) {
+        struct diag part = {0};
+        client_describe_part(true, &part);
+        client_say_error(client, "ERROR", &part);
+    } else {
+        buf_append(&client->out, message->data, message->size);
+    }
+}
+
 void
 relay__take_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
 {
@@ -185,6 +198,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
         attempt->has_heard_gtid = true;
         attempt->has_tag_behind_gtid = false;
     }
+    attempt->has_heard_fate |= type == 'S' && message_is(message, FATE_PARAMETER);
     attempt->keeps_changes |= type == 'S' && message_is(message, "rustydb.changes_session");
     if (keep_answer(relay, message, attempt)) {
         return;
@@ -228,7 +242,7 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
             return;
         }
     }
-    buf_append(&relay->client->out, message->data, message->size);
+    pass_answer(relay->client, message, attempt);
     if (type == 'C') {
         relay__note_front(relay, attempt);
     }

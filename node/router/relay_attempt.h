@@ -44,6 +44,7 @@ struct attempt {
     bool keeps_changes;       /* rustydb.changes_session has come since that tag */
     bool has_heard;           /* any message has come */
     bool has_heard_gtid;      /* as it does before a commit */
+    bool has_heard_fate;      /* as it does before an error that a loss has caused */
     bool has_tag_behind_gtid; /* a command tag has followed the newest one */
     bool has_run;             /* one has come before the session there sent its image */
     bool suspects_crash;      /* while the data of a COPY was sent */

@@ -168,13 +168,24 @@ for n in 8 9; do
     send $n "BEGIN \\; INSERT INTO written VALUES ($n) \\; COMMIT AND CHAIN \\;
         INSERT INTO written VALUES (0) \\; SELECT FROM poll_gate() \\; COMMIT"
 done
-wait_for 60 sessions_are "$own" 2 "wait_event = 'PgSleep'"
+for n in 6 7; do close_session $n; done
+# These run again behind the loss, and their setval() is refused. Either node may be the primary by then.
+open_session 5 "${others#* }"
+open_session 6 "$own"
+open_session 7 "${others#* }"
+send 5 "DO 'BEGIN INSERT INTO written VALUES (5); PERFORM poll_gate(); COMMIT; PERFORM setval(''s'', 1); END'"
+for n in 6 7; do
+    send $n "BEGIN \\; INSERT INTO written VALUES ($n) \\; COMMIT \\;
+        INSERT INTO written VALUES (0) \\; SELECT FROM poll_gate() \\; SELECT setval('s', 1)"
+done
+wait_for 60 sessions_are "$own" 5 "wait_event = 'PgSleep'"
 cluster switchover --to "$next" --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
-wait_for 60 sessions_are "${others% *}" 2 "wait_event = 'PgSleep'"
+wait_for 60 sessions_are "${others% *}" 5 "wait_event = 'PgSleep'"
 kill -9 "$(node_pid "$next")"
-for n in 8 9; do
+for n in 9 8 7 6 5; do
+    [ $n != 7 ] || must "$own" "UPDATE gate SET is_open = true"
     answer $n
     [[ $GOT == *"ERROR:  08007"* ]] || fail "the rest of session $n: $GOT"
     close_session $n
 done
-equal "rows written" "{8,9}" "$(must "$own" "SELECT array_agg(k ORDER BY k) FROM written")"
+equal "rows written" "{5,6,7,8,9}" "$(must "$own" "SELECT array_agg(k ORDER BY k) FROM written")"
