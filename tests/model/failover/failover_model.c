@@ -17,6 +17,8 @@
 #define RESERVATIONS(...)                                                                      \
     &reservation_model, (&(const struct reservation_setup){.units = __VA_ARGS__})
 #define ROUTINES(...) &routine_model, (&(const struct routine_setup){{__VA_ARGS__}})
+#define OWN_NODE(...) &own_node_model, (&(const struct own_node_setup){__VA_ARGS__})
+#define GOALS_OF_OWN_NODE (GOAL_ANEW | GOAL_OWN_DOUBT | GOAL_REPEAT | GOAL_RECEIPT)
 #define GOALS_OF_DOUBT (GOAL_RECEIPT | GOAL_BARRIER | GOAL_REPEAT)
 
 static const struct scenario scenarios[] = {
@@ -62,6 +64,17 @@ static const struct scenario scenarios[] = {
     {"COMMIT of a part", ROUTINES("rcXcrcY", "ncrcX"), GOAL_REPEAT | GOAL_PARTLY},
     {"reads behind a part", ROUTINES("Xcrcr", "XcrY"), GOAL_STAY},
     {"rest of a unit", ROUTINES("rCXCrY", "XCYcrX"), GOAL_REST | GOAL_PARTLY},
+    {"own statement", OWN_NODE("Xc", 2), GOALS_OF_OWN_NODE},
+    {"own Query", OWN_NODE("bXc", 2), GOALS_OF_OWN_NODE},
+    {"own block", OWN_NODE("bxX|Yc", 2), GOALS_OF_OWN_NODE | GOAL_DIFFERS},
+    {"own procedure", OWN_NODE("XcsYc", 0), GOALS_OF_OWN_NODE | GOAL_PARTLY},
+    {"own setval", OWN_NODE("bsXc", 0), GOALS_OF_OWN_NODE},
+    {"own fatal Query", OWN_NODE("bX!c", 1), GOAL_CRASH},
+    {"own front", OWN_NODE("bXCbYc", 1), GOALS_OF_OWN_NODE | GOAL_REST | GOAL_PARTLY},
+    {"own block and rest", OWN_NODE("bxX|CYc", 1), GOAL_REST | GOAL_PARTLY | GOAL_DIFFERS},
+    {"own front and call", OWN_NODE("bXCYcsc", 0), GOAL_REST | GOAL_PARTLY},
+    {"own front and setval", OWN_NODE("bXCsYc", 0), GOAL_REST | GOAL_PARTLY},
+    {"own empty front", OWN_NODE("bxCsXc", 0), GOALS_OF_OWN_NODE},
     {"lease", &lease_model, NULL, GOAL_LEASE | GOAL_HANDOVER},
 };
 

@@ -49,9 +49,23 @@ struct routine_setup {
     const char *units[ROUTINE_UNIT_COUNT];
 };
 
+/* A client whose own node may be the primary sends one unit, or the two units of a block:
+ *
+ *     b  BEGIN    x  read    X Y  write that row    s  setval()    !  crash
+ *     c  the last commit, or one in a procedure     |  the end of the block's first unit
+ *     C  a COMMIT of a Query, behind which the rest is recorded as a unit of its own; it
+ *        does not come before a | */
+struct own_node_setup {
+    const char *script;
+    /* So many losses may cost an error. Refusals by the own node that come before them, and
+     * before any answer, are not counted. */
+    unsigned losses_to_fail;
+};
+
 extern const struct model unit_model;        /* rules 15 and 16, with a struct unit_setup */
 extern const struct model lock_model;        /* ADR 0039, with a struct lock_setup */
 extern const struct model lease_model;       /* rule 17, without a setup */
 extern const struct model serial_model;      /* ADR 0096, with a struct serial_setup */
 extern const struct model reservation_model; /* ADR 0039, with a struct reservation_setup */
 extern const struct model routine_model;     /* a drain, with a struct routine_setup */
+extern const struct model own_node_model;    /* rule 16, with a struct own_node_setup */

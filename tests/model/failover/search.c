@@ -48,6 +48,9 @@ invariant_text(unsigned invariants)
         "the committed blocks and what a reader was told have a serial order",
         "a switchover costs a session none of its advisory locks",
         "a drain passes over no unit that the handover harms",
+        "a statement is repeated behind at most one dead primary",
+        "a unit of which a part has committed never gets 40001",
+        "refusals by the own node cost a transaction without answers nothing",
     };
     static_assert((1 << ARRAY_SIZE(texts)) - 1 == INVARIANT_ALL, "each invariant has a text");
     return texts[__builtin_ctz(invariants)];

@@ -35,7 +35,10 @@ enum invariant {
     INVARIANT_SERIAL = 1 << 10,
     INVARIANT_LOCKS_KEPT = 1 << 11,
     INVARIANT_DRAINED = 1 << 12,
-    INVARIANT_ALL = (1 << 13) - 1,
+    INVARIANT_ONE_DEATH = 1 << 13,
+    INVARIANT_NO_RETRY = 1 << 14,
+    INVARIANT_ANEW = 1 << 15,
+    INVARIANT_ALL = (1 << 16) - 1,
 };
 
 /* What a scenario must reach. A model that did nothing would keep every invariant. */
@@ -59,6 +62,8 @@ enum goal {
     GOAL_OWN_DROPPED = 1 << 16,      /* a session drops its own reservation */
     GOAL_UNWANTED = 1 << 17,         /* a reservation is dropped that no client wants */
     GOAL_REST = 1 << 18,             /* the rest of a unit runs anew behind its COMMIT */
+    GOAL_ANEW = 1 << 19,             /* a unit commits after three refusals by its own node */
+    GOAL_OWN_DOUBT = 1 << 20,        /* a commit of the own node outlasts its term */
 };
 
 /* One move from one state. */
