@@ -1,7 +1,9 @@
 /* aggregate.c: groups by hash, and aggregates over them; without GROUP BY one group, always.
  *
  * With GROUPING SETS each batch is grouped once for every set: columns of other sets are NULL,
- * and the number of the set is one more column, so that all sets share one hash.
+ * and the number of the set is one more column, so that all sets share one hash. The
+ * operands of the aggregates are computed before that and take the place of the input's
+ * columns, so that a volatile one has the same value in all sets.
  *
  * When memory is full, rows of groups that are not there yet are put off: they go to files with
  * their keys, by hash. Once the groups in memory have been given out, a part of them is the
@@ -33,7 +35,8 @@ struct aggregate_node {
     struct scratch late;    /* what the states of one batch of results keep besides */
     struct kept_args *kept; /* by aggregate; empty where rows are fed as they come */
     bool is_full;           /* no new groups */
-    struct row_split split; /* input columns and keys of rows that were put off */
+    struct row_split split; /* columns and keys of rows that were put off */
+    unsigned column_count;  /* of the rows that are grouped */
     struct scratch input;
     uint64_t row_count; /* taken since aggregate__take_part() */
     void *batch_states[BATCH_ROWS_MAX];
@@ -44,6 +47,39 @@ static unsigned
 key_count(const struct plan_node *plan)
 {
     return plan->aggregate.group_count + (plan->aggregate.set_count > 0);
+}
+
+/* The columns that an aggregate has among the operands: its FILTER, then its arguments. */
+static unsigned
+operand_count(const struct plan_aggregate *one)
+{
+    return (one->filter != NULL) + one->arg_count;
+}
+
+/* The types of the rows that are grouped, with room for those of the keys. */
+static const struct type **
+column_types(const struct plan_node *plan, struct arena *arena, unsigned *count_out)
+{
+    const bool has_sets = plan->aggregate.set_count > 0;
+    *count_out = has_sets ? 0 : plan->left->column_count;
+    for (unsigned i = 0; has_sets && i < plan->aggregate.aggregate_count; i++) {
+        *count_out += operand_count(&plan->aggregate.aggregates[i]);
+    }
+    const struct type **types =
+        arena_array(arena, const struct type *, *count_out + key_count(plan) + 1);
+    if (!has_sets) {
+        return memcpy(types, plan->left->types, *count_out * sizeof(*types));
+    }
+    for (unsigned i = 0, no = 0; i < plan->aggregate.aggregate_count; i++) {
+        const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
+        if (one->filter != NULL) {
+            types[no++] = TYPE_BOOL;
+        }
+        for (unsigned a = 0; a < one->arg_count; a++) {
+            types[no++] = one->args[a]->type;
+        }
+    }
+    return types;
 }
 
 static enum status
@@ -61,13 +97,11 @@ aggregate_open(struct node *node)
     rows__init(&agg->groups, node->ex, types, key_count(plan));
     agg->kept = arena_array(&node->ex->arena, struct kept_args,
                             MAX(plan->aggregate.aggregate_count, 1U));
-    unsigned column_count = plan->left->column_count, keys = key_count(plan);
-    const struct type **put_off =
-        arena_array(&node->ex->arena, const struct type *, column_count + keys + 1);
-    memcpy(put_off, plan->left->types, column_count * sizeof(*put_off));
-    memcpy(put_off + column_count, types, keys * sizeof(*put_off));
+    const unsigned keys = key_count(plan);
+    const struct type **put_off = column_types(plan, &node->ex->arena, &agg->column_count);
+    memcpy(put_off + agg->column_count, types, keys * sizeof(*put_off));
     row_split__init(&agg->split, node->ex);
-    row_split__set_side(&agg->split, 0, put_off, column_count + keys);
+    row_split__set_side(&agg->split, 0, put_off, agg->column_count + keys);
     for (unsigned i = 0; i < plan->aggregate.aggregate_count; i++) {
         const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
         if (kept_args__are_needed(one) ||
@@ -268,11 +302,10 @@ update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
     return status;
 }
 
-/* What one aggregate takes from a batch. Grouping sets share it, so that a volatile argument
- * has the same value in all of them. */
+/* What one aggregate takes from a batch. */
 struct operands {
-    struct vector *args; /* NULL: they are not computed yet */
-    uint16_t *rows;      /* those that its FILTER leaves */
+    struct vector *args;
+    uint16_t *rows; /* those that its FILTER leaves */
     unsigned count;
 };
 
@@ -294,15 +327,67 @@ compute_operands(struct execution *ex, const struct plan_aggregate *one, const s
     return STATUS_OK;
 }
 
+/* Makes `columns` of the operands of an aggregate. A row that FILTER drops has NULLs. */
+static void
+spread_operands(const struct plan_aggregate *one, const struct operands *operands,
+                unsigned row_count, struct arena *arena, struct vector *columns)
+{
+    if (one->filter == NULL) {
+        memcpy(columns, operands->args, one->arg_count * sizeof(*columns));
+        return;
+    }
+    vector_init(&columns[0], TYPE_BOOL, row_count, arena);
+    bool *is_left = memset(columns[0].data, 0, row_count * sizeof(bool));
+    uint16_t places[BATCH_ROWS_MAX];
+    memset(places, 0, row_count * sizeof(*places));
+    for (unsigned i = 0; i < operands->count; i++) {
+        is_left[operands->rows[i]] = true;
+        places[operands->rows[i]] = (uint16_t)i;
+    }
+    for (unsigned a = 0; a < one->arg_count; a++) {
+        struct vector *column = &columns[a + 1];
+        if (operands->count == 0) {
+            vector_set_constant(column, one->args[a]->type, &(struct value){.is_null = true},
+                                arena);
+            continue;
+        }
+        vector__gather(column, &operands->args[a], places, row_count, arena);
+        bool *nulls = column->is_constant ? NULL : vector_nulls(column, row_count, arena);
+        for (unsigned i = 0; nulls != NULL && i < row_count; i++) {
+            nulls[i] |= !is_left[i];
+        }
+    }
+}
+
+/* The reverse of spread_operands(). */
+static void
+read_operands(const struct plan_aggregate *one, struct vector *columns, unsigned row_count,
+              struct arena *arena, struct operands *out)
+{
+    *out = (struct operands){.args = columns, .count = row_count};
+    if (one->filter == NULL) {
+        return;
+    }
+    const bool *is_left = columns[0].data;
+    out->args = arena_array(arena, struct vector, MAX(one->arg_count, 1U));
+    out->rows = arena_alloc(arena, row_count * sizeof(*out->rows));
+    out->count = 0;
+    for (unsigned i = 0; i < row_count; i++) {
+        out->rows[out->count] = (uint16_t)i;
+        out->count += is_left[columns[0].is_constant ? 0 : i];
+    }
+    for (unsigned a = 0; out->count > 0 && a < one->arg_count; a++) {
+        vector__gather(&out->args[a], &columns[a + 1], out->rows, out->count, arena);
+    }
+}
+
 /* One aggregate, all rows of a batch that its FILTER leaves. */
 static enum status
-feed(struct aggregate_node *agg, unsigned no, const struct batch *in, struct operands *operands)
+feed(struct aggregate_node *agg, unsigned no, const struct operands *operands)
 {
     const struct plan_aggregate *one = &agg->node.plan->aggregate.aggregates[no];
     struct arena *arena = &agg->input.arena;
     uint32_t left[BATCH_ROWS_MAX], *groups = agg->batch_groups;
-    TRY(operands->args == NULL ? compute_operands(agg->node.ex, one, in, arena, operands)
-                               : STATUS_OK);
     const struct vector *args = operands->args;
     const unsigned count = operands->count;
     if (count == 0) {
@@ -353,20 +438,45 @@ feed_kept(struct aggregate_node *agg, unsigned no, uint32_t last_group)
     return STATUS_OK;
 }
 
-/* Rows into their groups, by complete keys. `shared` is by aggregate, or NULL. It does not fit
- * the rows that remain when some are put off. */
+/* Rows into their groups, by complete keys. */
 static enum status
-take_rows(struct aggregate_node *agg, const struct batch *all, const struct vector *keys,
-          struct operands *shared)
+take_rows(struct aggregate_node *agg, const struct batch *in, const struct vector *keys)
 {
     const struct plan_node *plan = agg->node.plan;
-    const struct batch *in = all;
-    TRY(find_groups(agg, &in, keys, &agg->input.arena));
-    for (unsigned i = 0; in->row_count > 0 && i < plan->aggregate.aggregate_count; i++) {
-        if (plan->aggregate.aggregates[i].aggregate != NULL) {
-            struct operands own = {0};
-            TRY(feed(agg, i, in, shared != NULL && in == all ? &shared[i] : &own));
+    struct arena *arena = &agg->input.arena;
+    TRY(find_groups(agg, &in, keys, arena));
+    for (unsigned i = 0, no = 0; in->row_count > 0 && i < plan->aggregate.aggregate_count;
+         i++) {
+        const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
+        struct operands operands = {0};
+        if (one->aggregate == NULL) {
+            continue;
         }
+        if (plan->aggregate.set_count > 0) {
+            read_operands(one, &in->columns[no], in->row_count, arena, &operands);
+            no += operand_count(one);
+        } else {
+            TRY(compute_operands(agg->node.ex, one, in, arena, &operands));
+        }
+        TRY(feed(agg, i, &operands));
+    }
+    return STATUS_OK;
+}
+
+/* The rows that grouping sets share: the operands of all aggregates. */
+static enum status
+compute_shared(struct aggregate_node *agg, const struct batch *in, struct batch *out)
+{
+    const struct plan_node *plan = agg->node.plan;
+    struct arena *arena = &agg->input.arena;
+    *out = (struct batch){.row_count = in->row_count,
+                          .columns = arena_array(arena, struct vector, agg->column_count + 1)};
+    for (unsigned i = 0; i < plan->aggregate.aggregate_count; i++) {
+        const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
+        struct operands operands = {0};
+        TRY(compute_operands(agg->node.ex, one, in, arena, &operands));
+        spread_operands(one, &operands, in->row_count, arena, &out->columns[out->column_count]);
+        out->column_count += operand_count(one);
     }
     return STATUS_OK;
 }
@@ -382,15 +492,15 @@ take_batch(struct aggregate_node *agg, const struct batch *in)
         TRY(px__eval(agg->node.ex, plan->aggregate.groups[i], in, arena, &keys[i]));
     }
     if (plan->aggregate.set_count == 0) {
-        return take_rows(agg, in, keys, NULL);
+        return take_rows(agg, in, keys);
     }
-    struct operands *shared =
-        arena_array(arena, struct operands, plan->aggregate.aggregate_count + 1);
+    struct batch shared;
+    TRY(compute_shared(agg, in, &shared));
     for (unsigned s = 0; s < plan->aggregate.set_count; s++) {
         struct vector *of_set = arena_array(arena, struct vector, group_count + 1);
         memcpy(of_set, keys, group_count * sizeof(*keys));
         reduce_to_set(plan, s, of_set, arena);
-        TRY(take_rows(agg, in, of_set, shared));
+        TRY(take_rows(agg, &shared, of_set));
         TRY(txn_check(agg->node.ex->cx->txn,
                       agg->node.ex->cx->diag)); /* a CUBE has thousands */
     }
@@ -510,7 +620,7 @@ static enum status
 read_part(struct aggregate_node *agg, struct run_reader *reader)
 {
     const struct sql_context *cx = agg->node.ex->cx;
-    unsigned column_count = agg->node.plan->left->column_count;
+    unsigned column_count = agg->column_count;
     for (;;) {
         TRY(txn_check(cx->txn, cx->diag));
         TRY(run_reader__next(reader));
@@ -523,7 +633,7 @@ read_part(struct aggregate_node *agg, struct run_reader *reader)
         run_reader__lend(reader, columns);
         const struct batch in = {
             .row_count = reader->rows.count, .column_count = column_count, .columns = columns};
-        TRY(take_rows(agg, &in, columns + column_count, NULL));
+        TRY(take_rows(agg, &in, columns + column_count));
         TRY(check_memory(agg));
         note_memory(agg);
     }
