@@ -90,6 +90,13 @@ bind__args(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
+static bool
+is_cast_name(const struct ast_expr *ast, const struct type *type)
+{
+    return type != NULL && !type_is_shell(type) && !type_is_row(type) &&
+           strcmp(type->name, ast->op.name) == 0;
+}
+
 /* text(x), int4(x): a type's name called like a function is a cast. */
 static enum status
 try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
@@ -107,8 +114,7 @@ try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
         return bind__fail_at(b, ast->position,
                              postgres_refuse("type", ast->op.name, b->cx->diag));
     }
-    if (info == NULL || type_is_shell(info) || type_is_row(info) || type_is_row(arg->type) ||
-        strcmp(info->name, ast->op.name) != 0) {
+    if (!is_cast_name(ast, info) || type_is_row(arg->type)) {
         return STATUS_OK;
     }
     return bind__try_coerce(b, arg, info, -1, CAST_EXPLICIT, expr_out);
@@ -123,26 +129,52 @@ is_cast_without_function(const struct type *from, const struct type *to)
            (method == CAST_TEXT && (from->category == 'S' || to->category == 'S'));
 }
 
+/* The type that a call of one argument names. NULL: there is none. */
+static enum status
+find_called_type(struct binder *b, const struct ast_expr *ast, const struct type **type_out)
+{
+    *type_out = NULL;
+    if (ast->args.count != 1 || ast->args.items[0]->kind == AST_NAMED || ast->op.of_procedure) {
+        return STATUS_OK;
+    }
+    TRY(catalog_find_type(b->cx, ast->op.schema, ast->op.name, type_out));
+    *type_out = is_cast_name(ast, *type_out) ? *type_out : NULL;
+    return STATUS_OK;
+}
+
+/* As find_called_type(), if PostgreSQL takes the call for a cast of `arg`. */
+static enum status
+find_cast_type(struct binder *b, const struct ast_expr *ast, const struct expr *arg,
+               const struct type **type_out)
+{
+    const struct type *from = type_without_domain(arg->type);
+    struct user_function *casts;
+    TRY(find_called_type(b, ast, type_out));
+    if (*type_out == NULL) {
+        return STATUS_OK;
+    }
+    const struct type *to = type_without_domain(*type_out);
+    TRY(user_casts_list(b->cx, &casts));
+    if (from == TYPE_UNKNOWN ? arg->kind != EXPR_CONST && to->category != 'S'
+                             : type_is_row(from) || user_cast_among(casts, from, to) != NULL ||
+                                   !is_cast_without_function(from, to)) {
+        *type_out = NULL;
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__cast_before_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
                        struct expr **cast_out)
 {
-    const struct type *type = NULL, *from = type_without_domain(arg->type);
-    struct user_function *casts;
+    const struct type *type;
     *cast_out = NULL;
-    if (b->no_positions || b->reading == READING_AS_0_6_0 || ast->op.of_procedure ||
-        ast->op.schema != NULL || type_is_row(from)) {
+    if (b->no_positions || b->reading == READING_AS_0_6_0 ||
+        (arg->type == TYPE_UNKNOWN && arg->kind != EXPR_CONST)) {
         return STATUS_OK;
     }
-    TRY(catalog_find_type(b->cx, NULL, ast->op.name, &type));
-    if (type == NULL || type_is_shell(type)) {
-        return STATUS_OK;
-    }
-    const struct type *to = type_without_domain(type);
-    TRY(user_casts_list(b->cx, &casts));
-    if (from == TYPE_UNKNOWN
-            ? arg->kind != EXPR_CONST
-            : user_cast_among(casts, from, to) != NULL || !is_cast_without_function(from, to)) {
+    TRY(find_cast_type(b, ast, arg, &type));
+    if (type == NULL) {
         return STATUS_OK;
     }
     if (arg->kind == EXPR_CONST) {
@@ -152,7 +184,37 @@ bind__cast_before_call(struct binder *b, const struct ast_expr *ast, struct expr
         }
     }
     b->reading = READING_AS_POSTGRES; /* release 0.6.0 called the function */
-    return try_cast_call(b, ast, arg, cast_out);
+    return bind__try_coerce(b, arg, type, -1, CAST_EXPLICIT, cast_out);
+}
+
+enum status
+bind__cast_for_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
+                    struct expr **cast_out)
+{
+    const struct type *type;
+    *cast_out = NULL;
+    TRY(find_cast_type(b, ast, arg, &type));
+    return type == NULL ? STATUS_OK
+                        : bind__try_coerce(b, arg, type, -1, CAST_EXPLICIT, cast_out);
+}
+
+/* For a call in a user's schema that has no function of that name. */
+static enum status
+try_cast_in_schema(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                   struct expr **cast_out)
+{
+    const struct type *type = NULL;
+    struct expr *arg;
+    *cast_out = NULL;
+    if (ast->op.schema != NULL && strcmp(ast->op.schema, "pg_catalog") != 0 &&
+        !b->no_positions && ast->op.over == NULL) {
+        TRY(find_called_type(b, ast, &type));
+    }
+    if (type == NULL || type_owner(type) != type) { /* a multirange has a constructor */
+        return STATUS_OK;
+    }
+    TRY(bind__args(b, scope, ast, &arg));
+    return bind__cast_for_call(b, ast, arg, cast_out);
 }
 
 static enum status
@@ -351,7 +413,13 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     }
     ast = without_void_params(b, ast);
     struct user_function *of_users;
+    struct expr *cast = NULL; /* or any other call that is complete */
     TRY(bind__user_functions(b, ast, &of_users));
+    TRY(of_users == NULL ? try_cast_in_schema(b, scope, ast, &cast) : STATUS_OK);
+    if (cast != NULL) {
+        *expr_out = cast;
+        return refuse_aggregate_syntax(b, ast);
+    }
     const struct user_function *own = bind__user_aggregate(b, of_users, ast);
     const bool is_builtin_aggregate = means_builtin_aggregate(of_users, ast);
     const bool has_rival = aggregate_syntax(ast) == NULL &&
@@ -368,7 +436,6 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         return bind__aggregate(b, scope, ast, expr_out);
     }
     struct expr **args = arena_array(b->arena, struct expr *, ast->args.count);
-    struct expr *cast = NULL; /* or any other call that is complete */
     TRY(of_users != NULL ? bind__user_call(b, scope, ast, of_users, args, &cast)
                          : bind__args(b, scope, ast, args));
     TRY(of_users != NULL && cast == NULL ? bind__order_bound_args(b, scope, &ast, &args)

@@ -539,6 +539,9 @@ MUST_CHECK enum status bind__resolve_call(struct binder *b, const struct ast_exp
  * and the argument is no constant that the type refuses. Otherwise *cast_out is NULL. */
 MUST_CHECK enum status bind__cast_before_call(struct binder *b, const struct ast_expr *ast,
                                               struct expr *arg, struct expr **cast_out);
+/* The same for a call that no function takes, whatever the argument's value is. */
+MUST_CHECK enum status bind__cast_for_call(struct binder *b, const struct ast_expr *ast,
+                                           struct expr *arg, struct expr **cast_out);
 MUST_CHECK enum status bind__args(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **args);
 /* bind_constructor.c: the type that the call is named after, and the call. NULL: there is none

@@ -586,22 +586,21 @@ refuse_kind(struct binder *b, const struct ast_expr *ast, struct expr *const *ar
     return bind__fail_at(b, ast->position, STATUS_INVALID);
 }
 
-/* The resolver has set an error that speaks of functions. A type's name before one literal is
- * a cast, however many functions have that name. */
+/* The resolver has set an error that speaks of functions. The call may still be a cast, however
+ * many functions have the type's name. */
 static enum status
-refuse_unresolved(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
-                  enum status status)
+cast_or_refuse(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
+               enum status status, struct expr **cast_out)
 {
     struct diag *diag = b->cx->diag;
-    if (!ast->op.of_procedure && ast->op.schema == NULL && ast->args.count == 1 &&
-        ast->args.items[0]->kind == AST_STRING &&
-        strcmp(diag->sqlstate, SQLSTATE_AMBIGUOUS_FUNCTION) == 0) {
-        const struct type *type;
-        TRY(catalog_find_type(b->cx, NULL, ast->op.name, &type));
-        if (type != NULL && !type_is_row(type)) {
-            diag_clear(diag);
+    if (ast->args.count == 1 && !b->no_positions) {
+        const struct diag unresolved = *diag;
+        diag_clear(diag);
+        TRY(bind__cast_for_call(b, ast, args[0], cast_out));
+        if (*cast_out != NULL) {
             return STATUS_OK;
         }
+        *diag = unresolved;
     }
     if (ast->op.of_procedure && strcmp(diag->sqlstate, SQLSTATE_AMBIGUOUS_FUNCTION) == 0) {
         diag_clear(diag);
@@ -695,7 +694,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
                                                   : STATUS_OK;
     }
     if (status != STATUS_OK) {
-        return refuse_unresolved(b, ast, args, status);
+        return cast_or_refuse(b, ast, args, status, expr_out);
     }
     return call_match(b, scope, ast, &match, has_names, args, expr_out);
 }
