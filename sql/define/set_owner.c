@@ -85,12 +85,13 @@ change_type_owner(struct sql_session *session, const struct ast_set_owner *ast)
     struct sql_context *cx = session_context(session);
     const struct type *type;
     struct securable object;
-    uint32_t schema;
+    uint32_t schema, id;
     TRY(ddl__lock_type(session, &ast->object.name, TABLE_LOCK_EXCLUSIVE, &type));
     TRY(ddl_find_type(cx, &ast->object.name, &type));
     TRY(ddl__check_no_array(cx, type));
     TRY(catalog_type_schema(cx, type, &schema));
-    TRY(securable_load(cx, (struct object_ref){ACL_TYPE, type_securable_id(type), 0}, &object));
+    TRY(securable_separate_type(cx, type, &id));
+    TRY(securable_load(cx, (struct object_ref){ACL_TYPE, id, 0}, &object));
     if (object.relation_kind != 0 && object.relation_kind != RELATION_COMPOSITE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "%s is a table's row type", type->sql_name);

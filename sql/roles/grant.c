@@ -235,7 +235,7 @@ find_type(struct sql_context *cx, const struct ast_relation *name, bool is_domai
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is not a domain", type->name);
     }
-    *id_out = type_securable_id(type);
+    TRY(securable_separate_type(cx, type, id_out));
     return *id_out >= CATALOG_OBJECT_ID_END
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

@@ -240,7 +240,9 @@ access_require_column(struct sql_context *cx, const struct table_def *table,
 enum status
 access_require_type(struct sql_context *cx, const struct type *type, uint32_t rights)
 {
-    return access_require(cx, ACL_TYPE, type_securable_id(type), rights);
+    uint32_t id;
+    TRY(securable_type_id(cx, type, &id));
+    return access_require(cx, ACL_TYPE, id, rights);
 }
 
 enum status

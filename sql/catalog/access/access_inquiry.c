@@ -174,7 +174,7 @@ rights_on(struct sql_context *cx, const struct privilege_inquiry *inquiry, uint3
     if (ref.kind == ACL_TYPE) {
         const struct type *type;
         TRY(catalog__named_type(cx, ref.id, &type));
-        ref.id = type_securable_id(type);
+        TRY(securable_type_id(cx, type, &ref.id));
     }
     return access_rights(cx, role, ref, &rights_out->u32);
 }

@@ -25,6 +25,9 @@ MUST_CHECK enum status catalog__hold_roles(struct sql_context *cx, uint32_t owne
 /* These three are for objects whose owner and ACL lie in rustydb_acl. */
 MUST_CHECK enum status catalog__add_securable(struct sql_context *cx, enum acl_kind kind,
                                               uint32_t id, uint32_t schema);
+/* After `finalize` it always writes a row: a multirange without one follows its range. */
+MUST_CHECK enum status catalog__add_multirange_securable(struct sql_context *cx, uint32_t id,
+                                                         uint32_t schema);
 MUST_CHECK enum status catalog__drop_securable(struct sql_context *cx, uint32_t id);
 MUST_CHECK enum status catalog__show_securable(struct sql_context *cx, struct object_ref ref,
                                                struct value *owner_out, struct value *acl_out);

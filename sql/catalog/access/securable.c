@@ -15,8 +15,10 @@
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
+#include "storage/page/pages_versions.h"
 
 #define MAINTAIN_SINCE RELEASE_NUMBER(0, 6, 1)
+#define MULTIRANGE_ACLS_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 reads only that of the range */
 
 #include <stdlib.h>
 
@@ -141,15 +143,39 @@ load_relation(struct sql_context *cx, struct securable *object)
     return STATUS_OK;
 }
 
+/* *row_out NULL: there is none. */
+static enum status
+read_row(struct sql_context *cx, const struct acl_place *place, const struct value *keys,
+         struct value **row_out)
+{
+    bool exists;
+    *row_out = NULL;
+    TRY(catalog__has_table(cx, place->table, &exists));
+    return exists ? catalog__read_row(cx, place->index, keys, place->key_count, row_out)
+                  : STATUS_OK;
+}
+
+enum status
+securable_type_id(struct sql_context *cx, const struct type *type, uint32_t *id_out)
+{
+    const struct type *named = type_named(type);
+    struct value keys[2], *row = NULL;
+    const struct acl_place *place =
+        place_of((struct object_ref){ACL_TYPE, named->oid, 0}, keys);
+    if (type_owner(named) != named && named->oid >= CATALOG_OBJECT_ID_END) {
+        TRY(read_row(cx, place, keys, &row));
+    }
+    *id_out = row != NULL ? named->oid : type_owner(named)->oid;
+    return STATUS_OK;
+}
+
 enum status
 securable_load(struct sql_context *cx, struct object_ref ref, struct securable *out)
 {
-    struct value keys[2], *row = NULL;
+    struct value keys[2], *row;
     const struct acl_place *place = place_of(ref, keys);
-    bool exists;
     *out = (struct securable){.ref = ref, .owner = BOOTSTRAP_ROLE};
-    TRY(catalog__has_table(cx, place->table, &exists));
-    TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &row) : STATUS_OK);
+    TRY(read_row(cx, place, keys, &row));
     if (row == NULL && (is_relation(ref) || ref.kind == ACL_COLUMN) &&
         catalog__keeps_tables(cx)) {
         struct sql_context behind =
@@ -283,14 +309,55 @@ securable_store(struct sql_context *cx, const struct securable *object)
     return catalog__finish_change(cx);
 }
 
+/* Without a row, an object is the first role's and has the default ACL. */
+static enum status
+add_row(struct sql_context *cx, struct object_ref ref, uint32_t schema, bool is_needed)
+{
+    struct value row[] = {
+        value_oid(ref.id), value_char((char)ref.kind), value_oid(sql_role(cx)), {0}};
+    TRY(catalog__new_acl(cx, ref.kind, schema, &row[COL_RUSTYDB_ACL_ACL]));
+    return !is_needed && sql_role(cx) == BOOTSTRAP_ROLE && row[COL_RUSTYDB_ACL_ACL].is_null
+               ? STATUS_OK
+               : catalog__insert(cx, RUSTYDB_ACL_OID, row);
+}
+
 enum status
 catalog__add_securable(struct sql_context *cx, enum acl_kind kind, uint32_t id, uint32_t schema)
 {
-    struct value row[] = {value_oid(id), value_char((char)kind), value_oid(sql_role(cx)), {0}};
-    TRY(catalog__new_acl(cx, kind, schema, &row[COL_RUSTYDB_ACL_ACL]));
-    return sql_role(cx) == BOOTSTRAP_ROLE && row[COL_RUSTYDB_ACL_ACL].is_null
-               ? STATUS_OK
-               : catalog__insert(cx, RUSTYDB_ACL_OID, row);
+    return add_row(cx, (struct object_ref){kind, id, 0}, schema, false);
+}
+
+static bool
+multiranges_have_acls(const struct sql_context *cx)
+{
+    return pages_versions(store_pages(cx->store)).cluster >= MULTIRANGE_ACLS_SINCE;
+}
+
+enum status
+catalog__add_multirange_securable(struct sql_context *cx, uint32_t id, uint32_t schema)
+{
+    return multiranges_have_acls(cx)
+               ? add_row(cx, (struct object_ref){ACL_TYPE, id, 0}, schema, true)
+               : STATUS_OK;
+}
+
+enum status
+securable_separate_type(struct sql_context *cx, const struct type *type, uint32_t *id_out)
+{
+    const struct type *range = type_owner(type_named(type));
+    if (range->base != NULL || range->multirange == NULL ||
+        range->oid < CATALOG_OBJECT_ID_END || !multiranges_have_acls(cx)) {
+        return securable_type_id(cx, type, id_out);
+    }
+    struct securable shared;
+    TRY(securable_type_id(cx, range->multirange, id_out));
+    if (*id_out == range->oid) {
+        TRY(securable_load(cx, (struct object_ref){ACL_TYPE, range->oid, 0}, &shared));
+        shared.ref.id = range->multirange->oid;
+        TRY(securable_store(cx, &shared));
+    }
+    *id_out = type_named(type)->oid;
+    return STATUS_OK;
 }
 
 enum status

@@ -39,12 +39,14 @@ struct securable_list {
     struct securable *items;
 };
 
-/* An array or a multirange has the owner and the ACL of the type that it was made with. */
-static inline uint32_t
-type_securable_id(const struct type *type)
-{
-    return type_owner(type_named(type))->oid;
-}
+/* The id under which a type's owner and ACL lie. An array has those of its element.
+ * A multirange from before `finalize` has those of its range, until it is separated. */
+MUST_CHECK enum status securable_type_id(struct sql_context *cx, const struct type *type,
+                                         uint32_t *id_out);
+/* The same before they are changed. After `finalize`, a multirange first gets a copy of what it
+ * shares with its range, whichever of the two `type` is. */
+MUST_CHECK enum status securable_separate_type(struct sql_context *cx, const struct type *type,
+                                               uint32_t *id_out);
 
 /* Is it a database or a tablespace, which belong to no database? */
 bool securable_is_shared(struct object_ref ref);

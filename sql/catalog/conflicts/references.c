@@ -312,10 +312,14 @@ references_hold_securable(struct sql_context *cx, struct object_ref ref)
                                      : ref.kind == ACL_TABLESPACE ? &tablespace_kind
                                      : ref.kind == ACL_COLUMN     ? &relation_kind
                                                                   : NULL;
-    return kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
-                   object_is_temporary((struct object_id){ref.id})
-               ? STATUS_OK
-               : hold(cx, kind, (struct reference){.object = ref.id});
+    if (kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
+        object_is_temporary((struct object_id){ref.id})) {
+        return STATUS_OK;
+    }
+    /* A multirange is dropped under the lock of its range. */
+    const uint32_t whole = ref.kind == ACL_TYPE ? catalog__type_owner_id(cx, ref.id) : ref.id;
+    TRY(whole == ref.id ? STATUS_OK : hold(cx, kind, (struct reference){.object = whole}));
+    return hold(cx, kind, (struct reference){.object = ref.id});
 }
 
 enum status

@@ -509,6 +509,8 @@ catalog_add_range(struct sql_context *cx, const struct new_range *range)
     multi.values[COL_RUSTYDB_TYPE_TYPSUBTYPE] = one.values[COL_RUSTYDB_TYPE_OID];
     TRY(catalog__add_securable(cx, ACL_TYPE, one.values[COL_RUSTYDB_TYPE_OID].u32,
                                range->schema));
+    TRY(catalog__add_multirange_securable(cx, multi.values[COL_RUSTYDB_TYPE_OID].u32,
+                                          range->multirange_schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, one.values));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, multi.values));
     return catalog__finish_change(cx);
@@ -700,6 +702,7 @@ catalog_drop_type(struct sql_context *cx, const struct type *type)
         TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &multirange, 1));
         TRY(catalog__drop_comments(cx, multirange.u32));
         TRY(catalog__drop_comments(cx, type->multirange->array_type->oid));
+        TRY(catalog__drop_securable(cx, multirange.u32));
     }
     struct value key = value_oid(type->oid);
     TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &key, 1));

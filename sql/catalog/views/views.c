@@ -222,9 +222,10 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
     if (type->extras != NULL && type->extras->io_name != NULL) {
         TRY(show_member_functions(types->cx, type, both));
     }
-    TRY(catalog__show_securable(types->cx,
-                                (struct object_ref){ACL_TYPE, type_securable_id(type), 0},
-                                &both[COL_PG_TYPE_TYPOWNER], &both[COL_PG_TYPE_TYPACL]));
+    struct object_ref ref = {.kind = ACL_TYPE};
+    TRY(securable_type_id(types->cx, type, &ref.id));
+    TRY(catalog__show_securable(types->cx, ref, &both[COL_PG_TYPE_TYPOWNER],
+                                &both[COL_PG_TYPE_TYPACL]));
     both[width + COL_PG_TYPE_TYPOWNER] = both[COL_PG_TYPE_TYPOWNER];
     if (type_is_shell(type)) {
         types->rows->count--; /* it has no arrays yet */

@@ -48,6 +48,9 @@ struct dependents {
     struct dependent *items;
 };
 
+/* 2BP01 for a type that goes only with `whole`, or with the `kind` of relation that has it. */
+MUST_CHECK enum status dependents__refuse_part(struct sql_context *cx, const struct type *part,
+                                               const char *kind, const struct type *whole);
 /* Appends to the list, whatever else is dropped. */
 void dependents__push(struct dependents *d, const struct dependent *dependent);
 /* Appends to the list, unless its table is dropped. */

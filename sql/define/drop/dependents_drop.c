@@ -278,6 +278,32 @@ add_dependents_of(struct dependents *d, struct dependent one)
 }
 
 enum status
+dependents__refuse_part(struct sql_context *cx, const struct type *part, const char *kind,
+                        const struct type *whole)
+{
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop type %s because %s %s requires it", part->sql_name, kind,
+              whole->sql_name);
+    diag_hint(cx->diag, "You can drop %s %s instead.", kind, whole->sql_name);
+    return STATUS_INVALID;
+}
+
+/* A multirange goes only with its range, which must be in the list, too. */
+static enum status
+check_part(struct sql_context *cx, const struct securable_list *list, struct object_ref ref,
+           bool *is_part_out)
+{
+    const struct type *type = NULL;
+    TRY(ref.kind == ACL_TYPE ? catalog_type_by_oid(cx, ref.id, &type) : STATUS_OK);
+    *is_part_out = type != NULL && type_owner(type) != type;
+    bool may_go = !*is_part_out;
+    for (size_t i = 0; !may_go && i < list->count; i++) {
+        may_go = list->items[i].ref.id == type_owner(type)->oid;
+    }
+    return may_go ? STATUS_OK : dependents__refuse_part(cx, type, "type", type_owner(type));
+}
+
+enum status
 dependents__drop_together(struct dependents *d, const struct securable_list *list,
                           struct sql_sink *sink)
 {
@@ -295,7 +321,9 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
             .type = ref.kind == ACL_TYPE || object->relation_kind == RELATION_COMPOSITE ? ref.id
                                                                                         : 0,
             .is_relation = object->relation_kind != 0};
-        if (ref.kind != ACL_SCHEMA) {
+        bool is_part;
+        TRY(check_part(cx, list, ref, &is_part));
+        if (ref.kind != ACL_SCHEMA && !is_part) {
             TRY(securable_describe(cx, object, &one.text));
             dependents__push(d, &one);
             d->going[d->going_count++] = one.table;

@@ -157,9 +157,10 @@ ddl__lock_type(struct sql_session *session, const struct ast_relation *name,
          locked = *type_out) { /* the name may be another type's by then */
         TRY(catalog_find_type(cx, name->schema, name->name, type_out));
         if (*type_out != NULL) {
-            uint32_t schema;
+            uint32_t schema, id;
             TRY(catalog_type_schema(cx, *type_out, &schema));
-            TRY(access_require_drop(cx, ACL_TYPE, type_securable_id(*type_out), schema));
+            TRY(securable_type_id(cx, *type_out, &id));
+            TRY(access_require_drop(cx, ACL_TYPE, id, schema));
         }
         if (*type_out == NULL || *type_out == locked ||
             (*type_out)->oid < CATALOG_OBJECT_ID_END) {
@@ -207,12 +208,9 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement, un
     const struct table_def *relation;
     TRY(find_relation(cx, type, &relation));
     if (whole != type || (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
-        const char *kind = relation == NULL ? "type" : relation_words_of(relation->kind)->name,
-                   *owner = whole->sql_name;
-        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
-                  "cannot drop type %s because %s %s requires it", type->sql_name, kind, owner);
-        diag_hint(cx->diag, "You can drop %s %s instead.", kind, owner);
-        return STATUS_INVALID;
+        return dependents__refuse_part(
+            cx, type, relation == NULL ? "type" : relation_words_of(relation->kind)->name,
+            whole);
     }
     struct dependents dependents = {
         .session = session, .cascade = statement->cascade, .dropped = type->oid};
