@@ -64,7 +64,8 @@ wire(const struct chain_maker *maker, const struct px *px, struct vector *vector
                                     .typmod = -1,
                                     .is_ascii = px->is_ascii};
     step->args = arena_array(maker->arena, struct vector, px->arg_count + 1);
-    bool is_wired = step->func != NULL;
+    /* A constant call that was not folded fails, which a chain does not tell from others. */
+    bool is_wired = step->func != NULL && px->constancy != CONSTANCY_FULL;
     for (unsigned i = 0; is_wired && i < px->arg_count; i++) {
         is_wired = wire(maker, px->args[i], &step->args[i]);
     }

@@ -73,7 +73,7 @@ find_value(struct execution *ex, const struct px *px, struct value *room,
         return STATUS_OK;
     }
     *value_out = room;
-    return compute(ex, px, room);
+    return px__note_outcome(ex, px, compute(ex, px, room));
 }
 
 /* The vectors of the call point into values, so it allocates nothing. */
@@ -160,6 +160,7 @@ execution_compute_directly(struct execution *ex, struct sql_context *cx,
     }
     if (ex->chain != NULL) {
         bool is_done;
+        ex->failed = CONSTANCY_NONE;
         enum status status = call_chain__run(ex->chain, cx, values_out, &is_done);
         if (status != STATUS_OK || is_done) {
             return status;

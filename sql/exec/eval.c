@@ -350,7 +350,7 @@ px__eval(struct execution *ex, const struct px *px, const struct batch *in, stru
         return eval_param(ex, px, arena, out);
     default:
         TRY(thread_check_stack(ex->cx->diag));
-        return eval_operation(ex, px, in, arena, out);
+        return px__note_outcome(ex, px, eval_operation(ex, px, in, arena, out));
     }
 }
 

@@ -389,6 +389,7 @@ void
 execution__renew(struct execution *ex, struct sql_context *cx)
 {
     ex->cx = cx;
+    ex->failed = CONSTANCY_NONE;
     ex->changed = 0;
     ex->run_no++;
     for (unsigned i = 0; i < ex->plan->subplan_count; i++) {
@@ -414,6 +415,12 @@ execution_restart(struct execution *ex, struct sql_context *cx)
     }
     ex->done = false;
     return STATUS_OK;
+}
+
+enum constancy
+execution_failed_constancy(const struct execution *ex)
+{
+    return ex != NULL ? ex->failed : CONSTANCY_NONE;
 }
 
 enum status

@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "sql/plan/plan.h"
+#include "sql/plan/scalar.h"
 
 struct execution;
 
@@ -23,6 +24,8 @@ MUST_CHECK enum status execution_list_if_child_left(struct execution *execution,
                                                     const struct listed_table **list_out);
 /* Rows changed (INSERT, UPDATE, DELETE) so far. */
 uint64_t execution_changed_count(const struct execution *execution);
+/* After a failure: the constancy of the scalar that has failed. NULL is fine. */
+enum constancy execution_failed_constancy(const struct execution *execution);
 /* Will a query in WITH change more rows? It is too early to check foreign keys then. */
 bool execution_has_changes_left(const struct execution *execution);
 /* From now on what each operator does is added to counts[number of the operator]. */

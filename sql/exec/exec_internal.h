@@ -99,7 +99,17 @@ struct execution {
     uint64_t memory_used;     /* by rows kept, of all operators */
     bool has_spilled;         /* an operator has made a temporary file */
     bool is_clone;            /* of a pipeline, for a parallel worker */
+    enum constancy failed;    /* the highest among the scalars that have failed in this run */
 };
+
+static inline enum status
+px__note_outcome(struct execution *ex, const struct px *px, enum status status)
+{
+    if (UNLIKELY(status != STATUS_OK)) {
+        ex->failed = MAX(ex->failed, px->constancy);
+    }
+    return status;
+}
 
 /* ---- failing_row.c ---- */
 /* These apply the node's filter, or put its targets into node->out, in its scratch. If a row

@@ -488,6 +488,17 @@ compile_arguments(struct planner *pl, const struct expr *expr, const struct layo
     return STATUS_OK;
 }
 
+static enum constancy
+constancy_of(const struct expr *expr, const struct px *px)
+{
+    enum constancy least = px->domain == NULL ? CONSTANCY_FULL : CONSTANCY_NONE;
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        least = MIN(least, px_constancy(px->args[i]));
+    }
+    return least != CONSTANCY_NONE && expr__operation_is_immutable(expr) ? least
+                                                                         : CONSTANCY_NONE;
+}
+
 static enum status
 compile_operation(struct planner *pl, const struct expr *expr, const struct layout *layout,
                   struct px **px_out)
@@ -511,6 +522,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     }
     px_note_slots(pl->cx->arena, px);
     px->runs_routine = px->slot_count > 0 && (px->runs_routine || calls_routine(expr, px));
+    px->constancy = constancy_of(expr, px);
     plan__order_operands(px);
     plan__fold(pl->cx, px);
     /* Key programs, which belong to no query, keep the form in which they are stored. */

@@ -16,12 +16,21 @@ struct plan_node;
 
 /* A scalar expression. EXPR_COLUMN reads slot `no`. EXPR_PARAM reads the client's $no+1, or the
  * executor's parameter `no`. The planner has replaced each aggregate with a slot. */
+/* What decides a value, if no row, state or privilege does. PostgreSQL computes such a value
+ * while it plans, and so reports its errors with another context. */
+enum constancy {
+    CONSTANCY_NONE,
+    CONSTANCY_BY_PARAMS, /* constants and the parameters of the statement */
+    CONSTANCY_FULL,
+};
+
 struct px {
     enum expr_kind kind;
     const struct type *type;
     int32_t typmod;
     int position;
     enum physical physical;
+    enum constancy constancy; /* of an operation; see px_constancy() */
     bool is_safe;      /* cannot fail and is cheap: may be evaluated on rows nobody asks for */
     bool is_volatile;  /* two rows may differ though the arguments do not */
     bool is_seeded;    /* a call of random() that continues the series of setseed() */
@@ -50,6 +59,14 @@ struct px {
     unsigned slot_count; /* slots that it reads, each once */
     unsigned *slots;
 };
+
+static inline enum constancy
+px_constancy(const struct px *px)
+{
+    return px->kind == EXPR_CONST                       ? CONSTANCY_FULL
+           : px->kind == EXPR_PARAM && !px->of_executor ? CONSTANCY_BY_PARAMS
+                                                        : px->constancy;
+}
 
 /* Apart from its arguments, it has no effects and runs no query. */
 static inline bool

@@ -2,6 +2,7 @@
  * variables of the frame.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
+#include "sql/bind/inline_calls.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/session/session.h"
@@ -157,6 +158,21 @@ pl__name_statement(struct pl_frame *f, enum status status, const char *noun, con
     return status;
 }
 
+/* For an error while rows are read. PostgreSQL names the query of a loop only for what fails
+ * while it is planned, with the values of the variables. */
+static enum status
+name_running(struct pl_frame *f, const struct pl_rows *rows, const struct routine_query *query,
+             enum status status, const char *text)
+{
+    const enum pl_kind kind = rows->statement->kind;
+    return status == STATUS_OK ||
+                   ((kind == PL_FOR_QUERY || kind == PL_FOR_EXECUTE) &&
+                    f->cx->diag->position == 0 &&
+                    execution_failed_constancy(query->run.execution) == CONSTANCY_NONE)
+               ? status
+               : pl__name_statement(f, status, "SQL statement", text);
+}
+
 /* ---- expressions ---- */
 
 static struct row_shape *
@@ -212,30 +228,78 @@ take_result(struct pl_frame *f, const struct pl_sql *sql, const struct plan_unit
     return STATUS_OK;
 }
 
+/* The position counts in the parsed text, which has another beginning than the shown one. */
+static void
+quote_expression(const struct pl_sql *sql, struct diag *diag)
+{
+    const struct slice parsed = slice_from_text(sql->prepared->text);
+    const struct slice shown = slice_from_text(sql->text);
+    const size_t rest_size = parsed.size - utf8_offset(parsed, (size_t)diag->position - 1);
+    const size_t offset = shown.size - MIN(rest_size, shown.size);
+    diag->position = (int)utf8_length(slice_make(shown.data, offset)) + 1;
+    routine__quote_query(diag, sql->text);
+}
+
+/* As in PostgreSQL, an error names the expression if that is a query of its own, or if
+ * constants alone have made it fail. `execution` may be NULL. */
+static enum status
+name_expression(struct pl_frame *f, const struct pl_sql *sql, const struct execution *execution,
+                enum status status)
+{
+    if (status != STATUS_OK && f->cx->diag->position > 0) {
+        quote_expression(sql, f->cx->diag);
+        return status;
+    }
+    return status != STATUS_OK && (pl__is_query(sql) ||
+                                   execution_failed_constancy(execution) == CONSTANCY_FULL)
+               ? pl__name_statement(f, status, sql->noun, sql->text)
+               : status;
+}
+
+/* For a result that is no single value. */
+static enum status
+name_result(struct pl_frame *f, const struct pl_sql *sql, enum status status)
+{
+    routine__add_context(f->cx->diag, "query: %s", sql->text);
+    return status;
+}
+
+static enum status
+read_first_row(struct pl_frame *f, struct routine_query *query, struct value *row_out)
+{
+    struct batch *batch;
+    TRY(routine_query__next(query, &batch));
+    if (batch == NULL) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < query->column_count; i++) {
+        vector_get(&batch->columns[i], 0, &row_out[i]);
+        own_bytes(f, query->columns[i].type, &row_out[i]);
+    }
+    return routine_query__next(query, &batch);
+}
+
 /* As in PostgreSQL, an expression that is a query of its own sets ROW_COUNT, but not FOUND. */
 static enum status
 read_result(struct pl_frame *f, const struct pl_sql *sql, struct routine_query *query,
             struct typed_value *value_out)
 {
     struct value row[PL_OPERANDS_MAX] = {{.is_null = true}};
-    struct batch *batch;
     if (query->column_count != 1 && !gives_operands(sql, query->run.unit)) {
-        return pl__error(f, "syntax_error", "query returned %u columns", query->column_count);
+        return name_result(
+            f, sql,
+            pl__error(f, "syntax_error", "query returned %u columns", query->column_count));
     }
-    TRY(routine_query__next(query, &batch));
-    if (batch != NULL) {
-        for (unsigned i = 0; i < query->column_count; i++) {
-            vector_get(&batch->columns[i], 0, &row[i]);
-            own_bytes(f, query->columns[i].type, &row[i]);
-        }
-        TRY(routine_query__next(query, &batch));
-    }
+    const enum status status = read_first_row(f, query, row);
+    TRY(name_expression(f, sql, query->run.execution, status));
     if (!query_is_simple(query->run.unit->query)) {
         f->row_count = query->row_count;
     }
-    return query->row_count <= 1
-               ? take_result(f, sql, query->run.unit, row, value_out)
-               : pl__error(f, "cardinality_violation", "query returned more than one row");
+    if (query->row_count > 1) {
+        return name_result(
+            f, sql, pl__error(f, "cardinality_violation", "query returned more than one row"));
+    }
+    return name_expression(f, sql, NULL, take_result(f, sql, query->run.unit, row, value_out));
 }
 
 static enum status
@@ -243,7 +307,7 @@ evaluate_by_query(struct pl_frame *f, struct pl_sql *sql, struct typed_value *va
 {
     struct routine_query query;
     sql->variables.is_expression = true;
-    TRY(pl__open_static(f, sql, false, &query));
+    TRY(name_expression(f, sql, NULL, pl__open_static(f, sql, false, &query)));
     enum status status = read_result(f, sql, &query, value_out);
     routine_query__close(&query);
     pl__end_stretch(f);
@@ -298,36 +362,21 @@ pl__is_query(const struct pl_sql *expression)
             !query_is_simple(unit->query));
 }
 
-/* The position counts in the parsed text, which has another beginning than the shown one. */
-static void
-quote_expression(const struct pl_sql *sql, struct diag *diag)
-{
-    const struct slice parsed = slice_from_text(sql->prepared->text);
-    const struct slice shown = slice_from_text(sql->text);
-    const size_t rest_size = parsed.size - utf8_offset(parsed, (size_t)diag->position - 1);
-    const size_t offset = shown.size - MIN(rest_size, shown.size);
-    diag->position = (int)utf8_length(slice_make(shown.data, offset)) + 1;
-    routine__quote_query(diag, sql->text);
-}
-
 enum status
 pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
 {
     *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
     TRY(check_room(f, f->scratch.used_bytes));
     if (is_direct(f, sql)) { /* it calls no routine, which could ask for the context */
-        return evaluate_directly(f, sql, value_out);
+        const enum status status = evaluate_directly(f, sql, value_out);
+        return LIKELY(status == STATUS_OK)
+                   ? STATUS_OK
+                   : name_expression(f, sql, sql->prepared->statements[0].unit->idle, status);
     }
     f->asked = (struct pl_asked){sql->noun, NULL, sql};
     enum status status = evaluate_by_query(f, sql, value_out);
     f->asked = (struct pl_asked){0};
-    if (status != STATUS_OK && f->cx->diag->position > 0) {
-        quote_expression(sql, f->cx->diag);
-        return status;
-    }
-    return status != STATUS_OK && pl__is_query(sql)
-               ? pl__name_statement(f, status, sql->noun, sql->text)
-               : status;
+    return status;
 }
 
 enum status
@@ -483,8 +532,8 @@ take_fetches(struct pl_frame *f, struct pl_rows *rows, struct routine_query *que
     while (!rows->is_done && !fetch.has_ended) {
         struct arena_mark mark = arena_mark(&f->scratch);
         unsigned wanted = rows->taken_count == 0 ? FETCH_FIRST : FETCH_NEXT;
-        TRY(pl__name_statement(f, fetch_rows(f, &fetch, reads_ahead ? wanted : 1),
-                               "SQL statement", text));
+        TRY(name_running(f, rows, query, fetch_rows(f, &fetch, reads_ahead ? wanted : 1),
+                         text));
         for (unsigned i = 0; !rows->is_done && i < fetch.count; i++) {
             struct arena_mark round = arena_mark(&f->scratch);
             fetch.rows[i].collated = rows->collated;
@@ -517,7 +566,7 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     }
     TRY(is_paced ? take_fetches(f, rows, query, text) : STATUS_OK);
     for (struct batch *batch; !is_paced && (!rows->is_done || runs_to_end);) {
-        TRY(pl__name_statement(f, routine_query__next(query, &batch), "SQL statement", text));
+        TRY(name_running(f, rows, query, routine_query__next(query, &batch), text));
         if (batch == NULL) {
             break;
         }
@@ -774,6 +823,69 @@ is_plain_copy(const struct pl_frame *f, const struct pl_target *target,
            variable->declared.typmod < 0 && !variable->is_dynamic && !value->value.is_null;
 }
 
+/* What the target is declared with, less its domain. The type is NULL for a record. */
+static struct type_field
+plain_target_type(const struct pl_frame *f, const struct pl_target *target)
+{
+    const struct pl_variable *variable = target->variable;
+    const struct type *row = type_without_domain(f->types[variable->no]);
+    const struct type_field *found =
+        target->field == NULL && !variable->is_dynamic ? &variable->declared : NULL;
+    for (unsigned i = 0; target->field != NULL && i < row->field_count; i++) {
+        found = strcmp(row->fields[i].name, target->field) == 0 ? &row->fields[i] : found;
+    }
+    return found == NULL
+               ? (struct type_field){0}
+               : (struct type_field){.type = type_without_domain(found->type),
+                                     .typmod = type_base_typmod(found->type, found->typmod)};
+}
+
+/* Would PostgreSQL fail to convert this constant while it plans? `quiet` takes the error. */
+static bool
+fails_when_folded(struct sql_context *quiet, struct typed_value value,
+                  const struct type_field *to)
+{
+    struct expr *cast;
+    if (bind_variable_cast(quiet, value.type, &value.value, to, &cast) == STATUS_OK) {
+        return expr_is_immutable(cast) && !expr_calls_user_function(cast) &&
+               expr_evaluate(quiet, cast, &value.value) != STATUS_OK;
+    }
+    struct expr *operand = &(struct expr){.kind = EXPR_CONST, .type = value.type};
+    struct expr by_text = {
+        .kind = EXPR_CAST, .type = to->type, .arg_count = 1, .args = &operand};
+    by_text.op.cast.method = CAST_TEXT;
+    return expr_is_immutable(&by_text);
+}
+
+/* For an assignment that could not store its value. PostgreSQL reads a literal as the target's
+ * type, and converts a constant while it plans; only constraints wait for the run. To tell
+ * which step has failed, the first two are repeated. */
+static enum status
+name_conversion(struct pl_frame *f, const struct pl_statement *s, struct typed_value value,
+                enum status status)
+{
+    const struct compiled *compiled = &s->sql->prepared->statements[0];
+    const struct type_field to = plain_target_type(f, s->targets);
+    if (status != STATUS_INVALID || compiled->unit == NULL || to.type == NULL ||
+        !expr_is_immutable(compiled->unit->query->targets[0].expr)) {
+        return status;
+    }
+    const struct ast_expr *written = compiled->ast->select.targets.items[0].expr;
+    const struct type_field unbounded = {.type = to.type, .typmod = -1};
+    struct sql_context quiet = *f->cx;
+    struct expr *literal;
+    quiet.arena = &f->scratch;
+    quiet.diag = &(struct diag){0};
+    if (written->kind == AST_STRING && bind_variable_cast(&quiet, TYPE_UNKNOWN, &value.value,
+                                                          &unbounded, &literal) != STATUS_OK) {
+        f->cx->diag->position = written->position;
+        return name_expression(f, s->sql, NULL, status);
+    }
+    return fails_when_folded(&quiet, value, &to)
+               ? pl__name_statement(f, status, s->sql->noun, s->sql->text)
+               : status;
+}
+
 enum status
 pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
 {
@@ -787,8 +899,10 @@ pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
         return STATUS_OK;
     }
     if (!pl__is_query(s->sql)) {
-        return s->targets->field == NULL ? pl__assign(f, s->targets->variable, s->sql, value)
-                                         : pl__store(f, s->targets, value);
+        const enum status status = s->targets->field == NULL
+                                       ? pl__assign(f, s->targets->variable, s->sql, value)
+                                       : pl__store(f, s->targets, value);
+        return status == STATUS_OK ? STATUS_OK : name_conversion(f, s, value, status);
     }
     /* In PostgreSQL, the cast to the target's type is a part of the query. */
     f->asked = (struct pl_asked){s->sql->noun, s->sql->text, NULL};
