@@ -2,10 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/router/replay_internal.h"
-#include "proto/ids.h"
+#include "sql/catalog/catalog.h"
 #include "sql/sql_move.h"
 
 #define COLUMN_BYTES 18U /* in a RowDescription, behind the name; the table's id comes first */
+#define TYPE_OFFSET 6U   /* of the type's oid in those bytes */
 
 struct hash128
 replay__digest_with(struct hash128 digest, struct slice bytes)
@@ -52,7 +53,8 @@ is_call(struct slice message)
     return message.data[0] == 'C' && (strcmp(tag, "CALL") == 0 || strcmp(tag, "DO") == 0);
 }
 
-/* A temporary table that a replay makes again has another id, so the digest leaves that out. */
+/* A temporary table that a replay makes again has another id, and so has its row type. The
+ * digest leaves both out. */
 static struct hash128
 digest_answer(struct hash128 digest, struct slice message)
 {
@@ -62,11 +64,12 @@ digest_answer(struct hash128 digest, struct slice message)
         for (unsigned left = read_be16(&body); left > 0 && read_cstring(&body) != NULL;
              left--) {
             const struct slice column = read_slice(&body, COLUMN_BYTES);
-            if (!body.failed &&
-                object_is_temporary((struct object_id){get_be32(column.data)})) {
-                digest =
-                    replay__digest_with(digest, slice_make(rest, (size_t)(column.data - rest)));
-                rest = column.data + sizeof(uint32_t);
+            for (size_t at = 0; !body.failed && at <= TYPE_OFFSET; at += TYPE_OFFSET) {
+                const uint8_t *id = column.data + at;
+                if (oid_is_temporary(get_be32(id))) {
+                    digest = replay__digest_with(digest, slice_make(rest, (size_t)(id - rest)));
+                    rest = id + sizeof(uint32_t);
+                }
             }
         }
     }

@@ -194,6 +194,22 @@ may_be_left_out(const struct scope *scope, unsigned level, unsigned range_no)
            query_may_lack_range(scope->query, range_no);
 }
 
+/* Release 0.6.0 took the row of a temporary relation for a `record`, which converts to any
+ * composite type with such fields. *type_out NULL: the row is a `record`. */
+static enum status
+find_row_type(struct binder *b, const struct table_def *table, const struct type **type_out)
+{
+    *type_out = NULL;
+    if (object_is_temporary(table->id)) {
+        if (b->reading == READING_AS_0_6_0) {
+            return STATUS_OK;
+        }
+        b->reading = READING_AS_POSTGRES;
+    }
+    return relation_has_row_type(table->id) ? catalog_type_by_oid(b->cx, table->id.v, type_out)
+                                            : STATUS_OK;
+}
+
 /* The row of `table`, which is visible `level` queries further out. */
 static enum status
 row_of_table(struct binder *b, const struct scope *scope, const struct visible_table *table,
@@ -207,9 +223,7 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
     bool lacks = false;
     const struct changed_view *view = query != NULL ? query->view : NULL;
     if (view != NULL && count > 0 && table->columns[0].is_read == view->is_read) {
-        TRY(relation_has_row_type(view->def->id)
-                ? catalog_type_by_oid(b->cx, view->def->id.v, &type)
-                : STATUS_OK);
+        TRY(find_row_type(b, view->def, &type));
     } else if (query != NULL && first != NULL && first->kind == EXPR_COLUMN) {
         range = &query->ranges[first->column.range_no];
         range = range->alias != NULL && strcmp(range->alias, table->alias) == 0
@@ -218,9 +232,8 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
         /* As in PostgreSQL 15, a join that was left out gives a row of NULLs. */
         lacks = range != NULL && may_be_left_out(scope, level, first->column.range_no);
     }
-    if (range != NULL && range->table != NULL && range->table->as_of == NULL &&
-        relation_has_row_type(range->table->id)) {
-        TRY(catalog_type_by_oid(b->cx, range->table->id.v, &type));
+    if (range != NULL && range->table != NULL && range->table->as_of == NULL) {
+        TRY(find_row_type(b, range->table, &type));
     } else if (range != NULL && range->call_count == 1 &&
                type_oid(range->call_rows[0]) != TYPE_RECORD->oid) {
         type = range->call_rows[0];
@@ -324,8 +337,8 @@ empty_row_of_join(struct binder *b, const struct query *query, unsigned range_no
     }
     const struct table_def *table = range->subquery->ranges[0].table;
     const struct type *type = NULL;
-    if (table != NULL && table->as_of == NULL && relation_has_row_type(table->id)) {
-        TRY(catalog_type_by_oid(b->cx, table->id.v, &type));
+    if (table != NULL && table->as_of == NULL) {
+        TRY(find_row_type(b, table, &type));
     }
     struct expr **args = arena_array(b->arena, struct expr *, 3);
     args[0] = bind__copy(b, bind__range_column(b, query, range_no, 0), level);

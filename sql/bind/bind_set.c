@@ -356,87 +356,12 @@ find_row(struct binder *b, const struct ast_field_list *list, struct expr **call
     return bind__check_fields(b, call_io);
 }
 
-/* The temporary table, which has no row type, in json_populate_record(NULL::t, ..). */
-static const struct table_def *
-find_model(const struct binder *b, const struct ast_expr *call)
-{
-    static const char *const names[] = {"json_populate_record", "json_populate_recordset",
-                                        "jsonb_populate_record", "jsonb_populate_recordset"};
-    const struct ast_expr *first =
-        call->kind == AST_FUNC && call->args.count > 0 ? call->args.items[0] : NULL;
-    if (first == NULL || first->kind != AST_CAST || first->args.items[0]->kind != AST_NULL) {
-        return NULL;
-    }
-    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-        if (strcmp(call->op.name, names[i]) == 0) {
-            const struct table_def *table = bind_relation_as_type(b->cx, &first->type);
-            return table != NULL && object_is_temporary(table->id) ? table : NULL;
-        }
-    }
-    return NULL;
-}
-
-static const struct type *
-row_like(struct binder *b, const struct table_def *table)
-{
-    struct type_field *fields =
-        arena_array(b->arena, struct type_field, table->column_count + 1);
-    unsigned count = 0;
-    for (unsigned i = 0; i < table->column_count; i++) {
-        const struct column_def *column = &table->columns[i];
-        if (!column->dropped) {
-            fields[count] = (struct type_field){.name = arena_strdup(b->arena, column->name),
-                                                .type = column->type,
-                                                .typmod = column->typmod,
-                                                .collation = column->collation,
-                                                .attribute_no = (uint16_t)(count + 1)};
-            count++;
-        }
-    }
-    return nameless_row(b, fields, count);
-}
-
-/* Binds such a call with NULL::record, and the columns of `model` as its definition list. */
-static enum status
-bind_with_model(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-                const struct table_def *model, struct expr **call_out)
-{
-    struct ast_expr *call = arena_new(b->arena, struct ast_expr);
-    struct ast_expr *cast = arena_new(b->arena, struct ast_expr);
-    *call = *ast;
-    call->args.items = arena_array(b->arena, struct ast_expr *, ast->args.count);
-    for (unsigned i = 0; i < ast->args.count; i++) {
-        call->args.items[i] = i == 0 ? cast : ast->args.items[i];
-    }
-    *cast = *ast->args.items[0];
-    cast->type = (struct ast_type_name){.schema = "pg_catalog", .name = "record"};
-    TRY(bind__expr(b, scope, call, call_out));
-    TRY(check_top_level(b, *call_out));
-    const struct type *row = row_like(b, model);
-    /* A user's function may have that name, and a view could not keep an empty list. */
-    if ((*call_out)->type != TYPE_RECORD || (*call_out)->op.user_call != NULL ||
-        !adapts_result(*call_out) || row->field_count == 0) {
-        return postgres_refuse("type", model->name, b->cx->diag);
-    }
-    (*call_out)->type = row;
-    return bind__check_fields(b, call_out);
-}
-
 static enum status
 bind_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
           const struct ast_field_list *list, struct expr **call_out,
           const struct type **row_out)
 {
-    const enum status status = bind__expr(b, scope, ast, call_out);
-    const struct table_def *model =
-        status == STATUS_UNSUPPORTED && list->count == 0 ? find_model(b, ast) : NULL;
-    if (model != NULL) {
-        diag_clear(b->cx->diag);
-        TRY(bind_with_model(b, scope, ast, model, call_out));
-        *row_out = (*call_out)->type;
-        return STATUS_OK;
-    }
-    TRY(status);
+    TRY(bind__expr(b, scope, ast, call_out));
     TRY(bind__resolve_unknown(b, call_out));
     TRY(check_top_level(b, *call_out));
     return find_row(b, list, call_out, row_out);

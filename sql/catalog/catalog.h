@@ -292,14 +292,33 @@ MUST_CHECK enum status catalog_find_table_by_id(struct sql_context *cx, struct o
 /* The same for a table that must exist: 42P01. */
 MUST_CHECK enum status catalog_table_by_id(struct sql_context *cx, struct object_id id,
                                            const struct table_def **table_out);
-/* The row type of a relation has the relation's id as its oid; its array type has this bit,
- * too. Temporary relations have no row type, and that of a system relation serves only as the
- * result of a function. See ADR 0035. */
+/* The row type of a relation has the relation's id as its oid; that of its array type differs
+ * in this bit. The row type of a system relation serves only as the result of a function. See
+ * ADR 0035. */
 #define ROW_ARRAY_OID_BIT 0x40000000U
 static inline bool
 relation_has_row_type(struct object_id id)
 {
-    return id.v >= CATALOG_OBJECT_ID_END && id.v < ROW_ARRAY_OID_BIT;
+    return (id.v >= CATALOG_OBJECT_ID_END && id.v < ROW_ARRAY_OID_BIT) ||
+           object_is_temporary(id);
+}
+static inline uint32_t
+row_array_oid(uint32_t relation)
+{
+    return relation ^ ROW_ARRAY_OID_BIT;
+}
+/* The relation that would have the oid for its row type, or for the array type of that. */
+static inline struct object_id
+relation_of_row_oid(uint32_t oid)
+{
+    const bool is_array = oid >= ROW_ARRAY_OID_BIT && oid < TEMPORARY_OBJECT_ID;
+    return (struct object_id){is_array ? oid ^ ROW_ARRAY_OID_BIT : oid};
+}
+/* Is it the oid of a temporary object, or of the array type of one? */
+static inline bool
+oid_is_temporary(uint32_t oid)
+{
+    return object_is_temporary(relation_of_row_oid(oid));
 }
 static inline bool
 type_is_of_relation(const struct type *type)
@@ -350,9 +369,9 @@ MUST_CHECK enum status catalog_domain(struct sql_context *cx, const struct type 
 /* The schema of a type, and of arrays of it; 0: it was dropped. */
 MUST_CHECK enum status catalog_type_schema(struct sql_context *cx, const struct type *type,
                                            uint32_t *schema_out);
-/* Without a transaction: one that this node has met before in that database. */
+/* Without a transaction: one that this node has met before in the session's database. */
 struct catalogs;
-const struct type *catalog_known_type(struct catalogs *catalogs, uint32_t database,
+const struct type *catalog_known_type(struct catalogs *catalogs, const struct sql_context *cx,
                                       uint32_t oid);
 /* The error is about this table: its schema and name for the client. */
 void catalog_name_table(struct diag *diag, const struct table_def *table);

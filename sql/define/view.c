@@ -4,6 +4,7 @@
 #include "sql/define/view.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
@@ -165,7 +166,7 @@ choose_schema(struct sql_session *session, const struct ast_relation *view,
                          "views cannot be unlogged because they do not have storage");
     }
     if (!name.is_temporary && name.schema == NULL &&
-        (reads_temporary(made) || temporary_function_in(slice_from_text(made->query)) != 0)) {
+        (reads_temporary(made) || mentions_has_temporary(slice_from_text(made->query)))) {
         name.is_temporary = true;
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                        "view \"%s\" will be a temporary view", view->name);

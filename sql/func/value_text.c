@@ -103,8 +103,7 @@ listed_type_show(struct sql_context *cx, uint32_t oid, struct buf *out, bool *fo
     if (type != NULL) {
         type_show_bare(cx, type, out);
     } else if (hooks->is_system_relation != NULL && cx->txn != NULL &&
-               (hooks->is_system_relation(cx, oid) ||
-                object_is_temporary((struct object_id){oid}))) {
+               hooks->is_system_relation(cx, oid)) {
         TRY(hooks->relation_name(cx, oid, out, found_out));
     }
     return STATUS_OK;

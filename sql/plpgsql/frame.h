@@ -182,8 +182,6 @@ MUST_CHECK enum status pl__check_columns(struct pl_frame *f, struct typed_value 
 
 /* ---- run_trigger.c ---- */
 MUST_CHECK enum status pl__set_trigger_variables(struct pl_frame *f);
-/* Is it NEW or OLD of a temporary table? That record stands for a row of the table's type. */
-bool pl__is_temporary_row(const struct pl_frame *f, const struct typed_value *value);
 void pl__set_event_variables(struct pl_frame *f); /* TG_EVENT and TG_TAG, which follow FOUND */
 /* RETURN of a row or of NULL. */
 MUST_CHECK enum status pl__give_trigger_row(struct pl_frame *f, struct typed_value row);

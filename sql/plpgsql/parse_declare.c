@@ -144,7 +144,7 @@ field_of_column(struct arena *arena, const struct column_def *column)
         .collation = column->collation != 0 ? column->collation : type_collation(column->type)};
 }
 
-/* System relations and temporary tables have no row type. */
+/* System relations have no row type. */
 static enum status
 find_row_type(struct pl_parser *p, const char *const *names, unsigned count,
               struct pl_variable *out)
@@ -208,7 +208,7 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
                     table->name);
 }
 
-/* The name of a system relation or a temporary table stands for its %ROWTYPE. */
+/* The name of a system relation stands for its %ROWTYPE. */
 static enum status
 find_type(struct pl_parser *p, const struct ast_type_name *name, struct pl_variable *out)
 {

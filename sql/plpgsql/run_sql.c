@@ -49,11 +49,6 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
             variables->collations[one->no] = one->declared.collation;
             variables->relations[one->no] = one->relation;
         }
-        if (f->call->trigger != NULL && f->program->row_type == TYPE_RECORD) {
-            const struct pl_variable *new = f->program->found->next, *old = new->next;
-            variables->relations[new->no] = variables->relations[old->no] =
-                f->call->trigger->table->id.v;
-        }
         compiled->params =
             (struct bind_params){.count = count,
                                  .capacity = count,
@@ -611,22 +606,6 @@ run_static(struct pl_frame *f, struct pl_rows *rows)
     return status;
 }
 
-/* The binder learns the fields of a record as it learns those of a variable. */
-static void
-describe_argument(struct pl_frame *f, struct bind_params *params, const struct row_shape *shape)
-{
-    const unsigned count = params->capacity;
-    if (params->variables == NULL) {
-        params->variables = arena_new(&f->scratch, struct bind_variables);
-        *params->variables = (struct bind_variables){
-            .shapes = arena_array(&f->scratch, const struct row_shape *, count),
-            .collations = arena_array(&f->scratch, uint32_t, count),
-            .used = arena_array(&f->scratch, bool, count),
-            .used_whole = arena_array(&f->scratch, bool, count)};
-    }
-    params->variables->shapes[params->count] = shape;
-}
-
 static enum status
 read_arguments(struct pl_frame *f, struct pl_sql *list, struct bind_params *params_out,
                struct value **values_out)
@@ -643,9 +622,6 @@ read_arguments(struct pl_frame *f, struct pl_sql *list, struct bind_params *para
     for (struct pl_sql *one = list; one != NULL; one = one->next) {
         struct typed_value value;
         TRY(pl__evaluate(f, one, &value));
-        if (pl__is_temporary_row(f, &value)) {
-            describe_argument(f, params_out, value.collated);
-        }
         (*values_out)[params_out->count] = value.value;
         params_out->types[params_out->count++] = value.type;
     }

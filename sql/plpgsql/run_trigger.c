@@ -6,7 +6,7 @@
 #include "sql/types/record.h"
 #include "sql/types/tid.h"
 
-/* A temporary table has no row type, so its rows are records. */
+/* The rows of a table without a row type are records. */
 static const struct type *
 row_type_of(struct pl_frame *f)
 {
@@ -108,17 +108,6 @@ pl__set_trigger_variables(struct pl_frame *f)
         set_identity(f, old, call->old_identity);
     }
     return STATUS_OK;
-}
-
-bool
-pl__is_temporary_row(const struct pl_frame *f, const struct typed_value *value)
-{
-    if (f->call->trigger == NULL || f->program->row_type != TYPE_RECORD ||
-        value->type != TYPE_RECORD || value->collated == NULL) {
-        return false;
-    }
-    const struct pl_variable *new = f->program->found->next, *old = new->next;
-    return value->collated == f->shapes[new->no] || value->collated == f->shapes[old->no];
 }
 
 void

@@ -1,7 +1,8 @@
 /* kept.c: temporary objects and held cursors move to the next primary as an image (sql_move.h).
  *
- *   u8 version | held cursors | u8 whether there are temporary objects | their schema and
- *   copies of catalogs | ON COMMIT actions | permanent objects that they name | storage
+ *   u8 version | u32 size of the held cursors | those | u8 whether there are temporary objects
+ *   | their schema and copies of catalogs | ON COMMIT actions | permanent objects that they
+ *   name | storage
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/domain_rules.h"
 #include "sql/catalog/conflicts/references.h"
@@ -13,7 +14,7 @@
 #include "storage/temporary_image.h"
 #include "storage/txn/serial/serial.h"
 
-#define IMAGE_VERSION 1
+#define IMAGE_VERSION 2
 
 void
 sql_engine_leave_term(struct sql_engine *engine)
@@ -69,7 +70,10 @@ pack(struct sql_session *session, struct buf *image, struct diag *diag)
 {
     const struct temporary *temporary = &session->temporary;
     buf_u8(image, IMAGE_VERSION);
+    buf_be32(image, 0);
+    const size_t cursors_at = image->size;
     TRY(cursors_pack(session, SQL_IMAGE_BYTES_MAX, image, diag));
+    put_be32(image->data + cursors_at - sizeof(uint32_t), (uint32_t)(image->size - cursors_at));
     buf_u8(image, temporary_used(&session->cx));
     if (!temporary_used(&session->cx)) {
         return STATUS_OK;
@@ -111,15 +115,9 @@ check_image(const struct reader *image, struct diag *diag)
 }
 
 static enum status
-unpack(struct sql_session *session, struct reader *image, struct diag *diag)
+unpack_temporary(struct sql_session *session, struct reader *image, struct diag *diag)
 {
     struct temporary *temporary = &session->temporary;
-    image->failed |= read_u8(image) != IMAGE_VERSION;
-    TRY(session_snapshot(session, diag));
-    TRY(cursors_unpack(session, image));
-    if (read_u8(image) == 0) {
-        return check_image(image, diag);
-    }
     temporary_unpack(temporary, image);
     const struct slice on_commit = read_bytes(image);
     buf_append(&session->on_commit, on_commit.data, on_commit.size);
@@ -136,6 +134,20 @@ unpack(struct sql_session *session, struct reader *image, struct diag *diag)
     txn_set_read_only(session->transaction.txn, true); /* a CHECK may call any function */
     TRY(session_snapshot(session, diag));
     return ddl_check_arrived_rows(session);
+}
+
+/* The cursors come last, because their rows may have the row types of temporary tables. */
+static enum status
+unpack(struct sql_session *session, struct reader *image, struct diag *diag)
+{
+    image->failed |= read_u8(image) != IMAGE_VERSION;
+    struct reader cursors = reader_make(read_slice(image, read_be32(image)));
+    const bool has_temporary = read_u8(image) != 0;
+    TRY(check_image(image, diag));
+    TRY(session_snapshot(session, diag));
+    TRY(has_temporary ? unpack_temporary(session, image, diag) : STATUS_OK);
+    TRY(cursors_unpack(session, &cursors));
+    return check_image(&cursors, diag);
 }
 
 enum status

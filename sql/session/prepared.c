@@ -118,7 +118,7 @@ statement_planned_query(const struct ast_statement *statement)
 const struct type *
 prepared__type_of(struct sql_session *session, uint32_t oid)
 {
-    return catalog_known_type(session->cx.engine->catalogs, session->cx.database_id, oid);
+    return catalog_known_type(session->cx.engine->catalogs, &session->cx, oid);
 }
 
 /* The catalog CSN counts neither a transaction's own changes nor temporary objects. */

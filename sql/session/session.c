@@ -327,6 +327,7 @@ sql_session_close(struct sql_session *session)
     index_scan_close(session->spare_scan);
     references_withdraw(session->engine->catalogs, &session->temporary);
     temporary_close(&session->temporary, session->cx.store);
+    temporary_free_types(&session->temporary);
     accounted_session_close(session);
     buf_deinit(&session->on_commit);
     buf_deinit(&session->changes.ids);

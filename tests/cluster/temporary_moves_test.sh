@@ -22,13 +22,14 @@ MAKE="CREATE TEMP TABLE t (id serial PRIMARY KEY, gone int, p pair, tags int[], 
     CREATE TEMP TABLE child (id int REFERENCES t ON DELETE CASCADE); CREATE TEMP VIEW v AS SELECT count(*) FROM t, kept;
     CREATE TEMP TABLE parts (n int) PARTITION BY LIST (n); CREATE TEMP TABLE rest PARTITION OF parts DEFAULT;
     CREATE TEMP TABLE brief (n int) ON COMMIT DELETE ROWS; INSERT INTO parts VALUES (5); CREATE POLICY few ON brief TO guest USING (n < 3);
+    CREATE TEMP TABLE nested AS SELECT parts AS one, ARRAY[parts] AS list FROM parts; PREPARE typed (parts) AS SELECT (\$1).n;
     CREATE FUNCTION pg_temp.one() RETURNS int LANGUAGE sql AS 'SELECT 1'; PREPARE last AS SELECT max(id) FROM t;
     DECLARE c SCROLL CURSOR WITH HOLD FOR SELECT i, i / 4.0 AS x, nullif(i % 2, 0) AS odd, ('high', i)::pair, ROW(i, 'low'::mood, ARRAY[ROW('r')]),
-        i * interval '1 day 1 s' AS d, point(i, 0) FROM generate_series(1, 3000) i; MOVE 1500 IN c"
+        i * interval '1 day 1 s' AS d, point(i, 0), ROW(i)::parts AS own, ROW(ARRAY[ROW(i)::parts]) AS owns FROM generate_series(1, 3000) i; MOVE 1500 IN c"
 LOOK="SET enable_seqscan = off; SELECT md5(string_agg(t::text, '' ORDER BY id)), 't'::regclass::oid, pg_temp.one(),
     (SELECT id FROM t WHERE twice(id) = 8), (SELECT id FROM t WHERE tags @> '{7}'), (TABLE v), (TABLE parts) FROM t WHERE id <= 40;
     INSERT INTO brief VALUES (1); TABLE brief; FETCH RELATIVE 0 IN c; FETCH RELATIVE 1500 IN c; MOVE RELATIVE -1500 IN c;
-    SELECT * FROM pg_cursors"
+    TABLE nested; EXECUTE typed ('(8)'); SELECT * FROM pg_cursors"
 declare -a SEEN
 for n in 1 2 3; do
     open_session $n "$(port_of n$n)"
@@ -68,7 +69,7 @@ done
 say "open blocks"
 for n in 1 2 3; do expect $n "BEGIN; FETCH c" "BEGIN; i|"; done
 move_to "$(name_of_next)"
-for n in 1 2 3; do expect $n "INSERT INTO parts VALUES (6); COMMIT; FETCH c" "INSERT 0 1; COMMIT; i|x|odd|row|row|d|point; 1502|"; done
+for n in 1 2 3; do expect $n "INSERT INTO parts VALUES (6); COMMIT; FETCH c" "INSERT 0 1; COMMIT; i|x|odd|row|row|d|point|own|owns; 1502|"; done
 for n in 1 2 3; do expect $n "BEGIN; INSERT INTO parts VALUES (7); INSERT INTO t DEFAULT VALUES" "BEGIN; INSERT 0 1; INSERT"; done
 move_to "$(name_of_next)" --drain-timeout 0
 for n in 1 2 3; do expect $n "SELECT sum(n) FROM parts; COMMIT" "sum; 18; (1 row); COMMIT"; done
@@ -76,12 +77,12 @@ for n in 1 2 3; do expect $n "SELECT sum(n) FROM parts; COMMIT" "sum; 18; (1 row
 for last in "SELECT 1|INSERT 0 1" "SELECT clock_timestamp()|ERROR:  40001"; do
     for n in 1 2 3; do
         ask $n "MOVE ABSOLUTE 1502 IN c"
-        expect $n "BEGIN; INSERT INTO parts VALUES (8); FETCH c; ${last%|*}; MOVE 2 IN c" "BEGIN; INSERT 0 1; i|x|odd|row|row|d|point; 1503|"
+        expect $n "BEGIN; INSERT INTO parts VALUES (8); FETCH c; ${last%|*}; MOVE 2 IN c" "BEGIN; INSERT 0 1; i|x|odd|row|row|d|point|own|owns; 1503|"
     done
     move_to "$(name_of_next)" --drain-timeout 0
     for n in 1 2 3; do
         expect $n "INSERT INTO parts VALUES (9)" "${last#*|}"
-        expect $n "ROLLBACK; SELECT sum(n) FROM parts; FETCH c" "ROLLBACK; sum; 18; (1 row); i|x|odd|row|row|d|point; 1506|"
+        expect $n "ROLLBACK; SELECT sum(n) FROM parts; FETCH c" "ROLLBACK; sum; 18; (1 row); i|x|odd|row|row|d|point|own|owns; 1506|"
     done
 done
 

@@ -15,6 +15,7 @@ lose() {
         expect $n "INSERT INTO x (n) VALUES ($n) RETURNING *" "id|n; 1|$n"
         open_session $((n + 3)) "${ports[n - 1]}"
         expect $((n + 3)) "BEGIN; CREATE TEMP TABLE x AS SELECT 7 AS n" "BEGIN; SELECT 1"
+        expect $((n + 3)) "SELECT x, ARRAY[x] AS list FROM x" "x|list; (7)|{(7)}"
         open_session $((n + 6)) "${ports[n - 1]}"
     done
     expect 7 "BEGIN; CREATE TEMP TABLE x (id serial, s text) ON COMMIT DROP; COMMIT" "BEGIN; CREATE TABLE; COMMIT"

@@ -35,7 +35,7 @@ catalogs_open(const struct sql_host *host, void *host_arg, struct catalogs **cat
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY, "out of memory");
     }
     arena_init(&catalogs->arena);
-    arena_init(&catalogs->type_arena);
+    arena_init(&catalogs->types.arena);
     list_init(&catalogs->referring);
     mutex_init(&catalogs->mu, LOCK_RANK_LEAF);
     atomic_init(&catalogs->next_version, 1);
@@ -109,7 +109,7 @@ catalogs_close(struct catalogs *catalogs)
     mentions_free(catalogs->mentions);
     mutex_deinit(&catalogs->mu);
     arena_deinit(&catalogs->arena);
-    arena_deinit(&catalogs->type_arena);
+    arena_deinit(&catalogs->types.arena);
     free(catalogs);
 }
 

@@ -70,6 +70,12 @@ struct catalog {
 };
 
 /* All of an engine. */
+/* known_types.c */
+struct known_types {
+    struct known_type *buckets[CATALOG_BUCKETS]; /* by oid */
+    struct arena arena;
+};
+
 struct catalogs {
     struct arena arena; /* built-in definitions; constant after open */
     unsigned builtin_count;
@@ -90,10 +96,9 @@ struct catalogs {
     struct mentions *mentions;
     struct mutex mu;         /* rank LEAF; below it: all that follows */
     struct catalog *current; /* a list: one for each database in use, all of one CSN */
-    struct known_type *types[CATALOG_BUCKETS]; /* known_types.c; by oid */
-    struct shown_row *shown_rows;              /* database_rows.c; in type_arena */
-    struct arena type_arena;
-    struct list referring; /* struct temporary of sessions; references.c */
+    struct known_types types;
+    struct shown_row *shown_rows; /* database_rows.c; in types.arena */
+    struct list referring;        /* struct temporary of sessions; references.c */
 };
 
 /* ---- catalogs.c ---- */

@@ -4,13 +4,16 @@
  * generations of definitions. So an engine has one object for each form that a type has had,
  * made when it is first met and kept until the engine ends. Only added labels change an enum in
  * place, behind an atomic pointer; older sets of labels are kept for those who still read them.
+ * The row types of temporary relations are kept by their session instead, until that ends.
  * A renamed label gives another form, because others must not see it before its commit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 
+#include "base/memory.h"
 #include "base/thread.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/rows/temporary.h"
 
 struct known_type {
     struct known_type *next;
@@ -28,19 +31,44 @@ with_oid(const struct type *type, uint32_t oid)
                                             : with_oid(type->multirange, oid);
 }
 
+/* Under catalogs->mu. */
+static struct known_types *
+keeper_of(struct catalogs *catalogs, const struct sql_context *cx, uint32_t oid)
+{
+    if (cx->temporary == NULL || !oid_is_temporary(oid)) {
+        return &catalogs->types;
+    }
+    if (cx->temporary->types == NULL) {
+        cx->temporary->types = memory_zalloc_anyway(sizeof(struct known_types));
+        arena_init(&cx->temporary->types->arena);
+    }
+    return cx->temporary->types;
+}
+
+void
+temporary_free_types(struct temporary *temporary)
+{
+    if (temporary->types != NULL) {
+        arena_deinit(&temporary->types->arena);
+        memory_free(temporary->types);
+        temporary->types = NULL;
+    }
+}
+
 const struct type *
-catalog_known_type(struct catalogs *catalogs, uint32_t database, uint32_t oid)
+catalog_known_type(struct catalogs *catalogs, const struct sql_context *cx, uint32_t oid)
 {
     const struct type *type = type_by_oid(oid);
     if (type != NULL || oid < CATALOG_OBJECT_ID_END) {
         return type;
     }
     mutex_lock(&catalogs->mu);
+    const struct known_types *keeper = keeper_of(catalogs, cx, oid);
     for (unsigned i = 0; i < CATALOG_BUCKETS && type == NULL;
          i++) { /* an array's oid is a little above its element's */
-        const struct known_type *at = catalogs->types[(oid - i) % CATALOG_BUCKETS];
+        const struct known_type *at = keeper->buckets[(oid - i) % CATALOG_BUCKETS];
         for (; at != NULL && type == NULL; at = at->next) {
-            type = at->database == database ? with_oid(&at->type, oid) : NULL;
+            type = at->database == cx->database_id ? with_oid(&at->type, oid) : NULL;
         }
     }
     mutex_unlock(&catalogs->mu);
@@ -165,12 +193,13 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
     const struct catalog *catalog = cx->catalog;
     struct catalogs *catalogs = catalog->catalogs;
     mutex_lock(&catalogs->mu);
-    struct known_type **first = &catalogs->types[of->oid % CATALOG_BUCKETS], **at = first;
+    struct known_types *keeper = keeper_of(catalogs, cx, of->oid);
+    struct known_type **first = &keeper->buckets[of->oid % CATALOG_BUCKETS], **at = first;
     while (*at != NULL && !(is_as_described(&(*at)->type, of) &&
                             labels_agree(atomic_load(&(*at)->labels), labels))) {
         at = &(*at)->next;
     }
-    struct known_type *known = *at != NULL ? *at : make_known(&catalogs->type_arena, of);
+    struct known_type *known = *at != NULL ? *at : make_known(&keeper->arena, of);
     const struct enum_labels *before = atomic_load(&known->labels);
     known->database = cx->database_id; /* a rollback frees an oid for any database */
     if (catalog->is_past) {
@@ -185,7 +214,7 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
         labels = NULL;
     }
     if (labels != NULL && !same_labels(before, labels)) {
-        set_labels(&catalogs->type_arena, known, labels);
+        set_labels(&keeper->arena, known, labels);
     }
     mutex_unlock(&catalogs->mu);
     return &known->type;

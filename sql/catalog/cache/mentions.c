@@ -12,6 +12,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/types/array.h"
 #include "storage/heap/table.h"
 #include "storage/store.h"
@@ -282,17 +283,55 @@ prune_if_outgrown(struct sql_context *cx, struct mentions *mentions)
     mutex_unlock(&mentions->mu);
 }
 
+static void
+list_written_row(struct buf *list, const struct table_def *table, const struct value *values)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
+        if (places[i].table == table->id.v) {
+            list_row(list, &places[i], table, values);
+        }
+    }
+}
+
+/* Frees the list. */
+static uint32_t
+first_temporary(struct buf *list)
+{
+    uint32_t found = 0;
+    for (size_t i = 0; found == 0 && i < count_of(list); i++) {
+        const struct mention *one = entry_at(list, i);
+        found = !one->is_constant && oid_is_temporary(one->object) ? one->object : 0;
+    }
+    buf_deinit(list);
+    return found;
+}
+
+bool
+mentions_has_temporary(struct slice stored)
+{
+    struct buf list = BUF_EMPTY;
+    list_text(&list, 0, stored);
+    return first_temporary(&list) != 0;
+}
+
+enum status
+mentions_refuse_temporary(struct sql_context *cx, const struct table_def *table,
+                          const struct value *values)
+{
+    struct buf list = BUF_EMPTY;
+    if (temporary_used(cx)) {
+        list_written_row(&list, table, values);
+    }
+    return temporary_refuse_use(cx, first_temporary(&list));
+}
+
 void
 mentions_note_row(struct sql_context *cx, const struct table_def *table,
                   const struct value *values)
 {
     struct mentions *mentions = cx->catalog->catalogs->mentions;
     struct buf list = BUF_EMPTY;
-    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
-        if (places[i].table == table->id.v) {
-            list_row(&list, &places[i], table, values);
-        }
-    }
+    list_written_row(&list, table, values);
     for (size_t i = 0; i < count_of(&list); i++) {
         entry_at(&list, i)->writer = txn_innermost_xid(cx->txn);
     }
@@ -395,8 +434,10 @@ mentions_find(struct sql_context *cx, struct sought sought, struct buf *ids)
 {
     struct mentions *mentions = cx->catalog->catalogs->mentions;
     struct buf users = BUF_EMPTY, rest = BUF_EMPTY;
-    TRY(fill_if_needed(cx, mentions));
-    const enum status status = list_all(cx, search_index(cx, mentions, sought, &users), &rest);
+    const bool is_temporary = !sought.as_constant && oid_is_temporary(sought.ids[0]);
+    TRY(is_temporary ? STATUS_OK : fill_if_needed(cx, mentions));
+    const enum status status =
+        list_all(cx, is_temporary || search_index(cx, mentions, sought, &users), &rest);
     for (size_t i = 0; i < count_of(&rest); i++) {
         add_if_sought(entry_at(&rest, i), sought, &users);
     }

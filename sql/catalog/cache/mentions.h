@@ -21,6 +21,12 @@ struct sought {
 
 struct mentions *mentions_new(void);
 void mentions_free(struct mentions *mentions); /* NULL is fine */
+/* Does the stored text name a temporary function or type? */
+bool mentions_has_temporary(struct slice stored);
+/* 0A000 if this catalog row of a permanent object names one. */
+MUST_CHECK enum status mentions_refuse_temporary(struct sql_context *cx,
+                                                 const struct table_def *table,
+                                                 const struct value *values);
 /* The transaction has written this row into a catalog table that all sessions see. */
 void mentions_note_row(struct sql_context *cx, const struct table_def *table,
                        const struct value *values);

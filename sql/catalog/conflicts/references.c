@@ -68,9 +68,7 @@ uint32_t
 catalog__type_owner_id(struct sql_context *cx, uint32_t oid)
 {
     const struct type *type =
-        oid < CATALOG_OBJECT_ID_END
-            ? NULL
-            : catalog_known_type(cx->catalog->catalogs, cx->database_id, oid);
+        oid < CATALOG_OBJECT_ID_END ? NULL : catalog_known_type(cx->catalog->catalogs, cx, oid);
     return type != NULL ? type_owner(type_named(type))->oid : oid;
 }
 
@@ -80,7 +78,8 @@ reference_to(struct sql_context *cx, uint32_t object, bool is_type)
     struct reference reference = {.object = catalog_cluster_wide_id(cx, object),
                                   .is_type = is_type};
     if (reference.object < CATALOG_OBJECT_ID_END ||
-        object_is_temporary((struct object_id){reference.object})) {
+        (is_type ? oid_is_temporary(object)
+                 : object_is_temporary((struct object_id){object}))) {
         return (struct reference){0};
     }
     reference.object = is_type ? catalog__type_owner_id(cx, object) : reference.object;
@@ -150,12 +149,14 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     return now == seen ? STATUS_OK : catalog__report_outdated(cx);
 }
 
-/* Only such a row may name a temporary function. That of a routine begins with its oid. */
+/* Only such a row may name a temporary function or type. That of a routine or a column begins
+ * with the oid of its object. */
 static bool
-is_of_temporary_caller(uint32_t table, const struct value *values)
+is_of_temporary_user(uint32_t table, const struct value *values)
 {
     const bool is_trigger = table == RUSTYDB_TRIGGER_OID;
-    return (is_trigger || table == RUSTYDB_FUNCTION_OID || table == FUNCTION_CONFIG_OID) &&
+    return (is_trigger || table == RUSTYDB_FUNCTION_OID || table == FUNCTION_CONFIG_OID ||
+            table == PG_ATTRIBUTE_OID) &&
            object_is_temporary(
                (struct object_id){values[is_trigger ? COL_RUSTYDB_TRIGGER_TGRELID : 0].u32});
 }
@@ -262,8 +263,9 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
             (before != NULL && before[column->no].u32 == values[column->no].u32)) {
             continue;
         }
-        TRY(column->kind == &function_kind && !is_of_temporary_caller(table, values)
-                ? temporary_refuse_function(cx, values[column->no].u32)
+        TRY((column->kind == &function_kind || column->kind == &type_kind) &&
+                    !is_of_temporary_user(table, values)
+                ? temporary_refuse_use(cx, values[column->no].u32)
                 : STATUS_OK);
         struct reference reference = reference_of(cx, column, values);
         if (reference.object == 0) {
@@ -292,8 +294,9 @@ references_hold_type(struct sql_context *cx, const struct type *type, unsigned a
 {
     struct reference reference = {.object = type_owner(type_named(type))->oid,
                                   .attribute_no = attribute_no};
-    return reference.object < CATALOG_OBJECT_ID_END ? STATUS_OK
-                                                    : hold(cx, &type_kind, reference);
+    return reference.object < CATALOG_OBJECT_ID_END || oid_is_temporary(reference.object)
+               ? STATUS_OK
+               : hold(cx, &type_kind, reference);
 }
 
 enum status
@@ -415,12 +418,11 @@ row_mentions(const struct catalog_scan *scan, uint32_t id)
 static enum status
 collect_mentions(struct sql_context *cx, uint32_t object, struct buf *out)
 {
-    const struct type *type =
-        catalog_known_type(cx->catalog->catalogs, cx->database_id, object);
+    const struct type *type = catalog_known_type(cx->catalog->catalogs, cx, object);
     const struct type *multirange =
         type != NULL && type->base == NULL ? type->multirange : NULL;
     const uint32_t ids[] = {object,
-                            type != NULL ? type->array_type->oid : object | ROW_ARRAY_OID_BIT,
+                            type != NULL ? type->array_type->oid : row_array_oid(object),
                             multirange != NULL ? multirange->oid : 0,
                             multirange != NULL ? multirange->array_type->oid : 0};
     enum status status = STATUS_OK;

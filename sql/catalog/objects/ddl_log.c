@@ -285,7 +285,7 @@ add_removed_row(struct sql_context *cx, struct object_address at, const struct v
     TRY(add_removed(cx, at, column, is_composite));
     if (at.class_id == CLASS_RELATION && catalog__has_row_type(at.id, catalog__kind_of(v))) {
         TRY(add_removed(cx, type, column, !is_composite));
-        array.id = at.id | ROW_ARRAY_OID_BIT;
+        array.id = row_array_oid(at.id);
     } else if (at.class_id == CLASS_TYPE) {
         array.id = v[COL_RUSTYDB_TYPE_TYPARRAY].u32;
     }

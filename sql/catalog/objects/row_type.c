@@ -23,7 +23,7 @@ static struct type_description
 describe(uint32_t id, const char *name, const struct type_field *fields)
 {
     return (struct type_description){
-        .oid = id, .array_oid = id | ROW_ARRAY_OID_BIT, .name = name, .fields = fields};
+        .oid = id, .array_oid = row_array_oid(id), .name = name, .fields = fields};
 }
 
 static const struct type *
@@ -55,7 +55,7 @@ catalog__system_row_type(struct sql_context *cx, uint32_t oid)
     const struct table_def *table =
         cx->catalog == NULL
             ? NULL
-            : catalog__builtin_by_id(cx->catalog->catalogs, oid & ~ROW_ARRAY_OID_BIT);
+            : catalog__builtin_by_id(cx->catalog->catalogs, relation_of_row_oid(oid).v);
     const struct type *type = table != NULL ? know_row_type(cx, table) : NULL;
     return type == NULL || type->oid == oid ? type : type->array_type;
 }
@@ -72,7 +72,7 @@ catalog_refuse_system_row(struct sql_context *cx, const struct type *type)
 enum status
 catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type **type_out)
 {
-    const struct value key = value_oid(oid & ~ROW_ARRAY_OID_BIT);
+    const struct value key = value_oid(relation_of_row_oid(oid).v);
     const struct table_def *table;
     struct catalog_scan scan;
     bool found = false;
@@ -183,7 +183,7 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
     if (!catalog__has_row_type(table->id.v, table->kind)) {
         return STATUS_OK;
     }
-    const struct sought type = {.ids = {table->id.v, table->id.v | ROW_ARRAY_OID_BIT}};
+    const struct sought type = {.ids = {table->id.v, row_array_oid(table->id.v)}};
     struct buf users = BUF_EMPTY;
     const enum status status = mentions_find(cx, type, &users);
     if (status == STATUS_OK && users.size > 0) {

@@ -775,7 +775,7 @@ catalog__delete_relation_rows(struct sql_context *cx, uint32_t id)
     TRY(catalog__delete_statistics(cx, &key, 1));
     TRY(catalog__drop_comments(cx, id));
     if (catalog__has_row_type(id, RELATION_TABLE)) {
-        TRY(catalog__drop_comments(cx, id | ROW_ARRAY_OID_BIT));
+        TRY(catalog__drop_comments(cx, row_array_oid(id)));
     }
     TRY(catalog__drop_securable(cx, id));
     return catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1);

@@ -126,9 +126,9 @@ keep_shown(struct catalogs *catalogs, struct slice tuple)
         row = row->next;
     }
     if (row == NULL) {
-        row = arena_new(&catalogs->type_arena, struct shown_row);
+        row = arena_new(&catalogs->types.arena, struct shown_row);
         *row =
-            (struct shown_row){catalogs->shown_rows, arena_copy(&catalogs->type_arena, tuple)};
+            (struct shown_row){catalogs->shown_rows, arena_copy(&catalogs->types.arena, tuple)};
         catalogs->shown_rows = row;
     }
     mutex_unlock(&catalogs->mu);

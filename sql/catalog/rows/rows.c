@@ -458,7 +458,7 @@ catalog__insert_unheld(struct sql_context *cx, const struct table_def *table,
         TRY(temporary__make(cx, table, &copy));
         place = copy->table;
     } else {
-        TRY(temporary_refuse_calls(cx, table, values));
+        TRY(mentions_refuse_temporary(cx, table, values));
         note_change_for_others(cx);
     }
     struct buf tuple = BUF_EMPTY;
@@ -573,7 +573,7 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
     struct slice newest = {0};
     enum row_outcome outcome;
     struct row_version read = row_in_snapshot(row);
-    TRY((row.v & ROW_OF_COPY) == 0 ? temporary_refuse_calls(cx, table, values) : STATUS_OK);
+    TRY((row.v & ROW_OF_COPY) == 0 ? mentions_refuse_temporary(cx, table, values) : STATUS_OK);
     catalog__note_changed_row(cx, table_id, values);
     TRY(ddl_log_row(cx, table_id, values, ROW_EDITED));
     TRY(update_row(cx, table, &read, values, &outcome, &newest));

@@ -8,7 +8,6 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/rows/rows.h"
-#include "sql/types/array.h"
 
 #include <stdio.h>
 
@@ -242,64 +241,15 @@ temporary_close(struct temporary *temporary, struct store *store)
     }
     buf_deinit(&temporary->objects);
     buf_deinit(&temporary->domain_rules);
-    *temporary = (struct temporary){0};
+    *temporary = (struct temporary){.types = temporary->types};
 }
 
 enum status
-temporary_refuse_function(struct sql_context *cx, uint32_t oid)
+temporary_refuse_use(struct sql_context *cx, uint32_t oid)
 {
-    return !object_is_temporary((struct object_id){oid})
+    return !oid_is_temporary(oid)
                ? STATUS_OK
-               : diag_fail(
-                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                     "a permanent object that uses a temporary function is not supported");
-}
-
-uint32_t
-temporary_function_in(struct slice stored)
-{
-    const size_t size = strlen(STORED_FUNCTION_PREFIX);
-    const uint8_t *at = stored.data, *end = at + stored.size;
-    while (at < end &&
-           (at = memmem(at, (size_t)(end - at), STORED_FUNCTION_PREFIX, size)) != NULL) {
-        uint32_t oid = 0;
-        for (at += size; at < end && *at >= '0' && *at <= '9'; at++) {
-            oid = 10 * oid + (uint32_t)(*at - '0');
-        }
-        if (object_is_temporary((struct object_id){oid})) {
-            return oid;
-        }
-    }
-    return 0;
-}
-
-static uint32_t
-function_in_value(const struct type *type, const struct value *value)
-{
-    if (value->is_null || (type != TYPE_TEXT && type != TYPE_TEXT_ARRAY)) {
-        return 0;
-    }
-    if (type == TYPE_TEXT) {
-        return temporary_function_in(value->bytes);
-    }
-    uint32_t found = 0;
-    struct array list = array_open(type, value->bytes);
-    for (struct value one; found == 0 && array_next(&list, &one);) {
-        found = function_in_value(TYPE_TEXT, &one);
-    }
-    return found;
-}
-
-enum status
-temporary_refuse_calls(struct sql_context *cx, const struct table_def *table,
-                       const struct value *values)
-{
-    if (!temporary_used(cx) || table->id.v == RUSTYDB_COMMENT_OID) {
-        return STATUS_OK;
-    }
-    for (unsigned i = 0; i < table->column_count; i++) {
-        TRY(temporary_refuse_function(cx,
-                                      function_in_value(table->columns[i].type, &values[i])));
-    }
-    return STATUS_OK;
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a permanent object that uses a temporary function or type is not "
+                           "supported");
 }

@@ -33,8 +33,9 @@ struct temporary {
     char schema_name[32];
     unsigned copy_count;
     struct temporary_copy copies[TEMPORARY_COPIES_MAX];
-    struct buf objects;      /* struct object_id: what storage may have of it */
-    struct buf domain_rules; /* see domain_rules.h */
+    struct buf objects;        /* struct object_id: what storage may have of it */
+    struct buf domain_rules;   /* see domain_rules.h */
+    struct known_types *types; /* NULL: none; guarded by catalogs->mu */
     /* references.c; the last two are guarded by catalogs->mu */
     bool may_refer;       /* to permanent objects of users */
     uint64_t checked_csn; /* at this catalog CSN, all that their constants name was there */
@@ -66,12 +67,9 @@ void temporary_pack(const struct temporary *temporary, struct buf *image);
 void temporary_unpack(struct temporary *temporary, struct reader *image);
 /* Storage forgets it all. No transaction of the session is open any more. */
 void temporary_close(struct temporary *temporary, struct store *store);
-/* The first function of pg_temp that a stored text calls; 0: none. */
-uint32_t temporary_function_in(struct slice stored);
-/* 0A000 for a function of pg_temp: a permanent object that uses it would outlive the
+/* At the end of the session. Its plans and values may point to the row types of its temporary
+ * relations until then, so temporary_close() leaves those. */
+void temporary_free_types(struct temporary *temporary);
+/* 0A000 for a temporary function or type: a permanent object that uses it would outlive the
  * session. */
-MUST_CHECK enum status temporary_refuse_function(struct sql_context *cx, uint32_t oid);
-/* The same for the stored texts in the catalog row of a permanent object. */
-MUST_CHECK enum status temporary_refuse_calls(struct sql_context *cx,
-                                              const struct table_def *table,
-                                              const struct value *values);
+MUST_CHECK enum status temporary_refuse_use(struct sql_context *cx, uint32_t oid);

@@ -321,7 +321,7 @@ enum status
 view_types_by_oid(struct sql_context *cx, const struct value *key, struct view_rows *rows)
 {
     struct user_types types = {rows, cx};
-    const struct value relation = value_oid(key->u32 & ~ROW_ARRAY_OID_BIT);
+    const struct value relation = value_oid(relation_of_row_oid(key->u32).v);
     TRY(key->u32 == 0 || key->u32 >= CATALOG_OBJECT_ID_END
             ? STATUS_OK
             : add_builtin_types(rows, cx->catalog->catalogs,

@@ -67,8 +67,7 @@ definitions__good_and_bad__answered_as_in_postgresql(void **state)
          "DETAIL: A shell turns v$name into v inside double quotes.\n"
          "HINT: Write v_name or v\\$name, or run \". /etc/profile.d/rustydb.sh\" in that shell "
          "first.\n"},
-        {"CREATE TEMP TABLE rowless (a int)", "CREATE TABLE\n"},
-        {"SELECT NULL::rowless", "ERROR 0A000: type \"rowless\" is not supported\n"},
+        {"SELECT NULL::pg_class", "ERROR 0A000: type \"pg_class\" is not supported\n"},
         {"SELECT * FROM v_nodes", "[node_name|weight]\nn1|7\nSELECT 1\n"},
         {"SELECT weight FROM \"v$nodes\" WHERE node_name = 'n1'", "[weight]\n7\nSELECT 1\n"},
     };
@@ -489,25 +488,36 @@ statements__not_built__are_named(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+#define OUTLIVES                                                                               \
+    "ERROR 0A000: a permanent object that uses a temporary function or type is not "           \
+    "supported\n"
+
 static void
 temporary_function__in_a_definition__0a000(void **state)
 {
     static const struct sql_case cases[] = {
         {"CREATE FUNCTION pg_temp.own() RETURNS int LANGUAGE sql AS 'SELECT 1'",
          "CREATE FUNCTION\n"},
-        {"CREATE FUNCTION outliving() RETURNS int RETURN pg_temp.own()",
-         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
+        {"CREATE FUNCTION outliving() RETURNS int RETURN pg_temp.own()", OUTLIVES},
         {"CREATE VIEW implied AS SELECT pg_temp.own()",
          "NOTICE 00000: view \"implied\" will be a temporary view\nCREATE VIEW\n"},
         {"SELECT relpersistence FROM pg_class WHERE relname = 'implied'",
          "[relpersistence]\nt\nSELECT 1\n"},
         {"CREATE FUNCTION outliving(a int = pg_temp.own()) RETURNS int LANGUAGE sql AS 'SELECT "
          "1'",
-         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
-        {"CREATE VIEW public.outliving AS SELECT pg_temp.own()",
-         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
-        {"CREATE TABLE outliving (a int DEFAULT pg_temp.own())",
-         "ERROR 0A000: a permanent object that uses a temporary function is not supported\n"},
+         OUTLIVES},
+        {"CREATE VIEW public.outliving AS SELECT pg_temp.own()", OUTLIVES},
+        {"CREATE TABLE outliving (a int DEFAULT pg_temp.own())", OUTLIVES},
+        {"CREATE TEMP TABLE own AS SELECT 1 AS a", "SELECT 1\n"},
+        {"CREATE TABLE outliving (a own[])", OUTLIVES},
+        {"CREATE TABLE outliving (a text CHECK (a::own IS NULL))", OUTLIVES},
+        {"CREATE DOMAIN outliving AS own", OUTLIVES},
+        {"CREATE FUNCTION outliving(own[]) RETURNS int LANGUAGE sql AS 'SELECT 1'", OUTLIVES},
+        /* In release 0.6.0 the row of a temporary table is a record. */
+        {"CREATE TABLE alike (a int)", "CREATE TABLE\n"},
+        {"CREATE FUNCTION takes(alike) RETURNS int LANGUAGE sql AS 'SELECT $1.a'",
+         "CREATE FUNCTION\n"},
+        {"SELECT takes(own) FROM own", "[takes]\n1\nSELECT 1\n"},
     };
     struct fixture *f = *state;
     lab_finalize(&f->lab);
