@@ -11,8 +11,9 @@ struct unit_front {
     size_t out_size;                             /* of client->out, behind its answers */
     size_t sequences_size;                       /* of relay->sequences */
     bool is_announced;                           /* the next command tag ends a new one */
-    bool is_chained;                             /* its COMMIT has opened a block */
-    bool has_pushed_rest;                        /* answers behind it have left `out` */
+    bool has_effects;     /* rustydb.commits_part has come before its end */
+    bool is_chained;      /* its COMMIT has opened a block */
+    bool has_pushed_rest; /* answers behind it have left `out` */
 };
 
 /* A unit on its way, and what its answers have shown so far. */

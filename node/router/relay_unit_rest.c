@@ -54,6 +54,7 @@ relay__note_front(struct relay *relay, struct attempt *attempt)
                                          .commit_count = attempt->commit_count,
                                          .out_size = client->out.size,
                                          .sequences_size = relay->sequences.size,
+                                         .has_effects = relay->commits_part,
                                          .is_chained = replay_has_heard_opening(client)};
     attempt->last_control = 0;
     relay__adopt_locks(relay);
@@ -142,7 +143,7 @@ become_rest(struct relay *relay, struct attempt *attempt, struct slice rest)
     attempt->out_size = front.out_size;
     relay->part_status = (char)attempt->block;
     if (is_query && attempt->not_primary) {
-        relay->client->has_committed_front |= relay->commits_part;
+        relay->client->has_committed_front |= front.has_effects;
         relay->commits_part = false;
     }
 }

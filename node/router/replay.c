@@ -331,7 +331,6 @@ replay_begin_rest(struct client *client, bool is_chained)
         begin_record(client, !is_chained);
     }
     buf_clear(&replay->opening);
-    sql_trace_set_second_run(client->session, false);
     replay->term = MAX(term, replay->term); /* this may be a former primary by now */
     replay->lacks_rest = client->script != NULL || relay_in_block(client);
     return replay_is_recording(client);

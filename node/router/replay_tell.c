@@ -103,10 +103,13 @@ replay_note_answer(struct client *client, bool starts_copy)
     }
 }
 
+/* A second run stays one unit. The first run may have got beyond a COMMIT that had no effects
+ * then, so the rest must neither call setval() nor get a replay of its own. */
 bool
 replay_takes_rests(const struct client *client)
 {
     return client->replay != NULL && !replay_runs(client) &&
+           !sql_trace_is_second_run(client->session) &&
            (client->is_relayed ? client->replay->limit_bytes > 0
                                : sessions_may_move(client->services) &&
                                      sql_replay_limit_bytes(client->session) > 0);
@@ -122,7 +125,6 @@ replay_tell_rest(struct client *client)
         return false;
     }
     replay->is_lost_to_router = false;
-    sql_trace_set_second_run(client->session, false);
     sql_trace_begin(client->session, replay->limit_bytes, slice_make("", 0));
     return true;
 }

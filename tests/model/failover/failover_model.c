@@ -75,6 +75,7 @@ static const struct scenario scenarios[] = {
     {"own front and call", OWN_NODE("bXCYcsc", 0), GOAL_REST | GOAL_PARTLY},
     {"own front and setval", OWN_NODE("bXCsYc", 0), GOAL_REST | GOAL_PARTLY},
     {"own empty front", OWN_NODE("bxCsXc", 0), GOALS_OF_OWN_NODE},
+    {"own late front", OWN_NODE("bxCbXCYc", 1), GOAL_REST | GOAL_PARTLY},
     {"lease", &lease_model, NULL, GOAL_LEASE | GOAL_HANDOVER},
 };
 

@@ -34,6 +34,7 @@ struct run {
     bool is_deposed, is_second, has_setval;
     bool is_plain;           /* its unit has no statement that begins or ends a block */
     bool has_announced_part; /* client->has_committed_part */
+    bool has_front_effects;  /* that was so at its last 'C' */
     bool has_committed, has_rest_committed;
 };
 
@@ -254,7 +255,8 @@ refuse_there(struct step *step)
         return fail(step, step->flaw != FLAW_PASSES_40001);
     }
     if (state->run.rest_at > state->unit_at) { /* as relay__pass_front() */
-        record_rest(step, state->run.has_announced_part);
+        record_rest(step, step->flaw == FLAW_REST_AS_FRONT ? state->run.has_announced_part
+                                                           : state->run.has_front_effects);
         return state->lost_count == 0 ? replay(step, false) : fail(step, true);
     }
     return has_answers(state) ? replay(step, false) : run_again(step);
@@ -302,8 +304,8 @@ agree(struct step *step)
     step_say(step, "the log agrees on the commit");
 }
 
-/* As client_complete_statement(). The rest is in its first run only behind a COMMIT that
- * writes, because no lost run can have got beyond that one. */
+/* As client_complete_statement(). A second run has no rests, because the lost run may have got
+ * beyond a COMMIT that had no effects then. */
 static void
 pass_commit(struct step *step)
 {
@@ -313,12 +315,13 @@ pass_commit(struct step *step)
     run->has_committed |= has_written;
     run->has_rest_committed |= has_written;
     run->commit = run->rows = 0;
-    if (script_of(step)[run->at++] != 'C') {
+    if (script_of(step)[run->at++] != 'C' ||
+        (run->is_second && step->flaw != FLAW_EMPTY_ENDS_RUN)) {
         return;
     }
     run->rest_at = run->at;
-    run->has_rest_committed = run->has_setval = false;
-    run->is_second &= !has_written && step->flaw != FLAW_EMPTY_ENDS_RUN;
+    run->has_rest_committed = run->has_setval = run->is_second = false;
+    run->has_front_effects = run->has_announced_part;
     if (run->place == PLACE_HERE) {
         record_rest(step, run->has_announced_part);
     }
