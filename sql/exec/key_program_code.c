@@ -16,7 +16,8 @@ enum {
     TYPE_MEMBER,
     TYPE_MEMBER_ARRAY,
     TYPE_COMPOSITE,
-    TYPE_COMPOSITE_ARRAY
+    TYPE_COMPOSITE_ARRAY,
+    TYPE_OF_FIELD
 };
 enum { FUNC_NONE_HERE, FUNC_BUILT_IN, FUNC_MEMBER, FUNC_STEP };
 
@@ -44,6 +45,11 @@ write_composite(const struct type *type, struct buf *out)
     for (unsigned i = 0; good && i < type->field_count; i++) {
         buf_u16(out, type->fields[i].attribute_no);
         buf_bytes(out, slice_from_text(type->fields[i].name));
+        if (type_by_oid(type->fields[i].type->oid) == NULL ||
+            type->fields[i].type->base != NULL) {
+            buf_u8(out, TYPE_OF_FIELD); /* a value has this oid in front of the field */
+            buf_u32(out, type->fields[i].type->oid);
+        }
         good = out->size <= KEY_PROGRAM_BYTES_MAX && write_type(type->fields[i].type, out);
     }
     return good;
@@ -232,6 +238,11 @@ read_composite(struct reading *r, bool is_array)
     for (unsigned i = 0; i < of.field_count && !r->failed; i++) {
         fields[i].attribute_no = read_u16(&r->in);
         fields[i].name = read_name(r);
+        struct reader ahead = r->in;
+        if (read_u8(&ahead) == TYPE_OF_FIELD) {
+            fields[i].declared_oid = read_u32(&ahead);
+            r->in = ahead;
+        }
         fields[i].type = read_type(r);
         fields[i].typmod = -1;
         r->failed = r->failed || fields[i].type == NULL;

@@ -28,6 +28,12 @@ read_column(struct reader *reader, enum column_kind kind)
         .bytes = read_slice(reader, size != 0 ? size : (size_t)read_varint(reader))};
 }
 
+static uint32_t
+stored_oid(const struct type_field *field)
+{
+    return field->declared_oid != 0 ? field->declared_oid : field->type->oid;
+}
+
 /* Skips the fields that were dropped since the value was written. A field that has got another
  * type since then reads as NULL. */
 static struct column_value
@@ -41,7 +47,7 @@ find_stored(struct reader *reader, const struct type_field *field)
             break;
         }
         *reader = ahead;
-        if (attribute_no == field->attribute_no && oid == field->type->oid) {
+        if (attribute_no == field->attribute_no && oid == stored_oid(field)) {
             return column;
         }
     }
@@ -123,7 +129,7 @@ record_add(struct record_builder *builder, const struct record_field *field)
     } else if (!column.is_null) {
         const struct type_field *declared = &builder->type->fields[builder->count];
         buf_varint(out, declared->attribute_no);
-        buf_varint(out, declared->type->oid);
+        buf_varint(out, stored_oid(declared));
         buf_u8(out, (uint8_t)declared->type->column_kind);
     }
     if (!column.is_null) {

@@ -165,6 +165,7 @@ struct type_field {
     int32_t typmod;
     uint16_t attribute_no; /* from 1; dropped fields leave gaps */
     uint32_t collation;    /* its oid; 0: that of the type */
+    uint32_t declared_oid; /* in a key program: of the type that `type` stands for; or 0 */
 };
 
 /* No value has a deeper type, so recursion over values does not check the stack. A composite

@@ -36,8 +36,8 @@ know_row_type(struct sql_context *cx, const struct table_def *table)
         const struct column_def *column = &table->columns[i];
         if (!column->dropped && column->type != NULL) {
             fields[of.field_count++] =
-                (struct type_field){column->name, column->type, column->typmod,
-                                    column->attribute_no, column->collation};
+                (struct type_field){column->name,         column->type,      column->typmod,
+                                    column->attribute_no, column->collation, 0};
         }
     }
     return catalog__know_type(cx, &of, NULL);

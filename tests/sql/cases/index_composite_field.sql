@@ -1,0 +1,23 @@
+-- An index reads the fields of a composite value whose types are not built in.
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE TYPE grade AS ENUM ('low', 'high');
+CREATE TYPE part AS (n positive);
+CREATE TYPE whole AS (n positive, g grade, gs grade[], one part, many part[]);
+CREATE TABLE wholes (id int, w whole);
+INSERT INTO wholes VALUES (1, '(7,low,{low},"(8)","{(9)}")');
+CREATE UNIQUE INDEX of_domain ON wholes (((w).n));
+CREATE INDEX ON wholes (((w).g));
+CREATE INDEX ON wholes (((w).gs));
+CREATE INDEX ON wholes (((w).one.n));
+CREATE INDEX ON wholes (((w).many[1].n));
+CREATE UNIQUE INDEX of_some ON wholes (id) WHERE (w).g IS NOT NULL;
+INSERT INTO wholes VALUES (2, '(7,,,,)');
+INSERT INTO wholes VALUES (1, '(,high,,,)');
+SET enable_seqscan = off;
+SELECT id FROM wholes WHERE (w).n = 7;
+SELECT id FROM wholes WHERE (w).g = 'low';
+SELECT id FROM wholes WHERE (w).gs = '{low}';
+SELECT id FROM wholes WHERE (w).one.n = 8;
+SELECT id FROM wholes WHERE (w).many[1].n = 9;
+DROP TABLE wholes;
+DROP TYPE whole, part, grade, positive;
