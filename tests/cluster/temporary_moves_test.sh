@@ -23,6 +23,7 @@ MAKE="CREATE TEMP TABLE t (id serial PRIMARY KEY, gone int, p pair, tags int[], 
     CREATE TEMP TABLE parts (n int) PARTITION BY LIST (n); CREATE TEMP TABLE rest PARTITION OF parts DEFAULT;
     CREATE TEMP TABLE brief (n int) ON COMMIT DELETE ROWS; INSERT INTO parts VALUES (5); CREATE POLICY few ON brief TO guest USING (n < 3);
     CREATE TEMP TABLE nested AS SELECT parts AS one, ARRAY[parts] AS list FROM parts; PREPARE typed (parts) AS SELECT (\$1).n;
+    CREATE FUNCTION pg_temp.listed(parts, parts[]) RETURNS regtype LANGUAGE sql RETURN 'parts[]'::regtype;
     CREATE FUNCTION pg_temp.one() RETURNS int LANGUAGE sql AS 'SELECT 1'; PREPARE last AS SELECT max(id) FROM t;
     DECLARE c SCROLL CURSOR WITH HOLD FOR SELECT i, i / 4.0 AS x, nullif(i % 2, 0) AS odd, ('high', i)::pair, ROW(i, 'low'::mood, ARRAY[ROW('r')]),
         i * interval '1 day 1 s' AS d, point(i, 0), ROW(i)::parts AS own, ROW(ARRAY[ROW(i)::parts]) AS owns FROM generate_series(1, 3000) i; MOVE 1500 IN c"

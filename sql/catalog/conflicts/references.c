@@ -77,9 +77,7 @@ reference_to(struct sql_context *cx, uint32_t object, bool is_type)
 {
     struct reference reference = {.object = catalog_cluster_wide_id(cx, object),
                                   .is_type = is_type};
-    if (reference.object < CATALOG_OBJECT_ID_END ||
-        (is_type ? oid_is_temporary(object)
-                 : object_is_temporary((struct object_id){object}))) {
+    if (reference.object < CATALOG_OBJECT_ID_END || oid_is_temporary(object)) {
         return (struct reference){0};
     }
     reference.object = is_type ? catalog__type_owner_id(cx, object) : reference.object;
@@ -557,7 +555,8 @@ collect_of_value(struct sql_context *cx, const struct type *type, const struct v
     for (struct value one; array_next(&list, &one);) {
         if (!of_ids) {
             collect_of_value(cx, TYPE_TEXT, &one, out);
-        } else if (!one.is_null && one.u32 >= CATALOG_OBJECT_ID_END) {
+        } else if (!one.is_null && one.u32 >= CATALOG_OBJECT_ID_END &&
+                   !oid_is_temporary(one.u32)) {
             struct reference reference = {.object = catalog__type_owner_id(cx, one.u32)};
             buf_append(out, &reference, sizeof(reference));
         }
