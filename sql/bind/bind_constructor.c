@@ -13,7 +13,7 @@ bind__constructed_type(struct binder *b, const struct ast_expr *ast,
     const struct type *type;
     TRY(bind__is_stored_type(b, &name)
             ? catalog_type_by_oid(b->cx, (uint32_t)strtoul(name.name, NULL, 10), &type)
-            : catalog_find_type(b->cx, name.schema, name.name, &type));
+            : catalog_find_permanent_type(b->cx, name.schema, name.name, &type));
     *type_out =
         type_oid(type) >= CATALOG_OBJECT_ID_END && type->category == 'R' && type->base == NULL
             ? type

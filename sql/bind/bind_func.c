@@ -109,7 +109,7 @@ try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
             return STATUS_OK;
         }
     }
-    TRY(catalog_find_type(b->cx, NULL, ast->op.name, &info));
+    TRY(catalog_find_permanent_type(b->cx, NULL, ast->op.name, &info));
     if (info == NULL && postgres_has(POSTGRES_TYPE, ast->op.schema, ast->op.name)) {
         return bind__fail_at(b, ast->position,
                              postgres_refuse("type", ast->op.name, b->cx->diag));
@@ -137,7 +137,7 @@ find_called_type(struct binder *b, const struct ast_expr *ast, const struct type
     if (ast->args.count != 1 || ast->args.items[0]->kind == AST_NAMED || ast->op.of_procedure) {
         return STATUS_OK;
     }
-    TRY(catalog_find_type(b->cx, ast->op.schema, ast->op.name, type_out));
+    TRY(catalog_find_permanent_type(b->cx, ast->op.schema, ast->op.name, type_out));
     *type_out = is_cast_name(ast, *type_out) ? *type_out : NULL;
     return STATUS_OK;
 }

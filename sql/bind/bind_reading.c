@@ -6,9 +6,10 @@
  * types of parameters in an IN list (bind_in.c) and in several clauses (bind_clause_order.c),
  * the domain of a polymorphic call (bind_domain.c), t.* in VALUES (value_row.c), a cast that
  * only drops a length or precision (bind_type.c), the routines that a call chooses among
- * (bind_user_aggregate.c), the row of a temporary relation (bind_row.c), and a name that is
- * both a system column and a parameter or variable. If PostgreSQL reads a system column there
- * that is not built, the parameter counts, and the user gets a warning.
+ * (bind_user_aggregate.c), the row of a temporary relation (bind_row.c), a type that it hides
+ * (bind_type.c), and a name that is both a system column and a parameter or variable. If
+ * PostgreSQL reads a system column there that is not built, the parameter counts, and the user
+ * gets a warning.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/func/func_session.h"

@@ -445,6 +445,23 @@ type_of_column(struct sql_context *cx, const struct ast_type_name *name,
                      name->name);
 }
 
+/* In release 0.6.0, a temporary relation hid no type of its name. */
+static enum status
+find_type(struct binder *b, const struct ast_type_name *name, const struct type **type_out)
+{
+    const struct type *hidden = NULL;
+    TRY(catalog_find_type(b->cx, name->schema, name->name, type_out));
+    if (name->schema == NULL && oid_is_temporary(type_oid(*type_out))) {
+        TRY(catalog_find_permanent_type(b->cx, NULL, name->name, &hidden));
+    }
+    if (hidden != NULL && b->reading == READING_AS_0_6_0) {
+        *type_out = hidden;
+    } else if (hidden != NULL) {
+        b->reading = READING_AS_POSTGRES;
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__type_name(struct binder *b, const struct ast_type_name *name,
                 const struct type **type_out, int32_t *typmod_out)
@@ -459,7 +476,7 @@ bind__type_name(struct binder *b, const struct ast_type_name *name,
         return name->is_setof ? no_such_type(b, name) : type_of_column(b->cx, name, type_out);
     }
     const struct type *info = NULL;
-    TRY(catalog_find_type(b->cx, name->schema, name->name, &info));
+    TRY(find_type(b, name, &info));
     bool is_spelling = info != NULL && strcmp(info->name, name->name) != 0; /* "integer" */
     TRY(info == NULL ? catalog_former_type(b->cx, name->schema, name->name, &info) : STATUS_OK);
     if (info == NULL || is_spelling || name->is_setof) {

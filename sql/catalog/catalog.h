@@ -362,6 +362,10 @@ MUST_CHECK enum status catalog_renew_type(const struct sql_context *cx,
                                           const struct type **type_io);
 MUST_CHECK enum status catalog_find_type(struct sql_context *cx, const char *schema,
                                          const char *name, const struct type **type_out);
+/* The same, but the search path leads to no temporary type. */
+MUST_CHECK enum status catalog_find_permanent_type(struct sql_context *cx, const char *schema,
+                                                   const char *name,
+                                                   const struct type **type_out);
 /* A domain as a table whose only column, "value", is of its base type: the default, NOT NULL
  * and the CHECKs are that column's. */
 MUST_CHECK enum status catalog_domain(struct sql_context *cx, const struct type *domain,

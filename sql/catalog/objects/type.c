@@ -258,7 +258,7 @@ catalog__named_type(struct sql_context *cx, uint32_t oid, const struct type **ty
 
 static enum status
 find_named_type(struct sql_context *cx, const char *schema, const char *name,
-                const struct type **type_out)
+                bool skips_temporary, const struct type **type_out)
 {
     bool may_be_built_in = schema == NULL || strcmp(schema, "pg_catalog") == 0;
     *type_out = may_be_built_in ? type_by_name(name) : NULL;
@@ -273,8 +273,23 @@ find_named_type(struct sql_context *cx, const char *schema, const char *name,
     struct search_path_walk walk;
     TRY(search_path_first_for(cx, name, &walk));
     while (walk.schema != 0 && *type_out == NULL) {
-        TRY(catalog_type_in_schema(cx, walk.schema, name, type_out));
+        if (!skips_temporary || !schema_is_temporary(walk.schema)) {
+            TRY(catalog_type_in_schema(cx, walk.schema, name, type_out));
+        }
         TRY(search_path_next(cx, &walk));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+find_type(struct sql_context *cx, const char *schema, const char *name, bool skips_temporary,
+          const struct type **type_out)
+{
+    TRY(find_named_type(cx, schema, name, skips_temporary, type_out));
+    if (*type_out == NULL && name[0] == '_') { /* _mood is mood[] */
+        TRY(find_named_type(cx, schema, name + 1, skips_temporary, type_out));
+        const struct type *element = *type_out;
+        *type_out = element != NULL && !type_is_shell(element) ? element->array_type : NULL;
     }
     return STATUS_OK;
 }
@@ -283,13 +298,14 @@ enum status
 catalog_find_type(struct sql_context *cx, const char *schema, const char *name,
                   const struct type **type_out)
 {
-    TRY(find_named_type(cx, schema, name, type_out));
-    if (*type_out == NULL && name[0] == '_') { /* _mood is mood[] */
-        TRY(find_named_type(cx, schema, name + 1, type_out));
-        const struct type *element = *type_out;
-        *type_out = element != NULL && !type_is_shell(element) ? element->array_type : NULL;
-    }
-    return STATUS_OK;
+    return find_type(cx, schema, name, false, type_out);
+}
+
+enum status
+catalog_find_permanent_type(struct sql_context *cx, const char *schema, const char *name,
+                            const struct type **type_out)
+{
+    return find_type(cx, schema, name, true, type_out);
 }
 
 enum status

@@ -29,6 +29,14 @@ SELECT to_json(ROW(1)::hidden);
 ROLLBACK;
 SELECT to_json(ROW(1)::hidden);
 DROP TYPE hidden;
+-- A call by a type's name finds only permanent types.
+CREATE DOMAIN email AS text;
+CREATE TYPE span AS RANGE (subtype = int);
+CREATE TEMP TABLE email (a int);
+CREATE TEMP TABLE span (a int);
+SELECT pg_typeof(email('a')) = 'public.email'::regtype, span(1, 2);
+DROP TABLE email, span;
+DROP TYPE email, span;
 
 -- Routines.
 CREATE FUNCTION pg_temp.all_rows() RETURNS SETOF t LANGUAGE sql AS 'SELECT * FROM t ORDER BY a';

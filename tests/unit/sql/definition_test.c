@@ -518,6 +518,8 @@ temporary_function__in_a_definition__0a000(void **state)
         {"CREATE FUNCTION takes(alike) RETURNS int LANGUAGE sql AS 'SELECT $1.a'",
          "CREATE FUNCTION\n"},
         {"SELECT takes(own) FROM own", "[takes]\n1\nSELECT 1\n"},
+        {"CREATE TEMP TABLE alike (b int)", "CREATE TABLE\n"}, /* nor did it hide a type */
+        {"SELECT ('(2)'::alike).a", "[a]\n2\nSELECT 1\n"},
     };
     struct fixture *f = *state;
     lab_finalize(&f->lab);
