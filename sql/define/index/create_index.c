@@ -147,6 +147,11 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
     TRY(bind_index_expr(session_context(m->session), ast, m->table, &key));
     struct expr *expr = key.computed;
     *type_out = expr->type;
+    if (type_named(type_without_domain(expr->type))->oid == m->table->id.v) {
+        return diag_fail(session_context(m->session)->diag, STATUS_UNSUPPORTED,
+                         SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "an index key of its own table's row type is not supported");
+    }
     m->index.collations[no] = expr->written_collation == NULL
                                   ? expr_collation(expr)
                                   : collation_by_name(expr->written_collation)->oid;

@@ -520,6 +520,8 @@ temporary_function__in_a_definition__0a000(void **state)
         {"SELECT takes(own) FROM own", "[takes]\n1\nSELECT 1\n"},
         {"CREATE TEMP TABLE alike (b int)", "CREATE TABLE\n"}, /* nor did it hide a type */
         {"SELECT ('(2)'::alike).a", "[a]\n2\nSELECT 1\n"},
+        {"CREATE INDEX ON own ((own))",
+         "ERROR 0A000: an index key of its own table's row type is not supported\n"},
     };
     struct fixture *f = *state;
     lab_finalize(&f->lab);
