@@ -522,6 +522,15 @@ client_commits_part(void *arg)
 }
 
 void
+client_note_unlogged_part(struct client *client)
+{
+    if (!client->has_committed_part && (!client->is_relayed || client->router_repeats)) {
+        note_part(client);
+        client->commits_before_part--; /* this commit is counted already */
+    }
+}
+
+void
 client_describe_part(bool is_certain, struct diag *diag)
 {
     UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,

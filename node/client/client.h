@@ -40,6 +40,7 @@ struct unit_rest {
     bool has_copied;   /* the script has begun a COPY FROM STDIN, so no further one begins */
     unsigned first_no; /* of its statements in the script; 0: that has no rest */
     uint64_t commit_count; /* sql_commit_count() before it */
+    bool follows_writes;   /* the script's statement at hand does, in its transaction */
 };
 
 struct client {
@@ -264,6 +265,8 @@ void client_committed(void *arg);
 void client_submitting(void *arg);
 /* sql_session_options.commits_part: neither this node nor a router runs the unit again. */
 bool client_commits_part(void *arg);
+/* A script goes on behind a COMMIT that has needed no log, but has changed the session. */
+void client_note_unlogged_part(struct client *client);
 /* 08007 for such a unit, which has lost its primary or the outcome of a commit. */
 void client_describe_part(bool is_certain, struct diag *diag);
 /* sql_session_options.terminate; any thread, while the session is open. */

@@ -19,12 +19,20 @@ has_rests(const struct client *client)
            (client->script != NULL || !client->has_committed_part);
 }
 
+static bool
+has_written(struct sql_session *session)
+{
+    return sql_txn_status(session) == SQL_TXN_BLOCK ? !sql_block_may_read_on(session)
+                                                    : sql_has_written_in_pipeline(session);
+}
+
 void
 client_note_place(struct client *client, bool is_unit_whole)
 {
     const bool follows_commit =
         atomic_load_explicit(&client->is_behind_commit, memory_order_relaxed);
     const bool has_several = client->script != NULL && sql_script_count(client->script) > 1;
+    client->rest.follows_writes = has_several && has_written(client->session);
     sql_note_place(client->session, (struct sql_place){follows_commit, is_unit_whole,
                                                        has_several && has_rests(client)});
 }
@@ -67,6 +75,11 @@ client_complete_statement(struct client *client)
     const bool is_commit = strcmp(client->result.tag, "COMMIT") == 0;
     if (is_commit) {
         relay_tell_drawn(client);
+    }
+    /* Temporary tables outlast a switchover, so a retry would write their rows twice. */
+    if (is_commit && client->rest.follows_writes && unit_goes_on(client) &&
+        sql_session_keeps(client->session)) {
+        client_note_unlogged_part(client);
     }
     const bool has_rest =
         is_commit && unit_goes_on(client) && has_rests(client) && relay_announce_rest(client);

@@ -151,12 +151,39 @@ cluster switchover --drain-timeout 4 --dir "$DIR" >/dev/null 2>&1 &
 sleep 1
 expect 7 "SET idle_session_timeout = '1500ms'; COMMIT; RESET idle_session_timeout" "SET; COMMIT; RESET"
 wait $! || fail "switchover"
+for n in 6 7; do close_session $n; done
 
 say "the position of an error in the rest of a Query counts characters"
 choose_nodes
 said=$(PGCLIENTENCODING=UTF8 psql -X -v VERBOSITY=terse -p "${others% *}" -c "BEGIN READ ONLY" \
     -c "SELECT '€'; COMMIT; DELETE FROM written WHERE unknown" 2>&1 >/dev/null)
 equal "the error" 'ERROR:  column "unknown" does not exist at character 47' "$said"
+
+say "rows of a temporary table are a committed part, too"
+choose_nodes
+must "$own" "UPDATE gate SET is_open = false"
+for n in 5 6 7 8; do
+    if ((n % 2)); then open_session $n "$own"; else open_session $n "${others% *}"; fi
+    expect $n "CREATE TEMP TABLE mine (k int)" "CREATE TABLE"
+    ((n > 6)) || expect $n "SET rustydb.replay_limit = 0" SET
+    send $n "INSERT INTO mine VALUES (1) \\; COMMIT \\;
+        INSERT INTO written SELECT setval('s', 1) \\; SELECT FROM poll_gate()"
+done
+open_session 9 "$own"
+expect 9 "CREATE TEMP TABLE mine (k int)" "CREATE TABLE"
+send 9 "BEGIN \\; TABLE mine \\; COMMIT \\; INSERT INTO written SELECT setval('s', 1) \\; SELECT FROM poll_gate()"
+wait_for 60 sessions_are "$own" 5 "wait_event = 'PgSleep'"
+cluster switchover --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
+must "$own" "UPDATE gate SET is_open = true"
+for n in 5 6 7 8; do
+    answer $n
+    [[ $GOT == *"ERROR:  08007"* ]] || fail "the rest of session $n: $GOT"
+    expect $n "TABLE mine" "k; 1; (1 row)"
+    close_session $n
+done
+answer 9
+[[ $GOT == *"ERROR:  40001"* ]] || fail "the rest behind a read: $GOT"
+close_session 9
 
 say "a Query that has committed a part gets no 40001 when the replay of its rest is lost"
 choose_nodes
@@ -168,7 +195,6 @@ for n in 8 9; do
     send $n "BEGIN \\; INSERT INTO written VALUES ($n) \\; COMMIT AND CHAIN \\;
         INSERT INTO written VALUES (0) \\; SELECT FROM poll_gate() \\; COMMIT"
 done
-for n in 6 7; do close_session $n; done
 # These run again behind the loss, and their setval() is refused. Either node may be the primary by then.
 open_session 5 "${others#* }"
 open_session 6 "$own"
