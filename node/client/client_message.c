@@ -171,6 +171,9 @@ report_failure(struct client *client, const struct diag *diag)
     } else if (diag->status == STATUS_CANCELLED) {
         replay_note_cancel(client);
     }
+    if (is_certain) {
+        interrupt_note_part(client);
+    }
     client_fail(client, "ERROR", diag);
 }
 

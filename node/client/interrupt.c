@@ -46,6 +46,13 @@ interrupt_as_refusal(const struct client *client, const struct diag *error, stru
     return room;
 }
 
+void
+interrupt_note_part(struct client *client)
+{
+    client->has_committed_front |=
+        !client->is_relayed && atomic_load(&client->interruption) == INTERRUPTION_CANCELLED;
+}
+
 static void
 write_text(struct buf *out, char type, const char *text)
 {
@@ -126,6 +133,16 @@ write_error(struct buf *out)
     wire_report(out, 'E', "ERROR", &diag);
 }
 
+/* A 57014 would let the client believe that nothing of the unit is left. */
+static void
+write_error_of_part(struct buf *out)
+{
+    struct diag diag = {0};
+    client_describe_part(true, &diag);
+    diag_detail(&diag, "The node restarts for an upgrade. The connection stays.");
+    wire_report(out, 'E', "ERROR", &diag);
+}
+
 /* An error that answers no message of the client waits for one. libpq would take it
  * for a notice, and the ReadyForQuery behind the client's Sync for a commit. */
 static void
@@ -141,6 +158,8 @@ explain_error(struct client *client, size_t at, bool syncs)
     struct buf error = BUF_EMPTY;
     if (syncs && !client->was_interrupted) {
         client->owes_error = true;
+    } else if (client->has_committed_front) {
+        write_error_of_part(&error);
     } else {
         write_error(&error);
     }

@@ -2,7 +2,8 @@
  *
  * Promises: the unit ends, and its connection stays. A unit that has left nothing and told the
  *           client nothing runs again in the next binary (node/router/replay.h). Any other
- *           gets 57014, and what the client still sends of it is skipped up to its Sync.
+ *           gets 57014, or 08007 behind a committed part. What the client still sends of it is
+ *           skipped up to its Sync.
  *           The unit of a router's session is refused instead, also at a plain stop (hold.c).
  * Picture:  NONE --cancel--> CANCELLED --the unit waits for its client--> SYNCS --> NONE
  * Thread:   the client's runner, unless a function says otherwise.
@@ -28,6 +29,8 @@ void interrupt_unit(struct client *client);
  * with the term. Any other error is returned as it is. */
 const struct diag *interrupt_as_refusal(const struct client *client, const struct diag *error,
                                         struct diag *room);
+/* With the error of a unit that has committed a part, for interrupt_explain(). */
+void interrupt_note_part(struct client *client);
 /* The input has no whole message. True: now it has some, which end the unit. */
 bool interrupt_completes_unit(struct client *client);
 /* After a step: the error of a cancel names its reason. */

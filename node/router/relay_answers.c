@@ -243,6 +243,9 @@ relay__take_answer(struct relay *relay, const struct buf *message, struct attemp
         }
     }
     pass_answer(relay->client, message, attempt);
+    if (type == 'E' && relay->commits_part) {
+        interrupt_note_part(relay->client);
+    }
     if (type == 'C') {
         relay__note_front(relay, attempt);
     }

@@ -2,6 +2,7 @@
 
 waits       their long work at each node ends only after the tool has said that it waits for it
 interrupts  the tool does not wait
+fronts      the rest of a Query runs again behind the restart of its node, and then loses its primary
 overlaps    the primary always has a long statement, and the drain timeout does not run out
 stops       a node that waits gets SIGTERM
 """
@@ -170,8 +171,8 @@ def unrepeatable(node):
     return [(Session(node).begin(LONG_COPY), None, "ERROR 57014 I"),
             (Session(node).begin(f"|P {LONG_COPY}|R|S"), None, "ERROR 57014 I"),
             (Session(node, "CREATE TEMP TABLE mine ()").begin(commits), None,
-             "BEGIN INSERT 0 1 COMMIT ERROR 57014 I"),
-            (Session(node, "CREATE TEMP TABLE mine (n int)").begin(catches), None, "ERROR 57014 I"),
+             "BEGIN INSERT 0 1 COMMIT ERROR 08007 I"),
+            (Session(node, "CREATE TEMP TABLE mine (n int)").begin(catches), None, "ERROR 08007 I"),
             (Session(node).expect("COPY once FROM STDIN", "copy").begin("|d lost"), "|d lost|c", "ERROR 57014 I"),
             (Session(node).expect("|P COPY once FROM STDIN|R|S", "copy"), "|d lost|c|S", "ERROR 57014 I"),
             (Session(node).begin(f"|P INSERT INTO once VALUES ('lost_{node}')|R|H"), "|R|S",
@@ -225,6 +226,31 @@ def interrupts():
                        "ORDER BY event_time DESC LIMIT 1", "t")
 
 
+def fronts():
+    """A retry would commit the front twice, so the loss must not give 40001."""
+    node = primary()
+    admin = Session(node, "CREATE TABLE front (n int); CREATE TABLE gate (); CREATE SEQUENCE behind_gate",
+                    "CREATE FUNCTION await_gate(n int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
+                    "WHILE (SELECT count(*) FROM gate) < n LOOP PERFORM pg_sleep(0.05); END LOOP; END $$")
+    session = Session(node).begin("BEGIN; INSERT INTO front VALUES (1); COMMIT; INSERT INTO front VALUES (2); "
+                                  "SELECT FROM await_gate(1); SELECT FROM setval('behind_gate', 7), await_gate(2)")
+    answer = ThreadPoolExecutor().submit(session.until_ready)
+    switchover = [CLUSTER, "switchover", "--drain-timeout", "0"]
+    sleepers = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+    wait_for(node, sleepers, "1")
+    subprocess.run(switchover, check=True, capture_output=True)
+    wait_for(primary(), sleepers, "1")
+    tool = change_version("--drain-timeout", "0")
+    assert tool.wait() == 0, tool.stderr.read()
+    assert not answer.done(), answer.result()
+    admin.expect("INSERT INTO gate DEFAULT VALUES", "INSERT 0 1 I")
+    while not answer.done() and value(primary(), "SELECT last_value FROM behind_gate") != "7":
+        time.sleep(0.1)
+    subprocess.run(switchover, check=True, capture_output=True)
+    assert answer.result().endswith("ERROR 08007 I"), answer.result()
+    admin.expect("SELECT count(*) FROM front", "1 SELECT 1 I")
+
+
 def stops():
     readers = {node: Session(node, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT 1") for node in PORTS}
     tool = change_version("--timeout", "5")
@@ -234,4 +260,4 @@ def stops():
     assert tool.wait() == 1
 
 
-{"waits": waits, "overlaps": overlaps, "interrupts": interrupts, "stops": stops}[CASE]()
+{"waits": waits, "overlaps": overlaps, "interrupts": interrupts, "fronts": fronts, "stops": stops}[CASE]()
