@@ -567,6 +567,7 @@ relay_run_refused(struct client *client, struct slice whole, struct diag *diag)
     } else if (!relay__run_there(client, whole)) {
         UNUSED(client_step_message(client, &message));
     }
+    client->at_unit_end = client->state == CLIENT_IDLE && !relay_in_block(client);
     relay__set_text(client, &client->query, NULL);
     return STATUS_OK;
 }

@@ -233,22 +233,26 @@ def fronts():
                     "CREATE FUNCTION await_gate(n int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
                     "WHILE (SELECT count(*) FROM gate) < n LOOP PERFORM pg_sleep(0.05); END LOOP; END $$")
     session = Session(node).begin("BEGIN; INSERT INTO front VALUES (1); COMMIT; INSERT INTO front VALUES (2); "
-                                  "SELECT FROM await_gate(1); SELECT FROM setval('behind_gate', 7), await_gate(2)")
+                                  "SELECT FROM await_gate(2); SELECT FROM setval('behind_gate', 7), await_gate(3)")
+    anew = Session(node).begin("INSERT INTO front VALUES (NULL); SELECT 'passed' FROM await_gate(1)")
     answer = ThreadPoolExecutor().submit(session.until_ready)
     switchover = [CLUSTER, "switchover", "--drain-timeout", "0"]
     sleepers = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
-    wait_for(node, sleepers, "1")
+    wait_for(node, sleepers, "2")
     subprocess.run(switchover, check=True, capture_output=True)
-    wait_for(primary(), sleepers, "1")
+    wait_for(primary(), sleepers, "2")
+    admin.expect("INSERT INTO gate DEFAULT VALUES", "INSERT 0 1 I")
+    anew.gets("INSERT 0 1 passed SELECT 1 I")
     tool = change_version("--drain-timeout", "0")
     assert tool.wait() == 0, tool.stderr.read()
+    anew.expect("SELECT 1", "1 SELECT 1 I")  # it was idle, so the upgrade had nothing to cancel
     assert not answer.done(), answer.result()
     admin.expect("INSERT INTO gate DEFAULT VALUES", "INSERT 0 1 I")
     while not answer.done() and value(primary(), "SELECT last_value FROM behind_gate") != "7":
         time.sleep(0.1)
     subprocess.run(switchover, check=True, capture_output=True)
     assert answer.result().endswith("ERROR 08007 I"), answer.result()
-    admin.expect("SELECT count(*) FROM front", "1 SELECT 1 I")
+    admin.expect("SELECT count(n) FROM front", "1 SELECT 1 I")
 
 
 def stops():
