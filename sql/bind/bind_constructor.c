@@ -32,6 +32,12 @@ bind__constructor(struct binder *b, const struct ast_expr *ast, struct expr *con
     if (type == NULL || (is_range && count != 2 && count != 3)) {
         return STATUS_OK;
     }
+    /* The text of a multirange is cast. That of a range is taken, too, as in release 0.6.0. */
+    TRY(!is_range && count == 1 ? bind__cast_before_call(b, ast, args[0], expr_out)
+                                : STATUS_OK);
+    if (*expr_out != NULL) {
+        return STATUS_OK;
+    }
     struct expr *call = bind__new(b, EXPR_FUNC, type, ast->position);
     call->op.func = func_behind_syntax(is_range ? "range_of_user" : "multirange_of_user");
     call->arg_count = count;

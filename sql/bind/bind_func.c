@@ -71,6 +71,9 @@ check_schema(struct binder *b, struct scope *scope, const struct ast_expr *ast)
     enum status status;
     if (!is_other && postgres_has(POSTGRES_FUNCTION, schema, ast->op.name)) {
         status = postgres_refuse("function", ast->op.name, b->cx->diag);
+    } else if (ast->args.count == 1 &&
+               postgres_has(POSTGRES_TYPE, schema, ast->op.name + (ast->op.name[0] == '_'))) {
+        status = postgres_refuse("type", ast->op.name, b->cx->diag); /* the call is a cast */
     } else if (schema_id != 0) {
         return bind__no_such_function(b, scope, ast);
     } else {

@@ -10,6 +10,7 @@ SET search_path = public, other;
 -- No function has the name.
 SELECT public.email('a'), pg_typeof(public.email('a'::text)), other.email('abcd'), pg_typeof(other.email(12));
 SELECT other.mood('sad'), other.positive(1), other.positive('2'::text), other.span('[1,2)'), other.span_multirange(other.span(1, 3));
+SELECT other.span_multirange('{[1,2)}'), span_multirange('{[1,2),[4,5)}');
 SELECT public.email('bad');
 SELECT other.mood('mad');
 SELECT other.positive(1.5);
