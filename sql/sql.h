@@ -96,7 +96,7 @@ MUST_CHECK enum status sql_engine_table_to_analyze(struct sql_engine *engine,
 struct index_name {
     struct buf text; /* with its schema, as SQL */
     char database[DIAG_NAME_MAX];
-    bool calls_user_function; /* which may be replaced, and then the index is stale */
+    bool calls_user_function; /* or takes whole rows; a change of either makes it stale */
 };
 /* Gives the name of a committed index with a key program, and sets its staleness if only its
  * definition shows that (sql/bind/stored_index.h). STATUS_NOT_FOUND, without a diag: it has

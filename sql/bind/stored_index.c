@@ -8,6 +8,8 @@
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/zone.h"
 
+#include <stdio.h>
+
 #define OMISSION_MARK '!' /* in key_basis.inlined: docs/format/key_program.md */
 
 /* ---- CREATE INDEX ---- */
@@ -188,6 +190,68 @@ index_exprs_call_user_function(const struct index_exprs *exprs)
     return calls;
 }
 
+/* Appends the fields of a composite type and of those in it, unless the text has them. */
+static void
+note_fields(const struct type *type, struct buf *text)
+{
+    while (type != NULL && (type->base != NULL || type_is_array(type))) {
+        type = type->base != NULL ? type->base : type->element_type;
+    }
+    if (type == NULL || !type_is_composite(type)) {
+        return;
+    }
+    char head[16];
+    const int size = snprintf(head, sizeof(head), "{%u:", type->oid);
+    if (text->size > 0 && memmem(text->data, text->size, head, (size_t)size) != NULL) {
+        return;
+    }
+    buf_append_text(text, head);
+    for (unsigned i = 0; i < type->field_count; i++) {
+        const struct type_field *field = &type->fields[i];
+        buf_printf(text, " %u %u %d", field->attribute_no, field->type->oid, field->typmod);
+    }
+    buf_append_text(text, "}");
+    for (unsigned i = 0; type->depth <= TYPE_DEPTH_MAX && i < type->field_count; i++) {
+        note_fields(type->fields[i].type, text);
+    }
+}
+
+/* expr_visit_fn. A selection gives the same whatever other fields its argument has. */
+static void
+note_whole_rows(void *text, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr_calls(expr, "record_field") || expr_calls(expr, "array_subscript")) {
+        return;
+    }
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        note_fields(expr->args[i] != NULL ? expr->args[i]->type : NULL, text);
+    }
+}
+
+/* A program knows only the fields that a type had when it was made. So those of each row that
+ * it takes as a whole, as a comparison does, belong to its basis. */
+static struct slice
+fields_text(const struct sql_context *cx, const struct index_exprs *exprs)
+{
+    struct buf text = BUF_EMPTY;
+    if (bind_keys_keep_casts(cx)) { /* before finalize, no program has a composite type */
+        expr_walk(exprs->condition, 0, note_whole_rows, &text);
+        for (unsigned i = 0; i < exprs->count; i++) {
+            expr_walk(exprs->exprs[i], 0, note_whole_rows, &text);
+        }
+    }
+    const struct slice kept = arena_copy(cx->arena, buf_slice(&text));
+    buf_deinit(&text);
+    return kept;
+}
+
+bool
+index_exprs_may_outdate(const struct sql_context *cx, const struct index_exprs *exprs)
+{
+    return index_exprs_call_user_function(exprs) || fields_text(cx, exprs).size > 0;
+}
+
 enum status
 index_exprs_inline(struct sql_context *cx, const struct table_def *table,
                    struct index_exprs *exprs, struct slice *text_out)
@@ -201,6 +265,9 @@ index_exprs_inline(struct sql_context *cx, const struct table_def *table,
         status = inline_calls(cx, table, exprs->exprs[i], &text, omitted, &inlined[i]);
     }
     exprs->exprs = inlined;
+    const struct slice fields =
+        status == STATUS_OK ? fields_text(cx, exprs) : (struct slice){0};
+    buf_append(&text, fields.data, fields.size);
     *text_out = arena_copy(cx->arena, buf_slice(&text));
     buf_deinit(&text);
     return status;
@@ -277,6 +344,9 @@ stored_index_compare_bodies(struct sql_context *cx, const struct table_def *tabl
     struct index_exprs exprs;
     unlimited.acting = (struct acting){.role = BOOTSTRAP_ROLE}; /* they are only compared */
     TRY(stored_bind_index(&unlimited, table, index, &exprs));
+    if (!index_exprs_call_user_function(&exprs)) {
+        return STATUS_OK;
+    }
     *bodies_out = !inline_as_stored(&unlimited, table, basis.inlined, &exprs) ? BODIES_OTHER
                   : exprs.omitted != NULL                                     ? BODIES_OMITTED
                                                                               : BODIES_COMPILED;

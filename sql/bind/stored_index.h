@@ -61,6 +61,8 @@ void index_exprs_omit(struct sql_context *cx, struct index_exprs *exprs_io,
 const char *index_program_omission(struct sql_context *cx, const struct table_def *table,
                                    const struct index_exprs *exprs, struct slice program);
 bool index_exprs_call_user_function(const struct index_exprs *exprs);
+/* Can a change of a function or of a composite type outdate their program? */
+bool index_exprs_may_outdate(const struct sql_context *cx, const struct index_exprs *exprs);
 
 /* What the program of an index has of the bodies that its functions have today. */
 enum index_bodies {

@@ -5,7 +5,7 @@
  * mathematical functions may round differently; or its tz data gives a zone other rules. Text
  * functions need no basis, because they use RustyDB's own tables (base/unicode.h).
  * The body of a user's function is a part of the program, and the basis tells whether it has
- * been replaced since.
+ * been replaced since. The same holds for the fields of a row that it takes as a whole.
  *
  * Promises: a corrected function still gives its earlier results to a key program of an earlier
  *           release, and to partition keys until finalize: it asks func_follows_release().

@@ -406,7 +406,7 @@ examine_index(struct sql_context *cx, struct computed_index *computed,
                 TRY(ddl_index_context(cx, table, index->parent.v != 0, &of_owner));
                 computed->staleness = stored_index_staleness(&of_owner, table, index, &exprs);
             }
-            name_out->calls_user_function = index_exprs_call_user_function(&exprs);
+            name_out->calls_user_function = index_exprs_may_outdate(cx, &exprs);
         }
         identifier_quote(slice_from_text(table->schema_name), &name_out->text);
         buf_append_text(&name_out->text, ".");

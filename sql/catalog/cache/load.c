@@ -246,13 +246,15 @@ load_computed(struct sql_context *cx, struct index_def *index)
     for (unsigned i = 0; status == STATUS_OK && i < index->storage.column_count; i++) {
         struct index_column *column = &index->storage.columns[i];
         if (column->column_no == COLUMN_COMPUTED) {
-            status = catalog__named_type(cx, types[i], &index->computed[i]);
-            if (index->computed[i] != NULL && index->classes[i] != NULL) {
+            status = catalog_type_by_oid(cx, types[i], &index->computed[i]);
+            if (index->computed[i] == NULL) { /* a row type that DROP .. CASCADE took first */
+                index->computed[i] = TYPE_BYTEA;
+            }
+            if (index->classes[i] != NULL) {
                 index->computed[i] =
                     operator_class_value_type(index->classes[i], index->computed[i]);
             }
-            column->kind =
-                index->computed[i] == NULL ? COLUMN_BYTES : index->computed[i]->column_kind;
+            column->kind = index->computed[i]->column_kind;
         }
     }
     return status;

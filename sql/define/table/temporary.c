@@ -43,8 +43,10 @@ drop_relations(struct sql_session *session, const struct object_id *ids, unsigne
     struct sql_context *cx = session_context(session);
     struct dependents dependents = {.session = session, .cascade = true, .going_count = count};
     dependents.going = arena_array(cx->arena, struct object_id, count + 1);
-    for (unsigned i = 0; i < count; i++) {
+    for (unsigned i = 0; i < count; i++) { /* first, or one would lose a column to another */
         dependents.going[i] = ids[i];
+    }
+    for (unsigned i = 0; i < count; i++) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, ids[i], &table));
         TRY(dependents__add_member(&dependents, table));
@@ -75,13 +77,10 @@ check_referrers(struct sql_session *session, struct object_id id)
 }
 
 static enum status
-act(struct sql_session *session, const struct on_commit *item)
+delete_rows(struct sql_session *session, const struct on_commit *item)
 {
     struct sql_context *cx = session_context(session);
     bool has_rows = false;
-    if (item->drops) {
-        return drop_relations(session, &item->table, 1);
-    }
     TRY(check_referrers(session, item->table));
     TRY(ddl__has_rows(cx, item->table, &has_rows));
     return has_rows ? table_truncate(session_txn(session), item->table, cx->diag) : STATUS_OK;
@@ -104,6 +103,8 @@ act_all(struct sql_session *session)
     struct buf *actions = session_on_commit(session);
     struct on_commit *items = (struct on_commit *)(void *)actions->data;
     size_t count = actions->size / sizeof(*items), kept = 0;
+    struct object_id *going = arena_array(cx->arena, struct object_id, count + 1);
+    unsigned going_count = 0;
     TRY(session_refresh_latest(session, cx->diag));
     for (size_t i = 0; i < count; i++) {
         const struct table_def *table;
@@ -113,10 +114,15 @@ act_all(struct sql_session *session)
             continue;
         }
         TRY(status);
-        TRY(act(session, &items[i]));
+        if (items[i].drops) {
+            going[going_count++] = items[i].table;
+        } else {
+            TRY(delete_rows(session, &items[i]));
+        }
         items[kept++] = items[i];
     }
     actions->size = kept * sizeof(*items);
+    TRY(going_count > 0 ? drop_relations(session, going, going_count) : STATUS_OK);
     TRY(references_publish(cx));
     return note_if_empty(session);
 }

@@ -1,0 +1,62 @@
+-- An index that takes a composite value as a whole follows the attributes of its type.
+CREATE TYPE part AS (a int, gone int);
+CREATE TYPE whole AS (one part);
+CREATE TABLE pairs (id int, x part, y part, v whole, w whole);
+CREATE INDEX ON pairs ((x = y));
+CREATE INDEX ON pairs ((v < w));
+CREATE INDEX ON pairs (id) WHERE x IS NULL;
+CREATE INDEX of_field ON pairs (((x).a));
+SET enable_seqscan = off;
+SET enable_bitmapscan = off;
+PREPARE unequal AS SELECT id FROM pairs WHERE (x = y) = false ORDER BY id;
+EXECUTE unequal;
+BEGIN;
+ALTER TYPE part ADD ATTRIBUTE b int;
+INSERT INTO pairs VALUES (1, '(,,1)', '(,,2)', '("(,,1)")', '("(,,2)")');
+EXECUTE unequal;
+SELECT id FROM pairs WHERE (v < w) = true;
+SELECT id FROM pairs WHERE x IS NULL AND id > 0;
+EXPLAIN (COSTS OFF) SELECT id FROM pairs WHERE (x).a = 1;
+REINDEX TABLE pairs;
+INSERT INTO pairs VALUES (2, '(1,1,1)', '(1,2,1)');
+EXECUTE unequal;
+ALTER TYPE part DROP ATTRIBUTE gone;
+EXECUTE unequal;
+ROLLBACK;
+DEALLOCATE unequal;
+DROP TABLE pairs;
+DROP TYPE whole, part;
+
+-- So does one that takes the rows of its table.
+CREATE TABLE grows (a int);
+CREATE INDEX ON grows (a) WHERE grows IS NOT NULL;
+BEGIN;
+ALTER TABLE grows ADD b int;
+INSERT INTO grows VALUES (1, NULL), (2, 2);
+SELECT a FROM grows WHERE grows IS NOT NULL AND a > 0;
+ROLLBACK;
+DROP TABLE grows;
+
+-- A schema goes with a type and an index whose computed key has that type.
+SET client_min_messages = warning;
+CREATE SCHEMA going;
+CREATE TYPE going.part AS (a int);
+CREATE TABLE going.pairs (x going.part, y going.part);
+CREATE INDEX ON going.pairs (COALESCE(x, y));
+DROP SCHEMA going CASCADE;
+
+-- Temporary tables go together, though an index has the row type of one that has another's.
+BEGIN;
+CREATE TEMP TABLE inmost (a int) ON COMMIT DROP;
+CREATE TEMP TABLE middle (one inmost) ON COMMIT DROP;
+CREATE TEMP TABLE outmost (m middle UNIQUE) ON COMMIT DROP;
+CREATE TEMP TABLE parts (a int) PARTITION BY LIST (a) ON COMMIT DROP;
+CREATE TEMP TABLE rest PARTITION OF parts DEFAULT ON COMMIT DROP;
+CREATE TEMP TABLE heir () INHERITS (inmost) ON COMMIT DROP;
+CREATE TEMP TABLE emptied () INHERITS (inmost) ON COMMIT DELETE ROWS;
+COMMIT;
+CREATE TEMP TABLE inmost (a int);
+CREATE TEMP TABLE middle (one inmost);
+CREATE TEMP TABLE outmost (m middle UNIQUE);
+DISCARD TEMP;
+SELECT count(*) FROM pg_class WHERE relnamespace = pg_my_temp_schema();
