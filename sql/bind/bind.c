@@ -395,6 +395,14 @@ bind_type_name(struct sql_context *cx, const struct ast_type_name *name,
     return bind__type_name(&b, name, type_out, typmod_out);
 }
 
+enum status
+bind_variable_type_name(struct sql_context *cx, const struct ast_type_name *name,
+                        const struct type **type_out, int32_t *typmod_out)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena, .has_second_reading = true};
+    return bind__type_name(&b, name, type_out, typmod_out);
+}
+
 static bool
 gives_rows_of_tables(const struct query *query)
 {

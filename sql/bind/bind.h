@@ -131,7 +131,12 @@ const char *bind_column_name(const struct ast_expr *ast);
 /* Type of a type name with its modifiers; 42704. */
 MUST_CHECK enum status bind_type_name(struct sql_context *cx, const struct ast_type_name *name,
                                       const struct type **type_out, int32_t *typmod_out);
-/* The system relation or temporary table whose name that function refuses (0A000); or NULL. */
+/* The same for a variable or a parameter, where a temporary type hides a permanent one. */
+MUST_CHECK enum status bind_variable_type_name(struct sql_context *cx,
+                                               const struct ast_type_name *name,
+                                               const struct type **type_out,
+                                               int32_t *typmod_out);
+/* The system relation whose name these functions refuse (0A000); or NULL. */
 const struct table_def *bind_relation_as_type(const struct sql_context *cx,
                                               const struct ast_type_name *name);
 /* Why rows cannot be changed through a view with this query, as words for VIEW_FAULT_FORMAT;

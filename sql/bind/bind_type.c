@@ -445,11 +445,15 @@ type_of_column(struct sql_context *cx, const struct ast_type_name *name,
                      name->name);
 }
 
-/* In release 0.6.0, a temporary relation hid no type of its name. */
+/* In release 0.6.0, a temporary relation hid no type of its name. What has no second reading
+ * belongs to a definition, which could not depend on the temporary type if it is permanent. */
 static enum status
 find_type(struct binder *b, const struct ast_type_name *name, const struct type **type_out)
 {
     const struct type *hidden = NULL;
+    if (!b->has_second_reading) {
+        return catalog_find_defining_type(b->cx, name->schema, name->name, type_out);
+    }
     TRY(catalog_find_type(b->cx, name->schema, name->name, type_out));
     if (name->schema == NULL && oid_is_temporary(type_oid(*type_out))) {
         TRY(catalog_find_permanent_type(b->cx, NULL, name->name, &hidden));

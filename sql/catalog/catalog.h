@@ -366,6 +366,10 @@ MUST_CHECK enum status catalog_find_type(struct sql_context *cx, const char *sch
 MUST_CHECK enum status catalog_find_permanent_type(struct sql_context *cx, const char *schema,
                                                    const char *name,
                                                    const struct type **type_out);
+/* For definitions: a temporary type only if there is no permanent one, as in release 0.6.0. */
+MUST_CHECK enum status catalog_find_defining_type(struct sql_context *cx, const char *schema,
+                                                  const char *name,
+                                                  const struct type **type_out);
 /* A domain as a table whose only column, "value", is of its base type: the default, NOT NULL
  * and the CHECKs are that column's. */
 MUST_CHECK enum status catalog_domain(struct sql_context *cx, const struct type *domain,

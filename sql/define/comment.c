@@ -146,7 +146,7 @@ find_type(struct sql_context *cx, const struct ast_comment *ast, uint32_t *id_ou
 {
     const struct type *type;
     const bool is_array = ast->types->is_array;
-    TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
+    TRY(catalog_find_defining_type(cx, ast->relation.schema, ast->relation.name, &type));
     if (type == NULL && postgres_has_type(ast->relation.schema, ast->relation.name)) {
         return postgres_refuse("type", ast->relation.name, cx->diag);
     }

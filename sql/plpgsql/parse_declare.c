@@ -213,7 +213,7 @@ static enum status
 find_type(struct pl_parser *p, const struct ast_type_name *name, struct pl_variable *out)
 {
     const enum status status =
-        bind_type_name(p->cx, name, &out->declared.type, &out->declared.typmod);
+        bind_variable_type_name(p->cx, name, &out->declared.type, &out->declared.typmod);
     if (status != STATUS_UNSUPPORTED || bind_relation_as_type(p->cx, name) == NULL) {
         return status;
     }

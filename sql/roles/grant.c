@@ -221,7 +221,7 @@ find_type(struct sql_context *cx, const struct ast_relation *name, bool is_domai
           uint32_t *id_out)
 {
     const struct type *type;
-    TRY(catalog_find_type(cx, name->schema, name->name, &type));
+    TRY(catalog_find_defining_type(cx, name->schema, name->name, &type));
     if (type == NULL) {
         return ddl_find_type(cx, name, &type); /* for its error */
     }

@@ -359,7 +359,7 @@ prepared__declared_types(struct sql_session *session, const struct ast_prepare *
     for (unsigned i = 0; i < prepare->type_count; i++) {
         const struct type *type;
         int32_t typmod;
-        TRY(bind_type_name(&session->cx, &prepare->types[i], &type, &typmod));
+        TRY(bind_variable_type_name(&session->cx, &prepare->types[i], &type, &typmod));
         types_out[i] = type->oid;
     }
     return STATUS_OK;

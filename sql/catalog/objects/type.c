@@ -309,6 +309,16 @@ catalog_find_permanent_type(struct sql_context *cx, const char *schema, const ch
 }
 
 enum status
+catalog_find_defining_type(struct sql_context *cx, const char *schema, const char *name,
+                           const struct type **type_out)
+{
+    TRY(catalog_find_permanent_type(cx, schema, name, type_out));
+    return *type_out != NULL || !temporary_used(cx)
+               ? STATUS_OK
+               : catalog_find_type(cx, schema, name, type_out);
+}
+
+enum status
 catalog_type_schema(struct sql_context *cx, const struct type *type, uint32_t *schema_out)
 {
     *schema_out = SCHEMA_PG_CATALOG;

@@ -21,7 +21,7 @@ ddl__signature_type(struct sql_context *cx, const struct ast_type_name *name,
         (name->schema == NULL || strcmp(name->schema, "pg_catalog") == 0)) {
         return STATUS_OK;
     }
-    TRY(catalog_find_type(cx, name->schema, name->name, type_out));
+    TRY(catalog_find_defining_type(cx, name->schema, name->name, type_out));
     return *type_out != NULL && type_is_shell(*type_out)
                ? STATUS_OK
                : bind_type_name(cx, name, type_out, &ignored);

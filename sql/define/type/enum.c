@@ -44,7 +44,7 @@ enum status
 ddl_find_type(struct sql_context *cx, const struct ast_relation *name,
               const struct type **type_out)
 {
-    TRY(catalog_find_type(cx, name->schema, name->name, type_out));
+    TRY(catalog_find_defining_type(cx, name->schema, name->name, type_out));
     if (*type_out == NULL && postgres_has_type(name->schema, name->name)) {
         return postgres_refuse("type", name->name, cx->diag);
     }
@@ -155,7 +155,7 @@ ddl__lock_type(struct sql_session *session, const struct ast_relation *name,
     struct sql_context *cx = session_context(session);
     for (const struct type *locked = NULL;;
          locked = *type_out) { /* the name may be another type's by then */
-        TRY(catalog_find_type(cx, name->schema, name->name, type_out));
+        TRY(catalog_find_defining_type(cx, name->schema, name->name, type_out));
         if (*type_out != NULL) {
             uint32_t schema, id;
             TRY(catalog_type_schema(cx, *type_out, &schema));

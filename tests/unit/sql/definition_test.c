@@ -519,6 +519,12 @@ temporary_function__in_a_definition__0a000(void **state)
         {"CREATE TABLE alike (a int)", "CREATE TABLE\n"},
         {"CREATE FUNCTION takes(alike) RETURNS int LANGUAGE sql AS 'SELECT $1.a'",
          "CREATE FUNCTION\n"},
+        /* Nor does it hide a permanent type from a definition. */
+        {"CREATE DOMAIN twin AS int", "CREATE DOMAIN\n"},
+        {"CREATE TEMP TABLE twin (a text)", "CREATE TABLE\n"},
+        {"CREATE TABLE of_twin (a twin DEFAULT 1::twin, b text CHECK (b::twin > 0))",
+         "CREATE TABLE\n"},
+        {"ALTER DOMAIN twin SET NOT NULL", "ALTER DOMAIN\n"},
         {"SELECT takes(own) FROM own", "[takes]\n1\nSELECT 1\n"},
         {"CREATE TEMP TABLE alike (b int)", "CREATE TABLE\n"}, /* nor did it hide a type */
         {"SELECT ('(2)'::alike).a", "[a]\n2\nSELECT 1\n"},

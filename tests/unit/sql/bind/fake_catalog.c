@@ -234,6 +234,13 @@ catalog_find_permanent_type(struct sql_context *cx, const char *schema, const ch
 }
 
 enum status
+catalog_find_defining_type(struct sql_context *cx, const char *schema, const char *name,
+                           const struct type **type_out)
+{
+    return catalog_find_type(cx, schema, name, type_out);
+}
+
+enum status
 catalog_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type **type_out)
 {
     UNUSED(cx);
