@@ -954,6 +954,9 @@ step_input(struct client *client)
     if (UNLIKELY(client->skips_to_sync) && interrupt_skips(client, message.type, size)) {
         return true;
     }
+    if (UNLIKELY(hold_drops_message(client, message.type, size))) {
+        return true;
+    }
     if (message.type != 'X' && !hold_admits(client)) {
         return false; /* hold_release() makes the client ready again */
     }

@@ -263,6 +263,18 @@ begins_rest(const struct client *client)
     return client->rest.is_at_start && (next == 'P' || next == 'B');
 }
 
+/* The Flush of a router belongs to the messages behind it. */
+bool
+hold_drops_message(struct client *client, char type, size_t size)
+{
+    const bool is_void =
+        (type == 'd' || type == 'c' || type == 'f' || (type == 'H' && !client->is_relayed)) &&
+        client->state == CLIENT_IDLE && !client->holds_answers && client->in_decoded == 0 &&
+        client->in_rewound == 0 && relay_is_between_units(client) && !replay_runs(client);
+    client->in_used += is_void ? size : 0;
+    return is_void;
+}
+
 void
 hold_note_step(struct client *client)
 {

@@ -70,6 +70,9 @@ void hold_pay_cancel(struct client *client);
 bool hold_hands_cancel_on(struct client *client);
 /* Runner, after each step: the session may have come to rest, or to a pause. */
 void hold_note_step(struct client *client);
+/* Takes a message from the input that has neither an effect nor an answer between two units.
+ * It would begin a unit that a drain waits for in vain. */
+bool hold_drops_message(struct client *client, char type, size_t size);
 /* Any thread: its temporary tables or held cursors have yet to become an image. */
 bool hold_owes_image(const struct client *client);
 /* Any thread: it serves a router, and has temporary tables, held cursors or advisory locks. */

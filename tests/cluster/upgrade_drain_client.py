@@ -3,6 +3,7 @@
 waits       their long work at each node ends only after the tool has said that it waits for it
 interrupts  the tool does not wait
 fronts      the rest of a Query runs again behind the restart of its node, and then loses its primary
+idles       the last message of idle clients has no answer
 overlaps    the primary always has a long statement, and the drain timeout does not run out
 stops       a node that waits gets SIGTERM
 """
@@ -255,6 +256,21 @@ def fronts():
     admin.expect("SELECT count(n) FROM front", "1 SELECT 1 I")
 
 
+def idles():
+    """libpq sends the rest of its data and CopyDone also behind the error of a COPY."""
+    Session(primary(), "CREATE TABLE copied (n int)")
+    sessions = []
+    for node in PORTS:
+        sessions += [Session(node).expect("COPY copied FROM STDIN", "copy").expect("|d x|d 1|c", "ERROR 22P02 I"),
+                     Session(node).expect("|Q SELECT 1|c", "1 SELECT 1 I"),
+                     Session(node).expect("|P SELECT 1|R|S|H", "1 SELECT 1 I"),
+                     Session(node, "BEGIN").expect("|Q INSERT INTO copied VALUES (1)|H", "INSERT 0 1 T")]
+    tool = change_version("--drain-timeout", "0")
+    assert tool.wait() == 0, tool.stderr.read()
+    for session in sessions:
+        session.expect("COMMIT", "COMMIT I")
+
+
 def stops():
     readers = {node: Session(node, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT 1") for node in PORTS}
     tool = change_version("--timeout", "5")
@@ -264,4 +280,5 @@ def stops():
     assert tool.wait() == 1
 
 
-{"waits": waits, "overlaps": overlaps, "interrupts": interrupts, "fronts": fronts, "stops": stops}[CASE]()
+{"waits": waits, "overlaps": overlaps, "interrupts": interrupts, "fronts": fronts, "idles": idles,
+ "stops": stops}[CASE]()
