@@ -88,6 +88,7 @@ struct client {
     bool was_interrupted;    /* interrupt.h has failed a statement */
     bool skips_to_sync;      /* the unit at hand was ended by interrupt.h */
     bool owes_error;         /* and the client is yet to be told so */
+    bool owes_part;          /* with 08007, because its unit has committed a part */
     bool restart_took_block; /* the open block did not go on in this binary */
     bool has_more;           /* it may go on as soon as there is room for answers */
     bool wants_tls;          /* the lane answers its SSLRequest after this run */

@@ -93,6 +93,7 @@ client_describe(struct client *client, struct buf *out)
     buf_u8(out, client->skips_to_sync);
     buf_u8(out, client->owes_error);
     buf_u8(out, client->has_committed_front);
+    buf_u8(out, client->owes_part);
 }
 
 /* ---- rebuilding ---- */
@@ -183,6 +184,7 @@ resume(struct client *client, struct reader *in, struct diag *diag)
     client->skips_to_sync = read_u8(in) != 0;
     client->owes_error = read_u8(in) != 0;
     client->has_committed_front = read_u8(in) != 0;
+    client->owes_part = read_u8(in) != 0;
     return STATUS_OK;
 }
 

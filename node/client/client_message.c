@@ -170,6 +170,9 @@ report_failure(struct client *client, const struct diag *diag)
         diag = &refusal;
     } else if (diag->status == STATUS_CANCELLED) {
         replay_note_cancel(client);
+        if (client->is_relayed && client->has_committed_part && !is_certain) {
+            wire_parameter(&client->out, "rustydb.commits_part", "off");
+        }
     }
     if (is_certain) {
         interrupt_note_part(client);

@@ -50,7 +50,7 @@ void
 interrupt_note_part(struct client *client)
 {
     client->has_committed_front |=
-        !client->is_relayed && atomic_load(&client->interruption) == INTERRUPTION_CANCELLED;
+        !client->is_relayed && atomic_load(&client->interruption) != INTERRUPTION_NONE;
 }
 
 static void
@@ -158,6 +158,7 @@ explain_error(struct client *client, size_t at, bool syncs)
     struct buf error = BUF_EMPTY;
     if (syncs && !client->was_interrupted) {
         client->owes_error = true;
+        client->owes_part = client->has_committed_front;
     } else if (client->has_committed_front) {
         write_error_of_part(&error);
     } else {
@@ -208,8 +209,8 @@ interrupt_skips(struct client *client, char type, size_t size)
 {
     const bool pays = client->owes_error && memchr("Hdcf", type, 4) == NULL;
     if (pays) {
-        write_error(&client->out);
-        client->owes_error = client->holds_answers = false;
+        (client->owes_part ? write_error_of_part : write_error)(&client->out);
+        client->owes_error = client->owes_part = client->holds_answers = false;
     }
     if (type == 'X') {
         return false;

@@ -36,7 +36,7 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
     } else if (message_is(message, FATE_PARAMETER)) {
         replay_hear_fate(relay->client, value);
     } else if (message_is(message, "rustydb.commits_part")) {
-        relay->commits_part = true;
+        relay->commits_part = strcmp(value, "on") == 0;
     } else if (message_is(message, "rustydb.signature") && !answers_own) {
         wire_cstring(&relay->signatures, value);
     } else if (message_is(message, "rustydb.prepared")) {

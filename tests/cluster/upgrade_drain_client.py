@@ -3,6 +3,7 @@
 waits       their long work at each node ends only after the tool has said that it waits for it
 interrupts  the tool does not wait
 fronts      the rest of a Query runs again behind the restart of its node, and then loses its primary
+parts       the cancel hits the first commit of a procedure, or a pipeline behind one that has committed
 idles       the last message of idle clients has no answer
 overlaps    the primary always has a long statement, and the drain timeout does not run out
 stops       a node that waits gets SIGTERM
@@ -256,6 +257,25 @@ def fronts():
     admin.expect("SELECT count(n) FROM front", "1 SELECT 1 I")
 
 
+def parts():
+    admin = Session(primary(), "CREATE TABLE part (n int); CREATE TABLE slow ()",
+                    "CREATE FUNCTION sleep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(600); END'",
+                    "CREATE CONSTRAINT TRIGGER sleep AFTER INSERT ON slow INITIALLY DEFERRED "
+                    "FOR EACH ROW EXECUTE FUNCTION sleep()")
+    adds = "DO 'BEGIN INSERT INTO part VALUES (1); COMMIT; INSERT INTO part VALUES (2); END'"
+    firsts = [Session(node).begin("DO 'BEGIN INSERT INTO slow DEFAULT VALUES; COMMIT; END'") for node in PORTS]
+    unsynced = [Session(node).begin(f"|P {adds}|R|H") for node in PORTS]
+    for session in firsts + unsynced:
+        wait_for(session.node, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {session.pid}", "1")
+    tool = change_version("--drain-timeout", "0")
+    assert tool.wait() == 0, tool.stderr.read()
+    for session in firsts:
+        session.gets("ERROR 57014 I")
+    for session in unsynced:
+        session.begin("|S").gets("DO ERROR 08007 I").expect("SELECT 1", "1 SELECT 1 I")
+    admin.expect("SELECT sum(n) FROM part", "3 SELECT 1 I")
+
+
 def idles():
     """libpq sends the rest of its data and CopyDone also behind the error of a COPY."""
     Session(primary(), "CREATE TABLE copied (n int)")
@@ -280,5 +300,5 @@ def stops():
     assert tool.wait() == 1
 
 
-{"waits": waits, "overlaps": overlaps, "interrupts": interrupts, "fronts": fronts, "idles": idles,
+{"waits": waits, "overlaps": overlaps, "interrupts": interrupts, "fronts": fronts, "parts": parts, "idles": idles,
  "stops": stops}[CASE]()
