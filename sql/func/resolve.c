@@ -402,6 +402,28 @@ settle(const struct candidate *chosen, const struct type *const *args, unsigned 
     return missing == NULL ? STATUS_OK : polymorphic_report(missing, &unified, diag);
 }
 
+/* An array has no array type, but a domain over it has one. So a call that needs an array of
+ * such an argument takes it with its domain. */
+static enum status
+settle_with_domains(const struct candidate *chosen, const struct type *const *given,
+                    const struct type *const *args, unsigned arg_count, struct func_match *out,
+                    struct diag *diag)
+{
+    if (settle(chosen, args, arg_count, out, NULL) == STATUS_OK) {
+        return STATUS_OK;
+    }
+    const struct type *kept[FUNC_ARGS_MAX];
+    for (unsigned a = 0; a < arg_count; a++) {
+        const struct type *wanted = declared(chosen, a);
+        const bool keeps = type_is_polymorphic(wanted) &&
+                           polymorphic_form(wanted) == FORM_ELEMENT && type_is_array(args[a]);
+        kept[a] = keeps ? given[a] : args[a];
+    }
+    return settle(chosen, kept, arg_count, out, NULL) == STATUS_OK
+               ? STATUS_OK
+               : settle(chosen, args, arg_count, out, diag);
+}
+
 /* The arguments as functions and operators see them. */
 static void
 without_domains(const struct type *const *args, unsigned arg_count, const struct type **plain)
@@ -610,7 +632,7 @@ resolve_operator(const struct func_choices *choices, const struct type *const *g
     *out = (struct func_match){0};
     enum status status = chosen == NULL
                              ? report_operator(name, args, arg_count, all.count > 1, diag)
-                             : settle(chosen, args, arg_count, out, diag);
+                             : settle_with_domains(chosen, given, args, arg_count, out, diag);
     free(all.list);
     return status;
 }
@@ -836,7 +858,7 @@ func_resolve_among(const struct func_choices *choices, const struct type *const 
     enum status status =
         chosen == NULL
             ? report_func(name, args, arg_count, all.count > 1 ? SEVERAL_FIT : NONE_FITS, diag)
-            : settle(chosen, args, arg_count, out, diag);
+            : settle_with_domains(chosen, given, args, arg_count, out, diag);
     free(all.list);
     return status;
 }
