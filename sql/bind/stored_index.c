@@ -201,7 +201,7 @@ note_fields(const struct type *type, struct buf *text)
         return;
     }
     char head[16];
-    const int size = snprintf(head, sizeof(head), "{%u:", type->oid);
+    const int size = snprintf(head, sizeof(head), FIELDS_HEAD_FORMAT, type->oid);
     if (text->size > 0 && memmem(text->data, text->size, head, (size_t)size) != NULL) {
         return;
     }
@@ -351,6 +351,22 @@ stored_index_compare_bodies(struct sql_context *cx, const struct table_def *tabl
                   : exprs.omitted != NULL                                     ? BODIES_OMITTED
                                                                               : BODIES_COMPILED;
     return STATUS_OK;
+}
+
+bool
+stored_index_has_other_fields(struct sql_context *cx, const struct table_def *table,
+                              const struct index_def *index)
+{
+    struct reader program = reader_make(index_program_bytes(cx->txn, index->id));
+    struct sql_context quiet = sql_context_of_stored_text(cx);
+    struct key_basis basis;
+    struct index_exprs exprs;
+    quiet.diag = &(struct diag){0};
+    quiet.acting = (struct acting){.role = BOOTSTRAP_ROLE}; /* they are only compared */
+    return !reader_done(&program) && key_basis_read(&program, cx->arena, &basis) &&
+           basis.inlined.size > 0 && basis.inlined.data[basis.inlined.size - 1] == '}' &&
+           stored_bind_index(&quiet, table, index, &exprs) == STATUS_OK &&
+           !inline_as_stored(&quiet, table, basis.inlined, &exprs);
 }
 
 const char *

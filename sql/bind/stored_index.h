@@ -74,6 +74,11 @@ MUST_CHECK enum status stored_index_compare_bodies(struct sql_context *cx,
                                                    const struct table_def *table,
                                                    const struct index_def *index,
                                                    enum index_bodies *bodies_out);
+/* In the basis of a program that takes whole values of the composite type with this number. */
+#define FIELDS_HEAD_FORMAT "{%u:"
+/* Does the program take whole rows, and would another one be made today? */
+bool stored_index_has_other_fields(struct sql_context *cx, const struct table_def *table,
+                                   const struct index_def *index);
 /* Returns a stored condition that computes the texts of an index for a row, and is never false.
  * With it a session refuses the rows on which a function fails that the program lacks. */
 const char *stored_index_trial(struct arena *arena, const char *expressions,

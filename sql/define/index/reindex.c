@@ -177,7 +177,57 @@ choose_catalogs(struct reindexing *r)
     return session_forbid_block(r->session, "REINDEX of a system catalog", diag);
 }
 
-/* ---- after a GRANT ---- */
+/* ---- at the end of a definition ---- */
+
+typedef bool (*is_due_fn)(struct sql_context *cx, const struct table_def *table,
+                          const struct index_def *index);
+
+static enum status
+rebuild_due_of(struct sql_session *session, struct object_id id, is_due_fn is_due)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table;
+    bool has_any = false;
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    for (unsigned i = 0; table != NULL && !has_any && i < table->index_count; i++) {
+        has_any = is_due(cx, table, &table->indexes[i]);
+    }
+    if (!has_any) {
+        return STATUS_OK;
+    }
+    TRY(ddl_lock_object(session, id.v, TABLE_LOCK_SHARE));
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    if (table == NULL) {
+        return STATUS_OK;
+    }
+    TRY(ddl__check_unwritten(session, table, "REINDEX"));
+    TRY(lock_indexes(session, &table, NULL));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        if (is_due(cx, table, index)) {
+            TRY(ddl__check_index_idle(session, index, "REINDEX INDEX"));
+            TRY(rebuild_from_definition(cx, table, index));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Looks at the tables that have a unique index with this text in its key program. */
+static enum status
+rebuild_due(struct sql_session *session, const char *text, is_due_fn is_due)
+{
+    struct buf tables = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    store_find_key_programs(session_context(session)->store, slice_from_text(text), &tables);
+    for (size_t at = 0; status == STATUS_OK && at < tables.size;
+         at += sizeof(struct object_id)) {
+        struct object_id id;
+        memcpy(&id, tables.data + at, sizeof(id));
+        status = rebuild_due_of(session, id, is_due);
+    }
+    buf_deinit(&tables);
+    return status;
+}
 
 static bool
 lacks_privilege(struct slice program)
@@ -187,7 +237,8 @@ lacks_privilege(struct slice program)
 }
 
 /* Does the index refuse all rows for want of a privilege that its owner has by now? Another
- * fault of its function must not fail the GRANT; the background rebuild reports that. */
+ * fault of its function must not fail the GRANT; the background rebuild reports that.
+ * Such an index has no entries, so no duplicate can fail its rebuild. */
 static bool
 has_got_privilege(struct sql_context *cx, const struct table_def *table,
                   const struct index_def *index)
@@ -198,35 +249,6 @@ has_got_privilege(struct sql_context *cx, const struct table_def *table,
     return lacks_privilege(index_program_bytes(cx->txn, index->id)) &&
            compile_definition(&quiet, table, index, &computation) == STATUS_OK &&
            !lacks_privilege(computation.program);
-}
-
-/* Such an index has no entries, so no duplicate can fail its rebuild. */
-static enum status
-unblock_indexes_of(struct sql_session *session, struct object_id id)
-{
-    struct sql_context *cx = session_context(session);
-    const struct table_def *table;
-    bool has_any = false;
-    TRY(catalog_find_table_by_id(cx, id, &table));
-    for (unsigned i = 0; table != NULL && !has_any && i < table->index_count; i++) {
-        has_any = has_got_privilege(cx, table, &table->indexes[i]);
-    }
-    if (!has_any) {
-        return STATUS_OK;
-    }
-    TRY(ddl_lock_object(session, id.v, TABLE_LOCK_SHARE));
-    TRY(catalog_find_table_by_id(cx, id, &table));
-    if (table == NULL) {
-        return STATUS_OK;
-    }
-    TRY(ddl__check_idle(session, table, "REINDEX"));
-    TRY(lock_indexes(session, &table, NULL));
-    for (unsigned i = 0; i < table->index_count; i++) {
-        const struct index_def *index = &table->indexes[i];
-        TRY(has_got_privilege(cx, table, index) ? rebuild_from_definition(cx, table, index)
-                                                : STATUS_OK);
-    }
-    return STATUS_OK;
 }
 
 /* The index of a partition may have the privileges of its parent's owner. */
@@ -261,23 +283,47 @@ may_give_privileges(const struct ast_statement *ast)
     }
 }
 
+/* A unique index cannot wait for the background rebuild, because it would refuse or replace
+ * the wrong rows meanwhile. */
+static bool
+needs_new_fields(struct sql_context *cx, const struct table_def *table,
+                 const struct index_def *index)
+{
+    return index->storage.unique && stored_index_has_other_fields(cx, table, index);
+}
+
+static bool
+changes_fields(const struct ast_statement *ast)
+{
+    const bool alters = ast->kind == AST_ALTER_TABLE || ast->kind == AST_ALTER_COMPOSITE;
+    bool does = false;
+    for (unsigned i = 0; alters && !does && i < ast->alter_table.command_count; i++) {
+        const enum ast_alter_kind kind = ast->alter_table.commands[i].kind;
+        does = kind == AST_ALTER_ADD_COLUMN || kind == AST_ALTER_DROP_COLUMN ||
+               kind == AST_ALTER_COLUMN_TYPE;
+    }
+    return does;
+}
+
+static enum status
+follow_fields(struct sql_session *session, const struct ast_relation *name)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *relation;
+    TRY(catalog_find_table(cx, name->schema, name->name, &relation));
+    return relation == NULL
+               ? STATUS_OK
+               : rebuild_due(session,
+                             arena_printf(cx->arena, FIELDS_HEAD_FORMAT, relation->id.v),
+                             needs_new_fields);
+}
+
 enum status
 ddl_unblock_indexes(struct sql_session *session, const struct ast_statement *ast)
 {
-    struct buf tables = BUF_EMPTY;
-    enum status status = STATUS_OK;
-    if (may_give_privileges(ast)) {
-        store_find_key_programs(session_context(session)->store,
-                                slice_from_text(PRIVILEGE_HINT), &tables);
-    }
-    for (size_t at = 0; status == STATUS_OK && at < tables.size;
-         at += sizeof(struct object_id)) {
-        struct object_id id;
-        memcpy(&id, tables.data + at, sizeof(id));
-        status = unblock_indexes_of(session, id);
-    }
-    buf_deinit(&tables);
-    return status;
+    TRY(changes_fields(ast) ? follow_fields(session, &ast->alter_table.table) : STATUS_OK);
+    return may_give_privileges(ast) ? rebuild_due(session, PRIVILEGE_HINT, has_got_privilege)
+                                    : STATUS_OK;
 }
 
 /* ---- INDEX and TABLE ---- */

@@ -60,3 +60,19 @@ CREATE TEMP TABLE middle (one inmost);
 CREATE TEMP TABLE outmost (m middle UNIQUE);
 DISCARD TEMP;
 SELECT count(*) FROM pg_class WHERE relnamespace = pg_my_temp_schema();
+
+-- Uniqueness follows a new attribute at once.
+CREATE TYPE part AS (a int);
+CREATE TABLE once (id int, x part, n int);
+CREATE UNIQUE INDEX ON once (id) WHERE x IS NULL;
+CREATE TEMP TABLE once_here (id int, x part);
+CREATE UNIQUE INDEX ON once_here (id) WHERE x IS NOT NULL;
+INSERT INTO once VALUES (1, '()', 0);
+BEGIN;
+ALTER TYPE part ADD ATTRIBUTE b int;
+INSERT INTO once VALUES (1, '(,1)', 1) ON CONFLICT (id) WHERE x IS NULL DO UPDATE SET n = 9;
+INSERT INTO once_here VALUES (1, '(1,)'), (1, '(1,)');
+SELECT * FROM once ORDER BY n;
+COMMIT;
+DROP TABLE once, once_here;
+DROP TYPE part;
