@@ -11,6 +11,7 @@
 #include "sql/define/define.h"
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/typed.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
@@ -305,17 +306,42 @@ changes_fields(const struct ast_statement *ast)
     return does;
 }
 
+/* For its row type and those of the tables whose columns follow it. */
 static enum status
-follow_fields(struct sql_session *session, const struct ast_relation *name)
+follow_fields_of(struct sql_session *session, struct object_id id)
 {
     struct sql_context *cx = session_context(session);
     const struct table_def *relation;
-    TRY(catalog_find_table(cx, name->schema, name->name, &relation));
-    return relation == NULL
-               ? STATUS_OK
-               : rebuild_due(session,
-                             arena_printf(cx->arena, FIELDS_HEAD_FORMAT, relation->id.v),
-                             needs_new_fields);
+    struct typed_tables typed = {0};
+    TRY(thread_check_stack(cx->diag));
+    TRY(rebuild_due(session, arena_printf(cx->arena, FIELDS_HEAD_FORMAT, id.v),
+                    needs_new_fields));
+    TRY(catalog_find_table_by_id(cx, id, &relation));
+    if (relation == NULL) {
+        return STATUS_OK;
+    }
+    if (relation->kind == RELATION_COMPOSITE) {
+        TRY(typed__lock_tables(session, id, true, &typed));
+    }
+    for (unsigned i = 0; i < typed.count; i++) {
+        TRY(follow_fields_of(session, typed.ids[i]));
+    }
+    for (unsigned i = 0; i < relation->child_count; i++) {
+        TRY(follow_fields_of(session, relation->children[i]));
+    }
+    const struct partitioning *p = relation->partitioning;
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        TRY(follow_fields_of(session, p->partitions[i].table));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+follow_fields(struct sql_session *session, const struct ast_relation *name)
+{
+    const struct table_def *relation;
+    TRY(catalog_find_table(session_context(session), name->schema, name->name, &relation));
+    return relation == NULL ? STATUS_OK : follow_fields_of(session, relation->id);
 }
 
 enum status

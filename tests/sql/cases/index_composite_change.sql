@@ -76,3 +76,22 @@ SELECT * FROM once ORDER BY n;
 COMMIT;
 DROP TABLE once, once_here;
 DROP TYPE part;
+
+-- So it does if the column comes from a type, a parent or a partitioned table.
+CREATE TYPE part AS (a int);
+CREATE TABLE typed OF part;
+CREATE TABLE heir () INHERITS (typed);
+CREATE TABLE parts (a int) PARTITION BY LIST (a);
+CREATE TABLE rest PARTITION OF parts DEFAULT;
+CREATE TABLE once (id int, x heir, y rest);
+CREATE UNIQUE INDEX ON once (id) WHERE x IS NULL;
+CREATE TABLE twice (LIKE once);
+CREATE UNIQUE INDEX ON twice (id) WHERE y IS NULL;
+BEGIN;
+ALTER TYPE part ADD ATTRIBUTE b int CASCADE;
+INSERT INTO once (id, x) VALUES (1, '(,1)'), (1, '(,1)');
+ALTER TABLE parts ADD b int;
+INSERT INTO twice (id, y) VALUES (1, '(,1)'), (1, '(,1)');
+ROLLBACK;
+DROP TABLE once, twice, heir, typed, parts;
+DROP TYPE part;
