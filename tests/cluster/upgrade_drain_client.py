@@ -265,7 +265,9 @@ def parts():
     adds = "DO 'BEGIN INSERT INTO part VALUES (1); COMMIT; INSERT INTO part VALUES (2); END'"
     firsts = [Session(node).begin("DO 'BEGIN INSERT INTO slow DEFAULT VALUES; COMMIT; END'") for node in PORTS]
     unsynced = [Session(node).begin(f"|P {adds}|R|H") for node in PORTS]
-    for session in firsts + unsynced:
+    add = "|P INSERT INTO part VALUES (10)|R"
+    answered = [Session(node).begin(f"|P BEGIN|R{add}|P COMMIT|R{add}|H") for node in PORTS]
+    for session in firsts + unsynced + answered:
         wait_for(session.node, f"SELECT count(*) FROM v$upgrade_waits WHERE pid = {session.pid}", "1")
     tool = change_version("--drain-timeout", "0")
     assert tool.wait() == 0, tool.stderr.read()
@@ -273,7 +275,9 @@ def parts():
         session.gets("ERROR 57014 I")
     for session in unsynced:
         session.begin("|S").gets("DO ERROR 08007 I").expect("SELECT 1", "1 SELECT 1 I")
-    admin.expect("SELECT sum(n) FROM part", "3 SELECT 1 I")
+    for session in answered:
+        session.begin("|S").gets("BEGIN INSERT 0 1 COMMIT INSERT 0 1 ERROR 57014 I")
+    admin.expect("SELECT sum(n) FROM part", "33 SELECT 1 I")
 
 
 def idles():
