@@ -7,6 +7,7 @@
 #include "sql/bind/stored.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/zone.h"
+#include "storage/txn/snapshot.h"
 
 #include <stdio.h>
 
@@ -357,7 +358,10 @@ bool
 stored_index_has_other_fields(struct sql_context *cx, const struct table_def *table,
                               const struct index_def *index)
 {
+    const struct snapshot own = txn_snapshot(cx->txn); /* it may be older than the index */
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
     struct reader program = reader_make(index_program_bytes(cx->txn, index->id));
+    txn_look_through(cx->txn, own);
     struct sql_context quiet = sql_context_of_stored_text(cx);
     struct key_basis basis;
     struct index_exprs exprs;

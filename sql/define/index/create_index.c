@@ -2,6 +2,7 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
@@ -304,6 +305,27 @@ check_omitted_keys(struct index_maker *m, struct sql_sink *sink)
     return STATUS_OK;
 }
 
+/* An ALTER rebuilds only the unique indexes that it sees. So it must wait for a new one, and a
+ * new one must know the newest fields of each composite type inside `type`. */
+static enum status
+hold_fields(struct sql_context *cx, const struct type *type)
+{
+    while (type->base != NULL || type_is_array(type)) {
+        type = type->base != NULL ? type->base : type->element_type;
+    }
+    if (!type_is_composite(type) || type->oid < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    TRY(thread_check_stack(cx->diag));
+    TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
+                   cx->diag));
+    TRY(catalog_refuse_changed(cx, type->oid, catalog_seen_csn(cx)));
+    for (unsigned i = 0; i < type->field_count; i++) {
+        TRY(hold_fields(cx, type->fields[i].type));
+    }
+    return STATUS_OK;
+}
+
 /* What the index computes, in its three forms. */
 static enum status
 make_program(struct index_maker *m)
@@ -320,6 +342,10 @@ make_program(struct index_maker *m)
         return STATUS_OK;
     }
     index_exprs_note_reads(cx, exprs);
+    const bool holds = m->index.unique && index_exprs_may_outdate(cx, exprs);
+    for (unsigned i = 0; holds && i < exprs->read_count; i++) {
+        TRY(hold_fields(cx, m->table->columns[exprs->reads[i]].type));
+    }
     struct sql_context of_owner;
     TRY(owner_context(m, &of_owner));
     TRY(exprs->count == 0 && exprs->condition == NULL

@@ -11,7 +11,6 @@
 #include "sql/define/define.h"
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
-#include "sql/define/table/typed.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
@@ -293,11 +292,13 @@ needs_new_fields(struct sql_context *cx, const struct table_def *table,
     return index->storage.unique && stored_index_has_other_fields(cx, table, index);
 }
 
+/* A DROP takes the fields with it that have a dropped type, and a replaced view may grow. */
 static bool
-changes_fields(const struct ast_statement *ast)
+may_change_fields(const struct ast_statement *ast)
 {
     const bool alters = ast->kind == AST_ALTER_TABLE || ast->kind == AST_ALTER_COMPOSITE;
-    bool does = false;
+    bool does = ast->kind == AST_DROP || ast->kind == AST_DROP_OWNED ||
+                ast->kind == AST_DROP_EXTENSION || ast->kind == AST_CREATE_VIEW;
     for (unsigned i = 0; alters && !does && i < ast->alter_table.command_count; i++) {
         const enum ast_alter_kind kind = ast->alter_table.commands[i].kind;
         does = kind == AST_ALTER_ADD_COLUMN || kind == AST_ALTER_DROP_COLUMN ||
@@ -306,48 +307,31 @@ changes_fields(const struct ast_statement *ast)
     return does;
 }
 
-/* For its row type and those of the tables whose columns follow it. */
+/* For the row types of all relations that the statement has changed. */
 static enum status
-follow_fields_of(struct sql_session *session, struct object_id id)
+follow_fields(struct sql_session *session, size_t first_change)
 {
     struct sql_context *cx = session_context(session);
-    const struct table_def *relation;
-    struct typed_tables typed = {0};
-    TRY(thread_check_stack(cx->diag));
-    TRY(rebuild_due(session, arena_printf(cx->arena, FIELDS_HEAD_FORMAT, id.v),
-                    needs_new_fields));
-    TRY(catalog_find_table_by_id(cx, id, &relation));
-    if (relation == NULL) {
-        return STATUS_OK;
-    }
-    if (relation->kind == RELATION_COMPOSITE) {
-        TRY(typed__lock_tables(session, id, true, &typed));
-    }
-    for (unsigned i = 0; i < typed.count; i++) {
-        TRY(follow_fields_of(session, typed.ids[i]));
-    }
-    for (unsigned i = 0; i < relation->child_count; i++) {
-        TRY(follow_fields_of(session, relation->children[i]));
-    }
-    const struct partitioning *p = relation->partitioning;
-    for (unsigned i = 0; p != NULL && i < p->count; i++) {
-        TRY(follow_fields_of(session, p->partitions[i].table));
+    const struct buf *changed = cx->changed;
+    const size_t end = changed->size; /* a rebuild appends to the list */
+    uint32_t previous = 0;
+    for (size_t at = first_change; at < end; at += sizeof(uint32_t)) {
+        uint32_t id;
+        memcpy(&id, changed->data + at, sizeof(id));
+        if (id != previous) {
+            const char *head = arena_printf(cx->arena, FIELDS_HEAD_FORMAT, id);
+            TRY(rebuild_due(session, head, needs_new_fields));
+        }
+        previous = id;
     }
     return STATUS_OK;
 }
 
-static enum status
-follow_fields(struct sql_session *session, const struct ast_relation *name)
-{
-    const struct table_def *relation;
-    TRY(catalog_find_table(session_context(session), name->schema, name->name, &relation));
-    return relation == NULL ? STATUS_OK : follow_fields_of(session, relation->id);
-}
-
 enum status
-ddl_unblock_indexes(struct sql_session *session, const struct ast_statement *ast)
+ddl_unblock_indexes(struct sql_session *session, const struct ast_statement *ast,
+                    size_t first_change)
 {
-    TRY(changes_fields(ast) ? follow_fields(session, &ast->alter_table.table) : STATUS_OK);
+    TRY(may_change_fields(ast) ? follow_fields(session, first_change) : STATUS_OK);
     return may_give_privileges(ast) ? rebuild_due(session, PRIVILEGE_HINT, has_got_privilege)
                                     : STATUS_OK;
 }

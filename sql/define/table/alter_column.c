@@ -43,10 +43,42 @@ has_column(const uint16_t *attributes, unsigned count, unsigned no)
     return false;
 }
 
-/* As a key, beside it, or inside of what the index computes. */
+struct column_uses {
+    const struct table_def *table;
+    unsigned no;
+    int count;
+};
+
+/* expr_visit_fn. Counts the uses of a column, less those in a row that is taken as a whole. */
+static void
+count_named(void *arg, struct expr *expr, unsigned depth)
+{
+    struct column_uses *uses = arg;
+    uses->count += expr->kind == EXPR_COLUMN && expr->column.level == depth &&
+                   expr->column.column_no == uses->no;
+    for (unsigned i = 0; !expr_calls(expr, "record_field") && i < expr->arg_count; i++) {
+        uses->count -= expr->args[i] != NULL && expr_is_row_of(expr->args[i], uses->table);
+    }
+}
+
+/* Can the index do without a column that it reads? A function of a user might select it. */
+static bool
+is_only_in_whole_rows(const struct table_def *table, const struct index_exprs *exprs,
+                      unsigned no)
+{
+    struct column_uses uses = {table, no, 0};
+    expr_walk(exprs->condition, 0, count_named, &uses);
+    for (unsigned i = 0; i < exprs->count; i++) {
+        expr_walk(exprs->exprs[i], 0, count_named, &uses);
+    }
+    return uses.count == 0 && !index_exprs_call_user_function(exprs);
+}
+
+/* As a key, beside it, or inside of what the index computes. If the column is to be dropped, a
+ * whole row does not count: the index stays, and is rebuilt. */
 static enum status
 index_has(struct sql_context *cx, const struct table_def *table, const struct index_def *index,
-          unsigned no, bool *has_out)
+          unsigned no, bool drops, bool *has_out)
 {
     struct index_exprs exprs;
     *has_out = false;
@@ -58,7 +90,8 @@ index_has(struct sql_context *cx, const struct table_def *table, const struct in
         *has_out |= index->includes[i] == no;
     }
     for (unsigned i = 0; i < exprs.read_count; i++) {
-        *has_out |= exprs.reads[i] == no;
+        *has_out |=
+            exprs.reads[i] == no && !(drops && is_only_in_whole_rows(table, &exprs, no));
     }
     return STATUS_OK;
 }
@@ -69,7 +102,7 @@ forget_own(struct dependents *d, const struct table_def *table, unsigned no)
 {
     for (unsigned i = 0; d->count > 0 && i < table->index_count; i++) {
         bool goes;
-        TRY(index_has(session_context(d->session), table, &table->indexes[i], no, &goes));
+        TRY(index_has(session_context(d->session), table, &table->indexes[i], no, true, &goes));
         if (goes) {
             dependents__forget_index(d, table->indexes[i].id);
         }
@@ -113,7 +146,8 @@ drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no
         const struct index_def *found = NULL;
         for (unsigned i = 0; i < table->index_count && found == NULL; i++) {
             bool has;
-            TRY(index_has(cx, table, &table->indexes[i], no, &has));
+            TRY(index_has(cx, table, &table->indexes[i], no,
+                          command->kind != AST_ALTER_COLUMN_TYPE, &has));
             found = has ? &table->indexes[i] : NULL;
         }
         if (found == NULL) {
@@ -203,7 +237,7 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
     TRY(dependents__add_column(&dependents, table, no));
     for (unsigned i = 0; i < table->index_count; i++) {
         bool goes;
-        TRY(index_has(cx, table, &table->indexes[i], no, &goes));
+        TRY(index_has(cx, table, &table->indexes[i], no, true, &goes));
         TRY(goes ? dependents__add_index(&dependents, table, &table->indexes[i]) : STATUS_OK);
     }
     TRY(forget_own(&dependents, table, no));
@@ -271,7 +305,7 @@ collect_keys(struct type_change *change)
         bool loses_index = has_column(key->referenced_columns, key->column_count, change->no);
         for (unsigned k = 0; !loses_index && k < table->index_count; k++) {
             if (table->indexes[k].id.v == key->index.v) {
-                TRY(index_has(cx, table, &table->indexes[k], change->no, &loses_index));
+                TRY(index_has(cx, table, &table->indexes[k], change->no, false, &loses_index));
             }
         }
         if (loses_index) {
@@ -543,7 +577,7 @@ complete_indexes(struct type_change *change)
         const struct index_def *index = &table->indexes[i];
         bool has = false;
         TRY(index->lacks_partitions || index->parent.v != 0 || index->cast_keys != 0
-                ? index_has(cx, table, index, change->no, &has)
+                ? index_has(cx, table, index, change->no, false, &has)
                 : STATUS_OK);
         TRY(has && index_is_plain(index) && loses_cast(change, table, change->no)
                 ? catalog_drop_key_casts(cx, index)
@@ -564,7 +598,7 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
     for (unsigned i = 0; i < change->old->index_count; i++) {
         const struct index_def *old = &change->old->indexes[i];
         bool has;
-        TRY(index_has(cx, change->old, old, change->no, &has));
+        TRY(index_has(cx, change->old, old, change->no, false, &has));
         if (!has) {
             continue;
         }

@@ -95,3 +95,30 @@ INSERT INTO twice (id, y) VALUES (1, '(,1)'), (1, '(,1)');
 ROLLBACK;
 DROP TABLE once, twice, heir, typed, parts;
 DROP TYPE part;
+
+-- So it does if an attribute goes with its type, or a view gets a column.
+CREATE DOMAIN going AS int;
+CREATE TYPE part AS (a int, gone going);
+CREATE VIEW grows AS SELECT 1 AS a;
+CREATE TABLE once (id int, x part, y grows);
+CREATE UNIQUE INDEX ON once (id) WHERE x IS NOT NULL;
+CREATE TABLE twice (LIKE once);
+CREATE UNIQUE INDEX ON twice (id) WHERE y IS NULL;
+BEGIN;
+CREATE OR REPLACE VIEW grows AS SELECT 1 AS a, 2 AS b;
+INSERT INTO twice (id, y) VALUES (1, '(,1)'), (1, '(,1)');
+DROP DOMAIN going CASCADE;
+INSERT INTO once (id, x) VALUES (1, '(1)'), (1, '(1)') ON CONFLICT DO NOTHING;
+COMMIT;
+DROP TABLE once, twice;
+DROP VIEW grows;
+DROP TYPE part;
+
+-- An index over the rows of its table outlasts a column that it does not name.
+CREATE TABLE shrinks (id int, gone int, named int);
+CREATE UNIQUE INDEX stays ON shrinks (id) WHERE shrinks IS NOT NULL;
+CREATE INDEX goes ON shrinks (id) WHERE shrinks IS NULL AND named > 0;
+ALTER TABLE shrinks DROP gone, DROP named;
+SELECT indexname FROM pg_indexes WHERE tablename = 'shrinks';
+INSERT INTO shrinks VALUES (1), (1), (2) ON CONFLICT DO NOTHING;
+DROP TABLE shrinks;
