@@ -10,6 +10,7 @@
 #include "storage/txn/snapshot.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define OMISSION_MARK '!' /* in key_basis.inlined: docs/format/key_program.md */
 
@@ -245,6 +246,19 @@ fields_text(const struct sql_context *cx, const struct index_exprs *exprs)
     const struct slice kept = arena_copy(cx->arena, buf_slice(&text));
     buf_deinit(&text);
     return kept;
+}
+
+bool
+index_exprs_take_permanent_rows(const struct sql_context *cx, const struct index_exprs *exprs)
+{
+    const struct slice fields = fields_text(cx, exprs);
+    const char *at = fields.size == 0 ? "" : arena_strndup(cx->arena, fields.data, fields.size);
+    while ((at = strchr(at, '{')) != NULL) {
+        if (!oid_is_temporary((uint32_t)strtoul(++at, NULL, 10))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool

@@ -61,6 +61,9 @@ void index_exprs_omit(struct sql_context *cx, struct index_exprs *exprs_io,
 const char *index_program_omission(struct sql_context *cx, const struct table_def *table,
                                    const struct index_exprs *exprs, struct slice program);
 bool index_exprs_call_user_function(const struct index_exprs *exprs);
+/* Do they take whole values of a composite type that other sessions can change? */
+bool index_exprs_take_permanent_rows(const struct sql_context *cx,
+                                     const struct index_exprs *exprs);
 /* Can a change of a function or of a composite type outdate their program? */
 bool index_exprs_may_outdate(const struct sql_context *cx, const struct index_exprs *exprs);
 

@@ -342,6 +342,13 @@ make_program(struct index_maker *m)
         return STATUS_OK;
     }
     index_exprs_note_reads(cx, exprs);
+    /* Another session that changes the type could not rebuild such an index. */
+    if (m->index.unique && object_is_temporary(m->table->id) &&
+        index_exprs_take_permanent_rows(cx, exprs)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a unique index of a temporary table that computes with whole values "
+                         "of a permanent composite type is not supported");
+    }
     const bool holds = m->index.unique && index_exprs_may_outdate(cx, exprs);
     for (unsigned i = 0; holds && i < exprs->read_count; i++) {
         TRY(hold_fields(cx, m->table->columns[exprs->reads[i]].type));

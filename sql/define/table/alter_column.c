@@ -61,7 +61,7 @@ count_named(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
-/* Can the index do without a column that it reads? A function of a user might select it. */
+/* Can the index do without a column that it reads? */
 static bool
 is_only_in_whole_rows(const struct table_def *table, const struct index_exprs *exprs,
                       unsigned no)
@@ -71,7 +71,7 @@ is_only_in_whole_rows(const struct table_def *table, const struct index_exprs *e
     for (unsigned i = 0; i < exprs->count; i++) {
         expr_walk(exprs->exprs[i], 0, count_named, &uses);
     }
-    return uses.count == 0 && !index_exprs_call_user_function(exprs);
+    return uses.count == 0;
 }
 
 /* As a key, beside it, or inside of what the index computes. If the column is to be dropped, a

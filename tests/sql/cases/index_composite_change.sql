@@ -65,16 +65,18 @@ SELECT count(*) FROM pg_class WHERE relnamespace = pg_my_temp_schema();
 CREATE TYPE part AS (a int);
 CREATE TABLE once (id int, x part, n int);
 CREATE UNIQUE INDEX ON once (id) WHERE x IS NULL;
-CREATE TEMP TABLE once_here (id int, x part);
+CREATE TEMP TABLE part_here (a int);
+CREATE TEMP TABLE once_here (id int, x part_here);
 CREATE UNIQUE INDEX ON once_here (id) WHERE x IS NOT NULL;
 INSERT INTO once VALUES (1, '()', 0);
 BEGIN;
 ALTER TYPE part ADD ATTRIBUTE b int;
 INSERT INTO once VALUES (1, '(,1)', 1) ON CONFLICT (id) WHERE x IS NULL DO UPDATE SET n = 9;
+ALTER TABLE part_here ADD b int;
 INSERT INTO once_here VALUES (1, '(1,)'), (1, '(1,)');
 SELECT * FROM once ORDER BY n;
 COMMIT;
-DROP TABLE once, once_here;
+DROP TABLE once, once_here, part_here;
 DROP TYPE part;
 
 -- So it does if the column comes from a type, a parent or a partitioned table.
@@ -122,3 +124,18 @@ ALTER TABLE shrinks DROP gone, DROP named;
 SELECT indexname FROM pg_indexes WHERE tablename = 'shrinks';
 INSERT INTO shrinks VALUES (1), (1), (2) ON CONFLICT DO NOTHING;
 DROP TABLE shrinks;
+
+-- So does one that gives the rows to a function.
+CREATE TABLE people (first text, gone int, last text);
+CREATE FUNCTION full_name(people) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT $1.first || $1.last';
+CREATE FUNCTION initial(p people) RETURNS text LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN left(p.last, 1); END';
+CREATE UNIQUE INDEX by_name ON people (full_name(people));
+CREATE INDEX by_initial ON people (initial(people));
+INSERT INTO people VALUES ('a', 1, 'b');
+ALTER TABLE people DROP gone;
+SELECT indexname FROM pg_indexes WHERE tablename = 'people' ORDER BY 1;
+INSERT INTO people VALUES ('a', 'b'), ('a', 'c') ON CONFLICT DO NOTHING;
+SET enable_seqscan = off;
+SELECT * FROM people WHERE initial(people) = 'c' OR full_name(people) = 'ab' ORDER BY last;
+RESET enable_seqscan;
+DROP TABLE people CASCADE;

@@ -525,6 +525,10 @@ temporary_function__in_a_definition__0a000(void **state)
         {"CREATE TABLE of_twin (a twin DEFAULT 1::twin, b text CHECK (b::twin > 0))",
          "CREATE TABLE\n"},
         {"ALTER DOMAIN twin SET NOT NULL", "ALTER DOMAIN\n"},
+        {"CREATE TEMP TABLE holder (a int, b alike)", "CREATE TABLE\n"},
+        {"CREATE UNIQUE INDEX ON holder (a) WHERE b IS NULL",
+         "ERROR 0A000: a unique index of a temporary table that computes with whole values of "
+         "a permanent composite type is not supported\n"},
         {"SELECT takes(own) FROM own", "[takes]\n1\nSELECT 1\n"},
         {"CREATE TEMP TABLE alike (b int)", "CREATE TABLE\n"}, /* nor did it hide a type */
         {"SELECT ('(2)'::alike).a", "[a]\n2\nSELECT 1\n"},
