@@ -7,10 +7,8 @@
 #include "sql/bind/stored.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/zone.h"
-#include "storage/txn/snapshot.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #define OMISSION_MARK '!' /* in key_basis.inlined: docs/format/key_program.md */
 
@@ -203,7 +201,7 @@ note_fields(const struct type *type, struct buf *text)
         return;
     }
     char head[16];
-    const int size = snprintf(head, sizeof(head), FIELDS_HEAD_FORMAT, type->oid);
+    const int size = snprintf(head, sizeof(head), "{%u:", type->oid);
     if (text->size > 0 && memmem(text->data, text->size, head, (size_t)size) != NULL) {
         return;
     }
@@ -249,22 +247,15 @@ fields_text(const struct sql_context *cx, const struct index_exprs *exprs)
 }
 
 bool
-index_exprs_take_permanent_rows(const struct sql_context *cx, const struct index_exprs *exprs)
+index_exprs_take_whole_rows(const struct sql_context *cx, const struct index_exprs *exprs)
 {
-    const struct slice fields = fields_text(cx, exprs);
-    const char *at = fields.size == 0 ? "" : arena_strndup(cx->arena, fields.data, fields.size);
-    while ((at = strchr(at, '{')) != NULL) {
-        if (!oid_is_temporary((uint32_t)strtoul(++at, NULL, 10))) {
-            return true;
-        }
-    }
-    return false;
+    return fields_text(cx, exprs).size > 0;
 }
 
 bool
 index_exprs_may_outdate(const struct sql_context *cx, const struct index_exprs *exprs)
 {
-    return index_exprs_call_user_function(exprs) || fields_text(cx, exprs).size > 0;
+    return index_exprs_call_user_function(exprs) || index_exprs_take_whole_rows(cx, exprs);
 }
 
 enum status
@@ -366,25 +357,6 @@ stored_index_compare_bodies(struct sql_context *cx, const struct table_def *tabl
                   : exprs.omitted != NULL                                     ? BODIES_OMITTED
                                                                               : BODIES_COMPILED;
     return STATUS_OK;
-}
-
-bool
-stored_index_has_other_fields(struct sql_context *cx, const struct table_def *table,
-                              const struct index_def *index)
-{
-    const struct snapshot own = txn_snapshot(cx->txn); /* it may be older than the index */
-    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
-    struct reader program = reader_make(index_program_bytes(cx->txn, index->id));
-    txn_look_through(cx->txn, own);
-    struct sql_context quiet = sql_context_of_stored_text(cx);
-    struct key_basis basis;
-    struct index_exprs exprs;
-    quiet.diag = &(struct diag){0};
-    quiet.acting = (struct acting){.role = BOOTSTRAP_ROLE}; /* they are only compared */
-    return !reader_done(&program) && key_basis_read(&program, cx->arena, &basis) &&
-           basis.inlined.size > 0 && basis.inlined.data[basis.inlined.size - 1] == '}' &&
-           stored_bind_index(&quiet, table, index, &exprs) == STATUS_OK &&
-           !inline_as_stored(&quiet, table, basis.inlined, &exprs);
 }
 
 const char *

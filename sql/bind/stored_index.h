@@ -61,9 +61,8 @@ void index_exprs_omit(struct sql_context *cx, struct index_exprs *exprs_io,
 const char *index_program_omission(struct sql_context *cx, const struct table_def *table,
                                    const struct index_exprs *exprs, struct slice program);
 bool index_exprs_call_user_function(const struct index_exprs *exprs);
-/* Do they take whole values of a composite type that other sessions can change? */
-bool index_exprs_take_permanent_rows(const struct sql_context *cx,
-                                     const struct index_exprs *exprs);
+/* Do they do more with a composite value than select a field of it? */
+bool index_exprs_take_whole_rows(const struct sql_context *cx, const struct index_exprs *exprs);
 /* Can a change of a function or of a composite type outdate their program? */
 bool index_exprs_may_outdate(const struct sql_context *cx, const struct index_exprs *exprs);
 
@@ -77,11 +76,6 @@ MUST_CHECK enum status stored_index_compare_bodies(struct sql_context *cx,
                                                    const struct table_def *table,
                                                    const struct index_def *index,
                                                    enum index_bodies *bodies_out);
-/* In the basis of a program that takes whole values of the composite type with this number. */
-#define FIELDS_HEAD_FORMAT "{%u:"
-/* Does the program take whole rows, and would another one be made today? */
-bool stored_index_has_other_fields(struct sql_context *cx, const struct table_def *table,
-                                   const struct index_def *index);
 /* Returns a stored condition that computes the texts of an index for a row, and is never false.
  * With it a session refuses the rows on which a function fails that the program lacks. */
 const char *stored_index_trial(struct arena *arena, const char *expressions,

@@ -84,9 +84,6 @@ MUST_CHECK enum status ddl_index_context(struct sql_context *cx, const struct ta
 
 /* ---- index/reindex.c ---- */
 /* After a definition: rebuilds the unique indexes of this database that have refused all rows
- * for want of a privilege which the statement has given. So it does with those that take whole
- * values of a type whose fields the statement has changed. `first_change`: the size of
- * sql_context.changed before the statement. */
+ * for want of a privilege which the statement has given. */
 MUST_CHECK enum status ddl_unblock_indexes(struct sql_session *session,
-                                           const struct ast_statement *ast,
-                                           size_t first_change);
+                                           const struct ast_statement *ast);

@@ -774,9 +774,8 @@ run_definition(struct sql_session *session, struct run *run, struct sql_sink *si
     if (status == STATUS_OK && statement__commits_itself(ast)) {
         status = run_function(ast->kind)(session, run, sink, result);
     } else if (status == STATUS_OK) {
-        const size_t first_change = session->changes.ids.size;
         status = run_until_current(session, run, sink, result);
-        status = status == STATUS_OK ? ddl_unblock_indexes(session, ast, first_change) : status;
+        status = status == STATUS_OK ? ddl_unblock_indexes(session, ast) : status;
     }
     return event_triggers_finish(session, &command, status);
 }

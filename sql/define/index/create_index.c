@@ -2,7 +2,6 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/stored_index.h"
-#include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
@@ -305,27 +304,6 @@ check_omitted_keys(struct index_maker *m, struct sql_sink *sink)
     return STATUS_OK;
 }
 
-/* An ALTER rebuilds only the unique indexes that it sees. So it must wait for a new one, and a
- * new one must know the newest fields of each composite type inside `type`. */
-static enum status
-hold_fields(struct sql_context *cx, const struct type *type)
-{
-    while (type->base != NULL || type_is_array(type)) {
-        type = type->base != NULL ? type->base : type->element_type;
-    }
-    if (!type_is_composite(type) || type->oid < CATALOG_OBJECT_ID_END) {
-        return STATUS_OK;
-    }
-    TRY(thread_check_stack(cx->diag));
-    TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
-                   cx->diag));
-    TRY(catalog_refuse_changed(cx, type->oid, catalog_seen_csn(cx)));
-    for (unsigned i = 0; i < type->field_count; i++) {
-        TRY(hold_fields(cx, type->fields[i].type));
-    }
-    return STATUS_OK;
-}
-
 /* What the index computes, in its three forms. */
 static enum status
 make_program(struct index_maker *m)
@@ -341,18 +319,14 @@ make_program(struct index_maker *m)
     if (m->written.count == 0 && exprs->condition == NULL) {
         return STATUS_OK;
     }
+    /* Between a change of the type's fields and the rebuild, it would refuse the wrong rows. */
+    if (m->index.unique && index_exprs_take_whole_rows(cx, exprs)) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "a unique index that computes with a whole composite value is not supported");
+        diag_hint(cx->diag, "Use the value itself as a key, or select its fields.");
+        return STATUS_UNSUPPORTED;
+    }
     index_exprs_note_reads(cx, exprs);
-    /* Another session that changes the type could not rebuild such an index. */
-    if (m->index.unique && object_is_temporary(m->table->id) &&
-        index_exprs_take_permanent_rows(cx, exprs)) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "a unique index of a temporary table that computes with whole values "
-                         "of a permanent composite type is not supported");
-    }
-    const bool holds = m->index.unique && index_exprs_may_outdate(cx, exprs);
-    for (unsigned i = 0; holds && i < exprs->read_count; i++) {
-        TRY(hold_fields(cx, m->table->columns[exprs->reads[i]].type));
-    }
     struct sql_context of_owner;
     TRY(owner_context(m, &of_owner));
     TRY(exprs->count == 0 && exprs->condition == NULL

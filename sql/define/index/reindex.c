@@ -177,57 +177,7 @@ choose_catalogs(struct reindexing *r)
     return session_forbid_block(r->session, "REINDEX of a system catalog", diag);
 }
 
-/* ---- at the end of a definition ---- */
-
-typedef bool (*is_due_fn)(struct sql_context *cx, const struct table_def *table,
-                          const struct index_def *index);
-
-static enum status
-rebuild_due_of(struct sql_session *session, struct object_id id, is_due_fn is_due)
-{
-    struct sql_context *cx = session_context(session);
-    const struct table_def *table;
-    bool has_any = false;
-    TRY(catalog_find_table_by_id(cx, id, &table));
-    for (unsigned i = 0; table != NULL && !has_any && i < table->index_count; i++) {
-        has_any = is_due(cx, table, &table->indexes[i]);
-    }
-    if (!has_any) {
-        return STATUS_OK;
-    }
-    TRY(ddl_lock_object(session, id.v, TABLE_LOCK_SHARE));
-    TRY(catalog_find_table_by_id(cx, id, &table));
-    if (table == NULL) {
-        return STATUS_OK;
-    }
-    TRY(ddl__check_unwritten(session, table, "REINDEX"));
-    TRY(lock_indexes(session, &table, NULL));
-    for (unsigned i = 0; i < table->index_count; i++) {
-        const struct index_def *index = &table->indexes[i];
-        if (is_due(cx, table, index)) {
-            TRY(ddl__check_index_idle(session, index, "REINDEX INDEX"));
-            TRY(rebuild_from_definition(cx, table, index));
-        }
-    }
-    return STATUS_OK;
-}
-
-/* Looks at the tables that have a unique index with this text in its key program. */
-static enum status
-rebuild_due(struct sql_session *session, const char *text, is_due_fn is_due)
-{
-    struct buf tables = BUF_EMPTY;
-    enum status status = STATUS_OK;
-    store_find_key_programs(session_context(session)->store, slice_from_text(text), &tables);
-    for (size_t at = 0; status == STATUS_OK && at < tables.size;
-         at += sizeof(struct object_id)) {
-        struct object_id id;
-        memcpy(&id, tables.data + at, sizeof(id));
-        status = rebuild_due_of(session, id, is_due);
-    }
-    buf_deinit(&tables);
-    return status;
-}
+/* ---- after a GRANT ---- */
 
 static bool
 lacks_privilege(struct slice program)
@@ -237,8 +187,7 @@ lacks_privilege(struct slice program)
 }
 
 /* Does the index refuse all rows for want of a privilege that its owner has by now? Another
- * fault of its function must not fail the GRANT; the background rebuild reports that.
- * Such an index has no entries, so no duplicate can fail its rebuild. */
+ * fault of its function must not fail the GRANT; the background rebuild reports that. */
 static bool
 has_got_privilege(struct sql_context *cx, const struct table_def *table,
                   const struct index_def *index)
@@ -249,6 +198,35 @@ has_got_privilege(struct sql_context *cx, const struct table_def *table,
     return lacks_privilege(index_program_bytes(cx->txn, index->id)) &&
            compile_definition(&quiet, table, index, &computation) == STATUS_OK &&
            !lacks_privilege(computation.program);
+}
+
+/* Such an index has no entries, so no duplicate can fail its rebuild. */
+static enum status
+unblock_indexes_of(struct sql_session *session, struct object_id id)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table;
+    bool has_any = false;
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    for (unsigned i = 0; table != NULL && !has_any && i < table->index_count; i++) {
+        has_any = has_got_privilege(cx, table, &table->indexes[i]);
+    }
+    if (!has_any) {
+        return STATUS_OK;
+    }
+    TRY(ddl_lock_object(session, id.v, TABLE_LOCK_SHARE));
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    if (table == NULL) {
+        return STATUS_OK;
+    }
+    TRY(ddl__check_idle(session, table, "REINDEX"));
+    TRY(lock_indexes(session, &table, NULL));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        TRY(has_got_privilege(cx, table, index) ? rebuild_from_definition(cx, table, index)
+                                                : STATUS_OK);
+    }
+    return STATUS_OK;
 }
 
 /* The index of a partition may have the privileges of its parent's owner. */
@@ -283,57 +261,23 @@ may_give_privileges(const struct ast_statement *ast)
     }
 }
 
-/* A unique index cannot wait for the background rebuild, because it would refuse or replace
- * the wrong rows meanwhile. */
-static bool
-needs_new_fields(struct sql_context *cx, const struct table_def *table,
-                 const struct index_def *index)
-{
-    return index->storage.unique && stored_index_has_other_fields(cx, table, index);
-}
-
-/* A DROP takes the fields with it that have a dropped type, and a replaced view may grow. */
-static bool
-may_change_fields(const struct ast_statement *ast)
-{
-    const bool alters = ast->kind == AST_ALTER_TABLE || ast->kind == AST_ALTER_COMPOSITE;
-    bool does = ast->kind == AST_DROP || ast->kind == AST_DROP_OWNED ||
-                ast->kind == AST_DROP_EXTENSION || ast->kind == AST_CREATE_VIEW;
-    for (unsigned i = 0; alters && !does && i < ast->alter_table.command_count; i++) {
-        const enum ast_alter_kind kind = ast->alter_table.commands[i].kind;
-        does = kind == AST_ALTER_ADD_COLUMN || kind == AST_ALTER_DROP_COLUMN ||
-               kind == AST_ALTER_COLUMN_TYPE;
-    }
-    return does;
-}
-
-/* For the row types of all relations that the statement has changed. */
-static enum status
-follow_fields(struct sql_session *session, size_t first_change)
-{
-    struct sql_context *cx = session_context(session);
-    const struct buf *changed = cx->changed;
-    const size_t end = changed->size; /* a rebuild appends to the list */
-    uint32_t previous = 0;
-    for (size_t at = first_change; at < end; at += sizeof(uint32_t)) {
-        uint32_t id;
-        memcpy(&id, changed->data + at, sizeof(id));
-        if (id != previous) {
-            const char *head = arena_printf(cx->arena, FIELDS_HEAD_FORMAT, id);
-            TRY(rebuild_due(session, head, needs_new_fields));
-        }
-        previous = id;
-    }
-    return STATUS_OK;
-}
-
 enum status
-ddl_unblock_indexes(struct sql_session *session, const struct ast_statement *ast,
-                    size_t first_change)
+ddl_unblock_indexes(struct sql_session *session, const struct ast_statement *ast)
 {
-    TRY(may_change_fields(ast) ? follow_fields(session, first_change) : STATUS_OK);
-    return may_give_privileges(ast) ? rebuild_due(session, PRIVILEGE_HINT, has_got_privilege)
-                                    : STATUS_OK;
+    struct buf tables = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    if (may_give_privileges(ast)) {
+        store_find_key_programs(session_context(session)->store,
+                                slice_from_text(PRIVILEGE_HINT), &tables);
+    }
+    for (size_t at = 0; status == STATUS_OK && at < tables.size;
+         at += sizeof(struct object_id)) {
+        struct object_id id;
+        memcpy(&id, tables.data + at, sizeof(id));
+        status = unblock_indexes_of(session, id);
+    }
+    buf_deinit(&tables);
+    return status;
 }
 
 /* ---- INDEX and TABLE ---- */

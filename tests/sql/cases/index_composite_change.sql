@@ -61,80 +61,25 @@ CREATE TEMP TABLE outmost (m middle UNIQUE);
 DISCARD TEMP;
 SELECT count(*) FROM pg_class WHERE relnamespace = pg_my_temp_schema();
 
--- Uniqueness follows a new attribute at once.
-CREATE TYPE part AS (a int);
-CREATE TABLE once (id int, x part, n int);
-CREATE UNIQUE INDEX ON once (id) WHERE x IS NULL;
-CREATE TEMP TABLE part_here (a int);
-CREATE TEMP TABLE once_here (id int, x part_here);
-CREATE UNIQUE INDEX ON once_here (id) WHERE x IS NOT NULL;
-INSERT INTO once VALUES (1, '()', 0);
-BEGIN;
-ALTER TYPE part ADD ATTRIBUTE b int;
-INSERT INTO once VALUES (1, '(,1)', 1) ON CONFLICT (id) WHERE x IS NULL DO UPDATE SET n = 9;
-ALTER TABLE part_here ADD b int;
-INSERT INTO once_here VALUES (1, '(1,)'), (1, '(1,)');
-SELECT * FROM once ORDER BY n;
-COMMIT;
-DROP TABLE once, once_here, part_here;
-DROP TYPE part;
-
--- So it does if the column comes from a type, a parent or a partitioned table.
-CREATE TYPE part AS (a int);
-CREATE TABLE typed OF part;
-CREATE TABLE heir () INHERITS (typed);
-CREATE TABLE parts (a int) PARTITION BY LIST (a);
-CREATE TABLE rest PARTITION OF parts DEFAULT;
-CREATE TABLE once (id int, x heir, y rest);
-CREATE UNIQUE INDEX ON once (id) WHERE x IS NULL;
-CREATE TABLE twice (LIKE once);
-CREATE UNIQUE INDEX ON twice (id) WHERE y IS NULL;
-BEGIN;
-ALTER TYPE part ADD ATTRIBUTE b int CASCADE;
-INSERT INTO once (id, x) VALUES (1, '(,1)'), (1, '(,1)');
-ALTER TABLE parts ADD b int;
-INSERT INTO twice (id, y) VALUES (1, '(,1)'), (1, '(,1)');
-ROLLBACK;
-DROP TABLE once, twice, heir, typed, parts;
-DROP TYPE part;
-
--- So it does if an attribute goes with its type, or a view gets a column.
-CREATE DOMAIN going AS int;
-CREATE TYPE part AS (a int, gone going);
-CREATE VIEW grows AS SELECT 1 AS a;
-CREATE TABLE once (id int, x part, y grows);
-CREATE UNIQUE INDEX ON once (id) WHERE x IS NOT NULL;
-CREATE TABLE twice (LIKE once);
-CREATE UNIQUE INDEX ON twice (id) WHERE y IS NULL;
-BEGIN;
-CREATE OR REPLACE VIEW grows AS SELECT 1 AS a, 2 AS b;
-INSERT INTO twice (id, y) VALUES (1, '(,1)'), (1, '(,1)');
-DROP DOMAIN going CASCADE;
-INSERT INTO once (id, x) VALUES (1, '(1)'), (1, '(1)') ON CONFLICT DO NOTHING;
-COMMIT;
-DROP TABLE once, twice;
-DROP VIEW grows;
-DROP TYPE part;
-
 -- An index over the rows of its table outlasts a column that it does not name.
 CREATE TABLE shrinks (id int, gone int, named int);
-CREATE UNIQUE INDEX stays ON shrinks (id) WHERE shrinks IS NOT NULL;
+CREATE INDEX stays ON shrinks (id) WHERE shrinks IS NOT NULL;
 CREATE INDEX goes ON shrinks (id) WHERE shrinks IS NULL AND named > 0;
 ALTER TABLE shrinks DROP gone, DROP named;
 SELECT indexname FROM pg_indexes WHERE tablename = 'shrinks';
-INSERT INTO shrinks VALUES (1), (1), (2) ON CONFLICT DO NOTHING;
+INSERT INTO shrinks VALUES (1), (2);
 DROP TABLE shrinks;
 
 -- So does one that gives the rows to a function.
 CREATE TABLE people (first text, gone int, last text);
 CREATE FUNCTION full_name(people) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT $1.first || $1.last';
 CREATE FUNCTION initial(p people) RETURNS text LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN left(p.last, 1); END';
-CREATE UNIQUE INDEX by_name ON people (full_name(people));
+CREATE INDEX by_name ON people (full_name(people));
 CREATE INDEX by_initial ON people (initial(people));
 INSERT INTO people VALUES ('a', 1, 'b');
 ALTER TABLE people DROP gone;
 SELECT indexname FROM pg_indexes WHERE tablename = 'people' ORDER BY 1;
-INSERT INTO people VALUES ('a', 'b'), ('a', 'c') ON CONFLICT DO NOTHING;
+INSERT INTO people VALUES ('a', 'c');
 SET enable_seqscan = off;
 SELECT * FROM people WHERE initial(people) = 'c' OR full_name(people) = 'ab' ORDER BY last;
 RESET enable_seqscan;

@@ -490,6 +490,30 @@ statements__not_built__are_named(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
+#define WHOLE_VALUE                                                                            \
+    "ERROR 0A000: a unique index that computes with a whole composite value is not "           \
+    "supported\n"                                                                              \
+    "HINT: Use the value itself as a key, or select its fields.\n"
+
+static void
+unique_index__whole_composite_value__0a000(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE TYPE pair AS (a int, b int)", "CREATE TYPE\n"},
+        {"CREATE TABLE pairs (id int, x pair)", "CREATE TABLE\n"},
+        {"CREATE FUNCTION id_of(pairs) RETURNS int IMMUTABLE RETURN $1.id",
+         "CREATE FUNCTION\n"},
+        {"CREATE UNIQUE INDEX ON pairs (id) WHERE x IS NULL", WHOLE_VALUE},
+        {"CREATE UNIQUE INDEX ON pairs (id_of(pairs))", WHOLE_VALUE},
+        {"CREATE UNIQUE INDEX ON pairs (x) WHERE (x).a > 0", "CREATE INDEX\n"},
+        {"CREATE UNIQUE INDEX ON pairs (id) WHERE (id, id) < (1, 2) OR ROW(id) IS NULL",
+         "CREATE INDEX\n"},
+    };
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    EXPECT_ALL(&f->a, cases);
+}
+
 #define OUTLIVES                                                                               \
     "ERROR 0A000: a permanent object that uses a temporary function or type is not "           \
     "supported\n"
@@ -525,10 +549,6 @@ temporary_function__in_a_definition__0a000(void **state)
         {"CREATE TABLE of_twin (a twin DEFAULT 1::twin, b text CHECK (b::twin > 0))",
          "CREATE TABLE\n"},
         {"ALTER DOMAIN twin SET NOT NULL", "ALTER DOMAIN\n"},
-        {"CREATE TEMP TABLE holder (a int, b alike)", "CREATE TABLE\n"},
-        {"CREATE UNIQUE INDEX ON holder (a) WHERE b IS NULL",
-         "ERROR 0A000: a unique index of a temporary table that computes with whole values of "
-         "a permanent composite type is not supported\n"},
         {"SELECT takes(own) FROM own", "[takes]\n1\nSELECT 1\n"},
         {"CREATE TEMP TABLE alike (b int)", "CREATE TABLE\n"}, /* nor did it hide a type */
         {"SELECT ('(2)'::alike).a", "[a]\n2\nSELECT 1\n"},
@@ -826,6 +846,7 @@ main(void)
         CASE(statements__taken_by_first_release__accepted),
         CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
+        CASE(unique_index__whole_composite_value__0a000),
         CASE(rule__returns_column_of_former_type__0a000),
         CASE(rule__sets_in_values_and_action__0a000),
         CASE(variadic_aggregate__distinct_in_a_view__shown_as_written),
