@@ -110,8 +110,35 @@ depth_of(const struct type *type, const struct value *value)
     return depth;
 }
 
-void
-record_add(struct record_builder *builder, const struct record_field *field)
+/* The bytes of a composite value, or of an array of such, without fields that were dropped. */
+static struct slice
+without_dropped(const struct type *type, struct slice bytes, struct arena *arena)
+{
+    if (type_is_array(type)) {
+        struct array array = array_open(type, bytes);
+        struct array_builder elements;
+        array_begin(&elements, array.element);
+        for (struct value one; array_next(&array, &one);) {
+            one.bytes =
+                one.is_null ? one.bytes : without_dropped(array.element, one.bytes, arena);
+            array_add(&elements, &one);
+        }
+        return array_finish_shaped(&elements, &array.shape, arena);
+    }
+    struct record record = record_open(type, bytes);
+    struct record_builder fields;
+    record_begin(&fields, type);
+    for (struct record_field one; record_next(&record, &one);) {
+        record_add(&fields, &one);
+    }
+    bytes = fields.bytes.size == 0 ? slice_from_text("")
+                                   : arena_copy(arena, buf_slice(&fields.bytes));
+    buf_deinit(&fields.bytes);
+    return bytes;
+}
+
+static void
+add_field(struct record_builder *builder, const struct record_field *field)
 {
     struct buf *out = &builder->bytes;
     uint8_t scratch[16];
@@ -139,6 +166,24 @@ record_add(struct record_builder *builder, const struct record_field *field)
         buf_append(out, column.bytes.data, column.bytes.size);
     }
     builder->count++;
+}
+
+/* Storage makes the key of a composite value from all that it holds. The type of a key has no
+ * dropped field, but it may get a field whose type has. */
+void
+record_add(struct record_builder *builder, const struct record_field *field)
+{
+    if (field->value.is_null || !type_is_composite(builder->type) ||
+        !type_may_hold_dropped(field->type)) {
+        add_field(builder, field);
+        return;
+    }
+    struct arena arena;
+    struct record_field current = *field;
+    arena_init(&arena);
+    current.value.bytes = without_dropped(field->type, field->value.bytes, &arena);
+    add_field(builder, &current);
+    arena_deinit(&arena);
 }
 
 enum status

@@ -84,3 +84,19 @@ SET enable_seqscan = off;
 SELECT * FROM people WHERE initial(people) = 'c' OR full_name(people) = 'ab' ORDER BY last;
 RESET enable_seqscan;
 DROP TABLE people CASCADE;
+
+-- The type of a key gets fields whose values still hold a dropped attribute.
+CREATE TYPE worn AS (k int, gone int);
+CREATE DOMAIN worn_list AS worn[];
+CREATE TYPE wrapper AS (w worn);
+CREATE TABLE earlier (v worn, list worn_list, wrapped wrapper[]);
+INSERT INTO earlier VALUES ('(1,5)', '[2:4]={"(1,5)",NULL,"(,6)"}', ARRAY[ROW('(1,5)')::wrapper]), (NULL, '{}', '{}');
+ALTER TYPE worn DROP ATTRIBUTE gone;
+CREATE TYPE key_type AS (a int);
+CREATE TABLE keyed (x key_type PRIMARY KEY);
+ALTER TYPE key_type ADD ATTRIBUTE v worn, ADD ATTRIBUTE list worn_list, ADD ATTRIBUTE wrapped wrapper[];
+INSERT INTO keyed SELECT ROW(1, v, list, wrapped)::key_type FROM earlier;
+INSERT INTO keyed SELECT x::text::key_type FROM keyed ON CONFLICT DO NOTHING;
+SELECT * FROM keyed ORDER BY 1;
+DROP TABLE keyed, earlier;
+DROP TYPE key_type, wrapper, worn_list, worn;
