@@ -441,9 +441,11 @@ struct row_writer {
     struct column_value *values; /* by column_no */
     /* The loaded row lacks a column that was added since, or has a value in a dropped one. */
     bool is_of_older_form;
+    bool has_composites; /* a column can hold composite values */
     struct slice loaded; /* the stored row of `source`; borrowed */
     bool proposes;       /* it inserts for ON CONFLICT, so its row may never be stored */
     struct buf tuple;
+    struct scratch fitted; /* what `tuple` borrows of stored_value_fit() */
     struct row_checks checks;
     struct triggers *triggers;        /* triggers.h; NULL: the table has none */
     struct triggers *source_triggers; /* those of `source` */

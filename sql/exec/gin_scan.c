@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
+#include "sql/types/record.h"
 #include "storage/heap/index/term_scan.h"
 #include "storage/txn/usage.h"
 
@@ -46,7 +47,11 @@ make_query(struct sql_context *cx, const struct gin_condition *condition,
         value = cross_type_place(type_without_domain(type), &value, key, NULL).low;
         value_to_column(key, &value, fixed, &operand);
     }
+    struct arena arena;
+    arena_init(&arena);
+    record_remove_strays(type, &operand, &arena);
     term_query_make(query, &terms, &operand);
+    arena_deinit(&arena);
 }
 
 /* A row needs the term of one value. A list with too many of them admits all rows. */

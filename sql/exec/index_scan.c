@@ -8,6 +8,7 @@
 #include "sql/exec/next_runs.h"
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
+#include "sql/types/record.h"
 #include "storage/heap/index/next_keys.h"
 #include "storage/heap/index/row_sieve.h"
 
@@ -96,11 +97,15 @@ encode_column(const struct index_scan_node *scan, unsigned no, const struct valu
 {
     uint8_t fixed[16];
     struct column_value stored;
+    struct arena arena;
+    arena_init(&arena);
     value_to_column(key_type(scan, no), value, fixed, &stored);
+    record_remove_strays(key_type(scan, no), &stored, &arena);
     struct index_definition one; /* a key is its columns' keys behind one another */
     one.column_count = 1;
     one.columns[0] = scan->node.plan->scan.index->storage.columns[no];
     index_key_encode(out, &one, &stored, 1);
+    arena_deinit(&arena);
 }
 
 static struct value_place

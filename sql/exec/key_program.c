@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/exec/key_program_internal.h"
 #include "sql/func/text/ascii_calls.h"
+#include "sql/types/record.h"
 #include "sql/types/text_style.h"
 #include "sql/types/zone.h"
 #include "storage/page/pages_versions.h"
@@ -326,7 +327,12 @@ compute(const struct key_program_parts *parts, struct key_machine *machine, stru
         vector_get(&result, 0, &value);
         keys[i] = (struct column_value){.is_null = value.is_null};
         if (!value.is_null) {
-            value_to_column(parts->exprs[i]->type, &value, fixed, &keys[i]);
+            const struct type *type = parts->exprs[i]->type;
+            value_to_column(type, &value, fixed, &keys[i]);
+            /* A field that is newer than the program comes from a stored value, and counts. */
+            if (record_find_strays(type, &keys[i]) == STRAY_DROPPED) {
+                record_remove_strays(type, &keys[i], arena);
+            }
             buf_append(out, keys[i].bytes.data, keys[i].bytes.size);
         }
     }

@@ -41,6 +41,7 @@ write_composite(const struct type *type, struct buf *out)
 {
     bool good = type->depth <= TYPE_DEPTH_MAX;
     buf_u32(out, type->oid);
+    buf_u16(out, (uint16_t)type->dropped_count);
     buf_u16(out, (uint16_t)type->field_count);
     for (unsigned i = 0; good && i < type->field_count; i++) {
         buf_u16(out, type->fields[i].attribute_no);
@@ -232,6 +233,7 @@ read_composite(struct reading *r, bool is_array)
 {
     struct type_description of = named("record");
     of.oid = read_u32(&r->in);
+    of.dropped_count = read_u16(&r->in);
     of.field_count = read_u16(&r->in);
     struct type_field *fields = arena_array(r->arena, struct type_field, of.field_count + 1);
     r->failed |= ++r->type_depth > TYPE_DEPTH_MAX;

@@ -9,6 +9,7 @@
 #include "sql/exec/partition_route.h"
 #include "sql/exec/triggers.h"
 #include "sql/func/value_text.h"
+#include "sql/types/record.h"
 
 #include <stdio.h>
 
@@ -20,7 +21,9 @@ row_writer__init(struct row_writer *writer, const struct table_def *table, struc
     *writer = (struct row_writer){.table = table, .source = table, .target = writer};
     writer->values = arena_array(arena, struct column_value, MAX(table->column_count, 1U));
     for (unsigned i = 0; i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
         writer->values[i].is_null = true;
+        writer->has_composites |= !column->dropped && type_may_have_strays(column->type);
     }
 }
 
@@ -31,6 +34,7 @@ row_writer__deinit(struct row_writer *writer)
     triggers__close(writer->triggers);
     buf_deinit(&writer->tuple);
     scratch__deinit(&writer->checks.scratch);
+    scratch__deinit(&writer->fitted);
 }
 
 static enum physical
@@ -518,6 +522,23 @@ encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct sl
     return may_differ ? check_stays(writer, cx, target->table) : STATUS_OK;
 }
 
+static enum status
+encode_with_composites(struct row_writer *writer, const struct sql_context *cx)
+{
+    const struct table_def *table = writer->table;
+    struct arena *arena = &writer->fitted.arena;
+    scratch__reset(&writer->fitted);
+    struct column_value *values = arena_array(arena, struct column_value, table->column_count);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        values[i] = writer->values[i];
+        TRY(values[i].is_null
+                ? STATUS_OK
+                : stored_value_fit(cx, table->columns[i].type, &values[i], arena));
+    }
+    tuple_encode(&writer->tuple, table->storage.kinds, values, table->column_count);
+    return STATUS_OK;
+}
+
 /* NOT NULL, the CHECKs from `first_check` on, and the tuple. */
 static inline enum status
 check_and_encode(struct row_writer *writer, struct sql_context *cx, unsigned first_check,
@@ -536,7 +557,11 @@ check_and_encode(struct row_writer *writer, struct sql_context *cx, unsigned fir
         TRY(row_writer__try_indexes(writer, cx));
     }
     buf_clear(&writer->tuple);
-    tuple_encode(&writer->tuple, table->storage.kinds, writer->values, table->column_count);
+    if (UNLIKELY(writer->has_composites)) {
+        TRY(encode_with_composites(writer, cx));
+    } else {
+        tuple_encode(&writer->tuple, table->storage.kinds, writer->values, table->column_count);
+    }
     *tuple_out = buf_slice(&writer->tuple);
     return STATUS_OK;
 }

@@ -105,13 +105,17 @@ pl__renew_type(struct pl_frame *f, const struct type **type_io)
 }
 
 /* A row of another type fits by position to the fields that the type has now. It may have lost
- * some since the body was read. */
+ * some since the body was read. A row of another version of the same type keeps its bytes, and
+ * so the attributes that a rollback brings back. */
 static enum status
 fit_to_type(struct pl_frame *f, struct typed_value *row_io, const struct type *type)
 {
-    const struct type *now = type;
-    TRY(type_without_domain(row_io->type)->oid != type->oid ? pl__renew_type(f, &now)
-                                                            : STATUS_OK);
+    const struct type *given = type_without_domain(row_io->type), *now = type;
+    if (given->oid == type->oid && !type_has_retyped_field(given, type)) {
+        row_io->type = type;
+        return STATUS_OK;
+    }
+    TRY(given->oid != type->oid ? pl__renew_type(f, &now) : STATUS_OK);
     TRY(now != type ? convert_row(f, row_io, now) : STATUS_OK);
     return convert_row(f, row_io, type);
 }

@@ -34,6 +34,21 @@ stored_oid(const struct type_field *field)
     return field->declared_oid != 0 ? field->declared_oid : field->type->oid;
 }
 
+struct stored_field {
+    uint64_t attribute_no, oid;
+    struct column_value column;
+};
+
+static struct stored_field
+read_stored(struct reader *reader)
+{
+    struct stored_field stored;
+    stored.attribute_no = read_varint(reader);
+    stored.oid = read_varint(reader);
+    stored.column = read_column(reader, (enum column_kind)read_u8(reader));
+    return stored;
+}
+
 /* Skips the fields that were dropped since the value was written. A field that has got another
  * type since then reads as NULL. */
 static struct column_value
@@ -41,14 +56,13 @@ find_stored(struct reader *reader, const struct type_field *field)
 {
     struct reader ahead = *reader;
     while (reader_left(&ahead) > 0) {
-        uint64_t attribute_no = read_varint(&ahead), oid = read_varint(&ahead);
-        struct column_value column = read_column(&ahead, (enum column_kind)read_u8(&ahead));
-        if (ahead.failed || attribute_no > field->attribute_no) {
+        const struct stored_field stored = read_stored(&ahead);
+        if (ahead.failed || stored.attribute_no > field->attribute_no) {
             break;
         }
         *reader = ahead;
-        if (attribute_no == field->attribute_no && oid == stored_oid(field)) {
-            return column;
+        if (stored.attribute_no == field->attribute_no && stored.oid == stored_oid(field)) {
+            return stored.column;
         }
     }
     return (struct column_value){.is_null = true};
@@ -110,35 +124,8 @@ depth_of(const struct type *type, const struct value *value)
     return depth;
 }
 
-/* The bytes of a composite value, or of an array of such, without fields that were dropped. */
-static struct slice
-without_dropped(const struct type *type, struct slice bytes, struct arena *arena)
-{
-    if (type_is_array(type)) {
-        struct array array = array_open(type, bytes);
-        struct array_builder elements;
-        array_begin(&elements, array.element);
-        for (struct value one; array_next(&array, &one);) {
-            one.bytes =
-                one.is_null ? one.bytes : without_dropped(array.element, one.bytes, arena);
-            array_add(&elements, &one);
-        }
-        return array_finish_shaped(&elements, &array.shape, arena);
-    }
-    struct record record = record_open(type, bytes);
-    struct record_builder fields;
-    record_begin(&fields, type);
-    for (struct record_field one; record_next(&record, &one);) {
-        record_add(&fields, &one);
-    }
-    bytes = fields.bytes.size == 0 ? slice_from_text("")
-                                   : arena_copy(arena, buf_slice(&fields.bytes));
-    buf_deinit(&fields.bytes);
-    return bytes;
-}
-
-static void
-add_field(struct record_builder *builder, const struct record_field *field)
+void
+record_add(struct record_builder *builder, const struct record_field *field)
 {
     struct buf *out = &builder->bytes;
     uint8_t scratch[16];
@@ -168,22 +155,11 @@ add_field(struct record_builder *builder, const struct record_field *field)
     builder->count++;
 }
 
-/* Storage makes the key of a composite value from all that it holds. The type of a key has no
- * dropped field, but it may get a field whose type has. */
-void
-record_add(struct record_builder *builder, const struct record_field *field)
+static struct slice
+take_bytes(const struct record_builder *builder, struct arena *arena)
 {
-    if (field->value.is_null || !type_is_composite(builder->type) ||
-        !type_may_hold_dropped(field->type)) {
-        add_field(builder, field);
-        return;
-    }
-    struct arena arena;
-    struct record_field current = *field;
-    arena_init(&arena);
-    current.value.bytes = without_dropped(field->type, field->value.bytes, &arena);
-    add_field(builder, &current);
-    arena_deinit(&arena);
+    return builder->bytes.size == 0 ? slice_from_text("")
+                                    : arena_copy(arena, buf_slice(&builder->bytes));
 }
 
 enum status
@@ -199,9 +175,109 @@ record_finish(struct record_builder *builder, enum status status, struct arena *
         builder->bytes.data[DEPTH_AT] = (uint8_t)(builder->depth + 1);
     }
     if (status == STATUS_OK) {
-        *bytes_out = builder->bytes.size == 0 ? slice_from_text("")
-                                              : arena_copy(arena, buf_slice(&builder->bytes));
+        *bytes_out = take_bytes(builder, arena);
     }
     buf_deinit(&builder->bytes);
     return status;
+}
+
+/* ---- fields that the type does not have ---- */
+
+bool
+type_may_have_strays(const struct type *type)
+{
+    while (type_is_array(type) && type->element_type != NULL) {
+        type = type->element_type;
+    }
+    return type_is_composite(type);
+}
+
+static enum stray_fields find_strays(const struct type *type, struct slice bytes);
+
+static enum stray_fields
+find_strays_in_row(const struct type *type, struct slice bytes)
+{
+    const struct type_field *field = type->fields, *end = field + type->field_count;
+    enum stray_fields worst = STRAY_NONE;
+    struct reader reader = reader_make(bytes);
+    while (reader_left(&reader) > 0 && !reader.failed) {
+        const struct stored_field stored = read_stored(&reader);
+        while (field < end && field->attribute_no < stored.attribute_no) {
+            field++;
+        }
+        enum stray_fields own = STRAY_UNKNOWN;
+        if (field < end && field->attribute_no == stored.attribute_no) {
+            own = stored.oid == stored_oid(field)
+                      ? find_strays(field->type, stored.column.bytes)
+                      : STRAY_UNKNOWN;
+        } else if (stored.attribute_no <= type->field_count + type->dropped_count) {
+            own = STRAY_DROPPED;
+        }
+        worst = MAX(worst, own);
+    }
+    return worst;
+}
+
+static enum stray_fields
+find_strays(const struct type *type, struct slice bytes)
+{
+    if (!type_may_have_strays(type)) {
+        return STRAY_NONE;
+    }
+    if (!type_is_array(type)) {
+        return find_strays_in_row(type, bytes);
+    }
+    enum stray_fields worst = STRAY_NONE;
+    struct array array = array_open(type, bytes);
+    for (struct value one; array_next(&array, &one);) {
+        const enum stray_fields own =
+            one.is_null ? STRAY_NONE : find_strays(array.element, one.bytes);
+        worst = MAX(worst, own);
+    }
+    return worst;
+}
+
+enum stray_fields
+record_find_strays(const struct type *type, const struct column_value *value)
+{
+    return value->is_null ? STRAY_NONE : find_strays(type, value->bytes);
+}
+
+static void
+rebuild(const struct type *type, struct value *value_io, struct arena *arena)
+{
+    if (value_io->is_null || !type_may_have_strays(type)) {
+        return;
+    }
+    if (type_is_array(type)) {
+        struct array array = array_open(type, value_io->bytes);
+        struct array_builder elements;
+        array_begin(&elements, array.element);
+        for (struct value one; array_next(&array, &one);) {
+            rebuild(array.element, &one, arena);
+            array_add(&elements, &one);
+        }
+        value_io->bytes = array_finish_shaped(&elements, &array.shape, arena);
+        return;
+    }
+    struct record record = record_open(type, value_io->bytes);
+    struct record_builder fields;
+    record_begin(&fields, type);
+    for (struct record_field one; record_next(&record, &one);) {
+        rebuild(one.type, &one.value, arena);
+        record_add(&fields, &one);
+    }
+    value_io->bytes = take_bytes(&fields, arena);
+    buf_deinit(&fields.bytes);
+}
+
+void
+record_remove_strays(const struct type *type, struct column_value *value_io,
+                     struct arena *arena)
+{
+    if (record_find_strays(type, value_io) != STRAY_NONE) {
+        struct value value = {.bytes = value_io->bytes};
+        rebuild(type, &value, arena);
+        value_io->bytes = value.bytes;
+    }
 }

@@ -46,6 +46,20 @@ MUST_CHECK enum status record_finish(struct record_builder *builder, enum status
                                      struct arena *arena, struct slice *bytes_out,
                                      struct diag *diag);
 
+/* ---- fields that the type does not have ----
+ * Readers skip them, but storage makes the key of a value from all that it holds. `type` may be
+ * any type in these functions. They look into arrays and into the fields of other values. */
+enum stray_fields {
+    STRAY_NONE,
+    STRAY_DROPPED, /* all of them have been dropped */
+    STRAY_UNKNOWN  /* one is newer than this version of the type, or has been rolled back */
+};
+bool type_may_have_strays(const struct type *type);
+enum stray_fields record_find_strays(const struct type *type, const struct column_value *value);
+/* Its bytes lie in `arena` afterwards if it has had such fields. The value is plain. */
+void record_remove_strays(const struct type *type, struct column_value *value_io,
+                          struct arena *arena);
+
 /* The text form, "(1,,\"a b\")", with the text of each field by `show`. */
 MUST_CHECK enum status record_show_with(struct record record, array_element_show show,
                                         void *arg, struct buf *out, struct diag *diag);

@@ -197,7 +197,7 @@ struct type {
     const struct type_field *fields;
     const struct type *multirange; /* of a user's range type */
     bool has_domain_field;         /* a field is a domain or contains one */
-    bool has_dropped_field; /* its values, or values inside of them, may still hold one */
+    unsigned dropped_count;        /* of a composite type: attributes that are gone */
     unsigned depth; /* domains and composite types inside each other, this one included */
     const struct type_extras *extras; /* of an extension's type (func/func.h); else NULL */
 };
@@ -220,7 +220,7 @@ struct type_description {
     uint32_t collation; /* of a domain; 0: that of its base */
     unsigned field_count;
     const struct type_field *fields;           /* of a composite type, else NULL */
-    bool has_dropped_field;                    /* of a composite type */
+    unsigned dropped_count;                    /* of a composite type */
     const struct type *subtype;                /* of a range; of a multirange its range */
     const struct type_description *multirange; /* of a range */
     const struct type *model; /* of an extension's type: the constant object that it acts as */
@@ -267,15 +267,6 @@ static inline const struct type *
 type_named(const struct type *type)
 {
     return type->base == NULL && type_is_array(type) ? type->element_type : type;
-}
-/* May its values hold a field that has been dropped since they were written? */
-static inline bool
-type_may_hold_dropped(const struct type *type)
-{
-    while (type_is_array(type) && type->element_type != NULL) {
-        type = type->element_type;
-    }
-    return type->has_dropped_field;
 }
 /* The constant object by which an extension's code names its type; any other type itself. */
 static inline const struct type *

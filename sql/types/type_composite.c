@@ -20,12 +20,11 @@ type_make_composite(const struct type_description *of, struct type *type, struct
     type->array_type = array;
     type->field_count = of->field_count;
     type->fields = of->fields;
+    type->dropped_count = of->dropped_count;
     type->depth = 1;
-    type->has_dropped_field = of->has_dropped_field;
     for (unsigned i = 0; i < of->field_count; i++) {
         type->depth = MAX(type->depth, of->fields[i].type->depth + 1);
         type->has_domain_field |= type_contains_domain(of->fields[i].type);
-        type->has_dropped_field |= type_may_hold_dropped(of->fields[i].type);
     }
     type__make_array(of, type, array);
 }

@@ -169,8 +169,8 @@ is_as_described(const struct type *type, const struct type_description *of)
         type->oid == of->oid && strcmp(type->name, of->name) == 0 &&
         type->array_type->oid == of->array_oid && type->base == of->base &&
         (of->base != NULL || (type->extras != NULL ? type->acts_as : NULL) == of->model) &&
-        (of->base != NULL || type->field_count == of->field_count);
-    same = same && (type->has_dropped_field || !of->has_dropped_field);
+        (of->base != NULL ||
+         (type->field_count == of->field_count && type->dropped_count == of->dropped_count));
     if (same && of->base != NULL) {
         same = type->collation == (of->collation != 0 ? of->collation : of->base->collation);
     }

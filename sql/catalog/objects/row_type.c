@@ -40,7 +40,7 @@ know_row_type(struct sql_context *cx, const struct table_def *table)
                                     column->attribute_no, column->collation, 0};
         }
     }
-    of.has_dropped_field = of.field_count != table->column_count;
+    of.dropped_count = table->column_count - of.field_count;
     return catalog__know_type(cx, &of, NULL);
 }
 

@@ -1,5 +1,8 @@
 /* stored_value.c: see stored_value.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/stored_value.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/types/record.h"
 
 enum status
 stored_value_load(struct sql_context *cx, struct object_id table, struct column_value *value,
@@ -30,4 +33,38 @@ stored_values_load(struct sql_context *cx, struct object_id table, struct column
         }
     }
     return STATUS_OK;
+}
+
+/* A statement can meet an attribute that was added after it began: by one of its functions, or
+ * by a transaction that it has waited for. Only the newest definition tells such an attribute
+ * from one that was rolled back. */
+static enum status
+remove_unknown_fields(const struct sql_context *cx, const struct type *type,
+                      struct column_value *value, struct arena *arena)
+{
+    const struct type *newest = NULL;
+    struct sql_context now = *cx;
+    now.arena = arena;
+    now.present = NULL;
+    now.catalog = catalogs_present(cx->catalog->catalogs, cx->txn, true, NULL);
+    const enum status status = catalog_type_by_oid(&now, type->oid, &newest);
+    if (status == STATUS_OK && newest != NULL) {
+        record_remove_strays(newest, value, arena);
+    }
+    catalog_unref(now.catalog);
+    return status;
+}
+
+enum status
+stored_value_fit(const struct sql_context *cx, const struct type *type,
+                 struct column_value *value, struct arena *arena)
+{
+    if (value->form != COLUMN_PLAIN) {
+        return STATUS_OK;
+    }
+    const enum stray_fields strays = record_find_strays(type, value);
+    if (strays == STRAY_DROPPED) {
+        record_remove_strays(type, value, arena);
+    }
+    return strays == STRAY_UNKNOWN ? remove_unknown_fields(cx, type, value, arena) : STATUS_OK;
 }

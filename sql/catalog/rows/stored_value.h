@@ -14,3 +14,8 @@ MUST_CHECK enum status stored_value_load(struct sql_context *cx, struct object_i
 MUST_CHECK enum status stored_values_load(struct sql_context *cx, struct object_id table,
                                           struct column_value *values, unsigned count,
                                           struct arena *arena);
+/* Prepares a value of `type` for a table: its composite values lose the fields that their types
+ * do not have, so that equal values have equal keys. New bytes lie in `arena`. A value that is
+ * not plain comes from a table, and stays as it is. */
+MUST_CHECK enum status stored_value_fit(const struct sql_context *cx, const struct type *type,
+                                        struct column_value *value, struct arena *arena);

@@ -94,9 +94,60 @@ INSERT INTO earlier VALUES ('(1,5)', '[2:4]={"(1,5)",NULL,"(,6)"}', ARRAY[ROW('(
 ALTER TYPE worn DROP ATTRIBUTE gone;
 CREATE TYPE key_type AS (a int);
 CREATE TABLE keyed (x key_type PRIMARY KEY);
+CREATE FUNCTION key_of(e earlier) RETURNS key_type IMMUTABLE LANGUAGE sql AS 'SELECT 1';
+CREATE INDEX computed ON earlier (key_of(earlier));
 ALTER TYPE key_type ADD ATTRIBUTE v worn, ADD ATTRIBUTE list worn_list, ADD ATTRIBUTE wrapped wrapper[];
+CREATE OR REPLACE FUNCTION key_of(e earlier) RETURNS key_type IMMUTABLE LANGUAGE sql AS 'SELECT 1, e.v, e.list, e.wrapped';
+REINDEX INDEX computed;
 INSERT INTO keyed SELECT ROW(1, v, list, wrapped)::key_type FROM earlier;
 INSERT INTO keyed SELECT x::text::key_type FROM keyed ON CONFLICT DO NOTHING;
 SELECT * FROM keyed ORDER BY 1;
-DROP TABLE keyed, earlier;
+SET enable_seqscan = off;
+SELECT (SELECT count(*) FROM earlier e WHERE key_of(e) = k.x) FROM keyed k;
+SELECT (SELECT count(*) FROM keyed k WHERE k.x = ROW(1, v, list, wrapped)::key_type) FROM earlier;
+RESET enable_seqscan;
+DROP TABLE keyed, earlier CASCADE;
 DROP TYPE key_type, wrapper, worn_list, worn;
+
+-- A variable outlives a rolled-back change of its type.
+CREATE TYPE brief AS (a int);
+CREATE TABLE briefs (x brief PRIMARY KEY, list brief[] UNIQUE, note text);
+INSERT INTO briefs VALUES ('(1)', '{(1)}');
+SET enable_seqscan = off;
+DO $$DECLARE k brief; list brief[]; BEGIN
+  BEGIN
+    ALTER TYPE brief ADD ATTRIBUTE b int;
+    k := ROW(1, 5);
+    list := ARRAY[k];
+    RAISE EXCEPTION 'undo';
+  EXCEPTION WHEN raise_exception THEN NULL; END;
+  INSERT INTO briefs VALUES (k, NULL, 'twice') ON CONFLICT DO NOTHING;
+  INSERT INTO briefs VALUES ('(2)', list, 'twice') ON CONFLICT DO NOTHING;
+  UPDATE briefs SET note = 'found' WHERE x = k;
+END$$;
+RESET enable_seqscan;
+SELECT * FROM briefs;
+CREATE TYPE pair AS (k int, g int);
+CREATE TYPE holder AS (j pair);
+CREATE TABLE pairs AS SELECT '(1,5)'::pair AS v;
+CREATE TABLE holders (x holder);
+DO $$DECLARE k holder; BEGIN
+  BEGIN
+    ALTER TYPE pair DROP ATTRIBUTE g;
+    k := (SELECT ROW(v)::holder FROM pairs);
+    RAISE EXCEPTION 'undo';
+  EXCEPTION WHEN raise_exception THEN NULL; END;
+  INSERT INTO holders VALUES (k);
+END$$;
+SELECT * FROM holders;
+
+-- An attribute that is newer than the statement is stored.
+CREATE FUNCTION grown() RETURNS brief[] LANGUAGE plpgsql AS $$BEGIN
+  ALTER TYPE brief ADD ATTRIBUTE c int;
+  RETURN ARRAY[ROW(3, 7)::brief];
+END$$;
+INSERT INTO briefs VALUES ('(3)', grown());
+SELECT list FROM briefs WHERE (x).a = 3;
+DROP FUNCTION grown();
+DROP TABLE briefs, pairs, holders;
+DROP TYPE brief, holder, pair;
