@@ -1,6 +1,7 @@
 /* implied.c: see implied.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/implied.h"
 #include "sql/func/func.h"
+#include "sql/types/array.h"
 
 /* ---- x op constant ---- */
 struct comparison {
@@ -145,43 +146,69 @@ rejects_null(const struct expr *condition, const struct expr *value)
     return expr_is_null_with(is_any ? condition->args[0] : condition, value);
 }
 
-/* ---- x = ANY (ARRAY[a, b]) ---- */
-/* pg_dump writes IN in this form, and a restored index must serve the same statements. The
+/* ---- x = ANY (array) ---- */
+/* The comparisons that ANY stands for, one by one. */
+struct elements {
+    const struct expr *list; /* ARRAY[a, b], or NULL for the constant `array` */
+    struct array array;
+    unsigned next;
+    struct expr element, *args[2], test;
+};
+
+/* pg_dump writes IN as ARRAY[a, b], and a restored index must serve the same statements. The
  * array may have a cast, which gives it the element type of the operator. */
-static const struct expr *
-listed_array(const struct expr *expr)
+static bool
+open_elements(const struct expr *any, struct elements *out)
 {
-    if (expr->kind != EXPR_ANY_ARRAY || expr->op.negated) {
-        return NULL;
+    if (any->kind != EXPR_ANY_ARRAY || any->op.negated) {
+        return false;
     }
-    const struct expr *array = expr->args[1];
+    const struct expr *array = any->args[1];
+    *out = (struct elements){
+        .element = {.kind = EXPR_CONST, .type = array->type->element_type, .typmod = -1},
+        .args = {any->args[0], &out->element},
+        .test = {.kind = EXPR_FUNC, .type = TYPE_BOOL, .typmod = -1, .arg_count = 2}};
+    out->test.args = out->args;
+    out->test.op.func = any->op.func;
+    out->test.op.is_ascii = any->op.is_ascii;
+    if (is_constant(array) && type_is_array(array->type)) {
+        out->array = array_open(array->type, expr_constant(array)->bytes);
+        return out->array.count > 0;
+    }
     while (array->kind == EXPR_CAST && array->op.cast.method == CAST_RELABEL &&
            array->typmod < 0) {
         array = array->args[0];
     }
-    bool is_flat = array->kind == EXPR_ARRAY && array->arg_count > 0 &&
-                   array->args[0]->type == array->type->element_type;
-    return is_flat ? array : NULL;
+    out->list = array;
+    return array->kind == EXPR_ARRAY && array->arg_count > 0 &&
+           array->args[0]->type == array->type->element_type;
+}
+
+/* Sets `test`. An element that is no constant stands as NULL, from which nothing follows. */
+static bool
+next_element(struct elements *all)
+{
+    if (all->list == NULL) {
+        return array_next(&all->array, &all->element.constant);
+    }
+    if (all->next == all->list->arg_count) {
+        return false;
+    }
+    const struct value *value = expr_constant(all->list->args[all->next++]);
+    all->element.constant = value != NULL ? *value : (struct value){.is_null = true};
+    return true;
 }
 
 /* Does `given` imply the comparison with one of the elements? */
 static bool
 is_in_array(const struct expr *any, const struct expr *given)
 {
-    const struct expr *array = listed_array(any);
-    struct expr test = {.kind = EXPR_FUNC, .type = TYPE_BOOL, .typmod = -1, .arg_count = 2};
-    test.op.func = any->op.func;
-    test.op.is_ascii = any->op.is_ascii;
-    for (unsigned i = 0; array != NULL && i < array->arg_count; i++) {
-        struct expr element = *array->args[i];
-        element.type = any->args[1]->type->element_type;
-        struct expr *args[] = {any->args[0], &element};
-        test.args = args;
-        if (is_constant(&element) && comparison_implied(&test, given)) {
-            return true;
-        }
+    struct elements all;
+    bool found = false;
+    for (const bool has = open_elements(any, &all); has && !found && next_element(&all);) {
+        found = is_constant(&all.element) && comparison_implied(&all.test, given);
     }
-    return false;
+    return found;
 }
 
 /* ---- all ---- */
@@ -208,6 +235,17 @@ implied_by_list(const struct expr *wanted, const struct expr *list)
 }
 
 static bool
+implied_by_array(const struct expr *wanted, const struct expr *any)
+{
+    struct elements all;
+    bool is_implied = open_elements(any, &all);
+    while (is_implied && next_element(&all)) {
+        is_implied = is_constant(&all.element) && implied_by_one(wanted, &all.test);
+    }
+    return is_implied;
+}
+
+static bool
 is_in_list(const struct expr *list, const struct expr *given)
 {
     struct comparison g;
@@ -231,7 +269,8 @@ implied_by_one(const struct expr *wanted, const struct expr *given)
     if (is_same_condition(wanted, given) || comparison_implied(wanted, given)) {
         return true;
     }
-    if (given->kind == EXPR_IN_LIST && implied_by_list(wanted, given)) {
+    if (given->kind == EXPR_IN_LIST ? implied_by_list(wanted, given)
+                                    : implied_by_array(wanted, given)) {
         return true;
     }
     switch (wanted->kind) {

@@ -40,6 +40,10 @@ query_has_effects(const struct query *query)
 {
     return !query->reads_only || query__is_volatile(query);
 }
+/* The same two questions, without the select list of a SELECT. That list is computed for the
+ * rows that FROM and WHERE give, in whichever way they are found. */
+bool query_has_volatile_rows(const struct query *query);
+bool query_rows_have_effects(const struct query *query);
 /* Is the range on a side of an outer join that may have no row? */
 bool query_may_lack_range(const struct query *query, unsigned range_no);
 

@@ -140,6 +140,34 @@ query__is_volatile(const struct query *query)
     return found;
 }
 
+bool
+query_has_volatile_rows(const struct query *query)
+{
+    struct query rows = *query;
+    rows.target_count = query->kind == QUERY_SELECT ? 0 : query->target_count;
+    return query__is_volatile(&rows);
+}
+
+/* query_visit_fn */
+static void
+note_writer(void *found, struct query *query)
+{
+    *(bool *)found |= !query->reads_only;
+}
+
+bool
+query_rows_have_effects(const struct query *query)
+{
+    struct query rows = *query;
+    bool found = query->kind != QUERY_SELECT || query->lock.mode != 0;
+    if (found || query->reads_only) {
+        return !query->reads_only || query_has_volatile_rows(query);
+    }
+    rows.target_count = 0;
+    query_each_child(&rows, note_writer, &found);
+    return found || query_has_volatile_rows(query);
+}
+
 static void
 visit_costly(void *found, struct expr *expr, unsigned depth)
 {

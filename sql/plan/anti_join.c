@@ -169,7 +169,7 @@ try_join(struct arena *arena, struct query *query, struct from_item *join)
     }
     if (no == terms->arg_count || !index_finds_several(&partners) ||
         has_key_and_more(&partners) || expr__has_query_inside(join->on) ||
-        (expr__mask(join->on) & ~from__mask(join)) != 0 || query_has_effects(query)) {
+        (expr__mask(join->on) & ~from__mask(join)) != 0 || query_rows_have_effects(query)) {
         return;
     }
     struct partners in_on = partners;

@@ -324,7 +324,7 @@ plan__split_merged(struct planner *pl, const struct conjuncts *conds, const stru
         for (unsigned k = 0; compares && k < 2; k++) {
             struct expr *column = merged_column(arena, term->args[k], on, side_mask);
             if (column != NULL && expr__mask(term->args[1 - k]) == 0 &&
-                !query_has_effects(pl->query)) {
+                !query_rows_have_effects(pl->query)) {
                 conjuncts__add(pl, side,
                                expr__with_arg(arena, term, (struct expr *)term, k, column));
             }

@@ -94,7 +94,7 @@ plan__rows_asked_of_range(const struct planner *pl, const struct conjuncts *cond
     const struct query *query = pl->query;
     return pl->rows_wanted != 0 && conds->count == 0 && query->from_count == 1 &&
                    !query->from[0]->is_join && plan__is_final_order(pl, 0) &&
-                   !query_has_effects(query)
+                   !query_rows_have_effects(query)
                ? pl->rows_wanted
                : 0;
 }

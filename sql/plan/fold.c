@@ -4,6 +4,7 @@
  * where the statement's memory bounds it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/dead_calls.h"
+#include "sql/func/value_text.h"
 #include "sql/plan/planner.h"
 #include "sql/types/array.h"
 
@@ -74,6 +75,16 @@ call_constant(struct sql_context *cx, const struct func *func, struct px *px, st
     return STATUS_OK;
 }
 
+/* Drivers send a list in the smallest type that holds its values. */
+static bool
+converts_elements(const struct px *cast)
+{
+    const struct type *from = cast->args[0]->type;
+    return cast->cast.method == CAST_TEXT && cast->constancy == CONSTANCY_FULL &&
+           type_is_array(from) && type_by_oid(from->oid) == from && type_is_array(cast->type) &&
+           type_by_oid(cast->type->oid) == cast->type;
+}
+
 static enum status
 cast_constant(struct sql_context *cx, struct px *px, struct diag *diag, struct value *value_out)
 {
@@ -81,7 +92,10 @@ cast_constant(struct sql_context *cx, struct px *px, struct diag *diag, struct v
     *value_out = arg->constant;
     if (px->cast.method == CAST_FUNC) {
         TRY(call_constant(cx, px->cast.func, px, diag, value_out));
-    } else if (px->cast.method != CAST_RELABEL) {
+    } else if (converts_elements(px) && !value_out->is_null) {
+        const struct value_source to = {.type = px->type, .typmod = -1};
+        TRY(value_convert(cx, arg->type, &to, cx->arena, value_out, diag));
+    } else if (px->cast.method != CAST_RELABEL && !converts_elements(px)) {
         return STATUS_UNSUPPORTED; /* by its text form: left to the execution */
     }
     if (px->typmod >= 0 && !value_out->is_null) {

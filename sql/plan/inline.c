@@ -64,17 +64,35 @@ may_repeat(const struct expr *argument)
     return !expr__is_volatile(argument) && !expr__has_query_inside(argument);
 }
 
+/* The column that `expr` of the body selects from a row of columns that the call passes; NULL:
+ * it is no such selection. */
+static const struct expr *
+selected_column(const struct expr *call, const struct expr *expr)
+{
+    if (!expr_calls(expr, "record_field") || expr->args[0]->kind != EXPR_PARAM) {
+        return NULL;
+    }
+    const struct expr *row = call->args[expr->args[0]->param_no];
+    bool is_plain = expr_makes_row(row) && row->type == expr->args[0]->type;
+    for (unsigned i = 1; is_plain && i < row->arg_count; i++) {
+        is_plain = row->args[i]->kind == EXPR_COLUMN;
+    }
+    const struct expr *column = is_plain ? row->args[expr->args[1]->constant.i32 + 1] : NULL;
+    return column != NULL && column->type == expr->type ? column : NULL;
+}
+
 /* expr_replace_fn. An argument that stays in its query is not copied, because the column of a
  * volatile aggregate is found by the address of its call. */
 static struct expr *
 put_argument(void *arg, const struct expr *expr, unsigned depth)
 {
     const struct open_call *open = arg;
+    const unsigned levels = depth + open->levels;
+    const struct expr *column = selected_column(open->call, expr);
     if (expr->kind != EXPR_PARAM) {
-        return NULL;
+        return column != NULL ? expr_move(open->pl->cx->arena, column, (int)levels) : NULL;
     }
     struct expr *argument = open->call->args[expr->param_no];
-    const unsigned levels = depth + open->levels;
     return levels == 0 && !may_repeat(argument)
                ? argument
                : expr_move(open->pl->cx->arena, argument, (int)levels);
@@ -83,7 +101,9 @@ put_argument(void *arg, const struct expr *expr, unsigned depth)
 /* ---- values ---- */
 
 struct uses {
+    const struct expr *call;
     unsigned counts[FUNC_ARGS_MAX + 1];
+    unsigned selections[FUNC_ARGS_MAX + 1]; /* those of the uses that become a column */
     const struct expr *params[FUNC_ARGS_MAX + 1];
 };
 
@@ -97,6 +117,8 @@ count_use(void *arg, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_PARAM) {
         uses->counts[expr->param_no]++;
         uses->params[expr->param_no] = expr;
+    } else if (selected_column(uses->call, expr) != NULL) {
+        uses->selections[expr->args[0]->param_no]++;
     }
 }
 
@@ -105,13 +127,14 @@ takes_arguments(struct arena *arena, const struct expr *call, const struct expr 
 {
     struct uses *uses = arena_new(arena, struct uses);
     bool takes = true;
+    uses->call = call;
     expr_walk(body, 0, count_use, uses);
     for (unsigned i = 1; takes && i < call->arg_count; i++) {
-        takes =
-            (uses->counts[i] <= 1 || (may_repeat(call->args[i]) &&
-                                      expr__node_count(call->args[i]) <= REPEATED_NODES_MAX)) &&
-            (!call->op.user_call->function->func.strict ||
-             (uses->counts[i] > 0 && expr_is_null_with(body, uses->params[i])));
+        takes = (uses->counts[i] - uses->selections[i] <= 1 ||
+                 (may_repeat(call->args[i]) &&
+                  expr__node_count(call->args[i]) <= REPEATED_NODES_MAX)) &&
+                (!call->op.user_call->function->func.strict ||
+                 (uses->counts[i] > 0 && expr_is_null_with(body, uses->params[i])));
     }
     return takes;
 }

@@ -103,7 +103,7 @@ set_loop_params(const struct join_request *request, const struct rel *right, str
     }
     /* LATERAL has its effects for each row, even if nobody reads what it takes from the row. */
     const bool is_lateral = here.count > 0 || (right->depends & request->left->mask) != 0;
-    const bool has_effects = is_lateral && query_has_effects(pl->query);
+    const bool has_effects = is_lateral && query_rows_have_effects(pl->query);
     rel->node->join.depends = here.count > 0 || has_effects;
     rel->node->join.repeats = here.count > 0 && !has_effects;
     rel->node->join.memoizes = rel->node->join.repeats &&
@@ -242,7 +242,7 @@ asks_right_first(const struct planner *pl, const struct plan_node *join)
     return join->kind == PLAN_NEST_LOOP && join->join.kind == JOIN_INNER &&
            !join->join.depends &&
            join->left->cost > MAX(join->right->cost, CHEAP_SIDE_COST) * DEAR_SIDE_FACTOR &&
-           !query_has_effects(pl->query);
+           !query_rows_have_effects(pl->query);
 }
 
 static enum status
@@ -595,7 +595,8 @@ may_open_outer_joins(const struct planner *pl, struct from_item *const *items, u
         part_count += count_parts(items[i]);
         has_outer_join |= from__has_outer_join(items[i]);
     }
-    return has_outer_join && part_count <= PARTS_SEARCHED && !query_has_effects(pl->query);
+    return has_outer_join && part_count <= PARTS_SEARCHED &&
+           !query_rows_have_effects(pl->query);
 }
 
 static enum status

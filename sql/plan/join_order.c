@@ -252,7 +252,7 @@ may_keep_joins(const struct join_search *search)
         is_keyless = !cond->placed && !plan__is_hashable(cond->expr) &&
                      __builtin_popcountll(cond->mask) > 1;
     }
-    return is_keyless && !query_has_effects(query);
+    return is_keyless && !query_rows_have_effects(query);
 }
 
 /* A join is worth keeping if it drops rows: else its parts can as well be joined one by one. */

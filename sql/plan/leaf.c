@@ -107,9 +107,9 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
         TRY(plan__child_for_rows(pl, query, plan__starts_once(pl),
                                  plan__rows_asked_of_range(pl, conjuncts), &child, &rel->node));
     }
-    /* x > ANY (query) is asked for each row, but the query's effects happen once. */
-    if ((pl->query->compares_rows || runs_apart) && !pl->runs_once && child.outer.count == 0 &&
-        query_has_effects(query)) {
+    /* IN and x > ANY (query) are asked for each row, but the query's effects happen once. */
+    if ((pl->query->compares_rows || runs_apart || range->is_tested) && !pl->runs_once &&
+        child.outer.count == 0 && query_has_effects(query)) {
         plan__keep_rows(pl, range, &rel->node);
     }
     add_all_columns(pl, range_no, &rel->layout);

@@ -218,7 +218,7 @@ loop_part__plan(const struct join_sides *sides)
         }
     }
     if (wanted.count > 0 && pl->plan->node_count <= NODES_BEFORE_TRIAL_MAX &&
-        !query__is_volatile(pl->query)) {
+        !query_has_volatile_rows(pl->query)) {
         wanted.rel = plan_trial(sides, &wanted);
     }
     source->trials = arena_new(pl->cx->arena, struct trial);

@@ -89,6 +89,16 @@ keeps_rows_apart(const struct query *query, const struct expr *key)
            query__partitions_all_windows(query, key);
 }
 
+static bool
+sorts_by_volatile(const struct query *query)
+{
+    bool found = false;
+    for (unsigned i = 0; !found && i < query->sort_count; i++) {
+        found = expr__is_volatile(sort_key(query, i));
+    }
+    return found;
+}
+
 void
 plan__want_order(struct planner *pl)
 {
@@ -97,7 +107,7 @@ plan__want_order(struct planner *pl)
     pl->rows_wanted = plan__rows_wanted(pl);
     pl->may_segment = pl->rows_wanted != 0 && query->sort_count > 0 &&
                       (is_direct || !query->has_set_calls) && query->grouping_set_count == 0 &&
-                      !query__is_volatile(query);
+                      !query_has_volatile_rows(query) && !sorts_by_volatile(query);
     pl->order_keys = is_direct ? query->sort_count : 0;
     while (pl->may_segment && pl->order_keys < query->sort_count &&
            keeps_rows_apart(query, sort_key(query, pl->order_keys))) {

@@ -9,8 +9,10 @@
  * also where "=" is unknown: its condition is (x = y) IS NOT FALSE.
  *
  * A test that reads no row of FROM is computed once and stays a condition, but for IN: its rows
- * may come first and find theirs in FROM by an index.
+ * may come first and find theirs in FROM by an index. That also holds if it locks them, as the
+ * reader of a queue does.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/lateral_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -63,7 +65,7 @@ query__has_row_tests(const struct query *query)
 {
     bool found = has_row_test(query->where);
     for (unsigned i = 0; !found && i < query->from_count; i++) {
-        found = has_test_in_on(query->from[i]) && !query_has_effects(query);
+        found = has_test_in_on(query->from[i]) && !query_rows_have_effects(query);
     }
     return found;
 }
@@ -118,9 +120,13 @@ in_is_link(const struct row_test *test)
 static bool
 may_join(const struct site *site, const struct row_test *test, const struct expr *expr)
 {
-    if ((expr__mask(expr) & ~from__mask(*site->from)) != 0 || expr__is_volatile(expr) ||
-        site->query->range_count >= RANGES_MAX || !test->query->reads_only) {
+    if ((expr__mask(expr) & ~from__mask(*site->from)) != 0 ||
+        site->query->range_count >= RANGES_MAX ||
+        (test->in != NULL && expr__is_volatile(test->in->args[0]))) {
         return false;
+    }
+    if (query_has_effects(test->query)) { /* its range runs once (leaf.c), as the test would */
+        return in_is_link(test) && !query__names_outer_row(test->query);
     }
     if (query__mask(test->query) == 0) {
         return in_is_link(test);
@@ -139,7 +145,7 @@ reduce_to_rows(const struct row_test *test)
     for (unsigned i = 0; i < query->range_count; i++) {
         query->ranges[i].is_tested = true;
     }
-    if (row_test__is_plain(test)) {
+    if (row_test__is_plain(test) && !query_has_effects(query)) {
         query->distinct = query->with_ties = false;
         query->limit = NULL;
         query->distinct_on_count = query->sort_count = query->group_count = 0;
@@ -215,11 +221,15 @@ in_condition(struct arena *arena, const struct row_test *test, unsigned range_no
 
 /* Only columns can come first and be looked up in FROM (test_part.c). So the query of an IN
  * that computes its value stays a range, of which that value is a column. With effects, the
- * other order of the join would change the order in which they take place. */
+ * other order of the join would change the order in which they take place. A query with effects
+ * of its own always stays a range. */
 static bool
 stays_apart(const struct site *site, const struct row_test *test)
 {
-    if (test->in == NULL || test->negated || query_has_effects(site->query)) {
+    if (query_has_effects(test->query)) {
+        return true;
+    }
+    if (test->in == NULL || test->negated || query_rows_have_effects(site->query)) {
         return false;
     }
     const struct expr *value = test->query->targets[0].expr;
@@ -296,7 +306,7 @@ join_tests_of_on(struct arena *arena, struct query *query, struct from_item **pl
     }
     join_tests_of_on(arena, query, &item->left);
     join_tests_of_on(arena, query, &item->right);
-    if (item->join == JOIN_INNER && has_row_test(item->on) && !query_has_effects(query)) {
+    if (item->join == JOIN_INNER && has_row_test(item->on) && !query_rows_have_effects(query)) {
         join_tests(&(struct site){arena, query, place, &item->on});
     }
 }

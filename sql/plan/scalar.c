@@ -439,14 +439,6 @@ calls_routine(const struct expr *expr, const struct px *px)
     return found;
 }
 
-static bool
-is_fixed_in_run(const struct px *px)
-{
-    return px->kind == EXPR_CAST && px->is_safe
-               ? is_fixed_in_run(px->args[0])
-               : px->kind == EXPR_CONST || (px->kind == EXPR_PARAM && !px->of_executor);
-}
-
 /* May sql/exec/hashed_list.c answer it? */
 static bool
 has_hashable_list(const struct px *px)
@@ -463,9 +455,9 @@ has_hashable_list(const struct px *px)
     for (unsigned i = 1; fits && i < px->arg_count; i++) {
         const struct type *other =
             is_array ? px->args[i]->type->element_type : px->args[i]->type;
-        fits =
-            is_fixed_in_run(px->args[i]) && ((other == type && px->func->args[0] == type) ||
-                                             (type_is_integer(type) && type_is_integer(other)));
+        fits = px_constancy(px->args[i]) != CONSTANCY_NONE &&
+               ((other == type && px->func->args[0] == type) ||
+                (type_is_integer(type) && type_is_integer(other)));
     }
     return fits;
 }

@@ -20,6 +20,12 @@
 #define LOOK_UP_SHARE_MAX 0.05
 #define SORTED_ROWS_MAX 2.0
 
+static bool
+has_effects(const struct part_test *test)
+{
+    return query_has_effects(expr__row_test(test->asked).query);
+}
+
 static enum status
 price_asking(struct planner *pl, struct part_test *test)
 {
@@ -44,7 +50,7 @@ static enum status
 price_looking_up(struct planner *pl, const struct rel *part, struct part_test *test)
 {
     const double most = part->node->cost * LOOK_UP_SHARE_MAX;
-    const struct expr *exists = test->can_ask && most > RUN_COST
+    const struct expr *exists = test->can_ask && most > RUN_COST && !has_effects(test)
                                     ? expr__in_as_exists(pl->cx->arena, test->asked)
                                     : NULL;
     if (exists == NULL) {
@@ -108,16 +114,25 @@ columns_of(struct planner *pl, const struct rel *part, const struct layout *colu
 /* PostgreSQL makes values distinct by a sort where it expects too few for a hash table, and
  * applications rely on the order that the join then has. An estimate of one row is too often
  * far too low for that. */
-static struct plan_node *
-sorted_if_few(struct planner *pl, struct plan_node *distinct)
+static bool
+has_few_values(const struct plan_node *distinct)
 {
-    bool is_sorted = distinct->left->rows > 1 && distinct->left->rows <= SORTED_ROWS_MAX;
-    for (unsigned i = 0; i < distinct->column_count; i++) {
-        is_sorted &= distinct->types[i]->acts_as->operator_class != 0;
+    return distinct->left->rows > 1 && distinct->left->rows <= SORTED_ROWS_MAX;
+}
+
+static bool
+can_be_sorted(const struct plan_node *node)
+{
+    bool can = true;
+    for (unsigned i = 0; i < node->column_count; i++) {
+        can &= node->types[i]->acts_as->operator_class != 0;
     }
-    if (!is_sorted) {
-        return distinct;
-    }
+    return can;
+}
+
+static struct plan_node *
+sorted(struct planner *pl, struct plan_node *distinct)
+{
     struct plan_node *node = plan__filter_above(pl, distinct, NULL);
     node->kind = PLAN_SORT;
     node->sort.key_count = node->column_count;
@@ -152,7 +167,12 @@ make_distinct(struct planner *pl, const struct rel *part, const struct conjuncts
         double values = plan__distinct_values(pl, &column);
         node->rows = values > 0 ? MIN(node->rows, values) : node->rows;
     }
-    distinct->node = sorted_if_few(pl, node);
+    /* A sort makes all effects take place before the statement changes its first row. */
+    if (can_be_sorted(node) && (has_few_values(node) || has_effects(test))) {
+        distinct->node = sorted(pl, node);
+    } else if (has_effects(test)) {
+        return;
+    }
     test->distinct = distinct;
 }
 
