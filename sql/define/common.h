@@ -18,6 +18,9 @@ struct type;
 
 MUST_CHECK enum status ddl__schema(struct sql_session *session,
                                    const struct ast_relation *relation, uint32_t *schema_out);
+/* Moves a locked relation with its indexes and sequences to another schema (set_schema.c). */
+MUST_CHECK enum status ddl__move_relation(struct sql_context *cx, const struct table_def *table,
+                                          uint32_t schema, const char *schema_name);
 /* Locks the table but none of its partitions, whatever the mode. */
 MUST_CHECK enum status ddl__lock_alone(struct sql_session *session, struct object_id table,
                                        enum table_lock_mode mode);

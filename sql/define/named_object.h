@@ -15,6 +15,13 @@ MUST_CHECK enum status ddl__lock_named_object(struct sql_session *session,
 /* The same for an extension of any owner (extension/change.c). */
 MUST_CHECK enum status ddl__hold_extension(struct sql_session *session, const char *name,
                                            struct installed_extension **extension_out);
+/* The same for an event trigger (routine/event_trigger.c). */
+MUST_CHECK enum status ddl__lock_event_trigger(struct sql_session *session, const char *name,
+                                               uint32_t *id_out);
+/* ALTER EXTENSION .. ADD or DROP, for an extension that is locked (extension/member.c). */
+MUST_CHECK enum status ddl__alter_membership(struct sql_session *session,
+                                             struct installed_extension *extension,
+                                             const struct ast_member *ast);
 
 /* ---- builtin_object.c: languages, collations, access methods, operator classes and families.
  * They are built in, or come with an extension, which is then locked. ---- */

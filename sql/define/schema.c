@@ -136,6 +136,7 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
              struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
+    TRY(dependents__refuse_member(&(struct dependents){.session = session}, schema, what));
     struct members members = {.schema = schema, .ids = BUF_EMPTY};
     enum status status =
         mentions_each_table(cx, (struct sought){.ids = {schema}}, note_member, &members);
@@ -155,7 +156,7 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, dependents.going[i], &table));
         TRY(ddl__check_idle(session, table, "DROP TABLE"));
-        TRY(dependents__add_member(&dependents, table));
+        TRY(dependents__add_member(&dependents, table, what));
     }
     return dependents__release(&dependents, what, sink);
 }

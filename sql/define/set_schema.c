@@ -52,6 +52,18 @@ check_not_owned(struct sql_context *cx, const struct table_def *sequence)
 }
 
 enum status
+ddl__move_relation(struct sql_context *cx, const struct table_def *table, uint32_t schema,
+                   const char *schema_name)
+{
+    TRY(check_name(cx, schema, schema_name, table->name));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        TRY(check_name(cx, schema, schema_name, table->indexes[i].name));
+    }
+    TRY(catalog_each_owned_sequence(cx, table->id, move_owned, &(struct move){table, schema}));
+    return catalog_move_relation(cx, table, schema);
+}
+
+enum status
 statement_set_schema(struct sql_session *session, struct run *run, struct sql_sink *sink,
                      struct sql_result *result)
 {
@@ -90,10 +102,5 @@ statement_set_schema(struct sql_session *session, struct run *run, struct sql_si
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "cannot move objects into or out of temporary schemas");
     }
-    TRY(check_name(cx, move.schema, ast->schema, move.table->name));
-    for (unsigned i = 0; i < move.table->index_count; i++) {
-        TRY(check_name(cx, move.schema, ast->schema, move.table->indexes[i].name));
-    }
-    TRY(catalog_each_owned_sequence(cx, move.table->id, move_owned, &move));
-    return catalog_move_relation(cx, move.table, move.schema);
+    return ddl__move_relation(cx, move.table, move.schema, ast->schema);
 }

@@ -87,6 +87,44 @@ read_depends(struct reader *reader, const PgQuery__AlterObjectDependsStmt *node,
     return parse__relation(reader, node->relation, &depends->object.relation);
 }
 
+static enum status
+read_member(struct reader *reader, const PgQuery__AlterExtensionContentsStmt *node,
+            struct ast_extension *extension)
+{
+    struct ast_member *member = arena_new(reader->arena, struct ast_member);
+    *member =
+        (struct ast_member){.is_domain = node->objtype == PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN,
+                            .leaves = node->action < 0};
+    extension->name = parse__text(reader, node->extname);
+    extension->member = member;
+    if (node->object->node_case == PG_QUERY__NODE__NODE_OBJECT_WITH_ARGS) {
+        return parse__signature(reader, node->objtype, node->object->object_with_args,
+                                &member->routine);
+    }
+    switch (node->objtype) {
+    case PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_EXTENSION:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_INDEX:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_PUBLICATION:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_ROLE:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_STATISTIC_EXT:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_SUBSCRIPTION:
+    case PG_QUERY__OBJECT_TYPE__OBJECT_TABLESPACE:
+        return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+                         "cannot add an object of this type to an extension");
+    case PG_QUERY__OBJECT_TYPE__OBJECT_EVENT_TRIGGER:
+        member->event_trigger = parse__string(reader, node->object);
+        return STATUS_OK;
+    default:
+        break;
+    }
+    const enum status status =
+        parse__named_object(reader, node->objtype, node->object, &member->object);
+    const char *verb = member->leaves ? "ALTER EXTENSION .. DROP" : "ALTER EXTENSION .. ADD";
+    return status == STATUS_NOT_FOUND ? parse__refuse_object(reader, verb, node->objtype, "")
+                                      : status;
+}
+
 enum status
 parse__extension_statement(struct reader *reader, const PgQuery__Node *node,
                            struct ast_statement *statement)
@@ -107,7 +145,8 @@ parse__extension_statement(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_ALTER_OBJECT_DEPENDS_STMT:
         return read_depends(reader, node->alter_object_depends_stmt, statement);
     case PG_QUERY__NODE__NODE_ALTER_EXTENSION_CONTENTS_STMT:
-        return parse__unsupported(reader, "ALTER EXTENSION with ADD or DROP", -1);
+        statement->kind = AST_ALTER_EXTENSION;
+        return read_member(reader, node->alter_extension_contents_stmt, extension);
     default:
         return read_general_form(reader, node, statement);
     }

@@ -9,6 +9,7 @@ works_in() {
     equal "a default in $1" t "$(PGDATABASE=$1 must "$R" "INSERT INTO t DEFAULT VALUES RETURNING id <> e.uuid_nil()")"
     equal "a member of $1" 2BP01 "$(PGDATABASE=$1 sqlstate_of "$R" "DROP FUNCTION e.uuid_nil()")"
 }
+added_in() { PGDATABASE=$1 sqlstate_of "$R" "DROP TABLE added"; }
 up 3
 wait_for 30 all_healthy
 R=$(all_ports | grep -vx "$(port_of "$(primary_name)")" | head -1)
@@ -34,6 +35,29 @@ done
 PGDATABASE=copied must "$R" 'DROP EXTENSION "uuid-ossp", pg_stat_statements CASCADE' 2>/dev/null
 equal "functions after DROP" 0 "$(PGDATABASE=copied must "$R" "SELECT count(*) FROM pg_proc WHERE proname ~ '^uuid_gen'")"
 must "$R" "DROP DATABASE restored"
+
+say "added members"
+must "$R" "CREATE DATABASE grown"
+PGDATABASE=grown must "$R" "CREATE EXTENSION citext; CREATE EXTENSION file_fdw; CREATE TABLE added (id serial PRIMARY KEY, name citext);
+    CREATE FUNCTION added() RETURNS int LANGUAGE sql RETURN 1; CREATE TABLE own (id int GENERATED ALWAYS AS IDENTITY);
+    ALTER EXTENSION citext ADD TABLE added; ALTER EXTENSION citext ADD SEQUENCE added_id_seq; ALTER EXTENSION citext ADD FUNCTION added"
+equal "added members in the dump" 0 "$(pg_dump -p "$R" grown | grep -c added)"
+must "$R" "CREATE DATABASE grown_copied TEMPLATE grown"
+equal "an added member of a copy" 2BP01 "$(added_in grown_copied)"
+PGDATABASE=grown_copied must "$R" "DROP EXTENSION citext"
+equal "an added member after DROP" 42P01 "$(added_in grown_copied)"
+for change in "plpgsql ADD TABLE own" "citext ADD TYPE own" "citext ADD TYPE citext[]" "citext ADD SEQUENCE own_id_seq" \
+    "citext ADD FUNCTION now()" "citext ADD SCHEMA pg_catalog" "citext ADD TABLE brief" "citext ADD CONVERSION c" "citext DROP TYPE citext" \
+    "citext DROP OPERATOR = (citext, citext)" "citext DROP FUNCTION citextin" "citext DROP FUNCTION citext(bool)" \
+    "citext DROP CAST (citext AS text)" "citext DROP OPERATOR CLASS citext_ops USING btree" "file_fdw DROP FOREIGN DATA WRAPPER file_fdw"; do
+    equal "$change" 0A000 "$(PGDATABASE=grown sqlstate_of "$R" "CREATE TEMP TABLE brief (); ALTER EXTENSION $change")"
+done
+PGDATABASE=grown open_session 1 "$R"
+ask 1 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1" >/dev/null
+PGDATABASE=grown must "$R" "ALTER EXTENSION citext ADD TABLE own"
+ask 1 "DROP TABLE own; COMMIT" >/dev/null || true
+close_session 1
+equal "a drop with an older snapshot" own "$(PGDATABASE=grown must "$R" "SELECT to_regclass('own')")"
 
 say "types and operator classes"
 must "$R" "CREATE DATABASE typed"
@@ -114,7 +138,7 @@ equal "after a drop" plpgsql:pg_catalog "$(extensions_of postgres)"
 
 say "what is not built"
 for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "ALTER LANGUAGE plpgsql RENAME TO other" \
-    'ALTER EXTENSION "uuid-ossp" ADD TABLE t' 'ALTER EXTENSION "uuid-ossp" SET SCHEMA pg_catalog' \
+    'ALTER EXTENSION "uuid-ossp" SET SCHEMA pg_catalog' \
     "ALTER FUNCTION e.uuid_generate_v5 CALLED ON NULL INPUT" "CREATE OR REPLACE FUNCTION e.uuid_nil() RETURNS uuid LANGUAGE sql AS 'SELECT NULL::uuid'" \
     "CREATE FUNCTION f() RETURNS uuid LANGUAGE c AS 'uuid-ossp uuid_nil'"; do
     equal "$statement" 0A000 "$(PGDATABASE=shop sqlstate_of "$R" "$statement")"
@@ -136,3 +160,4 @@ up_again
 wait_for 30 all_healthy
 works_in shop
 types_work_in typed
+equal "an added member after a restart" 2BP01 "$(added_in grown)"

@@ -3,6 +3,8 @@
 #include "base/release.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/conflicts/conflicts.h"
+#include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
@@ -10,8 +12,8 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/operator_class.h"
-#include "sql/func/system/object_address.h"
 #include "sql/types/array.h"
+#include "storage/txn/snapshot.h"
 
 #define EXTENSIONS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -31,6 +33,13 @@ read_extension(struct arena *arena, const struct value *v)
         .members = arena_array(arena, uint32_t, members.count + 1)};
     for (struct value member; array_next(&members, &member);) {
         one->members[one->member_count++] = member.u32;
+    }
+    struct array ids = array_open(TYPE_OID_ARRAY, v[COL_RUSTYDB_EXTENSION_EXTADDED].bytes);
+    struct array classes =
+        array_open(TYPE_OID_ARRAY, v[COL_RUSTYDB_EXTENSION_EXTADDEDCLASSES].bytes);
+    one->added = arena_array(arena, struct object_address, ids.count + 1);
+    for (struct value id, class; array_next(&ids, &id) && array_next(&classes, &class);) {
+        one->added[one->added_count++] = (struct object_address){class.u32, id.u32, 0};
     }
     return one;
 }
@@ -119,8 +128,31 @@ catalog_extension_of_member(struct sql_context *cx, uint32_t member,
                 return STATUS_OK;
             }
         }
+        for (unsigned i = 0; i < (*extension_out)->added_count; i++) {
+            if ((*extension_out)->added[i].id == member) {
+                return STATUS_OK;
+            }
+        }
     }
     return STATUS_OK;
+}
+
+enum status
+catalog_newest_extension_of(struct sql_context *cx, uint32_t member,
+                            struct installed_extension **extension_out)
+{
+    struct installed_extension *newest;
+    TRY(catalog_extension_of_member(cx, member, extension_out));
+    if (!catalog_may_be_outdated(cx)) {
+        return STATUS_OK;
+    }
+    const struct snapshot own = txn_snapshot(cx->txn);
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
+    const enum status status = catalog_extension_of_member(cx, member, &newest);
+    txn_look_through(cx->txn, own);
+    TRY(status);
+    const uint32_t seen = *extension_out != NULL ? (*extension_out)->id : 0;
+    return seen == (newest != NULL ? newest->id : 0) ? STATUS_OK : catalog__report_outdated(cx);
 }
 
 enum status
@@ -210,14 +242,45 @@ catalog_put_extension(struct sql_context *cx, struct installed_extension *extens
     for (unsigned i = 0; i < extension->member_count; i++) {
         array_add(&members, &(struct value){.u32 = extension->members[i]});
     }
+    struct array_builder ids, classes;
+    array_begin(&ids, TYPE_OID);
+    array_begin(&classes, TYPE_OID);
+    for (unsigned i = 0; i < extension->added_count; i++) {
+        array_add(&ids, &(struct value){.u32 = extension->added[i].id});
+        array_add(&classes, &(struct value){.u32 = extension->added[i].class_id});
+    }
     const struct value row[] = {
         [COL_RUSTYDB_EXTENSION_OID] = value_oid(extension->id),
         [COL_RUSTYDB_EXTENSION_EXTNAME] = value_text(extension->name),
         [COL_RUSTYDB_EXTENSION_EXTNAMESPACE] = value_oid(extension->schema),
         [COL_RUSTYDB_EXTENSION_EXTVERSION] = value_text(extension->version),
         [COL_RUSTYDB_EXTENSION_EXTMEMBERS] = {.bytes = array_finish(&members, cx->arena)},
+        [COL_RUSTYDB_EXTENSION_EXTADDED] = {.bytes = array_finish(&ids, cx->arena)},
+        [COL_RUSTYDB_EXTENSION_EXTADDEDCLASSES] = {.bytes = array_finish(&classes, cx->arena)},
     };
     TRY(catalog__insert(cx, RUSTYDB_EXTENSION_OID, row));
+    return catalog__finish_change(cx);
+}
+
+static void
+edit_added(struct value *values, const void *arg)
+{
+    values[COL_RUSTYDB_EXTENSION_EXTADDED] = *(const struct value *)arg;
+    values[COL_RUSTYDB_EXTENSION_EXTADDEDCLASSES] = *(const struct value *)arg;
+}
+
+enum status
+catalog_release_added(struct sql_context *cx, uint32_t id)
+{
+    struct installed_extension *extension;
+    TRY(catalog_extension_by_id(cx, id, &extension));
+    if (extension == NULL || extension->added_count == 0) {
+        return STATUS_OK;
+    }
+    struct array_builder none;
+    array_begin(&none, TYPE_OID);
+    const struct value key = value_oid(id), empty = {.bytes = array_finish(&none, cx->arena)};
+    TRY(catalog__edit_row(cx, EXTENSION_OID_INDEX, &key, 1, edit_added, &empty));
     return catalog__finish_change(cx);
 }
 

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "sql/catalog/catalog.h"
+#include "sql/func/system/object_address.h"
 
 struct installed_extension {
     struct installed_extension *next; /* of the same look-up */
@@ -15,6 +16,9 @@ struct installed_extension {
     const char *name, *version;
     unsigned member_count;
     uint32_t *members; /* ids: that of its type first, then functions and operators */
+    /* The further members that ALTER EXTENSION has added. Each goes only with the extension. */
+    unsigned added_count;
+    struct object_address *added;
 };
 
 /* Each finds the first extension that fits; NULL: none. */
@@ -27,6 +31,10 @@ MUST_CHECK enum status catalog_shows_built_in(struct sql_context *cx, uint32_t s
 MUST_CHECK enum status catalog_extension_by_id(struct sql_context *cx, uint32_t id,
                                                struct installed_extension **extension_out);
 MUST_CHECK enum status catalog_extension_of_member(struct sql_context *cx, uint32_t member,
+                                                   struct installed_extension **extension_out);
+/* The same for a change that relies on the answer: 40001 if others have changed it since the
+ * snapshot of REPEATABLE READ. */
+MUST_CHECK enum status catalog_newest_extension_of(struct sql_context *cx, uint32_t member,
                                                    struct installed_extension **extension_out);
 /* All of the database. */
 MUST_CHECK enum status catalog_extensions(struct sql_context *cx,
@@ -55,7 +63,9 @@ MUST_CHECK enum status catalog_require_extensions(struct sql_context *cx, const 
  * has. 23505 if another transaction has created one of that name meanwhile. */
 MUST_CHECK enum status catalog_put_extension(struct sql_context *cx,
                                              struct installed_extension *extension);
-/* With its members. */
+/* Makes those that were added to it ordinary objects again. */
+MUST_CHECK enum status catalog_release_added(struct sql_context *cx, uint32_t id);
+/* With its `members`. The caller drops those that were added. */
 MUST_CHECK enum status catalog_drop_extension(struct sql_context *cx, uint32_t id);
 /* The id of the catalog table, for locking it. */
 uint32_t catalog_extension_table(void);

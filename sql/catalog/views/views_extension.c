@@ -124,6 +124,10 @@ add_members(struct sql_context *cx, struct view_rows *rows,
                                                             : COMMENT_ON_FUNCTION;
         add_dependency(rows, (struct address){class_id, of->members[i]}, 'e', self);
     }
+    for (unsigned i = 0; i < of->added_count; i++) {
+        add_dependency(rows, (struct address){of->added[i].class_id, of->added[i].id}, 'e',
+                       self);
+    }
     struct foreign_object *wrapper;
     TRY(catalog_foreign_children(cx, of->id, &wrapper));
     if (wrapper != NULL) {

@@ -345,6 +345,7 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     }
     dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
+        TRY(dependents__add_extension_with_part(d, relations[i]));
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
         TRY(dependents__add_constant_users(
             d, relations[i]->id.v, with_kind(session_context(d->session), relations[i])));
@@ -964,7 +965,7 @@ add_row_users(struct dependents *d, const struct table_def *table, unsigned colu
 }
 
 enum status
-dependents__add_member(struct dependents *d, const struct table_def *table)
+dependents__add_member(struct dependents *d, const struct table_def *table, const char *needs)
 {
     struct object_id owner = {0};
     unsigned no = 0;
@@ -975,16 +976,14 @@ dependents__add_member(struct dependents *d, const struct table_def *table)
     if (owner.v != 0) {
         return STATUS_OK; /* it goes with its column */
     }
-    struct installed_extension *extension = NULL;
-    if (table->kind == RELATION_COMPOSITE) {
-        TRY(catalog_extension_of_member(session_context(d->session), table->id.v, &extension));
-    }
+    struct installed_extension *extension;
+    TRY(catalog_extension_of_member(session_context(d->session), table->id.v, &extension));
     if (extension != NULL) {
-        return dependents__add_extension_with(d, table->id.v, d->schema_text);
+        return dependents__add_extension_with(d, table->id.v, needs);
     }
     struct dependent one = {
         .text = with_kind(session_context(d->session), table),
-        .needs = d->schema_text,
+        .needs = needs,
         .table = table->id,
         .is_relation = true,
     };

@@ -26,6 +26,7 @@ struct dependent {
     uint32_t foreign;         /* a wrapper, server or user mapping; else 0 */
     uint32_t extension;       /* else 0 */
     uint32_t event_trigger;   /* else 0 */
+    uint32_t schema;          /* else 0 */
     struct object_id policy;  /* else 0 */
     struct object_id trigger; /* else 0 */
     struct object_id rule;    /* else 0 */
@@ -95,9 +96,13 @@ const char *dependents__column_name(struct sql_context *cx, const struct table_d
 const char *dependents__index_name(struct sql_context *cx, const struct table_def *table,
                                    const struct index_def *index);
 const char *dependents__type_name(struct sql_context *cx, const struct type *type);
-/* A relation of a schema that is dropped; it is in `going`. */
+/* A locked relation of a schema that is dropped; `needs`: "schema s". */
 MUST_CHECK enum status dependents__add_member(struct dependents *d,
-                                              const struct table_def *table);
+                                              const struct table_def *table, const char *needs);
+/* The id of an object that goes as a whole; 0 for a part of a relation or domain. */
+uint32_t dependents__id(const struct dependent *one);
+/* What needs a locked object of the list that goes as a whole. */
+MUST_CHECK enum status dependents__add_users(struct dependents *d, struct dependent one);
 /* Locks a function, and adds the aggregates, operators and stored expressions that call it. */
 MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t function,
                                                const char *needs);
@@ -111,8 +116,8 @@ MUST_CHECK enum status dependents__add_routines_over(struct dependents *d,
                                                      unsigned attribute_no, const char *needs);
 /* Locks an extension, and adds what needs one of its members. */
 MUST_CHECK enum status dependents__add_member_users(struct dependents *d, uint32_t extension);
-/* Does it DEPEND ON an extension that goes? It then needs no CASCADE, and no message names
- * it. */
+/* Was it added to an extension that goes, or does it DEPEND ON one? It then needs no CASCADE,
+ * and no message names it. */
 bool dependents__is_automatic(const struct dependents *d, const struct dependent *one);
 /* Is the object a member of an extension that goes? */
 MUST_CHECK enum status dependents__has_member(const struct dependents *d, uint32_t id,
@@ -123,6 +128,11 @@ MUST_CHECK enum status dependents__add_foreign_children(struct dependents *d, ui
 /* The extension that has this member. */
 MUST_CHECK enum status dependents__add_extension_with(struct dependents *d, uint32_t member,
                                                       const char *needs);
+/* The same for a relation that goes with its column or its partitioned table. */
+MUST_CHECK enum status dependents__add_extension_with_part(struct dependents *d,
+                                                           const struct table_def *relation);
+/* The extensions that have an object of the list. */
+MUST_CHECK enum status dependents__add_extensions(struct dependents *d);
 /* The extensions of a schema that is dropped. */
 MUST_CHECK enum status dependents__add_extensions_of(struct dependents *d, uint32_t schema,
                                                      const char *needs);

@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/rule.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/table/table.h"
@@ -104,7 +105,7 @@ static bool
 stands_alone(const struct dependent *one)
 {
     return one->function != 0 || one->foreign != 0 || one->extension != 0 ||
-           one->event_trigger != 0;
+           one->event_trigger != 0 || one->schema != 0;
 }
 
 static enum status
@@ -193,6 +194,9 @@ drop_all(const struct dependents *d)
     struct sql_context *cx = session_context(d->session);
     const struct type **types = arena_array(cx->arena, const struct type *, d->count);
     for (unsigned i = 0; i < d->count; i++) {
+        /* The drop of a column searches anew, and must not find the extension again. */
+        TRY(d->items[i].extension != 0 ? catalog_release_added(cx, d->items[i].extension)
+                                       : STATUS_OK);
         TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
         TRY(d->items[i].is_of_domain ? drop_of_domain(d, &d->items[i]) : STATUS_OK);
     }
@@ -215,6 +219,9 @@ drop_all(const struct dependents *d)
                 : catalog_drop_event_trigger(cx, d->items[i].event_trigger));
         TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
     }
+    for (unsigned i = 0; i < d->count; i++) {
+        TRY(d->items[i].schema == 0 ? STATUS_OK : catalog_drop_schema(cx, d->items[i].schema));
+    }
     return STATUS_OK;
 }
 
@@ -236,6 +243,7 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
         return STATUS_OK;
     }
     struct dependents shown;
+    TRY(dependents__add_extensions(d));
     TRY(lock_all(d));
     TRY(dependents__shown(d, &shown));
     if (!d->cascade) {
@@ -247,8 +255,8 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     return drop_as_dependents(d);
 }
 
-static enum status
-add_dependents_of(struct dependents *d, struct dependent one)
+enum status
+dependents__add_users(struct dependents *d, struct dependent one)
 {
     struct sql_context *cx = session_context(d->session);
     const struct table_def *table;
@@ -257,18 +265,15 @@ add_dependents_of(struct dependents *d, struct dependent one)
         return STATUS_OK;
     }
     if (one.foreign != 0) {
-        TRY(dependents__refuse_member(d, one.foreign, one.text));
         return dependents__add_foreign_children(d, one.foreign, one.text);
     }
     if (one.extension != 0) {
         return dependents__add_member_users(d, one.extension);
     }
     if (one.function != 0) {
-        TRY(dependents__refuse_member(d, one.function, one.text));
         return dependents__add_callers(d, one.function, one.text);
     }
     if (one.type != 0) {
-        TRY(dependents__refuse_member(d, one.type, one.text));
         TRY(catalog_type_by_oid(cx, one.type, &type));
         return dependents__add_type(d, type);
     }
@@ -331,13 +336,20 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
         }
     }
     for (unsigned i = 0; i < d->going_count; i++) {
-        TRY(add_dependents_of(d, d->items[i]));
+        TRY(dependents__refuse_member(d, dependents__id(&d->items[i]), d->items[i].text));
     }
+    for (unsigned i = 0; i < d->going_count; i++) {
+        TRY(dependents__add_users(d, d->items[i]));
+    }
+    TRY(dependents__add_extensions(d));
     TRY(lock_all(d));
     struct dependents others = {.session = d->session, .hint = d->hint};
     for (unsigned i = d->going_count; i < d->count; i++) {
-        if (!dependents__is_automatic(d, &d->items[i])) {
-            dependents__push(&others, &d->items[i]);
+        const struct dependent *one = &d->items[i];
+        const bool is_implied =
+            dependents__id(one) == 0 && dependents__has_relation(d, one->table);
+        if (!is_implied && !dependents__is_automatic(d, one)) {
+            dependents__push(&others, one);
         }
     }
     if (others.count > 0) {

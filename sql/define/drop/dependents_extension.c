@@ -1,11 +1,13 @@
 /* dependents_extension.c: routines, types and extensions that are dropped with another
  * object. A member of an extension goes only with all of it. See dependents.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/extension_needs.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/text/object_identity.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/foreign.h"
 #include "sql/func/value_text.h"
@@ -16,7 +18,7 @@ is_listed(const struct dependents *d, uint32_t id)
 {
     bool found = false;
     for (unsigned i = 0; i < d->count; i++) {
-        found |= d->items[i].function == id || d->items[i].extension == id;
+        found |= dependents__id(&d->items[i]) == id;
     }
     return found;
 }
@@ -88,9 +90,9 @@ struct automatic_object {
 bool
 dependents__is_automatic(const struct dependents *d, const struct dependent *one)
 {
-    const uint32_t id = one->function != 0    ? one->function
+    const uint32_t whole = dependents__id(one);
+    const uint32_t id = whole != 0            ? whole
                         : one->trigger.v != 0 ? one->trigger.v
-                        : one->is_relation    ? one->table.v
                                               : one->index.v;
     const struct automatic_object *at = d->automatic;
     while (at != NULL && at->id != id) {
@@ -206,6 +208,111 @@ add_all_automatic(struct dependents *d, const struct installed_extension *extens
 
 /* ---- members ---- */
 
+/* Locks and lists a member that ALTER EXTENSION has added, unless it is in the list. */
+static enum status
+list_added(struct dependents *d, struct object_address member, const char *needs)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct dependent one = {.needs = needs};
+    const struct table_def *relation;
+    struct object_identity identity;
+    TRY(mark_automatic(d, member.id));
+    if (is_listed(d, member.id)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_find_table_by_id(cx, (struct object_id){member.id}, &relation));
+    switch (relation != NULL ? CLASS_RELATION : member.class_id) { /* as a composite type is */
+    case CLASS_RELATION:
+        one.table.v = member.id;
+        one.is_relation = true;
+        break;
+    case CLASS_TYPE:
+        one.type = member.id;
+        break;
+    case CLASS_SCHEMA:
+        one.schema = member.id;
+        break;
+    case CLASS_EVENT_TRIGGER:
+        one.event_trigger = member.id;
+        break;
+    case CLASS_WRAPPER:
+    case CLASS_SERVER:
+        one.foreign = member.id;
+        break;
+    default:
+        one.function = member.id;
+    }
+    TRY(one.foreign != 0 ? foreign__lock(d->session)
+        : one.is_relation
+            ? ddl_lock(d->session, one.table, TABLE_LOCK_ACCESS_EXCLUSIVE)
+            : ddl_lock_object(d->session, member.id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_identify(cx, member, &identity));
+    if (identity.identity != NULL) {
+        one.text = identity.description;
+        dependents__push(d, &one);
+    }
+    return STATUS_OK;
+}
+
+struct schema_relations {
+    uint32_t schema;
+    struct buf ids; /* struct object_id */
+};
+
+/* catalog_each_fn */
+static enum status
+note_relation(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    struct schema_relations *of = arg;
+    UNUSED(cx);
+    buf_append(&of->ids, &table->id, table->schema == of->schema ? sizeof(table->id) : 0);
+    return STATUS_OK;
+}
+
+/* It may be dropped or moved during the wait for its lock. */
+static enum status
+add_relation_of_schema(struct dependents *d, struct object_id id, struct dependent schema)
+{
+    const struct table_def *table;
+    TRY(ddl_lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_find_table_by_id(session_context(d->session), id, &table));
+    return table == NULL || table->schema != schema.schema || dependents__has_relation(d, id)
+               ? STATUS_OK
+               : dependents__add_member(d, table, schema.text);
+}
+
+static enum status
+add_schema_contents(struct dependents *d, struct dependent schema)
+{
+    struct schema_relations of = {schema.schema, BUF_EMPTY};
+    enum status status = mentions_each_table(
+        session_context(d->session), (struct sought){.ids = {of.schema}}, note_relation, &of);
+    const struct object_id *ids = (const void *)of.ids.data;
+    for (size_t i = 0; status == STATUS_OK && i < of.ids.size / sizeof(*ids); i++) {
+        status = add_relation_of_schema(d, ids[i], schema);
+    }
+    buf_deinit(&of.ids);
+    TRY(status);
+    return dependents__add_types_of(d, of.schema, schema.text);
+}
+
+/* All are listed before the search for what needs them: they may need each other. */
+static enum status
+add_all_added(struct dependents *d, const struct installed_extension *extension)
+{
+    const char *needs =
+        arena_printf(session_context(d->session)->arena, "extension %s", extension->name);
+    const unsigned first = d->count;
+    for (unsigned i = 0; i < extension->added_count; i++) {
+        TRY(list_added(d, extension->added[i], needs));
+    }
+    for (unsigned i = first, end = d->count; i < end; i++) {
+        const struct dependent one = d->items[i];
+        TRY(one.schema != 0 ? add_schema_contents(d, one) : dependents__add_users(d, one));
+    }
+    return STATUS_OK;
+}
+
 enum status
 dependents__add_member_users(struct dependents *d, uint32_t extension)
 {
@@ -217,6 +324,7 @@ dependents__add_member_users(struct dependents *d, uint32_t extension)
     if (installed == NULL) {
         return STATUS_OK;
     }
+    TRY(add_all_added(d, installed));
     TRY(add_all_automatic(d, installed));
     TRY(catalog_extension_types(cx, installed, &types));
     for (unsigned i = 0; i < types.count; i++) {
@@ -266,8 +374,39 @@ enum status
 dependents__add_extension_with(struct dependents *d, uint32_t member, const char *needs)
 {
     struct installed_extension *extension;
-    TRY(catalog_extension_of_member(session_context(d->session), member, &extension));
+    TRY(catalog_newest_extension_of(session_context(d->session), member, &extension));
     return extension == NULL ? STATUS_OK : add_extension(d, extension, needs);
+}
+
+enum status
+dependents__add_extension_with_part(struct dependents *d, const struct table_def *relation)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct object_id whole = relation->parent;
+    struct installed_extension *extension = NULL;
+    struct object_identity needed;
+    unsigned attribute_no = 0;
+    TRY(relation->kind == RELATION_SEQUENCE
+            ? catalog_sequence_owner(cx, relation->id, &whole, &attribute_no)
+            : STATUS_OK);
+    TRY(whole.v != 0 ? catalog_newest_extension_of(cx, relation->id.v, &extension) : STATUS_OK);
+    if (extension == NULL) {
+        return STATUS_OK;
+    }
+    attribute_no = dependents__has_relation(d, whole) ? 0 : attribute_no;
+    TRY(catalog_identify(
+        cx, (struct object_address){CLASS_RELATION, whole.v, (int32_t)attribute_no}, &needed));
+    return add_extension(d, extension, needed.description);
+}
+
+enum status
+dependents__add_extensions(struct dependents *d)
+{
+    for (unsigned i = 0; i < d->count; i++) {
+        const uint32_t id = dependents__id(&d->items[i]);
+        TRY(id == 0 ? STATUS_OK : dependents__add_extension_with(d, id, d->items[i].needs));
+    }
+    return STATUS_OK;
 }
 
 const char *
@@ -329,7 +468,7 @@ dependents__refuse_member(const struct dependents *d, uint32_t id, const char *n
 {
     struct sql_context *cx = session_context(d->session);
     struct installed_extension *extension;
-    TRY(catalog_extension_of_member(cx, id, &extension));
+    TRY(catalog_newest_extension_of(cx, id, &extension));
     if (extension == NULL || is_listed(d, extension->id)) {
         return STATUS_OK;
     }

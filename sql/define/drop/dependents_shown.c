@@ -5,22 +5,25 @@
 
 #include <stdlib.h>
 
-/* Returns 0 for a part of a relation or domain. Other ids rise with the time of creation. */
-static uint32_t
-id_of(const struct dependent *one)
+/* Ids rise with the time of creation. */
+uint32_t
+dependents__id(const struct dependent *one)
 {
-    return one->type != 0        ? one->type
-           : one->function != 0  ? one->function
-           : one->extension != 0 ? one->extension
-           : one->is_relation    ? one->table.v
-                                 : 0;
+    return one->type != 0            ? one->type
+           : one->function != 0      ? one->function
+           : one->extension != 0     ? one->extension
+           : one->foreign != 0       ? one->foreign
+           : one->event_trigger != 0 ? one->event_trigger
+           : one->schema != 0        ? one->schema
+           : one->is_relation        ? one->table.v
+                                     : 0;
 }
 
 static bool
 is_listed(const struct dependents *d, struct object_id id)
 {
     for (unsigned i = 0; id.v != 0 && i < d->count; i++) {
-        if (id_of(&d->items[i]) == id.v) {
+        if (dependents__id(&d->items[i]) == id.v) {
             return true;
         }
     }
@@ -40,7 +43,7 @@ is_implied(const struct dependents *d, const struct entry *entry)
 {
     const struct dependent *one = entry->dependent;
     return entry->table != NULL ? is_listed(d, entry->table->parent)
-                                : id_of(one) == 0 && is_listed(d, one->table);
+                                : dependents__id(one) == 0 && is_listed(d, one->table);
 }
 
 static int
@@ -74,8 +77,8 @@ sort_members(const struct dependents *d, struct entry *entries)
         uint32_t schema = entries[i].table != NULL ? entries[i].table->schema : 0;
         TRY(one->type != 0 ? catalog_type_by_oid(cx, one->type, &type) : STATUS_OK);
         TRY(type != NULL ? catalog_type_schema(cx, type, &schema) : STATUS_OK);
-        if (schema == d->schema || (id_of(one) != 0 && one->needs == d->schema_text)) {
-            leader = id_of(one);
+        if (schema == d->schema || (dependents__id(one) != 0 && one->needs == d->schema_text)) {
+            leader = dependents__id(one);
         } else {
             const unsigned needed = find_needed(entries, i);
             leader = needed < i ? entries[needed].leader : leader;
@@ -97,7 +100,7 @@ sort_children(struct entry *entries, unsigned count)
     }
     for (unsigned i = 0; has_child && i < count; i++) {
         const unsigned needed = find_needed(entries, i);
-        const uint32_t id = id_of(entries[i].dependent);
+        const uint32_t id = dependents__id(entries[i].dependent);
         entries[i].leader = needed < i ? entries[needed].leader
                             : id != 0  ? id
                             : i > 0    ? entries[i - 1].leader

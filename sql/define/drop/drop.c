@@ -189,20 +189,19 @@ release(struct sql_session *session, const struct ast_drop *statement,
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     dependents.going = arena_array(cx->arena, struct object_id, count + 1);
     dependents.going_count = count;
+    const char *name = NULL;
     for (unsigned i = 0; i < count; i++) {
         dependents.going[i] = relations[i]->id;
+        name = arena_printf(cx->arena, "%s %s", relation_words_of(relations[i]->kind)->name,
+                            dependents__name(cx, relations[i]));
+        TRY(dependents__refuse_member(&dependents, relations[i]->id.v, name));
         TRY(dependents__spare_partitions(&dependents, relations[i]));
     }
     for (unsigned i = count; i > 0; i--) { /* in PostgreSQL's order */
         TRY(dependents__add_relation(&dependents, relations[i - 1]));
     }
     TRY(dependents__add_views(&dependents, relations, count));
-    const char *what = count != 1
-                           ? NULL
-                           : arena_printf(cx->arena, "%s %s",
-                                          relation_words_of_object(statement->object)->name,
-                                          dependents__name(cx, relations[0]));
-    return dependents__release(&dependents, what, sink);
+    return dependents__release(&dependents, count == 1 ? name : NULL, sink);
 }
 
 /* ---- tables and sequences ---- */

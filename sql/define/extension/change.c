@@ -1,6 +1,7 @@
 /* change.c: ALTER EXTENSION, DROP EXTENSION and COMMENT ON EXTENSION.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/text/object_identity.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/named_object.h"
@@ -126,14 +127,79 @@ move_type(struct sql_session *session, const struct installed_extension *install
     return ddl__move_type(session, type, schema, type->name);
 }
 
+/* A sequence that a column owns goes with its table, if that is a member, too. */
+static enum status
+move_relation(struct sql_session *session, const struct installed_extension *installed,
+              struct object_address member, uint32_t schema)
+{
+    struct sql_context *cx = session_context(session);
+    const struct object_id id = {member.id};
+    const struct table_def *table;
+    struct installed_extension *of_owner = NULL;
+    struct object_identity identity;
+    struct object_id owner = {0};
+    const char *name;
+    TRY(ddl_lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(cx, id, &table));
+    TRY(table->kind == RELATION_SEQUENCE
+            ? catalog_sequence_owner(cx, id, &owner, &(unsigned){0})
+            : STATUS_OK);
+    TRY(owner.v != 0 ? catalog_extension_of_member(cx, owner.v, &of_owner) : STATUS_OK);
+    if (of_owner != NULL && of_owner->id == installed->id) {
+        return STATUS_OK;
+    }
+    if (table->schema != installed->schema) {
+        TRY(catalog_identify(cx, member, &identity));
+        return refuse_stray(cx, installed, identity.description);
+    }
+    if (owner.v != 0) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot move an owned sequence into another schema");
+    }
+    TRY(ddl__check_idle(session, table, "ALTER EXTENSION"));
+    TRY(securable_name(cx, (struct object_ref){ACL_SCHEMA, schema, 0}, &name));
+    return ddl__move_relation(cx, table, schema, name);
+}
+
+static enum status
+move_added(struct sql_session *session, const struct installed_extension *installed,
+           struct object_address member, uint32_t schema)
+{
+    struct sql_context *cx = session_context(session);
+    const struct type *type;
+    const char *name;
+    switch (member.class_id) {
+    case CLASS_RELATION:
+        return move_relation(session, installed, member, schema);
+    case CLASS_TYPE:
+        TRY(catalog_type_by_oid(cx, member.id, &type));
+        return type == NULL ? STATUS_OK : move_type(session, installed, type, schema);
+    case CLASS_ROUTINE:
+    case CLASS_OPERATOR:
+        TRY(securable_name(cx, (struct object_ref){ACL_SCHEMA, schema, 0}, &name));
+        return move_function(session, installed, member.id, name);
+    default:
+        return STATUS_OK; /* it lies in no schema */
+    }
+}
+
 static enum status
 set_schema(struct sql_session *session, struct installed_extension *installed, const char *name)
 {
     struct sql_context *cx = session_context(session);
     const struct extension *extension = extension_by_name(installed->name);
+    struct installed_extension *holder;
     uint32_t schema;
     TRY(securable_find(cx, ACL_SCHEMA, name, &schema));
     TRY(access_require(cx, ACL_SCHEMA, schema, RIGHT_CREATE));
+    TRY(catalog_extension_of_member(cx, schema, &holder));
+    if (holder != NULL && holder->id == installed->id) {
+        return diag_fail(
+            cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+            "cannot move extension \"%s\" into schema \"%s\" because the extension "
+            "contains the schema",
+            installed->name, name);
+    }
     if (schema == installed->schema) {
         return STATUS_OK;
     }
@@ -152,6 +218,9 @@ set_schema(struct sql_session *session, struct installed_extension *installed, c
     for (unsigned i = types.count; i < installed->member_count; i++) {
         TRY(move_function(session, installed, installed->members[i], name));
     }
+    for (unsigned i = 0; i < installed->added_count; i++) {
+        TRY(move_added(session, installed, installed->added[i], schema));
+    }
     installed->schema = schema;
     return catalog_put_extension(cx, installed);
 }
@@ -166,6 +235,9 @@ statement_alter_extension(struct sql_session *session, struct run *run, struct s
     struct sql_context *cx = session_context(session);
     struct installed_extension *installed;
     TRY(lock_existing(session, ast->name, &installed));
+    if (ast->member != NULL) {
+        return ddl__alter_membership(session, installed, ast->member);
+    }
     if (ast->schema != NULL) {
         return set_schema(session, installed, ast->schema);
     }

@@ -240,7 +240,7 @@ ddl__lock_commented_cast(struct sql_session *session, const struct ast_type_name
     TRY(read_types(cx, names, types));
     TRY(lock_cast(session, types, &cast));
     *id_out = cast != NULL ? cast->func.oid : 0;
-    return cast != NULL ? STATUS_OK : refuse_missing(cx, "COMMENT", types);
+    return cast != NULL ? STATUS_OK : refuse_missing(cx, "COMMENT or the membership", types);
 }
 
 enum status
@@ -265,6 +265,7 @@ ddl__drop_cast(struct sql_session *session, const struct ast_drop *statement,
     const char *name;
     *found_out = true;
     TRY(dependents__function_name(cx, cast, &name));
+    TRY(dependents__refuse_member(&dependents, cast->func.oid, name));
     TRY(dependents__add_callers(&dependents, cast->func.oid, name));
     TRY(dependents__release(&dependents, name, sink));
     return catalog_drop_function(cx, cast->func.oid);

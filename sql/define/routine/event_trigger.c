@@ -5,6 +5,8 @@
 #include "sql/catalog/objects/functions.h"
 #include "sql/define/common.h"
 #include "sql/define/define.h"
+#include "sql/define/drop/dependents.h"
+#include "sql/define/named_object.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
@@ -161,6 +163,15 @@ report_missing(struct sql_context *cx, const char *name)
                      "event trigger \"%s\" does not exist", name);
 }
 
+enum status
+ddl__lock_event_trigger(struct sql_session *session, const char *name, uint32_t *id_out)
+{
+    struct event_trigger *trigger;
+    TRY(lock_own(session, name, &trigger));
+    *id_out = trigger != NULL ? trigger->id : 0;
+    return trigger != NULL ? STATUS_OK : report_missing(session_context(session), name);
+}
+
 static enum status
 drop(struct sql_session *session, const struct ast_event_trigger *ast, struct sql_sink *sink)
 {
@@ -172,6 +183,8 @@ drop(struct sql_session *session, const struct ast_event_trigger *ast, struct sq
         TRY(lock_own(session, name, &trigger));
         if (trigger != NULL) {
             ids[i] = trigger->id;
+            TRY(dependents__refuse_member(&(struct dependents){.session = session}, ids[i],
+                                          arena_printf(cx->arena, "event trigger %s", name)));
         } else if (ast->if_exists) {
             session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                            "event trigger \"%s\" does not exist, skipping", name);

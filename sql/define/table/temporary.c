@@ -49,7 +49,7 @@ drop_relations(struct sql_session *session, const struct object_id *ids, unsigne
     for (unsigned i = 0; i < count; i++) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, ids[i], &table));
-        TRY(dependents__add_member(&dependents, table));
+        TRY(dependents__add_member(&dependents, table, NULL));
     }
     return dependents__release(&dependents, NULL, NULL);
 }
