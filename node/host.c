@@ -226,7 +226,8 @@ progress(void *host_arg)
                                   .applied_index = applied_index,
                                   .applied_commit_us =
                                       self == NULL ? 0 : self->applied_commit_time_us,
-                                  .started_us = services->started_us};
+                                  .started_us = services->started_us,
+                                  .cluster_id = cluster_lineage(services->cluster).cluster_id};
 }
 
 /* This is the local answer. It is the primary's, unless a READ ONLY block of a replica asks.

@@ -82,6 +82,7 @@ struct node_progress {
     uint64_t received_index, applied_index; /* received: it is on this node's disk */
     int64_t applied_commit_us;              /* of the newest applied transaction; 0: unknown */
     int64_t started_us;
+    uint64_t cluster_id; /* of the log; 0: the node has joined no cluster yet */
 };
 
 enum counts_reset {

@@ -63,7 +63,7 @@ def set_functions():
     rows = {}
     for name, result, arguments in SET_FUNC.findall((FUNC / "series.c").read_text().replace("\n", " ")):
         rows.setdefault(name, []).append(signature(arguments.split(","), result, ""))
-    for name in re.findall(r'SET_FUNC_LIST\(\d+, "(\w+)"', (FUNC / "series.c").read_text()):
+    for name in re.findall(r'SET_FUNC_(?:LIST|ROW)\(\d+, "(\w+)"', (FUNC / "series.c").read_text()):
         rows[name] = [signature([], "RECORD", "()")]
     return rows
 

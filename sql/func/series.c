@@ -358,6 +358,13 @@ options_to_table(SET_PARAMETERS)
         .is_scalar = true, .column_count = column_count_, .columns = {__VA_ARGS__},            \
         .next = next_                                                                          \
     }
+/* One row, without arguments. */
+#define SET_FUNC_ROW(oid_, name_, next_, column_count_, ...)                                   \
+    {                                                                                          \
+        .func = {.oid = oid_, .name = name_, .result = TYPE_RECORD, .strict = true},           \
+        .is_scalar = true, .column_count = column_count_, .columns = {__VA_ARGS__},            \
+        .next = next_                                                                          \
+    }
 static const struct set_func set_funcs[] = {
     SET_FUNC(1066, "generate_series", INT4, series_i32_step, true, 3, TYPE_INT4, TYPE_INT4,
              TYPE_INT4),
@@ -391,6 +398,10 @@ static const struct set_func set_funcs[] = {
                   {"baredesc", TYPE_TEXT}),
     SET_FUNC_LIST(3082, "pg_available_extensions", list_extensions, 3, {"name", TYPE_NAME},
                   {"default_version", TYPE_TEXT}, {"comment", TYPE_TEXT}),
+    SET_FUNC_ROW(3441, "pg_control_system", control_system, 4,
+                 {"pg_control_version", TYPE_INT4}, {"catalog_version_no", TYPE_INT4},
+                 {"system_identifier", TYPE_INT8},
+                 {"pg_control_last_modified", TYPE_TIMESTAMPTZ}),
     SET_FUNC_OF_OBJECT(3839, "pg_identify_object", identify_object, 4, {"type", TYPE_TEXT},
                        {"schema", TYPE_TEXT}, {"name", TYPE_TEXT}, {"identity", TYPE_TEXT}),
     SET_FUNC_OF_OBJECT(3382, "pg_identify_object_as_address", identify_object_as_address, 3,

@@ -24,6 +24,7 @@ enum status snapshot_running(SET_PARAMETERS);
 enum status list_channels(SET_PARAMETERS);
 enum status list_keywords(SET_PARAMETERS);
 enum status list_extensions(SET_PARAMETERS);
+enum status control_system(SET_PARAMETERS);
 enum status identify_object(SET_PARAMETERS);
 enum status identify_object_as_address(SET_PARAMETERS);
 enum status event_trigger_commands(SET_PARAMETERS);

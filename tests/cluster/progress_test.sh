@@ -9,6 +9,12 @@ replica=$(port_of "$(node_names | grep -vx "$primary_name" | head -n 1)")
 shows() { [ "$(sql "$1" "$2")" = "$3" ]; }
 must "$primary" "CREATE TABLE t (id int PRIMARY KEY, note text); CREATE ROLE watcher"
 
+say "the id of the cluster"
+IDENTIFIER="SELECT system_identifier FROM pg_control_system()"
+equal "on a standby" "$(must "$primary" "$IDENTIFIER")" "$(must "$replica" "$IDENTIFIER")"
+equal "its upper half" "$(must "$replica" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")" \
+    "$(printf %016x "$(must "$replica" "$IDENTIFIER")" | head -c 8)"
+
 say "the link of a standby"
 wait_for 30 shows "$replica" "SELECT status, sender_port = (SELECT peer_port FROM v_cluster_nodes WHERE role = 'primary'),
     pg_last_wal_receive_lsn() = ALL (ARRAY[written_lsn, flushed_lsn, latest_end_lsn]) FROM pg_stat_wal_receiver" "streaming|t|t"

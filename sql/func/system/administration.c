@@ -18,6 +18,7 @@ static const char *const advice[][2] = {
     {"mxid_age(oid)", NO_WRAPAROUND},
     {"pg_backup_start(", BACKUPS},
     {"pg_backup_stop(", BACKUPS},
+    {"pg_control_system(", NULL}, /* it is built */
     {"pg_control_", "Read v$instance, v$cluster_status and v$raft_status."},
     {"pg_create_logical_replication_slot(", NO_SLOTS},
     {"pg_create_physical_replication_slot(", NO_SLOTS},

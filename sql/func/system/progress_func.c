@@ -4,6 +4,7 @@
 #include "base/errors.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
+#include "sql/func/set_func.h"
 #include "sql/host.h"
 
 static enum status
@@ -73,5 +74,23 @@ DEFINE_ROWS(postmaster_start_time, 0)
     UNUSED(v);
     TRY(ask_host(call, &node));
     out->i64 = node.started_us - EPOCH_2000_US;
+    return STATUS_OK;
+}
+
+/* The other columns describe the file pg_control, which does not exist here. */
+enum status
+control_system(SET_PARAMETERS)
+{
+    struct node_progress node = {0};
+    TRY(ask_host(&call->call, &node));
+    const struct value none = {.is_null = true};
+    const struct value row[] = {
+        none, none, {.is_null = node.cluster_id == 0, .i64 = (int64_t)node.cluster_id}, none};
+    *count_out = call->state == NULL ? 1 : 0;
+    call->state = call;
+    for (unsigned c = 0; *count_out > 0 && c < ARRAY_SIZE(row); c++) {
+        (void)vector_nulls(&result[c], BATCH_ROWS_MAX, call->call.arena);
+        vector_set(&result[c], 0, &row[c]);
+    }
     return STATUS_OK;
 }
