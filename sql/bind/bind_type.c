@@ -456,7 +456,8 @@ find_type(struct binder *b, const struct ast_type_name *name, const struct type 
     }
     TRY(catalog_find_type(b->cx, name->schema, name->name, type_out));
     if (name->schema == NULL && oid_is_temporary(type_oid(*type_out))) {
-        TRY(catalog_find_permanent_type(b->cx, NULL, name->name, &hidden));
+        TRY(catalog_find_defining_type(b->cx, NULL, name->name, &hidden));
+        hidden = hidden == *type_out ? NULL : hidden;
     }
     if (hidden != NULL && b->reading == READING_AS_0_6_0) {
         *type_out = hidden;

@@ -366,7 +366,8 @@ MUST_CHECK enum status catalog_find_type(struct sql_context *cx, const char *sch
 MUST_CHECK enum status catalog_find_permanent_type(struct sql_context *cx, const char *schema,
                                                    const char *name,
                                                    const struct type **type_out);
-/* For definitions: a temporary type only if there is no permanent one, as in release 0.6.0. */
+/* For definitions: the row type of a temporary table or view hides no permanent type, as in
+ * release 0.6.0. */
 MUST_CHECK enum status catalog_find_defining_type(struct sql_context *cx, const char *schema,
                                                   const char *name,
                                                   const struct type **type_out);

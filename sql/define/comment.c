@@ -156,7 +156,8 @@ find_type(struct sql_context *cx, const struct ast_comment *ast, uint32_t *id_ou
                          "type \"%s%s\" does not exist", ast->relation.name,
                          is_array ? "[]" : "");
     }
-    if (type_is_array(type) && oid_is_temporary(type->oid)) { /* it would outlive the session */
+    if (oid_is_temporary(type->oid) && !object_is_temporary((struct object_id){type->oid})) {
+        /* It would outlive the session. */
         return diag_fail(
             cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
             "a comment on the array type of a temporary relation is not supported");

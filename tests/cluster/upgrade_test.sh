@@ -33,6 +33,7 @@ for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS
     "FUNCTION f(json, json) RETURNS bool LANGUAGE sql AS 'SELECT true'; CREATE OPERATOR = (function = f, leftarg = json, rightarg = json); CREATE VIEW v AS SELECT CASE '1'::json WHEN '2' THEN 1 END" \
     "FUNCTION f(json, json) RETURNS bool LANGUAGE sql AS 'SELECT true'; CREATE OPERATOR = (function = f, leftarg = json, rightarg = json); CREATE VIEW v AS SELECT nullif('1'::json, '2')" \
     'AGGREGATE a (ORDER BY text) (sfunc = textcat, stype = text)' \
+    'DOMAIN pg_temp.d AS int' \
     'AGGREGATE sum (text) (sfunc = textcat, stype = text)' \
     'AGGREGATE a (text) (sfunc = textcat, stype = text, finalfunc = pg_column_size)'; do
     refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"

@@ -4,7 +4,7 @@
  * generations of definitions. So an engine has one object for each form that a type has had,
  * made when it is first met and kept until the engine ends. Only added labels change an enum in
  * place, behind an atomic pointer; older sets of labels are kept for those who still read them.
- * The row types of temporary relations are kept by their session instead, until that ends.
+ * Temporary types are kept by their session instead, until that ends.
  * A renamed label gives another form, because others must not see it before its commit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>

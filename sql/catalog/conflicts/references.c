@@ -147,14 +147,15 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     return now == seen ? STATUS_OK : catalog__report_outdated(cx);
 }
 
-/* Only such a row may name a temporary function or type. That of a routine or a column begins
- * with the oid of its object. */
+/* Only such a row may name a temporary function or type. All but that of a trigger begin with
+ * an oid that is temporary if their object is. */
 static bool
 is_of_temporary_user(uint32_t table, const struct value *values)
 {
     const bool is_trigger = table == RUSTYDB_TRIGGER_OID;
     return (is_trigger || table == RUSTYDB_FUNCTION_OID || table == FUNCTION_CONFIG_OID ||
-            table == PG_ATTRIBUTE_OID) &&
+            table == PG_ATTRIBUTE_OID || table == RUSTYDB_TYPE_OID || table == PG_ENUM_OID ||
+            table == PG_CONSTRAINT_OID) &&
            object_is_temporary(
                (struct object_id){values[is_trigger ? COL_RUSTYDB_TRIGGER_TGRELID : 0].u32});
 }

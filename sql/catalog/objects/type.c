@@ -312,10 +312,18 @@ enum status
 catalog_find_defining_type(struct sql_context *cx, const char *schema, const char *name,
                            const struct type **type_out)
 {
-    TRY(catalog_find_permanent_type(cx, schema, name, type_out));
-    return *type_out != NULL || !temporary_used(cx)
-               ? STATUS_OK
-               : catalog_find_type(cx, schema, name, type_out);
+    const struct table_def *relation = NULL;
+    const struct type *permanent = NULL;
+    TRY(catalog_find_type(cx, schema, name, type_out));
+    if (*type_out == NULL || !oid_is_temporary((*type_out)->oid)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_find_table_by_id(cx, relation_of_row_oid((*type_out)->oid), &relation));
+    TRY(relation != NULL && relation->kind != RELATION_COMPOSITE
+            ? catalog_find_permanent_type(cx, schema, name, &permanent)
+            : STATUS_OK);
+    *type_out = permanent != NULL ? permanent : *type_out;
+    return STATUS_OK;
 }
 
 enum status
@@ -380,7 +388,8 @@ catalog_each_type(struct sql_context *cx,
 /* ---- changes ---- */
 
 static enum status
-new_label(struct sql_context *cx, const char *name, int64_t value, struct label_row *row_out)
+new_label(struct sql_context *cx, uint32_t type, const char *name, int64_t value,
+          struct label_row *row_out)
 {
     struct object_id id;
     if (strlen(name) > LABEL_SIZE_MAX) {
@@ -389,7 +398,7 @@ new_label(struct sql_context *cx, const char *name, int64_t value, struct label_
         diag_detail(cx->diag, "Labels must be %u bytes or less.", LABEL_SIZE_MAX);
         return STATUS_INVALID;
     }
-    TRY(object_id_next(cx->txn, &id, cx->diag));
+    TRY(catalog__part_id(cx, (struct object_id){type}, &id));
     *row_out = (struct label_row){id.v, order_of_value(value), {value, name}};
     return STATUS_OK;
 }
@@ -438,7 +447,7 @@ begin_type(struct sql_context *cx, uint32_t schema, const char *name, struct cat
 {
     struct object_id id, array;
     TRY(catalog__type_id(cx, schema, name, &id));
-    TRY(object_id_next(cx->txn, &array, cx->diag));
+    TRY(catalog__part_id(cx, id, &array));
     TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     catalog__row_init(cx->catalog->catalogs, row, RUSTYDB_TYPE_OID);
     row->values[COL_RUSTYDB_TYPE_OID] = value_oid(id.v);
@@ -459,7 +468,8 @@ catalog_add_enum(struct sql_context *cx, uint32_t schema, const char *name, unsi
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     for (unsigned i = 0; i < count; i++) {
         struct label_row one;
-        TRY(new_label(cx, labels[i], value_of_order((float)(i + 1)), &one));
+        TRY(new_label(cx, row.values[COL_RUSTYDB_TYPE_OID].u32, labels[i],
+                      value_of_order((float)(i + 1)), &one));
         TRY(insert_label(cx, row.values[COL_RUSTYDB_TYPE_OID].u32, &one));
     }
     return catalog__finish_change(cx);
@@ -674,7 +684,7 @@ catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned
                            : rows.items[rows.count - 1].label.value + value;
         value = rows.is_listed ? value : value_of_order(order_of_value(value));
     }
-    TRY(new_label(cx, label, value, &added));
+    TRY(new_label(cx, type->oid, label, value, &added));
     place = MIN(place, rows.count);
     if (pages_versions(store_pages(cx->store)).cluster < LISTED_VALUES_SINCE) {
         TRY(value_of_order(added.order) == value
@@ -723,6 +733,9 @@ catalog_drop_type(struct sql_context *cx, const struct type *type)
         return catalog__finish_change(cx);
     }
     type = type_owner(type);
+    if (oid_is_temporary(type->oid)) {
+        cx->temporary->may_be_empty = true;
+    }
     if (type->base == NULL && type->multirange != NULL) {
         const struct value multirange = value_oid(type->multirange->oid);
         TRY(catalog__delete_where(cx, TYPE_OID_INDEX, &multirange, 1));

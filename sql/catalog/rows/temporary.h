@@ -67,8 +67,8 @@ void temporary_pack(const struct temporary *temporary, struct buf *image);
 void temporary_unpack(struct temporary *temporary, struct reader *image);
 /* Storage forgets it all. No transaction of the session is open any more. */
 void temporary_close(struct temporary *temporary, struct store *store);
-/* At the end of the session. Its plans and values may point to the row types of its temporary
- * relations until then, so temporary_close() leaves those. */
+/* At the end of the session. Its plans and values may point to its temporary types until
+ * then, so temporary_close() leaves those. */
 void temporary_free_types(struct temporary *temporary);
 /* 0A000 for a temporary function or type: a permanent object that uses it would outlive the
  * session. */

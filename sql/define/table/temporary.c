@@ -5,7 +5,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/temporary.h"
 #include "sql/catalog/conflicts/references.h"
-#include "sql/catalog/objects/functions.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/table/table.h"
 #include "sql/session/session.h"
@@ -193,17 +192,13 @@ note_temporary(void *arg, struct sql_context *cx, const struct table_def *table)
     return STATUS_OK;
 }
 
-/* Only other temporary routines still use them. */
+/* No relation uses them any more. */
 static enum status
-drop_routines(struct sql_context *cx)
+drop_routines_and_types(struct sql_session *session)
 {
-    struct user_function *one;
-    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
-    for (; one != NULL; one = one->next) {
-        TRY(schema_is_temporary(one->schema) ? catalog_drop_function(cx, one->func.oid)
-                                             : STATUS_OK);
-    }
-    return STATUS_OK;
+    struct dependents dependents = {.session = session, .cascade = true};
+    TRY(dependents__add_types_of(&dependents, temporary_schema(session_context(session)), ""));
+    return dependents__release(&dependents, NULL, NULL);
 }
 
 enum status
@@ -222,7 +217,7 @@ ddl_discard_temporary(struct sql_session *session)
                                 (unsigned)count);
     }
     buf_deinit(&ids);
-    status = status == STATUS_OK ? drop_routines(cx) : status;
+    status = status == STATUS_OK ? drop_routines_and_types(session) : status;
     cx->temporary->discarded = status == STATUS_OK && !session_in_block(session);
     return status;
 }

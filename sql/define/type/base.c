@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "sql/bind/bind.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
@@ -152,6 +153,7 @@ statement_create_base(struct sql_session *session, struct run *run, struct sql_s
                                  "must be superuser to create a base type"));
     TRY(catalog_require_release(cx, BASE_TYPES_SINCE, "CREATE TYPE of a base or shell type"));
     TRY(ddl__schema(session, &ast->name, &schema));
+    TRY(schema_is_temporary(schema) ? unsupported(cx, "a temporary schema") : STATUS_OK);
     if (!ast->is_shell) {
         return fill_shell(session, ast, schema);
     }

@@ -1,6 +1,7 @@
 /* enum.c: CREATE TYPE .. AS ENUM, ALTER TYPE .. ADD and RENAME VALUE; DROP, RENAME and
  * SET SCHEMA of all types.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
@@ -13,13 +14,14 @@
 #include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
 
+#define TEMPORARY_TYPES_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 could become the primary */
+
 static enum status
 check_name(struct sql_context *cx, uint32_t schema, const char *name, bool fills_shell)
 {
-    if (schema_is_temporary(schema)) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "temporary types are not supported");
-    }
+    TRY(schema_is_temporary(schema)
+            ? catalog_require_release(cx, TEMPORARY_TYPES_SINCE, "a temporary type")
+            : STATUS_OK);
     const struct type *type;
     TRY(catalog_type_in_schema(cx, schema, name, &type));
     return type == NULL || (fills_shell && type_is_shell(type))
@@ -256,6 +258,12 @@ ddl__move_type(struct sql_session *session, const struct type *type, uint32_t sc
 {
     struct sql_context *cx = session_context(session);
     const struct table_def *relation;
+    uint32_t before;
+    TRY(catalog_type_schema(cx, type, &before));
+    if (schema_is_temporary(schema) != schema_is_temporary(before)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot move objects into or out of temporary schemas");
+    }
     TRY(ddl__check_free_type(cx, schema, name));
     TRY(find_relation(cx, type, &relation));
     return relation != NULL ? move_composite(session, relation, schema, name)

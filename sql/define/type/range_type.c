@@ -5,6 +5,7 @@
 #include "sql/bind/added.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/type/user_type.h"
 #include "sql/session/run.h"
@@ -128,6 +129,11 @@ statement_create_range(struct sql_session *session, struct run *run, struct sql_
     TRY(find_subtype(cx, &ast->subtype, &range.subtype));
     TRY(read_options(cx, ast, &range));
     TRY(ddl__schema(session, &multirange, &range.multirange_schema));
+    if (schema_is_temporary(range.schema) != schema_is_temporary(range.multirange_schema)) {
+        return diag_fail(
+            cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "a range and a multirange of which only one is temporary are not supported");
+    }
     TRY(ddl__check_free_or_shell(cx, range.multirange_schema, range.multirange_name));
     return catalog_add_range(cx, &range);
 }
