@@ -20,6 +20,12 @@
 #define SIEVE_LOG2_MIN 12U
 #define SIEVE_LOG2_MAX 24U
 
+/* The keys of a column with IN (..), in order and each once. */
+struct key_list {
+    struct slice *keys;
+    unsigned count, at;
+};
+
 struct index_scan_node {
     struct node node;
     struct index_scan *scan; /* kept for the next run, or NULL */
@@ -30,10 +36,8 @@ struct index_scan_node {
     bool has_last_views;    /* no rows follow those in `views` */
     unsigned decoded_count; /* of an index-only scan: leading columns of the key */
     struct buf low, high;
-    /* IN (..): keys of that column in order, each once; a restart frees them */
-    struct scratch key_room;
-    struct slice *keys;
-    unsigned key_count, next_key;
+    struct scratch key_room; /* of `lists`; a restart frees them */
+    struct key_list *lists;  /* by column; one without a list has no keys */
     struct buf prefix; /* a skip scan's key of the first column; empty before the first one */
     struct buf next_keys;    /* lent to `scan` */
     struct node *sieve_scan; /* of plan->scan.sieve; NULL until it is needed */
@@ -129,16 +133,17 @@ encode_exact(struct index_scan_node *scan, unsigned no, const struct type *type,
     return place.is_exact;
 }
 
-/* Takes the next key of the list, if there is a list. *empty_out: no row can match. */
+/* A list gives the key that it is at. *empty_out: no row can match. */
 static enum status
 encode_equal(struct index_scan_node *scan, bool *empty_out)
 {
     const struct index_bounds *bounds = scan->node.plan->scan.bounds;
     *empty_out = false;
     for (unsigned i = 0; i < bounds->equal_count && !*empty_out; i++) {
-        if ((int)i == bounds->list_no) {
-            unsigned no = scan->next_key++;
-            struct slice key = scan->keys[bounds->backward ? scan->key_count - 1 - no : no];
+        if (lists_have_column(bounds->lists, i)) {
+            const struct key_list *list = &scan->lists[i];
+            struct slice key =
+                list->keys[bounds->backward ? list->count - 1 - list->at : list->at];
             buf_append(&scan->low, key.data, key.size);
         } else if (i == 0 && bounds->skips) {
             buf_append(&scan->low, scan->prefix.data, scan->prefix.size);
@@ -259,7 +264,7 @@ find_next_columns(const struct index_scan_node *scan, const struct next_runs *ru
                   struct vector *columns_out)
 {
     const struct index_bounds *bounds = scan->node.plan->scan.bounds;
-    bool is_known = bounds->equal_count > 0 && bounds->list_no < 0 && !bounds->skips &&
+    bool is_known = bounds->equal_count > 0 && bounds->lists == 0 && !bounds->skips &&
                     !bounds->backward && bounds->low.count == 0 && bounds->high.count == 0 &&
                     scan->attributes == NULL && index_scan_is_of_large_table(scan->scan);
     for (unsigned i = 0; is_known && i < bounds->equal_count; i++) {
@@ -350,32 +355,60 @@ scan__list_values(struct node *node, const struct px *any, const struct type **t
 }
 
 static enum status
-make_keys(struct index_scan_node *scan)
+make_list(struct index_scan_node *scan, unsigned column_no)
 {
+    struct key_list *list = &scan->lists[column_no];
+    struct arena *arena = &scan->key_room.arena;
     struct value *values = NULL;
-    unsigned count, column_no = (unsigned)scan->node.plan->scan.bounds->list_no;
+    unsigned count, found = 0;
     const struct type *type;
     TRY(scan__list_values(&scan->node, scan->node.plan->scan.bounds->equal[column_no], &type,
                           &values, &count));
-    scratch__reset(&scan->key_room);
-    struct arena *arena = &scan->key_room.arena;
-    scan->keys = arena_array(arena, struct slice, MAX(count, 1U));
-    scan->key_count = scan->next_key = 0;
+    list->keys = arena_array(arena, struct slice, MAX(count, 1U));
     for (unsigned i = 0; i < count; i++) {
         buf_clear(&scan->low);
         if (encode_exact(scan, column_no, type, &values[i])) {
-            scan->keys[scan->key_count++] = arena_copy(arena, buf_slice(&scan->low));
+            list->keys[found++] = arena_copy(arena, buf_slice(&scan->low));
         }
     }
-    qsort(scan->keys, scan->key_count, sizeof(*scan->keys), compare_keys);
-    unsigned kept = 0;
-    for (unsigned i = 0; i < scan->key_count; i++) {
-        if (kept == 0 || !slice_equal(scan->keys[kept - 1], scan->keys[i])) {
-            scan->keys[kept++] = scan->keys[i];
+    qsort(list->keys, found, sizeof(*list->keys), compare_keys);
+    for (unsigned i = 0; i < found; i++) {
+        if (list->count == 0 || !slice_equal(list->keys[list->count - 1], list->keys[i])) {
+            list->keys[list->count++] = list->keys[i];
         }
     }
-    scan->key_count = kept;
     return STATUS_OK;
+}
+
+/* The scan ends if one of them is empty. */
+static enum status
+make_lists(struct index_scan_node *scan)
+{
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    scratch__reset(&scan->key_room);
+    scan->lists = arena_array(&scan->key_room.arena, struct key_list, bounds->equal_count);
+    for (unsigned i = 0; i < bounds->equal_count; i++) {
+        if (lists_have_column(bounds->lists, i)) {
+            TRY(make_list(scan, i));
+            scan->ended |= scan->lists[i].count == 0;
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Goes to the next combination of keys. False: there is none, and the first one comes again. */
+static bool
+advance_lists(struct index_scan_node *scan)
+{
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    for (unsigned i = bounds->lists == 0 ? 0 : bounds->equal_count; i > 0; i--) {
+        struct key_list *list = &scan->lists[i - 1];
+        if (++list->at < list->count) {
+            return true;
+        }
+        list->at = 0;
+    }
+    return false;
 }
 
 /* ---- skipping ---- */
@@ -414,32 +447,32 @@ next_prefix(struct index_scan_node *scan)
 
 /* A range that is empty for one key of a list, or for one prefix, is empty for all. */
 static enum status
+open_range(struct index_scan_node *scan)
+{
+    struct index_range range;
+    TRY(scan->ended ? STATUS_OK : make_range(scan, &range, &scan->ended));
+    return scan->ended ? STATUS_OK : seek(scan, &range);
+}
+
+static enum status
 next_range(struct index_scan_node *scan)
 {
-    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
-    if (bounds->skips &&
-        (scan->prefix.size == 0 || bounds->list_no < 0 || scan->next_key == scan->key_count)) {
-        TRY(next_prefix(scan));
-        scan->next_key = 0;
+    if (!advance_lists(scan)) {
+        scan->ended = !scan->node.plan->scan.bounds->skips;
+        TRY(scan->ended ? STATUS_OK : next_prefix(scan));
     }
-    if (scan->ended || (bounds->list_no >= 0 && scan->next_key == scan->key_count)) {
-        scan->ended = true;
-        return STATUS_OK;
-    }
-    struct index_range range;
-    TRY(make_range(scan, &range, &scan->ended));
-    return scan->ended ? STATUS_OK : seek(scan, &range);
+    return open_range(scan);
 }
 
 static enum status
 start_range(struct index_scan_node *scan)
 {
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
     scan->started = true;
     buf_clear(&scan->prefix);
-    if (scan->node.plan->scan.bounds->list_no >= 0) {
-        TRY(make_keys(scan));
-    }
-    return next_range(scan);
+    TRY(bounds->lists != 0 ? make_lists(scan) : STATUS_OK);
+    TRY(bounds->skips && !scan->ended ? next_prefix(scan) : STATUS_OK);
+    return open_range(scan);
 }
 
 static void
@@ -474,7 +507,7 @@ fill_sieve(struct index_scan_node *scan)
     TRY(start_range(other));
     while (!other->ended && !row_sieve_is_full(&scan->sieve)) {
         TRY(index_scan_fill_sieve(other->scan, &scan->sieve, ex->cx->diag));
-        other->ended = other->node.plan->scan.bounds->list_no < 0;
+        other->ended = other->node.plan->scan.bounds->lists == 0;
         TRY(other->ended ? STATUS_OK : next_range(other));
     }
     index_scan_node_stop(&other->node);
@@ -522,7 +555,7 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     *any_out = scan->view_count > 0;
     if (*any_out) {
         scan->ended = bounds->is_single && !txn_may_see_key_twice(node->ex->cx->txn);
-        scan->has_last_views = bounds->list_no < 0 && !bounds->skips &&
+        scan->has_last_views = bounds->lists == 0 && !bounds->skips &&
                                scan->attributes == NULL && index_scan_is_drained(scan->scan);
         if (UNLIKELY(scan->decoder.source.v < CATALOG_OBJECT_ID_END)) {
             scan->view_count = catalog_keep_own_rows(node->ex->cx, node->plan->scan.table,
@@ -536,7 +569,7 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     if (*any_out) {
         return STATUS_OK;
     }
-    if (bounds->list_no >= 0 || bounds->skips) {
+    if (bounds->lists != 0 || bounds->skips) {
         return next_range(scan);
     }
     scan->ended = true;

@@ -67,8 +67,8 @@ list_rows(struct tid_scan_node *scan)
     struct value one, *tids = &one;
     const struct type *type;
     unsigned count = 1;
-    TRY(bounds->list_no < 0 ? px__value(node->ex, bounds->equal[0], &node->scratch.arena, &one)
-                            : scan__list_values(node, bounds->equal[0], &type, &tids, &count));
+    TRY(bounds->lists == 0 ? px__value(node->ex, bounds->equal[0], &node->scratch.arena, &one)
+                           : scan__list_values(node, bounds->equal[0], &type, &tids, &count));
     scratch__reset(&scan->room);
     scan->tids = arena_array(&scan->room.arena, int64_t, MAX(count, 1U));
     scan->row_count = count;

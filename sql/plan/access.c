@@ -50,8 +50,9 @@ struct scan_path {
     const struct index_keys *keys; /* of it */
     unsigned equal_count;
     int equal[INDEX_COLUMNS_MAX];
-    int list_no; /* the column whose condition in `equal` is a list; -1: none */
-    bool skips;  /* as of index_bounds; equal[0] is -1 */
+    uint32_t lists;     /* a bit for each column whose condition in `equal` is a list */
+    bool has_open_list; /* the length of one of them is not known */
+    bool skips;         /* as of index_bounds; equal[0] is -1 */
     int low, high;
     unsigned ordered; /* as of a rel */
     bool single, backward;
@@ -67,7 +68,7 @@ struct scan_path {
 static bool
 is_fixed(const struct scan_path *path, unsigned column_no)
 {
-    return column_no < path->equal_count && (int)column_no != path->list_no &&
+    return column_no < path->equal_count && !lists_have_column(path->lists, column_no) &&
            path->equal[column_no] >= 0;
 }
 
@@ -187,21 +188,41 @@ take_equal(const struct scan_request *request, struct scan_path *path)
     return false;
 }
 
-/* The same with a list of values. Each run of the scan looks all of them up, which does not pay
- * in a loop whose earlier columns leave fewer rows than that. */
+static bool
+has_known_length(const struct expr *list)
+{
+    return list->kind == EXPR_IN_LIST || list->args[1]->kind == EXPR_CONST ||
+           list->args[1]->kind == EXPR_ARRAY;
+}
+
+/* Each run of the scan looks all values of a list up, which does not pay in a loop whose
+ * earlier columns leave fewer rows than that. Of several lists it looks up all combinations. */
+static bool
+list_pays(const struct scan_request *request, const struct scan_path *path,
+          const struct expr *list)
+{
+    const double length = plan__list_length(list);
+    if (path->lists != 0) {
+        return !path->has_open_list && has_known_length(list) &&
+               path->look_ups * length * LOOP_LOOK_UP_COST < path->rows * FETCH_COST;
+    }
+    const bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
+    return path->equal_count == 0 || !is_repeated || length < path->rows;
+}
+
+/* The same as take_equal(), with a list of values. */
 static bool
 take_list(const struct scan_request *request, struct scan_path *path)
 {
     const struct index_key *key = &path->keys->columns[path->equal_count];
-    bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
-    for (unsigned i = 0; path->list_no < 0 && i < request->count; i++) {
+    for (unsigned i = 0; i < request->count; i++) {
         const struct expr *expr = key_match__as_list(request, request->conjuncts[i].expr, key);
-        if (expr != NULL &&
-            (path->equal_count == 0 || !is_repeated || plan__list_length(expr) < path->rows)) {
-            path->list_no = (int)path->equal_count;
+        if (expr != NULL && list_pays(request, path, expr)) {
+            path->lists |= 1U << path->equal_count;
+            path->has_open_list = !has_known_length(expr);
             path->equal[path->equal_count++] = (int)i;
             path->rows *= share_of(request, (int)i);
-            path->look_ups = MAX(plan__list_length(expr), 1);
+            path->look_ups *= MAX(plan__list_length(expr), 1);
             return true;
         }
     }
@@ -238,7 +259,6 @@ bounded_path(const struct scan_request *request, const struct index_keys *keys, 
                              .skips = skipped > 0,
                              .equal_count = skipped > 0,
                              .equal = {-1},
-                             .list_no = -1,
                              .low = -1,
                              .high = -1,
                              .look_ups = 1};
@@ -261,7 +281,7 @@ bounded_path(const struct scan_request *request, const struct index_keys *keys, 
     }
     bool is_unique = storage->unique && path.equal_count == storage->column_count &&
                      !path.has_null && !path.skips;
-    path.single = is_unique && path.list_no < 0;
+    path.single = is_unique && path.lists == 0;
     path.rows = MAX(is_unique ? MIN(path.rows, path.look_ups) : path.rows, 1);
     const bool is_covered = index_only__covers(request, keys);
     const double fetch = is_covered ? KEY_COST : FETCH_COST;
@@ -278,14 +298,15 @@ bounded_path(const struct scan_request *request, const struct index_keys *keys, 
     return path;
 }
 
-/* An index whose first column has no condition and few values serves those on the next ones. */
+/* An index whose first column has few values, and at most a range as its condition, serves the
+ * conditions on the next ones. */
 static struct scan_path
 index_path(const struct scan_request *request, const struct index_keys *keys)
 {
     const struct scan_path plain = bounded_path(request, keys, 0);
     const struct table_def *table = request->table;
-    if (plain.equal_count > 0 || plain.low >= 0 || plain.high >= 0 || request->count == 0 ||
-        keys->index->storage.column_count < 2 || index_is_inverted(&keys->index->storage) ||
+    if (plain.equal_count > 0 || request->count == 0 || keys->index->storage.column_count < 2 ||
+        index_is_inverted(&keys->index->storage) ||
         keys->columns[0].column_no == COLUMN_COMPUTED || table->as_of != NULL ||
         table->id.v < CATALOG_OBJECT_ID_END) {
         return plain;
@@ -388,7 +409,6 @@ begin_tid_path(const struct scan_request *request, struct scan_path *path_out)
     *path_out =
         (struct scan_path){.keys = ctid_as_key(request->pl->cx->arena, request->range_no),
                            .is_tid = true,
-                           .list_no = -1,
                            .low = -1,
                            .high = -1,
                            .look_ups = 1};
@@ -437,8 +457,7 @@ take_tid_path(const struct scan_request *request, struct scan_path *path_io)
 static void
 take_view_path(const struct scan_request *request, struct scan_path *path_io)
 {
-    struct scan_path path = {
-        .is_of_view = true, .equal_count = 1, .list_no = -1, .low = -1, .high = -1};
+    struct scan_path path = {.is_of_view = true, .equal_count = 1, .low = -1, .high = -1};
     path_io->cost += view_look_up__whole_cost(request);
     path.equal[0] = view_look_up__estimate(request, &path.rows, &path.cost);
     if (path.equal[0] >= 0 && path.cost < path_io->cost) {
@@ -514,6 +533,10 @@ best_path(const struct scan_request *request)
     }
     take_tid_path(request, &best);
     for (unsigned i = 0; i < request->table->index_count; i++) {
+        if (best.single && pl->wants_order != ORDER_NEEDED &&
+            !request->table->indexes[i].storage.unique && !is_disabled(pl, &best)) {
+            continue; /* it cannot win, and the texts of its keys need not be bound */
+        }
         const struct index_keys *keys = plan__index_keys(request->pl, request->range_no, i);
         if (!index_keys__serve(request->pl, keys, request->conjuncts, request->count)) {
             continue;
@@ -586,11 +609,11 @@ make_bounds(const struct scan_request *request, const struct scan_path *path, bo
     bounds->equal_count = path->equal_count;
     bounds->backward = path->ordered && path->backward;
     bounds->is_single = path->single;
-    bounds->list_no = path->list_no;
+    bounds->lists = path->lists;
     bounds->skips = path->skips;
     for (unsigned i = path->skips ? 1 : 0; i < path->equal_count; i++) {
         const struct expr *expr = request->conjuncts[path->equal[i]].expr, *value;
-        if ((int)i == path->list_no) {
+        if (lists_have_column(path->lists, i)) {
             TRY(access__list_scalar(request, path->equal[i], &keys[i], &bounds->equal[i]));
         } else if (key_match__equal(request, expr, &keys[i], &value) && value != NULL) {
             TRY(plan__scalar(request->pl, value, &no_columns, &bounds->equal[i]));

@@ -124,7 +124,7 @@ write_index_bounds(struct explainer *e, const struct plan_node *node, struct tex
         const struct explain_row row = {.rest = key};
         if (bounds->equal[i] == NULL) {
             add_comparison(e, list, key, "IS", "NULL");
-        } else if ((int)i == bounds->list_no) {
+        } else if (lists_have_column(bounds->lists, i)) {
             add_text(e, list, explain__scalar(e, bounds->equal[i], &row));
         } else {
             add_comparison(e, list, key, "=", explain__scalar(e, bounds->equal[i], &row));

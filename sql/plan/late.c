@@ -1,6 +1,6 @@
 /* late.c: long values that nobody reads before the last operator are loaded behind it: a sort,
- * a join or a LIMIT in between carries references and drops rows before anything is read for
- * them. Those that are only counted or tested for NULL are never loaded.
+ * a join, a window or a LIMIT in between carries references, and rows are dropped before
+ * anything is read for them. Those that are only counted or tested for NULL are never loaded.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 
@@ -136,6 +136,46 @@ defer_aggregate(struct sql_context *cx, struct plan_node *node)
     defer(cx, node->left, &below);
 }
 
+/* `column` is one of the window's kept rows, which begin with those of its input. */
+static void
+take_out_kept(struct late *late, const struct plan_node *node, unsigned column)
+{
+    if (column < node->left->column_count) {
+        late->is[column] = false;
+    }
+}
+
+static void
+defer_window(struct sql_context *cx, struct plan_node *node, struct late *late)
+{
+    const struct plan_window *window = node->window;
+    memset(late->is + node->left->column_count, 0, window->call_count * sizeof(*late->is));
+    for (unsigned i = 0; i < window->value_count; i++) {
+        take_out(late, window->values[i], 0);
+    }
+    for (unsigned i = 0; i < window->partition_count + window->order_count; i++) {
+        take_out_kept(late, node, window->keys[i].arg_no);
+    }
+    for (unsigned i = 0; i < window->call_count; i++) {
+        for (unsigned k = 0; k < window->calls[i].arg_count; k++) {
+            take_out_kept(late, node, window->calls[i].args[k]);
+        }
+    }
+    defer(cx, node->left, late);
+}
+
+static void
+defer_distinct(struct sql_context *cx, struct plan_node *node, struct late *late)
+{
+    for (unsigned i = 0; i < node->distinct.key_count; i++) {
+        late->is[node->distinct.keys[i]] = false;
+    }
+    if (node->distinct.key_count == 0) {
+        memset(late->is, 0, node->column_count * sizeof(*late->is));
+    }
+    defer(cx, node->left, late);
+}
+
 static void
 defer(struct sql_context *cx, struct plan_node *node, struct late *late)
 {
@@ -162,10 +202,21 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
         }
         defer(cx, node->left, late);
         return;
-    case PLAN_FILTER:
     case PLAN_LIMIT:
+        for (unsigned i = 0; i < node->limit.tie_count; i++) {
+            late->is[node->limit.ties[i]] = false;
+        }
+        defer(cx, node->left, late);
+        return;
+    case PLAN_FILTER:
     case PLAN_INCREMENTAL:
         defer(cx, node->left, late);
+        return;
+    case PLAN_WINDOW:
+        defer_window(cx, node, late);
+        return;
+    case PLAN_DISTINCT:
+        defer_distinct(cx, node, late);
         return;
     case PLAN_AGGREGATE:
         defer_aggregate(cx, node);

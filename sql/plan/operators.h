@@ -122,13 +122,19 @@ struct index_side {
 struct index_bounds {
     unsigned equal_count;
     struct px *equal[INDEX_COLUMNS_MAX]; /* NULL: IS NULL */
-    int list_no; /* this one of them is a whole IN or = ANY condition; -1: none */
-    bool skips;  /* the first column has no condition, and takes each of its values in turn */
+    uint32_t lists; /* a bit for each of them that is a whole IN or = ANY condition */
+    bool skips; /* the first column has no condition, and takes each of its values in turn */
     struct index_side low, high;
     bool backward;
     bool
         is_single; /* all columns of a unique index: one row, but see txn_may_see_key_twice() */
 };
+
+static inline bool
+lists_have_column(uint32_t lists, unsigned column_no)
+{
+    return (lists >> column_no & 1) != 0;
+}
 
 /* What a GIN index is asked. Further conditions are left to a filter. */
 #define GIN_CONDITIONS_MAX 8
