@@ -156,6 +156,7 @@ keep_null(struct binder *b, struct expr *row, struct expr **converted_io)
     choice->args[0] = test;
     choice->args[1] = bind__null(b, choice->type);
     choice->args[2] = *converted_io;
+    choice->op.is_of_child = test->args[0]->kind == EXPR_CAST && test->args[0]->args[0] == row;
     *converted_io = choice;
     return STATUS_OK;
 }
@@ -191,6 +192,8 @@ bind__row_to_above(struct binder *b, struct expr *row, const struct type *above,
     TRY(bind__make_row(b, expr_calls(row, "row_of_join"), names, above->field_count, fields,
                        row->position, expr_out));
     (*expr_out)->type = above;
+    (*expr_out)->op.is_of_child = is_made && row->op.is_whole_row && above->field_count > 0 &&
+                                  fields[0]->kind == EXPR_COLUMN;
     return is_made ? STATUS_OK : keep_null(b, row, expr_out);
 }
 

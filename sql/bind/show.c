@@ -531,7 +531,8 @@ show_call(struct shower *s, const struct expr *expr)
         return show__operator(s, expr, sign);
     }
     if (expr_makes_row(expr)) {
-        return show__row(s, expr);
+        return show__casts_to_parent(s, expr) ? show__row_for_parent(s, expr)
+                                              : show__row(s, expr);
     }
     if (expr_calls(expr, "shown_column")) {
         return show__expr(s, expr->args[0], false);
@@ -924,7 +925,9 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_ANY_ARRAY:
         return show__quantified(s, expr);
     case EXPR_CASE:
-        return expr->op.orders_rows ? show__row_order(s, expr) : show_case(s, expr);
+        return show__casts_to_parent(s, expr) ? show__row_for_parent(s, expr)
+               : expr->op.orders_rows         ? show__row_order(s, expr)
+                                              : show_case(s, expr);
     case EXPR_COALESCE:
         return show_coalesce(s, expr);
     case EXPR_GREATEST:

@@ -91,6 +91,8 @@ MUST_CHECK enum status show__type(struct shower *s, const struct type *type, int
 /* An item of a select list, of VALUES or of ROW(), where a bare t.* would be expanded. */
 MUST_CHECK enum status show__item(struct shower *s, const struct expr *expr, bool implicit_too);
 MUST_CHECK enum status show__row(struct shower *s, const struct expr *row);
+bool show__casts_to_parent(const struct shower *s, const struct expr *expr);
+MUST_CHECK enum status show__row_for_parent(struct shower *s, const struct expr *cast);
 /* PostgreSQL finds no fields in a record that a scalar sub-query gives. So the row of a join
  * that is a column of a sub-query in FROM or WITH comes from a LATERAL item of its own.
  * The first function names these items, and the second shows them at the end of FROM. */

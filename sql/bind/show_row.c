@@ -197,12 +197,34 @@ show_named_record(struct shower *s, const struct expr *row)
     return STATUS_OK;
 }
 
+/* Release 0.6.0 reads such a cast only as the list of its fields, which lacks later ones. */
+bool
+show__casts_to_parent(const struct shower *s, const struct expr *expr)
+{
+    return (expr->kind == EXPR_FUNC || expr->kind == EXPR_CASE) && expr->op.is_of_child &&
+           (s->frames != NULL || s->table != NULL) && show__is_finalized(s);
+}
+
+enum status
+show__row_for_parent(struct shower *s, const struct expr *cast)
+{
+    const bool is_bare = cast->kind == EXPR_FUNC && s->form == EXPR_TEXT_PRETTY;
+    buf_append_text(s->out, is_bare ? "" : "(");
+    /* The CASE tests the text of the row. */
+    TRY(cast->kind == EXPR_CASE ? show__expr(s, cast->args[0]->args[0]->args[0], true)
+                                : show__row(s, cast));
+    buf_append_text(s->out, is_bare ? "::" : ")::");
+    return show__type(s, cast->type, -1);
+}
+
 enum status
 show__row(struct shower *s, const struct expr *row)
 {
     const struct show_frame *frame = s->frames;
-    bool is_whole = row->op.is_whole_row && frame != NULL && row->args[1]->kind == EXPR_COLUMN;
-    if (frame == NULL && s->table != NULL && expr_is_row_of(row, s->table)) {
+    const bool is_of_child = show__casts_to_parent(s, row);
+    const bool is_whole = (row->op.is_whole_row || is_of_child) && frame != NULL &&
+                          row->args[1]->kind == EXPR_COLUMN;
+    if (frame == NULL && s->table != NULL && (is_of_child || expr_is_row_of(row, s->table))) {
         if (s->form != EXPR_TEXT_STORED) {
             show__name(s, s->table->name);
         }

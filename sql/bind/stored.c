@@ -37,7 +37,7 @@ static struct expr *
 without_whole_row(void *table, const struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
-    return expr_is_row_of(expr, table) ? expr->args[0] : NULL;
+    return expr_is_row_of(expr, table) || expr_is_row_for_parent(expr) ? expr->args[0] : NULL;
 }
 
 void

@@ -93,6 +93,7 @@ struct expr {
             bool sql_syntax;       /* written as EXTRACT(a FROM b), or as ANY or ALL (query) */
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
+            bool is_of_child;      /* FUNC, CASE: a cast to a parent's row (bind_partition.c) */
             unsigned added_count;  /* FUNC: last fields of a stored row that its text lacks */
             /* FUNC: from 1 in a volatile assignment to a part, and in the read of that part in
              * its value. The two must share their operands (plan/old_part.c). */
@@ -562,6 +563,13 @@ const struct value *expr_constant(const struct expr *expr);
 /* The aggregate of `query` that `expr`, `depth` queries further in, stands for; or NULL. */
 struct expr *query_lifted_aggregate(const struct query *query, const struct expr *expr,
                                     unsigned depth);
+
+/* Is it t.* as a row of a table above t? */
+static inline bool
+expr_is_row_for_parent(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.is_of_child;
+}
 
 /* Is it t.* with the row type of `table`? */
 static inline bool

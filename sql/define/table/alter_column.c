@@ -57,7 +57,9 @@ count_named(void *arg, struct expr *expr, unsigned depth)
     uses->count += expr->kind == EXPR_COLUMN && expr->column.level == depth &&
                    expr->column.column_no == uses->no;
     for (unsigned i = 0; !expr_calls(expr, "record_field") && i < expr->arg_count; i++) {
-        uses->count -= expr->args[i] != NULL && expr_is_row_of(expr->args[i], uses->table);
+        const struct expr *row = expr->args[i];
+        uses->count -=
+            row != NULL && (expr_is_row_of(row, uses->table) || expr_is_row_for_parent(row));
     }
 }
 
