@@ -56,44 +56,83 @@ same_key(unsigned count, const struct column_value *a, const struct column_value
 void
 key_events_forget_pending(struct key_events *events)
 {
-    buf_clear(&events->pending);
+    record_log_cut(&events->pending, 0);
     trigger_queue_delete(events->triggers);
     events->triggers = NULL;
 }
 
-static enum status
-note(struct sql_context *cx, const struct key_event *event)
+void
+key_events_deinit(struct key_events *events)
 {
-    struct key_events *events = cx->key_events;
-    buf_append(&events->pending, event, sizeof(*event));
-    uint64_t limit = cx->memory_limit_bytes;
-    return limit != 0 && events->pending.size + events->keys.size > limit
-               ? sql_out_of_memory(cx)
-               : STATUS_OK;
+    trigger_queue_delete(events->triggers);
+    record_log_deinit(&events->pending);
+    buf_deinit(&events->keys);
+}
+
+enum status
+key_event_write(struct record_log *log, struct sql_context *cx, const struct key_event *event,
+                struct slice bytes)
+{
+    return record_log_add_parts(log, cx, slice_make(event, sizeof(*event)), bytes);
+}
+
+enum status
+key_event_read(const struct record_log *log, struct sql_context *cx,
+               struct record_reader *reader, struct key_event *event_out,
+               struct slice *bytes_out)
+{
+    struct slice record;
+    TRY(txn_check(cx->txn, cx->diag));
+    TRY(record_log_read(log, cx, reader, &record));
+    memcpy(event_out, record.data, sizeof(*event_out));
+    *bytes_out = slice_make(record.data + sizeof(*event_out), record.size - sizeof(*event_out));
+    return STATUS_OK;
+}
+
+enum key_action
+key_event_action(const struct constraint_def *key, enum key_event_kind kind)
+{
+    return kind == KEY_ADDED     ? KEY_NO_ACTION
+           : kind == KEY_DELETED ? key->on_delete
+                                 : key->on_update;
+}
+
+/* Actions are never put off, nor is RESTRICT. */
+static struct key_event
+event_of(const struct constraint_def *key, struct object_id table, enum key_event_kind kind)
+{
+    const bool may_wait = key->deferrable && key_event_action(key, kind) == KEY_NO_ACTION;
+    return (struct key_event){.constraint = key->id,
+                              .table = table,
+                              .timed_by = {may_wait ? constraint_declared_id(key).v : 0},
+                              .kind = (uint16_t)kind,
+                              .is_initially_deferred = key->deferred};
+}
+
+static enum status
+note(struct sql_context *cx, const struct key_event *event, struct slice keys)
+{
+    return key_event_write(&cx->key_events->pending, cx, event, keys);
 }
 
 static enum status
 note_added(struct sql_context *cx, const struct constraint_def *constraint, struct row_id row)
 {
-    const struct key_event event = {.constraint = constraint->id,
-                                    .table = constraint->table,
-                                    .kind = KEY_ADDED,
-                                    .row = row};
-    return note(cx, &event);
+    struct key_event event = event_of(constraint, constraint->table, KEY_ADDED);
+    event.row = row;
+    return note(cx, &event, (struct slice){0});
 }
 
-static uint32_t
+static void
 keep_key(struct sql_context *cx, const struct table_def *table,
          const struct constraint_def *constraint, const struct column_value *key)
 {
     enum column_kind kinds[INDEX_COLUMNS_MAX];
     struct buf *keys = &cx->key_events->keys;
-    size_t before = keys->size;
     for (unsigned i = 0; i < constraint->column_count; i++) {
         kinds[i] = table->storage.kinds[constraint->referenced_columns[i] - 1];
     }
     tuple_encode_whole(keys, kinds, key, constraint->column_count);
-    return (uint32_t)(keys->size - before);
 }
 
 /* `new` NULL: the row is gone. */
@@ -102,13 +141,16 @@ note_removed(struct sql_context *cx, const struct table_def *table,
              const struct constraint_def *constraint, const struct column_value *old,
              const struct column_value *new)
 {
-    struct key_event event = {.constraint = constraint->id,
-                              .table = table->id,
-                              .kind = new == NULL ? KEY_DELETED : KEY_CHANGED,
-                              .keys_at = cx->key_events->keys.size};
-    event.old_size = keep_key(cx, table, constraint, old);
-    event.new_size = new == NULL ? 0 : keep_key(cx, table, constraint, new);
-    return note(cx, &event);
+    struct key_event event =
+        event_of(constraint, table->id, new == NULL ? KEY_DELETED : KEY_CHANGED);
+    struct buf *keys = &cx->key_events->keys;
+    buf_clear(keys);
+    keep_key(cx, table, constraint, old);
+    event.old_size = keys->size;
+    if (new != NULL) {
+        keep_key(cx, table, constraint, new);
+    }
+    return note(cx, &event, buf_slice(keys));
 }
 
 static bool
@@ -158,10 +200,12 @@ note_repeated(struct sql_context *cx, const struct table_def *table, struct row_
         if (result.conflicting.v != 0) {
             const struct key_event event = {.constraint = table->indexes[i].constraint_id,
                                             .table = table->id,
+                                            .timed_by = table->indexes[i].constraint_id,
                                             .kind = KEY_REPEATED,
+                                            .is_initially_deferred = table->indexes[i].deferred,
                                             .row = row};
             diag_clear(cx->diag);
-            status = note(cx, &event);
+            status = note(cx, &event, (struct slice){0});
         }
         TRY(status);
     }

@@ -3,9 +3,9 @@
  * Promises: who changes a row notes here which constraints are concerned; what it costs them is
  *           left to the end of the statement, or of the transaction, as in PostgreSQL
  *           (sql/foreign_key/foreign_key.h).
- * Owns:     its buffers.
+ * Owns:     the events; beyond work_mem they are in a temporary file.
  * Thread:   the session's.
- * Fails:    53200 when a statement notes more than its memory.
+ * Fails:    53100 and 53400 of the file.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -16,39 +16,53 @@ enum key_event_kind {
     KEY_DELETED,   /* a key that may be referred to has gone */
     KEY_CHANGED,   /* or has become another one */
     KEY_REPEATED,  /* another row may have the same deferrable unique key */
-    KEY_TRIGGERED, /* only in `deferred`: calls of a constraint trigger wait */
+    KEY_TRIGGERED, /* only among deferred events: a constraint trigger is to be called */
 };
 
+/* Bytes follow it in a log. DELETED, CHANGED: the old key and the new one, as tuples.
+ * TRIGGERED: the record of the call (trigger_queue.h). */
 struct key_event {
     struct object_id constraint, table; /* and the table whose row changed */
-    uint32_t kind;
-    uint32_t old_size, new_size; /* DELETED, CHANGED: of the key, before and after, as tuples */
-    bool is_initially_deferred;  /* TRIGGERED */
-    /* In `keys`: the old one, then the new one. TRIGGERED: where a run of calls begins in
-     * `calls`; the events of all triggers with calls in that run stand side by side. */
-    size_t keys_at;
+    struct object_id
+        timed_by; /* the constraint that SET CONSTRAINTS names; 0: never deferred */
+    uint16_t kind, is_initially_deferred;
     union {
-        struct row_id row;  /* ADDED, REPEATED */
-        uint64_t calls_end; /* TRIGGERED: behind the trigger's last call of the run */
+        struct row_id row; /* ADDED, REPEATED */
+        uint64_t old_size; /* DELETED, CHANGED: of the old key */
     };
-    uint64_t done; /* deferred: savepoint + 1 in which it was dealt with; 0: not yet */
 };
 
+/* Of one statement. All zeros is the empty state. */
 struct key_events {
-    struct buf pending;  /* struct key_event, in the order of the changes: of this statement */
-    struct buf deferred; /* struct key_event: of the transaction */
-    struct buf keys;
-    struct record_log calls;        /* of deferred triggers (trigger_queue.h) */
-    struct trigger_queue *triggers; /* of this statement (trigger_queue.h), or NULL */
+    struct record_log pending;      /* in the order of the changes */
+    struct buf keys;                /* of the event that is being made */
+    struct trigger_queue *triggers; /* trigger_queue.h; or NULL */
 };
+
+/* The position of the next event. */
+static inline uint64_t
+key_events_end(const struct key_events *events)
+{
+    return record_log_end(&events->pending);
+}
 
 static inline bool
 key_events_are_pending(const struct key_events *events)
 {
-    return events->pending.size > 0 || events->triggers != NULL;
+    return key_events_end(events) > 0 || events->triggers != NULL;
 }
 /* Forgets the events and the AFTER triggers of the statement. */
 void key_events_forget_pending(struct key_events *events);
+void key_events_deinit(struct key_events *events);
+
+MUST_CHECK enum status key_event_write(struct record_log *log, struct sql_context *cx,
+                                       const struct key_event *event, struct slice bytes);
+/* *bytes_out is lent as by record_log_read(). It fails, too, if the statement is to end. */
+MUST_CHECK enum status key_event_read(const struct record_log *log, struct sql_context *cx,
+                                      struct record_reader *reader, struct key_event *event_out,
+                                      struct slice *bytes_out);
+/* What the foreign key does about an event of this kind. */
+enum key_action key_event_action(const struct constraint_def *key, enum key_event_kind kind);
 
 /* All do nothing at once where the table has no such constraint, or cx->key_events is NULL. */
 MUST_CHECK enum status key_events__inserted(struct sql_context *cx,

@@ -6,6 +6,32 @@
 
 #define WRITE_BYTES ((size_t)1 << 20)
 #define READ_BYTES ((size_t)64 << 10)
+#define KEPT_BYTES ((size_t)64 << 10) /* of the tail of a log that has become empty */
+
+/* The log from `at` to the next extent lies in the file from `file_at` on. */
+struct extent {
+    uint64_t at, file_at;
+};
+
+/* Returns the last extent that begins at `at` or before. */
+static const struct extent *
+find_extent(const struct record_log *log, uint64_t at)
+{
+    const struct extent *extents = (const void *)log->extents.data;
+    size_t low = 0, high = log->extents.size / sizeof(*extents);
+    while (high - low > 1) {
+        const size_t middle = low + (high - low) / 2;
+        *(extents[middle].at <= at ? &low : &high) = middle;
+    }
+    return &extents[low];
+}
+
+static uint64_t
+place_in_file(const struct record_log *log, uint64_t at)
+{
+    const struct extent *extent = find_extent(log, at);
+    return extent->file_at + (at - extent->at);
+}
 
 static enum status
 spill_tail(struct record_log *log, struct sql_context *cx)
@@ -13,7 +39,11 @@ spill_tail(struct record_log *log, struct sql_context *cx)
     if (log->file == NULL) {
         TRY(temp_file_open(store_temp_files(cx->store), cx->temp_use, &log->file, cx->diag));
     }
-    TRY(temp_file_append(log->file, buf_slice(&log->tail), NULL, cx->diag));
+    struct extent extent = {.at = log->file_size};
+    TRY(temp_file_append(log->file, buf_slice(&log->tail), &extent.file_at, cx->diag));
+    if (extent.at == 0 || place_in_file(log, extent.at) != extent.file_at) {
+        buf_append(&log->extents, &extent, sizeof(extent));
+    }
     log->file_size += log->tail.size;
     buf_clear(&log->tail);
     return STATUS_OK;
@@ -22,30 +52,55 @@ spill_tail(struct record_log *log, struct sql_context *cx)
 enum status
 record_log_add(struct record_log *log, struct sql_context *cx, struct slice record)
 {
-    const uint64_t size = record.size;
+    return record_log_add_parts(log, cx, record, (struct slice){0});
+}
+
+enum status
+record_log_add_parts(struct record_log *log, struct sql_context *cx, struct slice head,
+                     struct slice body)
+{
+    const uint64_t size = head.size + body.size;
     if (!buf_try_reserve(&log->tail, sizeof(size) + size)) {
         return sql_out_of_memory(cx);
     }
     buf_append(&log->tail, &size, sizeof(size));
-    buf_append(&log->tail, record.data, record.size);
+    buf_append(&log->tail, head.data, head.size);
+    buf_append(&log->tail, body.data, body.size);
     log->count++;
     size_t limit = log->file != NULL ? MIN(cx->work_bytes, WRITE_BYTES) : cx->work_bytes;
     return limit != 0 && log->tail.size > limit ? spill_tail(log, cx) : STATUS_OK;
 }
 
-/* No record lies partly in the file and partly in the tail. */
+void
+record_log_cut(struct record_log *log, uint64_t at)
+{
+    if (at == 0 && (log->file != NULL || log->tail.capacity > KEPT_BYTES)) {
+        record_log_deinit(log);
+    } else if (at >= log->file_size) {
+        log->tail.size = MIN(log->tail.size, at - log->file_size);
+        log->count = at == 0 ? 0 : log->count;
+    } else {
+        const uint8_t *end = (const uint8_t *)(find_extent(log, at - 1) + 1);
+        log->extents.size = (size_t)(end - log->extents.data);
+        log->file_size = at;
+        buf_clear(&log->tail);
+    }
+}
+
+/* No record lies in two extents, or partly in the file and partly in the tail. */
 static enum status
 take_bytes(const struct record_log *log, struct sql_context *cx, struct record_reader *reader,
            size_t size, struct slice *bytes_out)
 {
-    const uint64_t at = reader->at;
+    uint64_t at = reader->at;
     reader->at += size;
     if (at >= log->file_size) {
         *bytes_out = slice_make(log->tail.data + (at - log->file_size), size);
         return STATUS_OK;
     }
+    at = place_in_file(log, at);
     if (at < reader->block_at || at + size > reader->block_at + reader->block.size) {
-        size_t wanted = MIN(MAX(size, READ_BYTES), log->file_size - at);
+        size_t wanted = MIN(MAX(size, READ_BYTES), temp_file_bytes(log->file) - at);
         buf_clear(&reader->block);
         if (!buf_try_reserve(&reader->block, wanted)) {
             return sql_out_of_memory(cx);
@@ -73,6 +128,7 @@ void
 record_log_deinit(struct record_log *log)
 {
     temp_file_unref(log->file);
+    buf_deinit(&log->extents);
     buf_deinit(&log->tail);
     *log = (struct record_log){0};
 }

@@ -12,16 +12,17 @@
 /* All zeros is an empty log. */
 struct record_log {
     struct temp_file *file;
-    uint64_t file_size;
+    uint64_t file_size; /* how much of the log is in the file */
+    struct buf extents; /* where that lies: the file keeps what has been cut off */
     struct buf tail;
-    uint64_t count;
+    uint64_t count; /* of the records that were added since it was last empty */
 };
 
 /* All zeros stands before the first record. */
 struct record_reader {
     uint64_t at;
-    uint64_t block_at;
-    struct buf block; /* of the file */
+    uint64_t block_at; /* in the file */
+    struct buf block;  /* of the file */
 };
 
 /* The position of the next record that is added. */
@@ -32,6 +33,11 @@ record_log_end(const struct record_log *log)
 }
 MUST_CHECK enum status record_log_add(struct record_log *log, struct sql_context *cx,
                                       struct slice record);
+/* Adds one record that consists of both. */
+MUST_CHECK enum status record_log_add_parts(struct record_log *log, struct sql_context *cx,
+                                            struct slice head, struct slice body);
+/* Forgets the records from position `at` on. No reader may outlive a cut at 0. */
+void record_log_cut(struct record_log *log, uint64_t at);
 /* Reads the record at reader->at, and steps over it. It is borrowed until the reader is used
  * again or a record is added. */
 MUST_CHECK enum status record_log_read(const struct record_log *log, struct sql_context *cx,

@@ -193,8 +193,8 @@ head_of(struct slice record)
     return entry;
 }
 
-struct waiting_call
-trigger_record_describe(struct slice record)
+static struct waiting_call
+describe_call(struct slice record)
 {
     const struct queued_call entry = head_of(record);
     return (struct waiting_call){.keys_size = entry.keys_size,
@@ -215,7 +215,7 @@ trigger_queue_peek(struct sql_context *cx, struct waiting_call *call_out)
     const uint64_t at = queue->next.at;
     TRY(record_log_read(&queue->calls, cx, &queue->next, &record));
     queue->next.at = at;
-    *call_out = trigger_record_describe(record);
+    *call_out = describe_call(record);
     return STATUS_OK;
 }
 
@@ -303,7 +303,7 @@ trigger_queue_next_deferrable(struct sql_context *cx, struct waiting_call *call_
     while (queue->sorted.at < queue->deferrable_end) {
         TRY(txn_check(cx->txn, cx->diag));
         TRY(record_log_read(&queue->calls, cx, &queue->sorted, record_out));
-        *call_out = trigger_record_describe(*record_out);
+        *call_out = describe_call(*record_out);
         if (call_out->constraint.v != 0) {
             return STATUS_OK;
         }

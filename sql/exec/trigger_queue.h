@@ -50,14 +50,13 @@ MUST_CHECK enum status trigger_queue_fire(struct sql_context *cx,
                                           const struct snapshot *snapshot);
 MUST_CHECK enum status trigger_queue_skip(struct sql_context *cx);
 
-/* A round is what waits at one moment. Its deferred calls are copied to key_events.calls before
+/* A round is what waits at one moment. Its deferred calls are copied to the transaction before
  * any other fires. Returns false without a queue, or while the last round has calls left. */
 bool trigger_queue_begin_round(struct sql_context *cx);
 /* Describes the round's next call of a deferrable trigger, and lends its record. */
 MUST_CHECK enum status trigger_queue_next_deferrable(struct sql_context *cx,
                                                      struct waiting_call *call_out,
                                                      struct slice *record_out);
-struct waiting_call trigger_record_describe(struct slice record);
 MUST_CHECK enum status trigger_record_fire(struct sql_context *cx, struct slice record,
                                            const struct snapshot *snapshot);
 

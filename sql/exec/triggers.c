@@ -227,7 +227,7 @@ fire_for_statement(struct triggers *t, struct sql_context *cx, unsigned type)
         if (call.trigger != NULL) {
             TRY((type & (TRIGGER_BEFORE | TRIGGER_TRUNCATE)) != 0
                     ? cx->session_hooks->call_trigger(cx, &call)
-                    : trigger_queue_add(cx, &call, cx->key_events->pending.size));
+                    : trigger_queue_add(cx, &call, key_events_end(cx->key_events)));
         }
     }
     return STATUS_OK;
@@ -326,7 +326,7 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
     t->old = t->new = NULL;
     t->old_identity = t->new_identity = (struct row_identity){0};
     t->is_of_older_form = old != NULL && old->is_of_older_form;
-    t->keys_size = cx->key_events->pending.size;
+    t->keys_size = key_events_end(cx->key_events);
     /* A row that moves to another partition is deleted here. */
     bool is_read =
         old != NULL && (t->columns != NULL || triggers__fire(t, cx, TRIGGER_ROW | event) ||
@@ -446,8 +446,8 @@ triggers__after_row(struct triggers *t, struct sql_context *cx, enum trigger_typ
         TRY(prepare_call(t, cx, &t->armed[i], TRIGGER_ROW | event, &call));
         if (call.trigger != NULL) {
             bool precedes_keys = strcmp(call.trigger->name, KEY_TRIGGER_NAME) < 0;
-            TRY(trigger_queue_add(cx, &call,
-                                  precedes_keys ? t->keys_size : cx->key_events->pending.size));
+            TRY(trigger_queue_add(
+                cx, &call, precedes_keys ? t->keys_size : key_events_end(cx->key_events)));
         }
     }
     return STATUS_OK;

@@ -5,9 +5,7 @@
  *      +------- of a deferred one ------------> deferred --- COMMIT, SET CONSTRAINTS --> looked
  *      at
  *
- * A deferred event stays in the list with the savepoint in which it was dealt with: if that is
- * rolled back, it is due again. One event stands for many calls of a constraint trigger, which
- * lie in key_events.calls.
+ * Deferred calls of constraint triggers are events, too (deferred_events.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/stored_value.h"
@@ -30,15 +28,15 @@ struct looker {
     struct arena arena;             /* of one event */
     struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
     struct buf checked;             /* struct checked_key: see check_key() */
-    struct record_reader calls;     /* of key_events.calls */
+    struct record_reader pending;   /* stands before the next event of the statement */
+    struct record_reader ahead;     /* looks for the events that a round defers */
     size_t timing_size;             /* how much of keys->timing counts for this round */
     struct snapshot snapshot;       /* of the statement */
     uint64_t catalog_no;            /* of the definitions that belong to that snapshot */
     uint64_t definition_count;      /* of the session's routines at that time */
     /* While it works on the deferred events. A trigger among them may run SET CONSTRAINTS. */
     const struct looker *outer_walker;
-    size_t round_end; /* the events before it that are due are its own */
-    bool takes_all;   /* also those of constraints that are still deferred */
+    struct deferred_round round;
 };
 
 struct checked_key {
@@ -336,19 +334,18 @@ refuse_references(struct looker *l, const struct key_values *old, bool restricts
 }
 
 static enum status
-check_removed(struct looker *l, const struct key_event *event)
+check_removed(struct looker *l, const struct key_event *event, struct slice keys)
 {
     const struct constraint_def *key = l->t.key;
-    const uint8_t *keys = l->keys->events.keys.data + event->keys_at;
+    const struct slice old_key = slice_make(keys.data, event->old_size);
     bool deleted = event->kind == KEY_DELETED;
     enum key_action action = deleted ? key->on_delete : key->on_update;
     struct key_values old = {0}, both = {0};
     uint64_t ignored;
     if (!deleted) {
-        read_key(l, slice_make(keys + event->old_size, event->new_size), &both);
-        keys = l->keys->events.keys.data + event->keys_at;
+        read_key(l, slice_make(keys.data + old_key.size, keys.size - old_key.size), &both);
     }
-    read_key(l, slice_make(keys, event->old_size), &old);
+    read_key(l, old_key, &old);
     buf_clear(&l->last_key);
     switch (action) {
     case KEY_NO_ACTION:
@@ -358,7 +355,7 @@ check_removed(struct looker *l, const struct key_event *event)
         if (deleted) {
             return run_statement(l, KEY_TEXT_CASCADE_DELETE, &old, &ignored);
         }
-        read_key(l, slice_make(keys, event->old_size), &both);
+        read_key(l, old_key, &both);
         return run_statement(l, KEY_TEXT_CASCADE_UPDATE, &both, &ignored);
     case KEY_SET_NULL:
     case KEY_SET_DEFAULT:
@@ -386,11 +383,14 @@ check_repeated(struct looker *l, const struct key_event *event)
 
 /* ---- events ---- */
 /* SET CONSTRAINTS overrides what the constraint is initially. What a trigger says counts from
- * the next round on, because a round asks twice about a call: to defer it, and to skip it. */
+ * the next round on, because a round asks twice about an event: to defer it, and to skip it. */
 static bool
 is_set_deferred(const struct looker *l, struct object_id constraint, bool deferred)
 {
     const struct buf *timing = &l->keys->timing;
+    if (constraint.v == 0) {
+        return false;
+    }
     for (size_t at = 0; at < MIN(timing->size, l->timing_size);
          at += sizeof(struct key_timing)) {
         struct key_timing said;
@@ -402,24 +402,10 @@ is_set_deferred(const struct looker *l, struct object_id constraint, bool deferr
     return deferred;
 }
 
-static enum key_action
-action_of(const struct constraint_def *key, const struct key_event *event)
-{
-    return event->kind == KEY_ADDED     ? KEY_NO_ACTION
-           : event->kind == KEY_DELETED ? key->on_delete
-                                        : key->on_update;
-}
-
-/* Actions are never put off, nor is RESTRICT. */
 static bool
 is_deferred(const struct looker *l, const struct key_event *event)
 {
-    if (event->kind == KEY_REPEATED) {
-        return is_set_deferred(l, event->constraint, l->unique->deferred);
-    }
-    const struct constraint_def *key = l->t.key;
-    return key->deferrable && action_of(key, event) == KEY_NO_ACTION &&
-           is_set_deferred(l, constraint_declared_id(key), key->deferred);
+    return is_set_deferred(l, event->timed_by, event->is_initially_deferred != 0);
 }
 
 /* The key must not be found in a partition that has been detached. The locks come first, so
@@ -468,7 +454,7 @@ lock_other_table(struct looker *l, const struct key_event *event, bool *found_ou
 {
     struct sql_session *session = l->session;
     struct sql_context *cx = session_context(session);
-    enum key_action action = action_of(l->t.key, event);
+    enum key_action action = key_event_action(l->t.key, event->kind);
     bool reads = action == KEY_NO_ACTION || action == KEY_RESTRICT;
     TRY(table_lock(
         session_txn(session), event->kind == KEY_ADDED ? l->t.parent->id : l->t.child->id,
@@ -484,16 +470,19 @@ lock_other_table(struct looker *l, const struct key_event *event, bool *found_ou
 }
 
 static enum status
-look_at(struct looker *l, const struct key_event *event)
+look_at(struct looker *l, const struct key_event *event, struct slice keys)
 {
+    bool found;
+    TRY(find_tables(l, event, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
     arena_reset(&l->arena);
     l->cx->arena = &l->arena;
-    TRY(txn_check(session_txn(l->session), l->cx->diag));
     TRY(table_check_current(session_txn(l->session), event->table, l->cx->diag));
     if (event->kind == KEY_REPEATED) {
         return check_repeated(l, event);
     }
-    bool found;
     TRY(lock_other_table(l, event, &found));
     if (!found) {
         return STATUS_OK;
@@ -507,7 +496,7 @@ look_at(struct looker *l, const struct key_event *event)
     /* A function that an action calls may change definitions, and let these go. */
     struct catalog *catalog = catalog_ref(l->cx->catalog);
     const enum status status =
-        event->kind == KEY_ADDED ? check_added(l, event) : check_removed(l, event);
+        event->kind == KEY_ADDED ? check_added(l, event) : check_removed(l, event, keys);
     if (catalog != l->cx->catalog) {
         l->t = (struct key_tables){0};
     }
@@ -541,86 +530,45 @@ fire_trigger(struct looker *l, const struct slice *record)
 
 /* ---- deferring ---- */
 
-static struct key_event *
-event_at(const struct buf *events, size_t at)
-{
-    return (struct key_event *)(void *)(events->data + at);
-}
-
 static enum status
-defer(struct looker *l, const struct key_event *event)
+defer(struct looker *l, const struct key_event *event, struct slice bytes)
 {
     if (l->keys->is_restricted) {
         return access_deny(l->cx,
                            "cannot fire deferred trigger within security-restricted operation");
     }
-    buf_append(&l->keys->events.deferred, event, sizeof(*event));
-    return STATUS_OK;
+    return deferred_events_add(&l->keys->deferred, l->cx, event, bytes);
 }
 
-static bool
-is_call_deferred(const struct looker *l, const struct waiting_call *call)
+static struct key_event
+event_of_call(const struct waiting_call *call)
 {
-    return call->constraint.v != 0 &&
-           is_set_deferred(l, call->constraint, call->is_initially_deferred);
+    return (struct key_event){.constraint = call->constraint,
+                              .table = call->table,
+                              .timed_by = call->constraint,
+                              .kind = KEY_TRIGGERED,
+                              .is_initially_deferred = call->is_initially_deferred};
 }
 
-/* Returns where the constraint has its event in the run that begins at `at`, or `end`. */
-static size_t
-find_in_run(const struct buf *deferred, size_t at, size_t end, struct object_id constraint)
-{
-    while (at < end && event_at(deferred, at)->constraint.v != constraint.v) {
-        at += sizeof(struct key_event);
-    }
-    return at;
-}
-
-/* Adds the call to the run whose events are the last ones, from `run_at` on. */
+/* What the round defers comes before all that its triggers will defer. */
 static enum status
-defer_call(struct looker *l, size_t run_at, const struct waiting_call *call,
-           struct slice record)
+defer_round(struct looker *l)
 {
-    struct key_events *events = &l->keys->events;
-    struct buf *deferred = &events->deferred;
-    size_t at = find_in_run(deferred, run_at, deferred->size, call->constraint);
-    if (at == deferred->size) {
-        TRY(defer(l, &(struct key_event){
-                         .constraint = call->constraint,
-                         .table = call->table,
-                         .kind = KEY_TRIGGERED,
-                         .is_initially_deferred = call->is_initially_deferred,
-                         .keys_at = at == run_at ? record_log_end(&events->calls)
-                                                 : event_at(deferred, run_at)->keys_at}));
-    }
-    TRY(record_log_add(&events->calls, l->cx, record));
-    event_at(deferred, at)->calls_end = record_log_end(&events->calls);
-    return STATUS_OK;
-}
-
-/* What the round defers comes before all that its triggers will defer. Its pending events begin
- * at `at`. */
-static enum status
-defer_round(struct looker *l, size_t at)
-{
-    struct key_events *events = &l->keys->events;
-    for (size_t run_at = events->deferred.size;;) {
+    const struct key_events *events = &l->keys->events;
+    for (l->ahead.at = l->pending.at;;) {
         struct waiting_call call;
-        struct slice record = {0};
+        struct key_event event;
+        struct slice record = {0}, keys;
         TRY(trigger_queue_next_deferrable(l->cx, &call, &record));
-        for (; at < MIN(call.keys_size, events->pending.size); at += sizeof(struct key_event)) {
-            struct key_event *event = event_at(&events->pending, at);
-            bool found;
-            TRY(find_tables(l, event, &found));
-            if (found && is_deferred(l, event)) {
-                TRY(defer(l, event));
-                event->done = 1;
-                run_at = events->deferred.size;
-            }
+        while (l->ahead.at < MIN(call.keys_size, key_events_end(events))) {
+            TRY(key_event_read(&events->pending, l->cx, &l->ahead, &event, &keys));
+            TRY(is_deferred(l, &event) ? defer(l, &event, keys) : STATUS_OK);
         }
         if (call.keys_size == TRIGGER_QUEUE_EMPTY) {
             return STATUS_OK;
         }
-        TRY(is_call_deferred(l, &call) ? defer_call(l, run_at, &call, record) : STATUS_OK);
+        event = event_of_call(&call);
+        TRY(is_deferred(l, &event) ? defer(l, &event, record) : STATUS_OK);
     }
 }
 
@@ -630,111 +578,60 @@ defer_round(struct looker *l, size_t at)
 static enum status
 look_at_pending(struct looker *l)
 {
-    struct key_events *events = &l->keys->events;
+    const struct key_events *events = &l->keys->events;
     l->timing_size = l->keys->timing.size;
-    for (size_t at = 0, round_end = 0;;) {
+    for (uint64_t round_end = 0;;) {
         struct waiting_call call;
-        bool found = false;
-        if (at >= round_end && trigger_queue_begin_round(l->cx)) {
-            round_end = events->pending.size;
+        struct key_event event;
+        struct slice keys;
+        if (l->pending.at >= round_end && trigger_queue_begin_round(l->cx)) {
+            round_end = key_events_end(events);
             l->timing_size = l->keys->timing.size;
-            TRY(defer_round(l, at));
+            TRY(defer_round(l));
         }
         TRY(trigger_queue_peek(l->cx, &call));
-        if (at >= MIN(call.keys_size, events->pending.size)) {
+        if (l->pending.at >= MIN(call.keys_size, key_events_end(events))) {
             if (call.keys_size == TRIGGER_QUEUE_EMPTY) {
                 return STATUS_OK;
             }
-            TRY(is_call_deferred(l, &call) ? trigger_queue_skip(l->cx) : fire_trigger(l, NULL));
+            event = event_of_call(&call);
+            TRY(is_deferred(l, &event) ? trigger_queue_skip(l->cx) : fire_trigger(l, NULL));
             continue;
         }
-        const struct key_event event = *event_at(&events->pending, at);
-        at += sizeof(event);
-        TRY(event.done == 0 ? find_tables(l, &event, &found) : STATUS_OK);
-        if (found) {
-            TRY(is_deferred(l, &event) ? defer(l, &event) : look_at(l, &event));
+        TRY(key_event_read(&events->pending, l->cx, &l->pending, &event, &keys));
+        if (!is_deferred(l, &event)) {
+            TRY(look_at(l, &event, keys));
+        } else if (l->pending.at > round_end) { /* else the round has deferred it */
+            TRY(defer(l, &event, keys));
         }
     }
 }
 
 static bool
-takes(const struct looker *l, const struct key_event *event)
+is_immediate(const void *looker, const struct key_event *event)
 {
-    return l->takes_all ||
-           !(event->kind == KEY_TRIGGERED
-                 ? is_set_deferred(l, event->constraint, event->is_initially_deferred)
-                 : is_deferred(l, event));
+    return !is_deferred(looker, event);
 }
 
-/* As in PostgreSQL, it leaves out what a walk around it has begun or is about to do. The tables
- * of a key's event have been found. */
-static bool
-is_due(const struct looker *l, size_t at)
-{
-    const struct key_event *event = event_at(&l->keys->events.deferred, at);
-    for (const struct looker *outer = l->outer_walker; outer != NULL;
-         outer = outer->outer_walker) {
-        struct looker as_outer = *l;
-        as_outer.timing_size = outer->timing_size;
-        as_outer.takes_all = outer->takes_all;
-        if (at < outer->round_end && takes(&as_outer, event)) {
-            return false;
-        }
-    }
-    return event->done == 0 && takes(l, event);
-}
-
-/* Makes the due calls of the run whose events begin at *at_io, and steps over these. */
+/* As in PostgreSQL, it leaves out what a walk around it has begun or is about to do. */
 static enum status
-fire_run(struct looker *l, size_t *at_io)
+walk_deferred(struct looker *l, bool all)
 {
-    struct key_events *events = &l->keys->events;
-    const struct buf *deferred = &events->deferred;
-    const size_t first = *at_io;
-    uint64_t calls_end = l->calls.at = event_at(deferred, first)->keys_at;
-    for (; *at_io < deferred->size; *at_io += sizeof(struct key_event)) {
-        const struct key_event *event = event_at(deferred, *at_io);
-        if (event->kind != KEY_TRIGGERED || event->keys_at != l->calls.at) {
-            break;
-        }
-        calls_end = is_due(l, *at_io) ? MAX(calls_end, event->calls_end) : calls_end;
-    }
-    while (l->calls.at < calls_end) {
-        struct slice record;
-        TRY(record_log_read(&events->calls, l->cx, &l->calls, &record));
-        size_t at =
-            find_in_run(deferred, first, *at_io, trigger_record_describe(record).constraint);
-        if (is_due(l, at)) {
-            TRY(fire_trigger(l, &record));
-            struct key_event *event = event_at(deferred, at); /* the list may have moved */
-            event->done =
-                l->calls.at == event->calls_end ? session_savepoint_number(l->session) + 1 : 0;
-        }
-    }
-    return STATUS_OK;
-}
-
-static enum status
-walk_deferred(struct looker *l)
-{
-    struct buf *deferred = &l->keys->events.deferred;
-    uint64_t now = session_savepoint_number(l->session) + 1;
+    struct deferred_events *deferred = &l->keys->deferred;
     l->snapshot = txn_snapshot(session_txn(l->session));
     l->catalog_no = catalog_version(l->cx);
-    for (size_t at = 0; at < deferred->size;) {
-        const struct key_event event = *event_at(deferred, at);
-        bool found = false;
-        l->round_end = at < l->round_end ? l->round_end : deferred->size;
-        if (event.kind == KEY_TRIGGERED) {
-            TRY(fire_run(l, &at));
-            continue;
+    while (deferred_round_begin(deferred, all ? NULL : is_immediate, l, &l->round)) {
+        for (;;) {
+            struct key_event event;
+            struct slice bytes;
+            bool found;
+            TRY(deferred_round_next(deferred, l->cx, &l->round, &event, &bytes, &found));
+            if (!found) {
+                break;
+            }
+            TRY(event.kind == KEY_TRIGGERED ? fire_trigger(l, &bytes)
+                                            : look_at(l, &event, bytes));
         }
-        TRY(event.done == 0 ? find_tables(l, &event, &found) : STATUS_OK);
-        if (event.done == 0 && (!found || is_due(l, at))) {
-            TRY(found ? look_at(l, &event) : STATUS_OK);
-            event_at(deferred, at)->done = now;
-        }
-        at += sizeof(event);
     }
     return STATUS_OK;
 }
@@ -744,43 +641,57 @@ static enum status
 look_at_deferred(struct looker *l, bool all)
 {
     l->timing_size = l->keys->timing.size;
-    l->takes_all = all;
-    l->round_end = 0;
     l->outer_walker = l->keys->walker;
     l->keys->walker = l;
-    const enum status status = walk_deferred(l);
+    const enum status status = walk_deferred(l, all);
     l->keys->walker = l->outer_walker;
     return status;
 }
 
-static bool
-has_event_of(const struct buf *events, struct object_id table)
+static enum status
+find_event_of(struct sql_context *cx, const struct key_events *events, struct object_id table,
+              bool *found_out)
 {
-    for (size_t at = 0; at < events->size; at += sizeof(struct key_event)) {
+    struct record_reader reader = {0};
+    enum status status = STATUS_OK;
+    *found_out = trigger_queue_has_table(events->triggers, table);
+    while (status == STATUS_OK && !*found_out && reader.at < key_events_end(events)) {
         struct key_event event;
-        memcpy(&event, events->data + at, sizeof(event));
-        if (event.done == 0 && event.table.v == table.v) {
-            return true;
-        }
+        struct slice keys;
+        status = key_event_read(&events->pending, cx, &reader, &event, &keys);
+        *found_out = status == STATUS_OK && event.table.v == table.v;
     }
-    return false;
+    record_reader_deinit(&reader);
+    return status;
 }
 
 enum status
 foreign_keys_check_idle(struct sql_session *session, const struct table_def *table,
                         const char *verb)
 {
-    bool is_busy = has_event_of(&session_foreign_keys(session)->events.deferred, table->id);
+    struct sql_context *cx = session_context(session);
+    const struct foreign_keys *keys = session_foreign_keys(session);
+    bool is_busy = deferred_events_have_table(&keys->deferred, table->id);
+    for (const struct looker *l = keys->walker; !is_busy && l != NULL; l = l->outer_walker) {
+        is_busy = deferred_round_has_table(&keys->deferred, &l->round, table->id);
+    }
     for (const struct saved_context *saved = saved_context_innermost(session);
          !is_busy && saved != NULL; saved = saved->outer) {
-        is_busy = has_event_of(&saved->pending_keys, table->id) ||
-                  trigger_queue_has_table(saved->triggers, table->id);
+        TRY(find_event_of(cx, &saved->events, table->id, &is_busy));
     }
-    return is_busy ? diag_fail(session_context(session)->diag, STATUS_INVALID,
-                               SQLSTATE_OBJECT_IN_USE,
+    return is_busy ? diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
                                "cannot %s \"%s\" because it has pending trigger events", verb,
                                table->name)
                    : STATUS_OK;
+}
+
+/* The readers have blocks of the statement's file, which goes, too. */
+static void
+forget_pending(struct looker *l)
+{
+    key_events_forget_pending(&l->keys->events);
+    record_reader_deinit(&l->pending);
+    record_reader_deinit(&l->ahead);
 }
 
 static enum status
@@ -788,8 +699,7 @@ run_looker(struct sql_session *session, struct diag *diag,
            enum status (*look)(struct looker *l))
 {
     struct foreign_keys *keys = session_foreign_keys(session);
-    struct key_events *events = &keys->events;
-    if (!key_events_are_pending(events) && events->deferred.size == 0) {
+    if (!key_events_are_pending(&keys->events) && !deferred_events_wait(&keys->deferred)) {
         return STATUS_OK;
     }
     struct sql_context *cx = session_context(session);
@@ -813,14 +723,10 @@ run_looker(struct sql_session *session, struct diag *diag,
     if (!keeps) {
         session_drop_catalogs(session);
     }
-    key_events_forget_pending(events);
-    if (events->deferred.size == 0) { /* the keys of the statements around a routine stay */
-        events->keys.size = saved_context_keys_size(session);
-        record_log_deinit(&events->calls);
-    }
+    forget_pending(&looker);
     cx->arena = outer_arena;
     cx->diag = outer_diag;
-    record_reader_deinit(&looker.calls);
+    record_reader_deinit(&looker.round.reader);
     buf_deinit(&looker.row);
     buf_deinit(&looker.checked);
     buf_deinit(&looker.last_key);
@@ -841,14 +747,11 @@ foreign_keys_check(struct sql_session *session, struct diag *diag)
 static enum status
 look_at_all(struct looker *l)
 {
-    struct key_events *events = &l->keys->events;
-    size_t before;
     do {
-        before = events->deferred.size;
         TRY(look_at_deferred(l, true));
         TRY(look_at_pending(l));
-        key_events_forget_pending(events);
-    } while (events->deferred.size > before);
+        forget_pending(l);
+    } while (deferred_events_wait(&l->keys->deferred));
     return STATUS_OK;
 }
 
@@ -875,39 +778,22 @@ foreign_keys__check_due(struct sql_session *session, struct diag *diag)
 struct foreign_keys_mark
 foreign_keys_mark(const struct foreign_keys *keys)
 {
-    return (struct foreign_keys_mark){.deferred_size = keys->events.deferred.size,
+    return (struct foreign_keys_mark){.deferred = deferred_events_mark(&keys->deferred),
                                       .timing_size = keys->timing.size};
 }
 
 void
-foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mark,
-                         uint64_t savepoint_number)
+foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mark)
 {
-    struct buf *deferred = &keys->events.deferred;
     key_events_forget_pending(&keys->events);
-    deferred->size = MIN(deferred->size, mark.deferred_size);
-    if (keys->timing.size <= mark.timing_size) {
-        return; /* no SET CONSTRAINTS has dealt with an event since */
-    }
-    keys->timing.size = mark.timing_size;
-    for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
-        struct key_event event;
-        memcpy(&event, deferred->data + at, sizeof(event));
-        event.done = event.done > savepoint_number ? 0 : event.done;
-        memcpy(deferred->data + at, &event, sizeof(event));
-    }
+    deferred_events_rollback_to(&keys->deferred, mark.deferred);
+    keys->timing.size = MIN(keys->timing.size, mark.timing_size);
 }
 
 void
 foreign_keys_forget(struct foreign_keys *keys)
 {
-    key_events_forget_pending(&keys->events);
-    buf_clear(&keys->events.deferred);
-    buf_clear(&keys->events.keys);
-    buf_clear(&keys->timing);
-    if (keys->events.calls.count > 0) {
-        record_log_deinit(&keys->events.calls);
-    }
+    foreign_keys_rollback_to(keys, (struct foreign_keys_mark){0});
 }
 
 void
@@ -916,10 +802,7 @@ foreign_keys_deinit(struct foreign_keys *keys)
     for (unsigned i = 0; i < KEY_STATEMENTS; i++) {
         prepared_unref(keys->statements[i].prepared);
     }
-    key_events_forget_pending(&keys->events);
-    buf_deinit(&keys->events.pending);
-    buf_deinit(&keys->events.deferred);
-    buf_deinit(&keys->events.keys);
-    record_log_deinit(&keys->events.calls);
+    key_events_deinit(&keys->events);
+    deferred_events_deinit(&keys->deferred);
     buf_deinit(&keys->timing);
 }

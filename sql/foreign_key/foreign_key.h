@@ -12,7 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/exec/key_events.h"
+#include "sql/foreign_key/deferred_events.h"
 #include "sql/sql.h"
 
 struct sql_prepared;
@@ -30,9 +30,10 @@ struct key_statement {
 
 /* The checks that a session has still to make. All zeros is the empty state. */
 struct foreign_keys {
-    struct key_events events;    /* the executor adds to them */
+    struct key_events events; /* the executor adds to them */
+    struct deferred_events deferred;
     struct buf timing;           /* struct key_timing of SET CONSTRAINTS; the newest counts */
-    const struct looker *walker; /* the innermost that works on events.deferred; or NULL */
+    const struct looker *walker; /* the innermost that works on `deferred`; or NULL */
     const char *running_text;    /* of the query that a key runs, outside of its functions */
     /* The query of a materialized view runs. What it deferred would run as the session's role.
      */
@@ -40,9 +41,10 @@ struct foreign_keys {
     struct key_statement statements[KEY_STATEMENTS];
 };
 
-/* The state at a savepoint: the sizes of events.deferred and of timing. */
+/* The state at a savepoint. */
 struct foreign_keys_mark {
-    size_t deferred_size, timing_size;
+    struct deferred_mark deferred;
+    size_t timing_size;
 };
 
 /* After a statement has changed its rows; what is deferred waits. It fires the statement's
@@ -62,8 +64,7 @@ void foreign_keys_read_timing(struct sql_session *session, struct reader *in);
 
 struct foreign_keys_mark foreign_keys_mark(const struct foreign_keys *keys);
 /* Forgets what came after the mark of a savepoint. Checks that ran since are due again. */
-void foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mark,
-                              uint64_t savepoint_number);
+void foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mark);
 void foreign_keys_forget(struct foreign_keys *keys); /* at the end of the transaction */
 void foreign_keys_deinit(struct foreign_keys *keys);
 

@@ -10,7 +10,7 @@
 static enum status
 run_deferred(struct sql_session *session, struct diag *diag)
 {
-    bool is_timed = session->foreign_keys.events.deferred.size > 0 &&
+    bool is_timed = deferred_events_wait(&session->foreign_keys.deferred) &&
                     session->waiter->limit_ns != WAIT_FOREVER;
     if (is_timed) {
         session->waiter->limit_ns = WAIT_FOREVER;

@@ -381,8 +381,7 @@ session__fail(struct sql_session *session)
         txn_rollback_to(session->transaction.txn, session->transaction.savepoints->number);
         advisory_release_since(session, session->transaction.savepoints->number);
         foreign_keys_rollback_to(&session->foreign_keys,
-                                 session->transaction.savepoints->keys_mark,
-                                 session->transaction.savepoints->number);
+                                 session->transaction.savepoints->keys_mark);
         session->transaction.block = BLOCK_FAILED;
         return;
     }
@@ -904,7 +903,7 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
     advisory_release_since(session, savepoint->number);
     notify_undo_since(session, savepoint->number);
     large_objects__close_since(session, savepoint->number);
-    foreign_keys_rollback_to(&session->foreign_keys, savepoint->keys_mark, savepoint->number);
+    foreign_keys_rollback_to(&session->foreign_keys, savepoint->keys_mark);
     settings_rollback(&session->settings, savepoint->settings_mark);
     session->advisory.unit_configures &= sql_block_configures(session);
     session__pass_lock_timeout(session);

@@ -42,14 +42,11 @@ saved_context__save(struct sql_session *session, struct saved_context *saved_out
                                .catalog_seen = session->transaction.catalog_seen,
                                .definition_count = session->routines.definition_count,
                                .old_catalogs = session->transaction.old_catalogs,
-                               .pending_keys = session->foreign_keys.events.pending,
-                               .triggers = session->foreign_keys.events.triggers,
-                               .keys_size = session->foreign_keys.events.keys.size};
+                               .events = session->foreign_keys.events};
     txn_look_again(session->transaction.txn);
     session->routines.saved = saved_out;
     session->transaction.old_catalogs = (struct old_catalogs){0};
-    session->foreign_keys.events.pending = BUF_EMPTY;
-    session->foreign_keys.events.triggers = NULL;
+    session->foreign_keys.events = (struct key_events){0};
 }
 
 void
@@ -63,7 +60,6 @@ saved_context__renew_all(struct sql_session *session)
         one->snapshot = txn_snapshot(session->transaction.txn);
         one->command = txn_command_id(session->transaction.txn);
         one->looks_at_newest = one->looks_back = false;
-        one->keys_size = 0;
     }
     for (struct routine_call *call = session->routines.call; call != NULL; call = call->outer) {
         call_sites_clear(&call->own_sites);
@@ -99,18 +95,10 @@ saved_context__restore(struct sql_session *session, struct saved_context *saved)
     } else { /* the COMMIT of a procedure has failed */
         catalog_unref(saved->catalog);
     }
-    key_events_forget_pending(&session->foreign_keys.events);
-    buf_deinit(&session->foreign_keys.events.pending);
-    session->foreign_keys.events.pending = saved->pending_keys;
-    session->foreign_keys.events.triggers = saved->triggers;
+    key_events_deinit(&session->foreign_keys.events);
+    session->foreign_keys.events = saved->events;
     session->transaction.old_catalogs = saved->old_catalogs;
     session->routines.saved = saved->outer;
-}
-
-size_t
-saved_context_keys_size(const struct sql_session *session)
-{
-    return session->routines.saved != NULL ? session->routines.saved->keys_size : 0;
 }
 
 const struct saved_context *

@@ -12,6 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/exec/key_events.h"
 #include "sql/session/transaction.h"
 
 struct saved_context {
@@ -22,9 +23,7 @@ struct saved_context {
     struct catalog *catalog; /* a reference */
     uint64_t catalog_seen, definition_count;
     struct old_catalogs old_catalogs;
-    struct buf pending_keys;        /* key_events.pending */
-    struct trigger_queue *triggers; /* key_events.triggers */
-    size_t keys_size;               /* of key_events.keys */
+    struct key_events events;
 };
 
 void saved_context__save(struct sql_session *session, struct saved_context *saved_out);
@@ -34,8 +33,6 @@ void saved_context__renew_all(struct sql_session *session);
 /* The session uses `catalog` until the next snapshot or saved_context__look_ahead(). */
 void saved_context__look_back(struct sql_session *session, struct catalog *catalog);
 void saved_context__look_ahead(struct sql_session *session);
-/* Returns how many bytes of key_events.keys belong to the statements around the running one. */
-size_t saved_context_keys_size(const struct sql_session *session);
 /* Returns the context of the statement around the running one, or NULL. */
 const struct saved_context *saved_context_innermost(const struct sql_session *session);
 /* Rises with each statement by which a routine changes definitions. */
