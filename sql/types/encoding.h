@@ -10,6 +10,7 @@
 #include "base/status.h"
 
 #define ENCODING_ASCII_END 128U
+#define ENCODING_LAST_OF_SERVERS 34 /* KOI8U; PostgreSQL has the later ones for clients only */
 
 /* In all of them, a character that begins with a byte of ASCII is that character of ASCII. */
 enum encoding_kind {

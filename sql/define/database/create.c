@@ -3,8 +3,8 @@
 #include "sql/define/database/database.h"
 #include "sql/session/database_sessions.h"
 #include "sql/session/statements.h"
+#include "sql/types/encoding.h"
 
-#include <ctype.h>
 #include <strings.h>
 
 static enum status
@@ -16,16 +16,25 @@ refuse(struct sql_context *cx, const char *option, const char *value, const char
     return STATUS_UNSUPPORTED;
 }
 
-/* Names of encodings are compared without case and punctuation. */
-static bool
-is_spelling_of(const char *given, const char *plain)
+static enum status
+check_encoding(struct sql_context *cx, const struct ast_database_option *option)
 {
-    for (; *given != '\0'; given++) {
-        if (isalnum((unsigned char)*given) && tolower((unsigned char)*given) != *plain++) {
-            return false;
-        }
+    if (option == NULL || option->text == NULL) {
+        return STATUS_OK;
     }
-    return *plain == '\0';
+    const struct encoding *encoding = option->is_integer
+                                          ? encoding_of_number(option->number)
+                                          : encoding_find(slice_from_text(option->text));
+    if (encoding == NULL || encoding_number(encoding) > ENCODING_LAST_OF_SERVERS) {
+        diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                  "%s is not a valid encoding %s", option->text,
+                  option->is_integer ? "code" : "name");
+        diag_position(cx->diag, option->position);
+        return STATUS_NOT_FOUND;
+    }
+    return encoding->kind == ENCODING_UNICODE
+               ? STATUS_OK
+               : refuse(cx, "encoding", option->text, "Use UTF8.");
 }
 
 static bool
@@ -58,13 +67,9 @@ static enum status
 check_fixed_options(struct sql_context *cx, const struct ast_database *ast)
 {
     static const char *const absent[] = {"icu_locale", "collation_version", "oid", "location"};
-    const char *encoding = database__option(ast, "encoding"),
-               *provider = database__option(ast, "locale_provider"),
+    const char *provider = database__option(ast, "locale_provider"),
                *strategy = database__option(ast, "strategy");
-    if (encoding != NULL && !is_spelling_of(encoding, "utf8") &&
-        !is_spelling_of(encoding, "unicode") && strcmp(encoding, "6") != 0) {
-        return refuse(cx, "encoding", encoding, "Use UTF8.");
-    }
+    TRY(check_encoding(cx, database__find_option(ast, "encoding")));
     if (provider != NULL && strcasecmp(provider, "libc") != 0) {
         return strcasecmp(provider, "icu") == 0
                    ? refuse(cx, "locale_provider", provider, "Use libc.")

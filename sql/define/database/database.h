@@ -16,6 +16,9 @@
 MUST_CHECK enum status database__check_options(struct sql_context *cx,
                                                const struct ast_database *ast,
                                                const char *const *known);
+/* NULL: it is not given. */
+const struct ast_database_option *database__find_option(const struct ast_database *ast,
+                                                        const char *name);
 /* NULL: it is not given, or it is DEFAULT. */
 const char *database__option(const struct ast_database *ast, const char *name);
 /* Applies IS_TEMPLATE, ALLOW_CONNECTIONS and CONNECTION LIMIT. */

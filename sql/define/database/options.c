@@ -6,8 +6,8 @@
 
 #include <strings.h>
 
-static const struct ast_database_option *
-find_option(const struct ast_database *ast, const char *name)
+const struct ast_database_option *
+database__find_option(const struct ast_database *ast, const char *name)
 {
     for (unsigned i = 0; i < ast->option_count; i++) {
         if (strcmp(ast->options[i].name, name) == 0) {
@@ -20,7 +20,7 @@ find_option(const struct ast_database *ast, const char *name)
 const char *
 database__option(const struct ast_database *ast, const char *name)
 {
-    const struct ast_database_option *option = find_option(ast, name);
+    const struct ast_database_option *option = database__find_option(ast, name);
     return option != NULL ? option->text : NULL;
 }
 
@@ -37,7 +37,7 @@ database__check_options(struct sql_context *cx, const struct ast_database *ast,
         if (*name == NULL) {
             diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                       "option \"%s\" not recognized", option->name);
-        } else if (find_option(ast, option->name) != option) {
+        } else if (database__find_option(ast, option->name) != option) {
             diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                       "conflicting or redundant options");
         } else {
@@ -73,9 +73,10 @@ enum status
 database__read_limits(struct sql_context *cx, const struct ast_database *ast,
                       struct database *database_io)
 {
-    const struct ast_database_option *limit = find_option(ast, "connection_limit");
-    TRY(read_flag(cx, find_option(ast, "is_template"), false, &database_io->is_template));
-    TRY(read_flag(cx, find_option(ast, "allow_connections"), true,
+    const struct ast_database_option *limit = database__find_option(ast, "connection_limit");
+    TRY(read_flag(cx, database__find_option(ast, "is_template"), false,
+                  &database_io->is_template));
+    TRY(read_flag(cx, database__find_option(ast, "allow_connections"), true,
                   &database_io->allows_connections));
     if (limit == NULL) {
         return STATUS_OK;
