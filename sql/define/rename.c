@@ -174,6 +174,15 @@ rename_schema(struct sql_context *cx, const struct ast_rename *ast)
     return catalog_rename_schema(cx, id, ast->new_name);
 }
 
+/* Statements know an index by its id, so they go on while it gets another name. An index has no
+ * lock of its own: that of its table stands for it. */
+static enum table_lock_mode
+lock_mode_of(const struct ast_rename *ast, const struct index_def *index)
+{
+    return ast->object == AST_OBJECT_INDEX && index != NULL ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
+                                                            : TABLE_LOCK_ACCESS_EXCLUSIVE;
+}
+
 enum status
 statement_rename(struct sql_session *session, struct run *run, struct sql_sink *sink,
                  struct sql_result *result)
@@ -195,16 +204,17 @@ statement_rename(struct sql_session *session, struct run *run, struct sql_sink *
     if (table == NULL) {
         return catalog_get_table(cx, ast->relation.schema, ast->relation.name, &table);
     }
-    TRY(ddl_lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    const enum table_lock_mode mode = lock_mode_of(ast, index);
+    TRY(ddl_lock(session, table->id, mode));
     bool moved;
     TRY(ddl_name_moved(cx, &ast->relation, table->id, &moved));
-    if (moved) {
+    TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
+    if (moved || lock_mode_of(ast, index) != mode) {
         return statement_rename(session, run, sink, result);
     }
     if (ast->kind == AST_RENAME_RELATION) {
         return rename_relation(session, ast);
     }
-    TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
     bool is_view = ast->kind == AST_RENAME_COLUMN && table != NULL && index == NULL &&
                    (table->view_query != NULL || table->kind == RELATION_COMPOSITE);
     if (!is_view && (table == NULL || table->kind != RELATION_FOREIGN)) {

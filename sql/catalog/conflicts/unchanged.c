@@ -272,7 +272,7 @@ domains_stand(struct states *states, const struct table_def *table, bool *stand_
     return STATUS_OK;
 }
 
-/* Those that only ACCESS EXCLUSIVE may change. */
+/* Those that change only while writers are locked out. */
 static bool
 same_properties(const struct table_def *a, const struct table_def *b)
 {

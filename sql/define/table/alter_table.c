@@ -838,6 +838,8 @@ lock_mode_of(const struct ast_alter_command *command, enum relation_kind kind)
                                      : TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE;
     case AST_ALTER_ENABLE_TRIGGER:
     case AST_ALTER_DISABLE_TRIGGER:
+    case AST_ALTER_ENABLE_ALL_TRIGGERS:
+    case AST_ALTER_DISABLE_ALL_TRIGGERS:
         return TABLE_LOCK_SHARE_ROW_EXCLUSIVE;
     case AST_ALTER_ADD_CONSTRAINT:
         return command->constraint.kind == AST_CONSTRAINT_FOREIGN
