@@ -88,6 +88,7 @@ note_type(struct addition *newest, const struct type *type)
                                         TYPE_BOX,
                                         TYPE_PG_SNAPSHOT,
                                         TYPE_REFCURSOR,
+                                        TYPE_REGDICTIONARY,
                                         TYPE_REGOPERATOR,
                                         TYPE_TID,
                                         TYPE_TXID_SNAPSHOT};

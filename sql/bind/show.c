@@ -116,7 +116,8 @@ constant_text(struct shower *s, const struct expr *expr, struct buf *text)
     return value_show(s->cx, expr->type, &expr->constant, text);
 }
 
-/* Dependencies on types and functions are found in stored texts, here by a comment. */
+/* Dependencies on types and functions are found in stored texts, here by a comment. A
+ * dictionary has the oid of a function. */
 static void
 mention_named(struct shower *s, const struct expr *constant)
 {
@@ -127,7 +128,8 @@ mention_named(struct shower *s, const struct expr *constant)
     }
     if (names == NAMES_TYPE) {
         buf_printf(s->out, "/* ::" STORED_TYPE_FORMAT " */", oid);
-    } else if (names == NAMES_FUNCTION || names == NAMES_SIGNATURE || names == NAMES_OPERATOR) {
+    } else if (names == NAMES_FUNCTION || names == NAMES_SIGNATURE || names == NAMES_OPERATOR ||
+               names == NAMES_DICTIONARY) {
         buf_printf(s->out, "/* " STORED_FUNCTION_FORMAT " */", oid);
     }
 }

@@ -10,6 +10,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/database_share.h"
+#include "sql/catalog/objects/dictionary.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/operator_class.h"
@@ -150,6 +151,16 @@ role_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out)
 {
     static const struct named_kind kind = {catalog_role_id, SQLSTATE_UNDEFINED_OBJECT, "role"};
     return oid_by_name(cx, &kind, name, oid_out);
+}
+
+static enum status
+dictionary_by_name(struct sql_context *cx, struct slice text, uint32_t *oid_out)
+{
+    const char *schema, *name;
+    uint32_t schema_id = 0;
+    TRY(split_name(cx, text, &schema, &name));
+    TRY(schema == NULL ? STATUS_OK : find_named(cx, &schema_kind, schema, &schema_id));
+    return catalog_get_dictionary(cx, schema, schema_id, name, oid_out);
 }
 
 static enum status
@@ -821,6 +832,8 @@ catalog_func_hooks(void)
     static const struct func_catalog_hooks hooks = {
         .relation_by_name = relation_by_name,
         .relation_name = relation_name,
+        .dictionary_by_name = dictionary_by_name,
+        .dictionary_name = catalog_dictionary_name,
         .split_name = split_name,
         .functions = catalog_find_functions,
         .extension = available_extension,

@@ -136,6 +136,9 @@ struct extension {
     uint32_t fixed_id;    /* not 0: every database has it, with this id */
     const char *required; /* an extension whose types it may name; NULL: none */
     const char *language; /* a built-in language that is its member; NULL: none */
+    /* Not NULL: it brings a text search dictionary of its own name. This is the symbol of the
+     * function that applies it (catalog/objects/dictionary.h). */
+    const char *dictionary;
     const struct extension_function *functions;
     unsigned function_count;
     /* The models of its types, each of which acts as itself. A model's name is stored. In

@@ -61,6 +61,11 @@ struct func_catalog_hooks {
      * none. */
     enum status (*relation_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                                  bool *found_out);
+    /* regdictionary, in the same way. */
+    enum status (*dictionary_by_name)(struct sql_context *cx, struct slice name,
+                                      uint32_t *oid_out);
+    enum status (*dictionary_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
+                                   bool *found_out);
     /* Is it a built-in table or view? Its row type has the same oid. */
     bool (*is_system_relation)(struct sql_context *cx, uint32_t oid);
     /* "s.f" as its parts, in cx->arena; *schema_out NULL: it has none. */

@@ -139,9 +139,10 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
 {
     const struct func_catalog_hooks *hooks = hooks_of(cx);
     enum status (*hook)(struct sql_context *, uint32_t, struct buf *, bool *) =
-        names == NAMES_RELATION ? hooks->relation_name
-        : names == NAMES_ROLE   ? hooks->role_name
-                                : hooks->schema_name;
+        names == NAMES_RELATION     ? hooks->relation_name
+        : names == NAMES_ROLE       ? hooks->role_name
+        : names == NAMES_DICTIONARY ? hooks->dictionary_name
+                                    : hooks->schema_name;
     size_t begin = out->size;
     bool found = false;
     if (names == NAMES_TYPE) {
@@ -164,7 +165,7 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
         TRY(operator_name_show(cx, oid, out, &found));
     } else if (hook != NULL) {
         TRY(hook(cx, oid, out, &found));
-        if (found && names != NAMES_RELATION) {
+        if (found && (names == NAMES_ROLE || names == NAMES_SCHEMA)) {
             struct buf name = BUF_EMPTY;
             buf_append(&name, out->data + begin, out->size - begin);
             out->size = begin;
@@ -393,8 +394,11 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
     if (type->ops->names == NAMES_OPERATOR) {
         return operator_by_signature(cx, name, arena, &value_out->u32, diag);
     }
-    if (hooks->relation_by_name == NULL || hooks->role_by_name == NULL ||
-        hooks->schema_by_name == NULL) {
+    enum status (*find)(struct sql_context *, struct slice, uint32_t *) =
+        type->ops->names == NAMES_ROLE         ? hooks->role_by_name
+        : type->ops->names == NAMES_DICTIONARY ? hooks->dictionary_by_name
+                                               : hooks->schema_by_name;
+    if (hooks->relation_by_name == NULL || find == NULL) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "names as %s are not supported here", type->sql_name);
     }
@@ -402,9 +406,7 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
     cx->diag = diag;
     enum status status = type->ops->names == NAMES_RELATION
                              ? hooks->relation_by_name(cx, name, false, &value_out->u32)
-                         : type->ops->names == NAMES_ROLE
-                             ? hooks->role_by_name(cx, name, &value_out->u32)
-                             : hooks->schema_by_name(cx, name, &value_out->u32);
+                             : find(cx, name, &value_out->u32);
     cx->diag = diag_before;
     return status;
 }

@@ -88,6 +88,7 @@ enum type_names {
     NAMES_OPERATOR,  /* with its operands */
     NAMES_ROLE,
     NAMES_SCHEMA,
+    NAMES_DICTIONARY,
     NAMES_TYPE
 };
 

@@ -65,6 +65,8 @@ const struct type_ops type_regrole_ops = {
     .read = named_read, .show = named_show, .names = NAMES_ROLE};
 const struct type_ops type_regnamespace_ops = {
     .read = named_read, .show = named_show, .names = NAMES_SCHEMA};
+const struct type_ops type_regdictionary_ops = {
+    .read = named_read, .show = named_show, .names = NAMES_DICTIONARY};
 
 /* ---- regtype ---- */
 

@@ -4,6 +4,7 @@
 #include "base/unicode.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/implement.h"
+#include "storage/store.h"
 
 #include <stdlib.h>
 
@@ -46,14 +47,12 @@ EXTENSION_ROWS(unaccent)
     return replace_accents(call, v[0].bytes, out);
 }
 
-/* There is no type regdictionary, and only one dictionary, which may be named with a schema. */
+/* No other dictionary has a name. The catalog is not asked, because an index may call this. */
 EXTENSION_ROWS(unaccent_by_dictionary)
 {
-    const char *name = arena_strndup(call->arena, v[0].bytes.data, v[0].bytes.size);
-    const char *dot = strrchr(name, '.');
-    if (strcmp(dot != NULL ? dot + 1 : name, "unaccent") != 0) {
-        return diag_fail(call->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "text search dictionary \"%s\" does not exist", name);
+    if (v[0].u32 < CATALOG_OBJECT_ID_END) {
+        return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "text search dictionary %u is not supported", v[0].u32);
     }
     return replace_accents(call, v[1].bytes, out);
 }
@@ -61,8 +60,8 @@ EXTENSION_ROWS(unaccent_by_dictionary)
 static const struct extension_function functions[] = {
     {EXTENSION_FUNCTION("unaccent", "unaccent", NULL, STABLE, TYPE_TEXT, TYPE_TEXT),
      .batch = unaccent, .is_pure = true},
-    {EXTENSION_FUNCTION("unaccent", "unaccent_dict", NULL, STABLE, TYPE_TEXT, TYPE_TEXT,
-                        TYPE_TEXT),
+    {EXTENSION_FUNCTION("unaccent", "unaccent_dict", NULL, STABLE, TYPE_TEXT,
+                        TYPE_REGDICTIONARY, TYPE_TEXT),
      .batch = unaccent_by_dictionary, .is_pure = true},
 };
 
@@ -71,6 +70,7 @@ const struct extension extension_unaccent = {
     .version = "1.1",
     .comment = "text search dictionary that removes accents",
     .is_trusted = true,
+    .dictionary = "unaccent_dict",
     .functions = functions,
     .function_count = ARRAY_SIZE(functions),
 };
