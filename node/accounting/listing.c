@@ -11,29 +11,60 @@ put_all(const struct listing *listing, struct outlines all)
     }
 }
 
+static void
+list_keys(uint32_t owner, struct outlines all, struct buf *keys)
+{
+    for (const struct table_outline *table = all.tables; all.count > 0; all.count--, table++) {
+        for (unsigned i = 0; i <= table->index_count; i++) {
+            const uint64_t key =
+                usage_key(owner, i < table->index_count ? table->indexes[i].id : table->id);
+            buf_append(keys, &key, sizeof(key));
+        }
+    }
+}
+
+static enum status
+read_counts(struct keeper *keeper, enum listed_counts listed, struct outlines catalogs,
+            struct outlines users, struct listing *listing)
+{
+    struct sql_context *cx = listing->out->cx;
+    struct accounting *accounting = sql_engine_accounting(keeper->services->engine);
+    const enum accounting_scope scope =
+        listed == COUNTS_OF_CLUSTER ? ACCOUNTING_OF_CLUSTER : ACCOUNTING_OF_NODE;
+    if (listed == COUNTS_OF_TRANSACTION) {
+        listing->counts = usage_of_transaction(cx->txn);
+        return STATUS_OK;
+    }
+    listing->owner = database_tally_owner(cx->database_id);
+    TRY(listed == COUNTS_OF_CLUSTER
+            ? keeper_exchange(keeper, BOOK_RELATIONS, txn_waiter(cx->txn), cx->diag)
+            : STATUS_OK);
+    if (listing->out->wanted == NULL) {
+        listing->counts = accounting_read(accounting, BOOK_RELATIONS, scope);
+        return STATUS_OK;
+    }
+    struct buf keys = BUF_EMPTY;
+    list_keys(listing->owner, catalogs, &keys);
+    list_keys(listing->owner, users, &keys);
+    listing->counts = accounting_read_relations(accounting, scope, (const void *)keys.data,
+                                                keys.size / sizeof(uint64_t));
+    buf_deinit(&keys);
+    return STATUS_OK;
+}
+
 enum status
 listing_run(struct keeper *keeper, struct view_writer *out, struct listing_options options)
 {
     enum status status = STATUS_OK;
     struct listing listing = {.out = out, .status = &status, .put_rows = options.put_rows};
-    if (options.scope != COUNTS_OF_TRANSACTION) {
-        listing.owner = database_tally_owner(out->cx->database_id);
-    }
-    if (options.scope == COUNTS_OF_CLUSTER) {
-        TRY(keeper_read(keeper, BOOK_RELATIONS, out->cx, &listing.counts));
-    } else if (options.scope == COUNTS_OF_NODE) {
-        listing.counts = accounting_read(sql_engine_accounting(keeper->services->engine),
-                                         BOOK_RELATIONS, ACCOUNTING_OF_NODE);
-    } else {
-        listing.counts = usage_of_transaction(out->cx->txn);
-    }
     struct outlines catalogs = {0}, users = {0};
     if ((options.tables & LISTED_CATALOGS) != 0) {
         catalogs = catalog_outline_builtins(out->cx);
     }
     if ((options.tables & LISTED_USERS) != 0) {
-        status = catalog_outline_tables(out->cx, &users);
+        TRY(catalog_outline_tables(out->cx, out->wanted, &users));
     }
+    TRY(read_counts(keeper, options.scope, catalogs, users, &listing));
     view_rows_reserve(&out->rows, catalogs.count + users.count);
     put_all(&listing, catalogs);
     put_all(&listing, users);

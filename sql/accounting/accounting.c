@@ -72,23 +72,33 @@ accounting_read(struct accounting *accounting, enum book book, enum accounting_s
     return sum;
 }
 
-/* Of all nodes. */
-struct tally
-accounting_read_table(struct accounting *accounting, uint32_t database, struct object_id table)
+struct tally_set
+accounting_read_relations(struct accounting *accounting, enum accounting_scope scope,
+                          const uint64_t *keys, size_t count)
 {
-    const uint64_t key = usage_key(database_tally_owner(database), table);
     struct shared_book *shared = &accounting->books[BOOK_RELATIONS];
     struct tally_set sum = {.layout = &usage_layout, .clock = accounting->clock};
     mutex_lock(&accounting->mu);
-    tally_book_read(&shared->own, key, &sum);
-    for (unsigned s = 0; s < shared->share_count; s++) {
-        const struct tally *theirs = tally_set_get(&shared->shares[s].set, key);
-        if (theirs->key != 0) {
-            tally_set_merge_foreign(&sum, theirs);
+    for (size_t i = 0; i < count; i++) {
+        tally_book_read(&shared->own, keys[i], &sum);
+        for (unsigned s = 0; scope == ACCOUNTING_OF_CLUSTER && s < shared->share_count; s++) {
+            const struct tally *theirs = tally_set_get(&shared->shares[s].set, keys[i]);
+            if (theirs->key != 0) {
+                tally_set_merge_foreign(&sum, theirs);
+            }
         }
     }
     mutex_unlock(&accounting->mu);
     tally_set_hide_future(&sum);
+    return sum;
+}
+
+struct tally
+accounting_read_table(struct accounting *accounting, uint32_t database, struct object_id table)
+{
+    const uint64_t key = usage_key(database_tally_owner(database), table);
+    struct tally_set sum =
+        accounting_read_relations(accounting, ACCOUNTING_OF_CLUSTER, &key, 1);
     struct tally total = *tally_set_get(&sum, key);
     tally_set_clear(&sum);
     return total;

@@ -51,6 +51,10 @@ enum accounting_scope { ACCOUNTING_OF_NODE, ACCOUNTING_OF_CLUSTER };
 /* The caller clears the set. */
 struct tally_set accounting_read(struct accounting *accounting, enum book book,
                                  enum accounting_scope scope);
+/* The same for some keys of BOOK_RELATIONS, which do not repeat. */
+struct tally_set accounting_read_relations(struct accounting *accounting,
+                                           enum accounting_scope scope, const uint64_t *keys,
+                                           size_t count);
 /* Of the cluster. */
 struct tally accounting_read_table(struct accounting *accounting, uint32_t database,
                                    struct object_id table);

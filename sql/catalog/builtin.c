@@ -310,6 +310,7 @@ catalog__build_builtins(struct catalogs *catalogs, const struct sql_host *host, 
         table->kind = (enum relation_kind)builtins[i].kind;
         table->view_rows = table->kind == RELATION_VIEW ? builtins[i].rows : NULL;
         table->system_query = builtins[i].query;
+        table->security_barrier = table->id.v == PG_STATS_OID;
         table->row_count = -1;
         parse_columns(arena, builtins[i].columns, table);
         attach_indexes(arena, table);

@@ -39,6 +39,8 @@ struct table_def;
 #define PG_CONSTRAINT_OID 2606u
 #define PG_DEPEND_OID 2608u
 #define PG_INDEX_OID 2610u
+#define PG_PROC_OID 1255u
+#define PG_STATS_OID 12009u
 #define PG_NAMESPACE_OID 2615u
 #define PG_SEQUENCE_OID 2224u
 #define PG_STATISTIC_OID 2619u

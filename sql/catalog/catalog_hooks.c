@@ -806,7 +806,7 @@ database_size(struct sql_context *cx, const char *name, uint32_t id, int64_t *by
     /* The catalog tables count once, so that the sizes add up. */
     TRY(catalog_shares_of(cx, database.id, &shares));
     struct sql_context in = catalog_context_in(cx, database.id);
-    enum status status = catalog_outline_tables(&in, &tables);
+    enum status status = catalog_outline_tables(&in, NULL, &tables);
     catalog_unref(in.catalog);
     *bytes_out = sum_of_sizes(cx, catalog_outline_builtins(cx), &shares) +
                  sum_of_sizes(cx, tables, &shares) +

@@ -2,12 +2,14 @@
  *
  * The catalog makes the rows of each key. But a query that joins a view to itself has often
  * made all of them already. After many look-ups, those are sorted by the key and searched.
+ * A view of the host may ask other nodes in each look-up, so it is made whole after a few.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/view_look_up.h"
 #include "sql/catalog/views/view_keys.h"
 #include "sql/types/array.h"
 
 #define SORTED_ROWS_PER_LOOK_UP 64U /* that cost about the same */
+#define HOST_LOOK_UPS_MAX 3U
 
 struct view_look_up_node {
     struct node node;
@@ -18,6 +20,7 @@ struct view_look_up_node {
     unsigned next_row;
     uint64_t run_no; /* of all that follows */
     unsigned look_up_count;
+    bool is_sorted;
     struct sorted_view sorted;
 };
 
@@ -74,27 +77,33 @@ list_keys(struct view_look_up_node *look_up, struct buf *list)
     return STATUS_OK;
 }
 
-/* NULL as long as look-ups have cost less than sorting would. */
-static const struct sorted_view *
-sorted_rows(struct view_look_up_node *look_up)
+/* Does nothing as long as look-ups have cost less than sorting would. */
+static enum status
+sort_if_due(struct view_look_up_node *look_up)
 {
     struct execution *ex = look_up->node.ex;
     if (look_up->run_no != ex->run_no) {
         look_up->run_no = ex->run_no;
         look_up->look_up_count = 0;
-        look_up->sorted = (struct sorted_view){0};
+        look_up->is_sorted = false;
     }
-    if (look_up->sorted.keys == NULL &&
-        ++look_up->look_up_count % SORTED_ROWS_PER_LOOK_UP == 0) {
-        struct value *values;
-        unsigned count;
-        if (view_scan__made_rows(ex, view_keys_view(ex->cx, look_up->key), &values, &count) &&
-            count / SORTED_ROWS_PER_LOOK_UP <= look_up->look_up_count) {
-            look_up->sorted =
-                view_keys_sort(ex->cx, look_up->key, values, count, &ex->run_arena);
-        }
+    if (look_up->is_sorted) {
+        return STATUS_OK;
     }
-    return look_up->sorted.keys != NULL ? &look_up->sorted : NULL;
+    const struct table_def *view = view_keys_view(ex->cx, look_up->key);
+    struct value *values = NULL;
+    unsigned count = 0;
+    look_up->look_up_count++;
+    if (look_up->key->add_rows == NULL && look_up->look_up_count > HOST_LOOK_UPS_MAX) {
+        TRY(catalog_view_rows(ex->cx, view, &values, &count));
+    } else if (look_up->look_up_count % SORTED_ROWS_PER_LOOK_UP != 0 ||
+               !view_scan__made_rows(ex, view, &values, &count) ||
+               count / SORTED_ROWS_PER_LOOK_UP > look_up->look_up_count) {
+        return STATUS_OK;
+    }
+    look_up->sorted = view_keys_sort(ex->cx, look_up->key, values, count, &ex->run_arena);
+    look_up->is_sorted = true;
+    return STATUS_OK;
 }
 
 static enum status
@@ -106,10 +115,12 @@ find_rows(struct view_look_up_node *look_up)
     cx.arena = &look_up->found_memory.arena;
     look_up->found.count = look_up->next_row = 0;
     enum status status = list_keys(look_up, &list);
+    status = status == STATUS_OK && list.size > 0 ? sort_if_due(look_up) : status;
     if (status == STATUS_OK && list.size > 0) {
-        status = view_keys_look_up(&cx, look_up->key, sorted_rows(look_up),
-                                   (struct value *)(void *)list.data,
-                                   list.size / sizeof(struct value), &look_up->found);
+        status =
+            view_keys_look_up(&cx, look_up->key, look_up->is_sorted ? &look_up->sorted : NULL,
+                              (struct value *)(void *)list.data,
+                              list.size / sizeof(struct value), &look_up->found);
     }
     buf_deinit(&list);
     look_up->has_found = status == STATUS_OK;

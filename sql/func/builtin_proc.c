@@ -95,12 +95,14 @@ struct walk {
     uint32_t only; /* 0: all functions */
     builtin_proc_visit *visit;
     void *arg;
+    const char *name; /* NULL: any */
 };
 
-static bool
-wants(const struct walk *walk, uint32_t oid)
+static inline bool
+wants(const struct walk *walk, uint32_t oid, const char *name)
 {
-    return oid != 0 && (walk->only == 0 || walk->only == oid);
+    return oid != 0 && (walk->only == 0 || walk->only == oid) &&
+           (walk->name == NULL || (walk->name[0] == name[0] && strcmp(walk->name, name) == 0));
 }
 
 /* A row begins with its oid. */
@@ -113,9 +115,6 @@ compare_oids(const void *oid, const void *row)
 static void
 offer(const struct walk *walk, const struct func *func, struct builtin_proc *proc)
 {
-    if (!wants(walk, func->oid)) {
-        return;
-    }
     const struct declared *declared = bsearch(
         &func->oid, declarations, ARRAY_SIZE(declarations), sizeof(*declared), compare_oids);
     proc->func = *func;
@@ -131,10 +130,10 @@ offer(const struct walk *walk, const struct func *func, struct builtin_proc *pro
     walk->visit(walk->arg, proc);
 }
 
-static void
+static inline void
 offer_plain(const struct walk *walk, const struct func *func)
 {
-    if (wants(walk, func->oid)) {
+    if (wants(walk, func->oid, func->name)) {
         offer(walk, func, &(struct builtin_proc){.kind = 'f'});
     }
 }
@@ -142,9 +141,6 @@ offer_plain(const struct walk *walk, const struct func *func)
 static void
 offer_io(const struct walk *walk, const struct io_function *io)
 {
-    if (!wants(walk, io->oid)) {
-        return;
-    }
     const struct type *args[FUNC_ARGS_DECLARED_MAX];
     struct func func = {.oid = io->oid,
                         .args = args,
@@ -167,9 +163,14 @@ walk_tables(const struct walk *walk)
         offer_plain(walk, one);
     }
     for (const struct set_func *one = func__set_funcs(&count); count > 0; count--, one++) {
-        offer(walk, &one->func, &(struct builtin_proc){.kind = 'f', .set = one});
+        if (wants(walk, one->func.oid, one->func.name)) {
+            offer(walk, &one->func, &(struct builtin_proc){.kind = 'f', .set = one});
+        }
     }
     for (const struct aggregate *one = aggregate_table(&count); count > 0; count--, one++) {
+        if (!wants(walk, one->oid, one->name)) {
+            continue;
+        }
         struct func func = {.oid = one->oid,
                             .name = one->name,
                             .result = one->result,
@@ -179,6 +180,9 @@ walk_tables(const struct walk *walk)
         offer(walk, &func, &(struct builtin_proc){.kind = 'a', .aggregate_kind = one->kind});
     }
     for (const struct window_func *one = window_func_table(&count); count > 0; count--, one++) {
+        if (!wants(walk, one->oid, one->name)) {
+            continue;
+        }
         struct func func = {.oid = one->oid,
                             .name = one->name,
                             .result = one->result,
@@ -194,14 +198,22 @@ walk_tables(const struct walk *walk)
         offer_plain(walk, &one->func);
     }
     for (size_t i = 0; i < ARRAY_SIZE(io_functions); i++) {
-        offer_io(walk, &io_functions[i]);
+        if (wants(walk, io_functions[i].oid, io_functions[i].name)) {
+            offer_io(walk, &io_functions[i]);
+        }
     }
 }
 
 void
 builtin_procs_each(builtin_proc_visit *visit, void *arg)
 {
-    walk_tables(&(struct walk){0, visit, arg});
+    walk_tables(&(struct walk){.visit = visit, .arg = arg});
+}
+
+void
+builtin_procs_each_named(const char *name, builtin_proc_visit *visit, void *arg)
+{
+    walk_tables(&(struct walk){.name = name, .visit = visit, .arg = arg});
 }
 
 static void
@@ -219,7 +231,7 @@ builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out)
 {
     *proc_out = (struct builtin_proc){0};
     if (oid != 0) {
-        walk_tables(&(struct walk){oid, keep_first, proc_out});
+        walk_tables(&(struct walk){.only = oid, .visit = keep_first, .arg = proc_out});
     }
     return proc_out->func.oid != 0;
 }
@@ -333,24 +345,12 @@ builtin_operator_like(const struct func *signature)
     return NULL;
 }
 
-struct name_search {
-    const char *name;
-    bool found;
-};
-
-static void
-note_name(void *arg, const struct builtin_proc *proc)
-{
-    struct name_search *search = arg;
-    search->found |= strcmp(proc->func.name, search->name) == 0;
-}
-
 bool
 builtin_proc_has_name(const char *name)
 {
-    struct name_search search = {.name = name};
-    builtin_procs_each(note_name, &search);
-    return search.found;
+    struct builtin_proc first = {0};
+    builtin_procs_each_named(name, keep_first, &first);
+    return first.func.oid != 0;
 }
 
 bool

@@ -19,6 +19,7 @@ struct builtin_proc {
 /* A function may be visited more than once; its first visit has the declared signature. */
 typedef void builtin_proc_visit(void *arg, const struct builtin_proc *proc);
 void builtin_procs_each(builtin_proc_visit *visit, void *arg);
+void builtin_procs_each_named(const char *name, builtin_proc_visit *visit, void *arg);
 bool builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out);
 /* The function for a user's operator or cast to call. NULL: it is volatile, gives a set or a
  * record, takes any number or type of arguments, or is no function that can be called. */

@@ -77,24 +77,62 @@ keep_link(struct arena *arena, const struct value *row, struct buf *out)
     buf_append(out, &link, sizeof(link));
 }
 
-/* `keep` reads no column behind `last_column`. */
+/* Closes the scan. */
 static enum status
-collect(struct sql_context *cx, uint32_t catalog_id, unsigned last_column,
-        void (*keep)(struct arena *arena, const struct value *row, struct buf *out),
-        struct buf *out)
+collect(struct sql_context *cx, struct catalog_scan *scan, bool is_of_links, struct buf *out)
 {
-    struct catalog_scan scan;
-    TRY(catalog__scan_all(cx, catalog_id, &scan));
-    scan.column_count = last_column + 1;
+    scan->column_count = 1U + (is_of_links ? (unsigned)COL_PG_INDEX_INDIMMEDIATE
+                                           : (unsigned)COL_PG_CLASS_RELKIND);
     bool found = true;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
-        status = catalog__scan_next(cx, &scan, &found);
+        status = catalog__scan_next(cx, scan, &found);
         if (status == STATUS_OK && found) {
-            keep(cx->arena, scan.values, out);
+            (is_of_links ? keep_link : keep_relation)(cx->arena, scan->values, out);
         }
     }
-    catalog__scan_close(&scan);
+    catalog__scan_close(scan);
+    return status;
+}
+
+static enum status
+collect_all(struct sql_context *cx, struct buf *relations, struct buf *links)
+{
+    struct catalog_scan scan;
+    TRY(catalog__scan_all(cx, PG_CLASS_OID, &scan));
+    TRY(collect(cx, &scan, false, relations));
+    TRY(catalog__scan_all(cx, PG_INDEX_OID, &scan));
+    return collect(cx, &scan, true, links);
+}
+
+static enum status
+look_up(struct sql_context *cx, uint32_t index, struct value key, struct buf *out)
+{
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, index, &key, 1, &scan));
+    return collect(cx, &scan, index == INDEX_ID_INDEX || index == INDEX_TABLE_INDEX, out);
+}
+
+/* Adds a link for each wanted relation, of which only the table counts. */
+static enum status
+find_tables(struct sql_context *cx, const struct wanted_relations *wanted, struct buf *tables)
+{
+    struct buf found = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    for (size_t i = 0; status == STATUS_OK && i < wanted->count; i++) {
+        status = look_up(cx, wanted->are_oids ? CLASS_OID_INDEX : CLASS_NAME_INDEX,
+                         wanted->keys[i], &found);
+    }
+    const struct relation *relations = (void *)found.data;
+    for (size_t i = 0; status == STATUS_OK && i < found.size / sizeof(*relations); i++) {
+        const struct index_link own = {.table = relations[i].id};
+        if (relations[i].is_index) {
+            status = look_up(cx, INDEX_ID_INDEX, value_oid(relations[i].id.v), tables);
+        } else {
+            buf_append(tables, &own, sizeof(own));
+        }
+    }
+    buf_deinit(&found);
     return status;
 }
 
@@ -104,6 +142,33 @@ compare_links(const void *a, const void *b)
     const struct index_link *x = a, *y = b;
     const int order = catalog__compare_ids(&x->table, &y->table);
     return order != 0 ? order : catalog__compare_ids(&x->index, &y->index);
+}
+
+/* Takes the rows that collect_all() would have about the wanted tables. */
+static enum status
+collect_wanted(struct sql_context *cx, const struct wanted_relations *wanted,
+               struct buf *relations, struct buf *links)
+{
+    struct buf found = BUF_EMPTY;
+    enum status status = find_tables(cx, wanted, &found);
+    struct index_link *tables = (void *)found.data;
+    const size_t count = found.size / sizeof(*tables);
+    if (count > 1) {
+        qsort(tables, count, sizeof(*tables), compare_links);
+    }
+    for (size_t i = 0; status == STATUS_OK && i < count; i++) {
+        const struct value key = value_oid(tables[i].table.v);
+        if (i == 0 || tables[i - 1].table.v != key.u32) {
+            status = look_up(cx, CLASS_OID_INDEX, key, relations);
+            status = status == STATUS_OK ? look_up(cx, INDEX_TABLE_INDEX, key, links) : status;
+        }
+    }
+    buf_deinit(&found);
+    const struct index_link *indexes = (void *)links->data;
+    for (size_t i = 0; status == STATUS_OK && i < links->size / sizeof(*indexes); i++) {
+        status = look_up(cx, CLASS_OID_INDEX, value_oid(indexes[i].index.v), relations);
+    }
+    return status;
 }
 
 /* Both lists are sorted, the links by their tables. */
@@ -162,15 +227,13 @@ outline_each(struct sql_context *cx, struct lists *lists, struct outlines *all_o
 }
 
 enum status
-catalog_outline_tables(struct sql_context *cx, struct outlines *all_out)
+catalog_outline_tables(struct sql_context *cx, const struct wanted_relations *wanted,
+                       struct outlines *all_out)
 {
     struct buf relations = BUF_EMPTY, links = BUF_EMPTY;
     *all_out = (struct outlines){0};
-    enum status status =
-        collect(cx, PG_CLASS_OID, COL_PG_CLASS_RELKIND, keep_relation, &relations);
-    status = status == STATUS_OK
-                 ? collect(cx, PG_INDEX_OID, COL_PG_INDEX_INDIMMEDIATE, keep_link, &links)
-                 : status;
+    enum status status = wanted != NULL ? collect_wanted(cx, wanted, &relations, &links)
+                                        : collect_all(cx, &relations, &links);
     struct lists lists = {.relations = (void *)relations.data,
                           .links = (void *)links.data,
                           .relation_count = relations.size / sizeof(struct relation),

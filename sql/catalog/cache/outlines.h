@@ -28,4 +28,13 @@ struct outlines {
     unsigned count;
 };
 struct outlines catalog_outline_builtins(struct sql_context *cx);
-MUST_CHECK enum status catalog_outline_tables(struct sql_context *cx, struct outlines *all_out);
+
+struct wanted_relations {
+    const struct value *keys; /* oids or names, which may repeat */
+    size_t count;
+    bool are_oids;
+};
+/* The tables that are wanted or have a wanted index, by look-ups. `wanted` NULL: all. */
+MUST_CHECK enum status catalog_outline_tables(struct sql_context *cx,
+                                              const struct wanted_relations *wanted,
+                                              struct outlines *all_out);

@@ -14,7 +14,6 @@
 #include "sql/func/instance.h"
 #include "sql/types/array.h"
 
-#define PG_PROC_OID 1255u /* the view, which dependencies name */
 #define FUNCTION_CONFIG_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static const char *
@@ -388,6 +387,17 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
     uint32_t schema;
     TRY(catalog__usable_schema(cx, search->schema, &schema));
     return read_named(cx, search, schema, list_out);
+}
+
+enum status
+catalog_functions_named(struct sql_context *cx, const char *name,
+                        struct user_function **list_out)
+{
+    bool any;
+    *list_out = NULL;
+    TRY(has_functions(cx, &any));
+    return any ? read_named(cx, &(struct function_search){.name = name}, 0, list_out)
+               : STATUS_OK;
 }
 
 const char *

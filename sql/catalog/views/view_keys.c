@@ -3,10 +3,18 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/columns.h"
+#include "sql/catalog/views/view_writer.h"
 
 #include <stdlib.h>
 
 #define PG_DESCRIPTION_OID 2609U
+
+/* The ids of pg_stat_*_tables and the like, with the places of relid, relname, indexrelid and
+ * indexrelname. They never change. */
+/* clang-format off */
+#define KEYS_OF_TABLES(view) {view, 0, NULL}, {view, 2, NULL}
+#define KEYS_OF_INDEXES(view) {view, 0, NULL}, {view, 1, NULL}, {view, 3, NULL}, {view, 4, NULL}
+/* clang-format on */
 
 const struct view_key *
 view_keys(unsigned *count_out)
@@ -16,7 +24,19 @@ view_keys(unsigned *count_out)
         {PG_TYPE_OID, COL_PG_TYPE_TYPNAME, view_types_by_name},
         {PG_TRIGGER_OID, COL_PG_TRIGGER_TGRELID, view_triggers_by_table},
         {PG_TRIGGER_OID, COL_PG_TRIGGER_TGISINTERNAL, view_triggers_of_users},
-        {PG_DESCRIPTION_OID, COL_PG_DESCRIPTION_OBJOID, view_descriptions_by_object}};
+        {PG_DESCRIPTION_OID, COL_PG_DESCRIPTION_OBJOID, view_descriptions_by_object},
+        {PG_PROC_OID, COL_PG_PROC_OID, view_functions_by_oid},
+        {PG_PROC_OID, COL_PG_PROC_PRONAME, view_functions_by_name},
+        KEYS_OF_TABLES(15500),  /* pg_stat_all_tables */
+        KEYS_OF_TABLES(15502),  /* pg_stat_user_tables */
+        KEYS_OF_TABLES(15512),  /* pg_statio_user_tables */
+        KEYS_OF_TABLES(15564),  /* pg_stat_xact_all_tables */
+        KEYS_OF_TABLES(15566),  /* pg_stat_xact_user_tables */
+        KEYS_OF_INDEXES(15506), /* pg_stat_all_indexes */
+        KEYS_OF_INDEXES(15508), /* pg_stat_user_indexes */
+        KEYS_OF_INDEXES(15516), /* pg_statio_all_indexes */
+        KEYS_OF_INDEXES(15518), /* pg_statio_user_indexes */
+    };
     *count_out = ARRAY_SIZE(keys);
     return keys;
 }
@@ -114,6 +134,19 @@ add_sorted_rows(const struct sorted_view *whole, const struct view_key *key,
     }
 }
 
+static enum status
+ask_host(struct sql_context *cx, const struct view_key *key, const struct value *values,
+         size_t count, struct sorted_view *sorted_out)
+{
+    const struct table_def *view = view_keys_view(cx, key);
+    const struct wanted_relations wanted = {
+        .keys = values, .count = count, .are_oids = comparison_of(view, key) == compare_oids};
+    struct view_rows rows;
+    TRY(view_of_host_about(view, cx, &wanted, &rows));
+    *sorted_out = view_keys_sort(cx, key, rows.values, rows.count, cx->arena);
+    return STATUS_OK;
+}
+
 enum status
 view_keys_look_up(struct sql_context *cx, const struct view_key *key,
                   const struct sorted_view *whole, struct value *values, size_t count,
@@ -127,6 +160,11 @@ view_keys_look_up(struct sql_context *cx, const struct view_key *key,
     view_rows_init(rows_out, view, cx);
     view_rows_init(&found, view, cx);
     qsort(values, count, sizeof(*values), compare);
+    struct sorted_view of_host;
+    if (whole == NULL && key->add_rows == NULL) {
+        TRY(ask_host(cx, key, values, count, &of_host));
+        whole = &of_host;
+    }
     for (size_t i = 0; i < count; i++) {
         if (i > 0 && compare(&values[i - 1], &values[i]) == 0) {
             continue;

@@ -11,11 +11,14 @@
 typedef enum status view_key_fn(struct sql_context *cx, const struct value *key,
                                 struct view_rows *rows);
 view_key_fn view_types_by_oid, view_types_by_name, view_triggers_by_table,
-    view_triggers_of_users, view_descriptions_by_object;
+    view_triggers_of_users, view_descriptions_by_object, view_functions_by_oid,
+    view_functions_by_name;
 
 struct view_key {
     uint32_t view;
     unsigned column_no; /* an oid, a name, or a boolean whose only key is false */
+    /* NULL: the view is the host's, and the key is the oid or the name of a relation. The host
+     * gets all values at once (view_writer.wanted), because it may ask other nodes. */
     view_key_fn *add_rows;
 };
 const struct view_key *view_keys(unsigned *count_out);

@@ -123,11 +123,11 @@ require_monitor(struct sql_context *cx, const char *view)
 }
 
 enum status
-view_of_host(const struct table_def *table, struct sql_context *cx, struct value **values_out,
-             unsigned *row_count_out)
+view_of_host_about(const struct table_def *table, struct sql_context *cx,
+                   const struct wanted_relations *wanted, struct view_rows *rows_out)
 {
     const struct view_definition *view = table->view_arg;
-    struct view_writer out = {.cx = cx, .table = table};
+    struct view_writer out = {.cx = cx, .table = table, .wanted = wanted};
     TRY(view->for_monitors ? require_monitor(cx, table->name) : STATUS_OK);
     view_rows_init(&out.rows, table, cx);
     TRY(view->rows(cx->host->view_owner(cx->host_arg, view), &out));
@@ -135,5 +135,15 @@ view_of_host(const struct table_def *table, struct sql_context *cx, struct value
     TRY(cx->session == NULL
             ? STATUS_OK
             : cx->session_hooks->keep_statistics(cx, table, out.rows.values, out.rows.count));
-    return view_rows_give(&out.rows, values_out, row_count_out);
+    *rows_out = out.rows;
+    return STATUS_OK;
+}
+
+enum status
+view_of_host(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+             unsigned *row_count_out)
+{
+    struct view_rows rows;
+    TRY(view_of_host_about(table, cx, NULL, &rows));
+    return view_rows_give(&rows, values_out, row_count_out);
 }

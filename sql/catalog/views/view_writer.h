@@ -6,11 +6,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/catalog/rows/change.h"
+#include "sql/catalog/cache/outlines.h"
 
 struct view_writer {
     struct sql_context *cx;
     const struct table_def *table;
+    /* The rows about other relations may be left out. NULL: all rows are wanted. */
+    const struct wanted_relations *wanted;
     struct view_rows rows;
     struct value *row; /* the newest */
     unsigned column_no;
@@ -32,3 +34,7 @@ void view_put_time(struct view_writer *out, int64_t wall_us);  /* since 1970; 0 
 /* table_def.view_rows of every host view. */
 MUST_CHECK enum status view_of_host(const struct table_def *table, struct sql_context *cx,
                                     struct value **values_out, unsigned *row_count_out);
+/* At least the rows about these relations, which may be NULL for all. */
+MUST_CHECK enum status view_of_host_about(const struct table_def *table, struct sql_context *cx,
+                                          const struct wanted_relations *wanted,
+                                          struct view_rows *rows_out);

@@ -6,6 +6,7 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/view_keys.h"
 #include "sql/catalog/views/views.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func.h"
@@ -106,6 +107,18 @@ find_acls(struct sql_context *cx, bool *has_acl)
     return status;
 }
 
+static enum status
+add_builtin_row(struct sql_context *cx, const struct builtin_proc *proc, bool may_have_acl,
+                struct view_rows *rows)
+{
+    struct value *v = add_proc(rows, builtin_proc_describe(proc, rows->arena), proc->kind);
+    return may_have_acl || func_is_restricted(&proc->func)
+               ? catalog__show_securable(cx,
+                                         (struct object_ref){ACL_FUNCTION, proc->func.oid, 0},
+                                         &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL])
+               : STATUS_OK;
+}
+
 static void
 add_builtin(void *arg, const struct builtin_proc *proc)
 {
@@ -116,13 +129,7 @@ add_builtin(void *arg, const struct builtin_proc *proc)
         return;
     }
     all->is_listed[oid] = true;
-    struct value *v =
-        add_proc(all->rows, builtin_proc_describe(proc, all->rows->arena), proc->kind);
-    if (all->has_acl[oid] || func_is_restricted(&proc->func)) {
-        all->status =
-            catalog__show_securable(all->cx, (struct object_ref){ACL_FUNCTION, oid, 0},
-                                    &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]);
-    }
+    all->status = add_builtin_row(all->cx, proc, all->has_acl[oid], all->rows);
 }
 
 static void
@@ -133,10 +140,9 @@ count_builtin(void *count, const struct builtin_proc *proc)
 }
 
 static enum status
-add_user_functions(struct sql_context *cx, struct view_rows *rows)
+add_user_functions(struct sql_context *cx, const struct user_function *one,
+                   struct view_rows *rows)
 {
-    struct user_function *one;
-    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
         if (!routine_is_in_pg_proc(one)) {
             continue;
@@ -176,8 +182,55 @@ view_functions(const struct table_def *table, struct sql_context *cx, struct val
     view_rows_reserve(&rows, count); /* growing would copy megabytes */
     builtin_procs_each(add_builtin, &builtins);
     TRY(builtins.status);
-    TRY(add_user_functions(cx, &rows));
+    struct user_function *list;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &list));
+    TRY(add_user_functions(cx, list, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
+}
+
+enum status
+view_functions_by_oid(struct sql_context *cx, const struct value *key, struct view_rows *rows)
+{
+    struct builtin_proc proc;
+    struct user_function *list = NULL;
+    if (key->u32 < CATALOG_OBJECT_ID_END && builtin_proc_find(key->u32, &proc)) {
+        return add_builtin_row(cx, &proc, true, rows);
+    }
+    TRY(key->u32 == 0
+            ? STATUS_OK
+            : catalog_find_functions(cx, &(struct function_search){.oid = key->u32}, &list));
+    return add_user_functions(cx, list, rows);
+}
+
+static void
+note_oid(void *oids, const struct builtin_proc *proc)
+{
+    const struct slice noted = buf_slice(oids);
+    for (size_t at = 0; at < noted.size; at += sizeof(uint32_t)) {
+        if (get_u32(noted.data + at) == proc->func.oid) {
+            return;
+        }
+    }
+    buf_u32(oids, proc->func.oid);
+}
+
+/* The row of a built-in function is that of its first visit, which may have another name. */
+enum status
+view_functions_by_name(struct sql_context *cx, const struct value *key, struct view_rows *rows)
+{
+    const char *name = arena_strndup(cx->arena, key->bytes.data, key->bytes.size);
+    struct user_function *list;
+    struct buf oids = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    builtin_procs_each_named(name, note_oid, &oids);
+    for (size_t at = 0; status == STATUS_OK && at < oids.size; at += sizeof(uint32_t)) {
+        const struct value oid = value_oid(get_u32(oids.data + at));
+        status = view_functions_by_oid(cx, &oid, rows);
+    }
+    buf_deinit(&oids);
+    TRY(status);
+    TRY(catalog_functions_named(cx, name, &list));
+    return add_user_functions(cx, list, rows);
 }
 
 /* pg_aggregate and pg_depend read this view in place of rustydb_function_config, which is

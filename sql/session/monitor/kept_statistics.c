@@ -1,5 +1,6 @@
 /* kept_statistics.c: see kept_statistics.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/monitor/kept_statistics.h"
+#include "base/hash.h"
 #include "sql/func/func_session.h"
 #include "sql/session/session_state.h"
 
@@ -21,11 +22,13 @@ static const char *const view_names[] = {"pg_stat_all_indexes",
                                          "pg_statio_user_indexes",
                                          "pg_statio_user_tables"};
 
+/* A hash table by object. */
 struct kept_rows {
     struct kept_row {
-        struct kept_row *next; /* in a ring */
+        struct kept_row *next; /* in its bucket */
         struct value *values;
-    } * last_found; /* NULL: there are none */
+    } * *buckets;
+    unsigned count, bucket_count;
 };
 
 struct kept_statistics {
@@ -72,19 +75,53 @@ copy_figures(const struct table_def *view, const struct value *from, struct aren
     }
 }
 
-/* A view lists its objects in the same order each time, so the next row usually fits. */
-static bool
-find_row(const struct table_def *view, struct kept_rows *rows, const struct value *values)
+static struct kept_row **
+bucket_of(const struct table_def *view, const struct kept_rows *rows,
+          const struct value *values)
 {
-    for (struct kept_row *row = rows->last_found; row != NULL;) {
-        row = row->next;
-        if (is_same_object(view, row->values, values)) {
-            rows->last_found = row;
-            return true;
+    uint64_t hash = 0;
+    for (unsigned i = 0; i < view->column_count; i++) {
+        if (view->columns[i].type == TYPE_OID) {
+            hash = hash64(slice_make(&values[i].u32, sizeof(uint32_t)), hash);
         }
-        row = row == rows->last_found ? NULL : row;
     }
-    return false;
+    return &rows->buckets[hash % rows->bucket_count];
+}
+
+static const struct kept_row *
+find_row(const struct table_def *view, const struct kept_rows *rows, const struct value *values)
+{
+    const struct kept_row *row = *bucket_of(view, rows, values);
+    while (row != NULL && !is_same_object(view, row->values, values)) {
+        row = row->next;
+    }
+    return row;
+}
+
+static void
+link_row(const struct table_def *view, struct kept_rows *rows, struct kept_row *row)
+{
+    struct kept_row **bucket = bucket_of(view, rows, row->values);
+    row->next = *bucket;
+    *bucket = row;
+}
+
+static void
+make_room(const struct table_def *view, struct kept_rows *rows, unsigned count,
+          struct arena *arena)
+{
+    const struct kept_rows old = *rows;
+    if (count <= old.bucket_count) {
+        return;
+    }
+    rows->bucket_count = 2 * count;
+    rows->buckets = arena_array(arena, struct kept_row *, rows->bucket_count);
+    for (unsigned i = 0; i < old.bucket_count; i++) {
+        for (struct kept_row *row = old.buckets[i], *next; row != NULL; row = next) {
+            next = row->next;
+            link_row(view, rows, row);
+        }
+    }
 }
 
 static void
@@ -92,16 +129,16 @@ add_row(const struct table_def *view, struct kept_rows *rows, const struct value
         struct arena *arena)
 {
     struct kept_row *row = arena_new(arena, struct kept_row);
-    struct kept_row *before = rows->last_found != NULL ? rows->last_found : row;
     row->values = arena_array(arena, struct value, view->column_count);
     copy_figures(view, values, arena, row->values);
-    row->next = before->next;
-    before->next = rows->last_found = row;
+    link_row(view, rows, row);
+    rows->count++;
 }
 
-/* Each of these views calls kept_statistics_merge() in turn. */
+/* Each of these views calls kept_statistics_merge() in turn. That includes the view which is
+ * being read, of which only some rows may have been asked for. */
 static enum status
-take_snapshot(struct sql_context *cx, struct kept_statistics *kept, struct object_id but)
+take_snapshot(struct sql_context *cx, struct kept_statistics *kept)
 {
     unsigned count;
     const struct host_view *views = cx->host->views(cx->host_arg, &count);
@@ -111,7 +148,7 @@ take_snapshot(struct sql_context *cx, struct kept_statistics *kept, struct objec
         const struct table_def *view;
         struct value *values;
         unsigned row_count;
-        if (views[i].id != but.v && view_no(views[i].name) < ARRAY_SIZE(view_names)) {
+        if (view_no(views[i].name) < ARRAY_SIZE(view_names)) {
             TRY(catalog_table_by_id(cx, (struct object_id){views[i].id}, &view));
             TRY(catalog_view_rows(cx, view, &values, &row_count));
         }
@@ -134,18 +171,18 @@ kept_statistics_merge(struct sql_context *cx, const struct table_def *view,
         arena_init(&kept->arena);
     }
     struct kept_rows *rows = &kept->views[no];
-    const bool was_read = rows->last_found != NULL;
+    make_room(view, rows, rows->count + row_count, &kept->arena);
     for (unsigned i = 0; i < row_count; i++) {
         struct value *values = &values_io[(size_t)i * view->column_count];
-        if (was_read && find_row(view, rows, values)) {
-            copy_figures(view, rows->last_found->values, cx->arena, values);
+        const struct kept_row *row = find_row(view, rows, values);
+        if (row != NULL) {
+            copy_figures(view, row->values, cx->arena, values);
         } else {
             add_row(view, rows, values, &kept->arena);
         }
     }
-    return !kept->is_snapshot && strcmp(mode, "snapshot") == 0
-               ? take_snapshot(cx, kept, view->id)
-               : STATUS_OK;
+    return !kept->is_snapshot && strcmp(mode, "snapshot") == 0 ? take_snapshot(cx, kept)
+                                                               : STATUS_OK;
 }
 
 void
