@@ -17,7 +17,7 @@ struct sql_session;
 struct sql_engine;
 struct catalog;
 struct sql_host;
-struct json_buffers;
+struct variable_bytes;
 struct key_events;
 struct temporary;
 struct trigger_call;
@@ -103,7 +103,7 @@ struct sql_context {
     const struct value *params; /* $1 .. ; values of a bound portal */
     const struct type *const *param_types;
     unsigned param_count;
-    struct json_buffers *variables;    /* of the routine that runs the statement; or NULL */
+    struct variable_bytes *variables;  /* of the routine that runs the statement; or NULL */
     const char *database;              /* the name of the session's */
     uint32_t database_id;              /* whose definitions it reads and writes */
     bool knows_ascii_only;             /* the LC_CTYPE of that database is "C" */

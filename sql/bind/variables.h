@@ -91,14 +91,20 @@ bool query_is_simple(const struct query *query);
 /* An assignment that changes a small part of its own variable. */
 enum variable_change {
     CHANGE_NONE,
-    CHANGE_APPENDS_TEXT,    /* s := s || text */
-    CHANGE_APPENDS_ELEMENT, /* a := a || element, or array_append() */
-    CHANGE_SETS_ELEMENT,    /* a[subscript] := element */
+    CHANGE_APPENDS_TEXT,     /* s := s || text */
+    CHANGE_APPENDS_ELEMENT,  /* a := a || element, or array_append() */
+    CHANGE_PREPENDS_ELEMENT, /* a := element || a, or array_prepend() */
+    CHANGE_APPENDS_ARRAY,    /* a := a || array, or array_cat() */
+    CHANGE_SETS_ELEMENT,     /* a[subscript].. := element */
 };
-/* If `query` computes such a value for parameter `param_no`, its columns become the arguments
- * behind the first, in the order of func_nth_argument(), and the call becomes a last target
- * that is not computed. */
-void bind_as_change(struct arena *arena, struct query *query, unsigned param_no);
+/* If `query` computes such a value for parameter `param_no`, which is of no domain with a
+ * constraint, its columns become the other arguments, and the call becomes a last target that
+ * is not computed. Its value may still need the cast to the variable's type. */
+MUST_CHECK enum status bind_as_change(struct sql_context *cx, struct query *query,
+                                      unsigned param_no);
+/* The place in the call of the variable (`n` 0), or of column `n` - 1. */
+unsigned variable_change_argument(enum variable_change change, const struct expr *call,
+                                  unsigned n);
 /* What bind_as_change() has found. *call_out is that call. */
 enum variable_change query_variable_change(const struct query *query,
                                            const struct expr **call_out);

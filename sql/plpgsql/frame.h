@@ -6,7 +6,7 @@
 #pragma once
 
 #include "sql/plpgsql/program.h"
-#include "sql/types/json_offsets.h"
+#include "sql/types/variable_bytes.h"
 
 struct typed_value {
     const struct type *type;
@@ -33,9 +33,9 @@ struct pl_frame {
     const struct type **types;
     const struct row_shape **shapes;
     struct buf *bytes;
-    struct json_buffers documents; /* the same bytes, with the offsets of jsonb in them */
-    size_t byte_count;             /* of all variables */
-    uint64_t catalog_no;           /* when the call began */
+    struct variable_bytes searched; /* the same bytes, with offsets into them */
+    size_t byte_count;              /* of all variables */
+    uint64_t catalog_no;            /* when the call began */
     /* The EXIT, CONTINUE or RETURN that statements are being left for; NULL: none. */
     const struct pl_statement *leaving;
     uint64_t row_count;
@@ -96,7 +96,7 @@ MUST_CHECK enum status pl__renew_variable(struct pl_frame *f, unsigned no);
 void pl__set_found(struct pl_frame *f, bool found);
 
 /* ---- in_place.c ---- */
-#define PL_OPERANDS_MAX 2
+#define PL_OPERANDS_MAX (ARRAY_DIMENSIONS_MAX + 1)
 /* `operands` are copies of the row of a query that bind_as_change() has rewritten. It changes
  * the variable in place if it can, and then sets value_out->type to NULL. Else that is its new
  * value. */

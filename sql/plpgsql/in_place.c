@@ -1,56 +1,93 @@
-/* in_place.c: assignments that append to a text or an array, or replace one element. They
- * change the bytes of the variable, so that a loop which fills it takes linear time.
+/* in_place.c: assignments that append to a text, add to an array or replace one element. They
+ * change the bytes of the variable, so that a loop which fills it does not copy it each time.
+ * Errors and limits are left to the ordinary assignment, which reports them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plpgsql/frame.h"
-#include "sql/types/array.h"
 
-#define GROWTH_SLACK 32U /* bytes that an element takes beside its own */
-
-/* Limits are left to the ordinary assignment, which reports them. */
-static bool
-may_change(struct pl_frame *f, const struct pl_variable *variable, const struct expr *call,
-           const struct value *operands)
+/* The bytes by which the variables may grow. */
+static size_t
+room(const struct pl_frame *f)
 {
-    const struct value *value = &f->values[variable->no],
-                       *part = &operands[call->arg_count - 2];
-    struct buf *bytes = &f->bytes[variable->no];
-    if (value->is_null || value->bytes.data != bytes->data || variable->declared.typmod >= 0 ||
-        variable->declared.type != call->type || f->types[variable->no] != call->type ||
-        operands[0].is_null || part->is_null) {
-        return false;
-    }
-    const size_t growth =
-        GROWTH_SLACK + (call->args[1]->type->physical == PHYSICAL_BYTES ? part->bytes.size : 0);
     const uint64_t limit = f->cx->memory_limit_bytes;
-    return bytes->size + growth <= TUPLE_VALUE_MAX &&
-           (limit == 0 || f->byte_count + growth <= limit) && buf_try_reserve(bytes, growth);
+    return limit == 0 ? SIZE_MAX : limit - MIN(limit, f->byte_count);
 }
 
 static bool
-change(struct pl_frame *f, unsigned no, enum variable_change kind, const struct value *operands)
+append_text(struct pl_frame *f, struct buf *bytes, const struct value *text)
 {
-    struct buf *bytes = &f->bytes[no];
-    const size_t size_before = bytes->size;
-    bool is_done = true;
-    if (kind == CHANGE_APPENDS_TEXT) {
-        buf_append(bytes, operands[0].bytes.data, operands[0].bytes.size);
-    } else if (kind == CHANGE_APPENDS_ELEMENT) {
-        is_done = array_put_in_place(f->types[no], bytes, NULL, &operands[0]);
-    } else {
-        is_done = array_put_in_place(f->types[no], bytes, &operands[0].i32, &operands[1]);
+    if (text->is_null || text->bytes.size > room(f) ||
+        bytes->size + text->bytes.size > TUPLE_VALUE_MAX ||
+        !buf_try_reserve(bytes, text->bytes.size)) {
+        return false;
     }
+    buf_append(bytes, text->bytes.data, text->bytes.size);
+    return true;
+}
+
+/* The old elements have the length or precision of the variable already. */
+static bool
+apply_typmod(struct pl_frame *f, const struct type_field *declared, struct array_edit *edit)
+{
+    const int32_t typmod = declared->type == edit->type
+                               ? declared->typmod
+                               : type_base_typmod(type_named(declared->type), -1);
+    if (typmod < 0) {
+        return true;
+    }
+    struct diag ignored;
+    diag_clear(&ignored);
+    return value_apply_typmod(edit->kind == ARRAY_APPEND_ARRAY ? edit->type
+                                                               : edit->type->element_type,
+                              typmod, false, &edit->value, &f->scratch, &ignored) == STATUS_OK;
+}
+
+static bool
+edit_array(struct pl_frame *f, const struct pl_variable *variable, enum variable_change change,
+           const struct expr *call, const struct value *operands)
+{
+    static const enum array_edit_kind kinds[] = {
+        [CHANGE_SETS_ELEMENT] = ARRAY_SET_ELEMENT,
+        [CHANGE_APPENDS_ELEMENT] = ARRAY_APPEND_ELEMENT,
+        [CHANGE_PREPENDS_ELEMENT] = ARRAY_PREPEND_ELEMENT,
+        [CHANGE_APPENDS_ARRAY] = ARRAY_APPEND_ARRAY};
+    struct array_edit edit = {.kind = kinds[change],
+                              .type = call->type,
+                              .value = operands[call->arg_count - 2],
+                              .subscripts = operands,
+                              .subscript_count = call->arg_count - 2};
+    return apply_typmod(f, &variable->declared, &edit) &&
+           array_edit_in_place(&edit, &f->bytes[variable->no],
+                               variable_array_offsets(&f->searched, variable->no, 0), room(f));
+}
+
+static bool
+change_bytes(struct pl_frame *f, const struct pl_variable *variable,
+             enum variable_change change, const struct expr *call, const struct value *operands)
+{
+    struct value *value = &f->values[variable->no];
+    struct buf *bytes = &f->bytes[variable->no];
+    const struct type *type = variable->declared.type;
+    const size_t size_before = bytes->size;
+    if (value->is_null || value->bytes.data != bytes->data || f->types[variable->no] != type ||
+        (type != call->type && type_without_domain(type) != call->type)) {
+        return false;
+    }
+    json_offsets_forget(&f->searched.documents.offsets, buf_slice(bytes));
+    const bool is_done = change == CHANGE_APPENDS_TEXT
+                             ? append_text(f, bytes, &operands[0])
+                             : edit_array(f, variable, change, call, operands);
     f->byte_count = f->byte_count - size_before + bytes->size;
-    f->values[no].bytes = buf_slice(bytes);
+    value->bytes = buf_slice(bytes);
     return is_done;
 }
 
 static enum status
-compute_whole(struct pl_frame *f, unsigned no, const struct expr *call,
-              const struct value *operands, struct value *value_out)
+compute_whole(struct pl_frame *f, unsigned no, enum variable_change change,
+              const struct expr *call, const struct value *operands, struct value *value_out)
 {
     struct expr constants[PL_OPERANDS_MAX + 1], *args[PL_OPERANDS_MAX + 1], whole = *call;
     for (unsigned n = 0; n < call->arg_count; n++) {
-        const unsigned i = func_nth_argument(call->op.func, call->arg_count, n);
+        const unsigned i = variable_change_argument(change, call, n);
         constants[i] = (struct expr){.kind = EXPR_CONST,
                                      .type = call->args[i]->type,
                                      .typmod = -1,
@@ -69,12 +106,11 @@ pl__change_in_place(struct pl_frame *f, const struct pl_variable *variable,
                     struct typed_value *value_out)
 {
     const struct expr *call = NULL;
-    const enum variable_change kind = query_variable_change(query, &call);
-    json_offsets_forget(&f->documents.offsets, buf_slice(&f->bytes[variable->no]));
-    if (may_change(f, variable, call, operands) && change(f, variable->no, kind, operands)) {
+    const enum variable_change change = query_variable_change(query, &call);
+    if (change_bytes(f, variable, change, call, operands)) {
         value_out->type = NULL;
         return STATUS_OK;
     }
     value_out->type = call->type;
-    return compute_whole(f, variable->no, call, operands, &value_out->value);
+    return compute_whole(f, variable->no, change, call, operands, &value_out->value);
 }

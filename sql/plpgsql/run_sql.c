@@ -134,7 +134,7 @@ pl__open_static(struct pl_frame *f, struct pl_sql *sql, bool copies,
         enum status status = routine_query__open(query, f->call, sql->prepared, compiled,
                                                  copies ? copy_variables(f, sql) : f->values);
         if (status == STATUS_OK && !(is_query && find_retyped(f, sql, &no))) {
-            query->run.cx.variables = copies ? NULL : &f->documents;
+            query->run.cx.variables = copies ? NULL : &f->searched;
             return STATUS_OK;
         }
         routine_query__close(query);
@@ -336,11 +336,11 @@ evaluate_directly(struct pl_frame *f, struct pl_sql *sql, struct typed_value *va
     const struct type *type = unit->columns[0].type;
     if (sql->gives_value && type->physical != PHYSICAL_BYTES) { /* it borrows nothing */
         value_out->type = type;
-        return routine_query__compute(f->call, compiled, f->values, &f->documents, &f->scratch,
+        return routine_query__compute(f->call, compiled, f->values, &f->searched, &f->scratch,
                                       &value_out->value);
     }
     struct value row[PL_OPERANDS_MAX];
-    TRY(routine_query__compute(f->call, compiled, f->values, &f->documents, &f->scratch, row));
+    TRY(routine_query__compute(f->call, compiled, f->values, &f->searched, &f->scratch, row));
     for (unsigned i = 0; i < unit->column_count; i++) {
         own_bytes(f, unit->columns[i].type, &row[i]);
     }
@@ -833,6 +833,17 @@ fails_when_folded(struct sql_context *quiet, struct typed_value value,
     return expr_is_immutable(&by_text);
 }
 
+/* To the variable, or to one of its elements. */
+static bool
+assigns_constant(const struct query *query)
+{
+    const struct expr *call;
+    const enum variable_change change = query_variable_change(query, &call);
+    return change == CHANGE_NONE
+               ? expr_is_immutable(query->targets[0].expr)
+               : change == CHANGE_SETS_ELEMENT && expr_is_immutable(call->args[1]);
+}
+
 /* For an assignment that could not store its value. PostgreSQL reads a literal as the target's
  * type, and converts a constant while it plans; only constraints wait for the run. To tell
  * which step has failed, the first two are repeated. */
@@ -843,7 +854,7 @@ name_conversion(struct pl_frame *f, const struct pl_statement *s, struct typed_v
     const struct compiled *compiled = &s->sql->prepared->statements[0];
     const struct type_field to = plain_target_type(f, s->targets);
     if (status != STATUS_INVALID || compiled->unit == NULL || to.type == NULL ||
-        !expr_is_immutable(compiled->unit->query->targets[0].expr)) {
+        !assigns_constant(compiled->unit->query)) {
         return status;
     }
     const struct ast_expr *written = compiled->ast->select.targets.items[0].expr;
@@ -852,8 +863,9 @@ name_conversion(struct pl_frame *f, const struct pl_statement *s, struct typed_v
     struct expr *literal;
     quiet.arena = &f->scratch;
     quiet.diag = &(struct diag){0};
-    if (written->kind == AST_STRING && bind_variable_cast(&quiet, TYPE_UNKNOWN, &value.value,
-                                                          &unbounded, &literal) != STATUS_OK) {
+    if (written->kind == AST_STRING && !gives_operands(s->sql, compiled->unit) &&
+        bind_variable_cast(&quiet, TYPE_UNKNOWN, &value.value, &unbounded, &literal) !=
+            STATUS_OK) {
         f->cx->diag->position = written->position;
         return name_expression(f, s->sql, NULL, status);
     }

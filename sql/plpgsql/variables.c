@@ -25,8 +25,9 @@ pl__open_variables(struct pl_frame *f)
     f->types = arena_array(&f->scratch, const struct type *, count);
     f->shapes = arena_array(&f->scratch, const struct row_shape *, count);
     f->bytes = arena_array(&f->scratch, struct buf, count);
-    f->documents.items = f->bytes;
-    f->documents.count = count;
+    f->searched.documents.items = f->bytes;
+    f->searched.documents.count = count;
+    f->searched.arrays = arena_array(&f->scratch, struct variable_array, count);
     for (const struct pl_variable *one = f->program->variables; one != NULL; one = one->next) {
         f->values[one->no].is_null = true;
         f->types[one->no] = one->declared.type;
@@ -37,8 +38,9 @@ pl__open_variables(struct pl_frame *f)
 void
 pl__close_variables(struct pl_frame *f)
 {
-    json_offsets_deinit(&f->documents.offsets);
+    json_offsets_deinit(&f->searched.documents.offsets);
     for (unsigned i = 0; i < f->program->variable_count; i++) {
+        array_offsets_forget(&f->searched.arrays[i].offsets);
         buf_deinit(&f->bytes[i]);
     }
 }
@@ -301,7 +303,8 @@ keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
     struct buf *bytes = &f->bytes[no];
     bool has_bytes = !value.value.is_null && value.type->physical == PHYSICAL_BYTES;
     size_t size = has_bytes ? value.value.bytes.size : 0;
-    json_offsets_forget(&f->documents.offsets, buf_slice(bytes));
+    json_offsets_forget(&f->searched.documents.offsets, buf_slice(bytes));
+    array_offsets_forget(&f->searched.arrays[no].offsets);
     size_t total = f->byte_count - bytes->size + size;
     if ((f->cx->memory_limit_bytes != 0 && total > f->cx->memory_limit_bytes) ||
         (size > bytes->size && !buf_try_reserve(bytes, size - bytes->size))) {

@@ -344,7 +344,7 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     }
     TRY(query_authorize(cx, unit->query));
     if (params->variables != NULL && params->variables->assigned_param != 0) {
-        bind_as_change(cx->arena, unit->query, params->variables->assigned_param);
+        TRY(bind_as_change(cx, unit->query, params->variables->assigned_param));
     }
     return STATUS_OK;
 }

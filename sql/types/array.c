@@ -137,6 +137,26 @@ array_empty(const struct type *element, struct arena *arena)
     return arena_copy(arena, slice_make(bytes, HEADER_BYTES));
 }
 
+size_t
+array_header_size(const struct array_shape *shape)
+{
+    return HEADER_BYTES + 8 * (size_t)shape->dimensions;
+}
+
+void
+array_put_header(uint8_t *bytes, const struct type *element, const struct array_shape *shape,
+                 bool has_null)
+{
+    uint8_t *at = bytes + HEADER_BYTES;
+    bytes[0] = (uint8_t)shape->dimensions;
+    bytes[1] = has_null ? FLAG_NULLS : 0;
+    bytes[2] = (uint8_t)element->column_kind;
+    for (unsigned i = 0; i < shape->dimensions; i++, at += 8) {
+        put_u32(at, (uint32_t)shape->sizes[i]);
+        put_u32(at + 4, (uint32_t)shape->lower[i]);
+    }
+}
+
 struct slice
 array_finish_shaped(struct array_builder *builder, const struct array_shape *shape,
                     struct arena *arena)
@@ -147,15 +167,10 @@ array_finish_shaped(struct array_builder *builder, const struct array_shape *sha
         return array_empty(element, arena);
     }
     size_t null_bytes = builder->has_null ? builder->nulls.size : 0;
-    size_t size = HEADER_BYTES + 8 * (size_t)shape->dimensions + null_bytes;
-    uint8_t *bytes = arena_alloc(arena, size + builder->bytes.size), *at = bytes + HEADER_BYTES;
-    bytes[0] = (uint8_t)shape->dimensions;
-    bytes[1] = builder->has_null ? FLAG_NULLS : 0;
-    bytes[2] = (uint8_t)element->column_kind;
-    for (unsigned i = 0; i < shape->dimensions; i++, at += 8) {
-        put_u32(at, (uint32_t)shape->sizes[i]);
-        put_u32(at + 4, (uint32_t)shape->lower[i]);
-    }
+    size_t size = array_header_size(shape) + null_bytes;
+    uint8_t *bytes = arena_alloc(arena, size + builder->bytes.size);
+    uint8_t *at = bytes + array_header_size(shape);
+    array_put_header(bytes, element, shape, builder->has_null);
     if (null_bytes > 0) {
         memcpy(at, builder->nulls.data, null_bytes);
     }
@@ -173,47 +188,6 @@ array_finish(struct array_builder *builder, struct arena *arena)
     const struct array_shape shape = {
         .dimensions = 1, .sizes = {(int32_t)builder->count}, .lower = {1}};
     return array_finish_shaped(builder, &shape, arena);
-}
-
-bool
-array_put_in_place(const struct type *type, struct buf *bytes, const int32_t *subscript,
-                   const struct value *value)
-{
-    struct array array = array_open(type, buf_slice(bytes));
-    const int64_t lower = array.shape.lower[0];
-    const int64_t position = subscript != NULL ? *subscript - lower : array.count;
-    if (array.shape.dimensions != 1 || array.nulls != NULL || value->is_null || position < 0 ||
-        position > array.count || array.count >= ARRAY_ELEMENTS_MAX ||
-        lower + position >= INT32_MAX) {
-        return false;
-    }
-    size_t start = bytes->size, end = bytes->size;
-    if (position < array.count) {
-        array_seek(&array, (uint32_t)position);
-        start = (size_t)(array.at - bytes->data);
-        (void)next_bytes(&array);
-        end = (size_t)(array.at - bytes->data);
-    } else {
-        put_u32(bytes->data + HEADER_BYTES, array.count + 1);
-    }
-    uint8_t scratch[16];
-    struct column_value column;
-    struct buf size = BUF_EMPTY;
-    value_to_column(array.element, value, scratch, &column);
-    if (column_kind_size(array.element->column_kind) == 0) {
-        buf_varint(&size, column.bytes.size);
-    }
-    const size_t rest = bytes->size - end, new_end = start + size.size + column.bytes.size;
-    if (new_end != end) {
-        (void)buf_extend(bytes, new_end - MIN(new_end, end));
-        memmove(bytes->data + new_end, bytes->data + end, rest);
-    }
-    bytes->size = start; /* the room is there, so nothing moves */
-    buf_append(bytes, size.data, size.size);
-    buf_append(bytes, column.bytes.data, column.bytes.size);
-    bytes->size = new_end + rest;
-    buf_deinit(&size);
-    return true;
 }
 
 enum status

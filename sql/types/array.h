@@ -54,11 +54,10 @@ struct slice array_finish_shaped(struct array_builder *builder, const struct arr
                                  struct arena *arena);
 void array_abandon(struct array_builder *builder);
 struct slice array_empty(const struct type *element, struct arena *arena);
-/* Replaces the element with this subscript, or appends one. `subscript` NULL: it appends. It
- * changes nothing and returns false unless the array has one dimension, and neither has nor
- * gets a NULL. */
-bool array_put_in_place(const struct type *type, struct buf *bytes, const int32_t *subscript,
-                        const struct value *value);
+/* What stands before the bitmap. */
+size_t array_header_size(const struct array_shape *shape);
+void array_put_header(uint8_t *bytes, const struct type *element,
+                      const struct array_shape *shape, bool has_null);
 /* 54000 */
 MUST_CHECK enum status array_check_count(uint64_t count, struct diag *diag);
 

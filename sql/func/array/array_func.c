@@ -1,11 +1,14 @@
 /* array_func.c: making arrays, joining them, their shape and their texts.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/context.h"
+#include "sql/func/array/array_copy.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
 #include "sql/func/set_func.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "sql/types/utf8.h"
+#include "sql/types/variable_bytes.h"
 
 /* Adds all elements that are left. */
 static enum status
@@ -114,7 +117,10 @@ DEFINE_ROWS_OF(array_subscript, call->arg_count)
         out->is_null = true;
         return STATUS_OK;
     }
-    array_seek(&array, offset);
+    const bool may_be_kept = call->cx != NULL && array_is_worth_offsets(&array, offset);
+    array_offsets_seek(may_be_kept ? variable_find_array(call->cx->variables, v[0].bytes)
+                                   : NULL,
+                       &array, offset);
     (void)array_next(&array, out);
     return STATUS_OK;
 }
@@ -167,6 +173,15 @@ static enum status
 add_element(struct func_call *call, const struct type *type, const struct value *whole,
             const struct value *element, bool first, struct value *out)
 {
+    const struct array_edit edit = {.kind =
+                                        first ? ARRAY_PREPEND_ELEMENT : ARRAY_APPEND_ELEMENT,
+                                    .type = type,
+                                    .value = *element};
+    bool is_done;
+    TRY(func__edit_array(call, &edit, whole, out, &is_done));
+    if (is_done) {
+        return STATUS_OK;
+    }
     struct array array = {.element = type->element_type};
     struct array_shape shape = {.dimensions = 1, .sizes = {1}, .lower = {1}};
     if (!whole->is_null) {
@@ -252,6 +267,14 @@ DEFINE_ROWS_OF(array_concat, 2)
     struct array a = array_open(types[0], v[0].bytes), b = array_open(types[1], v[1].bytes);
     if (a.count == 0 || b.count == 0) {
         *out = a.count == 0 ? v[1] : v[0];
+        return STATUS_OK;
+    }
+    const struct array_edit edit = {
+        .kind = ARRAY_APPEND_ARRAY, .type = types[0], .value = v[1]};
+    bool is_done;
+    TRY(func__check_room(call, call->arena, v[0].bytes.size + v[1].bytes.size));
+    TRY(func__edit_array(call, &edit, &v[0], out, &is_done));
+    if (is_done) {
         return STATUS_OK;
     }
     struct array_shape shape;

@@ -1,6 +1,7 @@
 /* array_set.c: arrays with a part of them changed: UPDATE .. SET a[2] = 5, a[1:2] = '{1,2}'.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "sql/func/array/array_copy.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
 #include "sql/types/array.h"
@@ -143,6 +144,13 @@ read_subscript(struct func_call *call, const struct value *v, int64_t *out)
 /* The array, the element, the subscripts. */
 DEFINE_ROWS_OF(array_set_element, call->arg_count)
 {
+    const struct array_edit edit = {ARRAY_SET_ELEMENT, types[0], v[1], &v[2],
+                                    call->arg_count - 2};
+    bool is_done;
+    TRY(func__edit_array(call, &edit, &v[0], out, &is_done));
+    if (is_done) {
+        return STATUS_OK;
+    }
     struct array array = open_whole(types[0], &v[0]);
     struct box box = {.dimensions = call->arg_count - 2};
     for (unsigned i = 0; i < box.dimensions; i++) {

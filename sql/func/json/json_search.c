@@ -1,6 +1,7 @@
 /* json_search.c: see json_search.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/json/json_search.h"
 #include "sql/context.h"
+#include "sql/types/variable_bytes.h"
 
 void
 func__begin_searches(struct func_call *call, struct json_searches *searches)
@@ -33,10 +34,11 @@ func__run_searches(FUNC_PARAMETERS, func_typed_row_fn row)
 static struct json_offsets *
 offsets_for(const struct func_call *call, const struct json *container)
 {
-    struct json_buffers *variables = call->cx != NULL ? call->cx->variables : NULL;
+    struct variable_bytes *variables = call->cx != NULL ? call->cx->variables : NULL;
     struct json_searches *searches = call->state;
-    return variables != NULL && json_buffers_hold(variables, container) ? &variables->offsets
-                                                                        : &searches->offsets;
+    return variables != NULL && json_buffers_hold(&variables->documents, container)
+               ? &variables->documents.offsets
+               : &searches->offsets;
 }
 
 bool

@@ -206,7 +206,7 @@ bool routine_query__is_direct(const struct routine_call *call, const struct comp
 MUST_CHECK enum status routine_query__compute(const struct routine_call *call,
                                               const struct compiled *compiled,
                                               const struct value *params,
-                                              struct json_buffers *variables,
+                                              struct variable_bytes *variables,
                                               struct arena *arena, struct value *values_out);
 /* *batch_out is NULL at the end; else it has rows, and is borrowed until the next call. */
 MUST_CHECK enum status routine_query__next(struct routine_query *query,

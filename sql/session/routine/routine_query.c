@@ -185,14 +185,14 @@ routine_query__is_direct(const struct routine_call *call, const struct compiled 
 
 enum status
 routine_query__compute(const struct routine_call *call, const struct compiled *compiled,
-                       const struct value *params, struct json_buffers *variables,
+                       const struct value *params, struct variable_bytes *variables,
                        struct arena *arena, struct value *values_out)
 {
     struct sql_context *cx = &call->session->cx; /* a copy would cost as much as the rest */
     struct arena *const outer_arena = cx->arena;
     const struct value *const outer_params = cx->params;
     const unsigned outer_count = cx->param_count;
-    struct json_buffers *const outer_variables = cx->variables;
+    struct variable_bytes *const outer_variables = cx->variables;
     cx->arena = arena;
     cx->params = params;
     cx->param_count = compiled->params.count;

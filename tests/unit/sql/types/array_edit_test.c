@@ -1,0 +1,127 @@
+/* array_edit_test.c: edits give the bytes of an array that is built anew.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "sql/types/array_edit.h"
+
+enum {
+    EDIT_COUNT = 300,
+    GAP_LIMIT = 20,
+    SUBSCRIPT_END = 2 * EDIT_COUNT * GAP_LIMIT,
+    NONE = -1
+};
+
+/* An array of one dimension, and the number that each of its subscripts should have. */
+struct model {
+    const struct type *type;
+    int numbers[SUBSCRIPT_END], low, end;
+    char text[200];
+    uint64_t seed;
+    struct buf bytes;
+    struct array_offsets offsets;
+};
+
+static int
+draw(struct model *m, int limit)
+{
+    m->seed = m->seed * 48271 % 2147483647;
+    return (int)(m->seed % (unsigned)limit);
+}
+
+static struct value
+element(const struct model *m, int number)
+{
+    return number == NONE ? (struct value){.is_null = true}
+           : m->type == TYPE_TEXT_ARRAY
+               ? (struct value){.bytes = slice_make(m->text, (size_t)number)}
+               : (struct value){.i32 = number};
+}
+
+static struct slice
+build(const struct model *m, struct arena *arena)
+{
+    const struct array_shape shape = {
+        .dimensions = 1, .sizes = {m->end - m->low}, .lower = {m->low}};
+    struct array_builder builder;
+    array_begin(&builder, m->type->element_type);
+    for (int i = m->low; i < m->end; i++) {
+        const struct value value = element(m, m->numbers[i]);
+        array_add(&builder, &value);
+    }
+    return array_finish_shaped(&builder, &shape, arena);
+}
+
+static void
+set_and_check(struct model *m, int subscript, int number)
+{
+    const struct array_edit edit = {ARRAY_SET_ELEMENT, m->type, element(m, number),
+                                    &(struct value){.i32 = subscript}, 1};
+    struct arena arena;
+    arena_init(&arena);
+    assert_true(array_edit_in_place(&edit, &m->bytes, &m->offsets, SIZE_MAX));
+    m->numbers[subscript] = number;
+    m->low = MIN(m->low, subscript);
+    m->end = MAX(m->end, subscript + 1);
+    assert_true(slice_equal(buf_slice(&m->bytes), build(m, &arena)));
+    arena_deinit(&arena);
+
+    struct array walked = array_open(m->type, buf_slice(&m->bytes)), found = walked;
+    const uint32_t position = (uint32_t)draw(m, m->end - m->low);
+    array_seek(&walked, position);
+    array_offsets_seek(&m->offsets, &found, position);
+    assert_ptr_equal(found.at, walked.at);
+}
+
+static void
+edit_at_random(const struct type *type)
+{
+    struct model m = {
+        .type = type, .low = SUBSCRIPT_END / 2, .end = SUBSCRIPT_END / 2 + 1, .seed = 1};
+    struct arena arena;
+    for (int i = 0; i < SUBSCRIPT_END; i++) {
+        m.numbers[i] = i == m.low ? 1 : NONE;
+    }
+    arena_init(&arena);
+    const struct slice first = build(&m, &arena);
+    buf_append(&m.bytes, first.data, first.size);
+    arena_deinit(&arena);
+    for (int round = 0; round < EDIT_COUNT; round++) {
+        const int gap = draw(&m, 4) == 0 ? draw(&m, GAP_LIMIT) : 0, kind = draw(&m, 5);
+        const int subscript = kind == 0   ? m.low - 1 - gap
+                              : kind == 1 ? m.end + gap
+                                          : m.low + draw(&m, m.end - m.low);
+        set_and_check(&m, subscript, draw(&m, 8) == 0 ? NONE : draw(&m, sizeof(m.text)));
+        for (int i = m.low; round % 10 == 0 && i < m.end; i++) { /* the bitmap goes again */
+            if (m.numbers[i] == NONE) {
+                set_and_check(&m, i, draw(&m, sizeof(m.text)));
+            }
+        }
+    }
+    const struct array_edit longer = {
+        .kind = ARRAY_APPEND_ELEMENT, .type = type, .value = element(&m, 9)};
+    assert_false(array_edit_in_place(&longer, &m.bytes, &m.offsets, 3));
+    set_and_check(&m, m.low, 0);
+    array_offsets_forget(&m.offsets);
+    buf_deinit(&m.bytes);
+}
+
+static void
+edits_keep_the_stored_form_and_the_offsets(void **state)
+{
+    UNUSED(state);
+    edit_at_random(TYPE_TEXT_ARRAY);
+    edit_at_random(TYPE_INT4_ARRAY);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(edits_keep_the_stored_form_and_the_offsets)};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
