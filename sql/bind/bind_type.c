@@ -3,6 +3,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/written.h"
 #include "sql/catalog/cache/former_names.h"
+#include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
@@ -385,7 +386,15 @@ static enum status
 no_such_type(struct binder *b, const struct ast_type_name *name)
 {
     const char *schema = name->schema == NULL ? "" : name->schema;
-    if (postgres_has_type(name->schema, name->name)) {
+    bool is_refused = postgres_has_type(name->schema, name->name);
+    struct search_path_walk walk = {0};
+    TRY(name->schema == NULL ? search_path_first(b->cx, &walk) : STATUS_OK);
+    while (walk.schema != 0 && !is_refused) {
+        is_refused = walk.schema == SCHEMA_INFORMATION &&
+                     postgres_has_type("information_schema", name->name);
+        TRY(search_path_next(b->cx, &walk));
+    }
+    if (is_refused) {
         enum status status = postgres_refuse("type", name->name, b->cx->diag);
         return bind__fail_at(b, name->position, status);
     }

@@ -3,12 +3,68 @@
  *
  *   WHERE sender = 77 OR receiver = 77
  *   WHERE (basket, place) IN ((77, 0), (84, 1))
+ *   WHERE name LIKE ANY (ARRAY['%oak%', '%elm%'])
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/access.h"
 #include "sql/plan/prune.h"
 #include "sql/plan/rewrite.h"
+#include "sql/types/array.h"
 
-#define ARM_COST 0.1 /* of asking one row, in rows of a sequential scan */
+#define ARM_COST 0.1        /* of asking one row, in rows of a sequential scan */
+#define ELEMENTS_MAX 1000.0 /* of an ANY that is planned as an OR */
+
+/* "= ANY" is a list, which one scan serves. */
+static bool
+is_any_of_arms(const struct expr *expr)
+{
+    if (expr->kind != EXPR_ANY_ARRAY || expr->op.negated || !expr->op.func->strict) {
+        return false;
+    }
+    const struct expr *array = expr->args[1];
+    const char *name = func_comparison_name(expr->op.func);
+    const bool is_listed = array->kind == EXPR_CONST
+                               ? !array->constant.is_null
+                               : array->kind == EXPR_ARRAY && array->arg_count > 0 &&
+                                     array->args[0]->type == array->type->element_type;
+    return is_listed && (name == NULL || strcmp(name, "=") != 0) &&
+           plan__list_length(expr) <= ELEMENTS_MAX;
+}
+
+static bool
+has_arms(const struct expr *expr)
+{
+    return expr->kind == EXPR_OR || is_any_of_arms(expr);
+}
+
+/* The OR that `either` is or stands for. */
+static const struct expr *
+arms_of(struct arena *arena, const struct expr *either)
+{
+    if (either->kind == EXPR_OR) {
+        return expr__flatten(arena, either, EXPR_OR);
+    }
+    const struct expr *list = either->args[1];
+    const bool is_constant = list->kind == EXPR_CONST;
+    struct array array =
+        is_constant ? array_open(list->type, list->constant.bytes) : (struct array){0};
+    struct expr *arms = arena_new(arena, struct expr);
+    *arms = (struct expr){.kind = EXPR_OR, .type = TYPE_BOOL, .typmod = -1};
+    const unsigned count = is_constant ? array.count : list->arg_count;
+    arms->args = arena_array(arena, struct expr *, count);
+    for (unsigned i = 0; i < count; i++) {
+        struct expr *element = is_constant ? arena_new(arena, struct expr) : list->args[i];
+        if (is_constant) {
+            *element = (struct expr){.kind = EXPR_CONST, .type = array.element, .typmod = -1};
+            (void)array_next(&array, &element->constant);
+        }
+        if (element->kind != EXPR_CONST || !element->constant.is_null) {
+            struct expr *arm = expr__with_arg(arena, either, (struct expr *)either, 1, element);
+            arm->kind = EXPR_FUNC;
+            arms->args[arms->arg_count++] = arm;
+        }
+    }
+    return arms;
+}
 
 /* The terms of one arm, and behind them the other conditions of the scan, which may bound
  * further columns of the same index. */
@@ -25,7 +81,7 @@ take_arm(struct arm *arm, const struct scan_request *request, const struct expr 
     conjuncts__add(request->pl, &arm->conds, terms);
     arm->term_count = arm->conds.count;
     for (unsigned i = 0; i < request->count; i++) {
-        if (request->conjuncts[i].expr->kind != EXPR_OR) {
+        if (!has_arms(request->conjuncts[i].expr)) {
             conjuncts__add(request->pl, &arm->conds, request->conjuncts[i].expr);
         }
     }
@@ -67,7 +123,7 @@ find_inner_searches(const struct scan_request *request, const struct conjuncts *
 {
     const struct searches before = *found;
     for (unsigned i = 0; i < count; i++) {
-        if (terms->list[i].expr->kind == EXPR_OR &&
+        if (has_arms(terms->list[i].expr) &&
             find_searches(request, terms->list[i].expr, found)) {
             found->is_exact = false;
             return true;
@@ -82,7 +138,7 @@ find_searches(const struct scan_request *request, const struct expr *either,
               struct searches *found)
 {
     struct planner *pl = request->pl;
-    const struct expr *arms = expr__flatten(pl->cx->arena, either, EXPR_OR);
+    const struct expr *arms = arms_of(pl->cx->arena, either);
     struct arm arm = {0};
     for (unsigned i = 0; i < arms->arg_count; i++) {
         double rows, cost;
@@ -95,7 +151,7 @@ find_searches(const struct scan_request *request, const struct expr *either,
             return false;
         }
     }
-    return true;
+    return arms->arg_count > 0;
 }
 
 bool
@@ -103,7 +159,7 @@ index_union__estimate(const struct scan_request *request, const struct conjunct 
                       struct union_estimate *out)
 {
     const struct table_def *table = request->table;
-    if (either->expr->kind != EXPR_OR || table->index_count == 0 || table->as_of != NULL ||
+    if (!has_arms(either->expr) || table->index_count == 0 || table->as_of != NULL ||
         table->id.v < CATALOG_OBJECT_ID_END ||
         (request->outer_mask != 0 && (either->mask & request->outer_mask) == 0) ||
         expr__is_volatile(either->expr)) {

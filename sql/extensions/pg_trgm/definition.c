@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/unicode.h"
 #include "sql/extensions/extension.h"
+#include "sql/extensions/pg_trgm/regex_words.h"
 #include "sql/extensions/pg_trgm/trigrams.h"
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
@@ -175,6 +176,16 @@ search_like(void *cx, struct slice pattern, struct term_sink *sink)
     return true;
 }
 
+static bool
+search_regex(void *cx, struct slice regex, struct term_sink *sink)
+{
+    struct buf pattern = BUF_EMPTY;
+    regex_as_like(regex, &pattern);
+    const bool needs_all = search_like(cx, buf_slice(&pattern), sink);
+    buf_deinit(&pattern);
+    return needs_all;
+}
+
 /* By each measure, a match has at least the threshold's share of the text's trigrams. So it has
  * one of those that remain when fewer are left out. The first to be left out are those with
  * spaces, which most rows have. */
@@ -222,6 +233,7 @@ DEFINE_SEARCH(search_strict_word, STRICT_WORD)
 
 static const struct class_operator operators[] = {
     {"~~", "", TYPE_TEXT, search_like, 3},   {"~~*", "", TYPE_TEXT, search_like, 4},
+    {"~", "", TYPE_TEXT, search_regex, 5},   {"~*", "", TYPE_TEXT, search_regex, 6},
     {"=", "=", TYPE_TEXT, search_equal, 11}, {"%", "%", TYPE_TEXT, search_whole, 1},
     {"%>", "<%", TYPE_TEXT, search_word, 7}, {"%>>", "<<%", TYPE_TEXT, search_strict_word, 9},
 };

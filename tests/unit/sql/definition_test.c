@@ -70,6 +70,8 @@ definitions__good_and_bad__answered_as_in_postgresql(void **state)
         {"SELECT NULL::pg_class", "ERROR 0A000: type \"pg_class\" is not supported\n"},
         {"SELECT information_schema.cardinal_number(3)",
          "ERROR 0A000: type \"cardinal_number\" is not supported\n"},
+        {"SET search_path = information_schema; SELECT 3::cardinal_number",
+         "SET\nERROR 0A000: type \"cardinal_number\" is not supported\n"},
         {"SELECT * FROM v_nodes", "[node_name|weight]\nn1|7\nSELECT 1\n"},
         {"SELECT weight FROM \"v$nodes\" WHERE node_name = 'n1'", "[weight]\n7\nSELECT 1\n"},
     };

@@ -4,6 +4,7 @@
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/cache/former_names.h"
+#include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/inheritance.h"
@@ -429,4 +430,18 @@ catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
                    const struct table_def **table_out)
 {
     return catalog_get_table(cx, schema, name, table_out);
+}
+
+enum status
+search_path_first(struct sql_context *cx, struct search_path_walk *walk)
+{
+    UNUSED(cx);
+    walk->schema = 0;
+    return STATUS_OK;
+}
+
+enum status
+search_path_next(struct sql_context *cx, struct search_path_walk *walk)
+{
+    return search_path_first(cx, walk);
 }
