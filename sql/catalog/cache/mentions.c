@@ -10,6 +10,7 @@
 #include "base/memory.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
@@ -48,7 +49,7 @@ struct mentions {
 static const struct place {
     uint32_t table;
     unsigned user_no;
-    unsigned columns[7];
+    unsigned columns[10];
 } places[] = {
     {PG_CLASS_OID,
      COL_PG_CLASS_OID,
@@ -82,7 +83,15 @@ static const struct place {
      COL_RUSTYDB_FUNCTION_OID,
      {COL_RUSTYDB_FUNCTION_PRORETTYPE, COL_RUSTYDB_FUNCTION_PROARGTYPES,
       COL_RUSTYDB_FUNCTION_PROALLARGTYPES, COL_RUSTYDB_FUNCTION_PROARGDEFAULTS,
-      COL_RUSTYDB_FUNCTION_PROSRC, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE, END_OF_COLUMNS}},
+      COL_RUSTYDB_FUNCTION_PROSRC, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE,
+      COL_RUSTYDB_FUNCTION_AGGTRANSFN, COL_RUSTYDB_FUNCTION_AGGFINALFN,
+      COL_RUSTYDB_FUNCTION_OPRCODE, END_OF_COLUMNS}},
+    {FUNCTION_CONFIG_OID,
+     COL_RUSTYDB_FUNCTION_CONFIG_OID,
+     {COL_RUSTYDB_FUNCTION_CONFIG_AGGCOMBINEFN, COL_RUSTYDB_FUNCTION_CONFIG_AGGSORTOP,
+      COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSFN, COL_RUSTYDB_FUNCTION_CONFIG_AGGMINVTRANSFN,
+      COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALFN, COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSTYPE,
+      END_OF_COLUMNS}},
 };
 
 struct mentions *
@@ -449,17 +458,72 @@ mentions_find(struct sql_context *cx, struct sought sought, struct buf *ids)
 }
 
 enum status
+mentions_users(struct sql_context *cx, struct sought sought, struct mention_users *users_out)
+{
+    struct buf ids = BUF_EMPTY;
+    *users_out = (struct mention_users){.are_all = sought.ids[0] < CATALOG_OBJECT_ID_END};
+    const enum status status = users_out->are_all ? STATUS_OK : mentions_find(cx, sought, &ids);
+    if (ids.size > 0) {
+        users_out->ids =
+            (struct buf){.data = memcpy(arena_alloc(cx->arena, ids.size), ids.data, ids.size),
+                         .size = ids.size};
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
+enum status
+mention_users_functions(struct sql_context *cx, const struct mention_users *users,
+                        struct user_function **list_out)
+{
+    *list_out = NULL;
+    if (users->are_all) {
+        return catalog_find_functions(cx, &(struct function_search){0}, list_out);
+    }
+    for (size_t i = 0; i < users->ids.size / sizeof(uint32_t); i++) {
+        const struct function_search search = {.oid = catalog__id_at(&users->ids, i).v};
+        TRY(catalog_find_functions(cx, &search, list_out));
+        list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+    }
+    return STATUS_OK;
+}
+
+enum status
+mention_users_each_type(struct sql_context *cx, const struct mention_users *users,
+                        enum status (*visit)(void *arg, const struct type *type,
+                                             uint32_t schema),
+                        void *arg)
+{
+    if (users->are_all) {
+        return catalog_each_type(cx, visit, arg);
+    }
+    for (size_t i = 0; i < users->ids.size / sizeof(uint32_t); i++) {
+        const struct value key = value_oid(catalog__id_at(&users->ids, i).v);
+        const struct type *type = NULL;
+        struct value *row;
+        TRY(catalog__read_row(cx, TYPE_OID_INDEX, &key, 1, &row));
+        TRY(row != NULL ? catalog_type_by_oid(cx, key.u32, &type) : STATUS_OK);
+        TRY(type != NULL ? visit(arg, type, row[COL_RUSTYDB_TYPE_TYPNAMESPACE].u32)
+                         : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+enum status
+mention_users_each_table(struct sql_context *cx, const struct mention_users *users,
+                         catalog_each_fn each, void *arg)
+{
+    return users->are_all ? catalog_each_table(cx, each, arg)
+                          : catalog_each_table_of(cx, &users->ids, each, arg);
+}
+
+enum status
 mentions_each_table(struct sql_context *cx, struct sought sought, catalog_each_fn each,
                     void *arg)
 {
-    if (sought.ids[0] < CATALOG_OBJECT_ID_END) { /* such as the schema `public` */
-        return catalog_each_table(cx, each, arg);
-    }
-    struct buf ids = BUF_EMPTY;
-    enum status status = mentions_find(cx, sought, &ids);
-    status = status == STATUS_OK ? catalog_each_table_of(cx, &ids, each, arg) : status;
-    buf_deinit(&ids);
-    return status;
+    struct mention_users users;
+    TRY(mentions_users(cx, sought, &users));
+    return mention_users_each_table(cx, &users, each, arg);
 }
 
 /* Appends the users of each of `objects`, and of its array type if it has one. */

@@ -13,6 +13,7 @@
 #include "sql/catalog/rows/change.h"
 
 struct mentions;
+struct user_function;
 
 struct sought {
     uint32_t ids[2];  /* either of them, such as a type and its array type; 0: none */
@@ -41,3 +42,21 @@ MUST_CHECK enum status mentions_each_table(struct sql_context *cx, struct sought
 /* The same for all that may hold a value of the type, also inside of other types. */
 MUST_CHECK enum status mentions_each_holder(struct sql_context *cx, uint32_t type,
                                             catalog_each_fn each, void *arg);
+
+/* The result of one search, for a caller that looks at several kinds of definitions. */
+struct mention_users {
+    bool are_all;   /* the index does not know built-in objects, such as the schema `public` */
+    struct buf ids; /* its bytes lie in cx->arena */
+};
+MUST_CHECK enum status mentions_users(struct sql_context *cx, struct sought sought,
+                                      struct mention_users *users_out);
+/* As catalog_find_functions(), catalog_each_type() and catalog_each_table(), among them. */
+MUST_CHECK enum status mention_users_functions(struct sql_context *cx,
+                                               const struct mention_users *users,
+                                               struct user_function **list_out);
+MUST_CHECK enum status mention_users_each_type(
+    struct sql_context *cx, const struct mention_users *users,
+    enum status (*visit)(void *arg, const struct type *type, uint32_t schema), void *arg);
+MUST_CHECK enum status mention_users_each_table(struct sql_context *cx,
+                                                const struct mention_users *users,
+                                                catalog_each_fn each, void *arg);

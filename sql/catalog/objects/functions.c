@@ -396,8 +396,8 @@ catalog_functions_named(struct sql_context *cx, const char *name,
     bool any;
     *list_out = NULL;
     TRY(has_functions(cx, &any));
-    return any ? read_named(cx, &(struct function_search){.name = name}, 0, list_out)
-               : STATUS_OK;
+    const struct value key = value_text(name);
+    return any ? read_functions(cx, FUNCTION_NAME_INDEX, &key, 1, list_out) : STATUS_OK;
 }
 
 const char *

@@ -9,7 +9,7 @@
 MUST_CHECK enum status catalog_find_functions(struct sql_context *cx,
                                               const struct function_search *search,
                                               struct user_function **list_out);
-/* Those of all schemas, without operators. */
+/* Those of all schemas and kinds, also operators and casts. */
 MUST_CHECK enum status catalog_functions_named(struct sql_context *cx, const char *name,
                                                struct user_function **list_out);
 /* Adds a function and gives it an oid, or replaces the one whose oid it has. */

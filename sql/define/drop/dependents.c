@@ -847,38 +847,40 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     const char *call = arena_printf(cx->arena, STORED_FUNCTION_FORMAT, function);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {call, call}};
     TRY(ddl_lock_object(d->session, function, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    struct mention_users users;
     struct user_function *one;
-    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    TRY(mentions_users(cx, (struct sought){.ids = {function}}, &users));
+    TRY(mention_users_functions(cx, &users, &one));
     for (; one != NULL; one = one->next) {
         bool calls = user_function_has_part(one, function) ||
                      (one->func.oid != function && routine_names(&names, one));
         TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
-        if (one->func.oid == function && user_function_is_internal(one)) {
-            const struct type *served =
-                one->func.result->oid == CSTRING_OID ? one->func.args[0] : one->func.result;
-            uint32_t used[BASE_FUNCTION_COUNT];
-            TRY(catalog_type_functions(cx, served, used));
-            TRY(used[BASE_INPUT] == function || used[BASE_OUTPUT] == function
-                    ? add_going_type(d, served, needs)
-                    : STATUS_OK);
-        }
+    }
+    TRY(catalog_find_functions(cx, &(struct function_search){.oid = function}, &one));
+    if (one != NULL && user_function_is_internal(one)) {
+        const struct type *served =
+            one->func.result->oid == CSTRING_OID ? one->func.args[0] : one->func.result;
+        uint32_t used[BASE_FUNCTION_COUNT];
+        TRY(catalog_type_functions(cx, served, used));
+        TRY(used[BASE_INPUT] == function || used[BASE_OUTPUT] == function
+                ? add_going_type(d, served, needs)
+                : STATUS_OK);
     }
     TRY(dependents__add_event_triggers(d, function, needs));
-    TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return mentions_each_table(cx, (struct sought){.ids = {function}}, add_users_of_type,
-                               &names);
+    TRY(mention_users_each_type(cx, &users, add_domain_of_type, &names));
+    return mention_users_each_table(cx, &users, add_users_of_type, &names);
 }
 
 /* The functions that lie in `schema`, or have the type in a parameter, a default or the
  * result. */
 static enum status
-add_functions(const struct type_mentions *names, uint32_t schema)
+add_functions(const struct type_mentions *names, const struct mention_users *users,
+              uint32_t schema)
 {
     struct dependents *d = names->d;
     const struct type *type = names->type;
     struct user_function *one;
-    TRY(catalog_find_functions(session_context(d->session), &(struct function_search){0},
-                               &one));
+    TRY(mention_users_functions(session_context(d->session), users, &one));
     for (; one != NULL; one = one->next) {
         bool goes =
             one->schema == schema || routine_names(names, one) ||
@@ -916,11 +918,22 @@ dependents__add_types_of(struct dependents *d, uint32_t schema, const char *need
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
     TRY(d->cascade ? STATUS_OK : references_check_constants(cx, schema, needs));
     TRY(dependents__add_extensions_of(d, schema, needs));
-    TRY(add_functions(&names, schema));
+    TRY(add_functions(&names, &(struct mention_users){.are_all = true}, schema));
     TRY(catalog_each_type(cx, add_type_of_schema, &(struct schema_types){d, schema, needs}));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return mentions_each_table(cx, (struct sought){.ids = {schema}, .as_constant = true},
                                add_users_of_type, &names);
+}
+
+static enum status
+add_all_users(struct type_mentions *names, struct sought sought)
+{
+    struct sql_context *cx = session_context(names->d->session);
+    struct mention_users users;
+    TRY(mentions_users(cx, sought, &users));
+    TRY(add_functions(names, &users, 0));
+    TRY(mention_users_each_type(cx, &users, add_domain_of_type, names));
+    return mention_users_each_table(cx, &users, add_users_of_type, names);
 }
 
 enum status
@@ -937,10 +950,7 @@ dependents__add_type(struct dependents *d, const struct type *type)
     if (type->base == NULL && type->multirange != NULL) {
         TRY(dependents__add_type(d, type->multirange));
     }
-    TRY(add_functions(&names, 0));
-    TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return mentions_each_table(cx, (struct sought){.ids = {type->oid, type->array_type->oid}},
-                               add_users_of_type, &names);
+    return add_all_users(&names, (struct sought){.ids = {type->oid, type->array_type->oid}});
 }
 
 /* What uses the row type of a relation, or selects one field of it. */
@@ -958,10 +968,7 @@ add_row_users(struct dependents *d, const struct table_def *table, unsigned colu
     }
     const char *field = arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, column_no + 1);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {field, field}};
-    TRY(add_functions(&names, 0));
-    TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return mentions_each_table(cx, (struct sought){.ids = {type->oid}}, add_users_of_type,
-                               &names);
+    return add_all_users(&names, (struct sought){.ids = {type->oid}});
 }
 
 enum status

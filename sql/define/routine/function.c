@@ -347,7 +347,7 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
     struct sql_context *cx = session_context(session);
     for (uint32_t locked = 0;;) {
         struct user_function *all;
-        TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
+        TRY(catalog_functions_named(cx, function->func.name, &all));
         struct user_function *old = all;
         while ((old = user_function_like(old, &function->func)) != NULL &&
                !has_same_name(old, function)) {
