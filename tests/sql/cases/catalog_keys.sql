@@ -57,19 +57,19 @@ ROLLBACK;
 
 -- The key reaches an index, or the function that makes the rows.
 CREATE FUNCTION looks_up(query text, sign text DEFAULT 'Index Cond|Function Scan on') RETURNS boolean LANGUAGE plpgsql SET enable_seqscan = off AS $$
-DECLARE line text;
+DECLARE line text; plan text := '';
 BEGIN
     FOR line IN EXECUTE 'EXPLAIN ' || query LOOP
-        IF line ~ sign THEN RETURN true; END IF;
+        plan := plan || line || '|';
     END LOOP;
-    RETURN false;
+    RETURN plan ~ sign;
 END$$;
 SELECT query, looks_up(query) FROM unnest(ARRAY[
     $$SELECT * FROM pg_proc WHERE oid = '177'$$,
     $$SELECT * FROM pg_proc WHERE proname = 'twice'$$,
     $$SELECT * FROM pg_stat_user_tables WHERE relname = 't'$$,
     $$SELECT * FROM pg_stat_user_indexes WHERE indexrelname = 't_pkey'$$]) query;
-SELECT looks_up($$SELECT * FROM pg_stats WHERE tablename = 't'$$, 'relname = ');
+SELECT looks_up($$SELECT * FROM pg_stats WHERE tablename = 't'$$, 'on pg_class[^|]*[|][^|]*relname = ');
 
 -- pg_stats still keeps a condition away from the rows that the role may not see.
 GRANT SELECT (a) ON t TO catalog_keys_reader;
