@@ -2,8 +2,6 @@
  * reads their visible versions and rechecks the conditions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
-#include "sql/types/cross_type.h"
-#include "sql/types/record.h"
 #include "storage/heap/index/term_scan.h"
 #include "storage/txn/usage.h"
 
@@ -34,26 +32,6 @@ search_restart(struct node *node)
     ((struct search_node *)node)->ended = false;
 }
 
-static void
-make_query(struct sql_context *cx, const struct gin_condition *condition,
-           const struct type *type, struct value value, struct term_query *query)
-{
-    struct term_condition terms = condition->terms;
-    terms.context = cx;
-    uint8_t fixed[16];
-    struct column_value operand = {.is_null = value.is_null, .bytes = value.bytes};
-    if (terms.kind == TERMS_VALUE && !value.is_null) {
-        const struct type *key = condition->key_type;
-        value = cross_type_place(type_without_domain(type), &value, key, NULL).low;
-        value_to_column(key, &value, fixed, &operand);
-    }
-    struct arena arena;
-    arena_init(&arena);
-    record_remove_strays(type, &operand, &arena);
-    term_query_make(query, &terms, &operand);
-    arena_deinit(&arena);
-}
-
 /* A row needs the term of one value. A list with too many of them admits all rows. */
 static enum status
 make_list_query(struct node *node, const struct gin_condition *condition,
@@ -67,7 +45,7 @@ make_list_query(struct node *node, const struct gin_condition *condition,
     query->terms.count = 0;
     query->needs_all = count > TERMS_MAX;
     for (unsigned i = 0; i < count && !query->needs_all; i++) {
-        make_query(node->ex->cx, condition, type, values[i], &one);
+        gin_condition_query(condition, node->ex->cx, type, values[i], &one);
         if (one.terms.count > 0) {
             term_set_add(&query->terms, term_set_at(&one.terms, 0));
         }
@@ -91,7 +69,8 @@ search_start(struct search_node *search)
             continue;
         }
         TRY(px__value(node->ex, condition->operand, &node->scratch.arena, &value));
-        make_query(cx, condition, condition->operand->type, value, &search->queries[i]);
+        gin_condition_query(condition, cx, condition->operand->type, value,
+                            &search->queries[i]);
     }
     return term_scan_open(cx->txn, node->plan->scan.index->id, search->queries, plan->count,
                           &search->scan, cx->diag);

@@ -5,6 +5,8 @@
 #include "sql/func/operator_class.h"
 #include "sql/plan/access.h"
 #include "sql/types/cross_type.h"
+#include "sql/types/jsonpath.h"
+#include "sql/types/record.h"
 
 #define TERM_SELECTIVITY 0.005      /* of one term, where nothing is known */
 #define GUESSED_SELECTIVITY_MAX 0.2 /* of any of many terms */
@@ -164,6 +166,29 @@ find_matches(const struct scan_request *request, const struct index_keys *keys,
     return count;
 }
 
+void
+gin_condition_query(const struct gin_condition *condition, struct sql_context *cx,
+                    const struct type *type, struct value value, struct term_query *query)
+{
+    struct term_condition terms = condition->terms;
+    terms.context = cx;
+    uint8_t fixed[16];
+    struct column_value operand = {.is_null = value.is_null, .bytes = value.bytes};
+    if (terms.kind == TERMS_VALUE && !value.is_null) {
+        const struct type *key = condition->key_type;
+        value = cross_type_place(type_without_domain(type), &value, key, NULL).low;
+        value_to_column(key, &value, fixed, &operand);
+    }
+    struct arena arena;
+    arena_init(&arena);
+    if (type_without_domain(type) == TYPE_JSONPATH && !value.is_null) {
+        operand.bytes = path_sample(value.bytes, strcmp(condition->sign, "@@") == 0, &arena);
+    }
+    record_remove_strays(type, &operand, &arena);
+    term_query_make(query, &terms, &operand);
+    arena_deinit(&arena);
+}
+
 /* ---- estimating ---- */
 
 static void
@@ -176,7 +201,7 @@ note_variable(void *arg, struct expr *expr, unsigned depth)
 
 /* False: the value is not known while planning. */
 static bool
-fold_operand(struct planner *pl, struct expr *operand, struct column_value *value_out)
+fold_operand(struct planner *pl, struct expr *operand, struct value *value_out)
 {
     static const struct layout none = {0};
     bool is_variable = false;
@@ -189,8 +214,7 @@ fold_operand(struct planner *pl, struct expr *operand, struct column_value *valu
         diag_clear(pl->cx->diag); /* it fails again when the condition is compiled */
         return false;
     }
-    *value_out =
-        (struct column_value){.is_null = px->constant.is_null, .bytes = px->constant.bytes};
+    *value_out = px->constant;
     return px->kind == EXPR_CONST;
 }
 
@@ -219,7 +243,7 @@ static double
 estimate_match(const struct scan_request *request, const struct match *match, double *cost)
 {
     const struct expr *expr = request->conjuncts[match->conjunct].expr;
-    struct column_value operand;
+    struct value operand;
     struct term_query query = {0};
     if (match->condition.terms.kind == TERMS_VALUE) {
         *cost +=
@@ -230,9 +254,8 @@ estimate_match(const struct scan_request *request, const struct match *match, do
         *cost += LOOK_UP_COST;
         return TERM_SELECTIVITY;
     }
-    struct term_condition terms = match->condition.terms;
-    terms.context = request->pl->cx;
-    term_query_make(&query, &terms, &operand);
+    gin_condition_query(&match->condition, request->pl->cx,
+                        expr->args[match->operand_side]->type, operand, &query);
     double count = (double)query.terms.count;
     double share = term_query_admits_all(&query) ? 1 : TERM_SELECTIVITY;
     const struct column_stats *stats =

@@ -150,6 +150,10 @@ struct gin_search {
     struct px *predicate; /* conditions that the WHERE of a partial index repeats; or NULL */
 };
 
+/* The terms to look for, if the operand has this type and value. */
+void gin_condition_query(const struct gin_condition *condition, struct sql_context *cx,
+                         const struct type *type, struct value value, struct term_query *query);
+
 struct plan_aggregate {
     const struct aggregate *aggregate; /* NULL: GROUPING(), of `groupings` */
     unsigned grouping_count;

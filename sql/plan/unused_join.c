@@ -72,23 +72,26 @@ is_plain_table(const struct range *range)
            range->table->as_of == NULL && range->table->id.v >= CATALOG_OBJECT_ID_END;
 }
 
-/* Does ON give a value to each target by which the sub-query is grouped or DISTINCT ON? */
+/* Does ON give a value to each target by which the sub-query is grouped or DISTINCT? */
 static bool
 finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
 {
     const struct query *query = pl->query->ranges[range_no].subquery;
     const bool is_grouped = query->group_count > 0 && query->grouping_set_count == 0;
-    const unsigned count = is_grouped ? query->group_count : query->distinct_on_count;
+    const bool by_all = !is_grouped && query->distinct && query->distinct_on_count == 0;
+    const unsigned count = is_grouped ? query->group_count
+                           : by_all   ? query->target_count
+                                      : query->distinct_on_count;
     const unsigned *targets = is_grouped ? query->group_targets : query->distinct_on;
     const struct scan_request request = {
         .pl = pl, .range_no = range_no, .outer_mask = ~(UINT64_C(1) << range_no)};
     const struct expr *terms = expr__flatten(pl->cx->arena, on, EXPR_AND);
     bool finds = count > 0 && query->set_operation == SET_NONE && !query->has_set_calls;
     for (unsigned i = 0; finds && i < count; i++) {
-        const struct target *target = &query->targets[targets[i]];
-        const struct index_key key = {.column_no = (uint16_t)targets[i],
-                                      .type = target->expr->type};
-        for (unsigned k = 0; k <= targets[i]; k++) {
+        const unsigned no = by_all ? i : targets[i];
+        const struct index_key key = {.column_no = (uint16_t)no,
+                                      .type = query->targets[no].expr->type};
+        for (unsigned k = 0; k <= no; k++) {
             finds &= !query->targets[k].junk; /* so the target's number is its column's */
         }
         finds = finds && has_value(&request, terms, &key);

@@ -86,3 +86,6 @@ MUST_CHECK enum status path_parse(struct slice text, struct arena *arena, struct
                                   struct diag *diag);
 /* Appends its normal text. */
 void path_show(const struct path *path, struct buf *out);
+/* A jsonb with scalars that each document has under the same keys if the path finds something
+ * in it, or with `must_be_true` if the path is true of it. Levels of arrays do not count. */
+struct slice path_sample(struct slice text, bool must_be_true, struct arena *arena);
