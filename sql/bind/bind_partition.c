@@ -180,20 +180,22 @@ bind__row_to_above(struct binder *b, struct expr *row, const struct type *above,
         while (no < type->field_count && strcmp(type->fields[no].name, names[i]) != 0) {
             no++;
         }
-        if (no == type->field_count) { /* ALTER TABLE has changed the parent alone so far */
-            *expr_out = NULL;
+        if (no == type->field_count && bind__is_row_below(b, type, above)) {
+            *expr_out = NULL; /* ALTER TABLE has changed the parent alone so far */
             return STATUS_OK;
         }
         struct expr *field =
-            bind__composite_field(b, is_made ? row : bind__copy(b, row, 0), no);
+            no == type->field_count
+                ? bind__null(b, above->fields[i].type)
+                : bind__composite_field(b, is_made ? row : bind__copy(b, row, 0), no);
         TRY(bind__coerce(b, field, above->fields[i].type, above->fields[i].typmod,
                          CAST_ASSIGNMENT, 0, &fields[i]));
     }
     TRY(bind__make_row(b, expr_calls(row, "row_of_join"), names, above->field_count, fields,
                        row->position, expr_out));
     (*expr_out)->type = above;
-    (*expr_out)->op.is_of_child = is_made && row->op.is_whole_row && above->field_count > 0 &&
-                                  fields[0]->kind == EXPR_COLUMN;
+    (*expr_out)->op.is_of_child = is_made && (row->op.is_whole_row || row->op.is_of_child) &&
+                                  above->field_count > 0 && fields[0]->kind == EXPR_COLUMN;
     return is_made ? STATUS_OK : keep_null(b, row, expr_out);
 }
 

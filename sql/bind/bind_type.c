@@ -222,7 +222,10 @@ bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, i
         return apply_typmod(b, expr, typmod, is_explicit, expr_out);
     }
     if (cast.method == CAST_NONE) {
-        return bind__is_row_below(b, expr->type, type)
+        /* A stored cast to a parent's type outlives DETACH PARTITION and NO INHERIT. */
+        const bool was_below = b->no_positions && is_explicit && type_is_composite(type) &&
+                               type_is_composite(expr->type);
+        return was_below || bind__is_row_below(b, expr->type, type)
                    ? bind__row_to_above(b, expr, type, expr_out)
                    : STATUS_OK;
     }

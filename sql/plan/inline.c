@@ -22,6 +22,7 @@ struct open_call {
     const struct expr *call; /* args[0] is the function's oid; NULL: this is the query itself */
     unsigned levels;         /* queries between the call and its body */
     bool is_recursive;
+    bool has_columns; /* of the rows that it passes; see groups_by_row() */
 };
 
 static bool
@@ -67,15 +68,16 @@ may_repeat(const struct expr *argument)
 /* The column that `expr` of the body selects from a row of columns that the call passes; NULL:
  * it is no such selection. */
 static const struct expr *
-selected_column(const struct expr *call, const struct expr *expr)
+selected_column(const struct open_call *open, const struct expr *expr)
 {
-    if (!expr_calls(expr, "record_field") || expr->args[0]->kind != EXPR_PARAM) {
+    if (!open->has_columns || !expr_calls(expr, "record_field") ||
+        expr->args[0]->kind != EXPR_PARAM) {
         return NULL;
     }
-    const struct expr *row = call->args[expr->args[0]->param_no];
+    const struct expr *row = open->call->args[expr->args[0]->param_no];
     bool is_plain = expr_makes_row(row) && row->type == expr->args[0]->type;
     for (unsigned i = 1; is_plain && i < row->arg_count; i++) {
-        is_plain = row->args[i]->kind == EXPR_COLUMN;
+        is_plain = row->args[i]->kind == EXPR_COLUMN && row->args[i]->column.level == 0;
     }
     const struct expr *column = is_plain ? row->args[expr->args[1]->constant.i32 + 1] : NULL;
     return column != NULL && column->type == expr->type ? column : NULL;
@@ -88,7 +90,7 @@ put_argument(void *arg, const struct expr *expr, unsigned depth)
 {
     const struct open_call *open = arg;
     const unsigned levels = depth + open->levels;
-    const struct expr *column = selected_column(open->call, expr);
+    const struct expr *column = selected_column(open, expr);
     if (expr->kind != EXPR_PARAM) {
         return column != NULL ? expr_move(open->pl->cx->arena, column, (int)levels) : NULL;
     }
@@ -101,7 +103,7 @@ put_argument(void *arg, const struct expr *expr, unsigned depth)
 /* ---- values ---- */
 
 struct uses {
-    const struct expr *call;
+    const struct open_call *open;
     unsigned counts[FUNC_ARGS_MAX + 1];
     unsigned selections[FUNC_ARGS_MAX + 1]; /* those of the uses that become a column */
     const struct expr *params[FUNC_ARGS_MAX + 1];
@@ -117,17 +119,18 @@ count_use(void *arg, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_PARAM) {
         uses->counts[expr->param_no]++;
         uses->params[expr->param_no] = expr;
-    } else if (selected_column(uses->call, expr) != NULL) {
+    } else if (selected_column(uses->open, expr) != NULL) {
         uses->selections[expr->args[0]->param_no]++;
     }
 }
 
 static bool
-takes_arguments(struct arena *arena, const struct expr *call, const struct expr *body)
+takes_arguments(const struct open_call *open, const struct expr *body)
 {
-    struct uses *uses = arena_new(arena, struct uses);
+    const struct expr *call = open->call;
+    struct uses *uses = arena_new(open->pl->cx->arena, struct uses);
     bool takes = true;
-    uses->call = call;
+    uses->open = open;
     expr_walk(body, 0, count_use, uses);
     for (unsigned i = 1; takes && i < call->arg_count; i++) {
         takes = (uses->counts[i] - uses->selections[i] <= 1 ||
@@ -139,16 +142,28 @@ takes_arguments(struct arena *arena, const struct expr *call, const struct expr 
     return takes;
 }
 
+/* Above such a grouping, the row is at hand, but its columns are not. */
+static bool
+groups_by_row(const struct query *query)
+{
+    bool found = false;
+    for (unsigned i = 0; query != NULL && i < query->group_count; i++) {
+        found |= expr_makes_row(query->targets[query->group_targets[i]].expr);
+    }
+    return found;
+}
+
 static struct expr *expand(struct open_call *outer, struct expr *expr);
 
 static struct expr *
 expand_call(struct open_call *outer, struct expr *call)
 {
     struct planner *pl = outer->pl;
-    struct open_call open = {.pl = pl, .outer = outer, .call = call};
+    struct open_call open = {
+        .pl = pl, .outer = outer, .call = call, .has_columns = !groups_by_row(pl->query)};
     struct expr *body = may_read_body(outer, call) ? call_body_value(pl->cx, call) : NULL;
     body = body != NULL ? expand(&open, body) : NULL;
-    if (body == NULL || open.is_recursive || !takes_arguments(pl->cx->arena, call, body)) {
+    if (body == NULL || open.is_recursive || !takes_arguments(&open, body)) {
         return call;
     }
     body = expr_copy(&(struct tree_copy){pl->cx->arena, put_argument, &open}, body, 0);

@@ -97,6 +97,7 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     }
     *conjuncts = outside;
     query = plan__limit_numbered(pl, query, conjuncts);
+    const unsigned round_scans_before = pl->plan->round_scan_count;
     TRY(plan__ordered_subquery(pl, query, &child, rel));
     if (rel->ordered == 0) {
         const bool joins = joins_as_ranges(pl, range, query);
@@ -110,7 +111,8 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     /* IN and x > ANY (query) are asked for each row, but the query's effects happen once. */
     if ((pl->query->compares_rows || runs_apart || range->is_tested) && !pl->runs_once &&
         child.outer.count == 0 && query_has_effects(query)) {
-        plan__keep_rows(pl, range, &rel->node);
+        const bool is_of_round = runs_apart || pl->plan->round_scan_count > round_scans_before;
+        plan__keep_rows(pl, range, is_of_round ? pl->round_of : 0, &rel->node);
     }
     add_all_columns(pl, range_no, &rel->layout);
     plan__inherit(pl, &child.outer, &rel->loop);

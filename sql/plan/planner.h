@@ -146,6 +146,7 @@ struct planner {
     struct with_plan *with; /* [query->with_count] */
     unsigned round_of;      /* as that of a plan_with */
     struct planned_subquery *subqueries; /* that are compiled more than once: scalar.c */
+    struct split_in *split_ins;          /* the same, of test_part.c */
     bool shares_subqueries;
     /* A plain LATERAL sub-query, whose ranges count as those of a query that runs once. */
     bool is_joined;
@@ -480,8 +481,9 @@ uint64_t range__depends(const struct range *range);
 MUST_CHECK enum status plan__with(struct planner *pl, const struct range *range,
                                   struct plan_node **node_out);
 /* Puts a scan above *node_io that runs it only once in an execution and keeps its rows. It must
- * read no outer row. */
-void plan__keep_rows(struct planner *pl, const struct range *range, struct plan_node **node_io);
+ * read no outer row. `round_of`: as that of a plan_with. */
+void plan__keep_rows(struct planner *pl, const struct range *range, unsigned round_of,
+                     struct plan_node **node_io);
 /* A range that names the recursive query around it. */
 void plan__working(struct planner *pl, const struct range *range, struct plan_node **node_out);
 /* Changes of the WITH list run though nothing names them. */

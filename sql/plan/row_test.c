@@ -137,12 +137,13 @@ may_join(const struct site *site, const struct row_test *test, const struct expr
 
 /* ---- the join ---- */
 
-/* What does not change the answer goes: it would keep the query from being pulled up. */
+/* What does not change the answer goes: it would keep the query from being pulled up. The locks
+ * of the outer query spare its ranges, but its own locks do not. */
 static void
 reduce_to_rows(const struct row_test *test)
 {
     struct query *query = test->query;
-    for (unsigned i = 0; i < query->range_count; i++) {
+    for (unsigned i = 0; query->lock.mode == 0 && i < query->range_count; i++) {
         query->ranges[i].is_tested = true;
     }
     if (row_test__is_plain(test) && !query_has_effects(query)) {

@@ -230,7 +230,8 @@ plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subque
         plan__pace(pl, &subplan->root);
     }
     subplan->no = pl->plan->subplan_count++;
-    subplan->is_constant = child.outer.count == 0 && pl->round_of == 0;
+    planned->reads_round = pl->plan->round_scan_count > round_scans_before;
+    subplan->is_constant = child.outer.count == 0 && !planned->reads_round;
     plan__inherit(pl, &child.outer, NULL);
     subplan->params = arena_array(pl->cx->arena, unsigned, MAX(child.outer.count, 1U));
     for (unsigned i = 0; i < child.outer.count; i++) {
@@ -242,7 +243,6 @@ plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subque
     planned->is_volatile =
         planned->is_ordered || (!subplan->is_constant && query__is_volatile(query));
     planned->locks_rows = pl->plan->row_lock_count > row_locks_before && !subplan->is_constant;
-    planned->reads_round = pl->plan->round_scan_count > round_scans_before;
     return STATUS_OK;
 }
 

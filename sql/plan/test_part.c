@@ -220,18 +220,44 @@ plan__choose_exists(struct planner *pl, const struct expr **exists_io)
     return STATUS_OK;
 }
 
+/* An IN of rows that was rewritten. Each partition must get the same result, so that they share
+ * one run of its sub-query. */
+struct split_in {
+    struct split_in *next;
+    const struct expr *in, *by_fields;
+};
+
+static const struct expr *
+split_in(struct planner *pl, const struct expr *in)
+{
+    struct split_in *split = pl->split_ins;
+    while (split != NULL && split->in != in) {
+        split = split->next;
+    }
+    if (split != NULL) {
+        return split->by_fields;
+    }
+    const struct expr *by_fields =
+        pl->plan->tested_count < TESTED_MAX ? expr__in_by_fields(pl->cx->arena, in) : NULL;
+    if (by_fields != NULL) {
+        pl->plan->tested_count++;
+        split = arena_new(pl->cx->arena, struct split_in);
+        *split = (struct split_in){pl->split_ins, in, by_fields};
+        pl->split_ins = split;
+    }
+    return by_fields;
+}
+
 enum status
 plan__hash_row_in(struct planner *pl, const struct expr *in, const struct layout *layout,
                   struct px **px_out)
 {
     *px_out = NULL;
-    const struct expr *by_fields =
-        pl->plan->tested_count < TESTED_MAX ? expr__in_by_fields(pl->cx->arena, in) : NULL;
+    const struct expr *by_fields = split_in(pl, in);
     if (by_fields == NULL) {
         return STATUS_OK;
     }
     struct px *px;
-    pl->plan->tested_count++;
     TRY(plan__scalar(pl, by_fields, layout, &px));
     if (px->subplan != NULL && px->subplan->is_reusable) {
         *px_out = px;

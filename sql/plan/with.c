@@ -111,7 +111,8 @@ scan_of(struct planner *pl, enum plan_kind kind, const struct range *range)
 }
 
 void
-plan__keep_rows(struct planner *pl, const struct range *range, struct plan_node **node_io)
+plan__keep_rows(struct planner *pl, const struct range *range, unsigned round_of,
+                struct plan_node **node_io)
 {
     struct plan_with *kept = arena_new(pl->cx->arena, struct plan_with);
     struct plan_node *node = scan_of(pl, PLAN_WITH_SCAN, range);
@@ -120,7 +121,7 @@ plan__keep_rows(struct planner *pl, const struct range *range, struct plan_node 
                                .name = range->alias,
                                .root = *node_io,
                                .owner = node,
-                               .round_of = pl->round_of};
+                               .round_of = round_of};
     kept->is_ordered = plan__order_calls(pl, &kept->root);
     kept->sequences = plan__sequence_use(kept->root);
     pl->plan->with = kept;

@@ -52,7 +52,21 @@ SELECT count(*) FROM job WHERE state = ANY ('{new,taken}');
 CREATE FUNCTION is_of(j job, who int) RETURNS bool STABLE LANGUAGE sql AS 'SELECT j.owner = who OR j.id = who';
 SELECT reads_little('SELECT note FROM job j WHERE is_of(j, 7)');
 SELECT o.id, is_of(j, 2) FROM owner o LEFT JOIN job j ON j.id = o.id WHERE o.id < 3 ORDER BY 1;
+SELECT is_of(j, 2), count(*) FROM job j WHERE id < 3 GROUP BY j HAVING is_of(j, 0) ORDER BY 1;
 
+\echo an IN runs once, also for several partitions and for the rounds of a recursion
+CREATE TABLE split (id int, half int) PARTITION BY LIST (half);
+CREATE TABLE split_0 PARTITION OF split FOR VALUES IN (0);
+CREATE TABLE split_1 PARTITION OF split FOR VALUES IN (1);
+INSERT INTO split SELECT n, n % 2 FROM generate_series(1, 10) n;
+DELETE FROM split WHERE (id, half) IN (SELECT id, half FROM split ORDER BY id LIMIT 2 FOR UPDATE);
+SELECT min(id), count(*) FROM split;
+ALTER SEQUENCE calls RESTART;
+WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n IN (SELECT nextval('calls') FROM split)) SELECT count(*) FROM r;
+WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n + 8 < (SELECT nextval('calls') + 2)) SELECT count(*) FROM r;
+SELECT currval('calls');
+
+DROP TABLE split;
 DROP FUNCTION is_of, reads_little;
 DROP SEQUENCE calls;
 DROP TABLE job, step, owner;
