@@ -303,6 +303,7 @@ authorize(struct authorizer *a, struct query *query, bool is_locked)
     }
     query->is_authorized = true;
     TRY(thread_check_stack(a->cx->diag));
+    TRY(bind__pick_group_rows(&a->binder, query));
     TRY(query->fired_by != NULL ? authorize(a, query->fired_by, false) : STATUS_OK);
     unsigned count =
         query->kind == QUERY_INSERT ? 1 : query->range_count; /* without EXCLUDED */

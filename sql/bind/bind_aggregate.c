@@ -58,8 +58,9 @@ note_level(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
-static struct expr *
-lift(struct binder *b, struct query *owner, unsigned level, const struct expr *call)
+struct expr *
+bind__lift_aggregate(struct binder *b, struct query *owner, unsigned level,
+                     const struct expr *call)
 {
     struct range range = {.kind = RANGE_AGGREGATES,
                           .alias = "*AGGREGATE*",
@@ -100,7 +101,7 @@ bind__place_aggregate(struct binder *b, struct scope *scope, const struct ast_ex
     }
     scope->query->has_aggregates = true;
     if (level > 0) {
-        *call_io = lift(b, scope->query, level, *call_io);
+        *call_io = bind__lift_aggregate(b, scope->query, level, *call_io);
     }
     return STATUS_OK;
 }

@@ -456,6 +456,7 @@ bind__group(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 struct group_check {
     struct binder *b;
     const struct query *query;
+    struct query *picking; /* the same query in bind__pick_group_rows(); else NULL */
     enum status status;
 };
 
@@ -521,8 +522,31 @@ is_dependent(const struct query *query, unsigned range_no)
     return false;
 }
 
+/* Children may repeat the primary key of their parent. */
+static bool
+may_repeat_key(const struct range *range)
+{
+    return range->by_key && range->table->child_count > 0 && !range->is_only;
+}
+
+/* Replaces the column with its value in the first row of the group. */
 static void
-check_column(struct group_check *check, const struct expr *expr, bool in_subquery)
+pick_first(struct binder *b, struct query *query, struct expr *column)
+{
+    struct expr *call = bind__new(b, EXPR_AGGREGATE, column->type, column->position);
+    const unsigned level = column->column.level;
+    call->typmod = column->typmod;
+    call->op.aggregate = aggregate_of_first_row();
+    call->arg_count = 1;
+    call->args = arena_new(b->arena, struct expr *);
+    call->args[0] = arena_new(b->arena, struct expr);
+    *call->args[0] = *column;
+    query->has_aggregates = true;
+    *column = level == 0 ? *call : *bind__lift_aggregate(b, query, level, call);
+}
+
+static void
+check_column(struct group_check *check, struct expr *expr, bool in_subquery)
 {
     const struct query *query = check->query;
     unsigned range_no = expr->column.range_no, column_no = expr->column.column_no;
@@ -530,19 +554,18 @@ check_column(struct group_check *check, const struct expr *expr, bool in_subquer
     if (check->status != STATUS_OK || is_grouped_column(query, range_no, column_no)) {
         return;
     }
-    const bool depends = is_dependent(query, range_no);
-    if (depends && (range->table->child_count == 0 || range->is_only)) {
+    if (check->picking != NULL) {
+        if (may_repeat_key(range)) {
+            pick_first(check->b, check->picking, expr);
+        }
+        return;
+    }
+    if (is_dependent(query, range_no)) {
         range->by_key = true;
         return;
     }
     struct diag *diag = check->b->cx->diag;
-    if (depends) { /* children may repeat the key, and would then make several groups of it */
-        check->status =
-            diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                      "ungrouped column \"%s.%s\" of a table with children is not supported",
-                      range->alias, range_column(range, column_no)->name);
-        diag_hint(diag, "Add the column to GROUP BY.");
-    } else if (in_subquery) {
+    if (in_subquery) {
         check->status = diag_fail(diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
                                   "subquery uses ungrouped column \"%s.%s\" from outer query",
                                   range->alias, range_column(range, column_no)->name);
@@ -643,13 +666,10 @@ check_expr(struct group_check *check, struct expr *expr)
     }
 }
 
-enum status
-bind__check_groups(struct binder *b, const struct query *query)
+static enum status
+check_clauses(struct group_check check)
 {
-    if (!query->has_aggregates && query->group_count == 0 && query->having == NULL) {
-        return STATUS_OK;
-    }
-    struct group_check check = {.b = b, .query = query};
+    const struct query *query = check.query;
     for (unsigned i = 0; i < query->target_count; i++) {
         check_expr(&check, query->targets[i].expr);
     }
@@ -664,6 +684,25 @@ bind__check_groups(struct binder *b, const struct query *query)
         }
     }
     return check.status;
+}
+
+enum status
+bind__check_groups(struct binder *b, const struct query *query)
+{
+    return query->has_aggregates || query->group_count > 0 || query->having != NULL
+               ? check_clauses((struct group_check){.b = b, .query = query})
+               : STATUS_OK;
+}
+
+enum status
+bind__pick_group_rows(struct binder *b, struct query *query)
+{
+    bool any = false;
+    for (unsigned i = 0; i < query->range_count; i++) {
+        any |= may_repeat_key(&query->ranges[i]);
+    }
+    return any ? check_clauses((struct group_check){.b = b, .query = query, .picking = query})
+               : STATUS_OK;
 }
 
 /* ---- LIMIT ---- */

@@ -332,6 +332,8 @@ const struct func *func_by_oid(uint32_t oid); /* of functions.def; NULL: none */
 /* All of them, for pg_proc and friends. */
 const struct func *func_table(unsigned *count_out);
 const struct aggregate *aggregate_table(unsigned *count_out);
+/* Gives its argument in the first row that it is fed, also NULL. No statement can name it. */
+const struct aggregate *aggregate_of_first_row(void);
 const struct window_func *window_func_table(unsigned *count_out);
 bool func_is_aggregate(const char *name); /* or one of that name is */
 const struct operator_entry *operator_table(unsigned *count_out);

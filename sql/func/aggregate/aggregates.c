@@ -727,6 +727,50 @@ static const struct aggregate aggregates[] = {
 #undef ORDERED_SET_AGGREGATE
 #undef HYPOTHETICAL_AGGREGATE
 
+static enum status
+first_row_update(UPDATE_PARAMETERS)
+{
+    for (unsigned i = 0; i < count; i++) {
+        struct extreme_state *s = states[i];
+        if (s->any) {
+            continue;
+        }
+        s->any = true;
+        vector_get(&args[0], i, &s->value);
+        if (!s->value.is_null && args[0].type->physical == PHYSICAL_BYTES) {
+            func__keep(&s->bytes, call->state_arena, s->value.bytes);
+            s->value.bytes = slice_make(s->bytes.data, s->bytes.size);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+first_row_finish(FINISH_PARAMETERS)
+{
+    UNUSED(call);
+    const struct extreme_state *s = state;
+    *out = s->value;
+    out->is_null |= !s->any;
+    return STATUS_OK;
+}
+
+const struct aggregate *
+aggregate_of_first_row(void)
+{
+    static const struct aggregate first = {.kind = AGGREGATE_PLAIN,
+                                           .name = "first_in_group",
+                                           .result = TYPE_ANYELEMENT,
+                                           .arg_count = 1,
+                                           .args = {TYPE_ANYELEMENT},
+                                           .counts_nulls = true,
+                                           .state_size = sizeof(struct extreme_state),
+                                           .init = init_nothing,
+                                           .update = first_row_update,
+                                           .finish = first_row_finish};
+    return &first;
+}
+
 const struct aggregate *
 aggregate_table(unsigned *count_out)
 {

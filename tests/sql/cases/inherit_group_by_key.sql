@@ -1,0 +1,33 @@
+-- Columns that depend on the primary key of a parent, whose children may repeat that key.
+CREATE TABLE p (id int PRIMARY KEY, x varchar(5), j json, c text COLLATE "C");
+CREATE VIEW v AS SELECT id, x, p AS whole, (SELECT p.x || '!') AS loud, count(*) FROM p GROUP BY id;
+CREATE TABLE kid (more int) INHERITS (p);
+INSERT INTO p VALUES (1, 'a', '{}', 'é'), (2, NULL, NULL, 'b');
+INSERT INTO kid VALUES (1, 'b', '[1]', 'x', 0), (2, 'c', '2', 'y', 0), (3, 'd', '3', 'z', 0);
+SELECT id, x, j, upper(c), count(*) FROM p GROUP BY id ORDER BY id;
+SELECT * FROM p GROUP BY id ORDER BY x;
+SELECT id, x FROM p GROUP BY id \gdesc
+SELECT id, max(x), x FROM p WHERE x > 'a' OR id = 1 GROUP BY id HAVING x <> 'c' ORDER BY 1;
+SELECT * FROM (SELECT id, x FROM p GROUP BY id) s WHERE x = 'd';
+SELECT id, (SELECT count(*) FROM kid WHERE kid.x > p.x), rank() OVER (ORDER BY x) FROM p GROUP BY id ORDER BY 1;
+SELECT id, x, c, count(*) FROM p GROUP BY id, ROLLUP (c) ORDER BY id, c NULLS FIRST LIMIT 2;
+SELECT n, p.id, p.x, to_json(p) FROM generate_series(3, 4) n LEFT JOIN p ON p.id = n GROUP BY n, p.id ORDER BY 1;
+SELECT id, tableoid::regclass FROM p GROUP BY id ORDER BY 1;
+SELECT * FROM v ORDER BY id;
+SELECT pg_get_viewdef('v');
+CREATE MATERIALIZED VIEW m AS SELECT id, x FROM p GROUP BY id;
+SELECT pg_get_viewdef('m'), count(*) FROM m;
+CREATE FUNCTION x_of(int) RETURNS text LANGUAGE sql STABLE AS 'SELECT x FROM p WHERE id = $1 GROUP BY id';
+SELECT x_of(1), x_of(2), x_of(3);
+CREATE ROLE reader;
+GRANT SELECT (id) ON p TO reader;
+SET ROLE reader;
+SELECT id, x FROM p GROUP BY id;
+SELECT id, (SELECT x) FROM p GROUP BY id;
+RESET ROLE;
+SELECT id, x FROM kid GROUP BY id;
+DROP FUNCTION x_of;
+DROP MATERIALIZED VIEW m;
+DROP VIEW v;
+DROP TABLE kid, p;
+DROP ROLE reader;
