@@ -164,11 +164,12 @@ utf8_encode(uint32_t code, uint8_t *at)
 }
 
 void
-unicode_append_lower(struct slice text, struct buf *out)
+unicode_append_lower(struct slice text, bool ascii_only, struct buf *out)
 {
     for (size_t at = 0; at < text.size && utf8_size(text.data[at]) <= text.size - at;
          at += utf8_size(text.data[at])) {
         uint8_t *end = buf_reserve(out, 4);
-        out->size += utf8_encode(unicode_lower(utf8_decode(text.data + at)), end);
+        out->size +=
+            utf8_encode(unicode_lower_of(utf8_decode(text.data + at), ascii_only), end);
     }
 }

@@ -44,4 +44,10 @@ uint32_t utf8_decode(const uint8_t *at);
 /* Writes up to 4 bytes and answers how many. */
 size_t utf8_encode(uint32_t code, uint8_t *at);
 /* Appends a valid UTF-8 text in lower case. */
-void unicode_append_lower(struct slice text, struct buf *out);
+void unicode_append_lower(struct slice text, bool ascii_only, struct buf *out);
+/* With `ascii_only`, other characters have no case, as in the locale "C". */
+static inline uint32_t
+unicode_lower_of(uint32_t code, bool ascii_only)
+{
+    return ascii_only && code >= 0x80 ? code : unicode_lower(code);
+}

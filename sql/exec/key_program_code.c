@@ -65,7 +65,7 @@ write_type(const struct type *type, struct buf *out)
     }
     if (type != NULL && type_named(type)->extras != NULL) {
         buf_u8(out, type_is_array(type) ? TYPE_MEMBER_ARRAY : TYPE_MEMBER);
-        buf_bytes(out, slice_from_text(type_model(type_named(type))->name));
+        buf_bytes(out, slice_from_text(type_stored_model(type_named(type))->name));
         return true;
     }
     if (type != NULL && type_is_composite(type_named(type))) {

@@ -47,8 +47,14 @@ extension_model(const char *name)
     const struct extension *one;
     for (unsigned no = 0; (one = extension_at(no)) != NULL; no++) {
         for (unsigned i = 0; i < one->type_count; i++) {
-            if (strcmp(one->types[i].name, name) == 0) {
-                return &one->types[i];
+            const struct type *model = &one->types[i];
+            const struct type *ascii =
+                model->extras != NULL ? model->extras->ascii_model : NULL;
+            if (strcmp(model->name, name) == 0) {
+                return model;
+            }
+            if (ascii != NULL && strcmp(ascii->name, name) == 0) {
+                return ascii;
             }
         }
     }

@@ -153,8 +153,6 @@ struct extension {
     unsigned class_count;
     const struct extension_setting *settings;
     unsigned setting_count;
-    /* Its indexes know the letters of Unicode, which a database with LC_CTYPE "C" does not. */
-    bool needs_unicode;
 };
 
 enum type_io { IO_INPUT, IO_OUTPUT, IO_RECEIVE, IO_SEND, IO_COUNT }; /* as in type.io */

@@ -316,7 +316,17 @@ struct type_extras {
     void (*append_json)(struct slice value, struct buf *out);
     /* Appends what PostgreSQL stores behind the length. NULL: the same bytes. */
     void (*append_form)(struct slice value, struct buf *out);
+    /* Takes the model's place in a database with LC_CTYPE "C", and acts as that model. It has
+     * another name and column kind. NULL: the type does not depend on letters. */
+    const struct type *ascii_model;
 };
+/* The model of which a type with extras is a copy. Its name is stored. */
+static inline const struct type *
+type_stored_model(const struct type *type)
+{
+    const struct type *model = type_model(type);
+    return type->column_kind == model->column_kind ? model : type->extras->ascii_model;
+}
 /* Has PUBLIC no EXECUTE on this built-in function until it is granted? pg_init_privs
  * (system_views.def) names the restricted ones for pg_dump. */
 bool func_is_restricted(const struct func *func);

@@ -15,6 +15,9 @@ struct class_operator {
     int16_t strategy;            /* for pg_amop */
 };
 
+/* A class whose terms depend on letters has two forms, and LC_CTYPE gives a database one. */
+enum class_letters { LETTERS_DO_NOT_COUNT, LETTERS_OF_UNICODE, LETTERS_OF_ASCII };
+
 /* Indexes store the oid. Those of extensions are the same in each database, from 15000. */
 struct operator_class {
     uint32_t oid, family;
@@ -31,4 +34,5 @@ struct operator_class {
     unsigned operator_count;
     const char *const
         *comparisons; /* of a B-tree: its five signs from < to >; NULL: the usual ones */
+    enum class_letters letters;
 };

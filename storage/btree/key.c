@@ -152,10 +152,10 @@ encode_bits(struct buf *out, struct slice bytes)
 }
 
 static void
-encode_caseless(struct buf *out, struct slice text)
+encode_caseless(struct buf *out, struct slice text, bool ascii_only)
 {
     struct buf lower = BUF_EMPTY;
-    unicode_append_lower(text, &lower);
+    unicode_append_lower(text, ascii_only, &lower);
     key__encode_bytes(out, lower.size > 0 ? buf_slice(&lower) : slice_from_text(""));
     buf_deinit(&lower);
 }
@@ -194,7 +194,8 @@ key__encode_value(struct buf *out, enum column_kind kind, struct slice bytes)
         key__encode_bytes(out, without_trailing_spaces(bytes));
         return;
     case COLUMN_CASELESS:
-        encode_caseless(out, bytes);
+    case COLUMN_ASCII_CASELESS:
+        encode_caseless(out, bytes, kind == COLUMN_ASCII_CASELESS);
         return;
     case COLUMN_KEYED:
         key__encode_bytes(out, keyed_key(bytes));

@@ -201,6 +201,7 @@ terms_fit(const struct index_column *column, unsigned version)
     if (column->terms == TERMS_WORDS || column->terms >= TERMS_SPLIT_FIRST) {
         return version >= INDEX_VERSION_WORDS &&
                (column->kind == COLUMN_BYTES || column->kind == COLUMN_CASELESS ||
+                column->kind == COLUMN_ASCII_CASELESS ||
                 (column->kind == COLUMN_ARRAY && column->terms != TERMS_WORDS));
     }
     return column->terms == TERMS_ELEMENTS

@@ -8,14 +8,14 @@ unsigned
 column_kind_size(enum column_kind kind)
 {
     static const uint8_t sizes[] = {
-        [COLUMN_BOOL] = 1,      [COLUMN_INT2] = 2,      [COLUMN_INT4] = 4,
-        [COLUMN_INT8] = 8,      [COLUMN_UINT4] = 4,     [COLUMN_FLOAT8] = 8,
-        [COLUMN_BYTES] = 0,     [COLUMN_BPCHAR] = 0,    [COLUMN_NUMERIC] = 0,
-        [COLUMN_DATE] = 4,      [COLUMN_TIMESTAMP] = 8, [COLUMN_FLOAT4] = 4,
-        [COLUMN_INTERVAL] = 16, [COLUMN_UUID] = 16,     [COLUMN_TIMETZ] = 16,
-        [COLUMN_BITS] = 0,      [COLUMN_ARRAY] = 0,     [COLUMN_JSONB] = 0,
-        [COLUMN_RANGE] = 0,     [COLUMN_COMPOSITE] = 0, [COLUMN_CASELESS] = 0,
-        [COLUMN_KEYED] = 0,
+        [COLUMN_BOOL] = 1,      [COLUMN_INT2] = 2,           [COLUMN_INT4] = 4,
+        [COLUMN_INT8] = 8,      [COLUMN_UINT4] = 4,          [COLUMN_FLOAT8] = 8,
+        [COLUMN_BYTES] = 0,     [COLUMN_BPCHAR] = 0,         [COLUMN_NUMERIC] = 0,
+        [COLUMN_DATE] = 4,      [COLUMN_TIMESTAMP] = 8,      [COLUMN_FLOAT4] = 4,
+        [COLUMN_INTERVAL] = 16, [COLUMN_UUID] = 16,          [COLUMN_TIMETZ] = 16,
+        [COLUMN_BITS] = 0,      [COLUMN_ARRAY] = 0,          [COLUMN_JSONB] = 0,
+        [COLUMN_RANGE] = 0,     [COLUMN_COMPOSITE] = 0,      [COLUMN_CASELESS] = 0,
+        [COLUMN_KEYED] = 0,     [COLUMN_ASCII_CASELESS] = 0,
     };
     ASSERT((unsigned)kind < ARRAY_SIZE(sizes));
     return sizes[kind];

@@ -46,13 +46,14 @@ enum column_kind {
     COLUMN_BITS = 16,     /* u32 number of bits, then the bits, the first one highest */
     COLUMN_ARRAY = 17,    /* docs/format/tuple.md */
     COLUMN_JSONB = 18,
-    COLUMN_RANGE = 19,     /* the same */
-    COLUMN_COMPOSITE = 20, /* the same */
-    COLUMN_CASELESS = 21,  /* UTF-8 text that is compared in lower case */
-    COLUMN_KEYED = 22,     /* u32 size of a key, the key in memcmp order, and a rest */
+    COLUMN_RANGE = 19,          /* the same */
+    COLUMN_COMPOSITE = 20,      /* the same */
+    COLUMN_CASELESS = 21,       /* UTF-8 text that is compared in lower case */
+    COLUMN_KEYED = 22,          /* u32 size of a key, the key in memcmp order, and a rest */
+    COLUMN_ASCII_CASELESS = 23, /* as CASELESS, but only the letters of ASCII have a case */
 };
 
-#define COLUMN_KIND_LAST COLUMN_KEYED
+#define COLUMN_KIND_LAST COLUMN_ASCII_CASELESS
 
 #define KEYED_HEADER_BYTES 4U
 /* The part of a KEYED value that is compared. A damaged size is cut to the value. */

@@ -165,12 +165,12 @@ set_labels(struct arena *arena, struct known_type *known, const struct enum_labe
 static bool
 is_as_described(const struct type *type, const struct type_description *of)
 {
-    bool same =
-        type->oid == of->oid && strcmp(type->name, of->name) == 0 &&
-        type->array_type->oid == of->array_oid && type->base == of->base &&
-        (of->base != NULL || (type->extras != NULL ? type->acts_as : NULL) == of->model) &&
-        (of->base != NULL ||
-         (type->field_count == of->field_count && type->dropped_count == of->dropped_count));
+    bool same = type->oid == of->oid && strcmp(type->name, of->name) == 0 &&
+                type->array_type->oid == of->array_oid && type->base == of->base &&
+                (of->base != NULL ||
+                 (type->extras != NULL ? type_stored_model(type) : NULL) == of->model) &&
+                (of->base != NULL || (type->field_count == of->field_count &&
+                                      type->dropped_count == of->dropped_count));
     if (same && of->base != NULL) {
         same = type->collation == (of->collation != 0 ? of->collation : of->base->collation);
     }

@@ -103,6 +103,12 @@ operator_class_table(unsigned *count_out)
     return classes;
 }
 
+static bool
+suits_database(const struct sql_context *cx, const struct operator_class *class)
+{
+    return class->letters != (cx->knows_ascii_only ? LETTERS_OF_UNICODE : LETTERS_OF_ASCII);
+}
+
 enum status
 operator_classes_of(struct sql_context *cx, const struct installed_extension *extension,
                     const struct operator_class **classes_out, unsigned *count_out)
@@ -110,18 +116,26 @@ operator_classes_of(struct sql_context *cx, const struct installed_extension *ex
     const struct extension *code = extension_by_name(extension->name);
     struct member_types types;
     TRY(catalog_extension_types(cx, extension, &types));
-    *count_out = code == NULL ? 0 : code->class_count;
-    struct operator_class *own = arena_array(cx->arena, struct operator_class, *count_out + 1);
-    for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
-        own[i] = code->classes[i];
-        own[i].input = member_types_own(types, own[i].input);
-        struct class_operator *operators =
-            arena_array(cx->arena, struct class_operator, own[i].operator_count + 1);
-        for (unsigned k = 0; k < own[i].operator_count; k++) {
-            operators[k] = own[i].operators[k];
-            operators[k].operand = member_types_own(types, operators[k].operand);
+    const unsigned count = code == NULL ? 0 : code->class_count;
+    struct operator_class *own = arena_array(cx->arena, struct operator_class, count + 1);
+    *count_out = 0;
+    for (unsigned i = 0; i < count; i++) {
+        const struct operator_class *model = &code->classes[i];
+        if (!suits_database(cx, model)) {
+            continue;
         }
-        own[i].operators = operators;
+        struct operator_class *class = &own[(*count_out)++];
+        struct class_operator *operators =
+            arena_array(cx->arena, struct class_operator, model->operator_count + 1);
+        *class = *model;
+        class->input = member_types_own(types, model->input);
+        class->operators = operators;
+        class->operator_count = 0;
+        for (unsigned k = 0; k < model->operator_count; k++) {
+            struct class_operator one = model->operators[k];
+            one.operand = member_types_own(types, one.operand);
+            operators[class->operator_count++] = one;
+        }
     }
     *classes_out = own;
     return STATUS_OK;
@@ -258,11 +272,12 @@ operator_class_default(const struct index_method *method, const struct type *typ
 }
 
 static const struct operator_class *
-class_named(const struct index_method *method, const char *name)
+class_named(const struct sql_context *cx, const struct index_method *method, const char *name)
 {
     const struct operator_class *class;
     for (unsigned no = 0; (class = class_at(no)) != NULL; no++) {
-        if (class->method == method && strcmp(class->name, name) == 0) {
+        if (class->method == method && strcmp(class->name, name) == 0 &&
+            suits_database(cx, class)) {
             return class;
         }
     }
@@ -327,7 +342,7 @@ operator_class_resolve(struct sql_context *cx, const struct index_method *method
     struct diag *diag = cx->diag;
     uint32_t schema = 0;
     const struct operator_class *class =
-        name == NULL ? operator_class_default(method, type) : class_named(method, name);
+        name == NULL ? operator_class_default(method, type) : class_named(cx, method, name);
     if (class == NULL && name == NULL && type_is_text(type) && type->extras != NULL) {
         class =
             operator_class_default(method, TYPE_TEXT); /* PostgreSQL's choice, refused below */

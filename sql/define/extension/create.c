@@ -253,11 +253,13 @@ add_type(struct installer *in, const struct type *model)
     struct sql_context *cx = session_context(in->session);
     struct installed_extension *installed = in->installed;
     const struct type **type = &in->types.items[in->types.count++];
+    const struct type *ascii = model->extras != NULL ? model->extras->ascii_model : NULL;
+    const struct type *stored = cx->knows_ascii_only && ascii != NULL ? ascii : model;
     TRY(ddl__check_free_type(cx, installed->schema, model->name));
     TRY(type_is_composite(model) ? add_composite(in, model, type)
         : model->base != NULL
             ? add_domain(in, model, type)
-            : catalog_add_model_type(cx, installed->schema, model->name, model, type));
+            : catalog_add_model_type(cx, installed->schema, model->name, stored, type));
     installed->members[installed->member_count++] = (*type)->oid;
     return STATUS_OK;
 }
@@ -462,11 +464,6 @@ statement_create_extension(struct sql_session *session, struct run *run, struct 
                          "extension \"%s\" has no installation script nor update path for "
                          "version \"%s\"",
                          ast->name, ast->version);
-    }
-    if (extension->needs_unicode && cx->knows_ascii_only) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "extension \"%s\" is not supported in a database with LC_CTYPE \"C\"",
-                         ast->name);
     }
     TRY(choose_schema(cx, ast->schema, &schema));
     TRY(provide_required(session, extension, ast->cascade, schema, sink));

@@ -43,19 +43,25 @@ citext_send(const struct type *type, const struct value *value, struct buf *out,
     return value_to_binary(TYPE_TEXT, value, out, diag);
 }
 
-/* UTF-8 has the order of code points, so this is the order of COLUMN_CASELESS. */
+static bool
+knows_ascii_only(const struct type *type)
+{
+    return type->column_kind == COLUMN_ASCII_CASELESS;
+}
+
+/* UTF-8 has the order of code points, so this is the order of the type's column kind. */
 static int
 citext_compare(const struct type *type, const struct value *a, const struct value *b)
 {
-    UNUSED(type);
+    const bool ascii_only = knows_ascii_only(type);
     const struct slice x = a->bytes, y = b->bytes;
     size_t i = 0, k = 0;
     if (waiter_pass(MIN(x.size, y.size))) {
         return 0;
     }
     for (; i < x.size && k < y.size; i += utf8_size(x.data[i]), k += utf8_size(y.data[k])) {
-        uint32_t left = unicode_lower(utf8_decode(x.data + i)),
-                 right = unicode_lower(utf8_decode(y.data + k));
+        uint32_t left = unicode_lower_of(utf8_decode(x.data + i), ascii_only),
+                 right = unicode_lower_of(utf8_decode(y.data + k), ascii_only);
         if (left != right) {
             return left < right ? -1 : 1;
         }
@@ -64,10 +70,11 @@ citext_compare(const struct type *type, const struct value *a, const struct valu
 }
 
 static uint64_t
-hash_lower(struct slice text, uint64_t (*hash)(struct slice, uint64_t), uint64_t seed)
+hash_lower(const struct type *type, struct slice text, uint64_t (*hash)(struct slice, uint64_t),
+           uint64_t seed)
 {
     struct buf lower = BUF_EMPTY;
-    unicode_append_lower(text, &lower);
+    unicode_append_lower(text, knows_ascii_only(type), &lower);
     uint64_t result = hash(text.size > 0 ? buf_slice(&lower) : text, seed);
     buf_deinit(&lower);
     return result;
@@ -76,8 +83,7 @@ hash_lower(struct slice text, uint64_t (*hash)(struct slice, uint64_t), uint64_t
 static uint64_t
 citext_hash(const struct type *type, const struct value *value)
 {
-    UNUSED(type);
-    return hash_lower(value->bytes, hash64, 0);
+    return hash_lower(type, value->bytes, hash64, 0);
 }
 
 static const struct type_ops ops = {.read = citext_read,
@@ -88,19 +94,15 @@ static const struct type_ops ops = {.read = citext_read,
                                     .compare = citext_compare,
                                     .hash = citext_hash};
 static const struct type_extras extras;
-static const struct type CITEXT[1] = {{.name = "citext",
-                                       .sql_name = "citext",
-                                       .physical = PHYSICAL_BYTES,
-                                       .order = ORDER_OWN,
-                                       .column_kind = COLUMN_CASELESS,
-                                       .length = -1,
-                                       .align = 'i',
-                                       .storage = 'x',
-                                       .category = 'S',
-                                       .operator_class = DEFAULT_CLASS,
-                                       .acts_as = CITEXT,
-                                       .ops = &ops,
-                                       .extras = &extras}};
+#define MODEL(stored_name, kind)                                                               \
+    {                                                                                          \
+        .name = (stored_name), .sql_name = "citext", .physical = PHYSICAL_BYTES,               \
+        .order = ORDER_OWN, .column_kind = (kind), .length = -1, .align = 'i', .storage = 'x', \
+        .category = 'S', .operator_class = DEFAULT_CLASS, .acts_as = CITEXT, .ops = &ops,      \
+        .extras = &extras                                                                      \
+    }
+static const struct type CITEXT[1] = {MODEL("citext", COLUMN_CASELESS)};
+static const struct type ascii_citext = MODEL("citext_ascii", COLUMN_ASCII_CASELESS);
 
 static const struct cast_entry casts[] = {
     {.from = CITEXT, .to = TYPE_TEXT, .context = CAST_IMPLICIT, .method = CAST_RELABEL},
@@ -112,8 +114,11 @@ static const struct cast_entry casts[] = {
     EXTENSION_CAST(TYPE_BOOL, CITEXT, ASSIGNMENT, "citext", "booltext", cast_bool_text),
     EXTENSION_CAST(TYPE_INET, CITEXT, ASSIGNMENT, "citext", "network_show", network_show),
 };
-static const struct type_extras extras = {
-    .casts = casts, .cast_count = ARRAY_SIZE(casts), .io_name = "citext", .io_symbol = "text"};
+static const struct type_extras extras = {.casts = casts,
+                                          .cast_count = ARRAY_SIZE(casts),
+                                          .io_name = "citext",
+                                          .io_symbol = "text",
+                                          .ascii_model = &ascii_citext};
 
 /* ---- functions ---- */
 
@@ -124,38 +129,43 @@ EXTENSION_ROWS(as_bytes)
     return STATUS_OK;
 }
 
-EXTENSION_ROWS(order_of)
+/* DEFINE_ROWS_OF() for a static function. The type of its first argument knows the letters. */
+#define TYPED_ROWS(name)                                                                       \
+    static PROTOTYPE(name);                                                                    \
+    DEFINE_ROWS_OF(name, call->arg_count)
+
+TYPED_ROWS(order_of)
 {
     UNUSED(call);
-    out->i32 = citext_compare(CITEXT, &v[0], &v[1]);
+    out->i32 = citext_compare(types[0], &v[0], &v[1]);
     return STATUS_OK;
 }
 
-EXTENSION_ROWS(smaller)
+TYPED_ROWS(smaller)
 {
     UNUSED(call);
-    *out = v[citext_compare(CITEXT, &v[0], &v[1]) >= 0];
+    *out = v[citext_compare(types[0], &v[0], &v[1]) >= 0];
     return STATUS_OK;
 }
 
-EXTENSION_ROWS(larger)
+TYPED_ROWS(larger)
 {
     UNUSED(call);
-    *out = v[citext_compare(CITEXT, &v[0], &v[1]) <= 0];
+    *out = v[citext_compare(types[0], &v[0], &v[1]) <= 0];
     return STATUS_OK;
 }
 
-EXTENSION_ROWS(hash_short)
+TYPED_ROWS(hash_short)
 {
     UNUSED(call);
-    out->i32 = (int32_t)hash_lower(v[0].bytes, lookup3, 0);
+    out->i32 = (int32_t)hash_lower(types[0], v[0].bytes, lookup3, 0);
     return STATUS_OK;
 }
 
-EXTENSION_ROWS(hash_seeded)
+TYPED_ROWS(hash_seeded)
 {
     UNUSED(call);
-    out->i64 = (int64_t)hash_lower(v[0].bytes, lookup3, (uint64_t)v[1].i64);
+    out->i64 = (int64_t)hash_lower(types[0], v[0].bytes, lookup3, (uint64_t)v[1].i64);
     return STATUS_OK;
 }
 
@@ -255,7 +265,6 @@ const struct extension extension_citext = {
     .version = "1.6",
     .comment = "data type for case-insensitive character strings",
     .is_trusted = true,
-    .needs_unicode = true,
     .types = CITEXT,
     .type_count = 1,
     .functions = functions,

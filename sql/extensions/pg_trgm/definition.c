@@ -11,7 +11,9 @@
 #include <stdlib.h>
 
 #define GIN_CLASS 15010U
+#define ASCII_GIN_CLASS 15011U
 #define TERMS_TRIGRAMS TERMS_SPLIT_FIRST
+#define TERMS_ASCII_TRIGRAMS (TERMS_SPLIT_FIRST + 4)
 #define THRESHOLD "pg_trgm.similarity_threshold"
 
 enum measure { WHOLE, WORD, STRICT_WORD };
@@ -41,6 +43,20 @@ read_threshold(struct sql_context *cx, enum measure measure, double *threshold_o
 
 /* ---- functions ---- */
 
+static struct trigram_text
+text_in(const struct sql_context *cx, struct slice bytes)
+{
+    return (struct trigram_text){bytes, cx->knows_ascii_only};
+}
+
+/* These functions follow no collation, so the flag tells the LC_CTYPE of the database. Unlike
+ * the context, an index keeps it. */
+static struct trigram_text
+argument(const struct func_call *call, struct slice bytes)
+{
+    return (struct trigram_text){bytes, call->is_ascii};
+}
+
 static enum status
 measure_texts(struct func_call *call, enum measure measure, struct slice a, struct slice b,
               float *out)
@@ -48,8 +64,9 @@ measure_texts(struct func_call *call, enum measure measure, struct slice a, stru
     TRY(func__check_room(call, call->arena, (a.size + b.size) * TRIGRAM_MEMORY_PER_BYTE));
     struct arena_mark mark = arena_mark(call->arena);
     *out = measure == WHOLE
-               ? trigrams_similarity(a, b, call->arena)
-               : trigrams_word_similarity(a, b, measure == STRICT_WORD, call->arena);
+               ? trigrams_similarity(argument(call, a), argument(call, b), call->arena)
+               : trigrams_word_similarity(argument(call, a), argument(call, b),
+                                          measure == STRICT_WORD, call->arena);
     arena_rewind(call->arena, mark);
     return func__row_done(call, a.size + b.size);
 }
@@ -99,7 +116,7 @@ show_limit(struct func_call *call, const struct value *v, struct value *out)
 EXTENSION_ROWS(show_trigrams)
 {
     TRY(func__check_room(call, call->arena, v[0].bytes.size * TRIGRAM_MEMORY_PER_BYTE));
-    const struct trigrams all = trigrams_distinct(v[0].bytes, call->arena);
+    const struct trigrams all = trigrams_distinct(argument(call, v[0].bytes), call->arena);
     struct array_builder texts;
     array_begin(&texts, TYPE_TEXT);
     for (size_t i = 0; i < all.count; i++) {
@@ -157,22 +174,26 @@ add_term(void *sink, struct trigram trigram)
 static void
 split_text(struct slice text, struct term_sink *sink)
 {
-    trigrams_each(text, false, add_term, sink);
+    trigrams_each((struct trigram_text){text, false}, false, add_term, sink);
+}
+
+static void
+split_ascii_text(struct slice text, struct term_sink *sink)
+{
+    trigrams_each((struct trigram_text){text, true}, false, add_term, sink);
 }
 
 static bool
 search_equal(void *cx, struct slice text, struct term_sink *sink)
 {
-    UNUSED(cx);
-    split_text(text, sink);
+    trigrams_each(text_in(cx, text), false, add_term, sink);
     return true;
 }
 
 static bool
 search_like(void *cx, struct slice pattern, struct term_sink *sink)
 {
-    UNUSED(cx);
-    trigrams_each(pattern, true, add_term, sink);
+    trigrams_each(text_in(cx, pattern), true, add_term, sink);
     return true;
 }
 
@@ -200,7 +221,7 @@ search_similar(struct sql_context *cx, enum measure measure, struct slice text,
     }
     struct arena arena;
     arena_init(&arena);
-    const struct trigrams all = trigrams_distinct(text, &arena);
+    const struct trigrams all = trigrams_distinct(text_in(cx, text), &arena);
     size_t spare = 0;
     while (spare < all.count && (double)((float)(spare + 1) / (float)all.count) < threshold) {
         spare++;
@@ -237,19 +258,16 @@ static const struct class_operator operators[] = {
     {"=", "=", TYPE_TEXT, search_equal, 11}, {"%", "%", TYPE_TEXT, search_whole, 1},
     {"%>", "<%", TYPE_TEXT, search_word, 7}, {"%>>", "<<%", TYPE_TEXT, search_strict_word, 9},
 };
-static const struct operator_class gin_class = {
-    .oid = GIN_CLASS,
-    .family = GIN_CLASS,
-    .name = "gin_trgm_ops",
-    .family_name = "gin_trgm_ops",
-    .input = TYPE_TEXT,
-    .key_type = TYPE_INT4,
-    .method = METHOD_GIN,
-    .terms = TERMS_TRIGRAMS,
-    .extension = "pg_trgm",
-    .split = split_text,
-    .operators = operators,
-    .operator_count = ARRAY_SIZE(operators),
+#define CLASS(id, kind, code, which)                                                           \
+    {                                                                                          \
+        .oid = (id), .family = (id), .name = "gin_trgm_ops", .family_name = "gin_trgm_ops",    \
+        .input = TYPE_TEXT, .key_type = TYPE_INT4, .method = METHOD_GIN, .terms = (kind),      \
+        .extension = "pg_trgm", .split = (code), .operators = operators,                       \
+        .operator_count = ARRAY_SIZE(operators), .letters = (which)                            \
+    }
+static const struct operator_class classes[] = {
+    CLASS(GIN_CLASS, TERMS_TRIGRAMS, split_text, LETTERS_OF_UNICODE),
+    CLASS(ASCII_GIN_CLASS, TERMS_ASCII_TRIGRAMS, split_ascii_text, LETTERS_OF_ASCII),
 };
 
 const struct extension extension_pg_trgm = {
@@ -257,11 +275,10 @@ const struct extension extension_pg_trgm = {
     .version = "1.6",
     .comment = "text similarity measurement and index searching based on trigrams",
     .is_trusted = true,
-    .needs_unicode = true,
     .functions = functions,
     .function_count = ARRAY_SIZE(functions),
-    .classes = &gin_class,
-    .class_count = 1,
+    .classes = classes,
+    .class_count = ARRAY_SIZE(classes),
     .settings = thresholds,
     .setting_count = ARRAY_SIZE(thresholds),
 };

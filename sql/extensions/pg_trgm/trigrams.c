@@ -55,12 +55,14 @@ feed(struct splitter *s, uint32_t code)
 }
 
 void
-trigrams_each(struct slice text, bool is_pattern, trigram_visit_fn *visit, void *arg)
+trigrams_each(struct trigram_text text, bool is_pattern, trigram_visit_fn *visit, void *arg)
 {
     struct splitter s = {.visit = visit, .arg = arg, .codes = {' ', ' ', ' '}};
     bool is_escaped = false;
-    for (size_t at = 0; at < text.size && !s.has_ended; at += utf8_size(text.data[at])) {
-        uint32_t code = unicode_lower(utf8_decode(text.data + at));
+    for (size_t at = 0; at < text.bytes.size && !s.has_ended;
+         at += utf8_size(text.bytes.data[at])) {
+        uint32_t code = utf8_decode(text.bytes.data + at);
+        code = text.ascii_only && code >= 0x80 ? ' ' : unicode_lower(code);
         bool is_special = is_pattern && !is_escaped;
         is_escaped = is_special && code == '\\';
         if (is_special && (code == '%' || code == '_')) {
@@ -86,9 +88,9 @@ append(void *list_io, struct trigram trigram)
 
 /* A word has one trigram more than characters, and a character ends it. */
 static struct trigrams
-list_of(struct slice text, struct arena *arena)
+list_of(struct trigram_text text, struct arena *arena)
 {
-    struct trigrams list = {.items = arena_array(arena, struct trigram, text.size + 1)};
+    struct trigrams list = {.items = arena_array(arena, struct trigram, text.bytes.size + 1)};
     trigrams_each(text, false, append, &list);
     return list;
 }
@@ -106,7 +108,7 @@ compare(const void *a, const void *b)
 }
 
 struct trigrams
-trigrams_distinct(struct slice text, struct arena *arena)
+trigrams_distinct(struct trigram_text text, struct arena *arena)
 {
     struct trigrams list = list_of(text, arena);
     size_t kept = 0;
@@ -135,7 +137,7 @@ share(size_t common, size_t a_count, size_t b_count)
 }
 
 float
-trigrams_similarity(struct slice a, struct slice b, struct arena *arena)
+trigrams_similarity(struct trigram_text a, struct trigram_text b, struct arena *arena)
 {
     struct trigrams x = trigrams_distinct(a, arena), y = trigrams_distinct(b, arena);
     size_t common = 0;
@@ -179,7 +181,7 @@ best_tail(struct run run, size_t last, const struct place *places, const struct 
 
 /* The search is greedy, as PostgreSQL's is: it does not return to an earlier beginning. */
 float
-trigrams_word_similarity(struct slice word, struct slice text, bool is_strict,
+trigrams_word_similarity(struct trigram_text word, struct trigram_text text, bool is_strict,
                          struct arena *arena)
 {
     const struct trigrams wanted = trigrams_distinct(word, arena), all = list_of(text, arena),

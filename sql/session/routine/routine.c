@@ -9,6 +9,7 @@
 #include "sql/exec/builtin_trigger.h"
 #include "sql/func/func_session.h"
 #include "sql/func/instance.h"
+#include "sql/func/text/ascii_calls.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
@@ -571,6 +572,7 @@ static enum status
 run_batch_of_one(const struct func_call *outer, struct routine_call *inner)
 {
     const struct func *func = &inner->routine->function->func;
+    const struct func code = {.name = func->name, .run = inner->routine->code->batch};
     struct func_call call = {.cx = outer->cx,
                              .arena = outer->arena,
                              .state_arena = outer->arena,
@@ -578,7 +580,8 @@ run_batch_of_one(const struct func_call *outer, struct routine_call *inner)
                              .result_type = func->result,
                              .arg_count = func->arg_count,
                              .typmod = -1,
-                             .is_ascii = outer->is_ascii};
+                             .is_ascii = outer->cx->knows_ascii_only ||
+                                         (outer->is_ascii && func_follows_collation(&code))};
     struct vector vectors[FUNC_ARGS_DECLARED_MAX + 1], *result = &vectors[func->arg_count];
     for (unsigned i = 0; i < func->arg_count; i++) {
         vector_init(&vectors[i], func->args[i], 1, call.arena);

@@ -108,10 +108,11 @@ compare_values(enum column_kind kind, const struct value *a, const struct value 
     }
     case COLUMN_ARRAY: /* tests/sql: array_order, jsonb_order */
     case COLUMN_JSONB:
-    case COLUMN_RANGE:     /* range_order */
-    case COLUMN_CASELESS:  /* extension_citext */
-    case COLUMN_KEYED:     /* extension_cube */
-    case COLUMN_COMPOSITE: /* composite_types */
+    case COLUMN_RANGE:          /* range_order */
+    case COLUMN_CASELESS:       /* extension_citext */
+    case COLUMN_ASCII_CASELESS: /* extensions_ascii */
+    case COLUMN_KEYED:          /* extension_cube */
+    case COLUMN_COMPOSITE:      /* composite_types */
         break;
     case COLUMN_BITS: {
         struct slice p = slice_make(x + 4, a->column.bytes.size - 4);
