@@ -22,6 +22,11 @@ MUST_CHECK enum status ddl__lock_event_trigger(struct sql_session *session, cons
 MUST_CHECK enum status ddl__alter_membership(struct sql_session *session,
                                              struct installed_extension *extension,
                                              const struct ast_member *ast);
+/* Adds the members of a later version to an extension that the caller has locked. 22023 for
+ * any other version. */
+MUST_CHECK enum status ddl__update_extension(struct sql_session *session,
+                                             struct installed_extension *installed,
+                                             const char *version);
 
 /* ---- builtin_object.c: languages, collations, access methods, operator classes and families.
  * They are built in, or come with an extension, which is then locked. ---- */

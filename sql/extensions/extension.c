@@ -29,6 +29,42 @@ extension_by_name(const char *name)
     return one;
 }
 
+const char *
+extension_version_at(const struct extension *extension, unsigned no)
+{
+    unsigned count = 0;
+    while (extension->older_versions != NULL && extension->older_versions[count] != NULL) {
+        count++;
+    }
+    return no < count ? extension->older_versions[no] : no == count ? extension->version : NULL;
+}
+
+int
+extension_version_no(const struct extension *extension, const char *version)
+{
+    const char *one;
+    for (unsigned no = 0; (one = extension_version_at(extension, no)) != NULL; no++) {
+        if (strcmp(one, version) == 0) {
+            return (int)no;
+        }
+    }
+    return -1;
+}
+
+bool
+extension_version_has(const struct extension *extension, const char *version, const char *since)
+{
+    return since == NULL ||
+           extension_version_no(extension, since) <= extension_version_no(extension, version);
+}
+
+bool
+extension_version_is_built(const struct extension *extension, const char *version)
+{
+    return extension->has_older_members ? extension_version_no(extension, version) >= 0
+                                        : strcmp(version, extension->version) == 0;
+}
+
 const struct extension_function *
 extension_function(const char *extension, const char *symbol)
 {

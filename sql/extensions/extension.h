@@ -69,6 +69,7 @@ struct extension_function {
     unsigned column_count; /* so many of the last `args` are its OUT parameters */
     const char *signs[2];  /* of the operators that it computes with `batch` */
     const char *aggregate; /* of which it is the transition function; NULL: none */
+    const char *since;     /* the version that has added it; NULL: all versions have it */
 };
 /* The fields that each one has. Types of arguments come last; NULL stands for none. */
 #define EXTENSION_FUNCTION(sql_name, stored_symbol, code, kind, result_type, ...)              \
@@ -130,6 +131,10 @@ struct extension_wrapper {
 
 struct extension {
     const char *name, *version, *comment;
+    /* The other versions that PostgreSQL 15 installs, from the oldest one up to a NULL. They
+     * can be created if `has_older_members`: `since` then says all that they lack. */
+    const char *const *older_versions;
+    bool has_older_members;
     bool is_trusted; /* the privilege CREATE on the database is enough to create it */
     /* Its objects are in pg_catalog of every database, whether it is created or not. */
     bool is_built_in;
@@ -155,12 +160,22 @@ struct extension {
     unsigned setting_count;
 };
 
+#define EXTENSION_VERSIONS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
 enum type_io { IO_INPUT, IO_OUTPUT, IO_RECEIVE, IO_SEND, IO_COUNT }; /* as in type.io */
 
 /* In the order of their folders, from 0. NULL: there are no more. */
 const struct extension *extension_at(unsigned no);
 /* NULL: it is not built. */
 const struct extension *extension_by_name(const char *name);
+/* Its versions from 0, the default one last. NULL: there are no more. */
+const char *extension_version_at(const struct extension *extension, unsigned no);
+/* Returns the number of the version for extension_version_at(), or -1. */
+int extension_version_no(const struct extension *extension, const char *version);
+/* Does the version have a member that came with `since`, which may be NULL? */
+bool extension_version_has(const struct extension *extension, const char *version,
+                           const char *since);
+bool extension_version_is_built(const struct extension *extension, const char *version);
 /* NULL: it is not built. */
 const struct extension_function *extension_function(const char *extension, const char *symbol);
 /* The end of the name of the function type.io[no], behind type_extras.io_name. */

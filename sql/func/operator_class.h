@@ -13,6 +13,7 @@ struct class_operator {
     const struct type *operand;  /* a model; text stands for all texts but char(n) */
     term_search_fn *search;      /* its context is the statement's sql_context; NULL: listed */
     int16_t strategy;            /* for pg_amop */
+    const char *since;           /* as in its class; only pg_amop goes by it */
 };
 
 /* A class whose terms depend on letters has two forms, and LC_CTYPE gives a database one. */
@@ -35,4 +36,5 @@ struct operator_class {
     const char *const
         *comparisons; /* of a B-tree: its five signs from < to >; NULL: the usual ones */
     enum class_letters letters;
+    const char *since; /* the version of its extension that has added it; NULL: the first */
 };

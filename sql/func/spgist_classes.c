@@ -9,7 +9,7 @@
 
 #define LISTED(sign, type, strategy)                                                           \
     {                                                                                          \
-        (sign), "", (type), NULL, (strategy)                                                   \
+        (sign), "", (type), NULL, (strategy), NULL                                             \
     }
 
 const struct class_operator spgist_text_operators[] = {
@@ -81,14 +81,14 @@ DEFINE_SEARCH(search_supernets, true, false)
 DEFINE_SEARCH(search_overlaps, true, true)
 
 const struct class_operator spgist_inet_operators[] = {
-    {"&&", "&&", TYPE_INET, search_overlaps, 3},
-    {"=", "=", TYPE_INET, search_equal, 18},
+    {"&&", "&&", TYPE_INET, search_overlaps, 3, NULL},
+    {"=", "=", TYPE_INET, search_equal, 18, NULL},
     LISTED("<>", TYPE_INET, 19),
     LISTED("<", TYPE_INET, 20),
     LISTED("<=", TYPE_INET, 21),
     LISTED(">", TYPE_INET, 22),
     LISTED(">=", TYPE_INET, 23),
-    {"<<", ">>", TYPE_INET, search_subnets, 24},
-    {"<<=", ">>=", TYPE_INET, search_subnets, 25},
-    {">>", "<<", TYPE_INET, search_supernets, 26},
-    {">>=", "<<=", TYPE_INET, search_supernets, 27}};
+    {"<<", ">>", TYPE_INET, search_subnets, 24, NULL},
+    {"<<=", ">>=", TYPE_INET, search_subnets, 25, NULL},
+    {">>", "<<", TYPE_INET, search_supernets, 26, NULL},
+    {">>=", "<<=", TYPE_INET, search_supernets, 27, NULL}};

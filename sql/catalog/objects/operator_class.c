@@ -121,7 +121,8 @@ operator_classes_of(struct sql_context *cx, const struct installed_extension *ex
     *count_out = 0;
     for (unsigned i = 0; i < count; i++) {
         const struct operator_class *model = &code->classes[i];
-        if (!suits_database(cx, model)) {
+        if (!suits_database(cx, model) ||
+            !extension_version_has(code, extension->version, model->since)) {
             continue;
         }
         struct operator_class *class = &own[(*count_out)++];
@@ -134,7 +135,9 @@ operator_classes_of(struct sql_context *cx, const struct installed_extension *ex
         for (unsigned k = 0; k < model->operator_count; k++) {
             struct class_operator one = model->operators[k];
             one.operand = member_types_own(types, one.operand);
-            operators[class->operator_count++] = one;
+            if (extension_version_has(code, extension->version, one.since)) {
+                operators[class->operator_count++] = one;
+            }
         }
     }
     *classes_out = own;
@@ -212,7 +215,10 @@ operator_class_schema(struct sql_context *cx, const struct operator_class *class
     *schema_out = SCHEMA_PG_CATALOG;
     if (class->extension != NULL) {
         TRY(catalog_extension_by_name(cx, class->extension, &installed));
-        *schema_out = installed == NULL ? 0 : installed->schema;
+        const bool has_it =
+            installed != NULL && extension_version_has(extension_by_name(class->extension),
+                                                       installed->version, class->since);
+        *schema_out = has_it ? installed->schema : 0;
     }
     return STATUS_OK;
 }

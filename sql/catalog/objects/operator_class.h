@@ -51,7 +51,7 @@ MUST_CHECK enum status operator_class_resolve(struct sql_context *cx,
                                               const struct operator_class **class_out);
 /* For key_program_ops. */
 term_split_fn *operator_class_splitter(unsigned kind);
-/* The schema that has the class; 0: the database lacks its extension. */
+/* The schema that has the class; 0: the database lacks its extension, or has an older one. */
 MUST_CHECK enum status operator_class_schema(struct sql_context *cx,
                                              const struct operator_class *class,
                                              uint32_t *schema_out);

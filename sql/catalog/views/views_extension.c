@@ -61,6 +61,31 @@ view_available_extensions(const struct table_def *table, struct sql_context *cx,
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+static void
+add_version(struct sql_context *cx, struct view_rows *rows, const struct extension *one,
+            const char *version, const struct installed_extension *installed)
+{
+    struct value *v = view_rows_add(rows);
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_NAME] = value_text(one->name);
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_VERSION] = value_text(version);
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_INSTALLED] =
+        value_bool(installed != NULL && strcmp(installed->version, version) == 0);
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_SUPERUSER] = value_bool(true);
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_TRUSTED] = value_bool(one->is_trusted);
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_RELOCATABLE] = value_bool(one->fixed_id == 0);
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_SCHEMA] =
+        value_text(one->fixed_id != 0 ? "pg_catalog" : NULL);
+    if (one->required != NULL) {
+        const struct value name = value_text(one->required);
+        struct array_builder names;
+        array_begin(&names, TYPE_NAME);
+        array_add(&names, &name);
+        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_REQUIRES] =
+            (struct value){.bytes = array_finish(&names, cx->arena)};
+    }
+    v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_COMMENT] = value_text(one->comment);
+}
+
 enum status
 view_extension_versions(const struct table_def *table, struct sql_context *cx,
                         struct value **values_out, unsigned *row_count_out)
@@ -71,25 +96,12 @@ view_extension_versions(const struct table_def *table, struct sql_context *cx,
     for (unsigned no = 0; (one = extension_at(no)) != NULL; no++) {
         struct installed_extension *installed;
         TRY(catalog_extension_by_name(cx, one->name, &installed));
-        struct value *v = view_rows_add(&rows);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_NAME] = value_text(one->name);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_VERSION] = value_text(one->version);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_INSTALLED] =
-            value_bool(installed != NULL && strcmp(installed->version, one->version) == 0);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_SUPERUSER] = value_bool(true);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_TRUSTED] = value_bool(one->is_trusted);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_RELOCATABLE] = value_bool(one->fixed_id == 0);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_SCHEMA] =
-            value_text(one->fixed_id != 0 ? "pg_catalog" : NULL);
-        if (one->required != NULL) {
-            const struct value name = value_text(one->required);
-            struct array_builder names;
-            array_begin(&names, TYPE_NAME);
-            array_add(&names, &name);
-            v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_REQUIRES] =
-                (struct value){.bytes = array_finish(&names, cx->arena)};
+        const char *version;
+        for (unsigned k = 0; (version = extension_version_at(one, k)) != NULL; k++) {
+            if (extension_version_is_built(one, version)) {
+                add_version(cx, &rows, one, version, installed);
+            }
         }
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_COMMENT] = value_text(one->comment);
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -225,14 +225,12 @@ set_schema(struct sql_session *session, struct installed_extension *installed, c
     return catalog_put_extension(cx, installed);
 }
 
-/* Each extension has one version so far, so UPDATE has no path to follow. */
 enum status
 statement_alter_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
                           struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_extension *ast = &run->compiled->ast->extension;
-    struct sql_context *cx = session_context(session);
     struct installed_extension *installed;
     TRY(lock_existing(session, ast->name, &installed));
     if (ast->member != NULL) {
@@ -241,11 +239,12 @@ statement_alter_extension(struct sql_session *session, struct run *run, struct s
     if (ast->schema != NULL) {
         return set_schema(session, installed, ast->schema);
     }
-    if (ast->version != NULL && strcmp(ast->version, installed->version) != 0) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                         "extension \"%s\" has no update path from version \"%s\" to version "
-                         "\"%s\"",
-                         ast->name, installed->version, ast->version);
+    const struct extension *extension = extension_by_name(installed->name);
+    const char *version = ast->version != NULL ? ast->version
+                          : extension != NULL  ? extension->version
+                                               : installed->version;
+    if (strcmp(version, installed->version) != 0) {
+        return ddl__update_extension(session, installed, version);
     }
     session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                    "version \"%s\" of extension \"%s\" is already installed",

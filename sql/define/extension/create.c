@@ -6,6 +6,7 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
+#include "sql/define/named_object.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
@@ -25,7 +26,8 @@ refuse_name(struct sql_context *cx, const char *name)
 
 /* *owner_out gets the members: a role that is no superuser must not be able to change them. */
 static enum status
-check_privilege(struct sql_context *cx, const struct extension *extension, uint32_t *owner_out)
+check_privilege(struct sql_context *cx, const struct extension *extension, const char *verb,
+                uint32_t *owner_out)
 {
     bool is_superuser;
     uint32_t rights;
@@ -37,10 +39,11 @@ check_privilege(struct sql_context *cx, const struct extension *extension, uint3
         return STATUS_OK;
     }
     enum status status =
-        access_deny(cx, "permission denied to create extension \"%s\"", extension->name);
-    diag_hint(cx->diag, "Must %s to create this extension.",
+        access_deny(cx, "permission denied to %s extension \"%s\"", verb, extension->name);
+    diag_hint(cx->diag, "Must %s to %s this extension.",
               extension->is_trusted ? "have CREATE privilege on current database"
-                                    : "be superuser");
+                                    : "be superuser",
+              verb);
     return status;
 }
 
@@ -278,24 +281,56 @@ hold_extension(struct sql_session *session, const char *name,
     }
 }
 
+/* Also makes room for all members that the extension can have, behind those that it has. */
+static enum status
+open_installer(struct sql_session *session, const struct extension *extension,
+               struct installed_extension *installed, struct installer *out)
+{
+    struct sql_context *cx = session_context(session);
+    *out =
+        (struct installer){.session = session, .extension = extension, .installed = installed};
+    if (extension->required != NULL) {
+        struct installed_extension *required;
+        TRY(catalog_extension_by_name(cx, extension->required, &required));
+        TRY(catalog_extension_types(cx, required, &out->required_types));
+        out->required = required;
+    }
+    const size_t most_of_each = 2 + ARRAY_SIZE(extension->functions->signs);
+    uint32_t *members =
+        arena_array(cx->arena, uint32_t,
+                    installed->member_count + most_of_each * extension->function_count +
+                        (size_t)IO_COUNT * extension->type_count + 1);
+    for (unsigned i = 0; i < installed->member_count; i++) {
+        members[i] = installed->members[i];
+    }
+    installed->members = members;
+    return STATUS_OK;
+}
+
+/* Adds those of the installed version that the version `from` lacks; NULL: all of them. */
+static enum status
+add_functions(const struct installer *in, const char *from)
+{
+    const struct extension *extension = in->extension;
+    for (unsigned i = 0; i < extension->function_count; i++) {
+        const struct extension_function *one = &extension->functions[i];
+        if (extension_version_has(extension, in->installed->version, one->since) &&
+            (from == NULL || !extension_version_has(extension, from, one->since))) {
+            TRY(add_function(in, one));
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 add_members(struct sql_session *session, const struct extension *extension, uint32_t owner,
             struct installed_extension *installed)
 {
     struct sql_context *cx = session_context(session);
-    struct installer in = {.session = session, .extension = extension, .installed = installed};
-    if (extension->required != NULL) {
-        struct installed_extension *required;
-        TRY(catalog_extension_by_name(cx, extension->required, &required));
-        TRY(catalog_extension_types(cx, required, &in.required_types));
-        in.required = required;
-    }
+    struct installer in;
+    TRY(open_installer(session, extension, installed, &in));
     in.types.items = arena_array(cx->arena, const struct type *, extension->type_count + 1);
     const struct acting before = cx->acting;
-    size_t most_of_each = 2 + ARRAY_SIZE(extension->functions->signs);
-    installed->members = arena_array(cx->arena, uint32_t,
-                                     most_of_each * extension->function_count +
-                                         (size_t)IO_COUNT * extension->type_count + 1);
     cx->acting.role = owner;
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < extension->type_count; i++) {
@@ -306,9 +341,7 @@ add_members(struct sql_session *session, const struct extension *extension, uint
             status = add_io_functions(&in, &extension->types[i]);
         }
     }
-    for (unsigned i = 0; status == STATUS_OK && i < extension->function_count; i++) {
-        status = add_function(&in, &extension->functions[i]);
-    }
+    status = status == STATUS_OK ? add_functions(&in, NULL) : status;
     for (unsigned i = 0; status == STATUS_OK && i < extension->type_count; i++) {
         if (extension->types[i].base != NULL) {
             status = add_constraints(&in, in.types.items[i], extension->constraints[i]);
@@ -323,19 +356,48 @@ add_members(struct sql_session *session, const struct extension *extension, uint
 
 /* The row is written before the members, so that a second creator waits for it. */
 static enum status
-install(struct sql_session *session, const struct extension *extension, uint32_t schema)
+install(struct sql_session *session, const struct extension *extension, const char *version,
+        uint32_t schema)
 {
     struct sql_context *cx = session_context(session);
     struct installed_extension installed = {
-        .name = extension->name, .version = extension->version, .schema = schema};
+        .name = extension->name, .version = version, .schema = schema};
     uint32_t owner;
-    TRY(check_privilege(cx, extension, &owner));
+    TRY(check_privilege(cx, extension, "create", &owner));
     TRY(catalog_require_extensions(cx, "CREATE EXTENSION"));
     TRY(catalog_put_extension(cx, &installed));
     TRY(add_members(session, extension, owner, &installed));
     TRY(catalog_put_extension(cx, &installed));
     const struct comment_place place = {installed.id, COMMENT_ON_EXTENSION, 0};
     return catalog_set_comment(cx, &place, extension->comment);
+}
+
+enum status
+ddl__update_extension(struct sql_session *session, struct installed_extension *installed,
+                      const char *version)
+{
+    struct sql_context *cx = session_context(session);
+    const struct extension *extension = extension_by_name(installed->name);
+    const char *from = installed->version;
+    struct installer in;
+    uint32_t owner;
+    if (extension == NULL ||
+        extension_version_no(extension, version) < extension_version_no(extension, from)) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "extension \"%s\" has no update path from version \"%s\" to version "
+                         "\"%s\"",
+                         installed->name, from, version);
+    }
+    TRY(check_privilege(cx, extension, "update", &owner));
+    TRY(open_installer(session, extension, installed, &in));
+    TRY(catalog_extension_types(cx, installed, &in.types));
+    installed->version = version;
+    const struct acting before = cx->acting;
+    cx->acting.role = owner;
+    const enum status status = add_functions(&in, from);
+    cx->acting = before;
+    TRY(status);
+    return catalog_put_extension(cx, installed);
 }
 
 static bool
@@ -364,7 +426,7 @@ lock_if_missing(struct sql_session *session, const char *name, bool *missing_out
     if (old != NULL || !can_store || txn_read_only(cx->txn)) {
         return STATUS_OK;
     }
-    TRY(check_privilege(cx, extension_by_name(name), &(uint32_t){0}));
+    TRY(check_privilege(cx, extension_by_name(name), "create", &(uint32_t){0}));
     TRY(ddl_lock_object(session, catalog_extension_table(), TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
     TRY(catalog_extension_by_name(cx, name, &old));
     *missing_out = old == NULL;
@@ -393,7 +455,8 @@ install_built_in(struct sql_session *session, const struct ast_extension *ast,
     bool has_schema = schema != 0 && !schema_is_temporary(schema);
     const struct acting before = cx->acting;
     cx->acting.role = BOOTSTRAP_ROLE;
-    enum status status = install(session, extension, has_schema ? schema : SCHEMA_PG_CATALOG);
+    enum status status = install(session, extension, extension->version,
+                                 has_schema ? schema : SCHEMA_PG_CATALOG);
     cx->acting = before;
     TRY(status);
     if (!has_schema ||
@@ -430,7 +493,7 @@ provide_required(struct sql_session *session, const struct extension *extension,
                    "installing required extension \"%s\"", extension->required);
     extension = extension_by_name(extension->required);
     TRY(provide_required(session, extension, cascade, schema, sink));
-    return install(session, extension, schema);
+    return install(session, extension, extension->version, schema);
 }
 
 enum status
@@ -459,13 +522,20 @@ statement_create_extension(struct sql_session *session, struct run *run, struct 
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                          "extension \"%s\" already exists", ast->name);
     }
-    if (ast->version != NULL && strcmp(ast->version, extension->version) != 0) {
+    const char *version = ast->version != NULL ? ast->version : extension->version;
+    if (extension_version_no(extension, version) < 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "extension \"%s\" has no installation script nor update path for "
                          "version \"%s\"",
                          ast->name, ast->version);
     }
+    if (!extension_version_is_built(extension, version)) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "version \"%s\" of extension \"%s\" is not supported", version, ast->name);
+        diag_hint(cx->diag, "Leave VERSION out to get version %s.", extension->version);
+        return STATUS_UNSUPPORTED;
+    }
     TRY(choose_schema(cx, ast->schema, &schema));
     TRY(provide_required(session, extension, ast->cascade, schema, sink));
-    return install(session, extension, schema);
+    return install(session, extension, version, schema);
 }

@@ -2,12 +2,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/extensions/extension.h"
 
-#define CLASS(id, text, type)                                                                  \
+#define CLASS_SINCE(id, text, type, version)                                                   \
     {                                                                                          \
         .oid = (id), .family = (id), .name = (text), .family_name = (text),                    \
         .input = TYPE_##type, .method = METHOD_GIN, .terms = TERMS_VALUE, .is_default = true,  \
-        .extension = "btree_gin"                                                               \
+        .extension = "btree_gin", .since = (version)                                           \
     }
+#define CLASS(id, text, type) CLASS_SINCE(id, text, type, NULL)
 static const struct operator_class classes[] = {
     CLASS(15030, "varchar_ops", VARCHAR),
     CLASS(15031, "cidr_ops", CIDR),
@@ -25,7 +26,7 @@ static const struct operator_class classes[] = {
     CLASS(15043, "date_ops", DATE),
     CLASS(15044, "interval_ops", INTERVAL),
     CLASS(15045, "macaddr_ops", MACADDR),
-    CLASS(15046, "macaddr8_ops", MACADDR8),
+    CLASS_SINCE(15046, "macaddr8_ops", MACADDR8, "1.1"),
     CLASS(15047, "inet_ops", INET),
     CLASS(15048, "text_ops", TEXT),
     CLASS(15049, "char_ops", CHAR),
@@ -33,16 +34,18 @@ static const struct operator_class classes[] = {
     CLASS(15051, "bit_ops", BIT),
     CLASS(15052, "varbit_ops", VARBIT),
     CLASS(15053, "numeric_ops", NUMERIC),
-    CLASS(15054, "enum_ops", ANYENUM),
-    CLASS(15055, "uuid_ops", UUID),
-    CLASS(15056, "name_ops", NAME),
-    CLASS(15057, "bool_ops", BOOL),
-    CLASS(15058, "bpchar_ops", BPCHAR),
+    CLASS_SINCE(15054, "enum_ops", ANYENUM, "1.2"),
+    CLASS_SINCE(15055, "uuid_ops", UUID, "1.3"),
+    CLASS_SINCE(15056, "name_ops", NAME, "1.3"),
+    CLASS_SINCE(15057, "bool_ops", BOOL, "1.3"),
+    CLASS_SINCE(15058, "bpchar_ops", BPCHAR, "1.3"),
 };
 
 const struct extension extension_btree_gin = {
     .name = "btree_gin",
     .version = "1.3",
+    .older_versions = EXTENSION_VERSIONS("1.0", "1.1", "1.2"),
+    .has_older_members = true,
     .comment = "support for indexing common datatypes in GIN",
     .is_trusted = true,
     .classes = classes,

@@ -211,17 +211,18 @@ static const struct extension_function functions[] = {
     TEST("citext_le", any_le, "<="),
     TEST("citext_gt", any_gt, ">"),
     TEST("citext_ge", any_ge, ">="),
-    TEST("citext_pattern_lt", any_lt, "~<~"),
-    TEST("citext_pattern_le", any_le, "~<=~"),
-    TEST("citext_pattern_gt", any_gt, "~>~"),
-    TEST("citext_pattern_ge", any_ge, "~>=~"),
+    {OF_TWO("citext_pattern_lt", any_lt, TYPE_BOOL), .signs = {"~<~"}, .since = "1.5"},
+    {OF_TWO("citext_pattern_le", any_le, TYPE_BOOL), .signs = {"~<=~"}, .since = "1.5"},
+    {OF_TWO("citext_pattern_gt", any_gt, TYPE_BOOL), .signs = {"~>~"}, .since = "1.5"},
+    {OF_TWO("citext_pattern_ge", any_ge, TYPE_BOOL), .signs = {"~>=~"}, .since = "1.5"},
     {OF_TWO("citext_cmp", order_of, TYPE_INT4)},
-    {OF_TWO("citext_pattern_cmp", order_of, TYPE_INT4)},
+    {OF_TWO("citext_pattern_cmp", order_of, TYPE_INT4), .since = "1.5"},
     {OF_TWO("citext_smaller", smaller, CITEXT), .aggregate = "min"},
     {OF_TWO("citext_larger", larger, CITEXT), .aggregate = "max"},
     {EXTENSION_BATCH("citext_hash", "citext_hash", hash_short, TYPE_INT4, CITEXT)},
     {EXTENSION_BATCH("citext_hash_extended", "citext_hash_extended", hash_seeded, TYPE_INT8,
-                     CITEXT, TYPE_INT8)},
+                     CITEXT, TYPE_INT8),
+     .since = "1.6"},
     MATCH("texticlike", text_ilike, "~~"),
     MATCH("texticnlike", text_not_ilike, "!~~"),
     MATCH("texticregexeq", text_iregex, "~"),
@@ -251,18 +252,21 @@ static const struct extension_function functions[] = {
                    TYPE_TEXT, CITEXT, CITEXT, TYPE_TEXT)},
 };
 
-#define CLASS(oid, name, method, terms, is_default)                                            \
+#define CLASS(oid, name, method, terms, is_default, version)                                   \
     {                                                                                          \
-        oid, oid, name, name, CITEXT, NULL, method, terms, is_default, .extension = "citext"   \
+        oid, oid, name, name, CITEXT, NULL, method, terms, is_default, .extension = "citext",  \
+                                                                       .since = (version)      \
     }
 static const struct operator_class classes[] = {
-    CLASS(DEFAULT_CLASS, "citext_ops", METHOD_BTREE, TERMS_NONE, true),
-    CLASS(PATTERN_CLASS, "citext_pattern_ops", METHOD_BTREE, TERMS_NONE, false),
-    CLASS(HASH_CLASS, "citext_ops", METHOD_HASH, TERMS_VALUE, true)};
+    CLASS(DEFAULT_CLASS, "citext_ops", METHOD_BTREE, TERMS_NONE, true, NULL),
+    CLASS(PATTERN_CLASS, "citext_pattern_ops", METHOD_BTREE, TERMS_NONE, false, "1.5"),
+    CLASS(HASH_CLASS, "citext_ops", METHOD_HASH, TERMS_VALUE, true, NULL)};
 
 const struct extension extension_citext = {
     .name = "citext",
     .version = "1.6",
+    .older_versions = EXTENSION_VERSIONS("1.4", "1.5"),
+    .has_older_members = true,
     .comment = "data type for case-insensitive character strings",
     .is_trusted = true,
     .types = CITEXT,

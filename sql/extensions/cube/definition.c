@@ -353,6 +353,7 @@ static const struct extension_function functions[] = {
 const struct extension extension_cube = {
     .name = "cube",
     .version = "1.5",
+    .older_versions = EXTENSION_VERSIONS("1.2", "1.3", "1.4"),
     .comment = "data type for multidimensional cubes",
     .is_trusted = true,
     .types = TYPE_CUBE,

@@ -495,10 +495,10 @@ search_any_key(void *cx, struct slice bytes, struct term_sink *sink)
 /* ---- the members ---- */
 
 static const struct class_operator operators[] = {
-    {"@>", "<@", HSTORE, search_pairs, 7},
-    {"?", "", TYPE_TEXT, search_key, 9},
-    {"?|", "", TYPE_TEXT_ARRAY, search_any_key, 10},
-    {"?&", "", TYPE_TEXT_ARRAY, search_all_keys, 11},
+    {"@>", "<@", HSTORE, search_pairs, 7, NULL},
+    {"?", "", TYPE_TEXT, search_key, 9, NULL},
+    {"?|", "", TYPE_TEXT_ARRAY, search_any_key, 10, NULL},
+    {"?&", "", TYPE_TEXT_ARRAY, search_all_keys, 11, NULL},
 };
 static const char *const comparisons[] = {"#<#", "#<=#", "=", "#>=#", "#>#"};
 #define CLASS(id, text, kind)                                                                  \
@@ -613,6 +613,7 @@ static const struct extension_function functions[] = {
 const struct extension extension_hstore = {
     .name = "hstore",
     .version = "1.8",
+    .older_versions = EXTENSION_VERSIONS("1.4", "1.5", "1.6", "1.7"),
     .comment = "data type for storing sets of (key, value) pairs",
     .is_trusted = true,
     .types = HSTORE,

@@ -543,9 +543,11 @@ search_query(void *cx, struct slice query, struct term_sink *sink)
 /* ---- the members ---- */
 
 static const struct class_operator operators[] = {
-    {"&&", "&&", INTEGERS, search_overlaps, 3},  {"@>", "<@", INTEGERS, search_contains, 7},
-    {"<@", "@>", INTEGERS, search_contained, 8}, {"=", "=", INTEGERS, search_equal, 6},
-    {"@@", "~~", QUERY, search_query, 20},
+    {"&&", "&&", INTEGERS, search_overlaps, 3, NULL},
+    {"@>", "<@", INTEGERS, search_contains, 7, NULL},
+    {"<@", "@>", INTEGERS, search_contained, 8, NULL},
+    {"=", "=", INTEGERS, search_equal, 6, NULL},
+    {"@@", "~~", QUERY, search_query, 20, NULL},
 };
 static const struct operator_class gin_class = {
     .oid = GIN_CLASS,
@@ -598,6 +600,7 @@ static const struct extension_function functions[] = {
 const struct extension extension_intarray = {
     .name = "intarray",
     .version = "1.5",
+    .older_versions = EXTENSION_VERSIONS("1.2", "1.3", "1.4"),
     .comment = "functions, operators, and index support for 1-D arrays of integers",
     .is_trusted = true,
     .types = QUERY,

@@ -350,6 +350,7 @@ static const struct extension_function functions[] = {
 const struct extension extension_ltree = {
     .name = "ltree",
     .version = "1.2",
+    .older_versions = EXTENSION_VERSIONS("1.1"),
     .comment = "data type for hierarchical tree-like structures",
     .is_trusted = true,
     .types = models,

@@ -149,18 +149,20 @@ static const struct extension_function functions[] = {
     {EXTENSION_BATCH("show_trgm", "show_trgm", show_trigrams, TYPE_TEXT_ARRAY, TYPE_TEXT)},
     {OF_TEXTS("similarity", whole, TYPE_FLOAT4)},
     {OF_TEXTS("word_similarity", word, TYPE_FLOAT4)},
-    {OF_TEXTS("strict_word_similarity", strict_word, TYPE_FLOAT4)},
+    {OF_TEXTS("strict_word_similarity", strict_word, TYPE_FLOAT4), .since = "1.4"},
     {TEST("similarity_op", whole_test, "%")},
     {TEST("word_similarity_op", word_test, "<%")},
     {TEST("word_similarity_commutator_op", word_commuted_test, "%>")},
-    {TEST("strict_word_similarity_op", strict_word_test, "<<%")},
-    {TEST("strict_word_similarity_commutator_op", strict_word_commuted_test, "%>>")},
+    {TEST("strict_word_similarity_op", strict_word_test, "<<%"), .since = "1.4"},
+    {TEST("strict_word_similarity_commutator_op", strict_word_commuted_test, "%>>"),
+     .since = "1.4"},
     {DISTANCE("similarity_dist", whole_distance, "<->")},
     {DISTANCE("word_similarity_dist_op", word_distance, "<<->")},
     {DISTANCE("word_similarity_dist_commutator_op", word_commuted_distance, "<->>")},
-    {DISTANCE("strict_word_similarity_dist_op", strict_word_distance, "<<<->")},
+    {DISTANCE("strict_word_similarity_dist_op", strict_word_distance, "<<<->"), .since = "1.4"},
     {DISTANCE("strict_word_similarity_dist_commutator_op", strict_word_commuted_distance,
-              "<->>>")},
+              "<->>>"),
+     .since = "1.4"},
 };
 
 /* ---- gin_trgm_ops ---- */
@@ -253,10 +255,14 @@ DEFINE_SEARCH(search_word, WORD)
 DEFINE_SEARCH(search_strict_word, STRICT_WORD)
 
 static const struct class_operator operators[] = {
-    {"~~", "", TYPE_TEXT, search_like, 3},   {"~~*", "", TYPE_TEXT, search_like, 4},
-    {"~", "", TYPE_TEXT, search_regex, 5},   {"~*", "", TYPE_TEXT, search_regex, 6},
-    {"=", "=", TYPE_TEXT, search_equal, 11}, {"%", "%", TYPE_TEXT, search_whole, 1},
-    {"%>", "<%", TYPE_TEXT, search_word, 7}, {"%>>", "<<%", TYPE_TEXT, search_strict_word, 9},
+    {"~~", "", TYPE_TEXT, search_like, 3, NULL},
+    {"~~*", "", TYPE_TEXT, search_like, 4, NULL},
+    {"~", "", TYPE_TEXT, search_regex, 5, NULL},
+    {"~*", "", TYPE_TEXT, search_regex, 6, NULL},
+    {"=", "=", TYPE_TEXT, search_equal, 11, "1.6"},
+    {"%", "%", TYPE_TEXT, search_whole, 1, NULL},
+    {"%>", "<%", TYPE_TEXT, search_word, 7, NULL},
+    {"%>>", "<<%", TYPE_TEXT, search_strict_word, 9, "1.4"},
 };
 #define CLASS(id, kind, code, which)                                                           \
     {                                                                                          \
@@ -273,6 +279,8 @@ static const struct operator_class classes[] = {
 const struct extension extension_pg_trgm = {
     .name = "pg_trgm",
     .version = "1.6",
+    .older_versions = EXTENSION_VERSIONS("1.3", "1.4", "1.5"),
+    .has_older_members = true,
     .comment = "text similarity measurement and index searching based on trigrams",
     .is_trusted = true,
     .functions = functions,
