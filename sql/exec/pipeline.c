@@ -1,5 +1,6 @@
 /* pipeline.c: see pipeline.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/pipeline.h"
+#include "sql/func/user_function.h"
 
 /* A scan of fewer rows ends before a worker is awake. The gather looks at the real size. */
 #define SCAN_COST_MIN 2000.0
@@ -35,6 +36,16 @@ is_safe_function(const struct func *func)
            (func->volatility == VOLATILITY_IMMUTABLE || (func->flags & FUNC_ANY_THREAD) != 0);
 }
 
+/* A call that makes JSON of a user's type looks for its cast, and may run that function. */
+static bool
+may_call_cast(const struct px *px, const struct type *type)
+{
+    type = type_without_domain(type);
+    return type->element_type != NULL ? may_call_cast(px, type->element_type)
+                                      : (px->type == TYPE_JSON || px->type == TYPE_JSONB) &&
+                                            type_may_have_json_cast(type);
+}
+
 static bool
 is_safe_call(const struct px *px)
 {
@@ -45,7 +56,7 @@ is_safe_call(const struct px *px)
     bool is_safe = px->user_function == NULL && px->domain == NULL && is_safe_type(px->type) &&
                    (func == NULL || is_safe_function(func));
     for (unsigned i = 0; is_safe && i < px->arg_count; i++) {
-        is_safe = is_safe_type(px->args[i]->type);
+        is_safe = is_safe_type(px->args[i]->type) && !may_call_cast(px, px->args[i]->type);
     }
     const bool reads_text = px->kind == EXPR_CAST && px->cast.method == CAST_TEXT;
     return is_safe && (!reads_text || is_read_without_session(px->type));

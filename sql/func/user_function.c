@@ -151,6 +151,13 @@ user_cast_find(struct sql_context *cx, const struct type *from, const struct typ
     return STATUS_OK;
 }
 
+bool
+type_may_have_json_cast(const struct type *type)
+{
+    return type->oid >= CATALOG_OBJECT_ID_END && type->base == NULL &&
+           !type_is_composite(type) && !type_is_array(type);
+}
+
 struct user_function *
 user_function_like(struct user_function *list, const struct func *signature)
 {

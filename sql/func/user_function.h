@@ -238,6 +238,8 @@ const struct user_function *user_cast_among(const struct user_function *casts,
 MUST_CHECK enum status user_cast_find(struct sql_context *cx, const struct type *from,
                                       const struct type *to,
                                       const struct user_function **cast_out);
+/* Would to_json() and its like call the function of a cast from this type to json? */
+bool type_may_have_json_cast(const struct type *type);
 /* The one of `list` whose parameters have exactly the types of `signature`; NULL: none. */
 struct user_function *user_function_like(struct user_function *list,
                                          const struct func *signature);

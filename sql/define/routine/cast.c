@@ -95,11 +95,11 @@ check_function(struct sql_context *cx, const struct user_function *function,
     if (function->returns_set) {
         return invalid(cx, "cast function must not return a set");
     }
-    /* In PostgreSQL, to_json() and its like would call it. */
-    bool changes_json = types[1] == TYPE_JSON && types[0]->oid >= CATALOG_OBJECT_ID_END &&
-                        !type_is_composite(types[0]) && !type_is_array(types[0]);
-    return changes_json ? unsupported(cx, "a cast function from such a type to json")
-                        : STATUS_OK;
+    /* to_json() would call it, and no other built-in function fits. */
+    return types[1] == TYPE_JSON && type_may_have_json_cast(types[0]) &&
+                   func->oid < CATALOG_OBJECT_ID_END
+               ? unsupported(cx, "a built-in function as the cast of such a type to json")
+               : STATUS_OK;
 }
 
 static enum status

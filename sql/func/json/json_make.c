@@ -1,8 +1,11 @@
 /* json_make.c: values of any type as JSON: to_json(), json_build_object() and their like.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func_session.h"
 #include "sql/func/implement.h"
+#include "sql/func/instance.h"
 #include "sql/func/json/json_func.h"
+#include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "sql/types/record.h"
@@ -73,6 +76,85 @@ has_own_json(const struct type *type)
     return type->extras != NULL && type->extras->append_json != NULL;
 }
 
+/* ---- casts of users ---- */
+
+/* func_call.state: how the types that a call has met are converted. */
+struct json_cast {
+    struct json_cast *next;
+    uint32_t from;
+    struct user_function *function; /* NULL: no function casts the type to json */
+    void *state;                    /* of the calls of that function */
+};
+
+static enum status
+learn_cast(struct func_call *call, const struct type *type, struct json_cast **cast_out)
+{
+    struct sql_context cx = *call->cx;
+    const struct user_function *cast;
+    struct user_function *function = NULL;
+    cx.arena = call->state_arena;
+    TRY(user_cast_find(&cx, type, TYPE_JSON, &cast));
+    if (cast != NULL && cast->parts.function != 0) {
+        const struct type *given[] = {type, TYPE_INT4, TYPE_BOOL};
+        TRY(user_function_get(&cx, cast->parts.function, &function));
+        TRY(user_function_is_generic(function)
+                ? instance_make(function, given, cx.arena, &function, call->diag)
+                : STATUS_OK);
+    }
+    *cast_out = arena_new(cx.arena, struct json_cast);
+    **cast_out = (struct json_cast){call->state, type->oid, function, NULL};
+    call->state = *cast_out;
+    return STATUS_OK;
+}
+
+/* *cast_out NULL: values of the type, which is no domain, are written as their texts. */
+static enum status
+find_cast(struct func_call *call, const struct type *type, struct json_cast **cast_out)
+{
+    *cast_out = NULL;
+    if (!type_may_have_json_cast(type)) {
+        return STATUS_OK;
+    }
+    struct json_cast *cast = call->state;
+    while (cast != NULL && cast->from != type->oid) {
+        cast = cast->next;
+    }
+    TRY(cast == NULL ? learn_cast(call, type, &cast) : STATUS_OK);
+    *cast_out = cast->function != NULL ? cast : NULL;
+    return STATUS_OK;
+}
+
+/* *json_out stays NULL if the type has no such cast. */
+static enum status
+apply_cast(struct func_call *outer, const struct type *type, const struct value *value,
+           struct value *json_out)
+{
+    struct json_cast *cast;
+    *json_out = (struct value){.is_null = true};
+    TRY(find_cast(outer, type, &cast));
+    if (cast == NULL) {
+        return STATUS_OK;
+    }
+    const struct func *func = &cast->function->func;
+    const struct value args[] = {*value, {.i32 = -1}, {.b = true}};
+    struct func_call call = {.cx = outer->cx,
+                             .arena = outer->arena,
+                             .diag = outer->diag,
+                             .result_type = func->result,
+                             .arg_count = func->arg_count,
+                             .typmod = -1,
+                             .state = cast->state,
+                             .state_arena = outer->state_arena,
+                             .callee = cast->function};
+    const enum status status =
+        call.cx->session_hooks->call_function(&call, func->oid, args, json_out);
+    cast->state = call.state;
+    return status == STATUS_OK && json_out->is_null
+               ? diag_fail(call.diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+                           "function %s returned NULL", func->name)
+               : status;
+}
+
 /* ---- text ---- */
 
 static enum status
@@ -122,6 +204,12 @@ func__json_append(struct func_call *call, const struct type *type, const struct 
     type = type_without_domain(type);
     if (has_own_json(type)) {
         type->extras->append_json(value->bytes, out);
+        return STATUS_OK;
+    }
+    struct value cast;
+    TRY(apply_cast(call, type, value, &cast));
+    if (!cast.is_null) {
+        value_to_text(TYPE_JSON, &cast, out);
         return STATUS_OK;
     }
     if (is_json(type)) {
@@ -239,8 +327,10 @@ func__json_node(struct func_call *call, const struct type *type, const struct va
         TRY(func__take_text(call, STATUS_OK, &own, &json));
         return json_parse(json.bytes, call->arena, out, call->diag);
     }
-    if (type == TYPE_JSON) {
-        return json_parse(value->bytes, call->arena, out, call->diag);
+    struct value cast;
+    TRY(apply_cast(call, type, value, &cast));
+    if (type == TYPE_JSON || !cast.is_null) {
+        return json_parse((cast.is_null ? value : &cast)->bytes, call->arena, out, call->diag);
     }
     if (type->category == 'A') {
         struct array array = array_open(type, value->bytes);
@@ -278,7 +368,10 @@ enum status
 func__json_key(struct func_call *call, const struct type *type, const struct value *value,
                struct slice *out)
 {
-    if (is_json(type) || has_own_json(type) || type->category == 'A' || type_is_row(type)) {
+    struct json_cast *cast;
+    TRY(find_cast(call, type_without_domain(type), &cast));
+    if (cast != NULL || is_json(type) || has_own_json(type) || type->category == 'A' ||
+        type_is_row(type)) {
         return func__invalid(call, "key value must be scalar, not array, composite, or json");
     }
     struct buf text = BUF_EMPTY;
