@@ -4,10 +4,10 @@
 #include "base/errors.h"
 #include "base/hash.h"
 #include "base/memory.h"
-#include "base/release.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/extensions/extension.h"
 #include "sql/settings/settings_number.h"
+#include "sql/settings/settings_release.h"
 #include "sql/types/postgres_names.h"
 #include "sql/types/zone.h"
 
@@ -217,6 +217,8 @@ note_style(struct settings *settings)
     style->bytea_escape = strcmp(value_of(settings, SETTING_BYTEA_OUTPUT), "escape") == 0;
     style->quotes_all_names =
         strcmp(value_of(settings, SETTING_QUOTE_ALL_IDENTIFIERS), "on") == 0;
+    style->null_equals_tests =
+        strcmp(value_of(settings, SETTING_TRANSFORM_NULL_EQUALS), "on") == 0;
     struct diag ignored = {0}; /* a zone that was found once stays */
     enum status status =
         zones_find(style->zones, value_of(settings, SETTING_TIMEZONE), &style->zone, &ignored);
@@ -370,6 +372,7 @@ static const size_t meaning_slots[] = {SETTING_TIMEZONE,
                                        SETTING_BYTEA_OUTPUT,
                                        SETTING_ROW_SECURITY,
                                        SETTING_STANDARD_CONFORMING_STRINGS,
+                                       SETTING_TRANSFORM_NULL_EQUALS,
                                        SETTING_QUOTE_ALL_IDENTIFIERS};
 
 static bool
@@ -521,42 +524,6 @@ keep_shown(const struct settings *settings, size_t slot, const char *value, stru
                      "parameter \"%s\" cannot be changed", setting->name);
 }
 
-/* A router and its primary each convert a part of the messages, and 0.6.0 converts none. It
- * also lacks some settings or takes only their default, so a router could not pass them on. */
-static enum status
-require_release(const struct settings *settings, size_t slot, const char *value,
-                struct diag *diag)
-{
-    struct sql_context cx = {.store = settings->facts.store, .diag = diag};
-    static const size_t newer[] = {SETTING_BACKSLASH_QUOTE,
-                                   SETTING_CLIENT_CONNECTION_CHECK_INTERVAL,
-                                   SETTING_LC_MESSAGES,
-                                   SETTING_LC_MONETARY,
-                                   SETTING_LC_NUMERIC,
-                                   SETTING_LC_TIME,
-                                   SETTING_LOG_MIN_MESSAGES,
-                                   SETTING_QUOTE_ALL_IDENTIFIERS,
-                                   SETTING_STANDARD_CONFORMING_STRINGS,
-                                   SETTING_TCP_KEEPALIVES_COUNT,
-                                   SETTING_TCP_KEEPALIVES_IDLE,
-                                   SETTING_TCP_KEEPALIVES_INTERVAL,
-                                   SETTING_TCP_USER_TIMEOUT};
-    char text[SETTING_VALUE_MAX];
-    const char *what = NULL;
-    if (slot == SETTING_CLIENT_ENCODING &&
-        encoding_find(slice_from_text(value))->iconv_name != NULL) {
-        what = "a client_encoding other than UTF8 or SQL_ASCII";
-    }
-    for (size_t i = 0; i < ARRAY_SIZE(newer); i++) {
-        if (slot == newer[i] && strcasecmp(value, setting_table[slot].value) != 0) {
-            snprintf(text, sizeof(text), "another value of %s", setting_table[slot].name);
-            what = text;
-        }
-    }
-    return what == NULL ? STATUS_OK
-                        : catalog_require_release(&cx, RELEASE_NUMBER(0, 6, 1), what);
-}
-
 /* *member_out NULL: no extension of the database has this setting. */
 static enum status
 find_of_extension(struct sql_context *cx, const char *name,
@@ -602,21 +569,11 @@ settings_check_of_extension(struct sql_context *cx, const char *name, const char
                                 cx->diag);
 }
 
-enum status
-settings_set(struct settings *settings, const char *name, const char *value, bool is_local,
-             bool in_transaction, struct diag *diag)
+/* `value` is checked, and in its normal spelling. */
+static enum status
+store_value(struct settings *settings, size_t slot, const char *value, bool is_local,
+            bool in_transaction, struct diag *diag)
 {
-    size_t slot;
-    TRY(take_slot(settings, name, &slot, diag));
-    const struct setting *setting = row_of(slot);
-    if (setting->context != 'u') {
-        return keep_shown(settings, slot, value, diag);
-    }
-    char normal[SETTING_VALUE_MAX];
-    if (value != NULL && slot < SETTING_COUNT) {
-        TRY(setting_check((enum setting_id)slot, &settings->style, &value, normal, diag));
-        TRY(require_release(settings, slot, value, diag));
-    }
     if (in_transaction && settings->undo_count >= UNDO_COUNT_FREE &&
         !memory_has_room(MEMORY_TINY_BYTES)) {
         return memory_report(diag);
@@ -632,6 +589,35 @@ settings_set(struct settings *settings, const char *name, const char *value, boo
     replace_value(settings, slot, memory_strdup_anyway(value));
     note_change(settings);
     return STATUS_OK;
+}
+
+enum status
+settings_set(struct settings *settings, const char *name, const char *value, bool is_local,
+             bool in_transaction, struct diag *diag)
+{
+    size_t slot;
+    TRY(take_slot(settings, name, &slot, diag));
+    const struct setting *setting = row_of(slot);
+    if (setting->context != 'u') {
+        return keep_shown(settings, slot, value, diag);
+    }
+    char normal[SETTING_VALUE_MAX];
+    if (value != NULL && slot < SETTING_COUNT) {
+        TRY(setting_check((enum setting_id)slot, &settings->style, &value, normal, diag));
+        TRY(setting_require_release(settings, slot, value, diag));
+    }
+    return store_value(settings, slot, value, is_local, in_transaction, diag);
+}
+
+enum status
+settings_set_clause(struct settings *settings, const char *name, const char *value,
+                    struct diag *diag)
+{
+    const size_t slot = SETTING_SYNCHRONOUS_COMMIT;
+    return strcasecmp(name, setting_table[slot].name) == 0 && value != NULL &&
+                   strcasecmp(value, "remote_apply") == 0
+               ? store_value(settings, slot, "remote_apply", true, true, diag)
+               : settings_set(settings, name, value, true, true, diag);
 }
 
 enum status
@@ -749,7 +735,7 @@ settings_begin_call(struct settings *settings, const struct routine_setting *lis
             id != SETTING_COUNT ? roles.set(roles.arg, id, list[i].value)
             : settings_is_transaction_mode(list[i].name)
                 ? STATUS_OK
-                : settings_set(settings, list[i].name, list[i].value, true, true, diag);
+                : settings_set_clause(settings, list[i].name, list[i].value, diag);
         if (status != STATUS_OK) {
             settings_rollback(settings, call.mark);
             return status;

@@ -147,6 +147,10 @@ struct settings_role_setter {
     enum status (*set)(void *arg, enum setting_id id, const char *name);
     void *arg;
 };
+/* SET LOCAL for the clause of a routine. That ends before any commit, so it also takes a value
+ * of synchronous_commit whose promise a commit could not keep. */
+MUST_CHECK enum status settings_set_clause(struct settings *settings, const char *name,
+                                           const char *value, struct diag *diag);
 /* Sets the values, all or none. The plans of the caller stay valid after the call. Those of the
  * routine stay valid from call to call, if it keeps *detour_io, which begins as 0, for as long
  * as the caller's `meaning_changes` is the same. */

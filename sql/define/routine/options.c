@@ -31,7 +31,7 @@ read_setting(struct sql_session *session, const struct ast_set *ast,
     TRY(settings_role_id(ast->name) != SETTING_COUNT ? session_try_role(cx, ast->name, value)
         : settings_is_transaction_mode(ast->name)
             ? session_read_mode_clause(cx, ast->name, value, &(bool){false})
-            : settings_set(settings, ast->name, value, true, true, cx->diag)); /* a trial */
+            : settings_set_clause(settings, ast->name, value, cx->diag)); /* a trial */
     settings_rollback(settings, mark);
     TRY(settings_check_of_extension(cx, ast->name, &value));
     TRY(session_check_stored_value(cx, ast->name, value));
