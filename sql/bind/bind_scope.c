@@ -227,12 +227,39 @@ bind_partition_oid(struct binder *b, const struct query *query, unsigned range_n
     return STATUS_OK;
 }
 
+/* In a CHECK or a generated column. Its text has the name, so that a copy in a child, another
+ * table or another database gives the number of the table that has it. */
+static struct expr *
+own_tableoid(struct binder *b, const struct table_def *table, int position)
+{
+    struct expr *number = bind__new(b, EXPR_CONST, TYPE_OID, position);
+    number->constant.u32 = table->id.v;
+    number->is_own_tableoid = true;
+    return number;
+}
+
+/* Release 0.6.0 cannot read the name in such a text. */
+static bool
+stores_own_tableoid(const struct binder *b, const struct scope *scope)
+{
+    struct sql_context quiet = *b->cx;
+    quiet.diag = &(struct diag){0};
+    return scope->is_over_row && scope->query->ranges[0].table->kind != RELATION_DOMAIN &&
+           (scope->clause == CLAUSE_CHECK || scope->clause == CLAUSE_GENERATED) &&
+           catalog_require_release(&quiet, INHERITANCE_SINCE, "tableoid") == STATUS_OK;
+}
+
 /* t.tableoid: the table's number, NULL where an outer join has no row of it. A column that is
  * never NULL in a row tells. */
 static enum status
-bind_tableoid(struct binder *b, const struct query *query, const struct visible_table *table,
+bind_tableoid(struct binder *b, const struct scope *scope, const struct visible_table *table,
               unsigned level, int position, struct expr **expr_out)
 {
+    const struct query *query = scope->query;
+    if (stores_own_tableoid(b, scope)) {
+        *expr_out = own_tableoid(b, query->ranges[0].table, position);
+        return STATUS_OK;
+    }
     const bool is_over_row = query->from_count == 0 && query->table == NULL && level == 0;
     const struct range *scanned = NULL;
     for (unsigned i = 0; i < table->column_count; i++) {
@@ -377,8 +404,7 @@ qualified_column(struct binder *b, struct scope *scope, const struct ast_expr *a
         return ambiguous(b, name, ast->position);
     }
     if (found == NULL && strcmp(name, "tableoid") == 0) {
-        const struct query *query = bind__query_at(scope, level);
-        return bind_tableoid(b, query, table, level, ast->position, expr_out);
+        return bind_tableoid(b, scope_at(scope, level), table, level, ast->position, expr_out);
     }
     if (found == NULL && bind__has_system_column(scope_at(scope, level), table, name)) {
         TRY(bind__system_column(b, scope_at(scope, level), table, ast, expr_out));
@@ -473,6 +499,10 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (b->stored_query && ast->column.names[0][0] == '$') {
         return stored_column(b, scope, ast->column.names[0], expr_out);
     }
+    if (b->stored_over != NULL && strcmp(ast->column.names[0], "tableoid") == 0) {
+        *expr_out = own_tableoid(b, b->stored_over, 0);
+        return STATUS_OK;
+    }
     if (scope != NULL && scope->clause == CLAUSE_PARTITION_BOUND) {
         return bind__fail_at(
             b, ast->position,
@@ -517,8 +547,7 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     const struct scope *owner =
         strcmp(name, "tableoid") == 0 ? scope_of_tableoid(scope, &level) : NULL;
     if (owner != NULL) {
-        return bind_tableoid(b, owner->query, owner->names->tables, level, ast->position,
-                             expr_out);
+        return bind_tableoid(b, owner, owner->names->tables, level, ast->position, expr_out);
     }
     const struct visible_column *only = column_of_function(scope, name, &level);
     if (only != NULL) {

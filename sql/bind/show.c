@@ -139,6 +139,10 @@ mention_named(struct shower *s, const struct expr *constant)
 static enum status
 show_constant(struct shower *s, const struct expr *expr, const struct type *label)
 {
+    if (expr->is_own_tableoid) {
+        buf_append_text(s->out, "tableoid");
+        return STATUS_OK;
+    }
     if (expr->constant.is_null) {
         buf_append_text(s->out, "NULL");
         if (label != TYPE_INVALID && label != TYPE_UNKNOWN) {

@@ -1,13 +1,10 @@
 #!/usr/bin/env bash
-# inherit_tableoid_test.sh: a CHECK or a policy holds its table's oid as a constant, which a child's rows must not get.
+# inherit_tableoid_test.sh: a policy holds its table's oid as a constant, which a child's rows must not get.
 source "$(dirname "$0")/lib.sh"
 up 1
 child="CREATE TABLE c () INHERITS (p)"
-must "$P" "CREATE TABLE p (a int NOT NULL, CONSTRAINT own CHECK (tableoid <> 0))"
-equal "a child under the CHECK" 0A000 "$(sqlstate_of "$P" "$child")"
-must "$P" "ALTER TABLE p DROP CONSTRAINT own; CREATE POLICY own ON p USING (tableoid = 'p'::regclass)"
+must "$P" "CREATE TABLE p (a int NOT NULL); CREATE POLICY own ON p USING (tableoid = 'p'::regclass)"
 equal "a child under the policy" 0A000 "$(sqlstate_of "$P" "$child")"
 must "$P" "DROP POLICY own ON p; CREATE VIEW v AS SELECT tableoid AS source FROM p; $child; INSERT INTO c VALUES (1)"
 equal "a view's tableoid" c "$(must "$P" 'SELECT source::regclass FROM v')"
-equal "a CHECK over children" 0A000 "$(sqlstate_of "$P" 'ALTER TABLE p ADD CHECK (tableoid <> 0)')"
 equal "a policy over children" 0A000 "$(sqlstate_of "$P" 'CREATE POLICY own ON p USING (tableoid <> 0)')"

@@ -199,11 +199,18 @@ ddl__check_constraint_name(struct sql_context *cx, const struct table_def *table
 }
 
 /* expr_visit_fn */
+/* What a condition reads beside the columns of its table. */
+struct other_reads {
+    bool row, tableoid;
+};
+
 static void
-note_whole_row(void *found, struct expr *expr, unsigned depth)
+note_reads(void *reads_io, struct expr *expr, unsigned depth)
 {
+    struct other_reads *reads = reads_io;
     UNUSED(depth);
-    *(bool *)found |= expr->kind == EXPR_FUNC && expr->op.is_whole_row;
+    reads->row |= expr->kind == EXPR_FUNC && expr->op.is_whole_row;
+    reads->tableoid |= expr->is_own_tableoid;
 }
 
 /* The name that was given, or one of PostgreSQL's making: with the column if the condition
@@ -216,11 +223,11 @@ check_name(struct sql_session *session, const struct table_def *table,
     struct sql_context *cx = session_context(session);
     *name_out = constraint->name;
     if (constraint->name == NULL) {
-        bool reads_row = false;
-        expr_walk(condition, 0, note_whole_row, &reads_row);
-        const char *column = stored->column_count == 1 && !reads_row
-                                 ? table->columns[stored->attributes[0] - 1].name
-                                 : NULL;
+        struct other_reads reads = {0};
+        expr_walk(condition, 0, note_reads, &reads);
+        const char *column = reads.row || stored->column_count + reads.tableoid != 1 ? NULL
+                             : reads.tableoid ? "tableoid"
+                                              : table->columns[stored->attributes[0] - 1].name;
         return ddl__make_constraint_name(session, table, column, "check", name_out);
     }
     return ddl__check_constraint_name(cx, table, constraint->name);
