@@ -699,6 +699,11 @@ MUST_CHECK enum status bind__whole_row(struct binder *b, struct scope *scope,
  * relation's oid, which regtype shows as its name, and returns any other call as it is. */
 struct expr *bind__name_row_type(struct binder *b, const struct scope *scope,
                                  struct expr *call);
+/* Binds an argument for a function of `list`. Such a record gets the row type of its system
+ * relation if one of them takes that, so that it chooses among overloads. */
+MUST_CHECK enum status bind__argument_of(struct binder *b, struct scope *scope,
+                                         const struct user_function *list,
+                                         const struct ast_expr *ast, struct expr **arg_out);
 
 /* ---- bind_from.c ---- */
 MUST_CHECK enum status bind__from(struct binder *b, struct scope *scope,

@@ -271,6 +271,51 @@ relation_of_record(const struct binder *b, const struct scope *scope, const stru
     return table != NULL && !relation_has_row_type(table->id) ? table->id.v : 0;
 }
 
+/* A variable of PL/pgSQL becomes ROW(variable.*), unless it is NULL. */
+static enum status
+convert_variable(struct binder *b, struct scope *scope, const struct ast_expr *name,
+                 const struct type *type, struct expr **arg_io)
+{
+    struct ast_expr fields = *name, *items[] = {&fields};
+    const struct ast_expr ast = {
+        .kind = AST_ROW, .position = name->position, .args = {1, items}};
+    struct expr *row, *test = bind__new(b, EXPR_IS_NULL, TYPE_BOOL, name->position);
+    struct expr *choice = bind__new(b, EXPR_CASE, type, name->position);
+    fields.column.star = true;
+    TRY(bind__expr(b, scope, &ast, &row));
+    test->arg_count = 1;
+    test->args = arena_new(b->arena, struct expr *);
+    test->args[0] = *arg_io;
+    choice->arg_count = 3;
+    choice->args = arena_array(b->arena, struct expr *, 3);
+    choice->args[0] = test;
+    choice->args[1] = bind__null(b, type);
+    *arg_io = choice;
+    return bind__coerce(b, row, type, -1, CAST_IMPLICIT, name->position, &choice->args[2]);
+}
+
+enum status
+bind__argument_of(struct binder *b, struct scope *scope, const struct user_function *list,
+                  const struct ast_expr *ast, struct expr **arg_out)
+{
+    ast = ast->kind == AST_NAMED ? ast->args.items[0] : ast;
+    TRY(bind__expr(b, scope, ast, arg_out));
+    const uint32_t relation =
+        (*arg_out)->type == TYPE_RECORD ? relation_of_record(b, scope, *arg_out) : 0;
+    for (; relation != 0 && list != NULL; list = list->next) {
+        for (unsigned i = 0; i < list->func.arg_count; i++) {
+            const struct type *type = list->func.args[i];
+            if (type->oid == relation && type_is_system_row(type)) {
+                return (*arg_out)->kind == EXPR_PARAM && ast->kind == AST_COLUMN
+                           ? convert_variable(b, scope, ast, type, arg_out)
+                           : bind__coerce(b, *arg_out, type, -1, CAST_IMPLICIT, ast->position,
+                                          arg_out);
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
 struct expr *
 bind__name_row_type(struct binder *b, const struct scope *scope, struct expr *call)
 {

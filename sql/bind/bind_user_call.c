@@ -652,8 +652,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     }
     choices.with_builtins &= !has_names;
     for (unsigned i = 0; i < ast->args.count; i++) {
-        const struct ast_expr *arg = ast->args.items[i];
-        TRY(bind__expr(b, scope, arg->kind == AST_NAMED ? arg->args.items[0] : arg, &args[i]));
+        TRY(bind__argument_of(b, scope, list, ast->args.items[i], &args[i]));
         types[i] = args[i]->type;
     }
     if (list != NULL && list->kind == ROUTINE_CAST) { /* in a stored text */

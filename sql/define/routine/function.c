@@ -162,22 +162,6 @@ check_event_trigger_function(struct sql_context *cx, const struct user_function 
                : catalog_require_event_triggers(cx, "a function that returns event_trigger");
 }
 
-/* Only here may a type's name be that of a system relation. */
-static enum status
-find_result_type(struct sql_context *cx, const struct ast_type_name *name,
-                 const struct type **type_out)
-{
-    const enum status status = ddl__signature_type(cx, name, type_out);
-    const struct table_def *table =
-        status == STATUS_UNSUPPORTED ? bind_relation_as_type(cx, name) : NULL;
-    if (table == NULL || table->id.v >= CATALOG_OBJECT_ID_END) {
-        return status;
-    }
-    diag_clear(cx->diag);
-    TRY(catalog_require_routines(cx, "a function that returns rows of a system relation"));
-    return catalog_type_by_oid(cx, table->id.v, type_out);
-}
-
 static enum status
 read_result(struct sql_context *cx, const struct ast_create_function *ast,
             struct user_function *out)
@@ -191,8 +175,9 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
     }
     int32_t ignored;
     if (out->output_count == 0) {
-        TRY(ast->result.name == NULL ? invalid(cx, "function result type must be specified")
-                                     : find_result_type(cx, &ast->result, &out->func.result));
+        TRY(ast->result.name == NULL
+                ? invalid(cx, "function result type must be specified")
+                : ddl__signature_type(cx, &ast->result, &out->func.result));
         return ast->returns_set                         ? STATUS_OK
                : out->func.result == TYPE_TRIGGER       ? check_trigger_function(cx, out)
                : out->func.result == TYPE_EVENT_TRIGGER ? check_event_trigger_function(cx, out)

@@ -108,7 +108,7 @@ MUST_CHECK enum status ddl__find_any_operator(struct sql_context *cx,
                                               struct func wanted, uint32_t *oid_out);
 
 /* ---- internal.c ---- */
-/* As bind_type_name(), but it also finds cstring, internal and shells. */
+/* As bind_type_name(), but it also finds cstring, internal, shells and system row types. */
 MUST_CHECK enum status ddl__signature_type(struct sql_context *cx,
                                            const struct ast_type_name *name,
                                            const struct type **type_out);

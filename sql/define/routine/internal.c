@@ -22,9 +22,18 @@ ddl__signature_type(struct sql_context *cx, const struct ast_type_name *name,
         return STATUS_OK;
     }
     TRY(catalog_find_defining_type(cx, name->schema, name->name, type_out));
-    return *type_out != NULL && type_is_shell(*type_out)
-               ? STATUS_OK
-               : bind_type_name(cx, name, type_out, &ignored);
+    const enum status status = *type_out != NULL && type_is_shell(*type_out)
+                                   ? STATUS_OK
+                                   : bind_type_name(cx, name, type_out, &ignored);
+    /* Only here may a type's name be that of a system relation. */
+    const struct table_def *table =
+        status == STATUS_UNSUPPORTED ? bind_relation_as_type(cx, name) : NULL;
+    if (table == NULL || table->id.v >= CATALOG_OBJECT_ID_END) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    TRY(catalog_require_routines(cx, "a routine with rows of a system relation"));
+    return catalog_type_by_oid(cx, table->id.v, type_out);
 }
 
 const struct type *

@@ -1,4 +1,4 @@
--- Functions that return rows of system relations, as monitoring tools define them.
+-- Functions that take or return rows of system relations, as monitoring tools define them.
 CREATE SCHEMA sr;
 SET search_path = sr;
 CREATE FUNCTION activity() RETURNS SETOF pg_stat_activity LANGUAGE sql SECURITY DEFINER
@@ -20,6 +20,20 @@ SELECT pg_typeof(r), r.rolname, to_jsonb(r) -> 'rolsuper' FROM role_of('postgres
 SELECT pg_get_viewdef('mine');
 SELECT proname, prorettype::regtype, pg_get_function_result(oid) FROM pg_proc WHERE pronamespace = 'sr'::regnamespace ORDER BY 1;
 CREATE FUNCTION bad() RETURNS SETOF pg_roles LANGUAGE sql AS 'SELECT rolname FROM pg_roles';
+
+CREATE FUNCTION label(c pg_class) RETURNS text LANGUAGE sql STABLE AS 'SELECT c.relkind::text || c.relname';
+CREATE FUNCTION label(pg_roles) RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN $1.rolname; END';
+CREATE FUNCTION schema_of(n pg_namespace, OUT name name, OUT same pg_namespace) LANGUAGE sql AS 'SELECT n.nspname, n';
+SELECT label(c), c.label FROM pg_class c WHERE oid = 'mine'::regclass;
+SELECT label(r.*), label(role_of(rolname)) FROM pg_roles r WHERE rolname = 'postgres';
+SELECT s.name, (s.same).nspname FROM pg_namespace n, schema_of(n) s WHERE nspname = 'sr';
+SELECT n, label(c) FROM generate_series(1, 1) n LEFT JOIN pg_class c ON false;
+DO $$ DECLARE c pg_class; BEGIN RAISE NOTICE '%', label(c); SELECT * INTO c FROM pg_class WHERE oid = 'mine'::regclass; RAISE NOTICE '%', label(c); END $$;
+SELECT oid::regprocedure, pg_get_function_arguments(oid) FROM pg_proc WHERE proname = 'label' ORDER BY 2;
+SELECT 'label(pg_class)'::regprocedure;
+COMMENT ON FUNCTION label(pg_class) IS 'kind and name';
+GRANT EXECUTE ON FUNCTION label(pg_catalog.pg_class) TO PUBLIC;
+DROP FUNCTION label(pg_class);
 
 RESET search_path;
 SET client_min_messages = warning;
