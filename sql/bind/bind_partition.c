@@ -168,7 +168,7 @@ bind__row_to_above(struct binder *b, struct expr *row, const struct type *above,
     const struct type *type = type_without_domain(row->type);
     const char **names = arena_array(b->arena, const char *, above->field_count + 1);
     struct expr **fields = arena_array(b->arena, struct expr *, above->field_count + 1);
-    const bool is_made = expr_makes_row(row);
+    const bool is_made = expr_makes_row(row), is_below = bind__is_row_below(b, type, above);
     if (!is_made && expr__is_volatile(row)) { /* each field would compute it again */
         return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "converting a volatile row of a partition is not supported");
@@ -180,14 +180,20 @@ bind__row_to_above(struct binder *b, struct expr *row, const struct type *above,
         while (no < type->field_count && strcmp(type->fields[no].name, names[i]) != 0) {
             no++;
         }
-        if (no == type->field_count && bind__is_row_below(b, type, above)) {
-            *expr_out = NULL; /* ALTER TABLE has changed the parent alone so far */
+        const bool fits =
+            no < type->field_count &&
+            (is_below || type->fields[no].type->oid == above->fields[i].type->oid);
+        if (!fits && is_below) { /* ALTER TABLE has changed the parent alone so far */
+            *expr_out = NULL;
+            return STATUS_OK;
+        }
+        if (!fits) { /* the table has left its parent: the cast fails, but can be shown */
+            *expr_out =
+                bind__convert(b, row, above, -1, (struct cast){.method = CAST_NONE}, true);
             return STATUS_OK;
         }
         struct expr *field =
-            no == type->field_count
-                ? bind__null(b, above->fields[i].type)
-                : bind__composite_field(b, is_made ? row : bind__copy(b, row, 0), no);
+            bind__composite_field(b, is_made ? row : bind__copy(b, row, 0), no);
         TRY(bind__coerce(b, field, above->fields[i].type, above->fields[i].typmod,
                          CAST_ASSIGNMENT, 0, &fields[i]));
     }

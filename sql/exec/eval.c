@@ -279,6 +279,10 @@ eval_cast(struct execution *ex, const struct px *px, const struct batch *in,
         TRY(cast_by_text(ex, px, &from, in->row_count, arena, out));
         break;
     case CAST_NONE:
+        if (type_is_composite(px->type)) { /* see bind__row_to_above() */
+            return diag_fail(ex->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                             "could not convert row type");
+        }
         return diag_fail(ex->cx->diag, STATUS_INVALID, SQLSTATE_CANNOT_COERCE,
                          "cannot cast type %s to %s", from.type->sql_name, px->type->sql_name);
     }

@@ -50,5 +50,11 @@ INSERT INTO heir VALUES (7, 7, 7);
 INSERT INTO heir VALUES (9, 9, 9);
 SELECT * FROM seen;
 SELECT heir::elder FROM heir;
+\set VERBOSITY terse
+ALTER TABLE heir RENAME COLUMN a TO first;
+SELECT * FROM seen;
+INSERT INTO heir VALUES (9, 9, 9);
+SELECT pg_get_viewdef('seen'), pg_get_indexdef('by_first'::regclass);
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'no_nine';
 SET client_min_messages = warning;
 DROP TABLE elder, heir, whole, part CASCADE;
