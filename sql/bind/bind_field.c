@@ -150,13 +150,16 @@ describe(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 }
 
 /* A row that is made on the spot is not needed: its argument is the field, unless a composite
- * type gives the field another collation. */
+ * type gives the field another collation. The cast to a parent's row stays, because a stored
+ * one finds the child's column by its name. */
 static struct expr *
 select_field(struct binder *b, const struct described_row *of, unsigned no)
 {
     struct expr *row = of->row;
     const struct type_field *fields = of->fields;
-    struct expr *given = expr_makes_row(row) ? row_field_as_typed(b->arena, row, no) : NULL;
+    struct expr *given = expr_makes_row(row) && !expr_is_row_for_parent(row)
+                             ? row_field_as_typed(b->arena, row, no)
+                             : NULL;
     if (given != NULL &&
         (!type_is_composite(row->type) || expr_collation(given) == fields[no].collation)) {
         return given;

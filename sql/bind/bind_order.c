@@ -529,6 +529,15 @@ may_repeat_key(const struct range *range)
     return range->by_key && range->table->child_count > 0 && !range->is_only;
 }
 
+/* expr_visit_fn */
+static void
+note_picked(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |=
+        expr->kind == EXPR_AGGREGATE && expr->op.aggregate == aggregate_of_first_row();
+}
+
 /* Replaces the column with its value in the first row of the group. */
 static void
 pick_first(struct binder *b, struct query *query, struct expr *column)
@@ -614,6 +623,14 @@ check_direct_argument(struct group_check *check, struct expr *arg)
         check->status =
             diag_fail(check->b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "a column before WITHIN GROUP is not supported with grouping sets");
+    }
+    bool is_picked = false;
+    expr_walk(check->picking != NULL ? arg : NULL, 0, note_picked, &is_picked);
+    if (check->status == STATUS_OK && is_picked) {
+        check->status =
+            diag_fail(check->b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "an ungrouped column of a table with children is not supported before "
+                      "WITHIN GROUP");
     }
 }
 

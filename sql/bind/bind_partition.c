@@ -182,7 +182,8 @@ bind__row_to_above(struct binder *b, struct expr *row, const struct type *above,
         }
         const bool fits =
             no < type->field_count &&
-            (is_below || type->fields[no].type->oid == above->fields[i].type->oid);
+            (is_below || (type->fields[no].type->oid == above->fields[i].type->oid &&
+                          type->fields[no].typmod == above->fields[i].typmod));
         if (!fits && is_below) { /* ALTER TABLE has changed the parent alone so far */
             *expr_out = NULL;
             return STATUS_OK;
@@ -193,7 +194,9 @@ bind__row_to_above(struct binder *b, struct expr *row, const struct type *above,
             return STATUS_OK;
         }
         struct expr *field =
-            bind__composite_field(b, is_made ? row : bind__copy(b, row, 0), no);
+            row->op.is_of_child && is_made
+                ? row->args[no + 1]
+                : bind__composite_field(b, is_made ? row : bind__copy(b, row, 0), no);
         TRY(bind__coerce(b, field, above->fields[i].type, above->fields[i].typmod,
                          CAST_ASSIGNMENT, 0, &fields[i]));
     }

@@ -2,6 +2,7 @@
 #include "sql/exec/partition_route.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/change.h"
@@ -126,7 +127,16 @@ assigned_columns(const struct route *route, struct arena *arena)
     return is_assigned;
 }
 
-/* The router's writer computes the generated columns of a partition, but not of a child. */
+/* expr_visit_fn */
+static void
+note_tableoid(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->is_own_tableoid;
+}
+
+/* The router's writer computes the generated columns of a partition, unless they read tableoid.
+ * It computes none of a child. */
 static enum status
 plan_writer(struct sql_context *cx, struct route *route)
 {
@@ -144,7 +154,9 @@ plan_writer(struct sql_context *cx, struct route *route)
     struct expr **conditions = arena_array(cx->arena, struct expr *, bound_count + 1);
     struct plan_check *checks = arena_array(cx->arena, struct plan_check, bound_count + 1);
     for (unsigned i = 0; i < bound_count; i++) {
-        if (bound[i].constraint != NULL || is_child) {
+        bool is_own = bound[i].constraint != NULL || is_child;
+        expr_walk(bound[i].condition, 0, note_tableoid, &is_own);
+        if (is_own) {
             checks[count].constraint = bound[i].constraint;
             checks[count].column_no = bound[i].column_no;
             conditions[count++] = bound[i].condition;

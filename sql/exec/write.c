@@ -516,6 +516,9 @@ encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct sl
                                target->table->column_count, &writer->checks.scratch.arena));
     }
     TRY(row_writer__encode(target, cx, tuple_out));
+    if (row_writer__generates(target)) {
+        partition_router__take_back(target);
+    }
     bool may_differ =
         target->triggers != NULL && (moves || !writer->updates) &&
         triggers__fire(target->triggers, cx, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_INSERT);

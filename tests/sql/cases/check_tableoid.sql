@@ -31,3 +31,12 @@ ALTER TABLE g ADD CHECK (tableoid = 0) NOT VALID;
 \set VERBOSITY terse
 INSERT INTO g VALUES (NULL);
 DROP TABLE kid, p, alike, whole, g_kid, g;
+
+-- A generated column has the number of the partition, whichever table the statement names.
+CREATE TABLE homes (a int, home oid GENERATED ALWAYS AS (tableoid) STORED, CHECK (home = tableoid)) PARTITION BY LIST (a);
+CREATE TABLE home_1 PARTITION OF homes FOR VALUES IN (1);
+CREATE TABLE home_2 PARTITION OF homes DEFAULT;
+INSERT INTO homes VALUES (1), (2) RETURNING a, home::regclass;
+UPDATE homes SET a = 3 WHERE a = 2 RETURNING a, home::regclass;
+SELECT a, home::regclass FROM homes ORDER BY 1;
+DROP TABLE homes;
