@@ -498,15 +498,22 @@ check_stays(struct row_writer *writer, struct sql_context *cx,
 }
 
 /* The partition has all constraints of the table, and maybe more. A row that moves there cannot
- * refer to the long values of the partition that it leaves. */
+ * refer to the long values of the partition that it leaves. The policies of the table see what
+ * the partition has generated. */
 static enum status
-encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
+encode_in_partition(struct row_writer *writer, struct sql_context *cx, unsigned first_check,
+                    struct slice *tuple_out)
 {
     TRY(writer->is_upsert ? check_stays(writer, cx, writer->source) : STATUS_OK);
     TRY(writer->is_routed ? STATUS_OK : row_writer__route(writer, cx));
     struct row_writer *target = writer->target;
     writer->is_routed = false;
     partition_router__hand_over(target);
+    if (row_writer__generates(target)) {
+        TRY(row_writer__generate(target, cx));
+        partition_router__take_back(target);
+    }
+    TRY(run_policies(writer, cx, first_check));
     const struct table_def *narrowed;
     TRY(partition_router__find_narrowed(target, &narrowed));
     TRY(narrowed == NULL ? STATUS_OK : refuse_bound(writer, cx, narrowed));
@@ -516,7 +523,7 @@ encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct sl
                                target->table->column_count, &writer->checks.scratch.arena));
     }
     TRY(row_writer__encode(target, cx, tuple_out));
-    if (row_writer__generates(target)) {
+    if (row_writer__generates(target)) { /* it has done so again, in new memory */
         partition_router__take_back(target);
     }
     bool may_differ =
@@ -600,10 +607,10 @@ row_writer__encode(struct row_writer *writer, struct sql_context *cx, struct sli
             return encode_in_child(writer, cx, tuple_out);
         }
         TRY(generate_columns(writer, cx, &first_check));
-        TRY(run_policies(writer, cx, first_check));
         if (writer->router != NULL && table->partitioning != NULL) {
-            return encode_in_partition(writer, cx, tuple_out);
+            return encode_in_partition(writer, cx, first_check, tuple_out);
         }
+        TRY(run_policies(writer, cx, first_check));
         TRY(writer->router != NULL && writer->updates ? check_bounds(writer, cx) : STATUS_OK);
     }
     return check_and_encode(writer, cx, first_check, tuple_out);
