@@ -39,6 +39,8 @@ logins_new(struct services *services, struct login_history *login_history)
     logins->services = services;
     logins->login_history = login_history;
     mutex_init(&logins->mu, LOCK_RANK_LEAF);
+    throttle_init(&logins->guesses, services->env.seed);
+    refusals_init(&logins->refusals, services->env.seed);
     return logins;
 }
 
@@ -59,6 +61,8 @@ void
 logins_delete(struct logins *logins)
 {
     auth_rules_unref(logins->rules);
+    refusals_deinit(&logins->refusals);
+    throttle_deinit(&logins->guesses);
     mutex_deinit(&logins->mu);
 }
 
@@ -68,8 +72,6 @@ logins_open(struct logins *logins, struct diag *diag)
     struct throttle *guesses = &logins->guesses;
     guesses->interval_ns = logins->services->settings.auth_failure_delay_ms * 1000000;
     guesses->burst = FREE_FAILURES;
-    guesses->seed = logins->services->env.seed;
-    refusals_init(&logins->refusals, logins->services->env.seed);
     return logins_set_rules(logins, logins->services->settings.auth_rules, diag);
 }
 

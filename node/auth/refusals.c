@@ -8,11 +8,19 @@
 void
 refusals_init(struct refusals *refusals, uint64_t seed)
 {
+    throttle_init(&refusals->of_machine, seed);
     refusals->of_machine.burst = REFUSALS_OF_MACHINE;
     refusals->of_machine.interval_ns = 10 * SECOND_NS;
-    refusals->of_machine.seed = seed;
+    throttle_init(&refusals->of_all, seed);
     refusals->of_all.burst = REFUSALS_OF_ALL;
     refusals->of_all.interval_ns = SECOND_NS;
+}
+
+void
+refusals_deinit(struct refusals *refusals)
+{
+    throttle_deinit(&refusals->of_all);
+    throttle_deinit(&refusals->of_machine);
 }
 
 bool

@@ -21,6 +21,7 @@ struct refusals {
 
 /* `refusals` must be zero. */
 void refusals_init(struct refusals *refusals, uint64_t seed);
+void refusals_deinit(struct refusals *refusals);
 /* True: the attempt is within the allowance, and has used some of it. */
 bool refusals_take(struct refusals *refusals, enum refusal_kind kind, struct address address,
                    int64_t now_ns);

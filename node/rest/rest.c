@@ -148,7 +148,7 @@ rest_open(struct services *services, const struct rest_modules *modules, struct 
     rest->api_port = rest->metrics_port = (struct rest_port){.rest = rest, .waiting_fd = -1};
     rest->requests.burst = rest->services->settings.server_api_requests_per_second;
     rest->requests.interval_ns = 1000000000 / rest->requests.burst;
-    rest->requests.seed = rest->services->env.seed;
+    throttle_init(&rest->requests, rest->services->env.seed);
     mutex_init(&rest->mu, LOCK_RANK_NODE);
     local_backup_init(&rest->backup, services, modules->backup_sources);
     *rest_out = rest;
@@ -186,6 +186,7 @@ rest_stop(struct rest *rest)
     visitors_deinit(&rest->visitors);
     local_backup_deinit(&rest->backup);
     rest__certificate_unref(rest->certificate);
+    throttle_deinit(&rest->requests);
     mutex_deinit(&rest->mu);
     free(rest);
 }

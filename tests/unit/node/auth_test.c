@@ -115,6 +115,7 @@ throttle__burst_is_used__one_for_each_interval(void **state)
     struct throttle throttle = {.interval_ns = 10, .burst = 3};
     struct throttle_source source = {at("fd00::1"), 0};
     unsigned count = 0;
+    throttle_init(&throttle, 0);
     for (int64_t now_ns = 1000; now_ns <= 1100; now_ns++) {
         for (; throttle_allows(&throttle, source, now_ns); count++) {
             throttle_count(&throttle, source, now_ns);
@@ -124,6 +125,66 @@ throttle__burst_is_used__one_for_each_interval(void **state)
     assert_false(throttle_allows(&throttle, (struct throttle_source){at("fd00::2"), 0}, 1100));
     assert_true(throttle_allows(&throttle, (struct throttle_source){at("fd01::1"), 0}, 1100));
     assert_true(throttle_allows(&throttle, (struct throttle_source){source.address, 1}, 1100));
+    throttle_deinit(&throttle);
+}
+
+/* One event of the machine with that number. False: it is refused. */
+static bool
+takes(struct throttle *throttle, unsigned machine, int64_t now_ns)
+{
+    struct throttle_source source = {at("10.0.0.0"), 0};
+    source.address.ip.s6_addr[14] = (uint8_t)(machine >> 8);
+    source.address.ip.s6_addr[15] = (uint8_t)machine;
+    bool allowed = throttle_allows(throttle, source, now_ns);
+    if (allowed) {
+        throttle_count(throttle, source, now_ns);
+    }
+    return allowed;
+}
+
+/* Of so many sources, hundreds hash to the slot of another. Later rounds reuse slots. */
+static void
+throttle__many_busy_sources__each_has_its_own_allowance(void **state)
+{
+    UNUSED(state);
+    const unsigned count = THROTTLE_SLOTS / 4;
+    for (uint64_t seed = 0; seed < 8; seed++) {
+        struct throttle throttle = {.interval_ns = 10, .burst = 1};
+        throttle_init(&throttle, seed);
+        for (unsigned round = 0; round < 8; round++) {
+            for (unsigned i = 0; i < count; i++) {
+                assert_true(takes(&throttle, round * count / 2 + i, round * INT64_C(10)));
+            }
+            for (unsigned i = 0; i < count; i++) {
+                assert_false(takes(&throttle, round * count / 2 + i, round * INT64_C(10) + 9));
+            }
+        }
+        throttle_deinit(&throttle);
+    }
+}
+
+static void
+throttle__more_sources_than_slots__none_exceeds_its_rate(void **state)
+{
+    UNUSED(state);
+    unsigned counts[100] = {0}, total = 0;
+    const unsigned flood = 4 * THROTTLE_SLOTS, late = sizeof(counts) / sizeof(counts[0]);
+    struct throttle throttle = {.interval_ns = 10, .burst = 3};
+    throttle_init(&throttle, 1);
+    for (unsigned i = 0; i < flood; i++) {
+        takes(&throttle, late + i, 0);
+    }
+    /* The late sources begin without a record, and get one when the flood's time has passed. */
+    for (int64_t now_ns = 5; now_ns <= 25; now_ns++) {
+        for (unsigned i = 0; i < late; i++) {
+            while (takes(&throttle, i, now_ns)) {
+                assert_in_range(++counts[i], 1, 3 + (now_ns - 5) / 10);
+                total++;
+            }
+        }
+    }
+    assert_true(total >= 2 * late);
+    throttle_deinit(&throttle);
 }
 
 static unsigned
@@ -152,6 +213,7 @@ refusals_take__flood__bounded_for_a_machine_and_for_all(void **state)
         total += refusals_taken(&refusals, REFUSAL_OF_CREDENTIALS, machine, 60);
     }
     assert_int_equal(total, REFUSALS_OF_ALL);
+    refusals_deinit(&refusals);
 }
 
 int
@@ -162,6 +224,8 @@ main(void)
         cmocka_unit_test(rules_load__trust_beyond_loopback__needs_insecure),
         cmocka_unit_test(rule_covers__networks__by_prefix_and_family),
         cmocka_unit_test(throttle__burst_is_used__one_for_each_interval),
+        cmocka_unit_test(throttle__many_busy_sources__each_has_its_own_allowance),
+        cmocka_unit_test(throttle__more_sources_than_slots__none_exceeds_its_rate),
         cmocka_unit_test(refusals_take__flood__bounded_for_a_machine_and_for_all),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
