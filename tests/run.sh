@@ -50,7 +50,7 @@ report() {
     if [ "$rc" != 0 ]; then
         printf -- '--- %s failed (status %s) ---\n' "$1" "$rc"
         tail -n 60 "$log"
-        failures[-1]+=": $(grep -m 1 -E 'FAILED:|ERROR|assertion|Sanitizer|differ' "$log" | cut -c 1-200)"
+        failures[-1]+=": $(grep -m 1 -E 'FAILED:|ERROR|assertion|Sanitizer|differs?\b' "$log" | cut -c 1-200)"
     fi
     return "$rc"
 }

@@ -65,8 +65,10 @@ is_child() { [ -n "$1" ] && [ "$(sed -n 's/^PPid:[^0-9]*//p' "/proc/$1/status" 2
 clean_up() {
     local rc=$? pid name
     trap - EXIT INT TERM
-    if [ "$rc" = 0 ] && [ -e "$WORK/failures" ]; then
-        echo "$NAME: FAILED in a subshell: $(head -n 3 "$WORK/failures")" >&2
+    # After a failure of `must ... 2>/dev/null` this runs under that redirection, which has also hidden the message.
+    exec 2>&"$TEST_STDERR"
+    if [ -e "$WORK/failures" ]; then
+        echo "$NAME: FAILED: $(head -n 3 "$WORK/failures") (seed=$SEED)" >&2
         rc=1
     fi
     for pid in "${HELPERS[@]:-}"; do
@@ -95,6 +97,7 @@ clean_up() {
     [ "$rc" = 0 ] && say "ok"
     exit "$rc"
 }
+exec {TEST_STDERR}>&2
 trap clean_up EXIT
 trap 'exit 130' INT TERM
 
