@@ -254,6 +254,21 @@ bounded_work_end(struct bounded_work *work)
     return work->steps <= work->steps_max;
 }
 
+void
+whole_work_begin(struct whole_work *work)
+{
+    *work = (struct whole_work){.waiter = current, .bounded = bounded};
+    current = NULL;
+    bounded = NULL;
+}
+
+void
+whole_work_end(const struct whole_work *work)
+{
+    current = work->waiter;
+    bounded = work->bounded;
+}
+
 bool
 waiter_work(uint64_t steps)
 {

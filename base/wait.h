@@ -97,6 +97,14 @@ struct bounded_work {
 };
 void bounded_work_begin(struct bounded_work *work, uint64_t steps_max);
 MUST_CHECK bool bounded_work_end(struct bounded_work *work);
+/* A short computation whose caller cannot report a failure. Between these two calls
+ * waiter_work() is false, so the result is whole. A cancel takes effect at the next check. */
+struct whole_work {
+    struct waiter *waiter;        /* that was current */
+    struct bounded_work *bounded; /* that was under way */
+};
+void whole_work_begin(struct whole_work *work);
+void whole_work_end(const struct whole_work *work);
 /* Of the statement that this thread runs; NULL: none. */
 struct side_calls *waiter_side_calls(void);
 /* Is there a hook to run before this thread waits for the disk? */

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/wait.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/columns.h"
 
@@ -95,8 +96,11 @@ value_array(struct arena *arena, const struct type *type, const char *text)
 {
     struct value value = {.is_null = text == NULL};
     if (text != NULL) {
+        struct whole_work work; /* the reader of arrays gives up at a cancel */
+        whole_work_begin(&work);
         enum status status =
             value_from_text(type, -1, slice_from_text(text), arena, &value, NULL);
+        whole_work_end(&work);
         ASSERT(status == STATUS_OK);
     }
     return value;

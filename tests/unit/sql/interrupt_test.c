@@ -1,6 +1,8 @@
 /* interrupt_test.c: whatever a statement does, it looks at the clock, and ends when it is to.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/operator_class.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/types/array.h"
 #include "tests/unit/sql/cases.h"
 
 #define LOOKS_BEFORE_TIMEOUT 4U
@@ -104,6 +106,23 @@ operator_class__statement_is_cancelled__says_so(void **state)
     assert_int_equal(status, STATUS_CANCELLED);
 }
 
+/* DDL makes such arrays between two checks, and has no way to hear of a failure there. */
+static void
+value_array__statement_is_cancelled__is_whole_and_the_cancel_stays(void **state)
+{
+    struct fixture *f = *state;
+    struct arena arena;
+    arena_init(&arena);
+    waiter_cancel(&f->a.waiter);
+    waiter_set_current(&f->a.waiter);
+    struct value value = value_array(&arena, TYPE_TEXT_ARRAY, "{a=1,b=2,c=3}");
+    bool is_to_end = waiter_work(1);
+    waiter_set_current(NULL);
+    assert_int_equal(array_open(TYPE_TEXT_ARRAY, value.bytes).count, 3);
+    assert_true(is_to_end);
+    arena_deinit(&arena);
+}
+
 int
 main(void)
 {
@@ -111,6 +130,9 @@ main(void)
         cmocka_unit_test_setup_teardown(heavy__time_is_up__57014, fixture_open, fixture_close),
         cmocka_unit_test_setup_teardown(operator_class__statement_is_cancelled__says_so,
                                         fixture_open, fixture_close),
+        cmocka_unit_test_setup_teardown(
+            value_array__statement_is_cancelled__is_whole_and_the_cancel_stays, fixture_open,
+            fixture_close),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
