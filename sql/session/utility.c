@@ -764,6 +764,18 @@ run_until_current(struct sql_session *session, struct run *run, struct sql_sink 
     }
 }
 
+/* After a cancel, a computation gives up with any result, and its caller may not notice. So
+ * what a cancelled statement has written must not stay, also in a block, whose COMMIT no longer
+ * sees the cancel. An ANALYZE that has committed by itself has no writes left, and succeeds. */
+static enum status
+check_not_cancelled(struct sql_session *session, struct diag *diag)
+{
+    const struct txn *txn = session->transaction.txn;
+    return waiter_cancelled(session->waiter) && txn != NULL && txn_has_writes(txn)
+               ? waiter_report_cancel(session->waiter, diag)
+               : STATUS_OK;
+}
+
 static enum status
 run_definition(struct sql_session *session, struct run *run, struct sql_sink *sink,
                struct sql_result *result)
@@ -776,6 +788,7 @@ run_definition(struct sql_session *session, struct run *run, struct sql_sink *si
     } else if (status == STATUS_OK) {
         status = run_until_current(session, run, sink, result);
         status = status == STATUS_OK ? ddl_unblock_indexes(session, ast) : status;
+        status = status == STATUS_OK ? check_not_cancelled(session, &result->diag) : status;
     }
     return event_triggers_finish(session, &command, status);
 }

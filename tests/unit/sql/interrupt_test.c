@@ -123,6 +123,27 @@ value_array__statement_is_cancelled__is_whole_and_the_cancel_stays(void **state)
     arena_deinit(&arena);
 }
 
+static void
+cancel_at_notice(struct sql_sink *sink, const char *severity, const struct diag *diag)
+{
+    UNUSED(severity);
+    UNUSED(diag);
+    waiter_cancel_for(&CONTAINER_OF(sink, struct lab_session, sink)->waiter, CANCEL_TIMEOUT);
+}
+
+/* The notice comes after the statement's last check, and in a block no commit follows it. */
+static void
+definition__cancel_is_pending_at_its_end__is_not_committed(void **state)
+{
+    struct fixture *f = *state;
+    expect(&f->a, "CREATE TABLE t (a int)", "CREATE TABLE\n");
+    expect(&f->a, "BEGIN; INSERT INTO t VALUES (1)", "BEGIN\nINSERT 0 1\n");
+    f->a.sink.notice = cancel_at_notice;
+    expect(&f->a, "CREATE TABLE IF NOT EXISTS t (a int)",
+           "ERROR 57014: canceling statement due to statement timeout\n");
+    expect(&f->a, "COMMIT", "ROLLBACK\n");
+}
+
 int
 main(void)
 {
@@ -132,6 +153,9 @@ main(void)
                                         fixture_open, fixture_close),
         cmocka_unit_test_setup_teardown(
             value_array__statement_is_cancelled__is_whole_and_the_cancel_stays, fixture_open,
+            fixture_close),
+        cmocka_unit_test_setup_teardown(
+            definition__cancel_is_pending_at_its_end__is_not_committed, fixture_open,
             fixture_close),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
