@@ -66,7 +66,7 @@ clean_up() {
     local rc=$? pid name
     trap - EXIT INT TERM
     # After a failure of `must ... 2>/dev/null` this runs under that redirection, which has also hidden the message.
-    exec 2>&"$TEST_STDERR"
+    exec 2>&30
     if [ -e "$WORK/failures" ]; then
         echo "$NAME: FAILED: $(head -n 3 "$WORK/failures") (seed=$SEED)" >&2
         rc=1
@@ -97,7 +97,7 @@ clean_up() {
     [ "$rc" = 0 ] && say "ok"
     exit "$rc"
 }
-exec {TEST_STDERR}>&2
+exec 30>&2 # for clean_up; sessions use the descriptors 11 to 29
 trap clean_up EXIT
 trap 'exit 130' INT TERM
 
