@@ -20,11 +20,13 @@ FAULTY=(env LD_PRELOAD="$WORK/fault.so")
 supervise() {
     trap - EXIT
     until "${FAULTY[@]}" "$BIN/rusty-db-server" --home "$DIR/$1" >>"$DIR/$1/logs/server.out" 2>&1 </dev/null; do
+        echo "$1" >>"$WORK/ends"
         sleep "$(sed -n 's/^RestartSec=//p' "$ROOT/deploy/systemd/rustydb@.service")"
     done
 }
 crash_count() { cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by'; }
-has_crashed() { [ "$(crash_count)" -ge "$1" ]; }
+# A node that has logged its crash still answers until its process has ended.
+has_crashed() { [ "$(crash_count)" -ge "$1" ] && [ "$(wc -l <"$WORK/ends")" -ge "$1" ]; }
 logged() { grep -qE -- "$1" "$DIR"/*/logs/rustydb.log || fail "no log has: $1"; }
 refused_everywhere() {
     local port
