@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/null_equals.h"
 #include "sql/bind/variables.h"
 #include "sql/func/polymorphic.h"
 #include "sql/types/collation.h"
@@ -352,22 +353,13 @@ bind_other_row_operator(struct binder *b, struct scope *scope, const struct ast_
     return bind__compare_without_family(b, &how, &rows, false, expr_out);
 }
 
-/* Under transform_null_equals, `x = NULL` is. A stored text means what it meant at first. */
-static bool
-is_null_test(const struct binder *b, const struct ast_expr *ast)
-{
-    return b->cx->style != NULL && b->cx->style->null_equals_tests && !b->no_positions &&
-           ast->args.count == 2 && ast->op.schema == NULL && strcmp(ast->op.name, "=") == 0 &&
-           (ast->args.items[0]->kind == AST_NULL || ast->args.items[1]->kind == AST_NULL);
-}
-
 static enum status
 bind_operator_ast(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                   struct expr **expr_out)
 {
     const struct ast_expr *first = ast->args.items[0];
     const struct ast_expr *last = ast->args.items[ast->args.count - 1];
-    if (is_null_test(b, ast)) {
+    if (null_equals_read_as_test(b, ast)) {
         const struct ast_expr test = {.kind = AST_IS_NULL,
                                       .position = ast->position,
                                       .args = {1, ast->args.items + (first->kind == AST_NULL)}};

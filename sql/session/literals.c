@@ -16,6 +16,9 @@
 
 #define UNTOLD_BYTES_MAX 4096 /* of ids; CHANGED_ALL stands for a longer list */
 
+/* The flags of literals_write(). The second needs `finalize`, so 0.6.0 never reads it. */
+enum { BASIS_IS_EXACT = 1, BASIS_NULL_EQUALS_TESTS = 2 };
+
 static uint32_t
 id_at(struct slice ids, size_t offset)
 {
@@ -303,8 +306,10 @@ literals_write(const struct sql_prepared *prepared, struct buf *out)
     }
     const struct literal_basis *basis = &unit->literals;
     const struct text_style *style = &basis->style;
+    const unsigned flags = (basis->is_exact ? BASIS_IS_EXACT : 0U) |
+                           (style->null_equals_tests ? BASIS_NULL_EQUALS_TESTS : 0U);
     buf_printf(out, "@%llx %llx %llx %x %llx %x %x %x", (unsigned long long)basis->stamp,
-               (unsigned long long)basis->csn, (unsigned long long)basis->mark, basis->is_exact,
+               (unsigned long long)basis->csn, (unsigned long long)basis->mark, flags,
                (unsigned long long)basis->now_us, style->date_style, style->date_order,
                style->interval_style);
     for (const char *at = style->zone != NULL ? zone_name(style->zone) : ""; *at != '\0';
@@ -327,7 +332,9 @@ literals_read(const struct sql_session *session, const char *text,
     basis_out->stamp = strtoull(rest + 1, &rest, 16);
     basis_out->csn = strtoull(rest, &rest, 16);
     basis_out->mark = strtoull(rest, &rest, 16);
-    basis_out->is_exact = strtoul(rest, &rest, 16) != 0;
+    const unsigned long flags = strtoul(rest, &rest, 16);
+    basis_out->is_exact = (flags & BASIS_IS_EXACT) != 0;
+    style->null_equals_tests = (flags & BASIS_NULL_EQUALS_TESTS) != 0;
     basis_out->now_us = (int64_t)strtoull(rest, &rest, 16);
     style->differs = true;
     style->date_style = (enum date_style)strtoul(rest, &rest, 16);

@@ -7,6 +7,7 @@
  *           are such changes. So are an ANALYZE that counts other rows, and a VACUUM unless
  *           nothing was committed since the last one. The session's own changes count once more
  *           when their transaction ends, also by a rollback.
+ *           The meaning of `x = NULL` under transform_null_equals is kept in the same way.
  *           A router passes both the changes and the new readings between its two sessions.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -32,8 +33,9 @@ void literals_before_commit(struct sql_session *session); /* tells the other ses
 void literals_end_transaction(struct sql_session *session);
 
 /* Appends '@' and hexadecimal numbers with blanks between them: the stamp, its CSN and mark,
- * whether it is exact, the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the
- * zone's name by bytes. Appends nothing if the next use reads the literals anew. */
+ * flags (1: it is exact; 2: transform_null_equals), the time that 'now' meant, DateStyle's two
+ * parts, IntervalStyle, and the zone's name by bytes. Appends nothing if the next use reads the
+ * literals anew. */
 void literals_write(const struct sql_prepared *prepared, struct buf *out);
 /* `text` may have other characters before the '@'. False: there is no '@', or this node does
  * not know the zone. */

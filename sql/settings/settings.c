@@ -359,7 +359,8 @@ static bool
 holds_style(size_t slot)
 {
     return slot == SETTING_TIMEZONE || slot == SETTING_DATESTYLE ||
-           slot == SETTING_INTERVALSTYLE;
+           slot == SETTING_INTERVALSTYLE || slot == SETTING_TRANSFORM_NULL_EQUALS ||
+           slot == SETTING_STANDARD_CONFORMING_STRINGS;
 }
 
 /* A change of these settings gives texts another meaning. */
