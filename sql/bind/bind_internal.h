@@ -843,7 +843,7 @@ MUST_CHECK enum status bind__check_comparable(struct binder *b, const struct exp
 MUST_CHECK enum status bind__check_inner_comparison(struct binder *b, const char *name,
                                                     const struct expr *first);
 /* 42803 for columns neither grouped nor aggregated. */
-MUST_CHECK enum status bind__check_groups(struct binder *b, const struct query *query);
+MUST_CHECK enum status bind__check_groups(struct binder *b, struct query *query);
 /* For a query that is to run. The planner groups by the columns that depend on a primary key,
  * too. Where children may repeat that key, they come from one row of the group instead. */
 MUST_CHECK enum status bind__pick_group_rows(struct binder *b, struct query *query);

@@ -455,7 +455,7 @@ bind__group(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 
 struct group_check {
     struct binder *b;
-    const struct query *query;
+    struct query *query;
     struct query *picking; /* the same query in bind__pick_group_rows(); else NULL */
     enum status status;
 };
@@ -590,10 +590,25 @@ check_column(struct group_check *check, struct expr *expr, bool in_subquery)
 
 static void check_expr(struct group_check *check, struct expr *expr);
 
+/* A sub-query reads a whole row that is a group as one value of the outer query, like one of
+ * its aggregates. The columns of that row are no groups. */
+static void
+lift_grouped_row(struct group_check *check, struct expr *expr, unsigned depth)
+{
+    if (!expr_makes_row(expr) || !expr->op.is_whole_row || expr->args[1]->kind != EXPR_COLUMN ||
+        expr->args[1]->column.level != depth ||
+        !is_grouped(check->query, expr_move(check->b->arena, expr, -(int)depth))) {
+        return;
+    }
+    check->query->has_aggregates = true;
+    *expr = *bind__lift_aggregate(check->b, check->query, depth, expr);
+}
+
 static void
 check_inner_column(void *arg, struct expr *expr, unsigned depth)
 {
     struct group_check *check = arg;
+    lift_grouped_row(check, expr, depth);
     struct expr *aggregate = query_lifted_aggregate(check->query, expr, depth);
     if (aggregate != NULL) {
         check_expr(check, aggregate);
@@ -704,7 +719,7 @@ check_clauses(struct group_check check)
 }
 
 enum status
-bind__check_groups(struct binder *b, const struct query *query)
+bind__check_groups(struct binder *b, struct query *query)
 {
     return query->has_aggregates || query->group_count > 0 || query->having != NULL
                ? check_clauses((struct group_check){.b = b, .query = query})

@@ -18,7 +18,8 @@ show__key(struct shower *s, const struct expr *expr)
                    (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_FUNC) ||
                    expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW ||
                    expr->kind == EXPR_SET_CALL;
-    bool apart = expr->kind != EXPR_COLUMN && show__merged_name(s, expr) == NULL &&
+    bool is_star = s->form != EXPR_TEXT_STORED && expr_makes_row(expr) && expr->op.is_whole_row;
+    bool apart = expr->kind != EXPR_COLUMN && !is_star && show__merged_name(s, expr) == NULL &&
                  (s->form == EXPR_TEXT_PRETTY || is_call);
     buf_append_text(s->out, apart ? "(" : "");
     TRY(show__expr(s, expr, true));
