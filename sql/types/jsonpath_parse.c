@@ -4,6 +4,9 @@
  *   test       :=  sum [ == sum | starts with "..." | like_regex "..." ]  |  exists (sum)
  *   sum        :=  product + ..       product  :=  unary * ..   unary  :=  - unary  |  steps
  *   steps      :=  ( value | (condition) ) [ .key | [..] | ?(condition) | .method() ] ..
+ *
+ * The normal text has no parentheses around `!(..)`, `exists (..)` or `(..) is unknown` before
+ * a step. A value is that text, so steps may follow these directly, which PostgreSQL refuses.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/thread.h"
@@ -34,6 +37,7 @@ struct parser {
     const uint8_t *begin;         /* of the token */
     unsigned filters, subscripts; /* that the place is inside of */
     unsigned operators;           /* so far */
+    struct path_item *begun;      /* the next operand, whose steps are still to be read */
 };
 
 typedef enum status (*parse_fn)(struct parser *p, struct path_item **out);
@@ -439,6 +443,12 @@ parse_test_only(struct parser *p, struct path_item **out)
     return path_is_condition(*out) ? STATUS_OK : bad_syntax(p);
 }
 
+static bool
+is_step(const struct parser *p)
+{
+    return is_sign(p, ".") || is_sign(p, "[") || is_sign(p, "?");
+}
+
 static enum status
 parse_steps(struct parser *p, struct path_item *item)
 {
@@ -446,7 +456,7 @@ parse_steps(struct parser *p, struct path_item *item)
         item = item->next;
     }
     for (;; item = item->next) {
-        if (!is_sign(p, ".") && !is_sign(p, "[") && !is_sign(p, "?")) {
+        if (!is_step(p)) {
             return STATUS_OK;
         }
         struct path_item *next = new_item(p, PATH_KEY);
@@ -506,9 +516,47 @@ parse_value(struct parser *p, struct path_item **out)
     return advance(p);
 }
 
+static bool
+is_prefixed_test(const struct parser *p)
+{
+    return is_sign(p, "!") || is_word(p, "exists");
+}
+
+/* !(..), exists (..) or !exists (..) */
+static enum status
+parse_prefixed_test(struct parser *p, struct path_item **out)
+{
+    bool negated = is_sign(p, "!");
+    TRY(negated ? advance(p) : STATUS_OK);
+    struct path_item *inner = NULL;
+    if (is_word(p, "exists")) {
+        inner = new_item(p, PATH_EXISTS);
+        TRY(advance(p));
+        TRY(parse_parentheses(p, parse_sum, &inner->left));
+    } else {
+        TRY(parse_parentheses(p, parse_test_only, &inner));
+    }
+    *out = inner;
+    if (negated) {
+        *out = new_item(p, PATH_NOT);
+        (*out)->left = inner;
+    }
+    return STATUS_OK;
+}
+
 static enum status
 parse_operand(struct parser *p, struct path_item **out)
 {
+    if (p->begun != NULL) {
+        *out = p->begun;
+        p->begun = NULL;
+        return parse_steps(p, *out);
+    }
+    if (is_prefixed_test(p)) { /* only a step makes a value of it */
+        struct parser start = *p;
+        TRY(parse_prefixed_test(p, out));
+        return is_step(p) ? parse_steps(p, *out) : bad_syntax(&start);
+    }
     if (!is_sign(p, "(")) {
         TRY(parse_value(p, out));
         return parse_steps(p, *out);
@@ -519,7 +567,7 @@ parse_operand(struct parser *p, struct path_item **out)
         test->left = *out;
         *out = test;
         TRY(advance(p));
-        return is_word(p, "unknown") ? advance(p) : bad_syntax(p);
+        TRY(is_word(p, "unknown") ? advance(p) : bad_syntax(p));
     }
     return parse_steps(p, *out);
 }
@@ -682,24 +730,14 @@ parse_comparison(struct parser *p, struct path_item **out)
 static enum status
 parse_test(struct parser *p, struct path_item **out)
 {
-    bool negated = is_sign(p, "!");
-    TRY(negated ? advance(p) : STATUS_OK);
-    struct path_item *inner = NULL;
-    if (is_word(p, "exists")) {
-        inner = new_item(p, PATH_EXISTS);
-        TRY(advance(p));
-        TRY(parse_parentheses(p, parse_sum, &inner->left));
-    } else if (negated) {
-        TRY(parse_parentheses(p, parse_test_only, &inner));
-    } else {
-        return parse_comparison(p, out);
+    if (is_prefixed_test(p)) {
+        TRY(parse_prefixed_test(p, out));
+        if (!is_step(p)) {
+            return STATUS_OK;
+        }
+        p->begun = *out;
     }
-    *out = inner;
-    if (negated) {
-        *out = new_item(p, PATH_NOT);
-        (*out)->left = inner;
-    }
-    return STATUS_OK;
+    return parse_comparison(p, out);
 }
 
 static enum status
