@@ -2,6 +2,7 @@
  * that has asked for them. sql/copy reads the data.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/copy/copy.h"
+#include "sql/session/failure.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -15,6 +16,7 @@ fail_copy(struct sql_session *session, struct sql_result *result)
     struct run *run = session->copying;
     STATUS_IGNORED(
         session__confirm_snapshot(session, NULL, result->diag.status, &result->diag));
+    STATUS_IGNORED(failure_as_cancel(session, result->diag.status, &result->diag));
     session->copying = NULL;
     copy_in_close(run->copy_in);
     run->copy_in = NULL;

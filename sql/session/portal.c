@@ -6,6 +6,7 @@
 #include "sql/cursor/cursor.h"
 #include "sql/func/func_session.h"
 #include "sql/func/value_text.h"
+#include "sql/session/failure.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/routine/routine.h"
@@ -569,6 +570,7 @@ bind_prepared(struct sql_session *session, const char *portal_name, const char *
         portal_close(session, portal);
     }
     if (status != STATUS_OK) {
+        status = failure_as_cancel(session, status, diag);
         session__fail(session);
     }
     return status;
@@ -849,6 +851,7 @@ run_cursor(struct sql_session *session, struct portal *portal, uint64_t row_limi
     session->sink = NULL;
     sql_stop_clock(session);
     if (!fetched) {
+        STATUS_IGNORED(failure_as_cancel(session, result->diag.status, &result->diag));
         result->state = SQL_FAILED;
         session__fail(session);
         return;

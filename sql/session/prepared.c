@@ -11,6 +11,7 @@
 #include "sql/catalog/cache/former_names.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/parse/long_names.h"
+#include "sql/session/failure.h"
 #include "sql/session/literals.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/notice.h"
@@ -892,6 +893,7 @@ prepare(struct sql_session *session, const char *name, const char *text,
         status = prepared__add_name(session, name, prepared, diag);
     }
     if (status != STATUS_OK) {
+        status = failure_as_cancel(session, status, diag);
         session__fail(session);
     }
     sql_stop_clock(session);

@@ -9,6 +9,7 @@
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/acl_rows.h"
+#include "sql/session/failure.h"
 #include "sql/session/lifted.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/session_checks.h"
@@ -848,6 +849,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
     }
     if (status != STATUS_OK) {
         ASSERT(result->diag.status != STATUS_OK);
+        STATUS_IGNORED(failure_as_cancel(session, status, &result->diag));
         result->state = SQL_FAILED;
         if (commits_itself) { /* the portal may be gone with its transaction */
             session__fail(session);

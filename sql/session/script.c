@@ -1,6 +1,7 @@
 /* script.c: texts of the simple protocol: statement after statement in one implicit
  * transaction.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/failure.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -28,7 +29,7 @@ sql_text_open_script(struct sql_text *text, struct sql_script **script_out, stru
     /* A simple query drops the unnamed statement, as PostgreSQL's does. */
     sql_prepared_close(session, "");
     portal__supersede_unnamed(session);
-    enum status status = prepared__of_text(text, diag);
+    enum status status = failure_as_cancel(session, prepared__of_text(text, diag), diag);
     sql_stop_clock(session);
     if (status != STATUS_OK) {
         session__fail(session);

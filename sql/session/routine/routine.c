@@ -11,6 +11,7 @@
 #include "sql/func/instance.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/plpgsql/plpgsql.h"
+#include "sql/session/failure.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
 #include "sql/session/routine/trigger_times.h"
@@ -931,7 +932,8 @@ routine_run_subtransaction(struct sql_session *session, enum status (*body)(void
     saved_context__save(session, &saved);
     session__set_savepoint(session, &savepoint, "");
     uint64_t audited_count = session->transaction.audited_count;
-    enum status status = body(arg);
+    struct diag *diag = session->cx.diag;
+    enum status status = failure_as_cancel(session, body(arg), diag);
     if (status != STATUS_OK) {
         session__rollback_to(session, &savepoint,
                              session->routines.definition_count != saved.definition_count);

@@ -5,6 +5,8 @@
 #include "sql/types/array.h"
 #include "tests/unit/sql/cases.h"
 
+#include <stdio.h>
+
 #define LOOKS_BEFORE_TIMEOUT 4U
 
 /* The clock of this test: time is up at the fourth look. */
@@ -144,6 +146,58 @@ definition__cancel_is_pending_at_its_end__is_not_committed(void **state)
     expect(&f->a, "COMMIT", "ROLLBACK\n");
 }
 
+/* Makes each computation look at the clock, and cancels when the looks are used up. */
+static void
+look_always(struct waiter *waiter)
+{
+    unsigned *looks_left = waiter->owner;
+    waiter->steps = WAITER_STEPS_UNCHECKED;
+    if (*looks_left > 0 && --*looks_left == 0) {
+        waiter_cancel_for(waiter, CANCEL_TIMEOUT);
+    }
+}
+
+/* Method: each statement is cancelled at its 1st, 2nd, ... look, until it ends before that. */
+static void
+definition__cancelled_at_any_look__57014(void **state)
+{
+    static const char *const statements[] = {
+        "CREATE INDEX ON t (twice(a), (tags @> '{x,y}'))",
+        "ALTER TABLE t ALTER a TYPE bigint, ADD b int[] DEFAULT '{1,2}' CHECK (b <> '{3}')",
+        "DO $$BEGIN CREATE INDEX ON t (twice(a), (tags @> '{x,y}')); "
+        "EXCEPTION WHEN OTHERS THEN RAISE NOTICE 'caught %', SQLSTATE; END$$",
+    };
+    struct fixture *f = *state;
+    struct lab_session *a = &f->a;
+    lab_finalize(&f->lab);
+    expect(a, "CREATE TABLE t (a int CHECK (a > 0), tags text[] DEFAULT '{x}')",
+           "CREATE TABLE\n");
+    expect(a,
+           "CREATE FUNCTION twice(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 2 * $1'",
+           "CREATE FUNCTION\n");
+    unsigned looks_left = 0;
+    a->waiter.breathe = look_always;
+    a->waiter.owner = &looks_left;
+    a->brief = true;
+    for (size_t i = 0; i < ARRAY_SIZE(statements); i++) {
+        char text[512]; /* the query in front uses up the checks without a look */
+        snprintf(text, sizeof(text),
+                 "BEGIN; SELECT FROM generate_series(1, 9000) WHERE random() < 0; %s",
+                 statements[i]);
+        for (unsigned looks = 1, unused = 0; unused == 0; looks++) {
+            looks_left = looks;
+            const char *answer = lab_run(a, text), *error = strstr(answer, "ERROR");
+            unused = looks_left;
+            looks_left = 0;
+            assert_null(strstr(answer, "caught"));
+            assert_string_equal(
+                error != NULL ? error : "",
+                unused > 0 ? "" : "ERROR 57014: canceling statement due to statement timeout");
+            lab_run(a, "ROLLBACK");
+        }
+    }
+}
+
 int
 main(void)
 {
@@ -157,6 +211,8 @@ main(void)
         cmocka_unit_test_setup_teardown(
             definition__cancel_is_pending_at_its_end__is_not_committed, fixture_open,
             fixture_close),
+        cmocka_unit_test_setup_teardown(definition__cancelled_at_any_look__57014, fixture_open,
+                                        fixture_close),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
