@@ -113,9 +113,12 @@ for statement in "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
     "CREATE DATABASE x LOCALE 'en_US.UTF-8' TEMPLATE template0" "ALTER DATABASE template0 ALLOW_CONNECTIONS true"; do
     fails_with 0A000 "$R" "$statement"
 done
-in_db shop "$R" "CREATE TABLE names AS SELECT 't'::regclass" >/dev/null
-fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
-in_db shop "$R" "DROP TABLE names; CREATE TYPE place AS (id oid); CREATE DOMAIN number AS oid"
+in_db shop "$R" "CREATE TYPE place AS (id oid); CREATE DOMAIN number AS oid; CREATE TYPE span AS RANGE (subtype = regclass)"
+for definition in "AS SELECT span('t', NULL)" "(id regclass) PARTITION BY RANGE (id)" "(id regclass) PARTITION BY HASH ((id::oid))"; do
+    in_db shop "$R" "CREATE TABLE names $definition" >/dev/null
+    fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
+    in_db shop "$R" "DROP TABLE names"
+done
 for value in "'t'::regclass::oid" "ARRAY[1, 't'::regclass::oid]" "ROW('t'::regclass)::place" "'place'::regtype::oid::number"; do
     in_db shop "$R" "CREATE TABLE names AS SELECT $value AS id" >/dev/null
     fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"

@@ -81,16 +81,10 @@ MUST_CHECK enum status catalog_drop_database(struct sql_context *cx, uint32_t id
 struct copied_relation {
     struct object_id from, to;
 };
+struct copied_ids;
 /* Copies all definitions of `from` into the database of `to`, under new ids. Appends a struct
- * copied_relation for each table and sequence; storage does not have them yet. `old_ids`, which
- * is empty, gets the ids that the copy does not keep. 0A000 for what cannot be copied. */
+ * copied_relation for each table and sequence; storage does not have them yet. `ids`, which is
+ * empty, gets the old and the new ids. 0A000 for what cannot be copied. */
 MUST_CHECK enum status catalog_copy_definitions(struct sql_context *from,
                                                 struct sql_context *to, struct buf *relations,
-                                                struct buf *old_ids);
-/* 0A000 if the bytes of the type's values hold ids of objects, which a copy would not find. */
-MUST_CHECK enum status catalog_check_copyable(struct sql_context *cx, const struct type *type);
-/* Can its values have a number of the type oid in them? */
-bool catalog_type_holds_oids(const struct type *type);
-/* 0A000 if the value has one of `old_ids`, which may mean that object or be just a number. */
-MUST_CHECK enum status catalog_check_oids(struct sql_context *cx, const struct buf *old_ids,
-                                          const struct type *type, const struct value *value);
+                                                struct copied_ids *ids);

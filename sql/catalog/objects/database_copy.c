@@ -2,28 +2,29 @@
  *
  * Ids are unique in the cluster, so each object of the copy gets a new one; only SCHEMA_PUBLIC
  * stays. They are drawn in the order of the old ones, because the age of an object matters. An
- * id is replaced wherever a row has it: in a column of type oid, in an array of them, and in a
- * stored text.
+ * id is replaced wherever a row has it: in a column of type oid, in an array of them, in a
+ * stored text, and in a value of a user's type: a literal, a bound, a default or a statistic.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/copied_ids.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/func/system/label_numbers.h"
 #include "sql/types/array.h"
-#include "sql/types/record.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 
 struct copying {
     struct sql_context *from, *to;
-    struct buf rows;    /* struct source_row */
-    struct buf old_ids; /* uint32_t, sorted */
-    uint32_t *new_ids;
+    struct buf rows; /* struct source_row */
+    struct copied_ids *ids;
     uint32_t tablespace; /* of the copy */
 };
 
@@ -37,155 +38,6 @@ static const char *const stored_columns[] = {
     "adbin",   "conbin",       "indexprs",  "indpred",       "ev_action",      "ev_qual",
     "polqual", "polwithcheck", "partexprs", "typdefaultbin", "proargdefaults", "tgqual"};
 
-/* A value of a composite type has the oid of each field's type. */
-static bool
-holds_ids(const struct type *type)
-{
-    bool holds = (type->ops->names != NAMES_NONE && type->ops->names != NAMES_ROLE) ||
-                 (type->base != NULL && holds_ids(type->base)) ||
-                 (type->element_type != NULL && holds_ids(type->element_type));
-    for (unsigned i = 0; !holds && i < type->field_count; i++) {
-        const struct type *field = type->fields[i].type;
-        holds = field->oid >= CATALOG_OBJECT_ID_END || holds_ids(field);
-    }
-    return holds;
-}
-
-enum status
-catalog_check_copyable(struct sql_context *cx, const struct type *type)
-{
-    if (!holds_ids(type)) {
-        return STATUS_OK;
-    }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "a template with values of type %s is not supported", type->sql_name);
-    diag_hint(cx->diag, "Copy the database with pg_dump.");
-    return STATUS_UNSUPPORTED;
-}
-
-bool
-catalog_type_holds_oids(const struct type *type)
-{
-    type = type_without_domain(type);
-    bool holds = type == TYPE_OID ||
-                 (type_is_array(type) && catalog_type_holds_oids(type->element_type));
-    for (unsigned i = 0; !holds && i < type->field_count; i++) {
-        holds = catalog_type_holds_oids(type->fields[i].type);
-    }
-    return holds;
-}
-
-/* A large object that was restored from a dump may have the number of another object. It keeps
- * its number in the copy, and is what such a value most likely means. */
-static enum status
-check_oid(struct sql_context *cx, const struct buf *old_ids, uint32_t oid)
-{
-    const struct value key = value_oid(oid);
-    const uint32_t plain = oid & ~ROW_ARRAY_OID_BIT;
-    const size_t count = old_ids->size / sizeof(plain);
-    struct catalog_scan scan;
-    bool is_large = false;
-    if (count == 0 ||
-        bsearch(&plain, old_ids->data, count, sizeof(plain), catalog__compare_ids) == NULL) {
-        return STATUS_OK;
-    }
-    TRY(catalog__scan(cx, LARGE_OBJECT_INDEX, &key, 1, &scan));
-    const enum status status = catalog__scan_next(cx, &scan, &is_large);
-    catalog__scan_close(&scan);
-    if (status != STATUS_OK || is_large) {
-        return status;
-    }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "a template that stores the OID %u of one of its objects is not supported", oid);
-    diag_hint(cx->diag,
-              "The object would have another OID in the copy. Store its name, or copy "
-              "the database with pg_dump.");
-    return STATUS_UNSUPPORTED;
-}
-
-enum status
-catalog_check_oids(struct sql_context *cx, const struct buf *old_ids, const struct type *type,
-                   const struct value *value)
-{
-    type = type_without_domain(type);
-    if (value->is_null || !catalog_type_holds_oids(type)) {
-        return STATUS_OK;
-    }
-    if (type == TYPE_OID) {
-        return check_oid(cx, old_ids, value->u32);
-    }
-    if (type_is_array(type)) {
-        struct array array = array_open(type, value->bytes);
-        for (struct value one; array_next(&array, &one);) {
-            TRY(catalog_check_oids(cx, old_ids, array.element, &one));
-        }
-        return STATUS_OK;
-    }
-    struct record record = record_open(type, value->bytes);
-    for (struct record_field field; record_next(&record, &field);) {
-        TRY(catalog_check_oids(cx, old_ids, field.type, &field.value));
-    }
-    return STATUS_OK;
-}
-
-/* ---- ids ---- */
-
-static size_t
-id_count(const struct copying *c)
-{
-    return c->old_ids.size / sizeof(uint32_t);
-}
-
-/* How many of the old ids are not above `id`. */
-static size_t
-rank_of(const struct copying *c, uint32_t id)
-{
-    size_t low = 0;
-    for (size_t high = id_count(c); low < high;) {
-        size_t middle = low + (high - low) / 2;
-        if (catalog__id_at(&c->old_ids, middle).v <= id) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
-}
-
-/* An id that is not the template's stays. */
-static uint32_t
-new_id(const struct copying *c, uint32_t id)
-{
-    uint32_t plain = id & ~ROW_ARRAY_OID_BIT;
-    size_t rank = rank_of(c, plain);
-    return rank > 0 && catalog__id_at(&c->old_ids, rank - 1).v == plain
-               ? c->new_ids[rank - 1] | (id & ROW_ARRAY_OID_BIT)
-               : id;
-}
-
-static void
-note_id(struct copying *c, uint32_t id)
-{
-    if (id >= CATALOG_OBJECT_ID_END) {
-        buf_append(&c->old_ids, &id, sizeof(id));
-    }
-}
-
-static enum status
-draw_ids(struct copying *c)
-{
-    if (id_count(c) > 0) {
-        qsort(c->old_ids.data, id_count(c), sizeof(uint32_t), catalog__compare_ids);
-    }
-    c->new_ids = arena_array(c->to->arena, uint32_t, id_count(c) + 1);
-    for (size_t i = 0; i < id_count(c); i++) {
-        struct object_id id;
-        TRY(object_id_next(c->to->txn, &id, c->to->diag));
-        c->new_ids[i] = id.v;
-    }
-    return STATUS_OK;
-}
-
 /* ---- stored texts ---- */
 
 /* Appends the text, with a new id for each number in it. */
@@ -195,7 +47,7 @@ put_renumbered(const struct copying *c, const char *at, const char *end, struct 
     while (at < end) {
         if (isdigit((unsigned char)*at)) {
             char *behind;
-            buf_printf(out, "%u", new_id(c, (uint32_t)strtoul(at, &behind, 10)));
+            buf_printf(out, "%u", copied_id(c->ids, (uint32_t)strtoul(at, &behind, 10)));
             at = behind;
         } else {
             buf_append(out, at++, 1);
@@ -221,37 +73,53 @@ begins_with(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* `cast` follows a literal. That of a user's type is the bytes of its value. */
+/* Appends the literal between the quotes at `at` and before `end`. That of a user's type is the
+ * bytes of its value in hexadecimal digits. */
 static enum status
-check_literal(const struct copying *c, const char *cast)
+put_literal(const struct copying *c, const char *at, const char *end, struct buf *out)
 {
-    static const char prefix[] = "::\"$\".\"";
+    static const char cast[] = "::" STORED_TYPE_PREFIX;
     const struct type *type = NULL;
-    if (begins_with(cast, prefix)) {
-        uint32_t oid = (uint32_t)strtoul(cast + strlen(prefix), NULL, 10);
-        TRY(catalog_type_by_oid(c->from, oid, &type));
+    if (begins_with(end, "::reg")) {
+        put_renumbered(c, at, end, out);
+        return STATUS_OK;
     }
-    return type == NULL ? STATUS_OK : catalog_check_copyable(c->from, type);
+    if (begins_with(end, cast)) {
+        TRY(catalog_type_by_oid(c->from, (uint32_t)strtoul(end + strlen(cast), NULL, 10),
+                                &type));
+    }
+    if (type == NULL || !copied_type_holds_ids(type)) {
+        buf_append(out, at, (size_t)(end - at));
+        return STATUS_OK;
+    }
+    const size_t size = (size_t)(end - at - 2) / 2;
+    uint8_t *old = arena_alloc(c->to->arena, size + 1);
+    for (size_t i = 0; i < size; i++) {
+        old[i] = (uint8_t)(hex_digit((uint8_t)at[2 * i + 1]) * 16 +
+                           hex_digit((uint8_t)at[2 * i + 2]));
+    }
+    struct slice bytes = slice_make(old, size);
+    TRY(copied_bytes_renumber(c->from, c->ids, type, c->to->arena, &bytes));
+    buf_append_text(out, "'");
+    for (size_t i = 0; i < bytes.size; i++) {
+        buf_printf(out, "%02x", bytes.data[i]);
+    }
+    buf_append_text(out, "'");
+    return STATUS_OK;
 }
 
 static enum status
 put_stored_text(const struct copying *c, const char *at, struct buf *out)
 {
     for (const char *end; *at != '\0'; at = end) {
-        bool has_ids = false;
-        if (begins_with(at, "\"$\".\"") || begins_with(at, "\"$f\".\"")) {
+        if (begins_with(at, STORED_TYPE_PREFIX) || begins_with(at, STORED_FUNCTION_PREFIX)) {
             end = quoted_end(strchr(at, '.') + 1);
-            has_ids = true;
+            put_renumbered(c, at, end, out);
         } else if (*at == '\'') {
             end = quoted_end(at);
-            has_ids = begins_with(end, "::reg");
-            TRY(check_literal(c, end));
+            TRY(put_literal(c, at, end, out));
         } else {
             end = *at == '"' ? quoted_end(at) : at + strcspn(at, "'\"");
-        }
-        if (has_ids) {
-            put_renumbered(c, at, end, out);
-        } else {
             buf_append(out, at, (size_t)(end - at));
         }
     }
@@ -259,22 +127,108 @@ put_stored_text(const struct copying *c, const char *at, struct buf *out)
 }
 
 static enum status
-renumber_text(const struct copying *c, bool is_bound, struct slice *text_io)
+renumber_text(const struct copying *c, struct slice *text_io)
 {
     const char *text = arena_strndup(c->to->arena, text_io->data, text_io->size);
     struct buf out = BUF_EMPTY;
-    enum status status = STATUS_OK;
-    if (is_bound) { /* its first number is the partition */
-        const char *rest = text + strcspn(text, "0123456789");
-        rest += strspn(rest, "0123456789");
-        put_renumbered(c, text, rest, &out);
-        buf_append_text(&out, rest);
-    } else {
-        status = put_stored_text(c, text, &out);
-    }
+    const enum status status = put_stored_text(c, text, &out);
     *text_io = arena_copy(c->to->arena, buf_slice(&out));
     buf_deinit(&out);
     return status;
+}
+
+/* ---- values of users' columns ---- */
+
+/* The words behind the brace of a bound stay. */
+static enum status
+renumber_bound(const struct copying *c, struct object_id table, struct slice *text_io)
+{
+    struct arena *arena = c->to->arena;
+    const struct table_def *parent;
+    struct object_id parent_id;
+    TRY(catalog__parent_of(c->from, table, &parent_id));
+    TRY(catalog_table_by_id(c->from, parent_id, &parent));
+    const struct partitioning *p = parent->partitioning;
+    struct partition partition = p->partitions[partition_no(p, table)];
+    struct bound_value *values =
+        arena_array(arena, struct bound_value, partition.bound.count + 1);
+    for (unsigned i = 0; i < partition.bound.count; i++) {
+        values[i] = partition.bound.values[i];
+        TRY(values[i].infinity != 0
+                ? STATUS_OK
+                : copied_value_renumber(c->from, c->ids, p->keys[i % p->key_count].type, arena,
+                                        &values[i].value));
+    }
+    partition.table.v = copied_id(c->ids, table.v);
+    partition.bound.values = values;
+    const char *marks = strchr(arena_strndup(arena, text_io->data, text_io->size), '}') + 1;
+    *text_io = slice_from_text(
+        arena_printf(arena, "%s%s", catalog__bound_text(arena, p, &partition), marks));
+    return STATUS_OK;
+}
+
+/* A dropped column has no type any more. */
+static enum status
+renumber_missing(const struct copying *c, const struct value *old, struct value *v)
+{
+    struct slice missing = catalog__read_missing(c->to->arena, old);
+    const struct type *type = NULL;
+    TRY(missing.data == NULL
+            ? STATUS_OK
+            : catalog_type_by_oid(c->from, old[COL_PG_ATTRIBUTE_ATTTYPID].u32, &type));
+    if (type != NULL && copied_type_holds_ids(type)) {
+        TRY(copied_bytes_renumber(c->from, c->ids, type, c->to->arena, &missing));
+        catalog__write_missing(c->to->arena, missing, v);
+    }
+    return STATUS_OK;
+}
+
+/* A text that cannot be read any more stays: an enum may have lost a label. A NULL in front
+ * says that the texts have numbers for labels (statistics.c). */
+static struct slice
+renumbered_samples(const struct copying *c, const struct type *type, struct slice texts)
+{
+    struct arena *arena = c->to->arena;
+    struct array array = array_open(TYPE_TEXT_ARRAY, texts);
+    struct array_builder builder;
+    struct buf shown = BUF_EMPTY;
+    struct diag ignored = {0};
+    struct sql_context quiet = *c->from;
+    quiet.diag = &ignored;
+    array_begin(&builder, TYPE_TEXT);
+    for (struct value text, value; array_next(&array, &text);) {
+        if (text.is_null) {
+            type = type_with_numbers(type, arena);
+        } else if (value_from_text(type, -1, arena_copy(arena, text.bytes), arena, &value,
+                                   &ignored) == STATUS_OK &&
+                   copied_value_rename(&quiet, c->ids, type, arena, &value) == STATUS_OK) {
+            buf_clear(&shown);
+            value_to_text(type, &value, &shown);
+            text.bytes = buf_slice(&shown);
+        }
+        array_add(&builder, &text);
+    }
+    buf_deinit(&shown);
+    return array_finish(&builder, arena);
+}
+
+static enum status
+renumber_statistic(const struct copying *c, const struct value *old, struct value *v)
+{
+    const struct table_def *table;
+    const unsigned no = (unsigned)old[COL_PG_STATISTIC_STAATTNUM].i16 - 1;
+    TRY(catalog_find_table_by_id(
+        c->from, (struct object_id){old[COL_PG_STATISTIC_STARELID].u32}, &table));
+    if (table == NULL || no >= table->column_count || table->columns[no].dropped ||
+        !copied_type_names_objects(table->columns[no].type)) {
+        return STATUS_OK;
+    }
+    for (unsigned i = COL_PG_STATISTIC_STAVALUES1; i <= COL_PG_STATISTIC_STAVALUES5; i++) {
+        if (!v[i].is_null) {
+            v[i].bytes = renumbered_samples(c, table->columns[no].type, v[i].bytes);
+        }
+    }
+    return STATUS_OK;
 }
 
 /* ---- rows ---- */
@@ -287,11 +241,11 @@ renumber_value(const struct copying *c, const struct type *type, struct value *v
         return STATUS_OK;
     }
     if (type == TYPE_OID) {
-        value->u32 = new_id(c, value->u32);
+        value->u32 = copied_id(c->ids, value->u32);
         return STATUS_OK;
     }
     if (type == TYPE_TEXT) {
-        return renumber_text(c, false, &value->bytes);
+        return renumber_text(c, &value->bytes);
     }
     struct array array = array_open(type, value->bytes);
     struct array_builder builder;
@@ -319,17 +273,19 @@ has_ids(const struct column_def *column)
 
 /* reldisabledkeys is no id of an object but a limit to them. */
 static enum status
-renumber_class_row(const struct copying *c, struct value old_limit, struct value *v)
+renumber_class_row(const struct copying *c, const struct value *old, struct value *v)
 {
-    size_t rank = old_limit.is_null ? 0 : rank_of(c, old_limit.u32);
-    v[COL_PG_CLASS_RELDISABLEDKEYS] = rank > 0 ? value_oid(c->new_ids[rank - 1]) : old_limit;
+    const struct value limit = old[COL_PG_CLASS_RELDISABLEDKEYS];
+    v[COL_PG_CLASS_RELDISABLEDKEYS] =
+        limit.is_null ? limit : value_oid(copied_id_limit(c->ids, limit.u32));
     if (tablespace_of_class(v[COL_PG_CLASS_RELTABLESPACE].u32, c->tablespace) ==
         c->tablespace) {
         v[COL_PG_CLASS_RELTABLESPACE] = value_oid(0);
     }
     return v[COL_PG_CLASS_RELPARTBOUND].is_null
                ? STATUS_OK
-               : renumber_text(c, true, &v[COL_PG_CLASS_RELPARTBOUND].bytes);
+               : renumber_bound(c, (struct object_id){old[COL_PG_CLASS_OID].u32},
+                                &v[COL_PG_CLASS_RELPARTBOUND].bytes);
 }
 
 /* A type that is no domain has no default. Its column has the labels of an enum, or the name of
@@ -381,9 +337,13 @@ write_row(const struct copying *c, const struct source_row *row, struct buf *rel
     } else if (table->id.v == RUSTYDB_TYPE_OID && old[COL_RUSTYDB_TYPE_TYPBASETYPE].u32 == 0) {
         v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] =
             renumbered_code(c, old[COL_RUSTYDB_TYPE_TYPDEFAULTBIN]);
+    } else if (table->id.v == PG_ATTRIBUTE_OID) {
+        TRY(renumber_missing(c, old, v));
+    } else if (table->id.v == PG_STATISTIC_OID) {
+        TRY(renumber_statistic(c, old, v));
     } else if (table->id.v == PG_CLASS_OID) {
         const struct copied_relation relation = {{old[0].u32}, {v[0].u32}};
-        TRY(renumber_class_row(c, old[COL_PG_CLASS_RELDISABLEDKEYS], v));
+        TRY(renumber_class_row(c, old, v));
         buf_append(relations, &relation, catalog__has_storage(old) ? sizeof(relation) : 0);
     }
     return catalog__insert_unheld(c->to, table, v);
@@ -430,10 +390,10 @@ note_row(struct copying *c, const struct catalog_scan *scan)
     const struct source_row row = {scan->table, catalog__scan_copy(c->from, scan)};
     buf_append(&c->rows, &row, sizeof(row));
     if (strcmp(row.table->columns[0].name, "oid") == 0) {
-        note_id(c, row.values[0].u32);
+        copied_ids_note(c->ids, row.values[0].u32);
     }
     if (row.table->id.v == RUSTYDB_TYPE_OID) {
-        note_id(c, row.values[COL_RUSTYDB_TYPE_TYPARRAY].u32);
+        copied_ids_note(c->ids, row.values[COL_RUSTYDB_TYPE_TYPARRAY].u32);
     }
 }
 
@@ -486,7 +446,7 @@ copy_rows(struct copying *c, struct buf *relations)
         bool is_large = tables[i] == LARGE_OBJECT_OID || tables[i] == PG_LARGEOBJECT_OID;
         TRY(is_large ? copy_as_they_are(c, tables[i]) : read_rows(c, tables[i]));
     }
-    TRY(draw_ids(c));
+    TRY(copied_ids_draw(c->to, c->ids));
     const struct source_row *rows = (const void *)c->rows.data;
     for (size_t i = 0; i < c->rows.size / sizeof(*rows); i++) {
         TRY(write_row(c, &rows[i], relations));
@@ -496,12 +456,11 @@ copy_rows(struct copying *c, struct buf *relations)
 
 enum status
 catalog_copy_definitions(struct sql_context *from, struct sql_context *to,
-                         struct buf *relations, struct buf *old_ids)
+                         struct buf *relations, struct copied_ids *ids)
 {
-    struct copying c = {.from = from, .to = to};
+    struct copying c = {.from = from, .to = to, .ids = ids};
     TRY(catalog_database_tablespace(to, &c.tablespace));
     enum status status = copy_rows(&c, relations);
     buf_deinit(&c.rows);
-    *old_ids = c.old_ids;
     return status;
 }

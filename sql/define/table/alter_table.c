@@ -11,7 +11,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
-#include "sql/catalog/objects/database.h"
+#include "sql/catalog/objects/copied_ids.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
@@ -140,7 +140,7 @@ compute_missing_if_possible(struct sql_context *cx, const struct table_def *tabl
         return STATUS_OK;
     }
     /* An empty table must not keep its database from being a template. */
-    enum status status = catalog_check_copyable(cx, column->type);
+    enum status status = copied_type_check(cx, column->type);
     status =
         status == STATUS_OK ? compute_missing(cx, table, column, &rewrites, &is_long) : status;
     const bool is_of_value = status == STATUS_INVALID || status == STATUS_NOT_FOUND ||
