@@ -34,8 +34,9 @@ as_items(struct binder *b, struct expr *texts)
 struct expr *
 bind__acl_column(struct binder *b, const struct table_def *table, struct expr *column)
 {
+    const struct expr *stored = column->kind == EXPR_COLUMN ? column : column->args[0];
     const bool is_acl = table != NULL && column->type == TYPE_TEXT_ARRAY &&
-                        shown_column_is_acl(table, column->column.column_no);
+                        shown_column_is_acl(table, stored->column.column_no);
     return is_acl ? as_items(b, column) : column;
 }
 

@@ -77,7 +77,9 @@ bind__shown_column(struct binder *b, const struct query *query, unsigned range_n
     for (unsigned i = 0; i < SHOWN_INPUT_COUNT; i++) {
         args[2 + i] = bind__range_column(b, query, range_no, inputs[i]);
     }
-    return bind__syntax_call(b, "shown_column", args[0]->type, ARRAY_SIZE(args), args);
+    return bind__acl_column(
+        b, range->table,
+        bind__syntax_call(b, "shown_column", args[0]->type, ARRAY_SIZE(args), args));
 }
 
 struct name_space *

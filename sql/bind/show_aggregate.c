@@ -10,7 +10,9 @@
 enum status
 show__key(struct shower *s, const struct expr *expr)
 {
-    expr = expr_calls(expr, "shown_column") ? expr->args[0] : expr;
+    while (expr_calls(expr, "shown_column")) {
+        expr = expr->args[0];
+    }
     if (expr->kind == EXPR_CONST) {
         return show__typed_constant(s, expr);
     }

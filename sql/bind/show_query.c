@@ -450,7 +450,9 @@ show_from(struct shower *s, const struct query *query)
 static const char *
 name_by_itself(const struct shower *s, const struct expr *expr)
 {
-    expr = expr_calls(expr, "shown_column") ? expr->args[0] : expr;
+    while (expr_calls(expr, "shown_column")) {
+        expr = expr->args[0];
+    }
     if (s->form == EXPR_TEXT_STORED || expr->written_collation != NULL) {
         return NULL;
     }

@@ -84,7 +84,7 @@ attribute_scan__next(struct attribute_scan *scan, struct txn *txn, struct row_vi
         }
         TRY(count == 0 ? open_relations(scan, txn, copy) : STATUS_OK);
         if (scan->source.v == pg_class->id.v) {
-            count = catalog__keep_own_rows(cx, pg_class, relations, count);
+            count = catalog_keep_own_rows(cx, pg_class, relations, count);
         }
         for (unsigned i = 0; i < count; i++) {
             *count_out += system_attributes_make(&scan->attributes, &relations[i],
@@ -149,7 +149,7 @@ make_rows_of(struct attribute_scan *scan, struct slice key, struct row_view *row
     TRY(index_scan_open(cx->txn, pg_class->indexes[0].id, &range, &index, cx->diag));
     const enum status status = index_scan_next(index, &relation, 1, &count, cx->diag);
     *count_out =
-        status == STATUS_OK && catalog__keep_own_rows(cx, pg_class, &relation, count) > 0
+        status == STATUS_OK && catalog_keep_own_rows(cx, pg_class, &relation, count) > 0
             ? system_attributes_make(&scan->attributes, &relation, &scan->tuples.arena,
                                      rows_out)
             : 0;

@@ -285,8 +285,11 @@ grant_in_schema(struct sql_context *cx, struct granting *g, const char *schema)
     TRY(securable_find(cx, ACL_SCHEMA, schema, &g->schema));
     TRY(access_require(cx, ACL_SCHEMA, g->schema, RIGHT_USAGE));
     if (g->schema == SCHEMA_PG_CATALOG || g->schema == SCHEMA_INFORMATION) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "GRANT or REVOKE on all objects of a system schema is not supported");
+        TRY(g->ast->kind != ACL_FUNCTION
+                ? catalog_each_builtin(cx, grant_on_member, g)
+                : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                            "GRANT or REVOKE on all routines of a system schema is not "
+                            "supported"));
     }
     if (g->ast->kind != ACL_FUNCTION) {
         return mentions_each_table(cx, (struct sought){.ids = {g->schema}}, grant_on_member, g);

@@ -119,15 +119,24 @@ for definition in "AS SELECT span('t', NULL)" "(id regclass) PARTITION BY RANGE 
     fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
     in_db shop "$R" "DROP TABLE names"
 done
+in_db shop "$R" "DROP TYPE span"
 for value in "'t'::regclass::oid" "ARRAY[1, 't'::regclass::oid]" "ROW('t'::regclass)::place" "'place'::regtype::oid::number"; do
     in_db shop "$R" "CREATE TABLE names AS SELECT $value AS id" >/dev/null
     fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
     in_db shop "$R" "DROP TABLE names"
 done
 in_db shop "$R" "CREATE TABLE numbers AS SELECT lo_create('t'::regclass) AS id UNION ALL VALUES (1259), (4000000000), (NULL::oid)" >/dev/null
-for statement in "ALTER DATABASE postgres RENAME TO first" "GRANT SELECT ON pg_authid TO ann" "RESTORE SNAPSHOT s"; do
+for statement in "ALTER DATABASE postgres RENAME TO first" "RESTORE SNAPSHOT s"; do
     PGDATABASE=shop fails_with 0A000 "$R" "$statement"
 done
+
+say "a dump has the privileges on system relations and schemas of its database"
+in_db shop "$R" "GRANT SELECT ON pg_authid TO ann; GRANT CREATE ON SCHEMA pg_catalog TO ann"
+grants() { pg_dump -p "$OTHER" --schema-only "$1" | grep -c '^GRANT .*pg_catalog.* TO ann;'; }
+equal "in shop and in postgres" "2 0" "$(grants shop) $(grants postgres)"
+in_db shop "$R" "REVOKE SELECT ON pg_authid FROM ann; REVOKE CREATE ON SCHEMA pg_catalog FROM ann"
+equal "COPY" 0 "$(must "$R" "GRANT CREATE ON SCHEMA pg_catalog TO ann"; in_db shop "$R" "COPY pg_namespace TO STDOUT" | grep -c ann=)"
+must "$R" "REVOKE CREATE ON SCHEMA pg_catalog FROM ann"
 
 say "a session that only a replica knows of keeps its database, until FORCE ends it"
 in_db shop "$R" "CREATE TYPE word; CREATE FUNCTION word_in(cstring) RETURNS word LANGUAGE internal IMMUTABLE STRICT AS 'textin';

@@ -29,7 +29,7 @@ say "the cluster fails over without the database"
 in_db postgres "CREATE ROLE ann LOGIN; GRANT SELECT ON pg_authid TO ann; GRANT CREATE ON SCHEMA pg_catalog, information_schema TO ann;
     REVOKE SELECT ON pg_class FROM PUBLIC; REVOKE USAGE ON SCHEMA information_schema FROM PUBLIC;
     GRANT EXECUTE ON FUNCTION pg_stat_reset() TO ann; ANALYZE pg_class"
-in_db template1 "REVOKE EXECUTE ON FUNCTION md5(text) FROM PUBLIC"
+in_db template1 "REVOKE EXECUTE ON FUNCTION md5(text) FROM PUBLIC; GRANT SELECT ON pg_class TO ann; GRANT CREATE ON SCHEMA pg_catalog TO ann"
 for port in $(all_ports); do
     must "$port" "INSERT INTO t SELECT generate_series(1, 5000); SELECT count(n) AS former FROM t" >/dev/null
 done

@@ -31,12 +31,26 @@ MUST_CHECK enum status catalog__add_multirange_securable(struct sql_context *cx,
 MUST_CHECK enum status catalog__drop_securable(struct sql_context *cx, uint32_t id);
 MUST_CHECK enum status catalog__show_securable(struct sql_context *cx, struct object_ref ref,
                                                struct value *owner_out, struct value *acl_out);
+
+/* ---- system_acl.c ---- */
+bool catalog__is_system_schema(struct object_ref ref);
+/* Has the built-in relation passwords or users' values? Everybody may read the others. */
+bool catalog__is_confidential(uint32_t relation);
 /* The first ACL of a built-in table or view. */
-const char *catalog__system_relation_acl_text(uint32_t relation);
 struct value catalog__system_relation_acl(struct arena *arena, uint32_t relation);
-/* Copies the ACL of a built-in relation into its relacl; counts it if that was another. */
+/* The ACL that a system relation or schema has in the context's database, as it is stored. */
+MUST_CHECK enum status catalog__system_acl(struct sql_context *cx, struct object_ref ref,
+                                           struct value *acl_out);
+/* Copies the ACL that a built-in relation has in `postgres`, which is the context's database,
+ * into its relacl; counts it if that was another. */
 MUST_CHECK enum status catalog__mirror_acl(struct sql_context *cx, uint32_t relation,
                                            unsigned *changed_io);
+/* Gives the system schemas their first ACLs in `postgres`, which is being dropped. */
+MUST_CHECK enum status catalog__reset_system_schemas(struct sql_context *cx);
+/* Ends the copy of a template, which has brought all rows of rustydb_acl but those of
+ * schemas. */
+MUST_CHECK enum status catalog__copy_system_acls(struct sql_context *from,
+                                                 struct sql_context *to);
 
 /* ---- default_acl.c ---- */
 /* The same for a new object of the current role. */

@@ -51,18 +51,19 @@ is_relation(struct object_ref ref)
     return ref.kind == ACL_RELATION || ref.kind == ACL_SEQUENCE;
 }
 
-/* An upgrade rewrites the pg_class rows of built-in relations, so their ACLs lie elsewhere.
- * Their relacl is only a copy. */
+/* rustydb_acl has the ACLs that the rows common to all databases cannot have (system_acl.c). */
 static const struct acl_place *
-place_of(struct object_ref ref, struct value keys_out[2])
+place_of(const struct sql_context *cx, struct object_ref ref, struct value keys_out[2])
 {
     enum acl_kind kind = is_relation(ref) ? ACL_RELATION : ref.kind;
     keys_out[0] = value_oid(ref.id);
     keys_out[1] =
         kind == ACL_COLUMN ? value_i16((int)ref.attribute_no) : value_char((char)kind);
-    for (unsigned i = 1; i < ARRAY_SIZE(places); i++) {
-        if (places[i].kind == kind &&
-            (kind != ACL_RELATION || ref.id >= CATALOG_OBJECT_ID_END)) {
+    const bool is_apart =
+        kind == ACL_RELATION ? ref.id < CATALOG_OBJECT_ID_END
+                             : catalog__is_system_schema(ref) && catalog_is_beside_postgres(cx);
+    for (unsigned i = 1; !is_apart && i < ARRAY_SIZE(places); i++) {
+        if (places[i].kind == kind) {
             return &places[i];
         }
     }
@@ -73,38 +74,6 @@ bool
 securable_is_shared(struct object_ref ref)
 {
     return ref.kind == ACL_DATABASE || ref.kind == ACL_TABLESPACE;
-}
-
-/* A system relation or schema. Its row is common to all databases, and has the ACL of the
- * database `postgres`. In the others it keeps its first privileges. */
-static bool
-has_common_row(struct object_ref ref)
-{
-    return ref.id < CATALOG_OBJECT_ID_END &&
-           (is_relation(ref) || ref.kind == ACL_COLUMN ||
-            (ref.kind == ACL_SCHEMA && ref.id != SCHEMA_PUBLIC));
-}
-
-/* The built-in relations with passwords or users' values. Everybody may read the others. */
-static bool
-is_confidential(uint32_t relation)
-{
-    return relation == PG_AUTHID_OID || relation == PG_SHADOW_OID ||
-           relation == PG_STATISTIC_OID || relation == RUSTYDB_FOREIGN_OID ||
-           relation == PG_USER_MAPPING_OID || relation == PG_LARGEOBJECT_OID ||
-           relation == NODE_SETTING_OID;
-}
-
-const char *
-catalog__system_relation_acl_text(uint32_t relation)
-{
-    return is_confidential(relation) ? CONFIDENTIAL_ACL : SYSTEM_RELATION_ACL;
-}
-
-struct value
-catalog__system_relation_acl(struct arena *arena, uint32_t relation)
-{
-    return value_array(arena, TYPE_TEXT_ARRAY, catalog__system_relation_acl_text(relation));
 }
 
 static bool
@@ -121,8 +90,12 @@ initial_acl(struct sql_context *cx, struct object_ref ref, uint32_t owner)
     if (is_restricted(ref)) {
         acl_remove(&acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_EXECUTE});
     }
-    if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END && !is_confidential(ref.id)) {
+    if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END &&
+        !catalog__is_confidential(ref.id)) {
         acl_add(cx->arena, &acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_SELECT});
+    }
+    if (catalog__is_system_schema(ref)) {
+        acl_add(cx->arena, &acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_USAGE});
     }
     return acl;
 }
@@ -161,7 +134,7 @@ securable_type_id(struct sql_context *cx, const struct type *type, uint32_t *id_
     const struct type *named = type_named(type);
     struct value keys[2], *row = NULL;
     const struct acl_place *place =
-        place_of((struct object_ref){ACL_TYPE, named->oid, 0}, keys);
+        place_of(cx, (struct object_ref){ACL_TYPE, named->oid, 0}, keys);
     if (type_owner(named) != named && named->oid >= CATALOG_OBJECT_ID_END) {
         TRY(read_row(cx, place, keys, &row));
     }
@@ -173,7 +146,7 @@ enum status
 securable_load(struct sql_context *cx, struct object_ref ref, struct securable *out)
 {
     struct value keys[2], *row;
-    const struct acl_place *place = place_of(ref, keys);
+    const struct acl_place *place = place_of(cx, ref, keys);
     *out = (struct securable){.ref = ref, .owner = BOOTSTRAP_ROLE};
     TRY(read_row(cx, place, keys, &row));
     if (row == NULL && (is_relation(ref) || ref.kind == ACL_COLUMN) &&
@@ -188,10 +161,6 @@ securable_load(struct sql_context *cx, struct object_ref ref, struct securable *
     if (is_relation(ref) || ref.kind == ACL_COLUMN ||
         (ref.kind == ACL_TYPE && ref.id >= CATALOG_OBJECT_ID_END)) {
         TRY(load_relation(cx, out));
-    }
-    if (row != NULL && ref.kind == ACL_SCHEMA && has_common_row(ref) &&
-        catalog_is_beside_postgres(cx)) {
-        row[place->acl_no] = catalog__system_schema_acl(cx->arena);
     }
     if (row == NULL || row[place->acl_no].is_null) {
         out->acl = initial_acl(cx, out->ref, out->owner);
@@ -256,38 +225,11 @@ edit_acl(struct value *values, const void *arg)
 }
 
 enum status
-catalog__mirror_acl(struct sql_context *cx, uint32_t relation, unsigned *changed_io)
-{
-    struct value keys[2], key = value_oid(relation), *stored = NULL, *row;
-    const struct acl_place *place =
-        place_of((struct object_ref){ACL_RELATION, relation, 0}, keys);
-    txn_next_command(cx->txn);
-    bool exists;
-    TRY(catalog__has_table(cx, place->table, &exists));
-    TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &stored)
-               : STATUS_OK);
-    const struct value acl = stored != NULL && !stored[place->acl_no].is_null
-                                 ? stored[place->acl_no]
-                                 : catalog__system_relation_acl(cx->arena, relation);
-    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
-    const struct value *shown = row != NULL ? &row[COL_PG_CLASS_RELACL] : &acl;
-    if (!shown->is_null && slice_equal(shown->bytes, acl.bytes)) {
-        return STATUS_OK;
-    }
-    (*changed_io)++;
-    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELACL, acl);
-}
-
-enum status
 securable_store(struct sql_context *cx, const struct securable *object)
 {
     struct value keys[2];
     struct acl_edit edit = {
-        place_of(object->ref, keys), value_oid(object->owner), {.is_null = true}};
-    TRY(has_common_row(object->ref)
-            ? catalog_require_postgres(cx,
-                                       "a change of privileges on a system relation or schema")
-            : STATUS_OK);
+        place_of(cx, object->ref, keys), value_oid(object->owner), {.is_null = true}};
     TRY(catalog_hold_role_name(cx, object->owner));
     if (object->has_acl && (object->acl.count > 0 || object->ref.kind != ACL_COLUMN)) {
         TRY(catalog__acl_value(cx, &object->acl, &edit.acl));
@@ -299,8 +241,9 @@ securable_store(struct sql_context *cx, const struct securable *object)
         TRY(catalog__insert(cx, RUSTYDB_ACL_OID,
                             (struct value[]){keys[0], keys[1], edit.owner, edit.acl}));
         unsigned changed = 0;
-        TRY(is_relation(object->ref) ? catalog__mirror_acl(cx, object->ref.id, &changed)
-                                     : STATUS_OK);
+        TRY(is_relation(object->ref) && !catalog_is_beside_postgres(cx)
+                ? catalog__mirror_acl(cx, object->ref.id, &changed)
+                : STATUS_OK);
     } else {
         TRY(catalog__edit_row(cx, edit.place->index, keys, edit.place->key_count, edit_acl,
                               &edit));
@@ -468,11 +411,9 @@ collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, st
         struct object_ref ref = {
             place->kind != 0 ? place->kind : (enum acl_kind)v[COL_RUSTYDB_ACL_KIND].b, v[0].u32,
             place->kind == ACL_COLUMN ? (unsigned)v[COL_PG_ATTRIBUTE_ATTNUM].i16 : 0};
-        bool is_mirror = place->kind == ACL_RELATION && ref.id < CATALOG_OBJECT_ID_END;
-        if (has_common_row(ref) && cx->database_id != DATABASE_POSTGRES_OID) {
-            continue;
-        }
-        if ((!v[place->acl_no].is_null && !is_mirror) || v[place->owner_no].u32 == role) {
+        struct value keys[2];
+        const bool is_in_force = place->kind == 0 || place_of(cx, ref, keys) == place;
+        if (is_in_force && (!v[place->acl_no].is_null || v[place->owner_no].u32 == role)) {
             buf_append(refs, &ref, sizeof(ref));
         }
     }

@@ -97,8 +97,7 @@ struct catalogs {
     struct mutex mu;         /* rank LEAF; below it: all that follows */
     struct catalog *current; /* a list: one for each database in use, all of one CSN */
     struct known_types types;
-    struct shown_row *shown_rows; /* database_rows.c; in types.arena */
-    struct list referring;        /* struct temporary of sessions; references.c */
+    struct list referring; /* struct temporary of sessions; references.c */
 };
 
 /* ---- catalogs.c ---- */

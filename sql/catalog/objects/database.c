@@ -329,12 +329,7 @@ renew_common_row(void *arg, struct sql_context *cx, const struct table_def *tabl
 static enum status
 renew_common_rows(struct sql_context *cx)
 {
-    static const uint32_t schemas[] = {SCHEMA_PG_CATALOG, SCHEMA_INFORMATION};
-    for (size_t i = 0; i < ARRAY_SIZE(schemas); i++) {
-        const struct value key = value_oid(schemas[i]);
-        TRY(catalog__set_field(cx, NAMESPACE_OID_INDEX, &key, 1, COL_PG_NAMESPACE_NSPACL,
-                               catalog__system_schema_acl(cx->arena)));
-    }
+    TRY(catalog__reset_system_schemas(cx));
     return catalog_each_builtin(cx, renew_common_row, NULL);
 }
 

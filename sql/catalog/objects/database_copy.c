@@ -349,39 +349,15 @@ write_row(const struct copying *c, const struct source_row *row, struct buf *rel
     return catalog__insert_unheld(c->to, table, v);
 }
 
-/* Statistics of built-in objects stay with the database `postgres`. */
+/* Statistics of built-in objects stay with the database `postgres`. The ACL of a system schema
+ * may belong elsewhere in the copy, so catalog__copy_system_acls() writes it. */
 static bool
 is_copied(const struct copying *c, const struct catalog_scan *scan)
 {
     uint32_t id = scan->values[0].u32, table = scan->table->id.v;
     return catalog__scan_database(scan) == c->from->database_id &&
-           (table != PG_STATISTIC_OID || id >= CATALOG_OBJECT_ID_END);
-}
-
-/* Only the database `postgres` can have other privileges on these than their first. */
-static enum status
-check_system_acl(const struct copying *c, const struct catalog_scan *scan)
-{
-    struct sql_context *cx = c->from;
-    const struct value *v = scan->values;
-    const uint32_t table = scan->table->id.v;
-    if (catalog_is_beside_postgres(cx) || catalog__scan_database(scan) != DATABASE_ALL) {
-        return STATUS_OK;
-    }
-    if ((table == PG_CLASS_OID && !v[COL_PG_CLASS_RELACL].is_null &&
-         !slice_equal(
-             v[COL_PG_CLASS_RELACL].bytes,
-             catalog__system_relation_acl(cx->arena, v[COL_PG_CLASS_OID].u32).bytes)) ||
-        (table == PG_NAMESPACE_OID &&
-         !slice_equal(v[COL_PG_NAMESPACE_NSPACL].bytes,
-                      catalog__system_schema_acl(cx->arena).bytes))) {
-        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "a template with changed privileges on a system relation or schema is not "
-                  "supported");
-        diag_hint(cx->diag, "Use another template.");
-        return STATUS_UNSUPPORTED;
-    }
-    return STATUS_OK;
+           (table != PG_STATISTIC_OID || id >= CATALOG_OBJECT_ID_END) &&
+           (table != RUSTYDB_ACL_OID || scan->values[COL_RUSTYDB_ACL_KIND].b != ACL_SCHEMA);
 }
 
 static void
@@ -404,8 +380,7 @@ read_rows(struct copying *c, uint32_t table)
     bool found;
     enum status status;
     TRY(catalog__scan_all(c->from, table, &scan));
-    while ((status = catalog__scan_next(c->from, &scan, &found)) == STATUS_OK && found &&
-           (status = check_system_acl(c, &scan)) == STATUS_OK) {
+    while ((status = catalog__scan_next(c->from, &scan, &found)) == STATUS_OK && found) {
         if (is_copied(c, &scan)) {
             note_row(c, &scan);
         }
@@ -451,6 +426,7 @@ copy_rows(struct copying *c, struct buf *relations)
     for (size_t i = 0; i < c->rows.size / sizeof(*rows); i++) {
         TRY(write_row(c, &rows[i], relations));
     }
+    TRY(catalog__copy_system_acls(c->from, c->to));
     return catalog__finish_change(c->to);
 }
 

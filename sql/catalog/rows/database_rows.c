@@ -4,9 +4,7 @@
  * are NULL. So a later release can add columns, and the mark is read without decoding the row.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/database_rows.h"
-#include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
-#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
@@ -95,8 +93,8 @@ is_visible(uint32_t database, const struct table_def *table, struct slice tuple)
 }
 
 unsigned
-catalog__keep_own_rows(const struct sql_context *cx, const struct table_def *table,
-                       struct row_view *rows, unsigned count)
+catalog_keep_own_rows(const struct sql_context *cx, const struct table_def *table,
+                      struct row_view *rows, unsigned count)
 {
     if (cx->database_id == DATABASE_ALL || !catalog_table_has_databases(table->id)) {
         return count;
@@ -108,102 +106,6 @@ catalog__keep_own_rows(const struct sql_context *cx, const struct table_def *tab
         }
     }
     return kept;
-}
-
-/* A common row as the databases beside `postgres` read it. A cursor may keep it for any time,
- * so it lasts until the engine ends. There is one for each form that such a row has had. */
-struct shown_row {
-    struct shown_row *next;
-    struct slice tuple;
-};
-
-static struct slice
-keep_shown(struct catalogs *catalogs, struct slice tuple)
-{
-    mutex_lock(&catalogs->mu);
-    struct shown_row *row = catalogs->shown_rows;
-    while (row != NULL && !slice_equal(row->tuple, tuple)) {
-        row = row->next;
-    }
-    if (row == NULL) {
-        row = arena_new(&catalogs->types.arena, struct shown_row);
-        *row =
-            (struct shown_row){catalogs->shown_rows, arena_copy(&catalogs->types.arena, tuple)};
-        catalogs->shown_rows = row;
-    }
-    mutex_unlock(&catalogs->mu);
-    return row->tuple;
-}
-
-/* The ACL that was read last. Nearly all rows of a batch have the same. */
-struct read_acl {
-    struct arena arena;
-    const char *text;
-    struct slice bytes;
-};
-
-static struct slice
-read_acl(struct read_acl *last, const char *text)
-{
-    if (last->text != text) {
-        last->text = text;
-        last->bytes = value_array(&last->arena, TYPE_TEXT_ARRAY, text).bytes;
-    }
-    return last->bytes;
-}
-
-/* The ACL in a common row of pg_class or pg_namespace is that of the database `postgres`. */
-static struct slice
-with_first_acl(const struct sql_context *cx, const struct table_def *table, struct slice tuple,
-               struct read_acl *last)
-{
-    struct column_value columns[CATALOG_COLUMNS_MAX];
-    const bool is_schema = table->id.v == PG_NAMESPACE_OID;
-    struct column_value *acl =
-        &columns[is_schema ? COL_PG_NAMESPACE_NSPACL : COL_PG_CLASS_RELACL];
-    tuple_decode(tuple, table->storage.kinds, table->column_count, columns);
-    if (acl->is_null) {
-        return tuple;
-    }
-    struct buf shown = BUF_EMPTY;
-    const uint32_t id = get_u32(columns[0].bytes.data);
-    const struct slice first =
-        read_acl(last, is_schema ? SYSTEM_SCHEMA_ACL : catalog__system_relation_acl_text(id));
-    if (acl->form != COLUMN_PLAIN || !slice_equal(acl->bytes, first)) {
-        *acl = (struct column_value){.bytes = first};
-        for (unsigned i = 0; i < table->column_count; i++) {
-            columns[i].is_null |= columns[i].bytes.data == NULL; /* of a later release */
-        }
-        tuple_encode_whole(&shown, table->storage.kinds, columns, table->column_count);
-        tuple = keep_shown(cx->catalog->catalogs, buf_slice(&shown));
-    }
-    buf_deinit(&shown);
-    return tuple;
-}
-
-struct value
-catalog__system_schema_acl(struct arena *arena)
-{
-    return value_array(arena, TYPE_TEXT_ARRAY, SYSTEM_SCHEMA_ACL);
-}
-
-unsigned
-catalog_keep_own_rows(const struct sql_context *cx, const struct table_def *table,
-                      struct row_view *rows, unsigned count)
-{
-    count = catalog__keep_own_rows(cx, table, rows, count);
-    if (catalog_is_beside_postgres(cx) &&
-        (table->id.v == PG_CLASS_OID || table->id.v == PG_NAMESPACE_OID)) {
-        struct read_acl last = {0};
-        arena_init(&last.arena);
-        for (unsigned i = 0; i < count; i++) {
-            if (!has_mark(rows[i].tuple)) {
-                rows[i].tuple = with_first_acl(cx, table, rows[i].tuple, &last);
-            }
-        }
-        arena_deinit(&last.arena);
-    }
-    return count;
 }
 
 static void

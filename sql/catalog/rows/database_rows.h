@@ -37,13 +37,8 @@ bool catalog_table_has_databases(struct object_id table);
 /* DATABASE_ALL for a row that is common to all. `table` is one of catalog_database_tables(). */
 uint32_t catalog_database_of_row(const struct table_def *table, struct slice tuple);
 /* Takes the rows of other databases out, and returns how many are left. */
-unsigned catalog__keep_own_rows(const struct sql_context *cx, const struct table_def *table,
-                                struct row_view *rows, unsigned count);
-/* The same for a query. Outside `postgres`, system relations and schemas get their first
- * ACLs. */
 unsigned catalog_keep_own_rows(const struct sql_context *cx, const struct table_def *table,
                                struct row_view *rows, unsigned count);
-struct value catalog__system_schema_acl(struct arena *arena); /* the first one */
 /* Encodes a row, with the mark of `database` if it needs one. */
 void catalog_encode_row(const struct table_def *table, const struct column_value *columns,
                         uint32_t database, struct buf *out);

@@ -173,7 +173,7 @@ fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
             return STATUS_OK;
         }
         scan->in_copy = scan->row_count == 0;
-        scan->row_count = catalog__keep_own_rows(cx, scan->table, scan->rows, scan->row_count);
+        scan->row_count = catalog_keep_own_rows(cx, scan->table, scan->rows, scan->row_count);
         if (scan->row_count > 0) {
             return STATUS_OK;
         }

@@ -1,6 +1,7 @@
 /* shown_columns.c: see shown_columns.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/views/shown_columns.h"
 #include "base/release.h"
+#include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/operator_class.h"
@@ -77,6 +78,33 @@ show_acl(const struct showing *s, struct value *value_io)
     }
     value_io->bytes = array_finish(&shown, s->arena);
     return status;
+}
+
+/* The row of a system relation or schema has the ACL of the database `postgres`. */
+static enum status
+show_own_acl(const struct showing *s, enum acl_kind kind, struct value *value_io)
+{
+    const struct object_ref ref = {kind, s->inputs[0].u32, 0};
+    const bool is_common =
+        kind == ACL_SCHEMA ? catalog__is_system_schema(ref) : ref.id < CATALOG_OBJECT_ID_END;
+    if (value_io->is_null || !is_common || !catalog_is_beside_postgres(s->cx)) {
+        return STATUS_OK;
+    }
+    struct sql_context cx = *s->cx;
+    cx.arena = s->arena;
+    return catalog__system_acl(&cx, ref, value_io);
+}
+
+static enum status
+show_relation_acl(const struct showing *s, struct value *value_io)
+{
+    return show_own_acl(s, ACL_RELATION, value_io);
+}
+
+static enum status
+show_schema_acl(const struct showing *s, struct value *value_io)
+{
+    return show_own_acl(s, ACL_SCHEMA, value_io);
 }
 
 /* ---- pg_attribute ---- */
@@ -343,6 +371,7 @@ static const struct rule {
      COL_PG_ATTRIBUTE_ATTNDIMS,
      show_dimensions,
      {COL_PG_ATTRIBUTE_ATTTYPID, COL_PG_ATTRIBUTE_ATTRELID, COL_PG_ATTRIBUTE_ATTLEN}},
+    {PG_CLASS_OID, COL_PG_CLASS_RELACL, show_relation_acl, {COL_PG_CLASS_OID}},
     {PG_CLASS_OID, COL_PG_CLASS_RELFILENODE, show_file, {COL_PG_CLASS_RELKIND}},
     {PG_CLASS_OID, COL_PG_CLASS_RELHASINDEX, show_has_index, {COL_PG_CLASS_RELKIND}},
     {PG_CLASS_OID, COL_PG_CLASS_RELPAGES, show_count, {COL_PG_CLASS_RELKIND}},
@@ -355,6 +384,7 @@ static const struct rule {
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPPEQOP, show_operators, OF_KEY},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFFEQOP, show_operators, OF_KEY},
     {PG_INDEX_OID, COL_PG_INDEX_INDOPTION, show_options, {COL_PG_INDEX_INDEXRELID}},
+    {PG_NAMESPACE_OID, COL_PG_NAMESPACE_NSPACL, show_schema_acl, {COL_PG_NAMESPACE_OID}},
 };
 
 unsigned

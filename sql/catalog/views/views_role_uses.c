@@ -89,6 +89,7 @@ add_other(struct listing *l, const struct value *v)
 {
     static const char *const catalogs[UINT8_MAX + 1] = {
         [ACL_RELATION] = "pg_class",
+        [ACL_SCHEMA] = "pg_namespace",
         [ACL_FUNCTION] = "pg_proc",
         [ACL_TYPE] = "pg_type",
         [ACL_LANGUAGE] = "pg_language",
