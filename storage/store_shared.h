@@ -1,8 +1,8 @@
 /* store_shared.h: the state that the parts of a store share.
  *
- * Lock order: table_locks.mu, the parts of row_locks, txns.mu, a shelf, sequences, objects.mu,
- * gate, page latches, state_mu. No mutex is held while waiting for the gate; state_mu is a
- * leaf.
+ * Lock order: table_locks.mu, the parts of row_locks, txns.mu, a shelf, a part of the numbers,
+ * sequences, objects.mu, gate, page latches, state_mu. No mutex is held while waiting for the
+ * gate; state_mu is a leaf.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

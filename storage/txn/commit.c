@@ -4,36 +4,40 @@
 #include "storage/txn/serial/serial.h"
 #include "storage/txn/txn_internal.h"
 #include "storage/txn/txn_state.h"
+#include "storage/txn/writers.h"
 
 #include <stdlib.h>
 
 struct txn *
 txn_find_submitted(struct store *store, uint64_t number)
 {
-    mutex_lock(&store->txns.mu);
-    struct txn *txn = txn__by_number(store, number);
+    struct mutex *mutex = writers_number_mutex(&store->txns, number);
+    mutex_lock(mutex);
+    struct txn *txn = writers_by_number(&store->txns, number);
     if (txn != NULL && atomic_load(&txn->state) != TXN_SUBMITTED) {
         txn = NULL;
     }
-    mutex_unlock(&store->txns.mu);
+    mutex_unlock(mutex);
     return txn;
 }
 
 bool
 txn_runs_here(struct store *store, struct gtid gtid)
 {
-    mutex_lock(&store->txns.mu);
-    struct txn *txn = txn__by_number(store, gtid.number);
+    struct mutex *mutex = writers_number_mutex(&store->txns, gtid.number);
+    mutex_lock(mutex);
+    struct txn *txn = writers_by_number(&store->txns, gtid.number);
     bool runs = txn != NULL && gtid_equal(txn->gtid, gtid) && txn__alive(txn);
-    mutex_unlock(&store->txns.mu);
+    mutex_unlock(mutex);
     return runs;
 }
 
 void
 txn_note_part(struct store *store, uint64_t number, uint64_t index)
 {
-    mutex_lock(&store->txns.mu);
-    struct txn *txn = txn__by_number(store, number);
+    struct mutex *mutex = writers_number_mutex(&store->txns, number);
+    mutex_lock(mutex);
+    struct txn *txn = writers_by_number(&store->txns, number);
     if (txn != NULL && txn__alive(txn)) {
         if (txn->part_count == txn->part_capacity) {
             txn->part_capacity = 2 * txn->part_capacity + 16;
@@ -43,7 +47,7 @@ txn_note_part(struct store *store, uint64_t number, uint64_t index)
         }
         txn->part_indexes[txn->part_count++] = index;
     }
-    mutex_unlock(&store->txns.mu);
+    mutex_unlock(mutex);
 }
 
 struct txn_changes

@@ -122,15 +122,15 @@ static bool
 is_of_running_savepoint(struct store *store, uint64_t rank)
 {
     bool found = false;
-    mutex_lock(&store->txns.mu);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL && !found;
          txn = txn->all_next) {
         size_t count;
+        mutex_lock(&txn->shelf->mu);
         const uint64_t *ranks = txn_savepoint_ranks(txn, &count);
         found = count > 0 && txn__alive(txn) &&
                 bsearch(&rank, ranks, count, sizeof(rank), compare_ranks) != NULL;
+        mutex_unlock(&txn->shelf->mu);
     }
-    mutex_unlock(&store->txns.mu);
     return found;
 }
 
@@ -206,15 +206,15 @@ find_later_commits(struct store *store, struct csn csn, struct buf *ranks)
 static void
 find_running_savepoints(struct store *store, struct buf *found)
 {
-    mutex_lock(&store->txns.mu);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
         size_t count;
+        mutex_lock(&txn->shelf->mu);
         const uint64_t *ranks = txn_savepoint_ranks(txn, &count);
         for (size_t i = 0; i < count && txn__alive(txn); i++) {
             buf_append(found, &(uint64_t){ranks[i] | OF_SAVEPOINT}, sizeof(uint64_t));
         }
+        mutex_unlock(&txn->shelf->mu);
     }
-    mutex_unlock(&store->txns.mu);
 }
 
 /* `ranks` are those that the snapshot does not see, perhaps twice. As in PostgreSQL, it ends

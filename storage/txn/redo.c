@@ -11,6 +11,7 @@
 #include "storage/txn/txn_id.h"
 #include "storage/txn/txn_internal.h"
 #include "storage/txn/txn_state.h"
+#include "storage/txn/writers.h"
 
 #include <stdlib.h>
 
@@ -283,9 +284,10 @@ ship_chunk(struct txn *txn, struct slice effects, struct diag *diag)
         diag_while(diag, "sending a part of a large transaction to the log");
         return status;
     }
-    mutex_lock(&store->txns.mu);
+    struct mutex *mutex = writers_number_mutex(&store->txns, txn->gtid.number);
+    mutex_lock(mutex);
     bool arrived = txn->part_count == before + 1; /* apply noted its index */
-    mutex_unlock(&store->txns.mu);
+    mutex_unlock(mutex);
     txn->ship_failed = !arrived;
     return arrived ? STATUS_OK : txn__killed(diag);
 }

@@ -7,6 +7,7 @@
 #include "storage/txn/serial/serial.h"
 #include "storage/txn/txn_state.h"
 #include "storage/txn/txn_table.h"
+#include "storage/txn/writers.h"
 
 #define APPLY_POLL_NS ((int64_t)1000000)
 
@@ -392,19 +393,25 @@ txn__sleep_until_end(struct txn *txn, struct txn *owner, int64_t deadline_ns,
     return status;
 }
 
-/* Few write at one time, and only who waits walks them. */
-static struct txn *
-owner_of(struct txns *txns, struct xid xid)
+struct owner_search {
+    struct xid xid;
+    bool will_sleep; /* the caller holds txns.mu */
+    uint64_t rank;   /* of the owner; 0: none was found */
+};
+
+/* writer_test_fn. Few write at one time, and only who waits walks them. */
+static bool
+owns_xid(struct txn *writer, void *arg)
 {
-    ASSERT(mutex_held(&txns->mu));
-    LIST_EACH(it, &txns->writers)
-    {
-        struct txn *txn = LIST_ITEM(it, struct txn, running_link);
-        if (txn_is_mine(txn, xid)) {
-            return txn;
-        }
+    struct owner_search *search = arg;
+    if (!txn_is_mine(writer, search->xid)) {
+        return false;
     }
-    return NULL;
+    search->rank = atomic_load(&writer->rank);
+    if (search->will_sleep) {
+        atomic_store(&writer->has_end_waiters, true);
+    }
+    return true;
 }
 
 /* For the analysis: txn__sleep_until_end() gives the mutex back. */
@@ -418,7 +425,8 @@ txn_wait_xid(struct txn *txn, struct xid xid, struct diag *diag) NO_THREAD_SAFET
     while (xid_state_for_writer(store, xid, &csn) == XID_RUNNING) {
         TRY(txn_check(txn, diag));
         mutex_lock(&store->txns.mu);
-        struct txn *owner = owner_of(&store->txns, xid);
+        struct owner_search search = {.xid = xid, .will_sleep = true};
+        struct txn *owner = writers_search(&store->txns, owns_xid, &search);
         if (owner != NULL) {
             /* look again under the mutex: it leaves the list after its CSN is visible */
             if (xid_state_for_writer(store, xid, &csn) != XID_RUNNING) {
@@ -443,9 +451,7 @@ txn_wait_xid(struct txn *txn, struct xid xid, struct diag *diag) NO_THREAD_SAFET
 uint64_t
 txn_rank_of(struct store *store, struct xid xid)
 {
-    mutex_lock(&store->txns.mu);
-    const struct txn *owner = owner_of(&store->txns, xid);
-    uint64_t rank = owner == NULL ? 0 : atomic_load(&owner->rank);
-    mutex_unlock(&store->txns.mu);
-    return rank;
+    struct owner_search search = {.xid = xid};
+    (void)writers_search(&store->txns, owns_xid, &search);
+    return search.rank;
 }

@@ -18,6 +18,7 @@
 #include "storage/txn/txn_internal.h"
 #include "storage/txn/txn_state.h"
 #include "storage/txn/txn_table.h"
+#include "storage/txn/writers.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -32,8 +33,11 @@ txns_init(struct store *store)
     mutex_init(&store->txns.mu, LOCK_RANK_TXN);
     for (unsigned i = 0; i < TXN_SHELVES; i++) {
         mutex_init(&store->txns.shelves[i].mu, LOCK_RANK_TXN);
+        list_init(&store->txns.shelves[i].writers);
     }
-    list_init(&store->txns.writers);
+    for (unsigned i = 0; i < TXN_NUMBER_PARTS; i++) {
+        mutex_init(&store->txns.numbers[i].mu, LOCK_RANK_TXN);
+    }
     atomic_init(&store->txns.all, NULL);
     store->txns.serial = serial_set_new();
     store->txns.outcomes = outcomes_new();
@@ -63,6 +67,9 @@ txns_deinit(struct store *store)
     serial_set_delete(store->txns.serial);
     for (unsigned i = 0; i < TXN_SHELVES; i++) {
         mutex_deinit(&store->txns.shelves[i].mu);
+    }
+    for (unsigned i = 0; i < TXN_NUMBER_PARTS; i++) {
+        mutex_deinit(&store->txns.numbers[i].mu);
     }
     mutex_deinit(&store->txns.mu);
 }
@@ -131,20 +138,17 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     return STATUS_OK;
 }
 
-/* Of one that has written or locked. The mutex also keeps rule 4, which may have seen its term,
- * from killing the next life of the struct. */
+/* Of one that has written or locked, under its shelf's mutex. That also keeps rule 4, which may
+ * have seen its term, from killing the next life of the struct. */
 static void
 forget_rank(struct txn *txn)
 {
-    struct txns *txns = &txn->store->txns;
     atomic_store(&txn->term, 0);
     atomic_store_explicit(&txn->rank, 0, memory_order_relaxed);
     txn->savepoint_id_count = 0;
-    mutex_lock(&txns->mu);
     buf_deinit(&txn->savepoint_ranks);
     txn->xid_count = 0;
     txn->done = NULL;
-    mutex_unlock(&txns->mu);
 }
 
 /* Back to its shelf. Nobody waits for it or finds it any more. */
@@ -160,12 +164,12 @@ recycle(struct txn *txn)
     txn->part_count = 0;
     txn_withdraw_exports(txn);
     atomic_store_explicit(&txn->announced, 0, memory_order_release);
+    mutex_lock(&shelf->mu);
     if (atomic_load_explicit(&txn->rank, memory_order_relaxed) != 0) {
         forget_rank(txn);
     }
     ASSERT(!txn__alive(txn) && txn_term(txn) == 0 && txn->xid_count == 0);
     ASSERT(!txn->in_running && txn->gtid.number == 0);
-    mutex_lock(&shelf->mu);
     txn->in_use = false;
     txn->waiter = NULL;
     txn->free_next = shelf->free;
@@ -343,45 +347,20 @@ txn_check(struct txn *txn, struct diag *diag)
 
 /* ---- numbers ---- */
 
-static void
-assign_gtid(struct txn *txn)
-{
-    struct txns *txns = &txn->store->txns;
-    ASSERT(mutex_held(&txns->mu));
-    txn->gtid = (struct gtid){.origin = txn->store->options.origin,
-                              .incarnation = txn->store->options.incarnation,
-                              .term = atomic_load(&txn->term),
-                              .number = atomic_load(&txn->rank)};
-    struct txn **bucket = &txns->by_number[txn->gtid.number % TXN_BUCKETS];
-    txn->number_next = *bucket;
-    *bucket = txn;
-}
-
-struct txn *
-txn__by_number(struct store *store, uint64_t number)
-{
-    ASSERT(mutex_held(&store->txns.mu));
-    struct txn *txn = store->txns.by_number[number % TXN_BUCKETS];
-    while (txn != NULL && txn->gtid.number != number) {
-        txn = txn->number_next;
-    }
-    return txn;
-}
-
 struct gtid
 txn_gtid(struct txn *txn)
 {
-    mutex_lock(&txn->store->txns.mu);
+    mutex_lock(&txn->shelf->mu);
     if (txn->gtid.number == 0) {
         if (atomic_load(&txn->term) == 0) {
             const uint64_t term = atomic_load(&txn->store->writer_term);
             txn_take_rank(txn); /* after the load: see txn_ids_begin_term() */
             atomic_store(&txn->term, term);
         }
-        assign_gtid(txn);
+        writers_assign_gtid(txn);
     }
     struct gtid gtid = txn->gtid;
-    mutex_unlock(&txn->store->txns.mu);
+    mutex_unlock(&txn->shelf->mu);
     return gtid;
 }
 
@@ -411,15 +390,28 @@ txn_claim_term(struct txn *txn, struct diag *diag)
     return STATUS_OK;
 }
 
+/* It joins before it is admitted: see writers_join(). */
+static enum status
+become_writer(struct txn *txn, struct diag *diag)
+{
+    writers_join(txn);
+    enum status status = txn__admit_writer(txn, diag);
+    if (status == STATUS_OK) {
+        txn_choose_writer(txn);
+    } else {
+        writers_leave(txn);
+    }
+    return status;
+}
+
 static enum status
 add_xid(struct txn *txn, struct txn_level *level, struct diag *diag)
 {
-    struct txns *txns = &txn->store->txns;
     struct xid xid = xids_assign(&txn->store->xids);
-    mutex_lock(&txns->mu);
-    enum status status = txn->in_running ? STATUS_OK : txn__admit_writer(txn, diag);
+    mutex_lock(&txn->shelf->mu);
+    enum status status = txn->in_running ? STATUS_OK : become_writer(txn, diag);
     if (status != STATUS_OK) {
-        mutex_unlock(&txns->mu);
+        mutex_unlock(&txn->shelf->mu);
         xids_set(&txn->store->xids, xid, XID_VALUE_ABORTED);
         return status;
     }
@@ -431,16 +423,11 @@ add_xid(struct txn *txn, struct txn_level *level, struct diag *diag)
     }
     txn->xids[txn->xid_count++] =
         (struct txn_xid){.xid = level->xid, .number = level->number, .depth = txn->depth};
-    if (!txn->in_running) {
-        txn->in_running = true;
-        txn_choose_writer(txn);
-        list_push_back(&txns->writers, &txn->running_link);
-    }
     txn_number_savepoints(txn);
     if (txn->gtid.number == 0) {
-        assign_gtid(txn);
+        writers_assign_gtid(txn);
     }
-    mutex_unlock(&txns->mu);
+    mutex_unlock(&txn->shelf->mu);
     return STATUS_OK;
 }
 
@@ -559,14 +546,14 @@ static void
 undo_xids(struct txn *txn, unsigned depth)
 {
     struct store *store = txn->store;
-    mutex_lock(&store->txns.mu);
+    mutex_lock(&txn->shelf->mu);
     while (txn->xid_count > 0 && txn->xids[txn->xid_count - 1].depth >= depth) {
         struct txn_xid *last = &txn->xids[--txn->xid_count];
         xids_set(&store->xids, last->xid, XID_VALUE_ABORTED);
         buf_varint(&txn->rolled_back, last->number);
     }
     txn_drop_savepoint_ids(txn, depth);
-    mutex_unlock(&store->txns.mu);
+    mutex_unlock(&txn->shelf->mu);
 }
 
 void
@@ -599,11 +586,11 @@ txn_release(struct txn *txn, uint64_t savepoint)
 {
     unsigned depth = depth_of(txn, savepoint);
     if (txn->xid_count > 0) {
-        mutex_lock(&txn->store->txns.mu);
+        mutex_lock(&txn->shelf->mu);
         for (size_t i = txn->xid_count; i > 0 && txn->xids[i - 1].depth >= depth; i--) {
             txn->xids[i - 1].depth = depth - 1;
         }
-        mutex_unlock(&txn->store->txns.mu);
+        mutex_unlock(&txn->shelf->mu);
     }
     size_t first = txn->delta_count;
     while (first > 0 && txn->deltas[first - 1].depth >= depth) {
@@ -648,7 +635,6 @@ txn__wake_end_waiters(struct txn *txn)
 void
 txn__release(struct txn *txn)
 {
-    struct txns *txns = &txn->store->txns;
     if (UNLIKELY(txn->is_only_writer)) { /* first, for those who wake up next */
         txn__readmit_writers(txn);
     }
@@ -656,20 +642,7 @@ txn__release(struct txn *txn)
         serial_end(txn);
     }
     locks__release(txn, 0);
-    if (txn->in_running || txn->gtid.number != 0) {
-        mutex_lock(&txns->mu);
-        list_remove(&txn->running_link);
-        txn->in_running = false;
-        struct txn **at = &txns->by_number[txn->gtid.number % TXN_BUCKETS];
-        while (*at != NULL && *at != txn) {
-            at = &(*at)->number_next;
-        }
-        if (*at == txn) {
-            *at = txn->number_next;
-        }
-        txn->gtid.number = 0;
-        mutex_unlock(&txns->mu);
-    }
+    writers_forget(txn);
     txn__wake_end_waiters(txn);
 }
 
@@ -806,7 +779,7 @@ txn_submit(struct txn *txn, txn_done_fn done, void *arg, struct buf *record_out,
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                          "too many savepoints were rolled back in this transaction");
     }
-    mutex_lock(&txn->store->txns.mu);
+    mutex_lock(&txn->shelf->mu);
     txn->done = done;
     txn->done_arg = arg;
     /* Rule 2, the point of no return: against rule 4. From here the log decides. */
@@ -815,7 +788,7 @@ txn_submit(struct txn *txn, txn_done_fn done, void *arg, struct buf *record_out,
     if (submitted) {
         txn->waiter = NULL; /* the session may end before the log has decided */
     }
-    mutex_unlock(&txn->store->txns.mu);
+    mutex_unlock(&txn->shelf->mu);
     if (!submitted) {
         record_out->size = size_before;
         return txn__killed(diag);
@@ -846,10 +819,11 @@ void
 txn__abort_older_terms(struct store *store, uint64_t term, struct txn **submitted_out)
 {
     *submitted_out = NULL;
-    mutex_lock(&store->txns.mu);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
+        mutex_lock(&txn->shelf->mu);
         uint64_t mine = atomic_load(&txn->term);
         if (mine == 0 || mine >= term) {
+            mutex_unlock(&txn->shelf->mu);
             continue;
         }
         int running = TXN_RUNNING, submitted = TXN_SUBMITTED;
@@ -865,8 +839,8 @@ txn__abort_older_terms(struct store *store, uint64_t term, struct txn **submitte
             txn->free_next = *submitted_out;
             *submitted_out = txn;
         }
+        mutex_unlock(&txn->shelf->mu);
     }
-    mutex_unlock(&store->txns.mu);
 }
 
 void

@@ -39,10 +39,10 @@ void txn_ids_begin_term(struct store *store, uint64_t applied_index);
 bool txn_show_id(struct txn *txn, uint64_t rank);
 void txn_take_rank(struct txn *txn);
 void txn_choose_writer(struct txn *txn); /* with its first xid */
-/* With each xid, under txns.mu: gives ids to the open savepoints, the outermost first. */
+/* With each xid, under the shelf's mutex: gives ids to the open savepoints, outermost first. */
 void txn_number_savepoints(struct txn *txn);
-/* Under txns.mu, when the savepoint at `depth` is rolled back. */
+/* Under that mutex, when the savepoint at `depth` is rolled back. */
 void txn_drop_savepoint_ids(struct txn *txn, unsigned depth);
-/* The rising ranks of its savepoints that were not rolled back. Others need txns.mu. */
+/* The rising ranks of its savepoints that were not rolled back. Others need that mutex. */
 const uint64_t *txn_savepoint_ranks(const struct txn *txn, size_t *count_out);
 void txn_encode_savepoint_ranks(const struct txn *txn, struct buf *out); /* for its record */

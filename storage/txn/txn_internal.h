@@ -13,8 +13,6 @@ void txn__release(struct txn *txn);
 /* Rule 4: gate closed. Collects the submitted ones that it aborted into `out` (a list by
  * free_next); the caller releases them and calls done. */
 void txn__abort_older_terms(struct store *store, uint64_t term, struct txn **submitted_out);
-/* The submitted transaction of this gtid, or NULL; txns.mu held. */
-struct txn *txn__by_number(struct store *store, uint64_t number);
 
 /* ---- redo.c ---- */
 /* What was added at that depth or deeper is undone. Before the bodies may go (ddl_undo). */

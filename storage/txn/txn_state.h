@@ -104,9 +104,14 @@ struct txn {
     /* ---- written under the shelf's mutex ---- */
     bool in_use;
     uint64_t owner;
-    uint64_t life_no;      /* tells the transactions apart that have used this struct */
-    struct waiter *waiter; /* NULL: SUBMITTED, which is set under txns.mu, or not in use */
-    struct txn *free_next; /* while SUBMITTED, rule 4 may use it */
+    uint64_t life_no;         /* tells the transactions apart that have used this struct */
+    struct waiter *waiter;    /* NULL: SUBMITTED, or not in use */
+    struct txn *free_next;    /* while SUBMITTED, rule 4 may use it */
+    struct list running_link; /* the shelf's writers, from the first xid on */
+    _Atomic(bool) in_running;
+    struct buf savepoint_ranks; /* uint64_t, rising; not those that were rolled back */
+    txn_done_fn done;
+    void *done_arg;
 
     /* ---- the session's ---- */
     _Atomic(enum isolation) isolation; /* locks__holds_up() reads that of others */
@@ -136,7 +141,7 @@ struct txn {
     struct txn_level *levels;
     unsigned depth, level_capacity; /* levels[depth] is the innermost */
     uint64_t last_name, last_number;
-    struct txn_xid *xids; /* rising; changed inside the gate and under txns.mu */
+    struct txn_xid *xids; /* rising; changed under the shelf's mutex */
     size_t xid_count, xid_capacity;
     struct txn_delta *deltas;
     size_t delta_count, delta_capacity;
@@ -154,22 +159,19 @@ struct txn {
     struct buf rolled_back; /* varints */
     struct buf left_tables; /* struct left_table of snapshot.c */
     struct buf late_tables; /* struct late_table: txn_note_late() */
-    uint64_t *part_indexes; /* under txns.mu: apply adds */
+    uint64_t *part_indexes; /* under writers_number_mutex(): apply adds */
     size_t part_count, part_capacity;
     bool shipped;     /* a part was proposed: it may be in the log whatever the answer was */
     bool ship_failed; /* ... and the answer was not yes: it must not be sent again */
 
-    /* ---- under txns.mu ---- */
+    /* ---- written under writers_number_mutex() ---- */
     struct gtid gtid; /* number 0: none yet */
     struct txn *number_next;
-    struct list running_link; /* txns.writers, from the first xid on */
-    bool in_running;
-    bool is_only_writer;        /* read without the mutex by whoever ends the transaction */
-    struct buf exports;         /* struct exported_snapshot */
-    struct buf savepoint_ranks; /* uint64_t, rising; not those that were rolled back */
+
+    /* ---- under txns.mu ---- */
+    bool is_only_writer; /* read without the mutex by whoever ends the transaction */
+    struct buf exports;  /* struct exported_snapshot */
     struct list end_waiters;
-    txn_done_fn done;
-    void *done_arg;
 
     /* ---- waits-for graph; under locks__freeze() to read, under one mutex to write ---- */
     struct txn *waits_for;         /* txns.mu: sleeps until that one ends */

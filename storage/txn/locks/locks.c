@@ -968,7 +968,9 @@ locks_visit_awaited(struct store *store, const struct waiter *waiter,
         (void)find_cycle(store, txn, &walk);
     }
     for (const struct txn *it = walk.first; it != NULL; it = it->walk_next) {
+        mutex_lock(&it->shelf->mu); /* or the waiter might go with its session */
         visit(arg, it->waiter);
+        mutex_unlock(&it->shelf->mu);
     }
     locks__thaw(store);
 }

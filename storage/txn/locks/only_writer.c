@@ -8,19 +8,18 @@
 #include "storage/txn/locks/txn_locks.h"
 #include "storage/txn/txn_state.h"
 #include "storage/txn/txn_table.h"
+#include "storage/txn/writers.h"
 
-/* A transaction that a newer term has killed stays in the list until its session ends it. */
-static struct txn *
-other_writer(struct txn *txn)
+/* writer_test_fn. A transaction that a newer term has killed stays in the list until its
+ * session ends it. */
+static bool
+must_be_awaited(struct txn *other, void *only_writer)
 {
-    LIST_EACH(it, &txn->store->txns.writers)
-    {
-        struct txn *other = LIST_ITEM(it, struct txn, running_link);
-        if (other != txn && atomic_load(&other->state) != TXN_STATE_KILLED) {
-            return other;
-        }
+    if (other == only_writer || atomic_load(&other->state) == TXN_STATE_KILLED) {
+        return false;
     }
-    return NULL;
+    atomic_store(&other->has_end_waiters, true);
+    return true;
 }
 
 static enum status
@@ -35,8 +34,8 @@ enum status
 txn__admit_writer(struct txn *txn, struct diag *diag)
 {
     struct txns *txns = &txn->store->txns;
-    ASSERT(mutex_held(&txns->mu));
-    if (UNLIKELY(txns->only_writer != NULL && txns->only_writer != txn)) {
+    const struct txn *only_writer = atomic_load(&txns->only_writer);
+    if (UNLIKELY(only_writer != NULL && only_writer != txn)) {
         return refuse_writer("cannot write while a snapshot is being restored", diag);
     }
     /* Not the present snapshot: a statement keeps the definitions that it began with, while a
@@ -59,7 +58,8 @@ txn_shut_out_writers(struct txn *txn, struct diag *diag) NO_THREAD_SAFETY_ANALYS
         txns->only_writer = txn;
         txn->is_only_writer = true;
     }
-    for (struct txn *other; status == STATUS_OK && (other = other_writer(txn)) != NULL;) {
+    for (struct txn *other;
+         status == STATUS_OK && (other = writers_search(txns, must_be_awaited, txn)) != NULL;) {
         TRY(txn__sleep_until_end(txn, other, deadline_ns, diag));
         TRY(txn_check(txn, diag));
         mutex_lock(&txns->mu);
@@ -73,10 +73,10 @@ txn__readmit_writers(struct txn *txn)
 {
     struct txns *txns = &txn->store->txns;
     mutex_lock(&txns->mu);
-    txns->only_writer = NULL;
     txn->is_only_writer = false;
     if (atomic_load(&txn->state) == TXN_COMMITTED) {
         txns->writers_from_csn = atomic_load(&txn->store->visible_csn);
     }
+    txns->only_writer = NULL; /* last, because txn__admit_writer() reads it first */
     mutex_unlock(&txns->mu);
 }

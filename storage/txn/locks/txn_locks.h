@@ -5,7 +5,7 @@
 #include "storage/txn/locks/locks.h"
 
 /* ---- only_writer.c ---- */
-/* Before a transaction's first write; txns.mu held. */
+/* Before a transaction's first write, after writers_join(). */
 MUST_CHECK enum status txn__admit_writer(struct txn *txn, struct diag *diag);
 void txn__readmit_writers(struct txn *txn); /* the only writer has ended */
 

@@ -1,4 +1,4 @@
-/* readers_test.c: transactions that only read begin and end without the store's mutex, while
+/* readers_test.c: transactions begin and end without the store's mutex, while
  * pages are pruned and vacuumed, and while others look at all transactions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/storage/txn/lab.h"
@@ -149,6 +149,22 @@ commit_one_row(struct lab *lab)
     lab_commit(lab, txn);
 }
 
+/* Method: as above. Nobody waits for the writer, so it has no use for that mutex. */
+static void
+writer__whole_life__takes_no_mutex_of_all_transactions(void **state)
+{
+    struct lab *lab = &((struct lab_pair *)*state)->primary;
+    const uint64_t before = store_visible_csn(lab->store);
+    mutex_lock(&lab->store->txns.mu);
+    struct txn *txn = lab_begin(lab);
+    const uint64_t savepoint = txn_savepoint(txn);
+    lab_insert(lab, txn, 1, "");
+    txn_release(txn, savepoint);
+    lab_commit(lab, txn);
+    mutex_unlock(&lab->store->txns.mu);
+    assert_true(store_visible_csn(lab->store) > before);
+}
+
 static void
 recent_horizon__reader_ends__moves_with_the_next_commit(void **state)
 {
@@ -173,6 +189,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         LAB_TEST(snapshots__beside_pruning_and_vacuum__lose_no_version),
         LAB_TEST(reader__whole_life__takes_no_lock_mutex),
+        LAB_TEST(writer__whole_life__takes_no_mutex_of_all_transactions),
         LAB_TEST(recent_horizon__reader_ends__moves_with_the_next_commit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
