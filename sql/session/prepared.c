@@ -437,6 +437,7 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
     if (status == STATUS_OK && names.is_of_snapshot) {
         status = plan_check_former_names(&cx, &names, unit->plan);
     }
+    catalog_reads_finish(cx.reads);
     if (status != STATUS_OK) {
         plan_unit_unref(unit);
         return status;

@@ -108,6 +108,19 @@ compute_rights(struct sql_context *cx, uint32_t id, struct object_ref ref, uint3
                                     : STATUS_OK;
 }
 
+/* catalog_ask_fn */
+static enum status
+ask_rights(struct sql_context *cx, const struct catalog_question *question,
+           uint64_t *answer_out)
+{
+    const uint32_t *numbers = question->numbers;
+    const struct object_ref ref = {(enum acl_kind)numbers[1], numbers[2], numbers[3]};
+    uint32_t rights = 0;
+    TRY(access_rights(cx, numbers[0], ref, &rights));
+    *answer_out = rights;
+    return STATUS_OK;
+}
+
 enum status
 access_rights(struct sql_context *cx, uint32_t role, struct object_ref ref,
               uint32_t *rights_out)
@@ -122,9 +135,6 @@ access_rights(struct sql_context *cx, uint32_t role, struct object_ref ref,
         now.present = NULL;
         return access_rights(&now, role, ref, rights_out);
     }
-    if (ref.kind != ACL_SCHEMA && ref.kind != ACL_FUNCTION && ref.kind != ACL_ROLE) {
-        catalog__note_scan(cx, PG_CLASS_OID, ref.id); /* also if the answer is kept */
-    }
     struct access_answer answer = {catalog_version(cx), ref, role, 0}, unkept = {0};
     uint64_t hash = hash_word((uint64_t)role << 32 | ref.id) + ref.attribute_no;
     /* Large objects come and go without a new version of the catalog. */
@@ -137,12 +147,16 @@ access_rights(struct sql_context *cx, uint32_t role, struct object_ref ref,
         struct sql_context inner = *cx;
         arena_init(&arena);
         inner.arena = &arena;
+        inner.reads = NULL;
         enum status status = compute_rights(&inner, role, ref, &answer.rights);
         arena_deinit(&arena);
         TRY(status);
         *kept = answer;
     }
     *rights_out = kept->rights;
+    const struct catalog_question question = {
+        .ask = ask_rights, .numbers = {role, (uint32_t)ref.kind, ref.id, ref.attribute_no}};
+    catalog__note_answer(catalog__reads_of(cx), &question, *rights_out);
     return STATUS_OK;
 }
 

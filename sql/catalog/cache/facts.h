@@ -1,7 +1,7 @@
 /* facts.h: small answers from catalog rows, which a generation keeps for all its sessions.
  *
  * Promises: the answer is the one that `find` would give now. It counts as no read of a plan
- *           (reads.h), so a fact of a plan comes from a catalog whose change voids all plans.
+ *           (reads.h), so the caller notes it, unless a change of its catalog voids all plans.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

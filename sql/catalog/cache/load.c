@@ -1,10 +1,12 @@
 /* load.c: definitions read from the rows of catalog tables, with the caller's snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/hash.h"
 #include "base/memory.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/facts.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/cache/replaced_rows.h"
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/objects/foreign.h"
@@ -452,14 +454,29 @@ find_schema_name(struct sql_context *cx, uint32_t id, struct buf *out)
     return status;
 }
 
+/* catalog_ask_fn */
+static enum status
+ask_schema_name(struct sql_context *cx, const struct catalog_question *question,
+                uint64_t *answer_out)
+{
+    const char *name;
+    TRY(catalog__fact(cx, find_schema_name, question->numbers[0], cx->arena, &name));
+    *answer_out = hash64(slice_from_text(name), 0);
+    return STATUS_OK;
+}
+
 enum status
 catalog__find_schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
                           const char **name_out)
 {
     const char *name = "pg_catalog";
     *name_out = NULL;
-    TRY(id == SCHEMA_PG_CATALOG ? STATUS_OK
-                                : catalog__fact(cx, find_schema_name, id, arena, &name));
+    if (id != SCHEMA_PG_CATALOG) {
+        const struct catalog_question question = {.ask = ask_schema_name, .numbers = {id}};
+        TRY(catalog__fact(cx, find_schema_name, id, arena, &name));
+        catalog__note_answer(catalog__reads_of(cx), &question,
+                             hash64(slice_from_text(name), 0));
+    }
     *name_out = name[0] == '\0' ? NULL : name;
     return STATUS_OK;
 }

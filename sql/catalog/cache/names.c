@@ -5,6 +5,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
@@ -30,11 +31,36 @@ find_oid(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     return status;
 }
 
+/* catalog_ask_fn */
+static enum status
+ask_schema(struct sql_context *cx, const struct catalog_question *question,
+           uint64_t *answer_out)
+{
+    uint32_t id = 0;
+    TRY(catalog_schema_id(cx, catalog__asked_name(question), &id));
+    *answer_out = id;
+    return STATUS_OK;
+}
+
+/* A plan depends only on the id, so that it outlives a GRANT on the schema. */
+static void
+note_schema(const struct sql_context *cx, const char *name, uint32_t id)
+{
+    struct catalog_reads *reads = catalog__reads_of(cx);
+    if (reads != NULL) {
+        const struct catalog_question question = {.ask = ask_schema,
+                                                  .key = catalog__name_key(name)};
+        catalog__note_answer(reads, &question, id);
+    }
+}
+
 static enum status
 find_schema(struct sql_context *cx, const char *name, uint32_t *id_out)
 {
     const struct value keys[] = {value_text(name), value_oid(cx->database_id)};
-    return find_oid(cx, NAMESPACE_NAME_INDEX, keys, 2, id_out);
+    struct sql_context unnoted = *cx;
+    unnoted.reads = NULL;
+    return find_oid(&unnoted, NAMESPACE_NAME_INDEX, keys, 2, id_out);
 }
 
 /* Nearly every statement asks for it: a generation of the catalog looks it up once. */
@@ -46,6 +72,7 @@ find_public(struct sql_context *cx, uint32_t *id_out)
         TRY(find_schema(cx, "public", id_out));
         atomic_store(&cx->catalog->public_schema, *id_out);
     }
+    note_schema(cx, "public", *id_out);
     return STATUS_OK;
 }
 
@@ -67,7 +94,9 @@ catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
         *id_out = temporary_schema(cx);
         return STATUS_OK;
     }
-    return find_schema(cx, name, id_out);
+    TRY(find_schema(cx, name, id_out));
+    note_schema(cx, name, *id_out);
+    return STATUS_OK;
 }
 
 enum status

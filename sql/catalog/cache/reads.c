@@ -1,33 +1,39 @@
 /* reads.c: see reads.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/reads.h"
 #include "base/hash.h"
+#include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/foreign.h"
 #include "storage/heap/table.h"
 #include "storage/store.h"
 
-#define LOOKUPS_MAX 256U /* they are searched one by one; a plan with more is made anew */
+#define NOTES_MAX 512U /* they are searched one by one; a plan with more is made anew */
 
-struct noted_lookup {
-    struct noted_lookup *next;
-    uint32_t key;
-    const char *name;
-    uint32_t found; /* its id; 0: nothing */
-    uint64_t stamp;
+/* A question with its answer. Its key lies in catalog_reads.keys. */
+struct note {
+    catalog_ask_fn *ask;
+    uint32_t numbers[4];
+    uint32_t key_offset, key_size;
+    uint64_t answer;
 };
 
-/* A plan sees their rows through the definitions of relations, or it is incomplete. */
-static const uint32_t of_relations[] = {
-    PG_CLASS_OID,        PG_ATTRIBUTE_OID,    PG_ATTRDEF_OID,
-    PG_CONSTRAINT_OID,   PG_INDEX_OID,        PG_DEPEND_OID,
-    PG_SEQUENCE_OID,     PG_STATISTIC_OID,    PG_REWRITE_OID,
-    INHERIT_OID,         PARTITION_KEY_OID,   RUSTYDB_POLICY_OID,
-    RUSTYDB_TRIGGER_OID, RUSTYDB_COMMENT_OID, 0};
+/* All that a plan reads of these catalogs is noted. A change of any other voids all plans. */
+/* clang-format off */
+static const uint32_t noted_catalogs[] = {
+    PG_CLASS_OID, PG_ATTRIBUTE_OID, PG_ATTRDEF_OID, PG_CONSTRAINT_OID, PG_INDEX_OID,
+    PG_DEPEND_OID, PG_SEQUENCE_OID, PG_STATISTIC_OID, PG_REWRITE_OID, INHERIT_OID,
+    PARTITION_KEY_OID, RUSTYDB_POLICY_OID, RUSTYDB_TRIGGER_OID, RUSTYDB_COMMENT_OID,
+    LARGE_OBJECT_OID, PG_LARGEOBJECT_OID, RUSTYDB_FUNCTION_OID, FUNCTION_CONFIG_OID,
+    RUSTYDB_TYPE_OID, PG_ENUM_OID, PG_NAMESPACE_OID, PG_AUTHID_OID, ROLE_MEMBER_OID,
+    ROLE_SETTING_OID, RUSTYDB_ACL_OID, DEFAULT_ACL_OID, RUSTYDB_EXTENSION_OID,
+    RUSTYDB_FOREIGN_OID, RUSTYDB_EVENT_TRIGGER_OID, 0};
+/* clang-format on */
 
 void
 catalog_watch_common(struct store *store)
 {
-    store_set_relation_catalogs(store, of_relations);
+    store_set_relation_catalogs(store, noted_catalogs);
 }
 
 struct catalog_reads *
@@ -36,10 +42,107 @@ catalog_reads_new(const struct sql_context *cx)
     struct catalog_reads *reads = arena_new(cx->arena, struct catalog_reads);
     reads->arena = cx->arena;
     reads->catalog = cx->catalog;
+    reads->database = cx->database_id;
     return reads;
 }
 
+static void
+move_to_arena(struct catalog_reads *reads, struct buf *buf)
+{
+    struct buf moved = {.size = reads->is_incomplete ? 0 : buf->size};
+    if (moved.size > 0) {
+        moved.data = memcpy(arena_alloc(reads->arena, moved.size), buf->data, moved.size);
+    }
+    buf_deinit(buf);
+    *buf = moved;
+}
+
+void
+catalog_reads_finish(struct catalog_reads *reads)
+{
+    move_to_arena(reads, &reads->notes);
+    move_to_arena(reads, &reads->keys);
+    reads->is_finished = true;
+}
+
+static size_t
+note_count(const struct catalog_reads *reads)
+{
+    return reads->notes.size / sizeof(struct note);
+}
+
+static const struct note *
+note_at(const struct catalog_reads *reads, size_t no)
+{
+    return (const struct note *)(const void *)reads->notes.data + no;
+}
+
+static struct slice
+key_of(const struct catalog_reads *reads, const struct note *note)
+{
+    return slice_make(note->key_size == 0 ? NULL : reads->keys.data + note->key_offset,
+                      note->key_size);
+}
+
 /* ---- noting ---- */
+
+struct catalog_reads *
+catalog__reads_of(const struct sql_context *cx)
+{
+    struct catalog_reads *reads = cx->reads;
+    if (reads == NULL || reads->arena == NULL) {
+        return reads;
+    }
+    reads->is_incomplete |= cx->catalog != reads->catalog || cx->txn == NULL ||
+                            cx->database_id != reads->database || reads->is_finished;
+    return reads->is_incomplete ? NULL : reads;
+}
+
+void
+catalog_note_unknown_reads(const struct sql_context *cx)
+{
+    if (cx->reads != NULL) {
+        cx->reads->is_incomplete = true;
+    }
+}
+
+static bool
+is_noted(const struct catalog_reads *reads, const struct catalog_question *question)
+{
+    for (size_t i = note_count(reads); i-- > 0;) {
+        const struct note *note = note_at(reads, i);
+        if (note->ask == question->ask &&
+            memcmp(note->numbers, question->numbers, sizeof(note->numbers)) == 0 &&
+            slice_equal(key_of(reads, note), question->key)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+add_note(struct catalog_reads *reads, const struct catalog_question *question, uint64_t answer)
+{
+    struct note note = {.ask = question->ask,
+                        .key_offset = (uint32_t)reads->keys.size,
+                        .key_size = (uint32_t)question->key.size,
+                        .answer = answer};
+    memcpy(note.numbers, question->numbers, sizeof(note.numbers));
+    buf_append(&reads->notes, &note, sizeof(note));
+    buf_append(&reads->keys, question->key.data, question->key.size);
+    reads->is_incomplete |= note_count(reads) > NOTES_MAX;
+}
+
+void
+catalog__note_answer(struct catalog_reads *reads, const struct catalog_question *question,
+                     uint64_t answer)
+{
+    if (reads != NULL && reads->arena == NULL) {
+        reads->stamp = hash_word(reads->stamp ^ answer) + 1;
+    } else if (reads != NULL && !is_noted(reads, question)) {
+        add_note(reads, question, answer);
+    }
+}
 
 /* TRUNCATE and REINDEX change no row of a catalog. */
 static uint64_t
@@ -58,63 +161,38 @@ stamp_with_storage(struct sql_context *cx, const struct cached_table *table)
     return stamp;
 }
 
+/* catalog_ask_fn */
+static enum status
+ask_relation(struct sql_context *cx, const struct catalog_question *question,
+             uint64_t *answer_out)
+{
+    struct cached_table *table = NULL;
+    TRY(catalog__find_cached(cx, question->numbers[0], catalog__asked_name(question), &table));
+    *answer_out = stamp_with_storage(cx, table);
+    return STATUS_OK;
+}
+
 void
 catalog__note_lookup(struct sql_context *cx, uint32_t key, const char *name,
                      const struct cached_table *found)
 {
-    struct catalog_reads *reads = cx->reads;
+    struct catalog_reads *reads = catalog__reads_of(cx);
     if (reads == NULL) {
         return;
     }
+    const struct catalog_question question = {ask_relation, {key}, catalog__name_key(name)};
     if (reads->arena == NULL) {
-        reads->stamp = hash_word(reads->stamp ^ (found == NULL ? 0 : found->stamp));
-        return;
-    }
-    reads->is_incomplete |=
-        cx->catalog != reads->catalog || cx->txn == NULL || reads->count == LOOKUPS_MAX;
-    if (reads->is_incomplete) {
-        return;
-    }
-    for (const struct noted_lookup *one = reads->lookups; one != NULL; one = one->next) {
-        if (name == NULL
-                ? one->found == key
-                : one->key == key && one->name != NULL && strcmp(one->name, name) == 0) {
-            return;
-        }
-    }
-    struct noted_lookup *lookup = arena_new(reads->arena, struct noted_lookup);
-    *lookup = (struct noted_lookup){.next = reads->lookups,
-                                    .key = key,
-                                    .name = arena_strdup(reads->arena, name),
-                                    .found = found == NULL ? 0 : found->def.id.v,
-                                    .stamp = stamp_with_storage(cx, found)};
-    reads->lookups = lookup;
-    reads->count++;
-}
-
-void
-catalog__note_scan(const struct sql_context *cx, uint32_t catalog, uint32_t relation)
-{
-    struct catalog_reads *reads = cx->reads;
-    if (reads == NULL) {
-        return;
-    }
-    for (const struct noted_lookup *one = reads->lookups; one != NULL; one = one->next) {
-        if (relation != 0 && one->found == relation) {
-            return;
-        }
-    }
-    for (const uint32_t *id = of_relations; *id != 0; id++) {
-        reads->is_incomplete |= *id == catalog;
+        catalog__note_answer(reads, &question, found == NULL ? 0 : found->stamp);
+    } else if (!is_noted(reads, &question)) {
+        add_note(reads, &question, stamp_with_storage(cx, found));
     }
 }
 
 void
-catalog__note_bytes(const struct sql_context *cx, struct slice bytes)
+catalog__note_whole_scan(const struct sql_context *cx, uint32_t catalog)
 {
-    struct catalog_reads *reads = cx->reads;
-    if (reads != NULL && reads->arena == NULL) {
-        reads->stamp = hash64(bytes, reads->stamp);
+    for (const uint32_t *id = noted_catalogs; cx->reads != NULL && *id != 0; id++) {
+        cx->reads->is_incomplete |= *id == catalog;
     }
 }
 
@@ -151,11 +229,12 @@ catalog_reads_stand(const struct catalog_reads *reads, const struct catalog *bef
     asking.diag = &ignored;
     asking.reads = NULL;
     bool stands = true;
-    for (const struct noted_lookup *one = reads->lookups; stands && one != NULL;
-         one = one->next) {
-        struct cached_table *table = NULL;
-        stands = catalog__find_cached(&asking, one->key, one->name, &table) == STATUS_OK &&
-                 stamp_with_storage(&asking, table) == one->stamp;
+    for (size_t i = 0; stands && i < note_count(reads); i++) {
+        const struct note *note = note_at(reads, i);
+        struct catalog_question question = {.ask = note->ask, .key = key_of(reads, note)};
+        uint64_t answer = 0;
+        memcpy(question.numbers, note->numbers, sizeof(question.numbers));
+        stands = note->ask(&asking, &question, &answer) == STATUS_OK && answer == note->answer;
     }
     arena_deinit(&arena);
     return stands;

@@ -1,10 +1,10 @@
 /* reads.h: what a plan has read of the definitions, to tell whether it outlives a DDL.
  *
- * Promises: while the reads stand, each look-up that they have noted gives an equal definition,
- *           and no catalog has changed that holds anything but relations: functions, types,
- *           schemas, roles and so on. So binding and planning again would give the same plan.
- *           Whatever reads the rows of relations in another way never stands.
- * Owns:     all lies in the arena of catalog_reads_new().
+ * Promises: while the reads stand, each question that they have noted gets the same answer: a
+ *           look-up of a relation, the rows of a key in a catalog, the privileges of a role. So
+ *           binding and planning again would give the same plan. A cache that answers without
+ *           reading rows must note its answer, or the reads as incomplete.
+ * Owns:     after catalog_reads_finish(), all lies in the arena of catalog_reads_new().
  * Thread:   the session's.
  * See:      docs/adr/0103-plans-outlive-ddl.md
  * SPDX-License-Identifier: Apache-2.0 */
@@ -13,34 +13,64 @@
 #include "sql/catalog/catalog.h"
 
 struct cached_table;
-struct noted_lookup;
+struct catalog_question;
 
 /* sql_context.reads points to it while a plan is made or a definition is loaded. */
 struct catalog_reads {
     struct arena *arena;           /* NULL: it is of a load, and only has `stamp` */
     const struct catalog *catalog; /* only compared */
-    uint64_t stamp;                /* a hash of all rows that were read */
-    bool is_incomplete;
-    unsigned count;
-    struct noted_lookup *lookups;
+    uint32_t database;
+    uint64_t stamp; /* a hash of all answers */
+    bool is_incomplete, is_finished;
+    struct buf notes, keys; /* not in the arena at first, because its users rewind it */
 };
 
-/* For look-ups in cx->catalog. */
+/* Asks the question again, in a newer generation. */
+typedef enum status catalog_ask_fn(struct sql_context *cx,
+                                   const struct catalog_question *question,
+                                   uint64_t *answer_out);
+
+struct catalog_question {
+    catalog_ask_fn *ask;
+    uint32_t numbers[4];
+    struct slice key;
+};
+
+/* For look-ups in cx->catalog. The caller must call catalog_reads_finish(). */
 struct catalog_reads *catalog_reads_new(const struct sql_context *cx);
+void catalog_reads_finish(struct catalog_reads *reads);
 /* They stood in `before`. Is it worth asking catalog_reads_stand()? It needs no transaction. */
 bool catalog_reads_may_stand(const struct catalog_reads *reads, const struct catalog *before,
                              struct store *store);
 /* They stood in `before`. Do they in cx->catalog? */
 bool catalog_reads_stand(const struct catalog_reads *reads, const struct catalog *before,
                          const struct sql_context *cx);
-/* Tells the store which catalogs hold nothing but parts of relations. */
+/* Tells the store which catalogs do not void all plans when they change. */
 void catalog_watch_common(struct store *store);
+/* The plan depends on definitions that it cannot note, so it outlives no DDL. */
+void catalog_note_unknown_reads(const struct sql_context *cx);
 
-/* ---- for the catalog; they do nothing without cx->reads ---- */
+/* ---- for the catalog ---- */
+/* Returns where the reads of `cx` are noted, or NULL if they are not. */
+struct catalog_reads *catalog__reads_of(const struct sql_context *cx);
+/* The key is copied. `reads` may be NULL. */
+void catalog__note_answer(struct catalog_reads *reads, const struct catalog_question *question,
+                          uint64_t answer);
 /* `key` is a schema, or without a `name` the id of the relation. `found` may be NULL. */
 void catalog__note_lookup(struct sql_context *cx, uint32_t key, const char *name,
                           const struct cached_table *found);
-/* `relation`: the scan finds only the rows of that one in pg_class or pg_attribute; or 0. */
-void catalog__note_scan(const struct sql_context *cx, uint32_t catalog, uint32_t relation);
-/* A row that was read, or one of its long values. */
-void catalog__note_bytes(const struct sql_context *cx, struct slice bytes);
+/* A scan without an index begins. */
+void catalog__note_whole_scan(const struct sql_context *cx, uint32_t catalog);
+
+/* A name as the key of a question, with its zero byte. NULL gives an empty key. */
+static inline struct slice
+catalog__name_key(const char *name)
+{
+    return slice_make(name, name == NULL ? 0 : strlen(name) + 1);
+}
+
+static inline const char *
+catalog__asked_name(const struct catalog_question *question)
+{
+    return question->key.size == 0 ? NULL : (const char *)question->key.data;
+}

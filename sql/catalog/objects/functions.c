@@ -4,6 +4,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
@@ -248,14 +249,42 @@ read_functions(struct sql_context *cx, uint32_t index, const struct value *keys,
     return status;
 }
 
+/* Is there a routine with the name, or else with the oid, or without either any at all? */
 static enum status
-has_row(struct sql_context *cx, bool *found_out)
+has_row(struct sql_context *cx, const char *name, uint32_t oid, bool *found_out)
 {
+    const struct value key = name != NULL ? value_text(name) : value_oid(oid);
     struct catalog_scan scan;
-    TRY(catalog__scan(cx, FUNCTION_OID_INDEX, NULL, 0, &scan));
+    TRY(catalog__scan(cx, name != NULL ? FUNCTION_NAME_INDEX : FUNCTION_OID_INDEX, &key,
+                      name != NULL || oid != 0, &scan));
     enum status status = catalog__scan_next(cx, &scan, found_out);
     catalog__scan_close(&scan);
     return status;
+}
+
+/* catalog_ask_fn */
+static enum status
+ask_existence(struct sql_context *cx, const struct catalog_question *question,
+              uint64_t *answer_out)
+{
+    bool found = false;
+    TRY(catalog__has_table(cx, RUSTYDB_FUNCTION_OID, &found));
+    TRY(found ? has_row(cx, catalog__asked_name(question), question->numbers[0], &found)
+              : STATUS_OK);
+    *answer_out = found;
+    return STATUS_OK;
+}
+
+/* A search has ended before it read rows. A plan depends on that only for this name or oid. */
+static void
+note_absence(const struct sql_context *cx, const char *name, uint32_t oid)
+{
+    struct catalog_reads *reads = catalog__reads_of(cx);
+    if (reads != NULL) {
+        const struct catalog_question question = {
+            ask_existence, {oid}, catalog__name_key(name)};
+        catalog__note_answer(reads, &question, false);
+    }
 }
 
 /* Every call of a built-in function asks, so a generation remembers the answer. The table
@@ -270,7 +299,9 @@ has_functions(struct sql_context *cx, bool *any_out)
     TRY(known == PRESENCE_NONE ? STATUS_OK
                                : catalog__has_table(cx, RUSTYDB_FUNCTION_OID, any_out));
     if (known == PRESENCE_UNKNOWN) {
-        TRY(*any_out ? has_row(cx, any_out) : STATUS_OK);
+        struct sql_context unnoted = *cx;
+        unnoted.reads = NULL;
+        TRY(*any_out ? has_row(&unnoted, NULL, 0, any_out) : STATUS_OK);
         atomic_store(&cx->catalog->functions, *any_out ? PRESENCE_SOME : PRESENCE_NONE);
     }
     return STATUS_OK;
@@ -290,7 +321,9 @@ has_kind(struct sql_context *cx, enum routine_kind wanted, bool *any_out)
     struct catalog_scan scan;
     bool found;
     enum status status;
-    TRY(catalog__scan(cx, FUNCTION_OID_INDEX, NULL, 0, &scan));
+    struct sql_context unnoted = *cx;
+    unnoted.reads = NULL;
+    TRY(catalog__scan(&unnoted, FUNCTION_OID_INDEX, NULL, 0, &scan));
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         const struct value *kind = &scan.values[COL_RUSTYDB_FUNCTION_PROKIND];
         *any_out |= !kind->is_null && kind->b == wanted;
@@ -368,6 +401,7 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
     TRY(any && search->of_operators ? has_kind(cx, ROUTINE_OPERATOR, &any) : STATUS_OK);
     TRY(any && search->of_casts ? has_kind(cx, ROUTINE_CAST, &any) : STATUS_OK);
     if (!any) {
+        note_absence(cx, search->of_casts ? USER_CAST_NAME : search->name, search->oid);
         return STATUS_OK;
     }
     if (search->of_casts) {
@@ -396,8 +430,12 @@ catalog_functions_named(struct sql_context *cx, const char *name,
     bool any;
     *list_out = NULL;
     TRY(has_functions(cx, &any));
+    if (!any) {
+        note_absence(cx, name, 0);
+        return STATUS_OK;
+    }
     const struct value key = value_text(name);
-    return any ? read_functions(cx, FUNCTION_NAME_INDEX, &key, 1, list_out) : STATUS_OK;
+    return read_functions(cx, FUNCTION_NAME_INDEX, &key, 1, list_out);
 }
 
 const char *

@@ -68,6 +68,7 @@ begin_scan(struct catalog_scan *scan)
     scan->row_count = scan->next_row = 0;
     scan->table = NULL;
     scan->spare = NULL;
+    scan->note = (struct scan_note){0};
 }
 
 static const struct index_def *
@@ -90,29 +91,13 @@ builtin_index(struct sql_context *cx, uint32_t id, const struct table_def **tabl
     return NULL;
 }
 
-enum status
-catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *keys,
-              unsigned key_count, struct catalog_scan *scan)
+/* scan->table is that of the index. */
+static enum status
+open_index(struct sql_context *cx, const struct index_def *index, struct slice key,
+           struct catalog_scan *scan)
 {
-    begin_scan(scan);
-    const struct index_def *index = builtin_index(cx, index_id, &scan->table);
-    ASSERT(index != NULL);
-    ASSERT(key_count <= index->storage.column_count);
-    const bool is_of_one =
-        key_count > 0 && (index_id == CLASS_OID_INDEX || index_id == ATTRIBUTE_INDEX);
-    catalog__note_scan(cx, scan->table->id.v, is_of_one ? keys[0].u32 : 0);
-    struct column_value columns[3];
-    uint8_t scratch[3][FIXED_BYTES];
-    for (unsigned i = 0; i < key_count; i++) {
-        unsigned no = index->storage.columns[i].column_no;
-        value_to_column(scan->table->columns[no].type, &keys[i], scratch[i], &columns[i]);
-    }
-    struct buf key = BUF_EMPTY;
-    index_key_encode(&key, &index->storage, columns, key_count);
-    struct index_range range = {.low = buf_slice(&key),
-                                .high = buf_slice(&key),
-                                .low_inclusive = true,
-                                .high_inclusive = true};
+    struct index_range range = {
+        .low = key, .high = key, .low_inclusive = true, .high_inclusive = true};
     const struct snapshot own = look_ahead(cx, scan->table->id.v);
     scan->column_count = scan->table->column_count;
     scan->spare = cx->spare_scan;
@@ -128,11 +113,30 @@ catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *key
                                  &scan->copy_index, cx->diag);
     }
     look_back(cx, own);
-    buf_deinit(&key);
     if (status != STATUS_OK) {
         catalog__scan_close(scan);
     }
     return status;
+}
+
+enum status
+catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+              unsigned key_count, struct catalog_scan *scan)
+{
+    begin_scan(scan);
+    const struct index_def *index = builtin_index(cx, index_id, &scan->table);
+    ASSERT(index != NULL);
+    ASSERT(key_count <= index->storage.column_count);
+    struct column_value columns[3];
+    uint8_t scratch[3][FIXED_BYTES];
+    for (unsigned i = 0; i < key_count; i++) {
+        unsigned no = index->storage.columns[i].column_no;
+        value_to_column(scan->table->columns[no].type, &keys[i], scratch[i], &columns[i]);
+    }
+    scan->note.reads = catalog__reads_of(cx);
+    scan->note.index = index_id;
+    index_key_encode(&scan->note.key, &index->storage, columns, key_count);
+    return open_index(cx, index, buf_slice(&scan->note.key), scan);
 }
 
 enum status
@@ -141,7 +145,8 @@ catalog__scan_all(struct sql_context *cx, uint32_t table_id, struct catalog_scan
     begin_scan(scan);
     scan->table = builtin_table(cx, table_id);
     scan->column_count = scan->table->column_count;
-    catalog__note_scan(cx, table_id, 0);
+    catalog__note_whole_scan(cx, table_id);
+    scan->note.reads = cx->reads != NULL && cx->reads->arena == NULL ? cx->reads : NULL;
     TRY(table_scan_open(cx->txn, scan->table->id, &scan->heap, cx->diag));
     struct object_id copy = temporary_copy_of(cx, scan->table->id);
     if (copy.v == 0) {
@@ -180,18 +185,27 @@ fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
     }
 }
 
-/* `source` has the long values: the table, or the session's copy of it. */
+static void
+stamp_bytes(uint64_t *stamp_io, struct slice bytes)
+{
+    if (stamp_io != NULL) {
+        *stamp_io = hash64(bytes, *stamp_io);
+    }
+}
+
+/* `source` has the long values: the table, or the session's copy of it. All that is read goes
+ * into *stamp_io, unless that is NULL. */
 static enum status
 decode_row(struct sql_context *cx, const struct table_def *table, struct object_id source,
-           struct slice tuple, unsigned count, struct value *values_out)
+           struct slice tuple, unsigned count, uint64_t *stamp_io, struct value *values_out)
 {
     struct column_value columns[CATALOG_COLUMNS_MAX];
     tuple_decode(tuple, table->storage.kinds, count, columns);
-    catalog__note_bytes(cx, tuple);
+    stamp_bytes(stamp_io, tuple);
     for (unsigned i = 0; i < count; i++) {
         if (UNLIKELY(columns[i].form != COLUMN_PLAIN)) {
             TRY(stored_value_load(cx, source, &columns[i], cx->arena));
-            catalog__note_bytes(cx, columns[i].bytes);
+            stamp_bytes(stamp_io, columns[i].bytes);
         }
         if (columns[i].is_null || columns[i].bytes.data == NULL) {
             values_out[i] = (struct value){.is_null = true};
@@ -206,6 +220,7 @@ static enum status
 next_row(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
 {
     *found_out = false;
+    scan->note.step_count++;
     if (scan->next_row == scan->row_count) {
         TRY(fetch_rows(cx, scan));
         if (scan->row_count == 0) {
@@ -215,7 +230,8 @@ next_row(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
     const struct row_view *view = &scan->rows[scan->next_row++];
     const struct table_def *table = scan->table;
     struct object_id source = scan->in_copy ? temporary_copy_of(cx, table->id) : table->id;
-    TRY(decode_row(cx, table, source, view->tuple, scan->column_count, scan->values));
+    TRY(decode_row(cx, table, source, view->tuple, scan->column_count,
+                   scan->note.reads != NULL ? &scan->note.stamp : NULL, scan->values));
     scan->row.v = view->row.v | (scan->in_copy ? ROW_OF_COPY : 0);
     *found_out = true;
     return STATUS_OK;
@@ -230,9 +246,46 @@ catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *foun
     return status;
 }
 
+/* catalog_ask_fn: takes the steps of a noted scan again. */
+static enum status
+ask_rows(struct sql_context *cx, const struct catalog_question *question, uint64_t *answer_out)
+{
+    struct catalog_reads unused = {0};
+    struct catalog_scan scan;
+    enum status status = STATUS_OK;
+    bool found = true;
+    begin_scan(&scan);
+    const struct index_def *index = builtin_index(cx, question->numbers[0], &scan.table);
+    TRY(open_index(cx, index, question->key, &scan));
+    scan.note.reads = &unused;
+    scan.column_count = question->numbers[2];
+    while (status == STATUS_OK && found && scan.note.step_count < question->numbers[1]) {
+        status = catalog__scan_next(cx, &scan, &found);
+    }
+    *answer_out = scan.note.stamp;
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static void
+end_note(struct catalog_scan *scan)
+{
+    struct scan_note *note = &scan->note;
+    if (note->reads != NULL) {
+        const struct catalog_question question = {
+            ask_rows,
+            {note->index, note->step_count, scan->column_count},
+            buf_slice(&note->key)};
+        catalog__note_answer(note->reads, &question, note->stamp);
+    }
+    buf_deinit(&note->key);
+    *note = (struct scan_note){0};
+}
+
 void
 catalog__scan_close(struct catalog_scan *scan)
 {
+    end_note(scan);
     if (scan->index != NULL && scan->spare != NULL && *scan->spare == NULL) {
         index_scan_stop(scan->index);
         *scan->spare = scan->index;
@@ -578,7 +631,7 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
     TRY(ddl_log_row(cx, table_id, values, ROW_EDITED));
     TRY(update_row(cx, table, &read, values, &outcome, &newest));
     if (outcome == ROW_CHANGED && table_id == PG_CLASS_OID) { /* the row is locked now */
-        TRY(decode_row(cx, table, table->id, newest, table->column_count, merged));
+        TRY(decode_row(cx, table, table->id, newest, table->column_count, NULL, merged));
         TRY(merge_class_rows(table, old, values, merged)
                 ? update_row(cx, table, &read, merged, &outcome, &newest)
                 : STATUS_OK);

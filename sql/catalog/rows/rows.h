@@ -21,6 +21,15 @@ catalog__id_at(const struct buf *ids, size_t no)
     return id;
 }
 
+/* What a scan has given so far, for the reads of a plan or a load (cache/reads.h). */
+struct scan_note {
+    struct catalog_reads *reads; /* NULL: it is not noted */
+    uint32_t index;
+    struct buf key;
+    uint32_t step_count; /* one for each row, and one for the end */
+    uint64_t stamp;      /* of the rows */
+};
+
 /* Rows of the session's copy come after the others. */
 struct catalog_scan {
     const struct table_def *table;
@@ -29,6 +38,7 @@ struct catalog_scan {
     struct index_scan **spare; /* where `index` is kept for the next look-up; or NULL */
     unsigned column_count;     /* of `values`; a caller that needs only the first lowers it */
     bool in_copy;
+    struct scan_note note;
     struct row_view rows[64];
     unsigned row_count, next_row;
     struct row_id row; /* of the values below; ROW_OF_COPY: the session's */

@@ -4,6 +4,7 @@
 #include "base/long_texts.h"
 #include "base/thread.h"
 #include "sql/bind/collate.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/copy/copy.h"
 #include "sql/exec/builtin_trigger.h"
@@ -281,6 +282,8 @@ get_routine(struct sql_context *cx, const struct routine_key *key, struct routin
 {
     struct sql_session *session = cx->session;
     struct routine *routine = find_kept(cx, key);
+    catalog_note_unknown_reads(
+        cx); /* a plan that runs a routine does not see what that reads */
     *routine_out = NULL;
     if (routine == NULL) {
         routine = routine_new(session);

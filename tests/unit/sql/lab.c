@@ -522,6 +522,12 @@ on_committed(void *arg)
 void
 lab_connect(struct lab *lab, struct lab_session *session)
 {
+    lab_connect_to(lab, "postgres", session);
+}
+
+void
+lab_connect_to(struct lab *lab, const char *database, struct lab_session *session)
+{
     memset(session, 0, sizeof(*session));
     session->lab = lab;
     waiter_init(&session->waiter);
@@ -533,7 +539,7 @@ lab_connect(struct lab *lab, struct lab_session *session)
                                       .copy_in_begin = on_copy_begin,
                                       .notice = on_notice};
     struct sql_session_options options = {.user = "postgres",
-                                          .database = "postgres",
+                                          .database = database,
                                           .waiter = &session->waiter,
                                           .committed = on_committed,
                                           .arg = session,

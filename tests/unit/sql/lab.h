@@ -65,6 +65,7 @@ void lab_stop_applier(struct lab *lab);
 void lab_restart(struct lab *lab);
 
 void lab_connect(struct lab *lab, struct lab_session *session);
+void lab_connect_to(struct lab *lab, const char *database, struct lab_session *session);
 void lab_disconnect(struct lab_session *session);
 /* Runs a text by the simple protocol; the answer is good until the next call. */
 const char *lab_run(struct lab_session *session, const char *text);

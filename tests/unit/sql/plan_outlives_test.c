@@ -28,6 +28,24 @@ static const char *const schema =
     "CREATE ROLE guest; GRANT ALL ON ALL TABLES IN SCHEMA public TO guest;"
     "GRANT USAGE ON SCHEMA front TO guest";
 
+#define CASTS                                                                                  \
+    "CREATE FUNCTION rank_of(mood) RETURNS int LANGUAGE sql AS 'SELECT 7';"                    \
+    "CREATE CAST (mood AS int) WITH FUNCTION rank_of"
+#define FUNCTION(head, body) " FUNCTION " head " LANGUAGE sql AS '" body "';"
+#define NEW_F "CREATE OR REPLACE" FUNCTION("f(bigint) RETURNS bigint", "SELECT $1 + 8")
+#define NEW_PLUS                                                                               \
+    "CREATE" FUNCTION("plus(int, bigint) RETURNS int",                                         \
+                      "SELECT 9") "CREATE OPERATOR front.+ (LEFTARG = int, RIGHTARG = "        \
+                                  "bigint, FUNCTION = plus)"
+#define OTHER_OBJECTS                                                                          \
+    "SELECT lo_put(lo_create(0), 0, 'x'); CREATE SCHEMA more; CREATE ROLE more;"               \
+    "CREATE TYPE more.mood AS ENUM ('b'); CREATE DOMAIN big AS int CHECK (VALUE > 9);"         \
+    "CREATE" FUNCTION(                                                                         \
+        "g(int, int) RETURNS int",                                                             \
+        "SELECT 1") "CREATE OPERATOR ### (LEFTARG = int, RIGHTARG = int, FUNCTION = g);"       \
+                    "REVOKE ALL ON FUNCTION g FROM PUBLIC; GRANT USAGE ON SCHEMA front TO "    \
+                    "more"
+
 #define POINT "SELECT v FROM t WHERE id = 1"
 #define UPSERT                                                                                 \
     "INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET v = excluded.v RETURNING v"
@@ -36,6 +54,24 @@ static const struct change {
     const char *statement, *ddl;
     bool keeps;
 } changes[] = {
+    {POINT, OTHER_OBJECTS, true},
+    {UPSERT, OTHER_OBJECTS, true},
+    {"SELECT f(v) + 1, m, abs(v), 'a'::mood, 1::small FROM t", OTHER_OBJECTS, true},
+    {POINT, NEW_F "ALTER DOMAIN small SET DEFAULT 4; DROP FUNCTION skip", true},
+    {"SELECT f(1)", NEW_F, false},
+    {"SELECT f(1)", "ALTER FUNCTION f RENAME TO g", false},
+    {"SELECT f(1)", "REVOKE ALL ON FUNCTION f FROM PUBLIC", false},
+    {"SELECT f(1)", "CREATE" FUNCTION("front.f(bigint) RETURNS bigint", "SELECT 2"), false},
+    {"SELECT length('x'::varchar)",
+     "CREATE" FUNCTION("length(varchar) RETURNS int", "SELECT 9"), false},
+    {"SELECT abs(v) FROM t", "REVOKE ALL ON FUNCTION abs(int) FROM PUBLIC", false},
+    {"SELECT (v + 1::smallint)::text FROM t", NEW_PLUS, false},
+    {"SELECT 'a'::mood::text", "CREATE TYPE front.mood AS ENUM ('b')", false},
+    {"SELECT 9::small::int", "CREATE DOMAIN front.small AS int CHECK (VALUE < 5)", false},
+    {"SELECT m::text FROM t", "ALTER TYPE mood ADD VALUE 'b'; UPDATE t SET m = NULL", false},
+    {"INSERT INTO d VALUES (1) RETURNING s", "ALTER DOMAIN small SET DEFAULT 4", false},
+    {POINT, "ALTER SCHEMA public RENAME TO other", false},
+    {POINT, "REVOKE ALL ON SCHEMA public FROM PUBLIC", false},
     {POINT, "CREATE TABLE more (id serial PRIMARY KEY, v text CHECK (v > ''))", true},
     {POINT, "ALTER TABLE apart ADD v int; CREATE INDEX ON apart (v); ANALYZE apart", true},
     {POINT, "TRUNCATE apart; COMMENT ON TABLE t IS 'x'; DROP TABLE apart", true},
@@ -103,11 +139,12 @@ try_run(struct lab_session *session, const char *text)
 }
 
 static void
-check_change(struct fixture *f, const struct change *change)
+check_change(struct fixture *f, const char *setup, const struct change *change)
 {
     char prepare[256];
     lab_finalize(&f->lab);
     expect_state(&f->b, schema, NULL);
+    expect_state(&f->b, setup, NULL);
     expect_state(&f->a, "SET ROLE guest; SET search_path = front, public", NULL);
     snprintf(prepare, sizeof(prepare), "PREPARE s AS %s", change->statement);
     free(try_run(&f->a, change->statement)); /* caches may now hide what is read */
@@ -134,9 +171,79 @@ prepared__definitions_change__is_voided_by_what_it_has_read(void **state)
 {
     for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
         assert_int_equal(fixture_open(state), 0);
-        check_change(*state, &changes[i]);
+        check_change(*state, "SELECT", &changes[i]);
         assert_int_equal(fixture_close(state), 0);
     }
+}
+
+#define BACK                                                                                   \
+    "CREATE SCHEMA back; CREATE TABLE back.t AS SELECT 1 id, 9 v; GRANT ALL ON back.t TO "     \
+    "guest;"
+#define SECURED "ALTER TABLE t ENABLE ROW LEVEL SECURITY;"
+
+static void
+prepared__indirect_dependency_changes__is_voided(void **state)
+{
+    static const struct {
+        const char *setup;
+        struct change change;
+    } cases[] = {
+        {"DROP FUNCTION f, skip", {"SELECT abs(v) + 1 FROM t", OTHER_OBJECTS, true}},
+        {"DROP FUNCTION f, skip",
+         {"SELECT length('x'::varchar)",
+          "CREATE" FUNCTION("length(varchar) RETURNS int", "SELECT 9"), false}},
+        {CASTS, {"SELECT 'a'::mood::int", OTHER_OBJECTS, true}},
+        {CASTS, {"SELECT 'a'::mood::int", "DROP CAST (mood AS int)", false}},
+        {"CREATE" FUNCTION("h(mood) RETURNS text", "SELECT 7"),
+         {"SELECT m::text FROM (SELECT 'a'::mood m) s",
+          "CREATE CAST (mood AS text) WITH FUNCTION h", false}},
+        {"CREATE" FUNCTION("h() RETURNS bigint", "SELECT f(1)"), {"SELECT h()", NEW_F, false}},
+        {"CREATE" FUNCTION("h(a bigint = f(1)) RETURNS bigint", "SELECT a"),
+         {"SELECT h()", NEW_F, false}},
+        {"CREATE VIEW w AS SELECT f(1); GRANT ALL ON w TO guest", {"TABLE w", NEW_F, false}},
+        {"ALTER TABLE t ALTER v SET DEFAULT f(1)", {UPSERT, NEW_F, false}},
+        {"ALTER DOMAIN small ADD CHECK (f(VALUE) < 5)", {"SELECT 1::small", NEW_F, false}},
+        {SECURED "CREATE POLICY o ON t USING (f(id) < 5)", {POINT, NEW_F, false}},
+        {SECURED, {POINT, "ALTER ROLE guest BYPASSRLS", false}},
+        {SECURED "CREATE ROLE boss; CREATE POLICY o ON t TO boss USING (true)",
+         {POINT, "GRANT boss TO guest", false}},
+        {"CREATE ROLE boss ROLE guest; GRANT ALL ON t TO boss; REVOKE ALL ON t FROM guest",
+         {POINT, "REVOKE boss FROM guest", false}},
+        {BACK "DROP SCHEMA front; GRANT USAGE ON SCHEMA back TO guest",
+         {POINT, "ALTER SCHEMA back RENAME TO front", false}},
+        {BACK "DROP SCHEMA front; ALTER SCHEMA back RENAME TO front",
+         {POINT, "GRANT USAGE ON SCHEMA front TO guest", false}},
+        {"CREATE TRIGGER s BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION skip()",
+         {UPSERT,
+          "CREATE OR REPLACE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS "
+          "'BEGIN NEW.v = 6; RETURN NEW; END'",
+          true}},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        assert_int_equal(fixture_open(state), 0);
+        check_change(*state, cases[i].setup, &cases[i].change);
+        assert_int_equal(fixture_close(state), 0);
+    }
+}
+
+static void
+prepared__same_names_change_in_another_database__is_kept(void **state)
+{
+    struct fixture *f = *state;
+    struct lab_session other;
+    lab_finalize(&f->lab);
+    expect_state(&f->b, "CREATE DATABASE other", NULL);
+    expect_state(&f->b, schema, NULL);
+    expect_state(&f->a, "PREPARE s AS SELECT f(v), m FROM t WHERE id = 1", NULL);
+    struct plan_unit *before = plan_of(&f->a, "s");
+    lab_connect_to(&f->lab, "other", &other);
+    expect_state(&other, "CREATE TYPE mood AS ENUM ('x'); CREATE TABLE t (m mood);" NEW_F,
+                 NULL);
+    expect_state(&other, "ALTER SCHEMA public RENAME TO gone", NULL);
+    lab_disconnect(&other);
+    assert_non_null(strstr(lab_run(&f->a, "EXECUTE s"), "\n1|"));
+    assert_non_null(before->first_catalog);
+    plan_unit_unref(before);
 }
 
 /* Returns whether the text was parsed. */
@@ -178,6 +285,10 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(prepared__definitions_change__is_voided_by_what_it_has_read),
+        cmocka_unit_test(prepared__indirect_dependency_changes__is_voided),
+        cmocka_unit_test_setup_teardown(
+            prepared__same_names_change_in_another_database__is_kept, fixture_open,
+            fixture_close),
         cmocka_unit_test_setup_teardown(literals__other_table_changes__keep_their_plan,
                                         fixture_open, fixture_close),
     };
