@@ -5,7 +5,6 @@
 struct search {
     expr_visit_fn visit;
     void *arg;
-    bool has_partitions; /* a plan that does not see the conditions would lock them all */
 };
 
 static void search_query(const struct search *s, struct query *query);
@@ -34,6 +33,14 @@ is_builtin_operator(const struct expr *expr)
            expr->op.func->origin == NULL && func_operator_sign(expr->op.func) != NULL;
 }
 
+/* The binder chooses a function of a user by the types of its arguments alone. */
+static bool
+is_routine_call(const struct expr *expr)
+{
+    return (expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
+           expr->op.user_call != NULL && expr->op.user_call->form == CALL_PLAIN;
+}
+
 static void
 search_value(const struct search *s, struct expr *expr)
 {
@@ -41,7 +48,7 @@ search_value(const struct search *s, struct expr *expr)
         is_plain_type(expr->type)) {
         s->visit(s->arg, expr, 0);
     } else if (expr->kind == EXPR_CAST || expr->kind == EXPR_ARRAY ||
-               is_builtin_operator(expr)) {
+               is_builtin_operator(expr) || is_routine_call(expr)) {
         for (unsigned i = 0; i < expr->arg_count; i++) {
             search_value(s, expr->args[i]);
         }
@@ -79,7 +86,7 @@ search_operands(const struct search *s, struct expr *test)
 static void
 search_condition(const struct search *s, struct expr *expr)
 {
-    if (expr == NULL || s->has_partitions) {
+    if (expr == NULL) {
         return;
     }
     if (expr->kind == EXPR_AND || expr->kind == EXPR_OR || expr->kind == EXPR_NOT) {
@@ -129,6 +136,32 @@ search_source(const struct search *s, struct query *insert)
 }
 
 static void
+search_call(const struct search *s, struct expr *expr)
+{
+    if (is_routine_call(expr) && !has_column(expr)) {
+        search_value(s, expr);
+    }
+}
+
+/* The calls that are the rows of FROM, or whole targets that nothing is compared with. The
+ * targets of a CALL are its arguments. */
+static void
+search_calls(const struct search *s, struct query *query)
+{
+    const bool compares = query->sort_count > 0 || query->group_count > 0 || query->distinct ||
+                          query->window_count > 0 || query->has_aggregates;
+    for (unsigned i = 0; !compares && i < query->target_count; i++) {
+        (query->procedure != NULL ? search_value : search_call)(s, query->targets[i].expr);
+    }
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct range *range = &query->ranges[i];
+        for (unsigned k = 0; range->kind == RANGE_FUNCTION && k < range->call_count; k++) {
+            search_call(s, range->calls[k]);
+        }
+    }
+}
+
+static void
 search_query(const struct search *s, struct query *query)
 {
     if (query == NULL || query->kind == QUERY_MERGE) {
@@ -147,6 +180,7 @@ search_query(const struct search *s, struct query *query)
         search_joins(s, query->from[i]);
     }
     search_condition(s, query->where);
+    search_calls(s, query);
     search_query(s, query->left);
     search_query(s, query->right);
     search_assignments(s, query->assignments, query->assignment_count);
@@ -158,20 +192,8 @@ search_query(const struct search *s, struct query *query)
     }
 }
 
-/* query_visit_fn */
-static void
-note_partitions(void *found, struct query *query)
-{
-    for (unsigned i = 0; i < query->range_count; i++) {
-        *(bool *)found |= range_has_partitions(&query->ranges[i]);
-    }
-    query_each_child(query, note_partitions, found);
-}
-
 void
 query_each_free_literal(struct query *query, expr_visit_fn visit, void *arg)
 {
-    struct search s = {.visit = visit, .arg = arg};
-    note_partitions(&s.has_partitions, query);
-    search_query(&s, query);
+    search_query(&(struct search){.visit = visit, .arg = arg}, query);
 }

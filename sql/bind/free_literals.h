@@ -1,9 +1,9 @@
 /* free_literals.h: the constants of a bound query whose values have decided nothing in it.
  *
  * Promises: with another value of its type in such a constant, the tree is the one that the
- *           binder makes of a text with that value. These are operands in conditions, and
- *           values that INSERT and UPDATE store. The binder compares targets, groups, sort keys
- *           and windows with one another, so nothing inside of them is free.
+ *           binder makes of a text with that value. These are operands in conditions,
+ *           values that INSERT and UPDATE store, and arguments of users' functions. The binder
+ *           compares targets with groups, sort keys and windows, so beside them none is free.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

@@ -120,7 +120,7 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
     }
     struct pruner pruner = {.partitioning = p, .arena = cx->arena, .diag = cx->diag};
     TRY(partition_key_basis(cx, table, &pruner.basis));
-    TRY(prune_partitions(&pruner, step, &kept));
+    TRY(prune_guards__choose(request->pl, &pruner, &step, &kept));
     unsigned *first_scans = arena_array(cx->arena, unsigned, p->count + 1);
     for (unsigned i = 0; i < p->count; i++) {
         const struct table_def *partition;

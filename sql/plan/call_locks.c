@@ -105,7 +105,7 @@ enum status
 plan__lock_for_call(struct planner *pl, const struct expr *expr)
 {
     if (expr->kind != EXPR_FUNC || expr->op.user_call == NULL || pl->query == NULL ||
-        pl->plan->has_values) {
+        pl->plan->has_call_locks) {
         return STATUS_OK;
     }
     const struct user_function *function = expr->op.user_call->function;

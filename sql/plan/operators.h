@@ -463,6 +463,13 @@ struct scanned_index {
     const struct scanned_index *next;
 };
 
+/* Which partitions a plan scans: prune_guards.c. */
+enum partition_choice {
+    PARTITIONS_BY_CONSTANTS, /* the executor chooses among the rest */
+    PARTITIONS_BY_VALUES,    /* the values of the parameters count, too */
+    PARTITIONS_NONE
+};
+
 struct plan {
     const struct diag *refusal; /* of query_authorize(); then there are no operators */
     struct plan_node *root;
@@ -496,6 +503,10 @@ struct plan {
     bool guesses;      /* other values in those conditions may call for other scans or joins */
     double blind_cost; /* of the queries whose conditions have parameters instead */
     unsigned prunable_count; /* operators of partitions among which a parameter chooses one */
+    enum partition_choice partitions;
+    bool lacks_partitions; /* see plan_lacks_partitions() */
+    bool has_call_locks;   /* `call_locks` are those of the general plan, and complete */
+    const struct prune_guard *guards;
 };
 
 static inline unsigned

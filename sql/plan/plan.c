@@ -829,13 +829,15 @@ plan_any(struct planner *pl, struct plan_node **node_out)
 /* `general`: as for plan_query_for_values(); NULL: the values are not known. */
 static enum status
 plan_statement(struct sql_context *cx, const struct query *query, const struct plan *general,
-               struct plan **plan_out)
+               enum partition_choice partitions, struct plan **plan_out)
 {
     *plan_out = NULL;
     struct plan *plan = arena_new(cx->arena, struct plan);
     plan->has_values = general != NULL;
     plan->bound_indexes = general != NULL ? general->bound_indexes : NULL;
-    plan->call_locks = general != NULL ? general->call_locks : (struct plan_ids){0};
+    plan->has_call_locks = general != NULL && !general->lacks_partitions;
+    plan->call_locks = plan->has_call_locks ? general->call_locks : (struct plan_ids){0};
+    plan->partitions = partitions;
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     ASSERT(query->is_authorized || cx->roles == NULL);
     if (query->refusal != NULL) {
@@ -865,14 +867,28 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
 enum status
 plan_query(struct sql_context *cx, const struct query *query, struct plan **plan_out)
 {
-    return plan_statement(cx, query, NULL, plan_out);
+    return plan_statement(cx, query, NULL, PARTITIONS_BY_CONSTANTS, plan_out);
+}
+
+enum status
+plan_query_without_partitions(struct sql_context *cx, const struct query *query,
+                              struct plan **plan_out)
+{
+    return plan_statement(cx, query, NULL, PARTITIONS_NONE, plan_out);
+}
+
+enum status
+plan_query_for_partitions(struct sql_context *cx, const struct query *query,
+                          struct plan **plan_out)
+{
+    return plan_statement(cx, query, NULL, PARTITIONS_BY_VALUES, plan_out);
 }
 
 enum status
 plan_query_for_values(struct sql_context *cx, const struct query *query,
                       const struct plan *general, struct plan **plan_out)
 {
-    return plan_statement(cx, query, general, plan_out);
+    return plan_statement(cx, query, general, PARTITIONS_BY_CONSTANTS, plan_out);
 }
 
 bool

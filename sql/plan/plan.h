@@ -22,9 +22,26 @@ MUST_CHECK enum status plan_query(struct sql_context *cx, const struct query *qu
 MUST_CHECK enum status plan_query_for_values(struct sql_context *cx, const struct query *query,
                                              const struct plan *general,
                                              struct plan **plan_out);
-/* The estimated cost of what those values may improve, in multiples of that of planning. */
+/* A general plan that scans and locks no partition. If plan_lacks_partitions(), it must not
+ * run, and each run needs plan_query_for_partitions() or plan_query_for_values(). */
+MUST_CHECK enum status plan_query_without_partitions(struct sql_context *cx,
+                                                     const struct query *query,
+                                                     struct plan **plan_out);
+bool plan_lacks_partitions(const struct plan *plan);
+/* A plan with parameters, for the partitions that the values of cx->params leave. */
+MUST_CHECK enum status plan_query_for_partitions(struct sql_context *cx,
+                                                 const struct query *query,
+                                                 struct plan **plan_out);
+/* Do the values of cx->params leave just the partitions of such a plan? */
+MUST_CHECK enum status plan_has_partitions_of(const struct sql_context *cx,
+                                              const struct plan *plan, bool *has_out);
+/* Values that leave the same partitions get the same hash. `general` lacks partitions. */
+MUST_CHECK enum status plan_hash_partitions(const struct sql_context *cx,
+                                            const struct plan *general, uint64_t *hash_out);
+/* The estimated cost of what values may improve, in multiples of that of planning. */
 double plan_worth_of_values(const struct plan *plan);
-/* False if its parameters are only stored, or are keys that find few rows by an index. */
+/* False if its parameters are only stored, or are keys that find few rows or an ordered page by
+ * an index. */
 bool plan_needs_values(const struct plan *plan);
 /* Do they have as many operators, and scan the same indexes? */
 bool plans_are_alike(const struct plan *a, const struct plan *b);

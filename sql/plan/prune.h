@@ -14,6 +14,7 @@
 struct prune_step {
     enum { PRUNE_AND, PRUNE_OR, PRUNE_COMPARE, PRUNE_ANY, PRUNE_NULL, PRUNE_NOT_NULL } kind;
     bool varies;    /* a value in it is only known to the executor */
+    bool is_late;   /* and it is more than a parameter of the client */
     unsigned count; /* of `steps` or `values` */
     struct prune_step **steps;
     struct px **values; /* as in struct key_condition; ANY: the last one is an array */
@@ -50,3 +51,9 @@ struct pruner {
 /* *kept_out has a flag for each partition. */
 MUST_CHECK enum status prune_partitions(const struct pruner *pruner,
                                         const struct prune_step *step, bool **kept_out);
+
+struct planner;
+/* prune_partitions() while planning, as plan.partitions says. *step_io becomes NULL if nothing
+ * is left to the executor. */
+MUST_CHECK enum status prune_guards__choose(struct planner *pl, const struct pruner *pruner,
+                                            struct prune_step **step_io, bool **kept_out);

@@ -35,6 +35,7 @@ add_step(struct prune_step *list, struct prune_step *step)
     if (step != NULL) {
         list->steps[list->count++] = step;
         list->varies |= step->varies;
+        list->is_late |= step->is_late;
     }
 }
 
@@ -58,7 +59,10 @@ add_comparison(const struct step_maker *m, const struct fixed_columns *fixed,
     for (unsigned i = 0; i < step->count; i++) {
         struct px **px = &step->values[i];
         TRY(plan__scalar(pl, i < form.count ? fixed->values[i] : value, &no_columns, px));
-        step->varies |= (*px)->kind != EXPR_CONST || needs_zone(m->keys[i].type, (*px)->type);
+        const bool is_param = (*px)->kind == EXPR_PARAM && !(*px)->of_executor;
+        step->is_late |= ((*px)->kind != EXPR_CONST && !is_param) ||
+                         needs_zone(m->keys[i].type, (*px)->type);
+        step->varies |= is_param || step->is_late;
     }
     add_step(list, step);
     return STATUS_OK;

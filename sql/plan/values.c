@@ -16,6 +16,7 @@
 #define OPERATOR_PLANNING_COST 100.0
 #define PRUNABLE_COST 8.0 /* of the lock on a partition that is pruned at run time */
 #define USUAL_LIMIT 20.0
+#define KEPT_SHARE_MIN 0.5 /* of its outer rows, for a join that does not lengthen a page */
 
 static const struct layout no_columns = {0};
 
@@ -367,6 +368,71 @@ filters_by_param(const struct plan_node *node)
            (node->right != NULL && filters_by_param(node->right));
 }
 
+static bool
+bounds_read_client_param(const struct index_bounds *bounds)
+{
+    bool reads = false;
+    for (unsigned i = 0; i < bounds->equal_count; i++) {
+        reads |= bounds->equal[i] != NULL && reads_client_param(bounds->equal[i]);
+    }
+    return reads;
+}
+
+/* Is the term the comparison with a parameter that has given this side of a range? */
+static bool
+repeats_side(const struct px *term, const struct index_side *side)
+{
+    const struct px *bound = side->count == 1 ? side->values[0] : NULL;
+    if (bound == NULL || bound->kind != EXPR_PARAM || term->kind != EXPR_FUNC ||
+        term->arg_count != 2) {
+        return false;
+    }
+    const struct px *value = term->args[term->args[0]->kind == EXPR_COLUMN];
+    return value->kind == EXPR_PARAM && value->no == bound->no &&
+           value->of_executor == bound->of_executor;
+}
+
+/* Does it give each row that it finds in one stretch of an index? */
+static bool
+keeps_all_entries(const struct plan_node *node)
+{
+    if (node->kind != PLAN_INDEX_SCAN || node->scan.bounds->skips ||
+        node->scan.bounds->lists != 0) {
+        return false;
+    }
+    const struct index_bounds *bounds = node->scan.bounds;
+    const struct px *filter = node->filter;
+    if (filter == NULL || filter->kind != EXPR_AND) {
+        return filter == NULL || repeats_side(filter, &bounds->low) ||
+               repeats_side(filter, &bounds->high);
+    }
+    const unsigned low_no = !repeats_side(filter->args[0], &bounds->low);
+    return filter->arg_count == 2 && repeats_side(filter->args[low_no], &bounds->low) &&
+           repeats_side(filter->args[1 - low_no], &bounds->high);
+}
+
+/* Do the rows that it reads become rows of the result, whatever the parameters are? A LIMIT
+ * then bounds its work. An inner join must be expected to keep most of its outer rows. */
+static bool
+reads_only_results(const struct plan_node *node)
+{
+    if (node->kind != PLAN_NEST_LOOP) {
+        return keeps_all_entries(node);
+    }
+    const struct plan_node *outer = node->left, *inner = node->right;
+    if (node->filter != NULL || node->join.on != NULL || !keeps_all_entries(inner) ||
+        inner->filter != NULL || inner->scan.bounds->equal_count == 0) {
+        return false;
+    }
+    if (finds_single_rows(outer)) {
+        return true;
+    }
+    return reads_only_results(outer) &&
+           (node->join.kind == JOIN_LEFT ||
+            (node->join.kind == JOIN_INNER && node->rows >= KEPT_SHARE_MIN * outer->rows &&
+             !bounds_read_client_param(inner->scan.bounds)));
+}
+
 /* The rows that the first scan has, if it uses an index only for its order. */
 static double
 unbounded_rows(struct planner *pl, const struct plan_node *node)
@@ -390,7 +456,9 @@ unbounded_rows(struct planner *pl, const struct plan_node *node)
 void
 plan__note_blind_cost(struct planner *pl, const struct rel *rel)
 {
-    if (pl->has_params) {
+    const bool is_page =
+        pl->rows_wanted > 0 && rel->ordered > 0 && plan__is_final_order(pl, rel->ordered);
+    if (pl->has_params && !(is_page && reads_only_results(rel->node))) {
         struct planner usual = *pl;
         struct path path = path__of_rel(rel);
         path.start = rel->start;

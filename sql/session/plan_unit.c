@@ -4,7 +4,8 @@
  * A prepared statement whose plan costs less than planning always keeps that plan. Any other is
  * planned for each run. While the values lead to the same plan, that is tried less and less
  * often, so that it takes at most a thirty-second of the time. Lifted literals never get a
- * plan that is worse for not seeing them, so nothing is saved that way for them.
+ * plan that is worse for not seeing them, so nothing is saved that way for them. If they choose
+ * partitions, the unit keeps a variant of its plan for each choice.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "sql/bind/plan_needs.h"
@@ -15,6 +16,7 @@
 #include "sql/session/session_state.h"
 
 #define VAIN_COUNT_MAX 5U
+#define VARIANTS_BYTES_MAX ((size_t)1 << 20) /* of a unit that may get one more */
 
 struct plan_unit *
 plan_unit_ref(struct plan_unit *unit)
@@ -37,12 +39,13 @@ plan_unit_unref(struct plan_unit *unit)
     arena_deinit(&arena);
 }
 
-/* literals.c decides at each new plan whether dates and times are read anew. */
+/* literals.c decides at each new plan whether dates and times are read anew. What variants have
+ * read is not noted. */
 bool
 plan_unit_may_outlive(const struct plan_unit *unit, const struct sql_session *session)
 {
     return !unit->style_was_read && !unit->now_was_read && !unit->is_carried &&
-           memory_is_plentiful() &&
+           unit->variants == NULL && memory_is_plentiful() &&
            catalog_reads_may_stand(unit->reads, unit->catalog, session->cx.store);
 }
 
@@ -141,7 +144,7 @@ is_due(struct plan_unit *unit, const struct sql_context *cx)
         return false;
     }
     if (unit->lifted != NULL) {
-        return plan_needs_values(unit->plan);
+        return plan_lacks_partitions(unit->plan) || plan_needs_values(unit->plan);
     }
     const double worth = cx->param_count > 0 ? plan_worth_of_values(unit->plan) : 0;
     const struct settings *settings = &cx->session->settings;
@@ -150,6 +153,61 @@ is_due(struct plan_unit *unit, const struct sql_context *cx)
     }
     unit->unplanned_worth += worth;
     return unit->unplanned_worth >= (double)(1U << unit->vain_count);
+}
+
+static bool
+has_room_for_variant(const struct plan_unit *unit)
+{
+    const struct arena *arena = &unit->arena;
+    return arena->used_bytes < VARIANTS_BYTES_MAX && memory_is_plentiful() &&
+           (arena->budget_bytes == 0 || arena->used_bytes < arena->budget_bytes / 2);
+}
+
+/* An error that needs no values shows again in the plan for them. */
+static struct plan_variant *
+add_variant(struct plan_unit *unit, const struct sql_context *cx, uint64_t hash)
+{
+    struct plan_variant *variant = arena_new(&unit->arena, struct plan_variant);
+    struct diag ignored;
+    struct sql_context planning = *cx;
+    diag_clear(&ignored);
+    planning.arena = &unit->arena;
+    planning.acting = unit->acting;
+    planning.diag = &ignored;
+    planning.now_was_read = planning.style_was_read = false;
+    if (plan_query_for_partitions(&planning, unit->query, &variant->plan) != STATUS_OK) {
+        return NULL;
+    }
+    variant->hash = hash;
+    variant->needs_values = plan_needs_values(variant->plan) || planning.now_was_read;
+    variant->next = unit->variants;
+    return unit->variants = variant;
+}
+
+/* *plan_out is NULL if the run needs a plan for its own values. */
+static enum status
+find_variant(struct plan_unit *unit, const struct sql_context *cx, struct plan **plan_out)
+{
+    struct plan_variant *variant = unit->variants;
+    uint64_t hash;
+    *plan_out = NULL;
+    TRY(plan_hash_partitions(cx, unit->plan, &hash));
+    for (; variant != NULL; variant = variant->next) {
+        bool fits = false;
+        TRY(variant->hash == hash ? plan_has_partitions_of(cx, variant->plan, &fits)
+                                  : STATUS_OK);
+        if (fits) {
+            break;
+        }
+    }
+    if (variant == NULL && has_room_for_variant(unit)) {
+        variant = add_variant(unit, cx, hash);
+    }
+    if (variant != NULL && !variant->needs_values &&
+        !(cx->session->rng_is_seeded && plan_ignores_seed(variant->plan))) {
+        *plan_out = variant->plan;
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -165,8 +223,13 @@ plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
     struct sql_context planning = *cx;
     planning.arena = &custom->arena;
     planning.acting = unit->acting;
-    const enum status status =
-        plan_query_for_values(&planning, unit->query, unit->plan, &custom->plan);
+    custom->plan = NULL;
+    enum status status = plan_lacks_partitions(unit->plan)
+                             ? find_variant(unit, &planning, &custom->plan)
+                             : STATUS_OK;
+    if (status == STATUS_OK && custom->plan == NULL) {
+        status = plan_query_for_values(&planning, unit->query, unit->plan, &custom->plan);
+    }
     if (status != STATUS_OK) {
         plan_unit_unref(custom);
         return status;

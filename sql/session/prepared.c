@@ -448,7 +448,8 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
     unit->now_was_read = cx.now_was_read;
     unit->inherits_params = compiled->unit != NULL && params.count > 0;
     /* A text that is sent again is checked, but not after a SET within the text. */
-    unit->keeps_literals = prepared->count == 1 && !plan_has_zoned_constant(unit->plan);
+    unit->keeps_literals = prepared->count == 1 && !plan_has_zoned_constant(unit->plan) &&
+                           !plan_lacks_partitions(unit->plan);
     keep_param_types(compiled, &params, &prepared->arena);
     *unit_out = unit;
     return STATUS_OK;

@@ -27,6 +27,14 @@ struct literal_basis {
     bool is_exact;          /* the stamp covers only what the statement depends on */
 };
 
+/* The plan of a unit for some of its partitions. It lies in the unit's arena. */
+struct plan_variant {
+    struct plan_variant *next;
+    uint64_t hash; /* plan_hash_partitions() */
+    struct plan *plan;
+    bool needs_values;
+};
+
 /* A bound and planned query. It belongs to one session, and runs share it by reference. */
 struct plan_unit {
     bool now_was_read;    /* it has a constant such as 'today', whose value changes later */
@@ -54,13 +62,14 @@ struct plan_unit {
     struct query *query;
     const struct lifted *lifted; /* its parameters stand for literals (lifted.h); or NULL */
     struct plan *plan;
-    const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */
-    struct execution *idle;   /* of an earlier run, for the next */
-    struct plan_unit *base;   /* of a copy: a reference to the original */
-    double unplanned_worth;   /* plan_worth_of_values() of the runs since the last such unit */
-    unsigned vain_count;      /* of the last such units, how many had no other plan */
-    bool is_direct;           /* plan_is_direct(), of the expression of a routine */
-    bool has_result;          /* it returns rows, possibly without columns */
+    struct plan_variant *variants; /* if plan_lacks_partitions(): those with partitions */
+    const struct plan *paced;      /* plan_paced() of `plan`; NULL until a run asks for it */
+    struct execution *idle;        /* of an earlier run, for the next */
+    struct plan_unit *base;        /* of a copy: a reference to the original */
+    double unplanned_worth; /* plan_worth_of_values() of the runs since the last such unit */
+    unsigned vain_count;    /* of the last such units, how many had no other plan */
+    bool is_direct;         /* plan_is_direct(), of the expression of a routine */
+    bool has_result;        /* it returns rows, possibly without columns */
     /* It has none, but the simple protocol gets rows with `columns`: those of a rule's SELECT,
      * or the RETURNING of an action that does not give the command tag. */
     bool has_rule_rows;

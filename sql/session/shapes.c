@@ -303,7 +303,8 @@ bool
 shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
 {
     struct shapes *shapes = session->cache.shapes;
-    if (prepared->count != 1 || !statement_is_query(prepared->statements[0].ast) ||
+    const struct ast_statement *ast = prepared->count == 1 ? prepared->statements[0].ast : NULL;
+    if (ast == NULL || !(statement_is_query(ast) || ast->kind == AST_CALL) ||
         prepared->long_names != NULL) {
         return false;
     }
@@ -328,7 +329,9 @@ shapes_plan_model(struct sql_context *cx, struct sql_prepared *model, struct pla
     /* Rules have copied the literals into other statements. */
     unit->lifted =
         unit->query->fired != NULL ? NULL : lifted_make(cx, model->text, unit->query);
-    enum status status = plan_query(cx, unit->query, &unit->plan);
+    enum status status = unit->lifted != NULL && unit->lifted->count > 0
+                             ? plan_query_without_partitions(cx, unit->query, &unit->plan)
+                             : plan_query(cx, unit->query, &unit->plan);
     if (status != STATUS_OK && status != STATUS_CANCELLED &&
         unit->lifted != NULL) { /* it may need the values */
         lifted_undo(unit->lifted);

@@ -10,6 +10,7 @@
 
 #define TEXT_BYTES 512
 #define RUN_COUNT 20U
+#define PAGE "SELECT * FROM post JOIN author ON author.id = post.t "
 
 static const char *const schema =
     "CREATE TYPE mood AS ENUM ('a', 'b'); CREATE DOMAIN small AS int CHECK (VALUE < 20);"
@@ -23,6 +24,26 @@ static const char *const schema =
     "CREATE TABLE p (id int, v text) PARTITION BY RANGE (id);"
     "CREATE TABLE p1 PARTITION OF p FOR VALUES FROM (0) TO (9);"
     "CREATE TABLE p2 PARTITION OF p FOR VALUES FROM (9) TO (40);"
+    "INSERT INTO p SELECT g, g FROM generate_series(1, 39) g;"
+    "CREATE TABLE h (id bigint, k int, v text, PRIMARY KEY (id, k)) PARTITION BY HASH (id);"
+    "CREATE TABLE h0 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 0);"
+    "CREATE TABLE h1 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 1)"
+    " PARTITION BY LIST (k); CREATE TABLE h11 PARTITION OF h1 FOR VALUES IN (1);"
+    "CREATE TABLE h12 PARTITION OF h1 FOR VALUES IN (2);"
+    "INSERT INTO h SELECT g, 1 + g % 2, g FROM generate_series(1, 2000) g;"
+    "CREATE TABLE post (id int PRIMARY KEY, topic int, t int, score int);"
+    "INSERT INTO post SELECT g, g % 5, 1 + g % 2000, g % 9 FROM generate_series(1, 4000) g;"
+    "CREATE INDEX ON post (topic, id); CREATE TABLE author (id int PRIMARY KEY, name text);"
+    "INSERT INTO author SELECT g, g FROM generate_series(1, 2000) g; ANALYZE post, author, h;"
+    "CREATE FUNCTION f(a bigint, b text, c numeric = 3) RETURNS text LANGUAGE plpgsql"
+    " AS 'BEGIN RETURN a || b || c; END';"
+    "CREATE FUNCTION g(a int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 12 / (a - 3)';"
+    "CREATE FUNCTION g(a small, VARIADIC b text[]) RETURNS text LANGUAGE sql AS 'SELECT a || "
+    "b[1]';"
+    "CREATE FUNCTION rows_of(int) RETURNS SETOF t LANGUAGE sql STABLE"
+    " AS 'SELECT * FROM t WHERE id = $1';"
+    "CREATE PROCEDURE put(a int, INOUT b text) LANGUAGE plpgsql"
+    " AS 'BEGIN UPDATE t SET x = x || b WHERE id = $1 RETURNING x INTO b; END';"
     "CREATE VIEW v AS SELECT * FROM t WHERE k <> 3 WITH CHECK OPTION;"
     "CREATE SCHEMA other; CREATE TABLE other.t AS SELECT id::text, k FROM t;"
     "CREATE ROLE guest; GRANT SELECT, UPDATE ON t TO guest;"
@@ -33,6 +54,26 @@ static const char *const schema =
 struct counts {
     unsigned parses, plans;
 };
+
+static unsigned
+count_variants(const struct plan_unit *unit)
+{
+    unsigned count = 0;
+    for (const struct plan_variant *one = unit->variants; one != NULL; one = one->next) {
+        count++;
+    }
+    return count;
+}
+
+static bool
+plans_each_run(const struct plan_unit *unit)
+{
+    bool does = unit->variants == NULL && plan_needs_values(unit->plan);
+    for (const struct plan_variant *one = unit->variants; one != NULL; one = one->next) {
+        does |= one->needs_values;
+    }
+    return does;
+}
 
 /* Runs `format` with one number after another, and counts after the first two. */
 static struct counts
@@ -48,13 +89,15 @@ count_runs(struct lab_session *session, const char *format)
         (void)sql_text_says(&text);
         const struct plan_unit *unit = text.parsed->statements[0].unit;
         counts.parses += i >= 2 && text.parsed->model == NULL;
-        counts.plans += i >= 2 && (unit == NULL || plan_needs_values(unit->plan));
+        const unsigned variant_count = unit == NULL ? 0 : count_variants(unit);
         struct sql_script *script;
         struct sql_result result = {0};
         assert_int_equal(sql_text_open_script(&text, &script, &result.diag), STATUS_OK);
         sql_script_run_next(script, &session->sink, &result);
         assert_int_not_equal(result.state, SQL_FAILED);
         assert_false(text.parsed->is_detached);
+        counts.plans += i >= 2 && (unit == NULL || plans_each_run(unit) ||
+                                   count_variants(unit) > variant_count);
         sql_script_close(script);
         sql_text_deinit(&text);
     }
@@ -88,7 +131,22 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
         {"SELECT * FROM t WHERE id < #", {0, RUN_COUNT}},
         {"SELECT * FROM t WHERE x LIKE 'ab#%'", {0, RUN_COUNT}},
         {"SELECT * FROM t WHERE k = # ORDER BY id LIMIT 1", {0, RUN_COUNT}},
-        {"SELECT * FROM p WHERE id = #", {RUN_COUNT, RUN_COUNT}},
+        {"SELECT f(#, 'x')", {0, 0}},
+        {"SELECT f(b => 'x#', a => -1, c => 1.5), g(7, 'a', 'b')", {0, 0}},
+        {"SELECT g(#)", {0, 0}},
+        {"SELECT * FROM rows_of(#)", {0, 0}},
+        {"SELECT rows_of(#)", {0, 0}},
+        {"CALL put(#, 'x')", {0, 0}},
+        {"SELECT f(#, 'x') ORDER BY 1", {RUN_COUNT, RUN_COUNT}},
+        {"SELECT * FROM post WHERE topic = 3 AND id < # ORDER BY id DESC LIMIT 5", {0, 0}},
+        {PAGE "WHERE topic = # ORDER BY post.id LIMIT 5", {0, 0}},
+        {PAGE "WHERE post.id > # ORDER BY post.id LIMIT 20", {0, 0}},
+        {PAGE "WHERE score = # ORDER BY post.id LIMIT 5", {0, RUN_COUNT}},
+        {PAGE "WHERE topic = 1 AND name = '#' ORDER BY post.id LIMIT 5", {0, RUN_COUNT}},
+        {PAGE "WHERE topic = # ORDER BY name LIMIT 5", {0, RUN_COUNT}},
+        {"SELECT * FROM h WHERE id = # AND k = 1", {0, 1}},
+        {"UPDATE h SET v = 'x' WHERE id = # AND k = 2", {0, 1}},
+        {"SELECT * FROM p WHERE id < #", {0, RUN_COUNT}},
         {"SELECT k + # FROM t", {RUN_COUNT, RUN_COUNT}},
     };
     struct fixture *f = *state;
@@ -98,6 +156,27 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
         if (counts.parses != cases[i].counts.parses || counts.plans != cases[i].counts.plans) {
             fail_msg("%s: %u parses, %u plans", cases[i].format, counts.parses, counts.plans);
         }
+    }
+}
+
+static void
+partitioned_table__plan_is_shared__locks_only_the_chosen_partition(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE r (id int PRIMARY KEY) PARTITION BY RANGE (id);"
+                 "CREATE TABLE r1 PARTITION OF r FOR VALUES FROM (0) TO (9);"
+                 "CREATE TABLE r2 PARTITION OF r DEFAULT",
+                 NULL);
+    for (unsigned id = 6; id < 12; id++) {
+        char text[TEXT_BYTES];
+        snprintf(text, sizeof(text), "SELECT FROM r WHERE id = %u", id);
+        expect_state(&f->a, "BEGIN ISOLATION LEVEL REPEATABLE READ", NULL);
+        (void)lab_extended(&f->a, text, NULL, 0);
+        expect_state(&f->b, "BEGIN; LOCK r1 NOWAIT", id < 9 ? "55P03" : NULL);
+        expect_state(&f->b, "ROLLBACK; BEGIN; LOCK r2 NOWAIT", id < 9 ? NULL : "55P03");
+        expect_state(&f->b, "ROLLBACK", NULL);
+        expect_state(&f->a, "ROLLBACK", NULL);
     }
 }
 
@@ -193,6 +272,19 @@ static const char *const formats[] = {
     "WITH w AS (SELECT k FROM t WHERE id = #k) SELECT * FROM w, w u WHERE w.k <> #o",
     "SELECT id FROM v WHERE id = #k",
     "SELECT * FROM p WHERE id = #k",
+    "SELECT * FROM p WHERE id BETWEEN #k AND #n OR id IN (#k, #k) ORDER BY id",
+    "SELECT tableoid::regclass, * FROM h WHERE id = #k AND k = #o",
+    "SELECT * FROM h WHERE id = #n AND k = #o",
+    "SELECT * FROM h JOIN p ON p.id = h.id WHERE h.id = #k AND k = #o",
+    "SELECT * FROM h WHERE id = #k AND k = (SELECT min(id) FROM p WHERE id = #o)",
+    "UPDATE h SET k = #o, v = #s WHERE id = #k AND k = #o RETURNING tableoid::regclass, *",
+    "DELETE FROM h WHERE id = #k AND k = #o RETURNING *",
+    PAGE "WHERE topic = #o AND post.id > #k ORDER BY post.id LIMIT 3",
+    "SELECT f(#n, #s), f(#k, c => #n, b => #s)",
+    "SELECT g(#o), g(#k, #s, #s)",
+    "SELECT g(#k) FROM t WHERE id = g(#k) ORDER BY g(#k)",
+    "SELECT * FROM rows_of(#k), f(#k, #s)",
+    "CALL put(#k, #s)",
     "SELECT relname FROM pg_class WHERE relname = #s",
     "INSERT INTO p VALUES (#k, #s) RETURNING *",
     "INSERT INTO t (id, s, c, n) VALUES (#k, #s, #s, #n) RETURNING *",
@@ -334,6 +426,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(literals__vary__are_parsed_and_planned_as_needed),
+        CASE(partitioned_table__plan_is_shared__locks_only_the_chosen_partition),
         CASE(models__many_shapes__take_bounded_memory),
         CASE(unnamed_parse__table_changes_before_bind__keeps_its_own_literals),
         CASE(literals__vary_between_changes__answer_as_with_own_plans),
