@@ -1,6 +1,8 @@
 /* policy.c: CREATE, ALTER and DROP POLICY.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/roles/roles_internal.h"
 
 static enum status
@@ -64,6 +66,21 @@ store_conditions(struct sql_context *cx, const struct ast_policy *ast,
     return STATUS_OK;
 }
 
+/* The binder refuses `tableoid` over the children that it knows of. */
+static enum status
+check_hidden_children(struct sql_context *cx, const struct policy_def *policy)
+{
+    const char *own = arena_printf(cx->arena, STORED_TABLEOID_FORMAT, policy->table.v);
+    for (unsigned i = 0; i < POLICY_CLAUSE_COUNT; i++) {
+        if (policy->conditions[i] != NULL && strstr(policy->conditions[i], own) != NULL &&
+            references_has_hidden_child(cx, policy->table)) {
+            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "tableoid in a policy of a table with children is not supported");
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 put_policy(struct sql_context *cx, const struct ast_policy *ast, struct policy_def policy)
 {
@@ -80,6 +97,7 @@ put_policy(struct sql_context *cx, const struct ast_policy *ast, struct policy_d
     TRY(ast->roles.count == 0 ? STATUS_OK : read_roles(cx, &ast->roles, &policy.roles));
     struct buf needs = BUF_EMPTY;
     enum status status = store_conditions(cx, ast, &policy, &needs);
+    status = status == STATUS_OK ? check_hidden_children(cx, &policy) : status;
     status = status == STATUS_OK ? catalog_put_policy(cx, &policy, &needs) : status;
     cx->diag->position = 0; /* PostgreSQL shows no place here */
     buf_deinit(&needs);

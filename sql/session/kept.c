@@ -80,7 +80,7 @@ pack(struct sql_session *session, struct buf *image, struct diag *diag)
     }
     temporary_pack(temporary, image);
     buf_bytes(image, buf_slice(&session->on_commit));
-    TRY(references_pack(temporary, image, diag));
+    references_pack(temporary, image);
     return store_pack_temporary(session->cx.store, session->waiter,
                                 buf_slice(&temporary->objects), SQL_IMAGE_BYTES_MAX, image,
                                 diag);

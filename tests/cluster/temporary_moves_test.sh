@@ -190,6 +190,22 @@ must "$(port_of "$NEW")" "DROP TYPE passing; ALTER TYPE changing ALTER ATTRIBUTE
 for n in 4 5 6 7 8; do is_ended $n "TABLE t LIMIT 0"; done
 is_ended 9 "FETCH c"
 
+say "a child follows unless its permanent parent has changed on the way"
+OLD=$(primary_name)
+NEW=$(name_of_next)
+must "$(port_of "$OLD")" "CREATE TABLE parent4 (n int); CREATE TABLE parent5 (n int); CREATE TABLE parent6 (n int)" >/dev/null
+for n in 4 5 6; do
+    open_session $n "$(port_of "$NEW")"
+    expect $n "CREATE TEMP TABLE t () INHERITS (parent$n); INSERT INTO t VALUES ($n)" "CREATE TABLE; INSERT 0 1"
+done
+move_to "$NEW"
+must "$(port_of "$NEW")" "CREATE INDEX ON parent4 (n); ALTER TABLE parent5 ADD m int; ALTER TABLE parent6 ADD CHECK (n < 0)" >/dev/null
+equal "rows for another session" 0 "$(must "$(port_of "$NEW")" "SELECT count(*) FROM parent4")"
+expect 4 "TABLE parent4" "n; 4"
+equal "a RENAME" 0A000 "$(sqlstate_of "$(port_of "$NEW")" "ALTER TABLE parent4 RENAME n TO m")"
+close_session 4
+for n in 5 6; do is_ended $n "TABLE parent$n"; done
+
 say "rows are checked against the rules that their domain got on the way"
 OLD=$(primary_name)
 NEW=$(name_of_next)

@@ -379,9 +379,12 @@ catalog__renew(struct sql_context *cx)
 
 /* The generation that has the definition, or will have it. */
 static struct catalog *
-holder_of(struct catalog *catalog, struct object_id relation_or_schema)
+holder_of(const struct sql_context *cx, struct object_id relation_or_schema)
 {
-    bool elsewhere = catalog->shared != NULL && !object_is_temporary(relation_or_schema);
+    struct catalog *catalog = cx->catalog;
+    const bool elsewhere = catalog->shared != NULL &&
+                           !object_is_temporary(relation_or_schema) &&
+                           (cx->temporary == NULL || !cx->temporary->has_permanent_parent);
     return elsewhere ? catalog->shared : catalog;
 }
 
@@ -498,7 +501,7 @@ enum status
 catalog__find_cached(struct sql_context *cx, uint32_t key, const char *name,
                      struct cached_table **table_out)
 {
-    struct catalog *catalog = holder_of(cx->catalog, (struct object_id){key});
+    struct catalog *catalog = holder_of(cx, (struct object_id){key});
     *table_out = NULL;
     mutex_lock(&catalog->mu);
     struct cached_table *table =

@@ -7,6 +7,7 @@
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/conflicts/domain_rules.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
@@ -92,8 +93,8 @@ reference_of(struct sql_context *cx, const struct reference_column *column,
         reference_to(cx, values[column->no].u32, column->kind == &type_kind);
     if (reference.object != 0 && column->table == PG_DEPEND_OID) {
         reference.attribute_no = (uint32_t)values[COL_RUSTYDB_DEPEND_REFOBJSUBID].i32;
+        reference.is_parent = values[COL_RUSTYDB_DEPEND_CLASSID].u32 == PG_INHERITS_OID;
     }
-    reference.is_parent = column->table == INHERIT_OID;
     return reference;
 }
 
@@ -693,7 +694,7 @@ references_shape(const struct type *type)
 }
 
 /* A digest of what others may not change while the reference is published: the type of a
- * column, or the types within a type. */
+ * column, the types within a type, or what a parent passes down. */
 static enum status
 find_shape(struct sql_context *cx, struct reference one, uint64_t *shape_out)
 {
@@ -704,7 +705,9 @@ find_shape(struct sql_context *cx, struct reference one, uint64_t *shape_out)
             : STATUS_OK);
     TRY(one.is_type ? catalog_type_by_oid(cx, oid, &type) : STATUS_OK);
     *shape_out = type != NULL ? references_shape(type) : oid;
-    return STATUS_OK;
+    return one.is_parent
+               ? catalog_heritage_digest(cx, (struct object_id){one.object}, shape_out)
+               : STATUS_OK;
 }
 
 enum status
@@ -752,28 +755,24 @@ references_withdraw(struct catalogs *catalogs, struct temporary *temporary)
     replace_published(catalogs, temporary, BUF_EMPTY);
 }
 
-enum { IS_TYPE = 1, IS_CONSTANT = 2, OF_RELATION = 4, OF_SCHEMA = 8, IS_ROLE = 16 };
+enum { IS_TYPE = 1, IS_CONSTANT = 2, IS_ROLE = 16, IS_PARENT = 32 };
+enum { OF_RELATION = 4, OF_SCHEMA = 8 };
 
-enum status
-references_pack(const struct temporary *temporary, struct buf *image, struct diag *diag)
+void
+references_pack(const struct temporary *temporary, struct buf *image)
 {
     const struct reference *all = (const void *)temporary->references.data;
     const size_t count = temporary->references.size / sizeof(*all);
     buf_varint(image, count);
     for (size_t i = 0; i < count; i++) {
-        if (all[i].is_parent) { /* the next primary could add a column to the parent alone */
-            return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "a temporary table inherits from a permanent one");
-        }
         buf_be32(image, all[i].object);
         buf_be32(image, all[i].attribute_no);
         buf_be64(image, all[i].shape);
         buf_u8(image, (all[i].is_type ? IS_TYPE : 0) | (all[i].is_constant ? IS_CONSTANT : 0) |
                           (all[i].named == &relation_kind ? OF_RELATION : 0) |
                           (all[i].named == &schema_kind ? OF_SCHEMA : 0) |
-                          (all[i].is_role ? IS_ROLE : 0));
+                          (all[i].is_role ? IS_ROLE : 0) | (all[i].is_parent ? IS_PARENT : 0));
     }
-    return STATUS_OK;
 }
 
 /* Ids are unique among the objects of all these catalogs. */
@@ -813,6 +812,8 @@ references_unpack(struct sql_context *cx, struct reader *image)
         const unsigned flags = read_u8(image);
         one.is_type = (flags & IS_TYPE) != 0;
         one.is_role = (flags & IS_ROLE) != 0;
+        one.is_parent = (flags & IS_PARENT) != 0;
+        cx->temporary->has_permanent_parent |= one.is_parent;
         one.is_constant = (flags & IS_CONSTANT) != 0;
         one.named = (flags & OF_RELATION) != 0 ? &relation_kind
                     : (flags & OF_SCHEMA) != 0 ? &schema_kind
@@ -847,7 +848,7 @@ refers_to(const struct temporary *temporary, struct reference wanted)
         (const struct reference *)(const void *)temporary->references.data;
     for (size_t i = 0; i < temporary->references.size / sizeof(*all); i++) {
         if ((wanted.object == 0 ? !all[i].is_role : all[i].object == wanted.object) &&
-            all[i].is_constant == wanted.is_constant &&
+            all[i].is_constant == wanted.is_constant && all[i].is_parent >= wanted.is_parent &&
             (wanted.attribute_no == 0 || all[i].attribute_no == wanted.attribute_no)) {
             return true;
         }
@@ -913,6 +914,13 @@ references_check_role(struct sql_context *cx, uint32_t role, const char *name)
     diag_detail(cx->diag, "A temporary object of another session belongs to it, or names it.");
     diag_hint(cx->diag, "Drop the temporary object in its session, or end that session.");
     return STATUS_INVALID;
+}
+
+bool
+references_has_hidden_child(struct sql_context *cx, struct object_id table)
+{
+    return is_published(cx, (struct reference){.object = table.v, .is_parent = true},
+                        cx->temporary);
 }
 
 bool

@@ -41,8 +41,7 @@ uint64_t references_shape(const struct type *type);
 /* What is published follows its session to the next primary, which has not guarded it so far.
  * references_unpack() publishes and locks the objects. With a snapshot that is newer than these
  * locks, references_check_unpacked() fails with 42704 if one was dropped or changed. */
-MUST_CHECK enum status references_pack(const struct temporary *temporary, struct buf *image,
-                                       struct diag *diag);
+void references_pack(const struct temporary *temporary, struct buf *image);
 MUST_CHECK enum status references_unpack(struct sql_context *cx, struct reader *image);
 MUST_CHECK enum status references_check_unpacked(struct sql_context *cx);
 /* 2BP01 if a temporary object of another session names the object, or that column of it
@@ -66,6 +65,8 @@ struct lost_constant {
  * objects name. It looks again only after a change of definitions, or if it found some. */
 MUST_CHECK enum status references_find_lost(struct sql_context *cx,
                                             struct lost_constant **lost_out);
+/* Does a temporary table of another session inherit from the table? */
+bool references_has_hidden_child(struct sql_context *cx, struct object_id table);
 /* Does a temporary object of any session need a permanent object of a user? */
 bool references_are_published(struct sql_context *cx);
 /* Before a change of a type that concerns its stored values: 2BP01 or 40001 if a hidden

@@ -1,16 +1,17 @@
 /* inheritance.c: see inheritance.h. A link is a row of rustydb_depend.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/inheritance.h"
+#include "base/hash.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
 #include "storage/txn/snapshot.h"
 
 #include <stdlib.h>
-
-#define PG_INHERITS_OID 2611u /* the classid of a link */
 
 /* ---- reading ---- */
 static enum status
@@ -172,6 +173,56 @@ table_has_parent(const struct table_def *table, struct object_id parent)
     return has;
 }
 
+static uint64_t
+digest_of_row(const struct catalog_scan *scan)
+{
+    const struct value *v = scan->values;
+    if (scan->table->id.v == PG_CLASS_OID) {
+        return v[COL_PG_CLASS_RELISPARTITION].b;
+    }
+    if (scan->table->id.v == PG_ATTRIBUTE_OID) {
+        return hash64(v[COL_PG_ATTRIBUTE_ATTNAME].bytes,
+                      (uint64_t)v[COL_PG_ATTRIBUTE_ATTTYPID].u32 << 32 |
+                          (uint32_t)v[COL_PG_ATTRIBUTE_ATTTYPMOD].i32);
+    }
+    return v[COL_PG_CONSTRAINT_CONTYPE].b == CONSTRAINT_CHECK &&
+                   !v[COL_PG_CONSTRAINT_CONNOINHERIT].b
+               ? hash64(v[COL_PG_CONSTRAINT_CONNAME].bytes, v[COL_PG_CONSTRAINT_OID].u32)
+               : 0;
+}
+
+static enum status
+add_to_digest(struct sql_context *cx, uint32_t index, struct object_id table,
+              uint64_t *digest_io)
+{
+    const struct value key = value_oid(table.v);
+    struct catalog_scan scan;
+    enum status status;
+    bool found;
+    TRY(catalog__scan(cx, index, &key, 1, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        *digest_io += digest_of_row(&scan);
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_heritage_digest(struct sql_context *cx, struct object_id table, uint64_t *digest_out)
+{
+    static const uint32_t indexes[] = {CLASS_OID_INDEX, ATTRIBUTE_INDEX,
+                                       CONSTRAINT_TABLE_INDEX};
+    const struct snapshot own = txn_snapshot(cx->txn);
+    enum status status = STATUS_OK;
+    *digest_out = 0;
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(indexes); i++) {
+        status = add_to_digest(cx, indexes[i], table, digest_out);
+    }
+    txn_look_through(cx->txn, own);
+    return status;
+}
+
 /* ---- changes ---- */
 struct found_links {
     int32_t last_no;   /* the greatest pg_inherits.inhseqno of the table */
@@ -222,6 +273,9 @@ catalog_add_parent(struct sql_context *cx, struct object_id table, struct object
 {
     struct value key = value_oid(parent.v), *row;
     struct found_links links;
+    if (object_is_temporary(table) && !object_is_temporary(parent)) {
+        cx->temporary->has_permanent_parent = true;
+    }
     TRY(find_links(cx, table, parent, &links));
     TRY(catalog__add_dependency(cx, &(struct dependency){.class_id = PG_INHERITS_OID,
                                                          .object = table.v,
@@ -250,7 +304,7 @@ enum status
 catalog_note_no_children(struct sql_context *cx, const struct table_def *table)
 {
     struct value key = value_oid(table->id.v), *row = NULL;
-    if (table->child_count == 0 &&
+    if (table->child_count == 0 && !references_has_hidden_child(cx, table->id) &&
         (table->partitioning == NULL || table->partitioning->count == 0)) {
         TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
     }

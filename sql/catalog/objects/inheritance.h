@@ -10,6 +10,11 @@
 #include "sql/catalog/partition/partition.h"
 
 #define INHERITANCE_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases would miss children */
+#define PG_INHERITS_OID 2611U                     /* the classid of a link in rustydb_depend */
+/* Where no scan gives `tableoid`, a stored text has the table's own number between these. */
+#define STORED_TABLEOID_BEFORE "ELSE "
+#define STORED_TABLEOID_AFTER "::oid"
+#define STORED_TABLEOID_FORMAT STORED_TABLEOID_BEFORE "'%u'" STORED_TABLEOID_AFTER
 
 /* The table, then all that inherit from it, level by level and each once, in cx->arena. */
 MUST_CHECK enum status catalog_inheritance_tree(struct sql_context *cx,
@@ -36,6 +41,10 @@ struct listed_table {
  * are gone or no longer have its columns are left out. */
 MUST_CHECK enum status catalog_with_listed_children(struct sql_context *cx,
                                                     const struct table_def **table_io);
+/* A digest of what the children of a table have to agree with, by the newest rows: its columns,
+ * the CHECKs that it passes down, and that it is no partition. */
+MUST_CHECK enum status catalog_heritage_digest(struct sql_context *cx, struct object_id table,
+                                               uint64_t *digest_out);
 bool table_has_parent(const struct table_def *table, struct object_id parent);
 
 /* Clears pg_class.relhassubclass if the table has lost its last child or partition. */

@@ -29,7 +29,10 @@ struct temporary {
     bool may_be_empty;   /* this transaction dropped one, or made the first */
     bool was_unused;     /* when this transaction began, and has become used in it */
     bool others_changed; /* this transaction changed definitions that others see, too */
-    uint32_t schema;     /* 0: it has no number yet */
+    /* One of its tables may inherit from a permanent one. The definitions that sessions share
+     * lack that child, so this session loads its own. */
+    bool has_permanent_parent;
+    uint32_t schema; /* 0: it has no number yet */
     char schema_name[32];
     unsigned copy_count;
     struct temporary_copy copies[TEMPORARY_COPIES_MAX];

@@ -4,6 +4,7 @@
  * its parents. Any other change is made once in each table of the tree.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/define/common.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/partition/partition.h"
@@ -81,6 +82,47 @@ open_child(struct sql_session *session, struct object_id id, const struct table_
 }
 
 /* ---- what is refused ---- */
+/* Only its own session can change a temporary table. */
+static enum status
+refuse_hidden_children(struct sql_context *cx, const struct table_def *table, bool only)
+{
+    struct partition_tree tree = {1, &table};
+    TRY(only ? STATUS_OK : catalog_inheritance_tree(cx, table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        if (references_has_hidden_child(cx, tree.tables[i]->id)) {
+            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "cannot alter temporary tables of other sessions");
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Does the command change the children, or is it refused under ONLY if there are some? */
+static bool
+concerns_children(const struct table_def *table, const struct ast_alter_command *command,
+                  bool only)
+{
+    const struct constraint_def *check;
+    switch (command->kind) {
+    case AST_ALTER_DROP_CONSTRAINT:
+        return inherit__passes_down(inherit__check_named(table, command->name));
+    case AST_ALTER_VALIDATE:
+        check = inherit__check_named(table, command->name);
+        return inherit__passes_down(check) && !check->validated;
+    case AST_ALTER_ADD_CONSTRAINT:
+        return may_reach_children(command,
+                                  only && command->constraint.kind == AST_CONSTRAINT_PRIMARY);
+    case AST_ALTER_ADD_COLUMN:
+        return column_named(table, command->column.name) == NULL;
+    case AST_ALTER_DROP_COLUMN:
+    case AST_ALTER_COLUMN_TYPE:
+    case AST_ALTER_DROP_EXPRESSION:
+        return column_named(table, command->name) != NULL;
+    default:
+        return may_reach_children(command, only);
+    }
+}
+
 static const char *
 fault_for_parents(struct arena *arena, const struct table_def *table,
                   const struct ast_alter_command *command)
@@ -150,9 +192,12 @@ inherit__check_command(struct sql_context *cx, const struct table_def *table,
     if (fault == NULL && table->child_count > 0) {
         fault = fault_for_children(cx->arena, table, command, only);
     }
-    return fault == NULL ? STATUS_OK
-                         : diag_fail(cx->diag, STATUS_INVALID,
-                                     SQLSTATE_INVALID_TABLE_DEFINITION, "%s", fault);
+    if (fault != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION, "%s",
+                         fault);
+    }
+    return concerns_children(table, command, only) ? refuse_hidden_children(cx, table, only)
+                                                   : STATUS_OK;
 }
 
 /* ---- what a parent gains ---- */
@@ -458,9 +503,11 @@ inherit__rename_below(struct sql_session *session, const struct table_def *table
     const bool is_column = rename->kind == AST_RENAME_COLUMN;
     const char *what = is_column ? "column" : "constraint";
     struct partition_tree tree;
-    if ((table->parent_count == 0 && table->child_count == 0) ||
-        (!is_column && !inherit__passes_down(inherit__check_named(table, rename->name)))) {
+    if (!is_column && !inherit__passes_down(inherit__check_named(table, rename->name))) {
         return STATUS_OK;
+    }
+    if (table->parent_count == 0 && table->child_count == 0) {
+        return refuse_hidden_children(cx, table, true);
     }
     if (rename->relation.only && table->child_count > 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
@@ -468,6 +515,7 @@ inherit__rename_below(struct sql_session *session, const struct table_def *table
                          rename->name);
     }
     TRY(inherit__lock_tree(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE, &tree));
+    TRY(refuse_hidden_children(cx, tree.tables[0], false));
     for (unsigned i = 0; i < tree.count; i++) {
         const struct table_def *one = tree.tables[i];
         const struct origin *origin = origin_of(one, is_column, rename->name);

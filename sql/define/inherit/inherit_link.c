@@ -15,17 +15,10 @@
 #include "sql/session/transaction.h"
 
 /* ---- locks ---- */
-/* A session's temporary tables are unknown to the definitions that sessions share, so a
- * permanent parent would not find such a child. */
 static enum status
 check_parent(struct sql_context *cx, const struct table_def *parent, uint32_t schema)
 {
     const bool is_temporary = object_is_temporary(parent->id);
-    const char *fault = parent->id.v < CATALOG_OBJECT_ID_END
-                            ? "inheritance from a system catalog"
-                        : schema_is_temporary(schema) && !is_temporary
-                            ? "a temporary table that inherits from a permanent one"
-                            : NULL;
     TRY(foreign__refuse(cx, parent, "inheritance"));
     if (parent->kind != RELATION_TABLE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
@@ -39,10 +32,10 @@ check_parent(struct sql_context *cx, const struct table_def *parent, uint32_t sc
                                                       : "temporary relation",
                          parent->name);
     }
-    return fault == NULL
+    return parent->id.v >= CATALOG_OBJECT_ID_END
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "%s is not supported", fault);
+                           "inheritance from a system catalog is not supported");
 }
 
 static bool
@@ -56,7 +49,7 @@ has_text(const char *stored, const char *text)
 static enum status
 refuse_constant_tableoid(struct sql_context *cx, const struct table_def *parent)
 {
-    const char *own = arena_printf(cx->arena, "ELSE '%u'::oid", parent->id.v);
+    const char *own = arena_printf(cx->arena, STORED_TABLEOID_FORMAT, parent->id.v);
     const char *user = NULL;
     for (unsigned i = 0; i < parent->constraint_count; i++) {
         const struct constraint_def *check = &parent->constraints[i];

@@ -329,7 +329,8 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
                          "\"%s\" is already a partition", table->name);
     }
     TRY(typed__refuse(cx, table, "attach a typed table as partition"));
-    if (table->parent_count > 0 || table->child_count > 0) {
+    if (table->parent_count > 0 || table->child_count > 0 ||
+        references_has_hidden_child(cx, table->id)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "cannot attach inheritance %s as partition",
                          table->parent_count > 0 ? "child" : "parent");
