@@ -10,6 +10,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/copied_ids.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/partition/partition_rows.h"
@@ -73,6 +74,15 @@ begins_with(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
+/* Does the literal between these two stand for `tableoid`? */
+static bool
+is_tableoid(const struct buf *before, const char *after)
+{
+    const size_t size = strlen(STORED_TABLEOID_BEFORE);
+    return begins_with(after, STORED_TABLEOID_AFTER) && before->size >= size &&
+           memcmp(before->data + before->size - size, STORED_TABLEOID_BEFORE, size) == 0;
+}
+
 /* Appends the literal between the quotes at `at` and before `end`. That of a user's type is the
  * bytes of its value in hexadecimal digits. */
 static enum status
@@ -80,7 +90,7 @@ put_literal(const struct copying *c, const char *at, const char *end, struct buf
 {
     static const char cast[] = "::" STORED_TYPE_PREFIX;
     const struct type *type = NULL;
-    if (begins_with(end, "::reg")) {
+    if (begins_with(end, "::reg") || is_tableoid(out, end)) {
         put_renumbered(c, at, end, out);
         return STATUS_OK;
     }

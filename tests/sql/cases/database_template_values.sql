@@ -42,6 +42,10 @@ INSERT INTO log VALUES ('app.a', 1), ('app.a', 2), ('app.a', 3), ('app.b', 4), (
 CREATE TABLE dated (day int, rel regclass, state state) PARTITION BY RANGE (day);
 CREATE TABLE dated_all PARTITION OF dated FOR VALUES FROM (MINVALUE) TO (10);
 INSERT INTO dated VALUES (1, 'app.b', '(sad,app.b)'), (2, 'app.b', '(sad,app.b)');
+CREATE TABLE guarded (n int NOT NULL);
+CREATE POLICY own ON guarded USING (tableoid = 'guarded'::regclass);
+ALTER TABLE guarded ENABLE ROW LEVEL SECURITY;
+INSERT INTO guarded VALUES (1);
 ANALYZE;
 
 \c postgres
@@ -75,5 +79,7 @@ INSERT INTO log VALUES ('app.a', 6), ('names', 7);
 SELECT tableoid::regclass, * FROM log ORDER BY n;
 SELECT count(*) FROM log WHERE rel = 'app.a'::regclass;
 SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE relname IN ('log_a', 'dated_all') ORDER BY relname;
+SET ROLE pg_read_all_data;
+TABLE guarded;
 \c postgres
 DROP DATABASE copied;
