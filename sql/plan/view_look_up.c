@@ -8,7 +8,7 @@
 #include "sql/plan/rewrite.h"
 
 #define MAKE_ROW_COST 20.0 /* in rows of a sequential scan */
-#define ROWS_OF_FALSE 100.0
+#define ROWS_OF_COARSE_KEY 100.0
 
 enum { ARG_KEY_NO, ARG_FIRST_VALUE };
 
@@ -26,23 +26,26 @@ has_form_of(const struct type *key, const struct type *value)
 
 static struct key_condition
 read_key_condition(const struct scan_request *request, const struct expr *expr,
-                   unsigned column_no)
+                   const struct view_key *of)
 {
+    const unsigned column_no = of->column_no;
     const struct index_key key = {.column_no = (uint16_t)column_no,
                                   .type = request->table->columns[column_no].type};
     const struct expr *value = NULL;
     struct key_condition found = {0};
     const bool is_equal = key_match__equal(request, expr, &key, &value) && value != NULL;
-    /* False may give many rows, which a whole view would keep for its later runs. */
-    if (key.type == TYPE_BOOL && (!is_equal || !request->pl->runs_once ||
-                                  value->kind != EXPR_CONST || value->constant.b != 0)) {
+    /* A coarse key gives many rows, which a whole view would keep for its later runs. */
+    const struct expr *known =
+        of->is_coarse && is_equal ? plan__as_constant(request->pl, value) : NULL;
+    if (of->is_coarse && (known == NULL || !request->pl->runs_once ||
+                          (key.type == TYPE_BOOL && known->constant.b != 0))) {
         return found;
     }
     if (is_equal) {
         const struct expr **one = arena_new(request->pl->cx->arena, const struct expr *);
         *one = value;
         found = (struct key_condition){
-            .count = 1, .values = one, .look_ups = key.type == TYPE_BOOL ? ROWS_OF_FALSE : 1};
+            .count = 1, .values = one, .look_ups = of->is_coarse ? ROWS_OF_COARSE_KEY : 1};
     } else if (key_match__list(request, expr, &key)) {
         found = (struct key_condition){.count = expr->arg_count - 1,
                                        .values = (const struct expr *const *)&expr->args[1],
@@ -66,7 +69,7 @@ read_condition(const struct scan_request *request, const struct expr *expr)
     struct key_condition found = {0};
     for (unsigned i = 0; i < count && found.count == 0; i++) {
         if (keys[i].view == request->table->id.v) {
-            found = read_key_condition(request, expr, keys[i].column_no);
+            found = read_key_condition(request, expr, &keys[i]);
             found.key_no = i;
         }
     }

@@ -5,6 +5,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
@@ -115,7 +116,17 @@ catalog__load_policies(struct sql_context *cx, struct cached_table *table)
 enum status
 catalog_policies_of_role(struct sql_context *cx, uint32_t role, struct policy_def **list_out)
 {
-    TRY(read_policies(cx, POLICY_OID_INDEX, 0, cx->arena, list_out));
+    struct mention_users users;
+    struct policy_def **end = list_out;
+    *list_out = NULL;
+    TRY(mentions_role_users(cx, role, &users));
+    TRY(users.are_all ? read_policies(cx, POLICY_OID_INDEX, 0, cx->arena, list_out)
+                      : STATUS_OK);
+    for (size_t i = 0; i < users.ids.size / sizeof(uint32_t); i++) {
+        const uint32_t id = catalog__id_at(&users.ids, i).v;
+        TRY(read_policies(cx, POLICY_OID_INDEX, id, cx->arena, end));
+        end = *end != NULL ? &(*end)->next : end;
+    }
     while (*list_out != NULL) {
         if (role_set_has(&(*list_out)->roles, role)) {
             list_out = &(*list_out)->next;

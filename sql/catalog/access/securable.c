@@ -5,6 +5,7 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/foreign.h"
@@ -398,14 +399,17 @@ securable_set_owner(struct sql_context *cx, struct object_ref ref, uint32_t owne
 
 /* ---- listing ---- */
 
-/* Appends a struct object_ref for each row that has an ACL or this owner. */
+/* Appends a struct object_ref for each row that has an ACL or this owner. `key` is the id of an
+ * object, or NULL for all. */
 static enum status
-collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, struct buf *refs)
+collect(struct sql_context *cx, const struct acl_place *place, const struct value *key,
+        uint32_t role, struct buf *refs)
 {
     struct catalog_scan scan;
     bool found;
     enum status status;
-    TRY(catalog__scan_all(cx, place->table, &scan));
+    TRY(key != NULL ? catalog__scan(cx, place->index, key, 1, &scan)
+                    : catalog__scan_all(cx, place->table, &scan));
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         const struct value *v = scan.values;
         struct object_ref ref = {
@@ -419,6 +423,23 @@ collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, st
     }
     catalog__scan_close(&scan);
     return status;
+}
+
+/* mentions.h knows the places that grow with the number of relations and routines. */
+static enum status
+collect_among(struct sql_context *cx, const struct acl_place *place,
+              const struct mention_users *users, uint32_t role, struct buf *refs)
+{
+    if (users->are_all ||
+        (place->kind != 0 && place->kind != ACL_RELATION && place->kind != ACL_COLUMN)) {
+        return collect(cx, place, NULL, role, refs);
+    }
+    for (size_t i = 0; i < users->ids.size / sizeof(uint32_t); i++) {
+        const struct value key = value_oid(catalog__id_at(&users->ids, i).v);
+        TRY(txn_check(cx->txn, cx->diag));
+        TRY(collect(cx, place, &key, role, refs));
+    }
+    return STATUS_OK;
 }
 
 static void
@@ -479,9 +500,10 @@ enum status
 securables_of_role(struct sql_context *cx, uint32_t role, struct securable_list *list_out)
 {
     struct buf found = BUF_EMPTY;
-    enum status status = STATUS_OK;
+    struct mention_users users;
+    enum status status = mentions_role_users(cx, role, &users);
     for (unsigned i = 0; status == STATUS_OK && i < ARRAY_SIZE(places); i++) {
-        status = collect(cx, &places[i], role, &found);
+        status = collect_among(cx, &places[i], &users, role, &found);
     }
     size_t count = found.size / sizeof(struct object_ref);
     struct object_ref *refs = arena_array(cx->arena, struct object_ref, count + 1);

@@ -8,6 +8,7 @@
 #include "sql/catalog/cache/mentions.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/functions.h"
@@ -29,6 +30,7 @@ struct mention {
     uint32_t object, user;
     uint32_t next; /* in its bucket, from 1; 0: none */
     bool is_constant;
+    bool is_role;      /* `object` is its id, or name_key() of its name */
     struct xid writer; /* 0: a scan has found it */
 };
 
@@ -50,48 +52,49 @@ static const struct place {
     uint32_t table;
     unsigned user_no;
     unsigned columns[10];
+    /* Of an owner or a list of roles, and of an ACL; 0: none. Their user is in column 0. */
+    unsigned roles_no, acl_no;
 } places[] = {
-    {PG_CLASS_OID,
-     COL_PG_CLASS_OID,
-     {COL_PG_CLASS_RELNAMESPACE, COL_PG_CLASS_RELOFTYPE, END_OF_COLUMNS}},
-    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTRELID, {COL_PG_ATTRIBUTE_ATTTYPID, END_OF_COLUMNS}},
-    {PG_ATTRDEF_OID,
-     COL_PG_ATTRDEF_ADRELID,
-     {COL_PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN, END_OF_COLUMNS}},
-    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONRELID, {COL_PG_CONSTRAINT_CONBIN, END_OF_COLUMNS}},
-    {PG_INDEX_OID,
-     COL_PG_INDEX_INDRELID,
-     {COL_PG_INDEX_INDEXPRS, COL_PG_INDEX_INDPRED, END_OF_COLUMNS}},
-    {PG_REWRITE_OID,
-     COL_PG_REWRITE_EV_CLASS,
-     {COL_PG_REWRITE_EV_QUAL, COL_PG_REWRITE_EV_ACTION, END_OF_COLUMNS}},
-    {PARTITION_KEY_OID,
-     COL_RUSTYDB_PARTITION_KEY_PARTRELID,
-     {COL_RUSTYDB_PARTITION_KEY_PARTTYPES, COL_RUSTYDB_PARTITION_KEY_PARTEXPRS,
-      END_OF_COLUMNS}},
-    {RUSTYDB_POLICY_OID,
-     COL_RUSTYDB_POLICY_POLRELID,
-     {COL_RUSTYDB_POLICY_POLQUAL, COL_RUSTYDB_POLICY_POLWITHCHECK, END_OF_COLUMNS}},
-    {RUSTYDB_TRIGGER_OID,
-     COL_RUSTYDB_TRIGGER_TGRELID,
-     {COL_RUSTYDB_TRIGGER_TGFOID, COL_RUSTYDB_TRIGGER_TGQUAL, END_OF_COLUMNS}},
-    {RUSTYDB_TYPE_OID,
-     COL_RUSTYDB_TYPE_OID,
-     {COL_RUSTYDB_TYPE_TYPBASETYPE, COL_RUSTYDB_TYPE_TYPSUBTYPE, COL_RUSTYDB_TYPE_TYPDEFAULTBIN,
-      END_OF_COLUMNS}},
-    {RUSTYDB_FUNCTION_OID,
-     COL_RUSTYDB_FUNCTION_OID,
-     {COL_RUSTYDB_FUNCTION_PRORETTYPE, COL_RUSTYDB_FUNCTION_PROARGTYPES,
-      COL_RUSTYDB_FUNCTION_PROALLARGTYPES, COL_RUSTYDB_FUNCTION_PROARGDEFAULTS,
-      COL_RUSTYDB_FUNCTION_PROSRC, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE,
-      COL_RUSTYDB_FUNCTION_AGGTRANSFN, COL_RUSTYDB_FUNCTION_AGGFINALFN,
-      COL_RUSTYDB_FUNCTION_OPRCODE, END_OF_COLUMNS}},
-    {FUNCTION_CONFIG_OID,
-     COL_RUSTYDB_FUNCTION_CONFIG_OID,
-     {COL_RUSTYDB_FUNCTION_CONFIG_AGGCOMBINEFN, COL_RUSTYDB_FUNCTION_CONFIG_AGGSORTOP,
-      COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSFN, COL_RUSTYDB_FUNCTION_CONFIG_AGGMINVTRANSFN,
-      COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALFN, COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSTYPE,
-      END_OF_COLUMNS}},
+    {PG_CLASS_OID, COL_PG_CLASS_OID,
+     .columns = {COL_PG_CLASS_RELNAMESPACE, COL_PG_CLASS_RELOFTYPE, END_OF_COLUMNS},
+     .roles_no = COL_PG_CLASS_RELOWNER, .acl_no = COL_PG_CLASS_RELACL},
+    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTRELID,
+     .columns = {COL_PG_ATTRIBUTE_ATTTYPID, END_OF_COLUMNS}, .acl_no = COL_PG_ATTRIBUTE_ATTACL},
+    {RUSTYDB_ACL_OID, COL_RUSTYDB_ACL_OBJOID, .columns = {END_OF_COLUMNS},
+     .roles_no = COL_RUSTYDB_ACL_OWNER, .acl_no = COL_RUSTYDB_ACL_ACL},
+    {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADRELID,
+     .columns = {COL_PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN, END_OF_COLUMNS}},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONRELID,
+     .columns = {COL_PG_CONSTRAINT_CONBIN, COL_PG_CONSTRAINT_CONPARENTID, END_OF_COLUMNS}},
+    {PG_INDEX_OID, COL_PG_INDEX_INDRELID,
+     .columns = {COL_PG_INDEX_INDEXPRS, COL_PG_INDEX_INDPRED, END_OF_COLUMNS}},
+    {PG_REWRITE_OID, COL_PG_REWRITE_EV_CLASS,
+     .columns = {COL_PG_REWRITE_EV_QUAL, COL_PG_REWRITE_EV_ACTION, END_OF_COLUMNS}},
+    {PARTITION_KEY_OID, COL_RUSTYDB_PARTITION_KEY_PARTRELID,
+     .columns = {COL_RUSTYDB_PARTITION_KEY_PARTTYPES, COL_RUSTYDB_PARTITION_KEY_PARTEXPRS,
+                 END_OF_COLUMNS}},
+    {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLRELID,
+     .columns = {COL_RUSTYDB_POLICY_POLQUAL, COL_RUSTYDB_POLICY_POLWITHCHECK, END_OF_COLUMNS},
+     .roles_no = COL_RUSTYDB_POLICY_POLROLES},
+    {RUSTYDB_TRIGGER_OID, COL_RUSTYDB_TRIGGER_TGRELID,
+     .columns = {COL_RUSTYDB_TRIGGER_TGFOID, COL_RUSTYDB_TRIGGER_TGQUAL,
+                 COL_RUSTYDB_TRIGGER_TGPARENTID, COL_RUSTYDB_TRIGGER_TGCONSTRRELID,
+                 END_OF_COLUMNS}},
+    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_OID,
+     .columns = {COL_RUSTYDB_TYPE_TYPBASETYPE, COL_RUSTYDB_TYPE_TYPSUBTYPE,
+                 COL_RUSTYDB_TYPE_TYPDEFAULTBIN, END_OF_COLUMNS}},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_OID,
+     .columns = {COL_RUSTYDB_FUNCTION_PRORETTYPE, COL_RUSTYDB_FUNCTION_PROARGTYPES,
+                 COL_RUSTYDB_FUNCTION_PROALLARGTYPES, COL_RUSTYDB_FUNCTION_PROARGDEFAULTS,
+                 COL_RUSTYDB_FUNCTION_PROSRC, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE,
+                 COL_RUSTYDB_FUNCTION_AGGTRANSFN, COL_RUSTYDB_FUNCTION_AGGFINALFN,
+                 COL_RUSTYDB_FUNCTION_OPRCODE, END_OF_COLUMNS}},
+    {FUNCTION_CONFIG_OID, COL_RUSTYDB_FUNCTION_CONFIG_OID,
+     .columns = {COL_RUSTYDB_FUNCTION_CONFIG_AGGCOMBINEFN,
+                 COL_RUSTYDB_FUNCTION_CONFIG_AGGSORTOP, COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSFN,
+                 COL_RUSTYDB_FUNCTION_CONFIG_AGGMINVTRANSFN,
+                 COL_RUSTYDB_FUNCTION_CONFIG_AGGMFINALFN,
+                 COL_RUSTYDB_FUNCTION_CONFIG_AGGMTRANSTYPE, END_OF_COLUMNS}},
 };
 
 struct mentions *
@@ -129,7 +132,7 @@ entry_at(const struct buf *list, size_t no)
 static void
 list_id(struct buf *list, struct mention one)
 {
-    if (one.object >= CATALOG_OBJECT_ID_END) {
+    if (one.object >= CATALOG_OBJECT_ID_END || one.is_constant) {
         buf_append(list, &one, sizeof(one));
     }
 }
@@ -173,6 +176,73 @@ list_value(struct buf *list, uint32_t user, const struct type *type, const struc
     }
 }
 
+/* A name counts without its quotes. The key is never that of a built-in object. */
+static uint32_t
+name_key(struct slice name)
+{
+    uint64_t hash = 0;
+    for (size_t i = 0; i < name.size; i++) {
+        hash = name.data[i] == '"' ? hash : hash_word(hash + name.data[i]);
+    }
+    return (uint32_t)hash | CATALOG_OBJECT_ID_END;
+}
+
+/* An item of an ACL is grantee=rights/grantor. A role is its name, or # and its id. */
+static void
+list_acl_role(struct buf *list, uint32_t user, struct slice role)
+{
+    if (role.size == 0 || slice_equal(role, slice_from_text(BOOTSTRAP_ROLE_NAME))) {
+        return;
+    }
+    uint32_t id = 0;
+    for (size_t i = 1; role.data[0] == '#' && i < role.size; i++) {
+        id = id * 10 + (uint32_t)(role.data[i] - '0');
+    }
+    list_id(list, (struct mention){.object = id != 0 ? id : name_key(role), .user = user});
+}
+
+static void
+list_acl(struct buf *list, uint32_t user, struct slice stored)
+{
+    struct array items = array_open(TYPE_TEXT_ARRAY, stored);
+    for (struct value item; array_next(&items, &item);) {
+        const struct slice text = item.is_null ? (struct slice){0} : item.bytes;
+        bool is_quoted = false;
+        for (size_t at = 0; at < text.size; at++) {
+            is_quoted ^= text.data[at] == '"';
+            if (!is_quoted && text.data[at] == '=') {
+                list_acl_role(list, user, slice_make(text.data, at));
+            } else if (!is_quoted && text.data[at] == '/') {
+                list_acl_role(list, user, slice_make(text.data + at + 1, text.size - at - 1));
+            }
+        }
+    }
+}
+
+static void
+list_roles(struct buf *list, const struct place *place, const struct table_def *table,
+           const struct value *values)
+{
+    const size_t first = count_of(list);
+    if (place->roles_no != 0) {
+        list_value(list, values[0].u32, table->columns[place->roles_no].type,
+                   &values[place->roles_no]);
+    }
+    if (place->acl_no != 0 && !values[place->acl_no].is_null) {
+        list_acl(list, values[0].u32, values[place->acl_no].bytes);
+    }
+    size_t kept = first; /* the owner is the grantor of most items */
+    for (size_t i = first; i < count_of(list); i++) {
+        struct mention one = *entry_at(list, i);
+        one.is_role = true;
+        if (kept < first + 2 || (entry_at(list, first)->object != one.object &&
+                                 entry_at(list, first + 1)->object != one.object)) {
+            *entry_at(list, kept++) = one;
+        }
+    }
+    list->size = kept * sizeof(struct mention);
+}
+
 static void
 list_row(struct buf *list, const struct place *place, const struct table_def *table,
          const struct value *values)
@@ -184,6 +254,7 @@ list_row(struct buf *list, const struct place *place, const struct table_def *ta
     for (const unsigned *no = place->columns; *no != END_OF_COLUMNS; no++) {
         list_value(list, user, table->columns[*no].type, &values[*no]);
     }
+    list_roles(list, place, table, values);
 }
 
 static enum status
@@ -309,7 +380,9 @@ first_temporary(struct buf *list)
     uint32_t found = 0;
     for (size_t i = 0; found == 0 && i < count_of(list); i++) {
         const struct mention *one = entry_at(list, i);
-        found = !one->is_constant && oid_is_temporary(one->object) ? one->object : 0;
+        found = !one->is_constant && !one->is_role && oid_is_temporary(one->object)
+                    ? one->object
+                    : 0;
     }
     buf_deinit(list);
     return found;
@@ -395,7 +468,7 @@ fill_if_needed(struct sql_context *cx, struct mentions *mentions)
 static void
 add_if_sought(const struct mention *one, struct sought sought, struct buf *users)
 {
-    if (one->is_constant == sought.as_constant &&
+    if (one->is_constant == sought.as_constant && one->is_role == sought.as_role &&
         (one->object == sought.ids[0] || one->object == sought.ids[1])) {
         buf_append(users, &one->user, sizeof(one->user));
     }
@@ -443,7 +516,8 @@ mentions_find(struct sql_context *cx, struct sought sought, struct buf *ids)
 {
     struct mentions *mentions = cx->catalog->catalogs->mentions;
     struct buf users = BUF_EMPTY, rest = BUF_EMPTY;
-    const bool is_temporary = !sought.as_constant && oid_is_temporary(sought.ids[0]);
+    const bool is_temporary =
+        !sought.as_constant && !sought.as_role && oid_is_temporary(sought.ids[0]);
     TRY(is_temporary ? STATUS_OK : fill_if_needed(cx, mentions));
     const enum status status =
         list_all(cx, is_temporary || search_index(cx, mentions, sought, &users), &rest);
@@ -470,6 +544,15 @@ mentions_users(struct sql_context *cx, struct sought sought, struct mention_user
     }
     buf_deinit(&ids);
     return status;
+}
+
+enum status
+mentions_role_users(struct sql_context *cx, uint32_t id, struct mention_users *users_out)
+{
+    struct role role;
+    TRY(catalog_role_by_id(cx, id, &role));
+    const uint32_t key = role.name != NULL ? name_key(slice_from_text(role.name)) : 0;
+    return mentions_users(cx, (struct sought){.ids = {id, key}, .as_role = true}, users_out);
 }
 
 enum status

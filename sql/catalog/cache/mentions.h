@@ -2,8 +2,8 @@
  *
  * Promises: a search gives every definition that names the object in the rows which the caller
  *           sees. It may give more, such as one that was rolled back, so the caller looks at
- *           each. Only types, functions, schemas, defaults and reg* constants are known here;
- *           rustydb_depend has what needs a relation.
+ *           each. It knows types, functions, schemas, roles, defaults, reg* constants and what
+ *           keys and triggers derive from; rustydb_depend has what needs a relation.
  * Owns:     an index in the memory of the engine.
  * Thread:   any session's.
  * See:      docs/adr/0120-mentions.md.
@@ -18,6 +18,7 @@ struct user_function;
 struct sought {
     uint32_t ids[2];  /* either of them, such as a type and its array type; 0: none */
     bool as_constant; /* as in '16390'::regclass; else in any other way */
+    bool as_role;     /* see mentions_role_users() */
 };
 
 struct mentions *mentions_new(void);
@@ -50,6 +51,9 @@ struct mention_users {
 };
 MUST_CHECK enum status mentions_users(struct sql_context *cx, struct sought sought,
                                       struct mention_users *users_out);
+/* The relations, policies and objects of rustydb_acl that may belong to the role or name it. */
+MUST_CHECK enum status mentions_role_users(struct sql_context *cx, uint32_t id,
+                                           struct mention_users *users_out);
 /* As catalog_find_functions(), catalog_each_type() and catalog_each_table(), among them. */
 MUST_CHECK enum status mention_users_functions(struct sql_context *cx,
                                                const struct mention_users *users,

@@ -281,6 +281,21 @@ catalog__key_triggers_of(struct sql_context *cx, struct object_id table,
 }
 
 enum status
+catalog__triggers_of_key(struct sql_context *cx, uint32_t constraint,
+                         struct trigger_def **list_out)
+{
+    struct value id = value_oid(constraint), *key;
+    struct last_table last = {0};
+    *list_out = NULL;
+    TRY(catalog__read_row(cx, CONSTRAINT_ID_INDEX, &id, 1, &key));
+    for (unsigned slot = 0; key != NULL && slot < SLOT_COUNT; slot++) {
+        TRY(make_trigger(cx, &last, key, slot, list_out));
+        list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+    }
+    return STATUS_OK;
+}
+
+enum status
 catalog__find_key_trigger(struct sql_context *cx, uint32_t oid,
                           struct trigger_def **trigger_out)
 {

@@ -14,6 +14,9 @@ MUST_CHECK enum status catalog__key_triggers(struct sql_context *cx,
 /* Those on one table. */
 MUST_CHECK enum status catalog__key_triggers_of(struct sql_context *cx, struct object_id table,
                                                 struct trigger_def **list_out);
+/* Those of one constraint, on both of its tables. */
+MUST_CHECK enum status catalog__triggers_of_key(struct sql_context *cx, uint32_t constraint,
+                                                struct trigger_def **list_out);
 /* *trigger_out is NULL if no key has a trigger with that oid. */
 MUST_CHECK enum status catalog__find_key_trigger(struct sql_context *cx, uint32_t oid,
                                                  struct trigger_def **trigger_out);

@@ -8,25 +8,37 @@
 #include <stdlib.h>
 
 #define PG_DESCRIPTION_OID 2609U
+#define DERIVED_DEPEND_OID 9144U
 
 /* The ids of pg_stat_*_tables and the like, with the places of relid, relname, indexrelid and
  * indexrelname. They never change. */
 /* clang-format off */
-#define KEYS_OF_TABLES(view) {view, 0, NULL}, {view, 2, NULL}
-#define KEYS_OF_INDEXES(view) {view, 0, NULL}, {view, 1, NULL}, {view, 3, NULL}, {view, 4, NULL}
+#define KEYS_OF_TABLES(view) {view, .column_no = 0}, {view, .column_no = 2}
+#define KEYS_OF_INDEXES(view) {view, .column_no = 0}, {view, .column_no = 1}, \
+                              {view, .column_no = 3}, {view, .column_no = 4}
 /* clang-format on */
 
 const struct view_key *
 view_keys(unsigned *count_out)
 {
     static const struct view_key keys[] = {
-        {PG_TYPE_OID, COL_PG_TYPE_OID, view_types_by_oid},
-        {PG_TYPE_OID, COL_PG_TYPE_TYPNAME, view_types_by_name},
-        {PG_TRIGGER_OID, COL_PG_TRIGGER_TGRELID, view_triggers_by_table},
-        {PG_TRIGGER_OID, COL_PG_TRIGGER_TGISINTERNAL, view_triggers_of_users},
-        {PG_DESCRIPTION_OID, COL_PG_DESCRIPTION_OBJOID, view_descriptions_by_object},
-        {PG_PROC_OID, COL_PG_PROC_OID, view_functions_by_oid},
-        {PG_PROC_OID, COL_PG_PROC_PRONAME, view_functions_by_name},
+        {PG_TYPE_OID, COL_PG_TYPE_OID, .add_rows = view_types_by_oid},
+        {PG_TYPE_OID, COL_PG_TYPE_TYPNAME, .add_rows = view_types_by_name},
+        {PG_TRIGGER_OID, COL_PG_TRIGGER_TGRELID, .add_rows = view_triggers_by_table},
+        {PG_TRIGGER_OID, COL_PG_TRIGGER_TGISINTERNAL, view_triggers_of_users,
+         .is_coarse = true},
+        {PG_DESCRIPTION_OID, COL_PG_DESCRIPTION_OBJOID,
+         .add_rows = view_descriptions_by_object},
+        {PG_PROC_OID, COL_PG_PROC_OID, .add_rows = view_functions_by_oid},
+        {PG_PROC_OID, COL_PG_PROC_PRONAME, .add_rows = view_functions_by_name},
+        {DERIVED_DEPEND_OID, COL_RUSTYDB_DERIVED_DEPEND_OBJID,
+         .add_rows = view_derived_by_object},
+        {DERIVED_DEPEND_OID, COL_RUSTYDB_DERIVED_DEPEND_REFOBJID,
+         .add_rows = view_derived_by_needed},
+        {DERIVED_DEPEND_OID, COL_RUSTYDB_DERIVED_DEPEND_CLASSID, view_derived_by_class,
+         .is_coarse = true},
+        {DERIVED_DEPEND_OID, COL_RUSTYDB_DERIVED_DEPEND_REFCLASSID,
+         view_derived_by_needed_class, .is_coarse = true},
         KEYS_OF_TABLES(15500),  /* pg_stat_all_tables */
         KEYS_OF_TABLES(15502),  /* pg_stat_user_tables */
         KEYS_OF_TABLES(15512),  /* pg_statio_user_tables */

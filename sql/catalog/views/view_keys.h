@@ -12,7 +12,8 @@ typedef enum status view_key_fn(struct sql_context *cx, const struct value *key,
                                 struct view_rows *rows);
 view_key_fn view_types_by_oid, view_types_by_name, view_triggers_by_table,
     view_triggers_of_users, view_descriptions_by_object, view_functions_by_oid,
-    view_functions_by_name;
+    view_functions_by_name, view_derived_by_object, view_derived_by_needed,
+    view_derived_by_class, view_derived_by_needed_class;
 
 struct view_key {
     uint32_t view;
@@ -20,6 +21,7 @@ struct view_key {
     /* NULL: the view is the host's, and the key is the oid or the name of a relation. The host
      * gets all values at once (view_writer.wanted), because it may ask other nodes. */
     view_key_fn *add_rows;
+    bool is_coarse; /* one value may give a large share of the rows */
 };
 const struct view_key *view_keys(unsigned *count_out);
 /* A guess of the rows that users have added to such a view: one for each relation. */

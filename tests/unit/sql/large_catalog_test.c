@@ -46,6 +46,18 @@ static const char *const statements[] = {
     "SELECT * FROM pg_trigger WHERE NOT tgisinternal",
     "SELECT * FROM pg_description WHERE objoid = 't1'::regclass",
     "SELECT * FROM information_schema.columns WHERE table_name = 't1'",
+    "SELECT * FROM pg_depend WHERE objid = 't1'::regclass",
+    "SELECT * FROM pg_depend WHERE refobjid = 't1'::regclass",
+    "SELECT * FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = "
+    "'t1_pkey'::regclass",
+    "SELECT * FROM pg_depend WHERE refobjid = (SELECT oid FROM pg_constraint WHERE conname = "
+    "'t1_pkey')",
+    "SELECT * FROM pg_depend WHERE objid = (SELECT oid FROM pg_attrdef WHERE adrelid = "
+    "'t1'::regclass)",
+    "CREATE TYPE z AS ENUM (); ALTER TABLE t1 ADD x z; SELECT * FROM pg_depend WHERE refobjid "
+    "= 'z'::regtype",
+    "CREATE ROLE z; DROP ROLE z",
+    "CREATE ROLE z; GRANT SELECT (v) ON t1 TO z; ALTER ROLE z RENAME TO y; DROP OWNED BY y",
 };
 
 /* In a new session, and with definitions that nobody has loaded. */
@@ -92,6 +104,56 @@ statements__many_tables__read_no_more_rows(void **state)
         if (among_many >= among_few[i] + (MANY - FEW) / 2) {
             fail_msg("%s: %ld rows, then %ld", statements[i], among_few[i], among_many);
         }
+    }
+}
+
+static const char *const of_every_kind =
+    "CREATE SCHEMA s; CREATE TYPE s.mood AS ENUM ('a'); CREATE TYPE pair AS (m s.mood[]);"
+    "CREATE FUNCTION f(m s.mood = 'a') RETURNS int IMMUTABLE RETURN 1;"
+    "CREATE FUNCTION g(a int = f()) RETURNS int IMMUTABLE RETURN f() + f();"
+    "CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';"
+    "CREATE DOMAIN small AS int DEFAULT f() CHECK (VALUE < g());"
+    "CREATE TABLE typed OF pair; CREATE TABLE heir (whole typed[]) INHERITS (typed);"
+    "CREATE TABLE s.p (id int PRIMARY KEY, m s.mood DEFAULT 'a', n small,"
+    " twice int GENERATED ALWAYS AS (id + id + f()) STORED) PARTITION BY HASH (id);"
+    "CREATE EXTENSION pg_trgm; CREATE TABLE w (v text); CREATE INDEX ON w USING gin (v "
+    "gin_trgm_ops);"
+    "ALTER TABLE w ADD r regclass CHECK (r NOT IN ('typed'::regclass, 'pg_proc'::regclass));"
+    "CREATE TABLE p0 PARTITION OF s.p FOR VALUES WITH (MODULUS 1, REMAINDER 0);"
+    "CREATE TABLE q (id int GENERATED ALWAYS AS IDENTITY REFERENCES s.p) PARTITION BY LIST "
+    "(g(id));"
+    "CREATE TABLE q0 PARTITION OF q DEFAULT; CREATE INDEX ON s.p (g(id)) WHERE m = 'a';"
+    "CREATE TABLE u (id serial UNIQUE DEFERRABLE); CREATE POLICY o ON u USING (id = f() AND "
+    "EXISTS (TABLE u));"
+    "CREATE TRIGGER s AFTER INSERT ON q FOR EACH ROW WHEN (NEW.id > f()) EXECUTE FUNCTION "
+    "skip();"
+    "CREATE CONSTRAINT TRIGGER c AFTER INSERT ON u FROM typed FOR EACH ROW EXECUTE FUNCTION "
+    "skip();"
+    "CREATE VIEW v AS SELECT m, f() FROM s.p GROUP BY id;"
+    "CREATE TEMP TABLE own (id serial PRIMARY KEY, m s.mood DEFAULT 'a', n int DEFAULT f());"
+    "CREATE TABLE whole AS TABLE pg_depend";
+
+static void
+dependencies__looked_up_by_any_key__are_those_of_the_whole_view(void **state)
+{
+    static const char *const keys[] = {"objid", "refobjid", "classid", "refclassid"};
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    f->a.brief = true;
+    run(&f->a, of_every_kind);
+    run(&f->a, "TRUNCATE whole; INSERT INTO whole TABLE pg_depend");
+    for (unsigned i = 0; i < ARRAY_SIZE(keys); i++) {
+        char text[1024];
+        snprintf(
+            text, sizeof(text),
+            "DO $$DECLARE id oid; got text[]; BEGIN "
+            "FOR id IN SELECT DISTINCT %s FROM whole LOOP "
+            "FOR got IN EXECUTE 'SELECT array_agg(d::text ORDER BY d::text) FROM pg_depend d "
+            "WHERE %s = ' || quote_literal(id) LOOP "
+            "ASSERT got = ARRAY(SELECT d::text FROM whole d WHERE %s = id ORDER BY 1), id; "
+            "END LOOP; END LOOP; END$$",
+            keys[i], keys[i], keys[i]);
+        run(&f->a, text);
     }
 }
 
@@ -311,6 +373,31 @@ open_brief(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_brief, fixture_close)
 
+static void
+drop_role__named_in_any_way__is_refused(void **state)
+{
+    static const char *const uses[] = {
+        "ALTER TABLE t OWNER TO \"a\"\"=/b\"", "GRANT SELECT ON t TO \"a\"\"=/b\"",
+        "GRANT SELECT (v) ON t TO \"a\"\"=/b\"",
+        "GRANT ALL ON FUNCTION abs(int) TO \"a\"\"=/b\"",
+        "CREATE POLICY o ON t TO other, \"a\"\"=/b\" USING (true)"};
+    struct fixture *f = *state;
+    run(&f->a, "CREATE TABLE t (v int); CREATE ROLE other; GRANT ALL ON t TO other");
+    for (size_t i = 0; i < 2 * ARRAY_SIZE(uses); i++) {
+        run(&f->a, "CREATE ROLE \"a\"\"=/b\"");
+        run(&f->b, uses[i / 2]);
+        if (i % 2 == 1) {
+            write_many_mentions(&f->a);
+        }
+        expect_state(&f->a, "DROP ROLE \"a\"\"=/b\"", DEPENDENT);
+        run(&f->a, "ALTER ROLE \"a\"\"=/b\" RENAME TO renamed");
+        expect_state(&f->a, "DROP ROLE renamed", DEPENDENT);
+        run(&f->a,
+            "REASSIGN OWNED BY renamed TO other; DROP OWNED BY renamed; DROP ROLE renamed");
+        run(&f->a, "DROP POLICY IF EXISTS o ON t");
+    }
+}
+
 int
 main(void)
 {
@@ -324,6 +411,8 @@ main(void)
         TEST(views__by_key__give_the_rows_of_the_whole),
         TEST(views__many_look_ups__make_no_row_twice),
         TEST(depend__array_types__are_those_of_pg_type),
+        TEST(dependencies__looked_up_by_any_key__are_those_of_the_whole_view),
+        TEST(drop_role__named_in_any_way__is_refused),
         TEST(vacuum__hundreds_of_indexes__cleans_each),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
