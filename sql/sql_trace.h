@@ -62,6 +62,8 @@ void sql_trace_flush(struct sql_session *session);
  * a BEGIN must follow to open the same block, with its modes and its now(). False: the unit is
  * not of that kind. It answers once for each unit. */
 bool sql_trace_opening(struct sql_session *session, struct buf *trace_out);
+/* The same trace for any open block whose statements have left nothing in it; else false. */
+bool sql_trace_block(struct sql_session *session, struct buf *trace_out);
 /* The term in which that unit has got an advisory lock for its transaction; 0: it has none. */
 uint64_t sql_trace_lock_term(struct slice trace);
 int64_t sql_trace_start_us(struct slice trace); /* of the transaction */

@@ -122,13 +122,13 @@ note_refusal(struct client *client)
     return by_router;
 }
 
-/* A READ ONLY block of a replica would fail again, so it must not ask for a retry. */
+/* A READ ONLY block that cannot leave its replica would fail again, so it asks for no retry. */
 static bool
-is_refusal(const struct client *client, const struct diag *diag)
+is_refusal(struct client *client, const struct diag *diag)
 {
     return diag->status == STATUS_NOT_LEADER &&
            !(strcmp(diag->sqlstate, SQLSTATE_READ_ONLY_SQL_TRANSACTION) == 0 &&
-             replay_block_is_local(client));
+             replay_block_must_stay(client));
 }
 
 static void

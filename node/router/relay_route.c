@@ -3,7 +3,7 @@
  * A unit is a Query, or the messages of the extended protocol up to Sync or Flush. A unit that
  * needs the primary goes there whole; its answers come back to the client as they are, but for
  * the few that are between the nodes. In a block on the primary everything goes there; in a
- * READ ONLY block begun here everything stays here.
+ * READ ONLY block begun here everything stays here, until a refusal makes replay.c move it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/memory.h"

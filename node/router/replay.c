@@ -9,6 +9,7 @@
 #include "base/memory.h"
 #include "node/router/replay_internal.h"
 #include "sql/sql_move.h"
+#include "sql/sql_notify.h"
 #include "sql/sql_trace.h"
 
 #define IDLE_BYTES_MAX ((size_t)16 << 10) /* of each buffer, between two blocks */
@@ -263,20 +264,18 @@ note_lock_term(struct replay *replay, struct slice trace)
     }
 }
 
-/* A block that begins in the session of a replica needs no primary. */
+/* A local block is recorded while it only reads or listens: it may yet need the primary. */
 static void
 record_unit(struct client *client, char txn_status)
 {
     struct replay *replay = client->replay;
     struct slice trace = NO_TRACE;
-    bool needs_no_primary = replay->units.size == 0 && replay->term == 0 &&
-                            sql_txn_status(client->session) != SQL_TXN_IDLE &&
-                            !role_is_primary(client->services->role);
-    enum replay_fate fate =
-        needs_no_primary ? REPLAY_UNREPEATABLE : seal_unit(client, txn_status, &trace);
+    const bool reads =
+        sql_block_may_stay(client->session) || sql_changes_channels(client->session);
+    enum replay_fate fate = replay->is_local && !reads ? REPLAY_UNREPEATABLE
+                                                       : seal_unit(client, txn_status, &trace);
     if (fate != REPLAY_CARRIED) {
         drop_record(client, fate);
-        replay->is_local = needs_no_primary;
     } else if (add_unit(client, trace)) {
         replay->has_failed |= txn_status == SQL_TXN_FAILED;
         note_lock_term(replay, trace);
@@ -285,22 +284,27 @@ record_unit(struct client *client, char txn_status)
 }
 
 /* The unit has ended a transaction and opened a block, so it must not run again. In the record
- * of the new block, a BEGIN stands for it. Messages that were put back would be missing. */
+ * of the new block, a BEGIN stands for it. So it does for all units of a local block that have
+ * left nothing in it, whose answers may then differ. Messages that were put back would be
+ * missing. */
 static bool
 record_opening(struct client *client)
 {
     struct replay *replay = client->replay;
+    const bool reads_here =
+        !role_is_primary(client->services->role) && sql_block_may_stay(client->session);
+    const bool is_local = reads_here && replay->is_local && replay->term == 0;
     if (sql_txn_status(client->session) != SQL_TXN_IDLE) {
         buf_clear(&replay->opening);
-        UNUSED(
-            (role_is_primary(client->services->role) || !sql_block_may_stay(client->session)) &&
-            sql_trace_opening(client->session, &replay->opening));
+        UNUSED(is_local ? sql_trace_block(client->session, &replay->opening)
+                        : !reads_here && sql_trace_opening(client->session, &replay->opening));
     }
     if (replay->opening.size == 0 || client->in_decoded > 0) {
         return false;
     }
     drop_record(client, REPLAY_UNREPEATABLE);
     begin_record(client, true);
+    replay->is_local = is_local;
     if (replay->stage == STAGE_RECORDING) {
         struct buf answers = BUF_EMPTY;
         struct wire_message message;
@@ -459,7 +463,7 @@ replay_may_save(const struct client *client)
     const struct replay *replay = client->replay;
     return client->is_relayed
                ? replay != NULL && replay->limit_bytes > 0 && !replay->is_lost_to_router
-               : replay_is_recording(client) && replay->lock_term == 0;
+               : replay_is_recording(client) && replay->lock_term == 0 && !replay->is_local;
 }
 
 void
@@ -486,7 +490,7 @@ void
 replay_describe(const struct client *client, struct buf *out)
 {
     const struct replay *replay = client->replay;
-    if (!replay_is_recording(client) || replay->lock_term != 0 ||
+    if (!replay_is_recording(client) || replay->lock_term != 0 || replay->is_local ||
         replay->answered_bytes != replay->messages.size) {
         return;
     }
@@ -530,8 +534,8 @@ replay_resume(struct client *client, struct slice description)
 
 /* ---- a loss ---- */
 
-static bool
-may_take_back(struct client *client, enum replay_loss loss)
+bool
+replay__may_take_back(struct client *client, enum replay_loss loss)
 {
     const struct replay *replay = client->replay;
     struct sql_session *session = client->session;
@@ -553,7 +557,7 @@ replay_note_loss(struct client *client, enum replay_loss loss)
     }
     if (loss == LOSS_SUSPECT && !replay->is_unrepeatable) {
         drop_record(client, REPLAY_CRASHED);
-    } else if (replay->stage == STAGE_RECORDING && !may_take_back(client, loss)) {
+    } else if (replay->stage == STAGE_RECORDING && !replay__may_take_back(client, loss)) {
         drop_record(client, replay->has_long_answer ? REPLAY_OVER_LIMIT : REPLAY_UNREPEATABLE);
     }
     replay->is_due = replay->stage == STAGE_RECORDING;
@@ -633,7 +637,7 @@ run_next_unit(struct client *client)
         }
         client_put_back(client, unit_at_hand(replay));
         client->rest_start_us = replay->answered_bytes == 0 ? replay->rest_start_us : 0;
-        replay_note_fate(client, REPLAY_CARRIED);
+        replay__note_end(client, REPLAY_CARRIED);
         /* A unit that this node has refused, with nothing before it, only runs anew. */
         const bool is_anew = replay->answered_bytes == 0 && replay->loss == LOSS_HERE;
         drop_record(client, REPLAY_LOST_AGAIN);
@@ -755,6 +759,8 @@ begin_replay(struct client *client)
         drop_record(client, REPLAY_UNREPEATABLE);
         return;
     }
+    replay->leaves_replica = replay->is_local && replay->term == 0;
+    replay->is_local = false;
     drop_rest_of_unit(client);
     seal_parts(client, replay->digest);
     take_error_back(client);
@@ -839,11 +845,7 @@ report_failure(struct client *client)
                          "canceling statement due to user request"));
         diag_detail(&diag, "The primary has changed, and the whole transaction is lost.");
     } else {
-        relay__describe_change(client, &diag);
-        replay_note_fate(client, replay->fate);
-        diag_detail(&diag, "Its statements could not be run again%s.",
-                    replay->unit_fate == REPLAY_NO_PRIMARY ? ", because no primary was found"
-                                                           : " with the same results");
+        replay__describe_failure(client, &diag);
     }
     client_fail(client, "ERROR", &diag);
     if (replay->was_unit_over) {
@@ -861,7 +863,7 @@ may_rewind(struct client *client, char txn_status)
     struct replay *replay = client->replay;
     const struct relay *relay = relay_of(client);
     return !replay->has_sent && replay->part_bytes == 0 && !replay->has_failed &&
-           client->in_decoded == 0 &&
+           !replay->is_local && client->in_decoded == 0 &&
            (txn_status != SQL_TXN_IDLE || replay->answered_bytes == 0) &&
            (relay->txn_status == SQL_TXN_IDLE ||
             (!relay->keeps && relay->lock_stamp_there == 0));
@@ -915,6 +917,9 @@ end_unit(struct client *client, char txn_status)
     if (replay->stage != STAGE_COMPARING) {
         sql_trace_set_second_run(client->session, false);
     }
+    replay->is_local |= replay->stage == STAGE_RECORDING && replay->units.size == 0 &&
+                        replay->term == 0 && sql_txn_status(client->session) != SQL_TXN_IDLE &&
+                        !role_is_primary(client->services->role);
     if (replay->stage == STAGE_COMPARING) {
         compare_unit(client, txn_status);
     } else if (replay->stage == STAGE_UNDOING) {
@@ -973,9 +978,9 @@ replay_after_step(struct client *client)
         replay->ready_status = 0;
         end_unit(client, txn_status);
     }
-    if (replay->is_local && replay->stage == STAGE_UNRECORDED &&
-        !relay_idles_in_block(client)) {
+    if (replay->is_local && replay->stage != STAGE_BETWEEN && !relay_idles_in_block(client)) {
         replay->is_local = false;
+        drop_record(client, REPLAY_UNREPEATABLE);
         UNUSED(client->state == CLIENT_IDLE && begin_behind_block(client));
     }
     if (has_new_answers(client) && is_behind_part(client)) {

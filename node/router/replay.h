@@ -70,8 +70,9 @@ void replay_note_early_begin(struct client *client);
 void replay_complete_begin(struct client *client);
 /* The term in which the recorded block has got its first advisory lock; 0: there is none. */
 uint64_t replay_lock_term(const struct client *client);
-/* The open block of the session here has met no primary, so no change of it is a loss. */
-bool replay_block_is_local(const struct client *client);
+/* The open block of the session here has met no primary, so a refusal is no loss, and no replay
+ * could take the block to the primary. */
+bool replay_block_must_stay(struct client *client);
 /* Recorded units are being run again. */
 bool replay_runs(const struct client *client);
 /* The same, and they have not differed. They all go to the primary: only one session can follow

@@ -3,6 +3,7 @@
  * A unit can meet several losses, and each of them can be followed by another try. So a fate is
  * only noted at first, and counted once, when the client has heard the end of the unit.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "node/router/replay_internal.h"
 
 void
@@ -61,6 +62,32 @@ replay__note_late_commit(struct client *client)
 }
 
 void
+replay__note_end(struct client *client, enum replay_fate fate)
+{
+    if (!client->replay->leaves_replica) {
+        replay_note_fate(client, fate);
+    }
+}
+
+void
+replay__describe_failure(struct client *client, struct diag *diag)
+{
+    struct replay *replay = client->replay;
+    replay__note_end(client, replay->fate);
+    if (replay->leaves_replica) {
+        UNUSED(diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                         "could not move the transaction to the primary"));
+        diag_hint(diag, "Retry the transaction. Without READ ONLY, it begins on the primary.");
+    } else {
+        relay__describe_change(client, diag);
+    }
+    diag_detail(diag, "Its statements could not be run again%s.",
+                replay->has_unit_fate && replay->unit_fate == REPLAY_NO_PRIMARY
+                    ? ", because no primary was found"
+                    : " with the same results");
+}
+
+void
 replay_note_stay(struct client *client, bool has_link)
 {
     struct replay *replay = client->replay;
@@ -92,12 +119,15 @@ replay_count_fate(struct client *client)
     }
 }
 
-/* A block that is recorded is replayed on the primary instead. */
 bool
-replay_block_is_local(const struct client *client)
+replay_block_must_stay(struct client *client)
 {
     const struct replay *replay = client->replay;
-    return replay != NULL && replay->stage == STAGE_UNRECORDED && replay->term == 0 &&
-           (replay->is_local || replay->reads_here) &&
-           sql_txn_status(client->session) != SQL_TXN_IDLE;
+    if (replay == NULL || replay->term != 0 ||
+        sql_txn_status(client->session) == SQL_TXN_IDLE) {
+        return false;
+    }
+    return replay->stage == STAGE_UNRECORDED
+               ? replay->is_local || replay->reads_here
+               : replay->is_local && !replay__may_take_back(client, LOSS_HERE);
 }

@@ -27,7 +27,7 @@ struct unit_head {
 struct replay {
     enum stage stage;
     enum replay_fate fate; /* of a loss while it is UNRECORDED; or why it is UNDOING */
-    bool is_local;         /* it is UNRECORDED because its block runs on this replica */
+    bool is_local;         /* its block has begun on this node as a replica, and is here */
     bool reads_here;       /* the message at hand has found a READ ONLY block on this replica */
 
     /* the record */
@@ -78,6 +78,7 @@ struct replay {
 
     /* a replay */
     size_t unit_at, message_at;           /* of the unit that it runs */
+    bool leaves_replica;                  /* its block was local, and has lost no primary */
     bool ends_in_part;                    /* the last of `units` has no end */
     bool was_unit_over, was_block_failed; /* behind the error that it has taken back */
     struct buf currvals;                  /* sql_describe_sequences() at its start */
@@ -88,6 +89,9 @@ struct replay {
 /* Reserves `size` bytes in a buffer of the record. False: the record is dropped instead. */
 bool replay__make_room(struct client *client, struct buf *buf, size_t size);
 
+/* May the error of the unit at hand be taken back, if there is a record? */
+bool replay__may_take_back(struct client *client, enum replay_loss loss);
+
 /* ---- replay_digest.c ---- */
 struct hash128 replay__digest_with(struct hash128 digest, struct slice bytes);
 /* Adds the answers from `out_at` on to the digest at hand, and may take them out of `out`. */
@@ -96,3 +100,7 @@ void replay__digest_answers(struct client *client, bool takes_out);
 /* ---- replay_fate.c ---- */
 /* The unit has ended. See replay_note_submission(). */
 void replay__note_late_commit(struct client *client);
+/* Notes how a replay has ended, unless its block has only left a replica. */
+void replay__note_end(struct client *client, enum replay_fate fate);
+/* The same for a replay that has failed, whose error it puts into `diag`. */
+void replay__describe_failure(struct client *client, struct diag *diag);

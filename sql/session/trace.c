@@ -615,15 +615,12 @@ trace_transaction_end(struct sql_session *session, bool committed)
     advisory_expect_end(session);
 }
 
-/* A Bind, or a procedure behind its last COMMIT, may have used the block, too. */
 bool
-sql_trace_opening(struct sql_session *session, struct buf *trace_out)
+sql_trace_block(struct sql_session *session, struct buf *trace_out)
 {
     const struct session_transaction *transaction = &session->transaction;
-    const bool is_opening = session->trace.is_behind_end && !transaction->snapshot_taken &&
-                            sql_block_may_move(session);
-    session->trace.is_behind_end = false;
-    if (is_opening) {
+    const bool may_move = sql_block_may_move(session);
+    if (may_move) {
         buf_be64(trace_out, (uint64_t)session->cx.txn_start_us);
         buf_append(trace_out, (const uint8_t[HEAD_BYTES]){0}, FIRST_START_AT - LOCK_TERM_AT);
         buf_be64(trace_out, (uint64_t)session->cx.txn_start_us);
@@ -632,7 +629,16 @@ sql_trace_opening(struct sql_session *session, struct buf *trace_out)
         buf_u8(trace_out, sql_block_modes(session));
         buf_u8(trace_out, transaction_modes_pack(transaction->first_modes));
     }
-    return is_opening;
+    return may_move;
+}
+
+/* A Bind, or a procedure behind its last COMMIT, may have used the block, too. */
+bool
+sql_trace_opening(struct sql_session *session, struct buf *trace_out)
+{
+    const bool is_unused = session->trace.is_behind_end && !session->transaction.snapshot_taken;
+    session->trace.is_behind_end = false;
+    return is_unused && sql_trace_block(session, trace_out);
 }
 
 void

@@ -94,16 +94,9 @@ python3 -B "$ROOT/tests/cluster/reading_units_client.py" CUT "$own" "$own $other
 say "so is a rest that holds an advisory lock, and a READ ONLY block of the former primary that notifies"
 choose_nodes
 must "$P" "UPDATE gate SET is_open = false; TRUNCATE written"
-for n in 5 6; do open_session $n "${others% *}"; done
+open_session 5 "${others% *}"
 open_session 7 "$own"
-for n in 6 7; do expect $n "BEGIN READ ONLY" BEGIN; done
-send 6 "NOTIFY c"
-answer 6
-[[ $GOT == "ERROR:  25006"* ]] || fail "a block that has begun on a replica: $GOT"
-for text in "COMMIT AND CHAIN \\; NOTIFY c" "ROLLBACK; SET rustydb.replay_limit = 0; BEGIN READ ONLY; NOTIFY c"; do
-    ask 6 "ROLLBACK; BEGIN READ ONLY; $text"
-    [[ $GOT == *"ERROR:  25006"* ]] || fail "$text on a replica: $GOT"
-done
+expect 7 "BEGIN READ ONLY" BEGIN
 send 5 "BEGIN \\; INSERT INTO written VALUES (1) \\; COMMIT \\;
     INSERT INTO written SELECT 2 FROM pg_advisory_xact_lock(-1) \\; SELECT FROM poll_gate()"
 wait_for 60 sessions_are "$own" 1 "wait_event = 'PgSleep'"
@@ -113,7 +106,7 @@ answer 5
 [[ $GOT != *ERROR* ]] || fail "the rest: $GOT"
 equal "rows written" "{1,2}" "$(must "$P" "SELECT array_agg(k ORDER BY k) FROM written")"
 expect 7 "NOTIFY c; SHOW transaction_read_only; COMMIT" "NOTIFY; transaction_read_only; on; (1 row); COMMIT"
-for n in 5 6 7; do close_session $n; done
+for n in 5 7; do close_session $n; done
 
 say "a reader that began on a replica is not waited for when that node hands over"
 choose_nodes
