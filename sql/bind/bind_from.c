@@ -68,11 +68,14 @@ bind__shown_column(struct binder *b, const struct query *query, unsigned range_n
     const struct range *range = &query->ranges[range_no];
     struct expr *args[2 + SHOWN_INPUT_COUNT] = {bind__range_column(b, query, range_no, no)};
     unsigned rule_no;
-    const unsigned *inputs =
-        range->kind == RANGE_TABLE ? shown_column_find(range->table->id.v, no, &rule_no) : NULL;
+    const unsigned *inputs = no == COLUMN_NO_XMIN ? shown_xmin_find(range->table, &rule_no)
+                             : range->kind == RANGE_TABLE
+                                 ? shown_column_find(range->table->id.v, no, &rule_no)
+                                 : NULL;
     if (inputs == NULL) {
         return bind__acl_column(b, range->table, args[0]);
     }
+    args[0] = no == COLUMN_NO_XMIN ? bind__null(b, TYPE_XID) : args[0];
     args[1] = bind__int(b, rule_no);
     for (unsigned i = 0; i < SHOWN_INPUT_COUNT; i++) {
         args[2 + i] = bind__range_column(b, query, range_no, inputs[i]);

@@ -590,13 +590,28 @@ check_column(struct group_check *check, struct expr *expr, bool in_subquery)
 
 static void check_expr(struct group_check *check, struct expr *expr);
 
-/* A sub-query reads a whole row that is a group as one value of the outer query, like one of
- * its aggregates. The columns of that row are no groups. */
-static void
-lift_grouped_row(struct group_check *check, struct expr *expr, unsigned depth)
+/* One name may stand for a call over columns: a whole row, or a computed column of a catalog.
+ * Returns the first of those columns, or NULL for any other expression. */
+static const struct expr *
+column_behind_name(const struct expr *expr)
 {
-    if (!expr_makes_row(expr) || !expr->op.is_whole_row || expr->args[1]->kind != EXPR_COLUMN ||
-        expr->args[1]->column.level != depth ||
+    const bool is_name =
+        (expr_makes_row(expr) && expr->op.is_whole_row) || expr_calls(expr, "shown_column");
+    for (unsigned i = 0; is_name && i < expr->arg_count; i++) {
+        if (expr->args[i]->kind == EXPR_COLUMN) {
+            return expr->args[i];
+        }
+    }
+    return is_name ? column_behind_name(expr->args[0]) : NULL;
+}
+
+/* If such a name is a group, a sub-query reads it as one value of the outer query, like one of
+ * its aggregates. The columns behind it are no groups. */
+static void
+lift_grouped_name(struct group_check *check, struct expr *expr, unsigned depth)
+{
+    const struct expr *column = column_behind_name(expr);
+    if (column == NULL || column->column.level != depth ||
         !is_grouped(check->query, expr_move(check->b->arena, expr, -(int)depth))) {
         return;
     }
@@ -608,7 +623,7 @@ static void
 check_inner_column(void *arg, struct expr *expr, unsigned depth)
 {
     struct group_check *check = arg;
-    lift_grouped_row(check, expr, depth);
+    lift_grouped_name(check, expr, depth);
     struct expr *aggregate = query_lifted_aggregate(check->query, expr, depth);
     if (aggregate != NULL) {
         check_expr(check, aggregate);

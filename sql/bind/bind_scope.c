@@ -408,7 +408,7 @@ qualified_column(struct binder *b, struct scope *scope, const struct ast_expr *a
     }
     if (found == NULL && bind__has_system_column(scope_at(scope, level), table, name)) {
         TRY(bind__system_column(b, scope_at(scope, level), table, ast, expr_out));
-        (*expr_out)->column.level = level;
+        *expr_out = expr_move(b->arena, *expr_out, (int)level);
         return STATUS_OK;
     }
     if (found == NULL) {
@@ -539,8 +539,7 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         struct expr *system = NULL;
         TRY(bare_system_column(b, at, ast, param != NULL, &system));
         if (system != NULL) {
-            system->column.level = level;
-            *expr_out = system;
+            *expr_out = expr_move(b->arena, system, (int)level);
             return STATUS_OK;
         }
     }

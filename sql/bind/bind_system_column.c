@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/views/shown_columns.h"
 #include "storage/txn/txn_id.h"
 
 bool
@@ -32,6 +33,10 @@ static bool
 is_at_hand(const struct scope *scope, const struct range *range, unsigned column_no)
 {
     const struct query *query = scope->query;
+    unsigned rule_no;
+    if (column_no == COLUMN_NO_XMIN && shown_xmin_find(range->table, &rule_no) != NULL) {
+        return !scope->is_over_row;
+    }
     if (range->kind != RANGE_TABLE || range->table->view_rows != NULL || scope->is_over_row) {
         return false;
     }
@@ -60,7 +65,7 @@ bind__system_column(struct binder *b, const struct scope *scope,
     if (no == COLUMN_NO_XMIN && b->cx->store != NULL) {
         TRY(catalog_require_release(b->cx, WRITERS_SINCE, "the system column xmin"));
     }
-    *expr_out = bind__range_column(b, scope->query, table->range_no, no);
+    *expr_out = bind__shown_column(b, scope->query, table->range_no, no);
     (*expr_out)->position = b->no_positions ? 0 : ast->position;
     return STATUS_OK;
 }

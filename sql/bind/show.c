@@ -541,7 +541,7 @@ show_call(struct shower *s, const struct expr *expr)
                                               : show__row(s, expr);
     }
     if (expr_calls(expr, "shown_column")) {
-        return show__expr(s, expr->args[0], false);
+        return show__expr(s, show__as_written(s, expr), false);
     }
     if (expr_calls(expr, "record_field")) {
         return show__field(s, expr);

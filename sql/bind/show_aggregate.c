@@ -7,12 +7,27 @@
 
 /* ---- keys ---- */
 
+const struct expr *
+show__as_written(const struct shower *s, const struct expr *expr)
+{
+    if (!expr_calls(expr, "shown_column")) {
+        return expr;
+    }
+    if (expr->type != TYPE_XID) {
+        return show__as_written(s, expr->args[0]);
+    }
+    /* xmin has no stored value, so its first input tells the range. */
+    struct expr *xmin = arena_new(s->cx->arena, struct expr);
+    *xmin = *expr->args[2];
+    xmin->type = TYPE_XID;
+    xmin->column.column_no = COLUMN_NO_XMIN;
+    return xmin;
+}
+
 enum status
 show__key(struct shower *s, const struct expr *expr)
 {
-    while (expr_calls(expr, "shown_column")) {
-        expr = expr->args[0];
-    }
+    expr = show__as_written(s, expr);
     if (expr->kind == EXPR_CONST) {
         return show__typed_constant(s, expr);
     }

@@ -64,6 +64,8 @@ MUST_CHECK enum status show__case_value(struct shower *s, const struct expr *con
 MUST_CHECK enum status show__list(struct shower *s, struct expr *const *args, unsigned count);
 MUST_CHECK enum status show__collated(struct shower *s, const struct expr *expr,
                                       const char *collation);
+/* Returns the column that a call of shown_column() stands for, or else the expression. */
+const struct expr *show__as_written(const struct shower *s, const struct expr *expr);
 /* An expression in ORDER BY, PARTITION BY and their like; then which way. */
 MUST_CHECK enum status show__key(struct shower *s, const struct expr *expr);
 void show__direction(struct shower *s, bool descending, bool nulls_first);

@@ -450,9 +450,7 @@ show_from(struct shower *s, const struct query *query)
 static const char *
 name_by_itself(const struct shower *s, const struct expr *expr)
 {
-    while (expr_calls(expr, "shown_column")) {
-        expr = expr->args[0];
-    }
+    expr = show__as_written(s, expr);
     if (s->form == EXPR_TEXT_STORED || expr->written_collation != NULL) {
         return NULL;
     }

@@ -26,7 +26,7 @@ for condition in "ctid = '(1,1)'" "ctid IN (SELECT ctid FROM t ORDER BY id LIMIT
     [[ $plan == *"Tid Scan"* && $plan != *"Seq Scan"* ]] || fail "$condition: $plan"
 done
 for statement in "SELECT xmax FROM t" "SELECT cmin FROM t" "CREATE INDEX ON t ((ctid::text))" "ALTER TABLE t ADD CHECK (xmin <> 0)" \
-    "CREATE POLICY p ON t USING (xmin <> 0)" "SELECT xmin FROM pg_type"; do
+    "CREATE POLICY p ON t USING (xmin <> 0)" "SELECT ctid FROM pg_type" "SELECT xmin FROM pg_depend"; do
     equal "$statement" 0A000 "$(sqlstate_of "$P" "$statement")"
 done
 
@@ -90,11 +90,17 @@ expect 1 "COMMIT; BEGIN; CREATE TEMP TABLE scratch ON COMMIT DROP AS SELECT 1" "
 unwritten+=,$(must "$P" "SELECT max(transactionid::text::int8) FROM pg_locks")
 expect 1 COMMIT COMMIT
 close_session 1
+# A function's definition and its privileges have different writers.
+must "$P" "CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 1'"
+must "$P" "REVOKE ALL ON FUNCTION f FROM PUBLIC"
+function_xmin() { must "$1" "SELECT xmin FROM pg_proc WHERE proname = 'f'"; }
+function_xmins=$(function_xmin "$P")
 last_id=0
 check() {
     local port id
     for port in "${@:2}"; do
         equal "$1: ctid and xmin on port $port" "$expected" "$(must "$port" "$digest")"
+        equal "$1: xmin of a function on port $port" "$function_xmins" "$(function_xmin "$port")"
         equal "$1: outcomes on port $port" "committed|aborted|t" "$(must "$port" "SELECT txid_status($kept),
             txid_status($undone), txid_snapshot_xmin(txid_current_snapshot()) > $undone")"
         equal "$1: commits without changes on port $port" 6 \
@@ -121,3 +127,8 @@ cluster local down --dir "$DIR" >/dev/null || fail "the cluster does not stop"
 up_again
 wait_for 60 all_healthy
 check "after a restart" "${ports[@]}"
+for change in "ALTER FUNCTION f COST 5" "GRANT ALL ON FUNCTION f TO PUBLIC" "ALTER FUNCTION f COST 6"; do
+    must "${ports[0]}" "$change"
+    function_xmins+=$'\n'$(function_xmin "${ports[0]}")
+done
+equal "values of xmin across a jump of the ids" 4 "$(sort -u <<<"$function_xmins" | wc -l)"

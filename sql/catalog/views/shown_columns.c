@@ -9,6 +9,7 @@
 #include "sql/catalog/rows/dimensions.h"
 #include "sql/catalog/rows/indexed_tables.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/catalog_xmin.h"
 #include "sql/catalog/views/views.h"
 #include "sql/func/system/acl.h"
 #include "sql/func/value_text.h"
@@ -393,6 +394,16 @@ shown_acl_rule(const struct type *type)
     return type == TYPE_ACLITEM ? RULE_ACL_ITEM : RULE_ACL;
 }
 
+/* The rules for xmin have the numbers behind the others. */
+const unsigned *
+shown_xmin_find(const struct table_def *relation, unsigned *rule_no_out)
+{
+    unsigned catalog_no = 0;
+    const unsigned *inputs = catalog_xmin_find(relation, &catalog_no);
+    *rule_no_out = (unsigned)ARRAY_SIZE(rules) + catalog_no;
+    return inputs;
+}
+
 const unsigned *
 shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
 {
@@ -410,9 +421,14 @@ enum status
 shown_column_compute(struct sql_context *cx, unsigned rule_no, const struct value *inputs,
                      struct arena *arena, struct value *value_io)
 {
-    const struct rule *rule = &rules[rule_no];
     if (inputs[0].is_null) { /* an outer join has found no row */
         return STATUS_OK;
     }
+    if (rule_no >= ARRAY_SIZE(rules)) {
+        *value_io = (struct value){0};
+        return catalog_xmin_compute(cx, rule_no - (unsigned)ARRAY_SIZE(rules), inputs,
+                                    &value_io->u32);
+    }
+    const struct rule *rule = &rules[rule_no];
     return rule->show(&(struct showing){cx, arena, rule->column_no, inputs}, value_io);
 }

@@ -357,6 +357,14 @@ shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
     return NULL;
 }
 
+const unsigned *
+shown_xmin_find(const struct table_def *relation, unsigned *rule_no_out)
+{
+    UNUSED(relation);
+    *rule_no_out = 0;
+    return NULL;
+}
+
 enum status
 securable_load(struct sql_context *cx, struct object_ref ref, struct securable *out)
 {
