@@ -6,6 +6,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/rows/dimensions.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/updatable.h"
@@ -358,6 +359,7 @@ add_range(void *arg, const struct type *type, uint32_t schema)
     UNUSED(schema);
     if (type->base == NULL && type_is_range(type)) {
         const struct type *subtype = type->element_type;
+        const struct operator_class *class = operator_class_default(METHOD_BTREE, subtype);
         struct range_options options;
         TRY(catalog_range_options(all->cx, type->oid, &options));
         struct value *v = view_rows_add(all->rows);
@@ -366,7 +368,7 @@ add_range(void *arg, const struct type *type, uint32_t schema)
         v[COL_PG_RANGE_RNGMULTITYPID] = value_oid(type_oid(type_multirange(type)));
         v[COL_PG_RANGE_RNGCOLLATION] =
             value_oid(options.collation != 0 ? options.collation : type_collation(subtype));
-        v[COL_PG_RANGE_RNGSUBOPC] = value_oid(subtype->operator_class);
+        v[COL_PG_RANGE_RNGSUBOPC] = value_oid(class != NULL ? class->oid : 0);
         v[COL_PG_RANGE_RNGCANONICAL] =
             value_oid(0); /* the functions of built-in ranges cannot be called */
         v[COL_PG_RANGE_RNGSUBDIFF] = value_oid(options.difference);
