@@ -78,10 +78,41 @@ note_system_column(void *found, struct expr *expr, unsigned depth)
                       column_is_system(expr->column.column_no);
 }
 
-enum status
-stored_check_row_condition(struct sql_context *cx, const struct query *query)
+struct row_condition {
+    struct binder b;
+    const struct table_def *table;
+};
+
+/* expr_visit_fn. A policy is asked only of rows that exist, so its tableoid needs no column,
+ * which might be dropped or come to be NULL. It stays a CASE for STORED_TABLEOID_FORMAT. */
+static void
+fix_tableoid(void *arg, struct expr *expr, unsigned depth)
 {
+    struct row_condition *c = arg;
+    const bool is_choice = expr->kind == EXPR_CASE && expr->op.is_tableoid;
+    const struct expr *read = is_choice ? expr->args[0]->args[0] : expr;
+    if (read->kind != EXPR_COLUMN || read->column.level != depth ||
+        (!is_choice && read->column.column_no != COLUMN_NO_PARTITION)) {
+        return;
+    }
+    struct expr *choice = bind__new(&c->b, EXPR_CASE, TYPE_OID, expr->position);
+    choice->arg_count = 3;
+    choice->args = arena_array(c->b.arena, struct expr *, 3);
+    choice->args[0] = bind__new(&c->b, EXPR_CONST, TYPE_BOOL, 0);
+    choice->args[1] = bind__null(&c->b, TYPE_OID);
+    choice->args[2] = bind__new(&c->b, EXPR_CONST, TYPE_OID, 0);
+    choice->args[2]->constant.u32 = c->table->id.v;
+    *expr = *choice;
+}
+
+enum status
+stored_prepare_row_condition(struct sql_context *cx, struct query *query)
+{
+    struct row_condition c = {{.cx = cx, .arena = cx->arena}, query->ranges[0].table};
     bool found = false;
+    if (c.table != NULL && c.table->partitioning == NULL && c.table->child_count == 0) {
+        expr_walk(query->where, 0, fix_tableoid, &c);
+    }
     expr_walk(query->where, 0, note_system_column, &found);
     return found ? diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "this system column is not supported in a policy")

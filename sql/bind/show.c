@@ -739,7 +739,7 @@ show_case(struct shower *s, const struct expr *expr)
 {
     const struct expr *tableoid = show__tableoid_column(s, expr);
     if (tableoid != NULL) {
-        return show__range_column(s, tableoid);
+        return show__expr(s, tableoid, true);
     }
     bool is_shown;
     TRY(show__ordered_rows(s, expr, &is_shown));

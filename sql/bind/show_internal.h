@@ -82,10 +82,14 @@ const char *show__merged_name(const struct shower *s, const struct expr *expr);
 /* ON or USING, after both sides have been shown. */
 MUST_CHECK enum status show__join_condition(struct shower *s, const struct from_item *join);
 const char *show__column_name(const struct shower *s, const struct range *range, unsigned no);
-/* A column of a range of s->frames. */
 /* The system column for a CASE that stands for tableoid, so that a view still gives it when the
- * table gets children. NULL: the CASE is shown as it is. */
+ * table gets children, and a dump has no number. NULL: the CASE is shown as it is. */
 const struct expr *show__tableoid_column(const struct shower *s, const struct expr *choice);
+/* May the text name that column of a range of the frame? */
+bool show__keeps_tableoid(const struct shower *s, const struct show_frame *frame);
+/* The frame of the query that has the column; NULL: there is none. */
+const struct show_frame *show__frame_of(const struct shower *s, const struct expr *column);
+/* A column of a range of s->frames. */
 MUST_CHECK enum status show__range_column(struct shower *s, const struct expr *expr);
 
 MUST_CHECK enum status show__type(struct shower *s, const struct type *type, int32_t typmod);

@@ -135,8 +135,8 @@ note_column(void *found, struct expr *expr, unsigned depth)
     *(bool *)found |= expr->kind == EXPR_COLUMN;
 }
 
-static const struct show_frame *
-frame_of(const struct shower *s, const struct expr *column)
+const struct show_frame *
+show__frame_of(const struct shower *s, const struct expr *column)
 {
     const struct show_frame *frame = s->frames;
     for (unsigned i = 0; i < column->column.level && frame != NULL; i++) {
@@ -145,50 +145,14 @@ frame_of(const struct shower *s, const struct expr *column)
     return frame;
 }
 
-/* Only a scan gives tableoid. The condition of a policy is a query of one range without
- * targets, and is also asked of rows that no scan has read. That of a trigger has two ranges,
- * and its caller knows the table. */
-static bool
-keeps_tableoid(const struct shower *s, const struct show_frame *frame)
-{
-    struct sql_context quiet = *s->cx;
-    struct diag ignored;
-    quiet.diag = &ignored;
-    diag_clear(&ignored);
-    return frame != NULL && frame->query->kind == QUERY_SELECT &&
-           (frame->query->target_count > 0 || frame->query->range_count > 1) &&
-           catalog_require_release(&quiet, INHERITANCE_SINCE, "tableoid in a view") ==
-               STATUS_OK;
-}
-
-const struct expr *
-show__tableoid_column(const struct shower *s, const struct expr *choice)
-{
-    const struct expr *tested = choice->op.is_tableoid ? choice->args[0]->args[0] : NULL;
-    const struct show_frame *frame =
-        tested != NULL && tested->kind == EXPR_COLUMN ? frame_of(s, tested) : NULL;
-    if (frame == NULL || !keeps_tableoid(s, frame)) {
-        return NULL;
-    }
-    const struct range *range = &frame->query->ranges[tested->column.range_no];
-    if (range->kind != RANGE_TABLE || range->table->kind != RELATION_TABLE) {
-        return NULL;
-    }
-    struct expr *column = arena_new(s->cx->arena, struct expr);
-    *column = (struct expr){
-        .kind = EXPR_COLUMN, .type = TYPE_OID, .typmod = -1, .column = tested->column};
-    column->column.column_no = COLUMN_NO_PARTITION;
-    return column;
-}
-
 enum status
 show__range_column(struct shower *s, const struct expr *expr)
 {
-    const struct show_frame *frame = frame_of(s, expr);
+    const struct show_frame *frame = show__frame_of(s, expr);
     ASSERT(frame != NULL);
     unsigned range_no = expr->column.range_no, no = expr->column.column_no;
     const struct range *range = &frame->query->ranges[range_no];
-    if (no == COLUMN_NO_PARTITION && !keeps_tableoid(s, frame)) {
+    if (no == COLUMN_NO_PARTITION && !show__keeps_tableoid(s, frame)) {
         s->shown = false;
         return STATUS_OK;
     }

@@ -89,7 +89,7 @@ column_has_default(const struct column_def *column)
 MUST_CHECK enum status stored_bind_checks(struct sql_context *cx, const struct table_def *table,
                                           struct row_check **checks_out, unsigned *count_out);
 
-/* 0A000 if the WHERE of `query`, which is the condition of a policy, reads ctid or
- * xmin of the row that it judges. */
-MUST_CHECK enum status stored_check_row_condition(struct sql_context *cx,
-                                                  const struct query *query);
+/* The WHERE of `query` is the condition of a policy. Makes tableoid of the row that it judges
+ * a constant. 0A000 if it reads ctid or xmin of that row, or a tableoid that can vary. */
+MUST_CHECK enum status stored_prepare_row_condition(struct sql_context *cx,
+                                                    struct query *query);

@@ -47,7 +47,7 @@ store_conditions(struct sql_context *cx, const struct ast_policy *ast,
             TRY(bind_query(cx, &select,
                            &(struct bind_params){.is_closed = true, .is_stored = true},
                            &query));
-            TRY(stored_check_row_condition(cx, query));
+            TRY(stored_prepare_row_condition(cx, query));
             query->may_lack_only = ast->may_lack_only;
             TRY(stored_make_query(cx, query, &policy->conditions[i], needs));
         } else if (policy->conditions[i] != NULL) {
