@@ -17,3 +17,7 @@
  * operand is special or has too many digits. */
 typedef size_t numeric_short_fn(struct slice a, struct slice b, uint8_t *out);
 numeric_short_fn numeric_short_add, numeric_short_subtract, numeric_short_multiply;
+
+/* The number times 10000 ^ fraction_digits. False: it is special, has too many digits, or the
+ * product is no integer or needs a factor above 10000 ^ 4. */
+bool numeric_short_scale(struct slice bytes, int fraction_digits, __int128 *out);

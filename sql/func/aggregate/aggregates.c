@@ -9,7 +9,7 @@
 #include "sql/func/datetime/datetime_func.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
-#include "sql/types/numeric.h"
+#include "sql/types/numeric_short.h"
 
 struct count_state {
     int64_t count;
@@ -311,7 +311,7 @@ accumulate(struct func_call *call, struct numeric_state *s, struct slice bytes)
     s->count_at_scale += scale == s->scale;
     __int128 fixed;
     struct numeric n;
-    if (LIKELY(fixed_of(bytes, &fixed))) {
+    if (LIKELY(numeric_short_scale(bytes, FIXED_DIGITS, &fixed) || fixed_of(bytes, &fixed))) {
         if (LIKELY(!__builtin_add_overflow(s->fixed, fixed, &s->fixed))) {
             return STATUS_OK;
         }

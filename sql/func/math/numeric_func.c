@@ -20,7 +20,7 @@ run_operation(FUNC_PARAMETERS, numeric_short_fn *shortly, numeric_operation oper
     {
         r[i] = slice_make(bytes, shortly(VECTOR_AT(&args[0], struct slice, i),
                                          VECTOR_AT(&args[1], struct slice, i), bytes));
-        bytes += r[i].size;
+        bytes += NUMERIC_SHORT_BYTES_MAX; /* so that the next row need not wait for this size */
         if (LIKELY(r[i].size > 0)) {
             continue;
         }

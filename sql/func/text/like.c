@@ -12,7 +12,14 @@
 #include "sql/types/utf8.h"
 
 /* What a pattern without _ and \ comes down to. */
-enum shape { SHAPE_GENERAL, SHAPE_EXACT, SHAPE_PREFIX, SHAPE_SUFFIX, SHAPE_CONTAINS };
+enum shape {
+    SHAPE_GENERAL,
+    SHAPE_EXACT,
+    SHAPE_PREFIX,
+    SHAPE_SUFFIX,
+    SHAPE_CONTAINS,
+    SHAPE_WORDS
+};
 
 struct like_pattern {
     enum shape shape;
@@ -26,15 +33,18 @@ shape_of(struct slice p)
     bool back = p.size > (front ? 1U : 0U) && p.data[p.size - 1] == '%';
     struct slice inner =
         slice_make(p.data + front, p.size - (front ? 1U : 0U) - (back ? 1U : 0U));
+    bool has_gaps = false;
     for (size_t i = 0; i < inner.size; i++) {
-        if (inner.data[i] == '%' || inner.data[i] == '_' || inner.data[i] == '\\') {
+        has_gaps |= inner.data[i] == '%';
+        if ((has_gaps && !(front && back)) || inner.data[i] == '_' || inner.data[i] == '\\') {
             return (struct like_pattern){.shape = SHAPE_GENERAL, .text = p};
         }
     }
-    enum shape shape = front && back ? SHAPE_CONTAINS
-                       : front       ? SHAPE_SUFFIX
-                       : back        ? SHAPE_PREFIX
-                                     : SHAPE_EXACT;
+    enum shape shape = has_gaps        ? SHAPE_WORDS
+                       : front && back ? SHAPE_CONTAINS
+                       : front         ? SHAPE_SUFFIX
+                       : back          ? SHAPE_PREFIX
+                                       : SHAPE_EXACT;
     return (struct like_pattern){.shape = shape, .text = inner};
 }
 
@@ -103,6 +113,29 @@ match_general(struct func_call *call, struct slice text, struct slice pattern, b
     return STATUS_OK;
 }
 
+/* Does the text have the words, which % separates, in their order? */
+static bool
+has_words(struct slice text, struct slice words)
+{
+    for (;;) {
+        const uint8_t *gap = memchr(words.data, '%', words.size);
+        const struct slice word = {words.data,
+                                   gap == NULL ? words.size : (size_t)(gap - words.data)};
+        const uint8_t *found = word.size == 0 ? text.data : func__find(text, word);
+        if (word.size > 0 && found == NULL) {
+            return false;
+        }
+        if (gap == NULL) {
+            return true;
+        }
+        if (word.size > 0) {
+            text = slice_make(found + word.size,
+                              text.size - (size_t)(found - text.data) - word.size);
+        }
+        words = slice_make(gap + 1, words.size - word.size - 1);
+    }
+}
+
 static enum status
 match(struct func_call *call, struct slice text, const struct like_pattern *like, bool *out)
 {
@@ -120,6 +153,9 @@ match(struct func_call *call, struct slice text, const struct like_pattern *like
         return STATUS_OK;
     case SHAPE_CONTAINS:
         *out = size == 0 || func__find(text, like->text) != NULL;
+        return STATUS_OK;
+    case SHAPE_WORDS:
+        *out = has_words(text, like->text);
         return STATUS_OK;
     case SHAPE_GENERAL:
         break;

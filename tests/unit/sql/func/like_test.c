@@ -58,10 +58,14 @@ like__random_patterns__as_naive_matcher(void **state)
     arena_init(&arena);
     assert_int_equal(operator_resolve("~~", types, 2, &match, NULL), STATUS_OK);
     for (unsigned round = 0; round < 50000; round++) {
-        uint8_t text_space[16], pattern_space[16];
+        uint8_t text_space[64], pattern_space[16];
         struct value values[2] = {0}, answer;
-        values[0].bytes = random_text(&rng, "abc%", 12, text_space);
-        values[1].bytes = random_text(&rng, "ab%_%\\", 8, pattern_space);
+        const bool is_long = round % 4 >= 2;
+        values[0].bytes = random_text(&rng, "abc%", is_long ? 64 : 12, text_space);
+        values[1].bytes = random_text(&rng, is_long ? "abc%" : "ab%_%\\", 8, pattern_space);
+        if (is_long && values[1].bytes.size > 0) { /* words anywhere in the text */
+            pattern_space[0] = pattern_space[values[1].bytes.size - 1] = '%';
+        }
         bool wanted = naive(values[0].bytes.data, values[0].bytes.size, values[1].bytes.data,
                             values[1].bytes.size);
         struct vector args[2], result;

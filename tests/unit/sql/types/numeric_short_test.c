@@ -70,11 +70,40 @@ numeric_short__random_pairs__same_bytes(void **state)
     compare(numeric_short_multiply, numeric_multiply);
 }
 
+static void
+numeric_short_scale__random_numbers__shift_the_weight(void **state)
+{
+    struct rng rng;
+    struct arena arena;
+    unsigned taken = 0;
+    UNUSED(state);
+    rng_seed(&rng, 2);
+    arena_init(&arena);
+    for (unsigned i = 0; i < PAIRS; i++) {
+        const struct slice bytes = draw(&rng, &arena);
+        struct numeric n;
+        struct slice again;
+        __int128 scaled;
+        if (numeric_short_scale(bytes, 4, &scaled)) {
+            numeric_from_int128(scaled, &arena, &n);
+            n.weight -= n.count > 0 ? 4 : 0;
+            n.scale = 16;
+            assert_int_equal(numeric_encode(&n, &arena, &again, NULL), STATUS_OK);
+            assert_int_equal(numeric_compare_bytes(bytes, again), 0);
+            taken++;
+        }
+        arena_reset(&arena);
+    }
+    assert_in_range(taken, PAIRS / 4, PAIRS - 1);
+    arena_deinit(&arena);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(numeric_short__random_pairs__same_bytes),
+        cmocka_unit_test(numeric_short_scale__random_numbers__shift_the_weight),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
