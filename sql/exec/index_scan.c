@@ -15,6 +15,7 @@
 #include <stdlib.h>
 
 #define INDEX_ROWS_MAX 128U
+#define FETCHES_PER_CHECK 8U /* a check reads the clock, and a fetch may be of one row */
 #define NEXT_KEY_BYTES_MAX 256U
 #define SIEVE_BITS_PER_ROW 16
 #define SIEVE_LOG2_MIN 12U
@@ -32,6 +33,7 @@ struct index_scan_node {
     struct decoder decoder;
     struct row_view *views;
     unsigned view_capacity, view_count, next_view;
+    unsigned fetch_count; /* since it was stopped */
     bool is_open, started, ended, is_index_only;
     bool has_last_views;    /* no rows follow those in `views` */
     unsigned decoded_count; /* of an index-only scan: leading columns of the key */
@@ -63,6 +65,7 @@ index_scan_node_stop(struct node *node)
     struct index_scan_node *scan = (struct index_scan_node *)node;
     index_scan_stop(scan->scan);
     scan->is_open = false;
+    scan->fetch_count = 0;
 }
 
 static void
@@ -607,7 +610,9 @@ index_scan_node_next(struct node *node, struct batch **batch_out)
         TRY(start(scan));
     }
     while (!any && !scan->ended) {
-        TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
+        if (scan->fetch_count++ % FETCHES_PER_CHECK == 0) {
+            TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
+        }
         scratch__reset(&node->scratch);
         TRY(fetch(scan));
         scan->ended |= scan->has_last_views && scan->next_view == scan->view_count;

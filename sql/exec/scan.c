@@ -333,6 +333,7 @@ next_views(struct seq_scan_node *scan)
     struct sql_context *cx = scan->node.ex->cx;
     unsigned count;
     scan->next_view = 0;
+    scan->decoder.next_page = scan->filter_decoder.next_page = table_scan_prefetch(scan->scan);
     if (UNLIKELY(scan->is_in_attributes)) {
         struct txn *txn = scan->decoder.past != NULL ? scan->decoder.past : cx->txn;
         return attribute_scan__next(scan->attributes, txn, scan->views, &scan->view_count);

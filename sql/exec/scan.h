@@ -29,6 +29,7 @@ struct decoder {
     int row_slot, tuple_slot, partition_slot, ctid_slot, xmin_slot; /* -1: not wanted */
     struct object_id source; /* whose rows they are: the table's, or a session's copy of it */
     struct txn *past;        /* reads a table AS OF SNAPSHOT; else NULL */
+    struct prefetch *next_page; /* of a sequential scan; else NULL */
     /* of the batch in hand; in its arena */
     struct long_cell *cells;
     unsigned cell_count, cell_capacity;

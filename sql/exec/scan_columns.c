@@ -193,18 +193,36 @@ step_over(struct cursors *cursors, const struct decoder *decoder, unsigned first
     return end - first;
 }
 
+/* How many cache lines of the next page are asked for before each pass over the rows. */
+static size_t
+prefetch_share(const struct decoder *decoder)
+{
+    size_t passes = 1;
+    for (unsigned c = 0; decoder->next_page != NULL && c < decoder->count; c++) {
+        passes += decoder->steps[c].slot >= 0 || decoder->steps[c].size == 0;
+    }
+    return decoder->next_page == NULL ? 0 : decoder->next_page->line_count / passes + 1;
+}
+
 bool
 decoder__add_by_column(const struct decoder *decoder, const struct row_view *views,
                        unsigned count, unsigned first, unsigned capacity,
                        struct vector *columns, struct arena *arena)
 {
     struct cursors cursors;
-    if (decoder->count > 0 && !begin(&cursors, views, count, decoder->count)) {
+    if (decoder->count == 0) {
+        return true;
+    }
+    if (!begin(&cursors, views, count, decoder->count)) {
         return false;
     }
+    const size_t share = prefetch_share(decoder);
     for (unsigned c = 0, with_nulls = 0; c < decoder->count; c++) {
         const struct decode_step *step = &decoder->steps[c];
         const unsigned bit = 1U << c % 8;
+        if (share > 0 && (step->slot >= 0 || step->size == 0)) {
+            prefetch_step(decoder->next_page, share);
+        }
         with_nulls = bit == 1 ? load_null_bits(&cursors, c) : with_nulls;
         if (step->slot < 0) {
             c += step_over(&cursors, decoder, c, with_nulls) - 1;

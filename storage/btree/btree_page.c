@@ -211,6 +211,46 @@ btree_page_lower_bound(const uint8_t *page, struct btree_entry entry)
     return low;
 }
 
+static inline void
+prefetch_middle(const struct btree_search *search)
+{
+    const uint8_t *slot = slot_at(search->page, (search->low + search->high) / 2);
+    __builtin_prefetch(search->page + get_u16(slot) + LEAF_ITEM_BYTES);
+}
+
+void
+btree_pages_search(struct btree_search *searches, unsigned count)
+{
+    struct btree_search *const end = searches + count;
+    for (struct btree_search *search = searches; search < end; search++) {
+        search->low = 0;
+        search->high = search->page == NULL ? 0 : btree_page_count(search->page);
+        if (search->high > 0) {
+            prefetch_middle(search);
+            __builtin_prefetch(search->page + get_u16(search->page + AT_HIGH_OFFSET) +
+                               LEAF_ITEM_BYTES);
+            __builtin_prefetch(search->page + get_u16(slot_at(search->page, 0)));
+        }
+    }
+    for (bool goes_on = true; goes_on;) {
+        goes_on = false;
+        for (struct btree_search *search = searches; search < end; search++) {
+            if (search->low == search->high) {
+                continue;
+            }
+            const unsigned middle = (search->low + search->high) / 2;
+            const struct slice key = slot_entry(search->page, LEAF_ITEM_BYTES, middle).key;
+            const unsigned if_below = -(unsigned)(btree_compare_keys(key, search->key) < 0);
+            search->low += (middle + 1 - search->low) & if_below; /* no branch to mispredict */
+            search->high = middle + ((search->high - middle) & if_below);
+            if (search->low < search->high) {
+                prefetch_middle(search);
+                goes_on = true;
+            }
+        }
+    }
+}
+
 unsigned
 btree_page_child_slot(const uint8_t *page, struct btree_entry entry)
 {

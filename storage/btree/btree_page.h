@@ -102,6 +102,14 @@ struct btree_item btree_page_item(const uint8_t *page, unsigned slot);
 unsigned btree_page_mark(const uint8_t *page, unsigned slot, unsigned index);
 /* First slot that has an entry >= `entry`; the count when none has. Leaves. */
 unsigned btree_page_lower_bound(const uint8_t *page, struct btree_entry entry);
+/* The same for keys in several leaves. The searches take their steps in turn, so that they wait
+ * for memory at the same time. Each leaf's first item and high key are prefetched, too. */
+struct btree_search {
+    const uint8_t *page; /* NULL: it is left out */
+    struct slice key;
+    unsigned low, high; /* both end at the answer */
+};
+void btree_pages_search(struct btree_search *searches, unsigned count);
 /* Inner pages: the slot whose child covers `entry`; slot 0 stands for everything below slot 1.
  */
 unsigned btree_page_child_slot(const uint8_t *page, struct btree_entry entry);

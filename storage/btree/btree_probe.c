@@ -4,6 +4,8 @@
 #include "storage/btree/btree_probe.h"
 
 #define CACHE_LINE_BYTES 64U
+#define FRAMES_PER_PIN                                                                         \
+    256U               /* the leaves that are pinned together are a small share of the pool */
 #define SLOTS_SHARE 6U /* of a full page of short keys, one such part is header and slots */
 
 static bool
@@ -26,6 +28,9 @@ end_of_run(const struct btree_probe *probes, unsigned first, unsigned count)
 static void
 prefetch_slots(const struct btree *tree, const struct btree_probe *probes, unsigned count)
 {
+    for (unsigned i = 0; i < count; i++) {
+        page_prefetch_frame(tree->pages, tree->space, probes[i].leaf.page);
+    }
     for (unsigned i = 0; i < count; i = end_of_run(probes, i, count)) {
         const uint8_t *data = is_lost(&probes[i]) ? NULL
                                                   : page_address_hint(tree->pages, tree->space,
@@ -37,72 +42,39 @@ prefetch_slots(const struct btree *tree, const struct btree_probe *probes, unsig
     }
 }
 
-static struct row_id
-first_row(const uint8_t *leaf, struct slice key)
+static bool
+is_expected(const uint8_t *page, unsigned level, const struct btree_probe *probe)
 {
-    const unsigned slot = btree_page_lower_bound(leaf, (struct btree_entry){.key = key});
-    if (slot == btree_page_count(leaf)) {
-        return (struct row_id){0};
-    }
-    const struct btree_item item = btree_page_item(leaf, slot);
-    const struct slice start = {item.entry.key.data, MIN(item.entry.key.size, key.size)};
-    return btree_compare_keys(start, key) == 0 ? btree_item_first(&item).row
-                                               : (struct row_id){0};
+    return btree_page_use(page) == probe->leaf.use && btree_page_level(page) == level;
 }
 
-/* The cursor verifies a hint by the first item and the high key. */
-static void
-prefetch_fences(const uint8_t *leaf)
-{
-    struct btree_entry high;
-    if (btree_page_high(leaf, &high)) {
-        __builtin_prefetch(high.key.data);
-    }
-    if (btree_page_count(leaf) > 0) {
-        __builtin_prefetch(btree_page_item(leaf, 0).entry.key.data);
-    }
-}
+/* ---- inner pages ---- */
 
 /* All these probes have come to `page`, which should be of that level. */
 static void
-read_page(const uint8_t *page, unsigned level, struct btree_probe *probes, unsigned count)
+read_inner_page(const uint8_t *page, unsigned level, struct btree_probe *probes, unsigned count)
 {
-    const bool is_there =
-        btree_page_use(page) == probes[0].leaf.use && btree_page_level(page) == level;
-    if (is_there && level == 0) {
-        prefetch_fences(page);
-    }
+    const bool is_there = is_expected(page, level, probes);
     for (unsigned i = 0; i < count; i++) {
         const struct btree_entry entry = {.key = probes[i].key};
-        if (!is_there) {
-            probes[i].leaf.page.v = PAGE_NO_NONE;
-        } else if (level == 0) {
-            probes[i].row = first_row(page, entry.key);
-        } else {
-            probes[i].leaf = btree_page_item(page, btree_page_child_slot(page, entry)).child;
-        }
+        probes[i].leaf = is_there
+                             ? btree_page_item(page, btree_page_child_slot(page, entry)).child
+                             : (struct btree_link){.page = {PAGE_NO_NONE}};
     }
 }
 
 static enum status
-read_level(const struct btree *tree, unsigned level, struct btree_probe *probes, unsigned count,
-           struct diag *diag)
+read_inner_level(const struct btree *tree, unsigned level, struct btree_probe *probes,
+                 unsigned count, struct diag *diag)
 {
     prefetch_slots(tree, probes, count);
     for (unsigned first = 0, end = 0; first < count; first = end) {
         struct page *page = NULL;
         end = end_of_run(probes, first, count);
-        if (is_lost(&probes[first])) {
-            continue;
-        }
-        if (level == 0) {
-            page = page_pin_resident(tree->pages, tree->space, probes[first].leaf.page);
-        } else {
+        if (!is_lost(&probes[first])) {
             TRY(page_pin(tree->pages, tree->space, probes[first].leaf.page, 0, &page, diag));
-        }
-        if (page != NULL) {
             page_latch_shared(page);
-            read_page(page_data(page), level, probes + first, end - first);
+            read_inner_page(page_data(page), level, probes + first, end - first);
             page_unlatch(page);
             page_unpin(page);
         }
@@ -110,14 +82,76 @@ read_level(const struct btree *tree, unsigned level, struct btree_probe *probes,
     return STATUS_OK;
 }
 
+/* ---- leaves ---- */
+
+/* Pinned and latched, or NULL. It never waits, because the caller holds other latches. */
+static struct page *
+try_leaf(const struct btree *tree, const struct btree_probe *probe)
+{
+    struct page *page =
+        is_lost(probe) ? NULL : page_pin_resident(tree->pages, tree->space, probe->leaf.page);
+    if (page != NULL && !page_try_latch_shared(page)) {
+        page_unpin(page);
+        return NULL;
+    }
+    return page;
+}
+
+static void
+list_rows(const struct btree_search *search, struct btree_probe *probe)
+{
+    for (unsigned slot = search->low; slot < btree_page_count(search->page); slot++) {
+        const struct btree_item item = btree_page_item(search->page, slot);
+        const struct slice start = {item.entry.key.data,
+                                    MIN(item.entry.key.size, probe->key.size)};
+        if (btree_compare_keys(start, probe->key) != 0) {
+            return;
+        }
+        struct row_id rows[ROW_LIST_MAX];
+        const unsigned count = row_list_read(item.entry.row, item.gaps, rows);
+        for (unsigned i = 0; i < count; i++) {
+            probe->rows[probe->row_count++] = rows[i];
+            if (probe->row_count == PROBE_ROWS_MAX) {
+                return;
+            }
+        }
+    }
+}
+
+static void
+read_leaves(const struct btree *tree, struct btree_probe *probes, unsigned count)
+{
+    struct page *leaves[PROBES_MAX];
+    struct btree_search searches[PROBES_MAX];
+    prefetch_slots(tree, probes, count);
+    for (unsigned i = 0; i < count; i++) {
+        leaves[i] = try_leaf(tree, &probes[i]);
+        const bool is_there =
+            leaves[i] != NULL && is_expected(page_data(leaves[i]), 0, &probes[i]);
+        searches[i] = (struct btree_search){.page = is_there ? page_data(leaves[i]) : NULL,
+                                            .key = probes[i].key};
+    }
+    btree_pages_search(searches, count);
+    for (unsigned i = 0; i < count; i++) {
+        if (searches[i].page != NULL) {
+            list_rows(&searches[i], &probes[i]);
+        }
+        if (leaves[i] != NULL) {
+            page_unlatch(leaves[i]);
+            page_unpin(leaves[i]);
+        }
+    }
+}
+
 enum status
 btree_probe_all(const struct btree *tree, struct btree_probe *probes, unsigned count,
                 struct diag *diag)
 {
+    ASSERT(count <= PROBES_MAX);
     const bool is_empty = space_page_count(tree->pages, tree->space) == 0;
     for (unsigned i = 0; i < count; i++) {
         probes[i].leaf = is_empty ? (struct btree_link){.page = {PAGE_NO_NONE}} : BTREE_ROOT;
-        probes[i].row.v = 0;
+        probes[i].row_count = 0;
     }
     if (is_empty || count == 0) {
         return STATUS_OK;
@@ -126,11 +160,17 @@ btree_probe_all(const struct btree *tree, struct btree_probe *probes, unsigned c
     TRY(page_pin(tree->pages, tree->space, BTREE_ROOT.page, 0, &root, diag));
     page_latch_shared(root);
     unsigned level = btree_page_level(page_data(root));
-    read_page(page_data(root), level, probes, count);
+    if (level > 0) {
+        read_inner_page(page_data(root), level, probes, count);
+    }
     page_unlatch(root);
     page_unpin(root);
-    while (level-- > 0) {
-        TRY(read_level(tree, level, probes, count, diag));
+    for (; level > 1; level--) {
+        TRY(read_inner_level(tree, level - 1, probes, count, diag));
+    }
+    const unsigned together = MAX(pages_frame_count(tree->pages) / FRAMES_PER_PIN, 1U);
+    for (unsigned first = 0; first < count; first += together) {
+        read_leaves(tree, probes + first, MIN(together, count - first));
     }
     return STATUS_OK;
 }

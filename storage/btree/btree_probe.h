@@ -12,13 +12,17 @@
 
 #include "storage/btree/btree.h"
 
+#define PROBES_MAX 16U
+#define PROBE_ROWS_MAX 4U
+
 struct btree_probe {
-    struct slice key;       /* a whole key or a prefix; borrowed */
-    struct btree_link leaf; /* where its entries begin; PAGE_NO_NONE: unknown */
-    struct row_id row;      /* of its first entry; 0: none, or unknown */
+    struct slice key;                   /* a whole key or a prefix; borrowed */
+    struct btree_link leaf;             /* where its entries begin; PAGE_NO_NONE: unknown */
+    unsigned row_count;                 /* 0: it has no entry, or that is unknown */
+    struct row_id rows[PROBE_ROWS_MAX]; /* of its first entries */
 };
 
-/* Sets `leaf` and `row` of each probe. */
+/* Sets `leaf` and `rows` of each of up to PROBES_MAX probes. */
 MUST_CHECK enum status btree_probe_all(const struct btree *tree, struct btree_probe *probes,
                                        unsigned count, struct diag *diag);
 

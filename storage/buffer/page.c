@@ -336,10 +336,21 @@ page_pin_resident(struct pages *pages, struct space_id space, struct page_no no)
     return page;
 }
 
+uint32_t
+pages_frame_count(const struct pages *pages)
+{
+    return pages->pool.frame_count;
+}
+
+void
+page_prefetch_frame(struct pages *pages, struct space_id space, struct page_no no)
+{
+    pool_prefetch(&pages->pool, pool_key(space.v, no.v));
+}
+
 const uint8_t *
 page_address_hint(struct pages *pages, struct space_id space, struct page_no no)
 {
-    pool_prefetch(&pages->pool, pool_key(space.v, no.v + 1)); /* a scan asks for that next */
     const struct page *page = pool_peek(&pages->pool, pool_key(space.v, no.v));
     return page == NULL ? NULL : page->data;
 }
@@ -471,6 +482,12 @@ void
 page_latch_shared(struct page *page)
 {
     latch_shared(&page->latch);
+}
+
+bool
+page_try_latch_shared(struct page *page)
+{
+    return latch_try_shared(&page->latch);
 }
 
 void

@@ -1,5 +1,6 @@
 /* heap_page.c: see heap_page.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/heap_page.h"
+#include "base/prefetch.h"
 #include "storage/heap/table.h"
 #include <assert.h>
 
@@ -153,26 +154,21 @@ restore_order(const uint8_t *page, uint32_t page_size, struct row_view *rows, un
     }
 }
 
-/* Rows of a table are much alike, so the next page has its versions near the same offsets. */
 unsigned
 heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test test,
-                  const uint8_t *next, struct row_view *rows_out)
+                  struct prefetch *next, struct row_view *rows_out)
 {
     unsigned line_count = heap_page_line_count(page), count = 0;
     const uint8_t *tested = NULL;
     bool passes = false, has_ended = false;
-    next = next != NULL ? next : page;
+    struct prefetch ahead = *next; /* a copy, which the stores below cannot change */
     for (unsigned line = 0; line < line_count; line++) {
         uint32_t offset = get_u16(line_at(page, line)), size = get_u16(line_at(page, line) + 2);
         if (offset == 0) {
             continue;
         }
         ASSERT(offset + size <= page_size && size >= VERSION_HEADER_BYTES);
-        __builtin_prefetch(line_at(next, line));
-        __builtin_prefetch(next + offset);
-        __builtin_prefetch(next + offset + CACHE_LINE_BYTES);
-        __builtin_prefetch(next + offset + size / 2);
-        __builtin_prefetch(next + offset + size - 1);
+        prefetch_step(&ahead, 1);
         const uint8_t *at = page + offset;
         if (tested == NULL || !same_writers(tested, at)) {
             struct version version;
@@ -189,6 +185,7 @@ heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test t
                 .tuple = slice_make(at + VERSION_HEADER_BYTES, size - VERSION_HEADER_BYTES)};
         }
     }
+    *next = ahead;
     if (UNLIKELY(has_ended)) {
         restore_order(page, page_size, rows_out, count);
     }

@@ -82,11 +82,11 @@ void heap_page_prefetch_line(const uint8_t *page, unsigned line);
 void heap_page_prefetch_version(const uint8_t *page, unsigned line);
 /* The rows of all versions that pass, in the order of the lines of their newest versions on the
  * page; gives their number, at most heap_page_rows_max(). Neighbours that one statement wrote
- * are tested once. `next` (may be NULL) is the page that the caller reads next; it is
- * prefetched meanwhile. */
+ * are tested once. `next` is of the page that the caller reads next, and advances meanwhile. */
+struct prefetch;
 struct row_view;
 unsigned heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test test,
-                           const uint8_t *next, struct row_view *rows_out);
+                           struct prefetch *next, struct row_view *rows_out);
 unsigned heap_page_rows_max(uint32_t page_size);
 /* Bytes a new tuple may have without compaction, and with it. */
 size_t heap_page_room(const uint8_t *page, uint32_t page_size);

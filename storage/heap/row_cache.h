@@ -11,6 +11,6 @@
 
 #include "storage/heap/heap.h"
 
-#define ROW_CACHE_MAX 16U
+#define ROW_CACHE_MAX 64U
 
 void row_cache_fetch(const struct heap *heap, const struct row_id *rows, unsigned count);

@@ -155,23 +155,35 @@ row_map_pin(const struct heap *heap, struct row_id row, struct warm *warm,
     return page_pin(heap->pages, heap->row_map, no, 0, page_out, diag);
 }
 
-void
-row_map_prefetch(const struct heap *heap, struct row_id row)
+static void
+prefetch_entries(const struct heap *heap, const struct row_id *rows, unsigned count)
 {
-    const uint8_t *data = page_address_hint(heap->pages, heap->row_map, page_of(heap, row));
-    if (data != NULL) {
-        __builtin_prefetch(data + offset_of(heap, row));
+    for (unsigned i = 0; i < count; i++) {
+        page_prefetch_frame(heap->pages, heap->row_map, page_of(heap, rows[i]));
+    }
+    for (unsigned i = 0; i < count; i++) {
+        const uint8_t *data =
+            page_address_hint(heap->pages, heap->row_map, page_of(heap, rows[i]));
+        if (data != NULL) {
+            __builtin_prefetch(data + offset_of(heap, rows[i]));
+        }
     }
 }
 
-struct version_at
-row_map_read_resident(const struct heap *heap, struct row_id row)
+void
+row_map_read_resident(const struct heap *heap, const struct row_id *rows, unsigned count,
+                      struct version_at *at_out)
 {
-    const struct page_no no = page_of(heap, row);
-    struct page *page = no.v < space_page_count(heap->pages, heap->row_map)
-                            ? page_pin_resident(heap->pages, heap->row_map, no)
-                            : NULL;
-    const struct version_at at = page != NULL ? row_map_get(heap, page, row) : VERSION_AT_NONE;
+    const uint32_t page_count = space_page_count(heap->pages, heap->row_map);
+    struct page *page = NULL;
+    prefetch_entries(heap, rows, count);
+    for (unsigned i = 0; i < count; i++) {
+        const struct page_no no = page_of(heap, rows[i]);
+        if (page == NULL || page_number(page).v != no.v) {
+            page_unpin(page);
+            page = no.v < page_count ? page_pin_resident(heap->pages, heap->row_map, no) : NULL;
+        }
+        at_out[i] = page != NULL ? row_map_get(heap, page, rows[i]) : VERSION_AT_NONE;
+    }
     page_unpin(page);
-    return at;
 }

@@ -32,6 +32,6 @@ void row_map_put(const struct heap *heap, struct page *page, struct row_id row,
 void row_map_set(const struct heap *heap, struct page *page, struct row_id row,
                  struct version_at at);
 uint64_t row_map_rows_per_page(const struct heap *heap);
-/* For row_cache.h. The second gives none if the pool lacks the entry's page. */
-void row_map_prefetch(const struct heap *heap, struct row_id row);
-struct version_at row_map_read_resident(const struct heap *heap, struct row_id row);
+/* For row_cache.h. It gives none for a row whose entry the pool lacks. */
+void row_map_read_resident(const struct heap *heap, const struct row_id *rows, unsigned count,
+                           struct version_at *at_out);

@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/prefetch.h"
 #include "storage/heap/table.h"
 
 struct page_range {
@@ -17,6 +18,8 @@ struct page_range table_scan_pages_left(const struct table_scan *scan);
 size_t table_scan_page_bytes(const struct table_scan *scan);
 /* After the rows of the page in hand, the scan reads these pages and ends. */
 void table_scan_set_pages(struct table_scan *scan, struct page_range pages);
+/* Of the scan's next page. The caller may advance it while it works on the rows in hand. */
+struct prefetch *table_scan_prefetch(struct table_scan *scan);
 /* The rows that were lent last stay valid beyond the next call, until table_scan_let_go().
  * False: they do not, because the scan holds as many pages as it may, or has copied them. */
 bool table_scan_hold(struct table_scan *scan);

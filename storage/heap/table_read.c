@@ -35,6 +35,7 @@ struct table_scan {
     bool must_note;    /* SERIALIZABLE has not been told of it yet */
     struct page *page; /* what the rows lent lie on */
     struct buf whole;  /* or in, if they are wide */
+    struct prefetch next;
     struct scan_usage usage;
     struct page *held[HELD_PAGES_MAX]; /* pinned */
     unsigned held_count;
@@ -134,16 +135,36 @@ table_scan_let_go(struct table_scan *scan)
     }
 }
 
+/* Leaves in *next_out what remains to be prefetched of the following page. */
+static unsigned
+collect(const struct heap *heap, struct page *page, struct version_test test,
+        struct prefetch *next_out, struct row_view *rows_out)
+{
+    struct page_no next_no = {page_number(page).v + 1};
+    page_prefetch_frame(heap->pages, heap->space, (struct page_no){next_no.v + 1});
+    *next_out =
+        prefetch_make(page_address_hint(heap->pages, heap->space, next_no), heap->page_size);
+    page_latch_shared(page);
+    unsigned count =
+        heap_page_collect(page_data(page), heap->page_size, test, next_out, rows_out);
+    page_unlatch(page);
+    return count;
+}
+
 unsigned
 heap_collect(const struct heap *heap, struct page *page, struct version_test test,
              struct row_view *rows_out)
 {
-    struct page_no next_no = {page_number(page).v + 1};
-    const uint8_t *next = page_address_hint(heap->pages, heap->space, next_no);
-    page_latch_shared(page);
-    unsigned count = heap_page_collect(page_data(page), heap->page_size, test, next, rows_out);
-    page_unlatch(page);
+    struct prefetch next;
+    const unsigned count = collect(heap, page, test, &next, rows_out);
+    prefetch_step(&next, next.line_count);
     return count;
+}
+
+struct prefetch *
+table_scan_prefetch(struct table_scan *scan)
+{
+    return &scan->next;
 }
 
 static bool
@@ -156,6 +177,7 @@ is_visible(void *arg, const struct version *version)
 static enum status
 next_page(struct table_scan *scan, struct diag *diag)
 {
+    prefetch_step(&scan->next, scan->next.line_count);
     page_unpin(scan->page);
     scan->page = NULL;
     if (scan->next_page >= space_page_count(scan->heap.pages, scan->heap.space)) {
@@ -167,7 +189,7 @@ next_page(struct table_scan *scan, struct diag *diag)
     TRY(page_pin(scan->heap.pages, scan->heap.space, no, scan->pin_flags, &scan->page, diag));
     page_counts_add_since(&scan->usage.pages, before);
     struct version_test visible = {is_visible, scan};
-    scan->found_count = heap_collect(&scan->heap, scan->page, visible, scan->found);
+    scan->found_count = collect(&scan->heap, scan->page, visible, &scan->next, scan->found);
     scan->found_next = 0;
     return STATUS_OK;
 }

@@ -91,6 +91,9 @@ MUST_CHECK enum status page_pin(struct pages *pages, struct space_id space, stru
 /* The page will be pinned soon: asks the disk for it, unless it is in the pool or does not
  * exist. Does not wait for the page. Outside the gate. */
 void page_read_ahead(struct pages *pages, struct space_id space, struct page_no no);
+uint32_t pages_frame_count(const struct pages *pages); /* of the buffer pool */
+/* Asks the processor for what page_address_hint() and a pin of the page will read. */
+void page_prefetch_frame(struct pages *pages, struct space_id space, struct page_no no);
 /* Where the page probably lies in memory; NULL if it does not. The address is good for
  * __builtin_prefetch() only: nothing is pinned, so nothing may be read there. */
 const uint8_t *page_address_hint(struct pages *pages, struct space_id space, struct page_no no);
@@ -106,6 +109,7 @@ void page_unpin(struct page *page); /* takes page; NULL is fine; not latched any
 void page_ref(struct page *page);   /* one more pin */
 void page_latch_shared(struct page *page);
 void page_latch_exclusive(struct page *page);
+bool page_try_latch_shared(struct page *page);
 bool page_try_latch_exclusive(struct page *page);
 void page_unlatch(struct page *page); /* of either kind */
 /* Under the exclusive latch, inside the gate, before the first change. If the page belongs to

@@ -244,11 +244,20 @@ index_scan_is_of_large_table(const struct index_scan *scan)
            TOGETHER_BYTES_MIN;
 }
 
+/* For each key so far, rounded up. An EXISTS may stop at the first of many. */
+static uint64_t
+usual_rows_read(const struct index_scan *scan)
+{
+    return scan->usage.read / MAX(scan->usage.scans, 1) + 1;
+}
+
 enum status
 index_scan_expect_keys(struct index_scan *scan, const struct slice *keys, unsigned count,
                        bool *are_scattered_out, struct diag *diag)
 {
-    static_assert(NEXT_KEYS_MAX <= ROW_CACHE_MAX, "the rows are fetched in one call");
+    static_assert(NEXT_KEYS_MAX <= PROBES_MAX &&
+                      NEXT_KEYS_MAX * PROBE_ROWS_MAX <= ROW_CACHE_MAX,
+                  "the keys and their rows are fetched in one call");
     ASSERT(count <= NEXT_KEYS_MAX);
     const struct btree tree = btree_of(scan->heap.store, scan->index);
     struct btree_probe *probes = scan->probes;
@@ -263,17 +272,19 @@ index_scan_expect_keys(struct index_scan *scan, const struct slice *keys, unsign
     page_counts_add_since(&scan->all_pages, before);
     scan->probe_count = count;
     scan->probed = tree.space;
-    struct row_id rows[NEXT_KEYS_MAX];
-    unsigned row_count = 0, leaf_count = 0;
+    struct row_id rows[NEXT_KEYS_MAX * PROBE_ROWS_MAX];
+    unsigned row_count = 0, leaf_count = 0, place_count = 0;
+    const uint64_t wanted = scan->spares_heap ? 0 : usual_rows_read(scan);
     for (unsigned i = 0; i < count; i++) {
         leaf_count += i == 0 || !btree_link_equal(probes[i].leaf, probes[i - 1].leaf);
-        rows[row_count] = probes[i].row;
-        row_count +=
-            probes[i].row.v != 0 && !scan->spares_heap &&
-            (row_count == 0 || probes[i].row.v - rows[row_count - 1].v > NEIGHBOUR_IDS);
+        for (unsigned r = 0; r < MIN(probes[i].row_count, wanted); r++) {
+            const struct row_id row = probes[i].rows[r];
+            place_count += row_count == 0 || row.v - rows[row_count - 1].v > NEIGHBOUR_IDS;
+            rows[row_count++] = row;
+        }
     }
     row_cache_fetch(&scan->heap, rows, row_count);
-    *are_scattered_out = MAX(leaf_count, row_count) >= TOGETHER_ROWS_MIN;
+    *are_scattered_out = MAX(leaf_count, place_count) >= TOGETHER_ROWS_MIN;
     return STATUS_OK;
 }
 

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/rng.h"
 #include "base/worker.h"
+#include "storage/btree/btree_probe.h"
 #include "storage/btree/key_cursor.h"
 #include "storage/btree/key_pieces.h"
 #include "storage/verify/verify.h"
@@ -236,6 +237,42 @@ key_cursor__neighbouring_keys__stay_on_their_leaf(void **state)
     assert_in_range(touched, 2 * COUNT, 3 * COUNT);
 }
 
+/* Method: key k has k % 6 rows, numbered from 10 k + 1. Keys of one call may share a leaf. */
+static void
+btree_probe__scattered_keys__give_their_first_rows(void **state)
+{
+    enum { COUNT = 6000 };
+    struct fixture *f = *state;
+    const struct btree_hooks hooks = {.warm = &f->warm};
+    uint32_t keys[PROBES_MAX];
+    for (uint32_t k = 0; k < COUNT; k++) {
+        keys[0] = htobe32(k);
+        for (uint64_t r = 1; r <= k % 6; r++) {
+            const struct btree_entry entry = {slice_make(keys, 4), {10ULL * k + r}};
+            assert_int_equal(btree_insert(&f->tree, entry, &hooks, &f->diag), STATUS_OK);
+        }
+    }
+    unsigned found = 0, wanted = 0;
+    for (unsigned round = 0; round < 200; round++) {
+        struct btree_probe probes[PROBES_MAX];
+        for (unsigned i = 0; i < PROBES_MAX; i++) {
+            keys[i] = htobe32((uint32_t)rng_below(&f->rng, COUNT));
+            probes[i].key = slice_make(&keys[i], 4);
+        }
+        assert_int_equal(btree_probe_all(&f->tree, probes, PROBES_MAX, &f->diag), STATUS_OK);
+        for (unsigned i = 0; i < PROBES_MAX; i++) {
+            const uint32_t k = be32toh(keys[i]);
+            assert_in_range(probes[i].row_count, 0, k % 6);
+            for (unsigned r = 0; r < probes[i].row_count; r++) {
+                assert_int_equal(probes[i].rows[r].v, 10ULL * k + r + 1);
+            }
+            found += probes[i].row_count;
+            wanted += MIN(k % 6, PROBE_ROWS_MAX);
+        }
+    }
+    assert_in_range(found, wanted * 95 / 100, wanted); /* some go on in the next leaf */
+}
+
 int
 main(void)
 {
@@ -245,6 +282,8 @@ main(void)
         cmocka_unit_test_setup_teardown(key_cursor__common_beginning__is_not_read_for_each_key,
                                         setup, teardown),
         cmocka_unit_test_setup_teardown(key_cursor__neighbouring_keys__stay_on_their_leaf,
+                                        setup, teardown),
+        cmocka_unit_test_setup_teardown(btree_probe__scattered_keys__give_their_first_rows,
                                         setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
