@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "base/unicode.h"
 #include "sql/func/implement.h"
+#include "sql/func/key_basis.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/func/text/text_func.h"
 #include "sql/types/utf8.h"
@@ -21,13 +22,21 @@ enum shape {
     SHAPE_WORDS
 };
 
+/* What _ stands for, and where the pattern behind a % may go on. */
+enum unit {
+    UNIT_CHARACTER,
+    UNIT_BYTE,
+    UNIT_OF_FIRST_RELEASE /* 0.6.0 has read a bytea as UTF-8, and its index keys still do */
+};
+
 struct like_pattern {
     enum shape shape;
+    enum unit unit;
     struct slice text; /* of the shape: without its % */
 };
 
 static struct like_pattern
-shape_of(struct slice p)
+shape_of(struct slice p, enum unit unit)
 {
     bool front = p.size > 0 && p.data[0] == '%';
     bool back = p.size > (front ? 1U : 0U) && p.data[p.size - 1] == '%';
@@ -36,8 +45,9 @@ shape_of(struct slice p)
     bool has_gaps = false;
     for (size_t i = 0; i < inner.size; i++) {
         has_gaps |= inner.data[i] == '%';
-        if ((has_gaps && !(front && back)) || inner.data[i] == '_' || inner.data[i] == '\\') {
-            return (struct like_pattern){.shape = SHAPE_GENERAL, .text = p};
+        if ((has_gaps && !(front && back && unit != UNIT_OF_FIRST_RELEASE)) ||
+            inner.data[i] == '_' || inner.data[i] == '\\') {
+            return (struct like_pattern){.shape = SHAPE_GENERAL, .unit = unit, .text = p};
         }
     }
     enum shape shape = has_gaps        ? SHAPE_WORDS
@@ -45,7 +55,7 @@ shape_of(struct slice p)
                        : front         ? SHAPE_SUFFIX
                        : back          ? SHAPE_PREFIX
                                        : SHAPE_EXACT;
-    return (struct like_pattern){.shape = shape, .text = inner};
+    return (struct like_pattern){.shape = shape, .unit = unit, .text = inner};
 }
 
 static enum status
@@ -67,10 +77,18 @@ next_start(struct slice text, size_t from, uint8_t first)
     return found != NULL ? (size_t)(found - text.data) : text.size;
 }
 
+static size_t
+unit_size(enum unit unit, uint8_t first)
+{
+    return unit == UNIT_BYTE ? 1 : utf8_size(first);
+}
+
 /* One step of the pattern against one of the text: bytes compare alone, _ takes a character. */
 static enum status
-match_general(struct func_call *call, struct slice text, struct slice pattern, bool *out)
+match_general(struct func_call *call, struct slice text, const struct like_pattern *like,
+              bool *out)
 {
+    const struct slice pattern = like->text;
     size_t t = 0, p = 0, back_t = 0, back_p = SIZE_MAX;
     *out = false;
     while (t < text.size || p < pattern.size) {
@@ -92,7 +110,7 @@ match_general(struct func_call *call, struct slice text, struct slice pattern, b
         }
         if (t < text.size && p < pattern.size) {
             if (!quoted && pattern.data[p] == '_') {
-                t += utf8_size(text.data[t]);
+                t += unit_size(like->unit, text.data[t]);
                 p++;
                 continue;
             }
@@ -105,7 +123,10 @@ match_general(struct func_call *call, struct slice text, struct slice pattern, b
         if (back_p == SIZE_MAX || back_t >= text.size || waiter_work(t - back_t + 1)) {
             return STATUS_OK;
         }
-        back_t = next_start(text, back_t + utf8_size(text.data[back_t]), pattern.data[back_p]);
+        back_t += unit_size(like->unit, text.data[back_t]);
+        if (like->unit != UNIT_OF_FIRST_RELEASE) {
+            back_t = next_start(text, back_t, pattern.data[back_p]);
+        }
         t = back_t;
         p = back_p;
     }
@@ -160,22 +181,22 @@ match(struct func_call *call, struct slice text, const struct like_pattern *like
     case SHAPE_GENERAL:
         break;
     }
-    return match_general(call, text, like->text, out);
+    return match_general(call, text, like, out);
 }
 
 static enum status
-run_like(FUNC_PARAMETERS, bool wanted)
+run_like(FUNC_PARAMETERS, enum unit unit, bool wanted)
 {
     uint8_t *r = result->data;
     struct like_pattern like = {0};
     if (args[1].is_constant && !vector_is_null(&args[1], 0)) {
-        like = shape_of(VECTOR_AT(&args[1], struct slice, 0));
+        like = shape_of(VECTOR_AT(&args[1], struct slice, 0), unit);
     }
     EACH_ROW(i)
     {
         bool matches = false;
         if (!args[1].is_constant) {
-            like = shape_of(VECTOR_AT(&args[1], struct slice, i));
+            like = shape_of(VECTOR_AT(&args[1], struct slice, i), unit);
         }
         TRY(match(call, VECTOR_AT(&args[0], struct slice, i), &like, &matches));
         TRY(func__row_done(call, 1));
@@ -186,12 +207,29 @@ run_like(FUNC_PARAMETERS, bool wanted)
 enum status
 text_like(FUNC_PARAMETERS)
 {
-    return run_like(call, args, count, result, true);
+    return run_like(call, args, count, result, UNIT_CHARACTER, true);
 }
 enum status
 text_not_like(FUNC_PARAMETERS)
 {
-    return run_like(call, args, count, result, false);
+    return run_like(call, args, count, result, UNIT_CHARACTER, false);
+}
+
+static enum unit
+unit_of_bytea(const struct func_call *call)
+{
+    return func_follows_release(call, RELEASE_NUMBER(0, 6, 1)) ? UNIT_BYTE
+                                                               : UNIT_OF_FIRST_RELEASE;
+}
+enum status
+bytea_like(FUNC_PARAMETERS)
+{
+    return run_like(call, args, count, result, unit_of_bytea(call), true);
+}
+enum status
+bytea_not_like(FUNC_PARAMETERS)
+{
+    return run_like(call, args, count, result, unit_of_bytea(call), false);
 }
 
 /* ---- without regard to case: both sides in lower case first ---- */
@@ -228,7 +266,8 @@ run_ilike(FUNC_PARAMETERS, bool wanted)
                              2 * (VECTOR_AT(&args[0], struct slice, i).size +
                                   VECTOR_AT(&args[1], struct slice, i).size)));
         struct slice text = lower(call, VECTOR_AT(&args[0], struct slice, i));
-        struct like_pattern like = shape_of(lower(call, VECTOR_AT(&args[1], struct slice, i)));
+        struct like_pattern like =
+            shape_of(lower(call, VECTOR_AT(&args[1], struct slice, i)), UNIT_CHARACTER);
         bool matches = false;
         TRY(match(call, text, &like, &matches));
         r[i] = matches == wanted;
