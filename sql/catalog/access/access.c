@@ -82,6 +82,21 @@ guard_dropped_columns(struct sql_context *cx, uint32_t role, struct object_ref t
     return STATUS_OK;
 }
 
+/* As in PostgreSQL, only a superuser may change or strongly lock a table of the catalogs,
+ * whatever was granted. */
+static uint32_t
+rights_never_held(const struct sql_context *cx, struct object_ref ref)
+{
+    const struct table_def *builtin =
+        ref.kind == ACL_RELATION && ref.id < CATALOG_OBJECT_ID_END
+            ? catalog__builtin_by_id(cx->catalog->catalogs, ref.id)
+            : NULL;
+    return builtin != NULL && builtin->schema == SCHEMA_PG_CATALOG &&
+                   (builtin->kind == RELATION_TABLE || relation_is_computed_catalog(builtin))
+               ? RIGHT_INSERT | RIGHT_UPDATE | RIGHT_DELETE | RIGHT_TRUNCATE
+               : 0;
+}
+
 static enum status
 compute_rights(struct sql_context *cx, uint32_t id, struct object_ref ref, uint32_t *rights_out)
 {
@@ -104,6 +119,7 @@ compute_rights(struct sql_context *cx, uint32_t id, struct object_ref ref, uint3
     }
     TRY(securable_load(cx, ref, &object));
     *rights_out |= access_granted(&object, &inherited) | predefined_rights(&inherited, ref);
+    *rights_out &= ~rights_never_held(cx, ref);
     return ref.kind == ACL_RELATION ? guard_dropped_columns(cx, id, ref, rights_out)
                                     : STATUS_OK;
 }

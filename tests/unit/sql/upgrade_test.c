@@ -102,7 +102,7 @@ catalogs__was_a_view__keeps_privileges(void **state)
 {
     struct fixture *f = *state;
     f->a.brief = true;
-    expect(&f->a, "CREATE ROLE r; GRANT UPDATE ON pg_proc TO r", "");
+    expect(&f->a, "CREATE ROLE r; GRANT TRIGGER ON pg_proc TO r", "");
     expect(&f->a, "BEGIN; CREATE TABLE any_change ()", "");
     struct arena arena;
     arena_init(&arena);
@@ -118,9 +118,9 @@ catalogs__was_a_view__keeps_privileges(void **state)
     expect(&f->a, "COMMIT; SELECT relkind FROM pg_class WHERE oid = 1255", "v\n");
     restart_as(f, false);
     expect(&f->a,
-           "SELECT relkind, has_table_privilege('r', oid, 'UPDATE'), relacl[3] "
+           "SELECT relkind, has_table_privilege('r', oid, 'TRIGGER'), relacl[3] "
            "FROM pg_class WHERE oid = 1255",
-           "r|t|r=w/postgres\n");
+           "r|t|r=t/postgres\n");
 }
 
 int
