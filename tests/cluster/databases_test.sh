@@ -114,7 +114,8 @@ for statement in "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
     fails_with 0A000 "$R" "$statement"
 done
 in_db shop "$R" "CREATE TYPE place AS (id oid); CREATE DOMAIN number AS oid; CREATE TYPE span AS RANGE (subtype = regclass)"
-for definition in "AS SELECT span('t', NULL)" "(id regclass) PARTITION BY RANGE (id)" "(id regclass) PARTITION BY HASH ((id::oid))"; do
+for definition in "AS SELECT span('t', NULL)" "(id regclass) PARTITION BY RANGE (id)" "(id regclass) PARTITION BY HASH ((id::oid))" \
+    "(id regclass DEFAULT 't', n bigint GENERATED ALWAYS AS (id::oid::bigint) STORED); INSERT INTO names DEFAULT VALUES"; do
     in_db shop "$R" "CREATE TABLE names $definition" >/dev/null
     fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
     in_db shop "$R" "DROP TABLE names"

@@ -73,6 +73,50 @@ copy_row(struct table_copy *c, struct slice tuple)
     return table_insert(c->to->txn, c->table->id, buf_slice(&c->tuple), &result, c->to->diag);
 }
 
+/* Does a stored expression read the column? A literal may look like that, too. */
+static bool
+may_read_column(const char *stored, unsigned attribute_no)
+{
+    for (const char *at = stored; at != NULL && (at = strchr(at, '$')) != NULL;) {
+        if (strtoul(++at, NULL, 10) == attribute_no) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+may_read_names(const struct table_def *table, const char *stored)
+{
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        if (!column->dropped && copied_type_names_objects(column->type) &&
+            may_read_column(stored, i + 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Stored values of a generated column are copied, so they would keep the template's numbers. */
+static enum status
+check_generated(struct sql_context *cx, const struct table_def *table)
+{
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        if (!column->dropped && column->generated &&
+            may_read_names(table, column->default_sql)) {
+            diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "a template whose column \"%s\" of table \"%s\" is generated from the "
+                      "OIDs of objects is not supported",
+                      column->name, table->name);
+            diag_hint(cx->diag, "Copy the database with pg_dump.");
+            return STATUS_UNSUPPORTED;
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 copy_rows(struct table_copy *c)
 {
@@ -89,6 +133,8 @@ copy_rows(struct table_copy *c)
         c->holds_ids[i] = !column->dropped && copied_type_holds_ids(column->type);
         c->holds_oids[i] = !column->dropped && copied_type_holds_oids(column->type);
     }
+    TRY(table_size(cx->txn, c->old->id).live_rows > 0 ? check_generated(cx, c->old)
+                                                      : STATUS_OK);
     TRY(table_scan_open(cx->txn, c->old->id, &scan, cx->diag));
     arena_init(&c->long_values);
     do {
@@ -157,32 +203,15 @@ build_index(const struct table_copy *c, const struct index_def *index)
     return index_create(c->to->txn, &definition, &result, c->to->diag);
 }
 
-/* Does a stored expression read the column? A literal may look like that, too. */
-static bool
-may_read_column(const char *stored, unsigned attribute_no)
-{
-    for (const char *at = stored; at != NULL && (at = strchr(at, '$')) != NULL;) {
-        if (strtoul(++at, NULL, 10) == attribute_no) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Rows stay in their partitions. A list has the same objects under their new ids, but a range
  * or an expression may go by the numbers. */
 static enum status
 check_partition_key(struct sql_context *cx, const struct table_def *table)
 {
     const struct partitioning *p = table->partitioning;
-    bool goes_by_ids = false;
+    bool goes_by_ids = may_read_names(table, p->expressions);
     for (unsigned i = 0; p->strategy != PARTITION_BY_LIST && i < p->key_count; i++) {
         goes_by_ids |= copied_type_names_objects(p->keys[i].type);
-    }
-    for (unsigned i = 0; i < table->column_count; i++) {
-        const struct column_def *column = &table->columns[i];
-        goes_by_ids |= !column->dropped && copied_type_names_objects(column->type) &&
-                       may_read_column(p->expressions, i + 1);
     }
     if (!goes_by_ids) {
         return STATUS_OK;
