@@ -282,8 +282,7 @@ get_routine(struct sql_context *cx, const struct routine_key *key, struct routin
 {
     struct sql_session *session = cx->session;
     struct routine *routine = find_kept(cx, key);
-    catalog_note_unknown_reads(
-        cx); /* a plan that runs a routine does not see what that reads */
+    catalog_note_unknown_reads(cx); /* a plan does not see what its routine reads */
     *routine_out = NULL;
     if (routine == NULL) {
         routine = routine_new(session);
