@@ -16,8 +16,11 @@
 #include "storage/txn/reader.h"
 #include "storage/txn/usage.h"
 
-#define MORSEL_BYTES ((uint64_t)256 << 10) /* of pages; a fraction of a millisecond of work */
-#define MORSELS_MIN 16U                    /* in the smallest table that is shared */
+#define MORSEL_BYTES ((uint64_t)256 << 10)   /* of pages; a fraction of a millisecond of work */
+#define MORSELS_MIN 16U                      /* in the smallest table that is shared */
+#define MORSEL_BYTES_MAX ((uint64_t)1 << 20) /* so that a worker soon gives way */
+#define MORSELS_WANTED 64U /* of a large table, so that the threads end together */
+#define MORSEL_GROWTH 8U   /* its rows may take so many times the bytes of its pages */
 #define RING_PER_THREAD 4U
 #define ROWS_PER_GROUP_MIN 8U /* with fewer, combining states costs as much as taking rows */
 #define SELECTIVE_SHARE 4U    /* without a drain, at most this part of the rows may pass */
@@ -307,6 +310,16 @@ may_cut(const struct gather_node *gather, struct core_pool *pool)
             ((gather->is_drained || is_selective) && core_pool_has_idle_core(pool)));
 }
 
+/* Each morsel has fixed costs, and a worker rests when it is a few morsels ahead. So those of a
+ * large table are larger, as far as their rows fit into memory. */
+static uint64_t
+morsel_bytes(const struct sql_context *cx, uint64_t table_bytes)
+{
+    const uint64_t least = MIN(cx->parallel->table_bytes / MORSELS_MIN, MORSEL_BYTES);
+    const uint64_t most = MIN(MORSEL_BYTES_MAX, morsel__bytes_max(cx) / MORSEL_GROWTH);
+    return MAX(least, MIN(table_bytes / MORSELS_WANTED, most));
+}
+
 void
 gather__offer(struct node *node)
 {
@@ -327,8 +340,8 @@ gather__offer(struct node *node)
     if (gather->is_over) {
         return;
     }
-    const uint32_t morsel_pages = (uint32_t)MAX(
-        MIN(cx->parallel->table_bytes / MORSELS_MIN, MORSEL_BYTES) / page_bytes, 1U);
+    const uint32_t morsel_pages =
+        (uint32_t)MAX(morsel_bytes(cx, left.end * page_bytes) / page_bytes, 1U);
     gather->offer_from = left.first + morsel_pages;
     /* The first morsel runs alone in any case: the reader may want only a few rows. */
     if (left.first == 0 || !may_cut(gather, pool)) {
