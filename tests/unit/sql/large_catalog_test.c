@@ -48,14 +48,14 @@ static const char *const statements[] = {
     "SELECT * FROM information_schema.columns WHERE table_name = 't1'",
     "SELECT * FROM pg_depend WHERE objid = 't1'::regclass",
     "SELECT * FROM pg_depend WHERE refobjid = 't1'::regclass",
-    "SELECT * FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = "
-    "'t1_pkey'::regclass",
-    "SELECT * FROM pg_depend WHERE refobjid = (SELECT oid FROM pg_constraint WHERE conname = "
-    "'t1_pkey')",
-    "SELECT * FROM pg_depend WHERE objid = (SELECT oid FROM pg_attrdef WHERE adrelid = "
-    "'t1'::regclass)",
-    "CREATE TYPE z AS ENUM (); ALTER TABLE t1 ADD x z; SELECT * FROM pg_depend WHERE refobjid "
-    "= 'z'::regtype",
+    ("SELECT * FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = "
+     "'t1_pkey'::regclass"),
+    ("SELECT * FROM pg_depend WHERE refobjid = (SELECT oid FROM pg_constraint WHERE conname = "
+     "'t1_pkey')"),
+    ("SELECT * FROM pg_depend WHERE objid = (SELECT oid FROM pg_attrdef WHERE adrelid = "
+     "'t1'::regclass)"),
+    ("CREATE TYPE z AS ENUM (); ALTER TABLE t1 ADD x z; SELECT * FROM pg_depend WHERE refobjid "
+     "= 'z'::regtype"),
     "CREATE ROLE z; DROP ROLE z",
     "CREATE ROLE z; GRANT SELECT (v) ON t1 TO z; ALTER ROLE z RENAME TO y; DROP OWNED BY y",
 };

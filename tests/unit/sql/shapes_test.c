@@ -279,7 +279,7 @@ static const char *const formats[] = {
     "SELECT * FROM h WHERE id = #k AND k = (SELECT min(id) FROM p WHERE id = #o)",
     "UPDATE h SET k = #o, v = #s WHERE id = #k AND k = #o RETURNING tableoid::regclass, *",
     "DELETE FROM h WHERE id = #k AND k = #o RETURNING *",
-    PAGE "WHERE topic = #o AND post.id > #k ORDER BY post.id LIMIT 3",
+    (PAGE "WHERE topic = #o AND post.id > #k ORDER BY post.id LIMIT 3"),
     "SELECT f(#n, #s), f(#k, c => #n, b => #s)",
     "SELECT g(#o), g(#k, #s, #s)",
     "SELECT g(#k) FROM t WHERE id = g(#k) ORDER BY g(#k)",
