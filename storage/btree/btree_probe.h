@@ -1,7 +1,8 @@
 /* btree_probe.h: several keys descend a tree together, a level at a time.
  *
  * One descent is a chain of loads, each of which waits for memory. Keys that take each step in
- * turn wait at the same time, and those that meet on a page share its pin and latch.
+ * turn wait at the same time, and those that meet on an inner page share its pin and latch.
+ * Several leaves are latched at once, so a leaf that a writer holds is left out, not awaited.
  *
  * Promises: nothing about its answers. They are hints, which the reader of a leaf must verify.
  * Does not: read a leaf from disk, or count it as a page that was touched.
