@@ -132,3 +132,24 @@ for change in "ALTER FUNCTION f COST 5" "GRANT ALL ON FUNCTION f TO PUBLIC" "ALT
     function_xmins+=$'\n'$(function_xmin "${ports[0]}")
 done
 equal "values of xmin across a jump of the ids" 4 "$(sort -u <<<"$function_xmins" | wc -l)"
+
+# The last change gives xmin, even if its transaction has the lower id.
+P=${ports[0]}
+must "$P" "CREATE TABLE child (id int CONSTRAINT fk REFERENCES t)"
+open_session 1 "$P"
+# overlap QUERY FIRST LAST: the transaction of LAST has its id before FIRST commits.
+overlap() {
+    local before
+    expect 1 "BEGIN; SELECT txid_current()" BEGIN
+    must "$P" "$2"
+    before=$(must "$P" "$1")
+    expect 1 "$3" "${3%% *}"
+    expect 1 COMMIT COMMIT
+    [ "$before" != "$(must "$P" "$1")" ] || fail "xmin stays after $3"
+}
+query="SELECT xmin FROM pg_proc WHERE proname = 'f'"
+overlap "$query" "ALTER FUNCTION f COST 7" "REVOKE ALL ON FUNCTION f FROM PUBLIC"
+overlap "$query" "GRANT ALL ON FUNCTION f TO PUBLIC" "ALTER FUNCTION f COST 8"
+query="SELECT DISTINCT xmin::text FROM pg_trigger WHERE tgrelid = 't'::regclass"
+overlap "$query" "ALTER TABLE t DISABLE TRIGGER ALL" "ALTER TABLE child ALTER CONSTRAINT fk DEFERRABLE"
+overlap "$query" "ALTER TABLE child ALTER CONSTRAINT fk NOT DEFERRABLE" "ALTER TABLE t ENABLE TRIGGER ALL"

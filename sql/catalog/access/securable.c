@@ -15,6 +15,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/catalog_xmin.h"
 #include "sql/func/func.h"
 #include "storage/page/pages_versions.h"
 
@@ -237,6 +238,7 @@ securable_store(struct sql_context *cx, const struct securable *object)
     }
     TRY(references_hold_securable(cx, object->ref));
     if (edit.place->table == RUSTYDB_ACL_OID) {
+        TRY(catalog_xmin_advance(cx, object->ref.id));
         TRY(catalog__delete_where(cx, ACL_INDEX, keys, 2));
         txn_next_command(cx->txn);
         TRY(catalog__insert(cx, RUSTYDB_ACL_OID,

@@ -423,12 +423,9 @@ edit_check_count(struct value *values, const void *added)
 enum status
 catalog__mark_triggers(struct sql_context *cx, struct object_id table)
 {
-    struct value key = value_oid(table.v), *row;
-    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
-    return row[COL_PG_CLASS_RELHASTRIGGERS].b
-               ? STATUS_OK
-               : catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELHASTRIGGERS,
-                                    value_bool(true));
+    const struct value key = value_oid(table.v);
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELHASTRIGGERS,
+                              value_bool(true));
 }
 
 static enum status

@@ -65,7 +65,8 @@ MUST_CHECK enum status catalog__add_trigger_constraint(struct sql_context *cx,
                                                        const struct trigger_def *trigger,
                                                        struct object_id *id_out);
 MUST_CHECK enum status catalog__delete_constraint(struct sql_context *cx, struct object_id id);
-/* Sets pg_class.relhastriggers, without which psql looks for no triggers and foreign keys. */
+/* Sets pg_class.relhastriggers, without which psql looks for no triggers and foreign keys.
+ * It writes the row even if that is set, which gives the triggers of keys a new xmin. */
 MUST_CHECK enum status catalog__mark_triggers(struct sql_context *cx, struct object_id table);
 
 /* ---- rule.c, text/rule_text.c ---- */

@@ -126,6 +126,8 @@ enum status
 catalog_set_timing(struct sql_context *cx, const struct constraint_def *constraint)
 {
     struct value key = value_oid(constraint->id.v);
+    TRY(catalog__mark_triggers(cx, constraint->table));
+    TRY(catalog__mark_triggers(cx, constraint->referenced));
     TRY(catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, COL_PG_CONSTRAINT_CONDEFERRABLE,
                            value_bool(constraint->deferrable)));
     return catalog__set_field(cx, CONSTRAINT_ID_INDEX, &key, 1, COL_PG_CONSTRAINT_CONDEFERRED,
