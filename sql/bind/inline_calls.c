@@ -220,7 +220,8 @@ is_stable_in_name(const struct expr *expr)
     const struct func_origin *origin = expr->kind == EXPR_FUNC ? expr->op.func->origin : NULL;
     const struct extension_function *member =
         origin != NULL ? extension_function(origin->extension, origin->symbol) : NULL;
-    return member != NULL ? member->is_pure : expr__writes_fixed_texts(expr);
+    return member != NULL ? member->is_pure
+                          : expr__writes_fixed_texts(expr) || expr__is_stable_for_locale(expr);
 }
 
 static enum status

@@ -29,6 +29,9 @@ bool expr__is_volatile(const struct expr *expr);
 bool expr__operation_is_immutable(const struct expr *expr); /* whatever its arguments are */
 /* Is it a call such as concat() that is STABLE only for the sake of other argument types? */
 bool expr__writes_fixed_texts(const struct expr *expr);
+/* Is it a call such as to_date() that is STABLE only for the sake of lc_time and its kin? All
+ * values that these settings take give the same results. */
+bool expr__is_stable_for_locale(const struct expr *expr);
 bool query__is_volatile(const struct query *query);
 /* Does a sub-query inside lock or change rows? */
 bool expr__locks_rows(const struct expr *expr);

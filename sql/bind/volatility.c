@@ -107,6 +107,17 @@ expr__writes_fixed_texts(const struct expr *expr)
 }
 
 bool
+expr__is_stable_for_locale(const struct expr *expr)
+{
+    const struct func *func = expr->kind == EXPR_FUNC ? expr->op.func : NULL;
+    if (func == NULL || expr->op.user_call != NULL) {
+        return false;
+    }
+    return strcmp(func->name, "to_date") == 0 || strcmp(func->name, "to_number") == 0 ||
+           (strcmp(func->name, "to_char") == 0 && func->args[0] != TYPE_TIMESTAMPTZ);
+}
+
+bool
 expr_is_immutable(const struct expr *expr)
 {
     bool is_immutable = true;
