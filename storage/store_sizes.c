@@ -1,4 +1,5 @@
 /* store_sizes.c: store_sizes() of store.h. SPDX-License-Identifier: Apache-2.0 */
+#include "storage/buffer/pages_work.h"
 #include "storage/store_shared.h"
 #include "storage/txn/objects/directory.h"
 
@@ -25,12 +26,21 @@ measure(void *arg, struct generation *generation)
     }
 }
 
+/* A node asks every few seconds, so it visits its tables only if a size may have changed. */
 struct store_sizes
 store_sizes(struct store *store)
 {
-    struct measuring measuring = {.pages = store->pages};
-    mutex_lock(&store->objects.mu);
-    objects_foreach(store, measure, &measuring);
-    mutex_unlock(&store->objects.mu);
-    return measuring.sizes;
+    struct objects *objects = &store->objects;
+    mutex_lock(&objects->mu);
+    const uint64_t changes = atomic_load(&objects->version) + pages_work(store->pages).resizes;
+    if (changes != objects->measured_changes) {
+        struct measuring measuring = {.pages = store->pages};
+        objects_foreach(store, measure, &measuring);
+        objects->table_bytes = measuring.sizes.table_bytes;
+        objects->index_bytes = measuring.sizes.index_bytes;
+        objects->measured_changes = changes;
+    }
+    const struct store_sizes sizes = {objects->table_bytes, objects->index_bytes};
+    mutex_unlock(&objects->mu);
+    return sizes;
 }

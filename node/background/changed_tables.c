@@ -3,6 +3,7 @@
  * Changes are counted before they commit. So the rows of an open load are left out, and a table
  * is also due when its committed rows differ from those that the last ANALYZE counted.
  * A table is looked up in the catalog only if its figures have moved since the last look.
+ * While nothing commits, rounds are rare: they only find the counts that other nodes send.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/background/jobs_internal.h"
 #include "sql/accounting/accounting.h"
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 
 #define LOOK_NS (5 * JOB_SECOND_NS)
+#define IDLE_LOOK_NS (600 * JOB_SECOND_NS)
 #define REPEAT_US ((int64_t)60 * 1000 * 1000) /* between two such runs for one table */
 
 /* What is noted of each table, as the counters of a tally. */
@@ -88,6 +90,7 @@ look_after(struct jobs *jobs, const struct tally *counts, unsigned percent)
             note.values[NOTE_FAILED_US] = (uint64_t)now_us;
         }
     }
+    state->is_settled &= note.values[NOTE_SETTLED] == figures_of(counts, &changes);
     tally_set_merge(&state->notes, &note);
     bool has_tried = name.text.size > 0;
     buf_deinit(&name.text);
@@ -119,7 +122,15 @@ changed__analyze_next(struct jobs *jobs)
     }
     if (state->counts.count == 0 && now_ns >= state->next_round_ns) {
         state->next_round_ns = now_ns + LOOK_NS;
-        begin_round(jobs);
+        const uint64_t index = store_applied_index(jobs->services->store);
+        const bool has_news = index != state->applied_index || percent != state->percent;
+        if (has_news || !state->is_settled || now_ns - state->round_ns >= IDLE_LOOK_NS) {
+            state->round_ns = now_ns;
+            state->applied_index = index;
+            state->percent = percent;
+            state->is_settled = !has_news;
+            begin_round(jobs);
+        }
     }
     while (state->next_no < state->counts.count) {
         if (look_after(jobs, &state->counts.items[state->next_no++], percent)) {

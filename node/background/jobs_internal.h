@@ -135,8 +135,11 @@ struct turn_state {
 struct changed_tables {
     struct tally_set counts; /* of the relations, for the round under way; else empty */
     unsigned next_no;
-    struct tally_set before, notes; /* of the last round, and of this one */
-    int64_t next_round_ns;
+    struct tally_set before, notes;  /* of the last round, and of this one */
+    int64_t next_round_ns, round_ns; /* when the next round is due, and the last one began */
+    uint64_t applied_index;          /* at the start of the last round */
+    unsigned percent;                /* of that round */
+    bool is_settled;                 /* that round has had no news, and has put nothing off */
 };
 
 struct jobs {

@@ -30,6 +30,7 @@ pages_work(struct pages *pages)
 {
     return (struct pages_work){.checkpoint_pages = atomic_load(&pages->checkpoint_pages),
                                .other_pages = atomic_load(&pages->other_pages),
+                               .resizes = atomic_load(&pages->spaces.resize_count),
                                .checkpoint_write_ns = atomic_load(&pages->checkpoint_write_ns),
                                .checkpoint_sync_ns = atomic_load(&pages->checkpoint_sync_ns),
                                .read_ns = atomic_load(&pages->read_ns),

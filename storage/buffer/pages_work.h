@@ -15,6 +15,7 @@ struct pages_work {
     int64_t checkpoint_sync_ns;  /* the sync of the slot files */
     int64_t read_ns, write_ns;   /* of the reads and writes that pages_stats() counts */
     uint64_t frames_taken;       /* for a page that was read or appended */
+    uint64_t resizes;            /* changes of what space_bytes() gives for a space */
 };
 struct pages_work pages_work(struct pages *pages);
 /* open_calls_look() for the reads, writes and syncs of pages. Always on the same thread. */

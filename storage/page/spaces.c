@@ -312,6 +312,7 @@ spaces_append(struct spaces *spaces, uint32_t id, uint32_t no)
     ASSERT(space != NULL && space->page_count == no);
     space->page_count++;
     remember_count(spaces, part, id, space->page_count);
+    atomic_fetch_add(&spaces->resize_count, 1);
     mutex_unlock(&part->mu);
     if (!space_is_temporary(id)) {
         atomic_store(&spaces->changed, true);
@@ -326,6 +327,7 @@ spaces_truncate(struct spaces *spaces, uint32_t id, uint32_t page_count)
     ASSERT(space != NULL && page_count <= space->page_count);
     space->page_count = page_count;
     remember_count(spaces, part, id, page_count);
+    atomic_fetch_add(&spaces->resize_count, 1);
     if (space_is_temporary(id)) {
         free_temporary(spaces, space, page_count);
     }
@@ -653,6 +655,9 @@ settle(struct spaces *spaces, struct space_part *part)
         if (space == NULL || space_is_temporary(space->id) ||
             !placed_for_cut(&spaces->placed, space->created_epoch)) {
             continue;
+        }
+        if (space->root.zeros_count != space->next.zeros_count) {
+            atomic_fetch_add(&spaces->resize_count, 1);
         }
         space->root = space->next;
         if (space->dropped_epoch != 0 &&

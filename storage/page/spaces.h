@@ -82,8 +82,9 @@ struct spaces {
     struct slots *slots;
     struct placed placed;
     _Atomic(uint32_t) next_id, next_temporary_id;
-    atomic_bool has_strays; /* a space may have some */
-    atomic_bool changed;    /* something the next root must say, since the last cut */
+    atomic_bool has_strays;         /* a space may have some */
+    atomic_bool changed;            /* something the next root must say, since the last cut */
+    _Atomic(uint64_t) resize_count; /* rises with each change of a spaces_stored_count() */
     _Atomic(uint64_t) begun_count,
         ended_count; /* writes of pages: checks need a quiet instant */
 };

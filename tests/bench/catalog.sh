@@ -91,6 +91,7 @@ for size in 100 "$tables"; do
     each describe 20 '\d+ t5'
     each columns 20 "SELECT * FROM information_schema.columns WHERE table_name = 't5';"
     each counts 1 "SELECT count(*) FROM pg_stat_user_tables;"
+    sleep 25 # the node first looks at what the rows above have changed
     row idle_second 5 idle
     each analyze_all 1 "ANALYZE;"
     each vacuum_all 1 "VACUUM;"

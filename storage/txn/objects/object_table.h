@@ -22,5 +22,7 @@ struct objects {
     bool has_misplaced;                     /* guarded by mu: see placement.c */
     uint32_t next_temporary;                /* guarded by mu */
     uint64_t temporary_term;                /* to which that number belongs; guarded by mu */
-    struct view_cache *apply_views;         /* apply only */
+    /* What store_sizes() has found last, and the changes that it knew; guarded by mu. */
+    uint64_t table_bytes, index_bytes, measured_changes;
+    struct view_cache *apply_views; /* apply only */
 };
