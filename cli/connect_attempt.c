@@ -12,6 +12,7 @@
 #include <netdb.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <time.h>
@@ -281,9 +282,17 @@ skip_host(const PGconn *connection, const char **hosts_io, const char **ports_io
 static PGconn *
 start(const char *hosts, const char *ports, const struct connect_options *options)
 {
-    const char *keys[] = {
-        "host",       "port",    "user",    "dbname", "application_name", "connect_timeout",
-        "gssencmode", "sslmode", "options", NULL};
+    const char *keys[] = {"host",
+                          "port",
+                          "user",
+                          "dbname",
+                          "application_name",
+                          "connect_timeout",
+                          "gssencmode",
+                          "sslmode",
+                          "options",
+                          "client_encoding",
+                          NULL};
     const char *values[] = {hosts,
                             ports,
                             options->user,
@@ -293,6 +302,7 @@ start(const char *hosts, const char *ports, const struct connect_options *option
                             "disable",
                             options->sslmode,
                             options->is_quiet ? "-c client_min_messages=error" : NULL,
+                            getenv("PGCLIENTENCODING") == NULL ? "UTF8" : NULL,
                             NULL};
     return PQconnectStartParams(keys, values, 0);
 }

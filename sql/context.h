@@ -9,6 +9,7 @@
 #include "base/memory.h"
 #include "base/rng.h"
 #include "base/status.h"
+#include "sql/types/database_encoding.h"
 #include "sql/types/text_style.h"
 #include "sql/types/vector.h"
 #include "storage/store.h"
@@ -106,7 +107,8 @@ struct sql_context {
     struct variable_bytes *variables;  /* of the routine that runs the statement; or NULL */
     const char *database;              /* the name of the session's */
     uint32_t database_id;              /* whose definitions it reads and writes */
-    bool knows_ascii_only;             /* the LC_CTYPE of that database is "C" */
+    enum database_encoding encoding;   /* of that database */
+    bool knows_ascii_only;             /* only ASCII has letters there, as in LC_CTYPE "C" */
     bool shows_for_parser;             /* see sql_context_of_reread_text() */
     bool shows_as_0_6_0;               /* see sql_context_of_compared_text() */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */

@@ -12,6 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
 #include "node/router/relay.h"
+#include "sql/bind/byte_source.h"
 #include "sql/types/utf8.h"
 
 #define UNCONVERTED_MARK 0xffU /* no text in UTF8 has this byte */
@@ -76,12 +77,30 @@ decode_strings(const struct encoding_map *map, struct wire_message *message, str
     message->body = slice_make(copy->data + HEADER_BYTES, copy->size - HEADER_BYTES);
 }
 
+typedef void rewrite_fn(struct client *client, struct slice text, struct buf *text_out);
+
+static void
+mark_escape_strings(struct client *client, struct slice text, struct buf *text_out)
+{
+    sql_mark_escape_strings(client->session, text, client->comes_again ? NULL : &client->sink,
+                            text_out);
+}
+
+static void
+spell_bytes(struct client *client, struct slice text, struct buf *text_out)
+{
+    UNUSED(client);
+    byte_source_spell(text, text_out);
+}
+
 /* The SQL text is the last string of a Query or Parse. */
 static void
-mark_escape_strings(struct client *client, struct wire_message *message, struct buf *copy)
+rewrite_escapes(struct client *client, rewrite_fn *rewrite, struct wire_message *message,
+                struct buf *copy)
 {
     const struct slice strings = find_strings(message), body = message->body;
-    if (strings.size == 0 || memchr(strings.data, '\\', strings.size) == NULL) {
+    if ((message->type != 'Q' && message->type != 'P') || strings.size == 0 ||
+        memchr(strings.data, '\\', strings.size) == NULL) {
         return;
     }
     const size_t offset = message->type == 'P' ? strlen((const char *)body.data) + 1 : 0;
@@ -89,8 +108,7 @@ mark_escape_strings(struct client *client, struct wire_message *message, struct 
     struct buf marked = BUF_EMPTY;
     const size_t start = wire_begin(&marked, message->type);
     buf_append(&marked, body.data, offset);
-    sql_mark_escape_strings(client->session, text, client->comes_again ? NULL : &client->sink,
-                            &marked);
+    rewrite(client, text, &marked);
     buf_append(&marked, text.data + text.size, body.size - offset - text.size);
     wire_end(&marked, start);
     buf_deinit(copy);
@@ -111,9 +129,11 @@ client_decode_message(struct client *client, struct wire_message *message, struc
     if (UNLIKELY(map != NULL)) {
         decode_strings(map, message, copy);
     }
-    if (UNLIKELY(is_there ? client->told_escapes : sql_escapes_strings(client->session)) &&
-        (message->type == 'Q' || message->type == 'P')) {
-        mark_escape_strings(client, message, copy);
+    if (UNLIKELY(is_there ? client->told_escapes : sql_escapes_strings(client->session))) {
+        rewrite_escapes(client, mark_escape_strings, message, copy);
+    }
+    if (UNLIKELY(map != NULL) && encoding_map_database(map) != DATABASE_UTF8) {
+        rewrite_escapes(client, spell_bytes, message, copy);
     }
 }
 

@@ -193,6 +193,14 @@ set_if_known(struct client *client, const char *name, const char *value, struct 
 static enum status
 apply_option(struct client *client, const char *name, const char *value, struct diag *diag)
 {
+    if (!client->is_relayed && strcmp(name, "application_name") != 0) {
+        /* As in PostgreSQL, its bytes are in the encoding of the database. */
+        const struct encoding *raw = encoding_of_database(DATABASE_SQL_ASCII);
+        struct slice text = slice_from_text(value);
+        TRY(encoding_decode(sql_encoding_map(client->session, raw), &text,
+                            &client->message_arena, diag));
+        value = arena_strndup(&client->message_arena, text.data, text.size);
+    }
     if (strcmp(name, "options") == 0) {
         return apply_options(client, value, diag);
     }

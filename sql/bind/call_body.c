@@ -1,6 +1,7 @@
 /* call_body.c: see call_body.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/call_body.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/byte_source.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/inline_calls.h"
 
@@ -39,7 +40,8 @@ static const struct ast_statement *
 parse_body(struct sql_context *quiet, const struct user_function *function)
 {
     struct parsed_script script;
-    return parse_script(function->body, quiet->arena, &script, quiet->diag) == STATUS_OK &&
+    return parse_script(byte_source_spelled(quiet->encoding, function->body, quiet->arena),
+                        quiet->arena, &script, quiet->diag) == STATUS_OK &&
                    script.count == 1 && script.statements[0]->kind == AST_SELECT
                ? script.statements[0]
                : NULL;

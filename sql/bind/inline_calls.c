@@ -1,6 +1,7 @@
 /* inline_calls.c: see inline_calls.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/byte_source.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/operator_steps.h"
 #include "sql/bind/query_steps.h"
@@ -156,6 +157,8 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
     if (function.body_form == BODY_QUOTED && cx->style != NULL && cx->style->escapes_strings) {
         function.body = parse_marked_text(function.body, cx->arena);
     }
+    function.body = byte_source_spelled(cx->encoding, function.body, cx->arena);
+    TRY(byte_source_check(cx->encoding, function.body, cx->arena, cx->diag));
     if (function.is_plpgsql) {
         return cx->as_steps(cx, &function, is_ascii, body_out);
     }

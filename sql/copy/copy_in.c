@@ -10,6 +10,7 @@
 #include "sql/copy/copy_internal.h"
 #include "sql/define/locked_names.h"
 #include "sql/session/routine/saved_context.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -215,8 +216,8 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
 static const char *
 shown_input(struct copy_in *copy, struct slice data)
 {
-    bool cut = data.size > SHOWN_BYTES_MAX;
-    data.size = utf8_valid_prefix(slice_make(data.data, MIN(data.size, SHOWN_BYTES_MAX)));
+    bool cut = byte_text_size(copy->cx->encoding, data) > SHOWN_BYTES_MAX;
+    data.size = byte_text_clip(copy->cx->encoding, data, SHOWN_BYTES_MAX);
     return arena_printf(&copy->line_arena, "%.*s%s", (int)data.size, (const char *)data.data,
                         cut ? "..." : "");
 }
@@ -252,10 +253,19 @@ copy__fail_line(struct copy_in *copy, struct slice line, const char *message)
     return STATUS_INVALID;
 }
 
+static void
+append_byte(struct copy_in *copy, uint8_t byte)
+{
+    uint8_t stored[4] = {byte};
+    buf_append(&copy->field, stored,
+               copy->cx->encoding == DATABASE_UTF8 ? 1 : utf8_encode(byte, stored));
+}
+
 /* One escape sequence after its backslash; returns how many bytes it took. */
 static size_t
-unescape(const uint8_t *at, const uint8_t *end, struct buf *out)
+unescape(struct copy_in *copy, const uint8_t *at, const uint8_t *end)
 {
+    struct buf *out = &copy->field;
     static const char letters[] = "bfnrtv", values[] = "\b\f\n\r\t\v";
     uint8_t c = at[0];
     const char *letter = c == 0 ? NULL : strchr(letters, c);
@@ -269,14 +279,14 @@ unescape(const uint8_t *at, const uint8_t *end, struct buf *out)
         while (used < 3 && at + used < end && at[used] >= '0' && at[used] <= '7') {
             number = number * 8 + (unsigned)(at[used++] - '0');
         }
-        buf_u8(out, (uint8_t)(number & 0xff));
+        append_byte(copy, (uint8_t)(number & 0xff));
         return used;
     }
     if (c == 'x' && at + 1 < end && hex_digit(at[1]) >= 0) {
         for (used = 1; used < 3 && at + used < end && hex_digit(at[used]) >= 0; used++) {
             number = number * 16 + (unsigned)hex_digit(at[used]);
         }
-        buf_u8(out, (uint8_t)number);
+        append_byte(copy, (uint8_t)number);
         return used;
     }
     buf_u8(out, c);
@@ -304,7 +314,7 @@ read_text_field(struct copy_in *copy, const uint8_t **at, const uint8_t *end, bo
     while (p < end && *p != delimiter) {
         if (*p == '\\') {
             p++; /* the data's last byte may be one: it stands for nothing */
-            p += p < end ? unescape(p, end, &copy->field) : 0;
+            p += p < end ? unescape(copy, p, end) : 0;
         } else {
             buf_u8(&copy->field, *p++);
         }

@@ -3,6 +3,7 @@
 #include "sql/copy/copy.h"
 #include "sql/copy/copy_internal.h"
 #include "sql/settings/options.h"
+#include "sql/types/byte_text.h"
 
 #include <strings.h>
 
@@ -292,6 +293,11 @@ copy__read_options(struct sql_context *cx, const struct ast_copy *statement,
     if (found.encoding == NULL || options->format == COPY_BINARY) {
         options->map = sql_client_map(cx->session);
         return STATUS_OK;
+    }
+    if (!encoding_suits_database(found.encoding, cx->encoding)) {
+        return byte_text_refuse(
+            cx->encoding, arena_printf(cx->arena, "COPY encoding \"%s\"", found.encoding->name),
+            cx->diag);
     }
     TRY(encoding_require_map(found.encoding, cx->diag));
     options->map = sql_encoding_map(cx->session, found.encoding);

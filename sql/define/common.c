@@ -21,6 +21,8 @@
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 #include "sql/settings/options.h"
+#include "sql/types/byte_text.h"
+#include "sql/types/utf8.h"
 
 #include <stdio.h>
 
@@ -314,11 +316,19 @@ ddl__append_table(const struct table_def *table, struct buf *out)
 }
 
 /* As PostgreSQL's makeObjectName(): the longer of the two names is cut until all fits. */
-static const char *
-join_name(struct arena *arena, const char *name1, const char *name2, const char *label)
+static enum status
+join_name(struct sql_context *cx, const char *name1, const char *name2, const char *label,
+          const char **name_out)
 {
     size_t size1 = strlen(name1), size2 = name2 == NULL ? 0 : strlen(name2);
     size_t overhead = (name2 == NULL ? 0 : 1) + strlen(label) + 1;
+    if (size1 + size2 + overhead > NAME_BYTES_MAX && cx->encoding != DATABASE_UTF8 &&
+        !(utf8_is_ascii(slice_make(name1, size1)) && utf8_is_ascii(slice_make(name2, size2)))) {
+        (void)byte_text_refuse(cx->encoding,
+                               "a long generated name with characters beyond ASCII", cx->diag);
+        diag_hint(cx->diag, "Give the constraint, index or sequence a name.");
+        return STATUS_UNSUPPORTED;
+    }
     while (size1 + size2 + overhead > NAME_BYTES_MAX) {
         if (size1 > size2) {
             size1--;
@@ -332,8 +342,10 @@ join_name(struct arena *arena, const char *name1, const char *name2, const char 
     while (name2 != NULL && size2 > 0 && ((uint8_t)name2[size2] & 0xc0) == 0x80) {
         size2--;
     }
-    return arena_printf(arena, "%.*s%s%.*s_%s", (int)size1, name1, name2 == NULL ? "" : "_",
-                        (int)size2, name2 == NULL ? "" : name2, label);
+    *name_out =
+        arena_printf(cx->arena, "%.*s%s%.*s_%s", (int)size1, name1, name2 == NULL ? "" : "_",
+                     (int)size2, name2 == NULL ? "" : name2, label);
+    return STATUS_OK;
 }
 
 enum status
@@ -343,7 +355,7 @@ ddl__make_constraint_name(struct sql_session *session, const struct table_def *t
     struct sql_context *cx = session_context(session);
     const char *try_label = label;
     for (unsigned attempt = 1;; attempt++) {
-        *name_out = join_name(cx->arena, table->name, columns, try_label);
+        TRY(join_name(cx, table->name, columns, try_label, name_out));
         bool taken = false;
         TRY(catalog_constraint_name_taken(cx, table->schema, *name_out, &taken));
         if (!taken) {
@@ -360,7 +372,7 @@ ddl__make_name(struct sql_session *session, uint32_t schema, const char *name1,
     struct sql_context *cx = session_context(session);
     const char *try_label = label;
     for (unsigned attempt = 1;; attempt++) {
-        *name_out = join_name(cx->arena, name1, name2, try_label);
+        TRY(join_name(cx, name1, name2, try_label, name_out));
         bool taken = false;
         TRY(catalog_name_taken(cx, schema, *name_out, &taken));
         if (!taken) {

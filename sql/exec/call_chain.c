@@ -1,5 +1,6 @@
 /* call_chain.c: see call_chain.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/call_chain.h"
+#include "sql/func/text/byte_calls.h"
 
 struct chain_step {
     struct chain_step *next;
@@ -110,7 +111,7 @@ call_chain__run(struct call_chain *chain, struct sql_context *cx, struct value *
         call->diag = cx->diag;
         call->arena = call->state_arena = cx->arena;
         call->state = NULL;
-        TRY(step->func->run(call, step->args, 1, &result));
+        TRY(func_run(step->func, call, step->args, 1, &result));
         if (UNLIKELY(result.nulls != NULL || result.data != &step->result.bytes)) {
             struct value value;
             vector_get(&result, 0, &value);

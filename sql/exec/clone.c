@@ -79,6 +79,7 @@ clone__refresh(struct clone *clone)
         .param_types = cx->param_types,
         .param_count = cx->param_count,
         .database_id = cx->database_id,
+        .encoding = cx->encoding,
         .knows_ascii_only = cx->knows_ascii_only,
         .style = cx->style != NULL ? &clone->style : NULL,
         .memory_limit_bytes =

@@ -6,6 +6,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/func/func_session.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/func/value_text.h"
 
 /* NULL in any argument is NULL in the result. True: in all rows. */
@@ -94,7 +95,7 @@ px__run(struct execution *ex, const struct px *px, const struct func *func,
         .state = ex->func_states[px->state_no],
         .state_arena = &ex->run_arena,
     };
-    enum status status = func->run(&call, args, rows, out);
+    enum status status = func_run(func, &call, args, rows, out);
     /* A call that has failed may be repeated, and its state may be half built. */
     ex->func_states[px->state_no] = status == STATUS_OK ? call.state : NULL;
     TRY(check_row(ex, arena, 0)); /* whatever the function says: it may have given up */

@@ -97,7 +97,8 @@ compile(struct sql_context *cx, const struct key_program_source *source, struct 
 {
     struct px_over_columns over = {.count = source->read_count, .columns = source->reads};
     struct key_program_parts parts = {.read_count = source->read_count,
-                                      .expr_count = source->expr_count};
+                                      .expr_count = source->expr_count,
+                                      .encoding = cx->encoding};
     parts.read_types = arena_array(cx->arena, const struct type *, source->read_count + 1);
     parts.exprs = arena_array(cx->arena, struct px *, source->expr_count + 1);
     for (unsigned i = 0; i < source->read_count; i++) {
@@ -183,6 +184,7 @@ machine_new(struct key_program *program)
 {
     struct key_machine *machine = calloc(1, sizeof(*machine));
     ASSERT(machine != NULL);
+    machine->cx.encoding = program->parts.encoding;
     machine->cx.key_release = program->parts.basis.release;
     machine->cx.style = program->style.zones != NULL ? &program->style : NULL;
     machine->ex = execution__make(&machine->cx, &program->plan);

@@ -165,7 +165,11 @@ key_program__encode(const struct key_program_parts *parts, struct buf *out)
         good = write_px(parts->exprs[i], 0, out);
     }
     buf_u8(out, parts->condition != NULL);
-    return good && (parts->condition == NULL || write_px(parts->condition, 0, out));
+    good = good && (parts->condition == NULL || write_px(parts->condition, 0, out));
+    if (parts->encoding != DATABASE_UTF8) {
+        buf_u8(out, (uint8_t)parts->encoding);
+    }
+    return good;
 }
 
 /* ---- reading ---- */
@@ -494,6 +498,10 @@ key_program__decode(struct slice bytes, struct arena *arena, struct key_program_
     }
     if (read_u8(&r.in) != 0 && !r.failed) {
         parts->condition = read_px(&r, 0);
+    }
+    if (!r.failed && !r.in.failed && reader_left(&r.in) > 0) {
+        parts->encoding = (enum database_encoding)read_u8(&r.in);
+        r.failed = parts->encoding != DATABASE_LATIN1 && parts->encoding != DATABASE_SQL_ASCII;
     }
     return !r.failed && reader_done(&r.in) && parts->expr_count <= INDEX_COLUMNS_MAX;
 }

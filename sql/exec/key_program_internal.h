@@ -16,6 +16,7 @@ struct key_program_parts {
     struct px **exprs;
     struct px *condition; /* NULL: all rows */
     struct key_basis basis;
+    enum database_encoding encoding;
 };
 /* What one run needs. */
 struct key_machine {

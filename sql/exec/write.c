@@ -9,6 +9,7 @@
 #include "sql/exec/partition_route.h"
 #include "sql/exec/triggers.h"
 #include "sql/func/value_text.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/record.h"
 
 #include <stdio.h>
@@ -191,11 +192,9 @@ describe_row(const struct row_writer *writer, struct sql_context *cx)
         buf_printf(&names, "%s%s", names.size > 0 ? ", " : "", table->columns[i].name);
         size_t begin = row.size;
         append_value(writer, cx, i, &row);
-        if (row.size - begin > DETAIL_VALUE_MAX) {
-            row.size = begin + DETAIL_VALUE_MAX;
-            while ((row.data[row.size] & 0xc0U) == 0x80) { /* not within a character */
-                row.size--;
-            }
+        const struct slice shown = slice_make(row.data + begin, row.size - begin);
+        if (byte_text_size(cx->encoding, shown) > DETAIL_VALUE_MAX) {
+            row.size = begin + byte_text_clip(cx->encoding, shown, DETAIL_VALUE_MAX);
             buf_append_text(&row, "...");
         }
     }

@@ -135,6 +135,7 @@ struct extension {
      * can be created if `has_older_members`: `since` then says all that they lack. */
     const char *const *older_versions;
     bool has_older_members;
+    bool needs_utf8; /* in another database, its types would give other answers */
     bool is_trusted; /* the privilege CREATE on the database is enough to create it */
     /* Its objects are in pg_catalog of every database, whether it is created or not. */
     bool is_built_in;

@@ -7,6 +7,7 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/func/proc_name.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/types/array.h"
 #include "sql/types/identifier.h"
 #include "sql/types/number_text.h"
@@ -376,6 +377,7 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
             style.was_read = &cx->style_was_read;
             style.now_us = cx->txn_start_us;
         }
+        style.encoding = cx != NULL ? cx->encoding : DATABASE_UTF8;
         const struct styled_text styled = {type, source->typmod, name, &style};
         note_empty_query(cx, source, arena);
         return value_from_styled_text(&styled, arena, value_out, diag);
@@ -445,7 +447,7 @@ call_cast(struct sql_context *cx, const struct func *func, const struct type *fr
                              .state_arena = arena};
     vector_set_constant(&arg, from, value, arena);
     vector_init(&result, to->type, 1, arena);
-    TRY(func->run(&call, &arg, 1, &result));
+    TRY(func_run(func, &call, &arg, 1, &result));
     vector_get(&result, 0, value);
     return STATUS_OK;
 }

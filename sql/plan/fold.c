@@ -4,6 +4,7 @@
  * where the statement's memory bounds it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/dead_calls.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/func/value_text.h"
 #include "sql/plan/planner.h"
 #include "sql/types/array.h"
@@ -64,7 +65,7 @@ call_constant(struct sql_context *cx, const struct func *func, struct px *px, st
     };
     struct vector result;
     vector_init(&result, px->type, 1, cx->arena);
-    enum status status = func->run(&call, args, 1, &result);
+    enum status status = func_run(func, &call, args, 1, &result);
     TRY(waiter_report_work(diag));
     TRY(status);
     if (vector_is_null(&result, 0)) {

@@ -36,7 +36,7 @@ find_unsent(const struct encoding_map *map, const char *text, struct unsent_noti
     struct buf converted = BUF_EMPTY;
     struct diag ignored = {0};
     for (struct slice rest = slice_from_text(text); rest.size > 0 && unsent->size == 0;) {
-        const struct slice one = slice_make(rest.data, MIN(utf8_size(rest.data[0]), rest.size));
+        const struct slice one = slice_make(rest.data, encoding_stored_size(map, rest));
         buf_clear(&converted);
         if (one.size > 1 && utf8_valid_prefix(one) == one.size &&
             encoding_from_utf8(map, one, &converted, &ignored) != STATUS_OK) {
@@ -71,8 +71,12 @@ session_check_notices(struct sql_session *session, struct diag *diag)
     }
     const struct slice character = slice_make(unsent->character, unsent->size);
     unsent->size = 0;
-    return encoding_fail_untranslatable(
-        "UTF8", character, settings_get(&session->settings, "client_encoding"), diag);
+    const struct encoding_map *map = sql_client_map(session);
+    struct buf converted = BUF_EMPTY;
+    const enum status status =
+        map == NULL ? STATUS_OK : encoding_from_utf8(map, character, &converted, diag);
+    buf_deinit(&converted);
+    return status;
 }
 
 void

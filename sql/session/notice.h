@@ -8,6 +8,7 @@
 #pragma once
 
 #include "sql/sql.h"
+#include "sql/types/encoding_map.h"
 
 struct notice {
     const char *severity, *sqlstate;
@@ -16,7 +17,7 @@ struct notice {
 
 /* The character for which a notice of the running statement was not sent. */
 struct unsent_notice {
-    uint8_t character[4], size; /* 0: there is none */
+    uint8_t character[ENCODING_STORED_BYTES_MAX], size; /* 0: there is none */
 };
 
 /* Returns the sink of the running statement, borrowed until that statement ends; or NULL. */

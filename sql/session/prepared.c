@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/bind/byte_source.h"
 #include "sql/bind/plan_needs.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
@@ -231,7 +232,7 @@ prepared_read(struct sql_session *session, const char *text, const uint32_t *par
     crash_scope_of_text(session, slice_make(text, size), &scope);
     enum status status = crash_scope_admit(session, diag);
     if (status == STATUS_OK) {
-        status = parse_script(prepared->text, &arena, &script, diag);
+        status = byte_source_parse(session->cx.encoding, prepared->text, &arena, &script, diag);
     }
     crash_context_leave(&scope);
     if (status != STATUS_OK) {

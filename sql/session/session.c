@@ -27,7 +27,9 @@
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_move.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/encoding_map.h"
+#include "sql/types/utf8.h"
 #include "sql/types/zone.h"
 #include "storage/txn/serial/serial.h"
 
@@ -57,6 +59,7 @@ take_locale(struct sql_session *session, const struct database *database)
     struct settings_facts *facts = &session->settings.facts;
     snprintf(facts->collate, sizeof(facts->collate), "%s", database->collate);
     snprintf(facts->ctype, sizeof(facts->ctype), "%s", database->ctype);
+    facts->encoding = session->cx.encoding = database->encoding;
     session->cx.knows_ascii_only = database_knows_ascii_only(database);
 }
 
@@ -153,6 +156,11 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
             ? check_node_login(session, &role)
             : check_client_login(session, earlier, options->is_admitted, &role));
     TRY(options->is_admitted ? STATUS_OK : rights_vouch(&session->cx));
+    if (session->cx.encoding != DATABASE_UTF8 && !session->is_of_node &&
+        !(utf8_is_ascii(slice_from_text(session->user)) &&
+          utf8_is_ascii(slice_from_text(session->database)))) {
+        return byte_text_refuse(session->cx.encoding, "a login with a name beyond ASCII", diag);
+    }
     mutex_lock(&session->engine->sessions_mu);
     session->login_role = role.id;
     mutex_unlock(&session->engine->sessions_mu);

@@ -1,5 +1,6 @@
 /* session_encoding.c: the encoding and the string literals of a session's client; see sql.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/byte_source.h"
 #include "sql/parse/escape_strings.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/session/notice.h"
@@ -9,7 +10,7 @@
 const struct encoding_map *
 sql_encoding_map(struct sql_session *session, const struct encoding *encoding)
 {
-    return encoding_maps_get(&session->encoding_maps, encoding);
+    return encoding_maps_get(&session->encoding_maps, encoding, session->cx.encoding);
 }
 
 const struct encoding_map *
@@ -78,5 +79,6 @@ sql_mark_escape_strings(struct sql_session *session, struct slice text, struct s
 const char *
 session_standard_text(const struct sql_session *session, const char *text, struct arena *arena)
 {
-    return sql_escapes_strings(session) ? parse_marked_text(text, arena) : text;
+    text = sql_escapes_strings(session) ? parse_marked_text(text, arena) : text;
+    return byte_source_spelled(session->cx.encoding, text, arena);
 }

@@ -157,6 +157,10 @@ value_of(const struct settings *settings, size_t slot)
         return facts->collate[0] != '\0' ? facts->collate : setting_table[slot].value;
     case SETTING_LC_CTYPE:
         return facts->ctype[0] != '\0' ? facts->ctype : setting_table[slot].value;
+    case SETTING_CLIENT_ENCODING:
+    case SETTING_SERVER_ENCODING:
+        return set_value(settings, slot) != NULL ? set_value(settings, slot)
+                                                 : encoding_of_database(facts->encoding)->name;
     case SETTING_PORT:
         return settings->port;
     case SETTING_IN_HOT_STANDBY:
@@ -294,11 +298,17 @@ note_keepalive(struct settings *settings)
 static void
 note_encoding(struct settings *settings)
 {
+    const enum database_encoding database = settings->facts.encoding;
     const char *name = set_value(settings, SETTING_CLIENT_ENCODING);
-    const struct encoding *encoding =
-        name == NULL || strcmp(name, "UTF8") == 0 ? NULL : encoding_find(slice_from_text(name));
+    const struct encoding *encoding = encoding_of_database(database);
+    if (name != NULL && strcmp(name, encoding->name) != 0) {
+        encoding = encoding_find(slice_from_text(name));
+    }
     settings->client_encoding =
-        encoding != NULL && encoding->iconv_name != NULL ? encoding : NULL;
+        encoding != NULL && (encoding->iconv_name != NULL || database != DATABASE_UTF8)
+            ? encoding
+            : NULL;
+    settings->style.encoding = database;
     settings->refuses_escaped_quotes =
         is_off(settings, SETTING_BACKSLASH_QUOTE) ||
         (settings->client_encoding != NULL && encoding_hides_ascii(encoding) &&

@@ -39,7 +39,8 @@ struct settings_facts {
     int64_t max_connections, reserved_connections, max_standbys, port, page_size, cache_bytes;
     const bool *vacuums; /* as it is now; NULL: the default */
     bool has_tls;
-    char collate[16], ctype[16]; /* of the database; "": the setting's default */
+    char collate[16], ctype[16];     /* of the database; "": the setting's default */
+    enum database_encoding encoding; /* of the database */
     struct zones *zones;
     struct store *store; /* has the cluster's version */
 };

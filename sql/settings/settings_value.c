@@ -198,9 +198,9 @@ check_date_style(const struct text_style *style, const char **value,
     return STATUS_OK;
 }
 
-/* Input in SQL_ASCII is not converted, and must be valid UTF8. */
+/* Input in SQL_ASCII is not converted, and must be valid in the encoding of the database. */
 static enum status
-check_encoding(const char **value, struct diag *diag)
+check_encoding(enum database_encoding database, const char **value, struct diag *diag)
 {
     const struct setting *setting = &setting_table[SETTING_CLIENT_ENCODING];
     const struct encoding *encoding = encoding_find(slice_from_text(*value));
@@ -209,6 +209,13 @@ check_encoding(const char **value, struct diag *diag)
     }
     if (encoding->kind == ENCODING_UNSUPPORTED) {
         return not_supported(setting, *value, diag);
+    }
+    if (!encoding_suits_database(encoding, database)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "invalid value for parameter \"%s\": \"%s\"", setting->name, *value);
+        diag_detail(diag, "Conversion between %s and %s is not supported.", encoding->name,
+                    encoding_of_database(database)->name);
+        return STATUS_INVALID;
     }
     *value = encoding->name;
     return encoding_require_map(encoding, diag);
@@ -361,7 +368,7 @@ check_text(enum setting_id id, const struct text_style *style, const char **valu
 {
     switch (id) {
     case SETTING_CLIENT_ENCODING:
-        return check_encoding(value, diag);
+        return check_encoding(style != NULL ? style->encoding : DATABASE_UTF8, value, diag);
     case SETTING_DATESTYLE:
         return check_date_style(style, value, out, diag);
     case SETTING_TIMEZONE:

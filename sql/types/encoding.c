@@ -2,6 +2,7 @@
 #include "sql/types/encoding.h"
 #include "base/errors.h"
 #include "sql/types/type_internal.h"
+#include "sql/types/utf8.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -53,6 +54,36 @@ encoding_number(const struct encoding *encoding)
     return (int32_t)(encoding - encodings);
 }
 
+static const int32_t database_numbers[] = {
+    [DATABASE_UTF8] = 6, [DATABASE_LATIN1] = 8, [DATABASE_SQL_ASCII] = 0};
+
+const struct encoding *
+encoding_of_database(enum database_encoding database)
+{
+    return &encodings[database_numbers[database]];
+}
+
+bool
+encoding_as_database(const struct encoding *encoding, enum database_encoding *database_out)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(database_numbers); i++) {
+        if (encoding == &encodings[database_numbers[i]]) {
+            *database_out = (enum database_encoding)i;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+encoding_suits_database(const struct encoding *encoding, enum database_encoding database)
+{
+    if (database == DATABASE_LATIN1) {
+        return encoding->iconv_name == NULL || encoding == encoding_of_database(database);
+    }
+    return database == DATABASE_UTF8 || encoding_number(encoding) <= ENCODING_LAST_OF_SERVERS;
+}
+
 static const char *
 show_bytes(struct slice character, char shown[SHOWN_BYTES])
 {
@@ -100,6 +131,8 @@ encoding_character_size(const struct encoding *encoding, struct slice text)
         return 1;
     }
     switch (encoding->kind) {
+    case ENCODING_UNICODE:
+        return utf8_size(first);
     case ENCODING_DOUBLE_BYTE:
     case ENCODING_EUC:
         return 2;
@@ -150,6 +183,9 @@ enum status
 encoding_check_character(const struct encoding *encoding, struct slice text, struct diag *diag)
 {
     const size_t size = encoding_character_size(encoding, text);
+    if (encoding->kind == ENCODING_UNICODE) {
+        return type__check_utf8(slice_make(text.data, MIN(size, text.size)), diag);
+    }
     if (size == 1 ? text.data[0] != 0
                   : size <= text.size && is_well_formed(encoding->kind, text.data, size)) {
         return STATUS_OK;

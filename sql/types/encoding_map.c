@@ -6,6 +6,7 @@
 #include "sql/types/encoding_map.h"
 #include "base/errors.h"
 #include "base/memory.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/type_internal.h"
 #include "sql/types/utf8.h"
 
@@ -31,7 +32,8 @@ static const struct patch {
 struct encoding_map {
     struct encoding_map *next;
     const struct encoding *encoding;
-    iconv_t decoder, encoder; /* NULL: the C library lacks it */
+    enum database_encoding database;
+    iconv_t decoder, encoder; /* NULL: the C library lacks it, or the database is not UTF8 */
     const struct patch *patches;
     size_t patch_count;
     uint16_t codes[ENCODING_ASCII_END]; /* single-byte: of the bytes from 0x80 on; 0: none */
@@ -149,10 +151,14 @@ look_up_bytes(const struct encoding_map *map, struct slice character)
 }
 
 static struct encoding_map *
-map_new(const struct encoding *encoding)
+map_new(const struct encoding *encoding, enum database_encoding database)
 {
     struct encoding_map *map = memory_zalloc_anyway(sizeof(*map));
     map->encoding = encoding;
+    map->database = database;
+    if (database != DATABASE_UTF8) {
+        return map;
+    }
     map->decoder = open_converter("UTF-8", encoding->iconv_name);
     for (size_t i = ARRAY_SIZE(patches); i > 0; i--) {
         if (strcmp(patches[i - 1].encoding, encoding->name) == 0) {
@@ -172,18 +178,46 @@ map_new(const struct encoding *encoding)
 }
 
 const struct encoding_map *
-encoding_maps_get(struct encoding_map **maps, const struct encoding *encoding)
+encoding_maps_get(struct encoding_map **maps, const struct encoding *encoding,
+                  enum database_encoding database)
 {
-    if (encoding->iconv_name == NULL) {
+    if (encoding->iconv_name == NULL && database == DATABASE_UTF8) {
         return NULL;
     }
-    while (*maps != NULL && (*maps)->encoding != encoding) {
+    while (*maps != NULL && ((*maps)->encoding != encoding || (*maps)->database != database)) {
         maps = &(*maps)->next;
     }
     if (*maps == NULL) {
-        *maps = map_new(encoding);
+        *maps = map_new(encoding, database);
     }
     return *maps;
+}
+
+enum database_encoding
+encoding_map_database(const struct encoding_map *map)
+{
+    return map == NULL ? DATABASE_UTF8 : map->database;
+}
+
+/* Does each byte in the map's encoding stand for one stored character? */
+static bool
+passes_bytes(const struct encoding_map *map)
+{
+    return map->database == DATABASE_SQL_ASCII ||
+           (map->database == DATABASE_LATIN1 && map->encoding->kind != ENCODING_UNICODE);
+}
+
+size_t
+encoding_stored_size(const struct encoding_map *map, struct slice text)
+{
+    size_t count = 1;
+    if (passes_bytes(map)) {
+        uint8_t bytes[CHARACTER_BYTES_MAX];
+        struct slice rest = text;
+        const size_t size = byte_text_next(&rest, bytes);
+        count = size > 1 ? 1 : encoding_character_size(map->encoding, slice_make(bytes, 1));
+    }
+    return utf8_offset(text, count);
 }
 
 void
@@ -239,6 +273,50 @@ make_character_room(struct buf *out, struct diag *diag)
                : value_make_room(out, 0, PIECE_BYTES, diag);
 }
 
+/* Appends a well-formed character beyond ASCII for a database that is not UTF8. */
+static enum status
+append_for_bytes(const struct encoding_map *map, struct slice character, struct buf *out,
+                 struct diag *diag)
+{
+    if (!passes_bytes(map)) {
+        TRY(byte_text_check_code(map->database, utf8_decode(character.data), diag));
+        buf_append(out, character.data, character.size);
+        return STATUS_OK;
+    }
+    for (size_t i = 0; i < character.size; i++) {
+        TRY(make_character_room(out, diag));
+        out->size += utf8_encode(character.data[i], out->data + out->size);
+    }
+    return STATUS_OK;
+}
+
+/* The reverse, for a whole text. As in PostgreSQL, the bytes of SQL_ASCII must be valid in the
+ * map's encoding. */
+static enum status
+append_of_bytes(const struct encoding_map *map, struct slice text, struct buf *out,
+                struct diag *diag)
+{
+    size_t at = out->size;
+    if (diag != NULL) {
+        TRY(value_make_room(out, 0, text.size, diag));
+    }
+    if (!passes_bytes(map)) {
+        buf_append(out, text.data, text.size);
+        return STATUS_OK;
+    }
+    for (uint8_t bytes[CHARACTER_BYTES_MAX]; text.size > 0;) {
+        buf_append(out, bytes, byte_text_next(&text, bytes));
+    }
+    while (diag != NULL && at < out->size) {
+        const struct slice rest = slice_make(out->data + at, out->size - at);
+        if (rest.data[0] >= ENCODING_ASCII_END) {
+            TRY(encoding_check_character(map->encoding, rest, diag));
+        }
+        at += encoding_character_size(map->encoding, rest);
+    }
+    return STATUS_OK;
+}
+
 enum status
 encoding_to_utf8(const struct encoding_map *map, struct slice text, struct buf *out,
                  struct diag *diag)
@@ -254,6 +332,11 @@ encoding_to_utf8(const struct encoding_map *map, struct slice text, struct buf *
         }
         TRY(encoding_check_character(encoding, character, diag));
         character.size = encoding_character_size(encoding, character);
+        if (map->database != DATABASE_UTF8) {
+            TRY(append_for_bytes(map, character, out, diag));
+            at += character.size;
+            continue;
+        }
         uint32_t code = encoding->kind == ENCODING_SINGLE_BYTE
                             ? map->codes[first - ENCODING_ASCII_END]
                             : look_up_code(map, character);
@@ -287,6 +370,9 @@ enum status
 encoding_from_utf8(const struct encoding_map *map, struct slice text, struct buf *out,
                    struct diag *diag)
 {
+    if (map->database != DATABASE_UTF8) {
+        return append_of_bytes(map, text, out, diag);
+    }
     for (size_t at = 0; at < text.size;) {
         if (diag != NULL) {
             TRY(make_character_room(out, diag));

@@ -5,6 +5,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/types/database_encoding.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -26,6 +28,7 @@ struct text_style {
     enum date_style date_style;
     enum date_order date_order;
     enum interval_style interval_style;
+    enum database_encoding encoding;
     bool bytea_escape;
     bool escapes_strings;    /* standard_conforming_strings is off */
     bool quotes_all_names;   /* quote_all_identifiers */

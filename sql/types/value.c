@@ -4,8 +4,10 @@
 #include "base/errors.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/encoding_map.h"
 #include "sql/types/number_text.h"
+#include "sql/types/text_style.h"
 #include "sql/types/type_internal.h"
 #include "sql/types/utf8.h"
 
@@ -75,7 +77,9 @@ value_from_styled_text(const struct styled_text *source, struct arena *arena, st
                        struct diag *diag)
 {
     *out = (struct value){0};
-    return source->type->ops->read(source, arena, out, diag);
+    return UNLIKELY(source->style != NULL && source->style->encoding != DATABASE_UTF8)
+               ? byte_text_read(source, arena, out, diag)
+               : source->type->ops->read(source, arena, out, diag);
 }
 
 void
@@ -193,9 +197,15 @@ value_receive(const struct binary_source *source, struct arena *arena, struct va
     if (source->map != NULL && type->ops->recode != NULL && !utf8_is_ascii(bytes)) {
         TRY(decode_texts(source, arena, &bytes, diag));
     }
-    return type->ops->receive == NULL
-               ? type__receive_fixed(type->physical, bytes, out, diag)
-               : type->ops->receive(type, source->typmod, bytes, arena, out, diag);
+    if (type->ops->receive == NULL) {
+        return type__receive_fixed(type->physical, bytes, out, diag);
+    }
+    TRY(type->ops->receive(type, source->typmod, bytes, arena, out, diag));
+    return LIKELY(source->map == NULL)
+               ? STATUS_OK
+               : byte_text_check_input(encoding_map_database(source->map),
+                                       &(struct styled_text){.type = type, .text = bytes}, out,
+                                       diag);
 }
 
 enum status

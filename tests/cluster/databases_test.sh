@@ -108,7 +108,7 @@ must "$R" "DROP DATABASE english"
 must "$R" "DROP DATABASE plain"
 
 say "what is not built"
-for statement in "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
+for statement in "CREATE DATABASE x ENCODING 'LATIN2' LOCALE 'C' TEMPLATE template0" \
     "CREATE DATABASE x LC_CTYPE 'tr_TR.UTF-8' TEMPLATE template0" \
     "CREATE DATABASE x LOCALE 'en_US.UTF-8' TEMPLATE template0" "ALTER DATABASE template0 ALLOW_CONNECTIONS true"; do
     fails_with 0A000 "$R" "$statement"

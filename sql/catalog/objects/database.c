@@ -9,10 +9,9 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/types/encoding.h"
 
 #include <stdlib.h>
-
-#define ENCODING_UTF8 6
 
 /* ---- reading ---- */
 
@@ -26,6 +25,9 @@ static struct database
 database_of(struct sql_context *cx, const struct value *row)
 {
     uint32_t tablespace = row[COL_PG_DATABASE_DATTABLESPACE].u32;
+    enum database_encoding encoding = DATABASE_UTF8;
+    UNUSED(
+        encoding_as_database(encoding_of_number(row[COL_PG_DATABASE_ENCODING].i32), &encoding));
     return (struct database){.id = row[COL_PG_DATABASE_OID].u32,
                              .owner = row[COL_PG_DATABASE_DATDBA].u32,
                              .tablespace =
@@ -33,6 +35,7 @@ database_of(struct sql_context *cx, const struct value *row)
                              .name = copy_text(cx, &row[COL_PG_DATABASE_DATNAME]),
                              .collate = copy_text(cx, &row[COL_PG_DATABASE_DATCOLLATE]),
                              .ctype = copy_text(cx, &row[COL_PG_DATABASE_DATCTYPE]),
+                             .encoding = encoding,
                              .is_template = row[COL_PG_DATABASE_DATISTEMPLATE].b != 0,
                              .allows_connections = row[COL_PG_DATABASE_DATALLOWCONN].b != 0,
                              .connection_limit = row[COL_PG_DATABASE_DATCONNLIMIT].i32};
@@ -221,7 +224,8 @@ catalog__add_database_row(struct sql_context *cx, const struct database *databas
     edit_options(v, database);
     v[COL_PG_DATABASE_OID] = value_oid(database->id);
     v[COL_PG_DATABASE_DATDBA] = value_oid(database->owner);
-    v[COL_PG_DATABASE_ENCODING] = value_i32(ENCODING_UTF8);
+    v[COL_PG_DATABASE_ENCODING] =
+        value_i32(encoding_number(encoding_of_database(database->encoding)));
     v[COL_PG_DATABASE_DATLOCPROVIDER] = value_char('c');
     v[COL_PG_DATABASE_DATTABLESPACE] =
         value_oid(database->tablespace != 0 ? database->tablespace : TABLESPACE_DEFAULT_OID);

@@ -24,6 +24,7 @@ struct database {
     uint32_t owner;
     uint32_t tablespace; /* of its new relations; 0: pg_default */
     const char *name, *collate, *ctype;
+    enum database_encoding encoding;
     bool is_template, allows_connections;
     int32_t connection_limit; /* -1: none */
 };
@@ -32,7 +33,7 @@ struct database {
 static inline bool
 database_knows_ascii_only(const struct database *database)
 {
-    return strcmp(database->ctype, "C") == 0;
+    return database->encoding != DATABASE_UTF8 || strcmp(database->ctype, "C") == 0;
 }
 
 struct database_list {
@@ -59,8 +60,8 @@ MUST_CHECK enum status catalog_database_of_relation(struct sql_context *cx,
                                                     uint32_t *database_out);
 
 /* The same transaction in another database, or in DATABASE_ALL, without the session's temporary
- * objects. It is for reading and writing rows: who plans in it sets `knows_ascii_only`. The
- * caller gives its `catalog` to catalog_unref(). */
+ * objects. It is for reading and writing rows: who plans in it sets `knows_ascii_only` and
+ * `encoding`. The caller gives its `catalog` to catalog_unref(). */
 struct sql_context catalog_context_in(const struct sql_context *cx, uint32_t database);
 
 /* 0A000 outside the database `postgres`. `what` is the subject of the message. */

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
@@ -151,6 +152,18 @@ read_required(struct sql_context *cx, uint32_t index, uint32_t id, struct value 
                                         "cache lookup failed for relation %u", id);
 }
 
+/* The context may be that of a session in another database, so `cx->encoding` is no use. */
+static enum status
+load_encoding(struct sql_context *cx, struct object_id table, struct partitioning *p)
+{
+    struct database database;
+    uint32_t id = cx->database_id;
+    TRY(id == DATABASE_ALL ? catalog_database_of_relation(cx, table, &id) : STATUS_OK);
+    TRY(catalog_database_by_id(cx, id, &database));
+    p->encoding = database.encoding;
+    return STATUS_OK;
+}
+
 static enum status
 load_key(struct sql_context *cx, struct cached_table *table, struct partitioning *p)
 {
@@ -175,7 +188,7 @@ load_key(struct sql_context *cx, struct cached_table *table, struct partitioning
         key->column_no = number.i16 == 0 ? COLUMN_COMPUTED : (uint16_t)(number.i16 - 1);
         TRY(catalog__named_type(cx, oid.u32, &key->type));
     }
-    return STATUS_OK;
+    return p->strategy == PARTITION_BY_HASH ? load_encoding(cx, table->def.id, p) : STATUS_OK;
 }
 
 /* The definitions of a REPEATABLE READ transaction may be ahead of its snapshot. */

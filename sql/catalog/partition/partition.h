@@ -16,6 +16,7 @@
 
 #include "sql/catalog/catalog.h"
 #include "sql/func/key_basis.h"
+#include "sql/types/database_encoding.h"
 #include "sql/types/zone.h"
 
 #define PARTITION_KEYS_MAX 32
@@ -56,6 +57,7 @@ struct partition {
 };
 
 struct partitioning {
+    enum database_encoding encoding; /* for the hash of a text */
     enum partition_strategy strategy;
     unsigned key_count;
     struct partition_key {

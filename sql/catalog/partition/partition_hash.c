@@ -2,6 +2,7 @@
  * little-endian machine. It decides where stored rows lie, so it can never change.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition/partition.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/lookup3.h"
 
 #define SEED UINT64_C(0x7A5B22367996DCFD)
@@ -32,7 +33,17 @@ partition_hash_takes(const struct type *type)
 }
 
 static uint64_t
-hash_value(const struct type *type, const struct value *value)
+hash_bytes_of(struct slice text)
+{
+    struct arena arena;
+    arena_init(&arena);
+    const uint64_t hash = lookup3(byte_text_bytes(text, &arena), SEED);
+    arena_deinit(&arena);
+    return hash;
+}
+
+static uint64_t
+hash_value(enum database_encoding encoding, const struct type *type, const struct value *value)
 {
     if (is_number(type)) {
         return hash_integer(value_integer(type, value));
@@ -45,7 +56,8 @@ hash_value(const struct type *type, const struct value *value)
     while (type == TYPE_BPCHAR && bytes.size > 0 && bytes.data[bytes.size - 1] == ' ') {
         bytes.size--;
     }
-    return lookup3(bytes, SEED);
+    return encoding != DATABASE_UTF8 && type_is_text(type) ? hash_bytes_of(bytes)
+                                                           : lookup3(bytes, SEED);
 }
 
 uint64_t
@@ -54,8 +66,8 @@ partition_hash(const struct partitioning *p, const struct value *key)
     uint64_t hash = 0;
     for (unsigned i = 0; i < p->key_count; i++) {
         if (!key[i].is_null) {
-            hash ^= hash_value(p->keys[i].type, &key[i]) + COMBINE_TERM + (hash << 54) +
-                    (hash >> 7);
+            hash ^= hash_value(p->encoding, p->keys[i].type, &key[i]) + COMBINE_TERM +
+                    (hash << 54) + (hash >> 7);
         }
     }
     return hash;

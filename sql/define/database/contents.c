@@ -252,6 +252,7 @@ database__copy(struct sql_context *cx, uint32_t from, const struct database *to)
                        target = catalog_context_in(cx, to->id);
     struct buf copied = BUF_EMPTY;
     struct copied_ids ids = {0};
+    source.encoding = target.encoding = to->encoding;
     target.knows_ascii_only = database_knows_ascii_only(to);
     source.roles = target.roles = NULL; /* the creator needs no privilege on what is copied */
     struct usage *usage = usage_suspend(cx->txn); /* none of it is this session's database */

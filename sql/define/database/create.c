@@ -4,6 +4,7 @@
 #include "sql/session/database_sessions.h"
 #include "sql/session/statements.h"
 #include "sql/types/encoding.h"
+#include "sql/types/utf8.h"
 
 #include <strings.h>
 
@@ -17,7 +18,8 @@ refuse(struct sql_context *cx, const char *option, const char *value, const char
 }
 
 static enum status
-check_encoding(struct sql_context *cx, const struct ast_database_option *option)
+read_encoding(struct sql_context *cx, const struct ast_database_option *option,
+              enum database_encoding *encoding_io)
 {
     if (option == NULL || option->text == NULL) {
         return STATUS_OK;
@@ -32,9 +34,9 @@ check_encoding(struct sql_context *cx, const struct ast_database_option *option)
         diag_position(cx->diag, option->position);
         return STATUS_NOT_FOUND;
     }
-    return encoding->kind == ENCODING_UNICODE
+    return encoding_as_database(encoding, encoding_io)
                ? STATUS_OK
-               : refuse(cx, "encoding", option->text, "Use UTF8.");
+               : refuse(cx, "encoding", option->text, "Use UTF8, LATIN1 or SQL_ASCII.");
 }
 
 static bool
@@ -69,7 +71,6 @@ check_fixed_options(struct sql_context *cx, const struct ast_database *ast)
     static const char *const absent[] = {"icu_locale", "collation_version", "oid", "location"};
     const char *provider = database__option(ast, "locale_provider"),
                *strategy = database__option(ast, "strategy");
-    TRY(check_encoding(cx, database__find_option(ast, "encoding")));
     if (provider != NULL && strcasecmp(provider, "libc") != 0) {
         return strcasecmp(provider, "icu") == 0
                    ? refuse(cx, "locale_provider", provider, "Use libc.")
@@ -115,6 +116,24 @@ locale_of(const struct ast_database *ast, const char *category, const char *of_t
     return name == NULL ? of_template : strcmp(name, "POSIX") == 0 ? "C" : name;
 }
 
+/* Each locale that is accepted is C or one of UTF-8. */
+static enum status
+check_locale_fits(struct sql_context *cx, enum database_encoding encoding, const char *category,
+                  const char *locale)
+{
+    struct role role;
+    TRY(catalog_role_by_id(cx, sql_role(cx), &role));
+    if (encoding == DATABASE_UTF8 || strcmp(locale, "C") == 0 ||
+        (encoding == DATABASE_SQL_ASCII && role.flags[ROLE_SUPERUSER])) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+              "encoding \"%s\" does not match locale \"%s\"",
+              encoding_of_database(encoding)->name, locale);
+    diag_detail(cx->diag, "The chosen %s setting requires encoding \"UTF8\".", category);
+    return STATUS_INVALID;
+}
+
 /* Text is sorted by code points. */
 static enum status
 choose_locale(struct sql_context *cx, const struct ast_database *ast,
@@ -127,14 +146,35 @@ choose_locale(struct sql_context *cx, const struct ast_database *ast,
     if (!is_utf8_locale(database->collate) && strcmp(database->collate, "C") != 0) {
         return refuse(cx, "lc_collate", database->collate, "Use C or " DATABASE_LOCALE ".");
     }
-    if (!has_usual_letters(database->ctype) && !database_knows_ascii_only(database)) {
+    if (!has_usual_letters(database->ctype) && strcmp(database->ctype, "C") != 0) {
         return refuse(cx, "lc_ctype", database->ctype, "Use C or " DATABASE_LOCALE ".");
     }
+    TRY(check_locale_fits(cx, database->encoding, "LC_CTYPE", database->ctype));
+    TRY(check_locale_fits(cx, database->encoding, "LC_COLLATE", database->collate));
     if (template->id == DATABASE_TEMPLATE0_OID) {
         return STATUS_OK;
     }
+    TRY(check_like_template(cx, "encoding", encoding_of_database(database->encoding)->name,
+                            encoding_of_database(template->encoding)->name));
     TRY(check_like_template(cx, "collation", database->collate, template->collate));
     return check_like_template(cx, "LC_CTYPE", database->ctype, template->ctype);
+}
+
+/* The node works in `postgres` with texts of all databases. */
+static enum status
+choose_encoding(struct sql_context *cx, const struct ast_database *ast,
+                const struct database *template, struct database *database)
+{
+    database->encoding = template->encoding;
+    TRY(read_encoding(cx, database__find_option(ast, "encoding"), &database->encoding));
+    if (database->encoding != DATABASE_UTF8 &&
+        (strcmp(ast->name, DATABASE_POSTGRES_NAME) == 0 ||
+         !utf8_is_ascii(slice_from_text(ast->name)))) {
+        return refuse(cx, "this name and encoding",
+                      encoding_of_database(database->encoding)->name,
+                      "Use UTF8 for \"postgres\" and for names beyond ASCII.");
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -200,6 +240,7 @@ statement_create_database(struct sql_session *session, struct run *run, struct s
     TRY(catalog_require_databases(cx, "CREATE DATABASE"));
     TRY(check_fixed_options(cx, ast));
     TRY(lock_template(session, template_name != NULL ? template_name : "template1", &template));
+    TRY(choose_encoding(cx, ast, &template, &database));
     TRY(choose_locale(cx, ast, &template, &database));
     database.tablespace = template.tablespace;
     TRY(database__read_tablespace(session, ast, &database));

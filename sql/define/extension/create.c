@@ -14,6 +14,7 @@
 #include "sql/func/builtin_proc.h"
 #include "sql/parse/parse.h"
 #include "sql/session/statements.h"
+#include "sql/types/byte_text.h"
 
 static enum status
 refuse_name(struct sql_context *cx, const char *name)
@@ -514,6 +515,10 @@ statement_create_extension(struct sql_session *session, struct run *run, struct 
     }
     if (extension == NULL) {
         return refuse_name(cx, ast->name);
+    }
+    if (extension->needs_utf8 && cx->encoding != DATABASE_UTF8) {
+        return byte_text_refuse(
+            cx->encoding, arena_printf(cx->arena, "extension \"%s\"", ast->name), cx->diag);
     }
     if (is_only_listed(extension)) {
         return install_built_in(session, ast, extension, sink);

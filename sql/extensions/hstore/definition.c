@@ -615,6 +615,7 @@ const struct extension extension_hstore = {
     .version = "1.8",
     .older_versions = EXTENSION_VERSIONS("1.4", "1.5", "1.6", "1.7"),
     .comment = "data type for storing sets of (key, value) pairs",
+    .needs_utf8 = true,
     .is_trusted = true,
     .types = HSTORE,
     .type_count = 1,

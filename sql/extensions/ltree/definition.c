@@ -352,6 +352,7 @@ const struct extension extension_ltree = {
     .version = "1.2",
     .older_versions = EXTENSION_VERSIONS("1.1"),
     .comment = "data type for hierarchical tree-like structures",
+    .needs_utf8 = true,
     .is_trusted = true,
     .types = models,
     .type_count = ARRAY_SIZE(models),

@@ -2,7 +2,10 @@
  * message is compared before any of its content is read.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/extensions/pgcrypto/pgp.h"
+#include "sql/func/text/byte_calls.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/encoding.h"
+#include "sql/types/utf8.h"
 
 #include <openssl/crypto.h>
 
@@ -178,6 +181,10 @@ decrypt_message(struct func_call *call, const struct value *v, bool has_recipien
     TRY(read_literal(call, content, is_text, &out->bytes));
     TRY(is_text && options.converts_crlf ? without_crlf(call, out->bytes, &out->bytes)
                                          : STATUS_OK);
+    if (is_text && func_encoding(call) != DATABASE_UTF8 && !utf8_is_ascii(out->bytes)) {
+        return byte_text_refuse(func_encoding(call), "a decrypted text beyond ASCII",
+                                call->diag);
+    }
     return is_text
                ? encoding_check(encoding_find(slice_from_text("UTF8")), out->bytes, call->diag)
                : STATUS_OK;

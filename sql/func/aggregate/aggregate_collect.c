@@ -238,7 +238,8 @@ finish_jsonb(struct func_call *call, const struct collected_state *s, bool is_ob
         TRY(func__check_room(call, call->arena, 0));
     }
     out->bytes = json_encode(whole, call->arena);
-    return json_check_depth(out->bytes, call->diag);
+    TRY(json_check_depth(out->bytes, call->diag));
+    return byte_text_check_keys(func_encoding(call), out->bytes, call->diag);
 }
 enum status
 jsonb_agg_finish(FINISH_PARAMETERS)

@@ -6,6 +6,7 @@
 #include "sql/func/implement.h"
 #include "sql/func/instance.h"
 #include "sql/func/polymorphic.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 
@@ -95,7 +96,7 @@ call_step(const struct func_call *outer, enum step_role role, const struct value
             vector_set_constant(&args[i], step->args[i], &values[i], call.arena);
         }
         vector_init(&result, step->result, 1, call.arena);
-        status = step->run(&call, args, 1, &result);
+        status = func_run(step, &call, args, 1, &result);
         vector_get(&result, 0, result_out);
     }
     states->of[role] = call.state;

@@ -4,6 +4,8 @@
 
 #include "sql/func/key_basis.h"
 #include "sql/func/set_func.h"
+#include "sql/func/text/byte_calls.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/json.h"
 
 /* A document of type json or jsonb. */
@@ -18,9 +20,13 @@ func__json(const struct type *type, const struct value *value)
 static inline MUST_CHECK enum status
 func__json_check(const struct func_call *call, const struct json *document)
 {
-    return document->is_binary || !func_follows_release(call, RELEASE_NUMBER(0, 6, 1))
-               ? STATUS_OK
-               : json_check_escapes(document->raw, call->diag);
+    if (document->is_binary) {
+        return STATUS_OK;
+    }
+    TRY(func_follows_release(call, RELEASE_NUMBER(0, 6, 1))
+            ? json_check_escapes(document->raw, call->diag)
+            : STATUS_OK);
+    return byte_text_check_json(func_encoding(call), document->raw, call->diag);
 }
 /* As ->> gives it: a string without quotes; JSON's null is NULL. */
 MUST_CHECK enum status func__json_text(struct func_call *call, const struct json *json,

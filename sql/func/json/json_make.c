@@ -330,7 +330,9 @@ func__json_node(struct func_call *call, const struct type *type, const struct va
     struct value cast;
     TRY(apply_cast(call, type, value, &cast));
     if (type == TYPE_JSON || !cast.is_null) {
-        return json_parse((cast.is_null ? value : &cast)->bytes, call->arena, out, call->diag);
+        const struct slice text = (cast.is_null ? value : &cast)->bytes;
+        TRY(json_parse(text, call->arena, out, call->diag));
+        return byte_text_check_json(func_encoding(call), text, call->diag);
     }
     if (type->category == 'A') {
         struct array array = array_open(type, value->bytes);

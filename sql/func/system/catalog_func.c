@@ -6,8 +6,10 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/implement.h"
 #include "sql/func/system/label_numbers.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
+#include "sql/types/encoding.h"
 #include "sql/types/name_list.h"
 
 static const struct func_catalog_hooks *
@@ -629,7 +631,8 @@ database_encoding(FUNC_PARAMETERS)
 {
     UNUSED(args);
     for (unsigned i = 0; i < count; i++) {
-        ((struct slice *)result->data)[i] = func__text(call, "UTF8");
+        ((struct slice *)result->data)[i] =
+            func__text(call, encoding_of_database(func_encoding(call))->name);
     }
     return STATUS_OK;
 }

@@ -3,6 +3,8 @@
 #include "base/errors.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
+#include "sql/func/text/byte_calls.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/number_text.h"
 #include "sql/types/utf8.h"
 
@@ -153,6 +155,7 @@ is_octal(struct slice in, size_t at)
 static enum status
 decode_escape(struct func_call *call, struct slice in, struct buf *out)
 {
+    in = func_encoding(call) == DATABASE_UTF8 ? in : byte_text_bytes(in, call->arena);
     for (size_t i = 0; i < in.size; i++) {
         uint8_t c = in.data[i];
         if (c != '\\') {

@@ -5,6 +5,8 @@
 #include "sql/func/func.h"
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
+#include "sql/func/text/byte_calls.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/encoding_map.h"
 #include "sql/types/number_text.h"
 #include "sql/types/utf8.h"
@@ -58,12 +60,19 @@ convert_bytes(struct func_call *call, struct slice text, struct conversion names
     }
     TRY(encoding_require_map(decodes ? from : to, call->diag));
     struct encoding_map *maps = NULL;
-    const struct encoding_map *map = encoding_maps_get(&maps, decodes ? from : to);
+    const struct encoding_map *map =
+        encoding_maps_get(&maps, decodes ? from : to, DATABASE_UTF8);
     struct buf result = BUF_EMPTY;
     enum status status = decodes ? encoding_to_utf8(map, text, &result, call->diag)
                                  : encoding_from_utf8(map, text, &result, call->diag);
     encoding_maps_delete(maps);
     return func__take_text(call, status, &result, out);
+}
+
+static struct slice
+name_of_database_encoding(const struct func_call *call)
+{
+    return slice_from_text(encoding_of_database(func_encoding(call))->name);
 }
 
 DEFINE_ROWS(convert_between, 3)
@@ -74,14 +83,21 @@ DEFINE_ROWS(convert_between, 3)
 
 DEFINE_ROWS(convert_from, 2)
 {
-    struct conversion names = {.from = v[1].bytes, .to = slice_from_text("UTF8")};
-    return convert_bytes(call, v[0].bytes, names, out);
+    struct conversion names = {.from = v[1].bytes, .to = name_of_database_encoding(call)};
+    TRY(convert_bytes(call, v[0].bytes, names, out));
+    if (func_encoding(call) != DATABASE_UTF8) {
+        TRY(func__check_room(call, call->arena, 2 * out->bytes.size));
+        out->bytes = byte_text_of(out->bytes, call->arena);
+    }
+    return STATUS_OK;
 }
 
 DEFINE_ROWS(convert_to, 2)
 {
-    struct conversion names = {.from = slice_from_text("UTF8"), .to = v[1].bytes};
-    return convert_bytes(call, v[0].bytes, names, out);
+    struct conversion names = {.from = name_of_database_encoding(call), .to = v[1].bytes};
+    const bool is_utf8 = func_encoding(call) == DATABASE_UTF8;
+    return convert_bytes(call, is_utf8 ? v[0].bytes : byte_text_bytes(v[0].bytes, call->arena),
+                         names, out);
 }
 
 DEFINE_ROWS(encoding_to_char, 1)

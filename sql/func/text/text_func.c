@@ -5,6 +5,7 @@
 #include "base/unicode.h"
 #include "sql/func/implement.h"
 #include "sql/func/text/ascii_calls.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/types/lookup3.h"
 #include "sql/types/utf8.h"
 
@@ -509,10 +510,11 @@ DEFINE_ROWS(text_chr, 1)
     if (code < 0) {
         return func__invalid(call, "character number must be positive");
     }
-    if (code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) {
+    const int32_t last = func_encoding(call) == DATABASE_UTF8 ? 0x10ffff : UINT8_MAX;
+    if (code > last || (code >= 0xd800 && code <= 0xdfff)) {
         return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
-                         code > 0x10ffff ? "requested character too large for encoding: %d"
-                                         : "requested character not valid for encoding: %d",
+                         code > last ? "requested character too large for encoding: %d"
+                                     : "requested character not valid for encoding: %d",
                          code);
     }
     uint8_t *bytes = arena_alloc(call->arena, 4);

@@ -7,7 +7,9 @@
 #include "base/errors.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/types/array.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/number_text.h"
 #include "sql/types/numeric.h"
 #include "sql/types/utf8.h"
@@ -69,6 +71,7 @@ DEFINE_ROWS(unistr, 1)
             return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                              "invalid Unicode surrogate pair");
         }
+        TRY(byte_text_check_code(func_encoding(call), code, call->diag));
         to += utf8_encode(code, (uint8_t *)to);
     }
     out->bytes = slice_make(text, (size_t)(to - text));

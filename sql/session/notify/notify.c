@@ -7,6 +7,7 @@
 #include "sql/func/func_session.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
+#include "sql/types/byte_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -167,10 +168,11 @@ notify_send(struct sql_context *cx, struct slice channel, struct slice payload)
     if (channel.size == 0) {
         return refuse_argument(cx, "channel name cannot be empty");
     }
+    TRY(byte_text_check_name(cx->encoding, channel, cx->diag));
     if (channel.size > CHANNEL_NAME_BYTES_MAX) {
         return refuse_argument(cx, "channel name too long");
     }
-    if (payload.size > PAYLOAD_BYTES_MAX) {
+    if (byte_text_size(cx->encoding, payload) > PAYLOAD_BYTES_MAX) {
         return refuse_argument(cx, "payload string too long");
     }
     TRY(catalog_require_release(cx, NOTIFICATIONS_SINCE, "NOTIFY"));

@@ -3,6 +3,7 @@
 #include "sql/session/routine/routine.h"
 #include "base/long_texts.h"
 #include "base/thread.h"
+#include "sql/bind/byte_source.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/catalog/objects/trigger.h"
@@ -11,6 +12,7 @@
 #include "sql/func/func_session.h"
 #include "sql/func/instance.h"
 #include "sql/func/text/ascii_calls.h"
+#include "sql/func/text/byte_calls.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/failure.h"
 #include "sql/session/monitor/audited.h"
@@ -169,6 +171,10 @@ read_body(struct sql_context *caller, struct routine *routine)
     if (function->body_form == BODY_QUOTED) {
         routine->function->body =
             session_standard_text(session, function->body, &routine->arena);
+        status = status != STATUS_OK
+                     ? status
+                     : byte_source_check(session->cx.encoding, routine->function->body,
+                                         &routine->arena, session->cx.diag);
     }
     if (status == STATUS_OK) {
         status = function->is_plpgsql ? plpgsql_read(session, routine)
@@ -570,12 +576,25 @@ check_privilege(const struct func_call *call, struct routine *routine)
     return STATUS_OK;
 }
 
+/* `origin` is room for that of the result. */
+static struct func
+func_of_code(const struct routine *routine, struct func_origin *origin)
+{
+    struct func code = routine->function->func;
+    *origin = (struct func_origin){.extension = routine->function->library,
+                                   .symbol = routine->code->symbol};
+    code.run = routine->code->batch;
+    code.origin = origin;
+    return code;
+}
+
 /* For the steps of aggregates, and the operators of users. */
 static enum status
 run_batch_of_one(const struct func_call *outer, struct routine_call *inner)
 {
     const struct func *func = &inner->routine->function->func;
-    const struct func code = {.name = func->name, .run = inner->routine->code->batch};
+    struct func_origin origin;
+    const struct func code = func_of_code(inner->routine, &origin);
     struct func_call call = {.cx = outer->cx,
                              .arena = outer->arena,
                              .state_arena = outer->arena,
@@ -594,7 +613,7 @@ run_batch_of_one(const struct func_call *outer, struct routine_call *inner)
         vector_set(&vectors[i], 0, &inner->args[i]);
     }
     vector_init(result, func->result, 1, call.arena);
-    TRY(inner->routine->code->batch(&call, vectors, 1, result));
+    TRY(func_run(&code, &call, vectors, 1, result));
     vector_get(result, 0, &inner->result);
     return STATUS_OK;
 }
@@ -619,7 +638,11 @@ run_code(struct func_call *call, struct routine_call *inner)
     inner->result.is_null = false;
     struct func_call own = *call; /* `call` counts the routine's oid as an argument */
     own.arg_count = function->func.arg_count;
-    return code->run(&own, inner->args, &inner->result);
+    struct func_origin origin;
+    const struct func func = func_of_code(inner->routine, &origin);
+    const struct value *args = inner->args;
+    TRY(func_adapt_values(&func, &own, &args));
+    return code->run(&own, args, &inner->result);
 }
 
 /* `run` is that of a CALL, and `rows` is for a set-returning function; else they are NULL. */

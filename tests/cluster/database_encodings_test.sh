@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# database_encodings_test.sh: databases in SQL_ASCII and LATIN1 through a replica, in dumps, and in the indexes of other nodes.
+source "$(dirname "$0")/lib.sh"
+unset PGCLIENTENCODING
+in_db() { PGDATABASE=$1 must "$2" "$3"; }
+fails_with() { equal "$3" "$1" "$(PGDATABASE=$2 PGCLIENTENCODING=UTF8 sqlstate_of "$R" "$3")"; }
+summary() { in_db "$1" "$R" "SELECT getdatabaseencoding(), count(*), md5(string_agg(name, '' ORDER BY name)) FROM file"; }
+up 3
+wait_for 30 all_healthy
+PRIMARY=$(port_of "$(primary_name)")
+read -r R OTHER <<<"$(all_ports | grep -vx "$PRIMARY" | xargs)"
+ALL_BYTES=$(python3 -c 'import hashlib; print(hashlib.md5(bytes(range(1, 256))).hexdigest())')
+
+for encoding in SQL_ASCII LATIN1; do
+    db=${encoding,,}
+    say "$encoding: every byte comes back"
+    must "$R" "CREATE DATABASE $db ENCODING '$encoding' LC_COLLATE 'C' LC_CTYPE 'C' TEMPLATE template0"
+    equal "the client's encoding" "$encoding" "$(psql -XAt -p "$R" "$db" -c '\encoding')"
+    in_db "$db" "$R" $'CREATE TABLE file (name text); CREATE UNIQUE INDEX "h\xe4sh" ON file (md5(name)) WHERE octet_length(name) = 1'
+    in_db "$db" "$R" "INSERT INTO file SELECT chr(i) FROM generate_series(1, 252) i"
+    equal "a write" $'\xfd|1\n\xfe|1' "$(in_db "$db" "$R" $'INSERT INTO file VALUES (\'\xfd\'), (E\'\\xfe\') RETURNING name, length(name)')"
+    printf '\xff\n' | psql -Xq -p "$R" "$db" -c "COPY file FROM STDIN" || fail "COPY"
+    equal "all bytes" "$encoding|255|$ALL_BYTES" "$(summary "$db")"
+    psql -Xq -p "$OTHER" "$db" -c "COPY file TO STDOUT (FORMAT binary)" >"$WORK/binary"
+    equal "the size of a binary copy" $((19 + 255 * 7 + 2)) "$(wc -c <"$WORK/binary")"
+    psql -Xq -p "$R" "$db" -c "TRUNCATE file" -c "COPY file FROM STDIN (FORMAT binary)" <"$WORK/binary" || fail "binary COPY"
+    printf '%s\n' "SELECT 1 / (octet_length(:v::text) = 2 AND :v = E'\\xe9\\xff')::int FROM file LIMIT 1 FOR UPDATE" >"$WORK/script"
+    pgbench -n -t 2 -M prepared -D v=$'\xe9\xff' -f "$WORK/script" -p "$R" "$db" >"$WORK/said" 2>&1 || fail "parameters: $(cat "$WORK/said")"
+    equal "a setting of the login" '\xc3a9' "$(PGOPTIONS='-c app.x=é' in_db "$db" "$R" "SELECT current_setting('app.x')::bytea FROM file LIMIT 1 FOR UPDATE")"
+    for port in $(all_ports); do
+        equal "the index at port $port" $'\xe9' "$(PGOPTIONS='-c enable_seqscan=off' in_db "$db" "$port" \
+            "SELECT name FROM file WHERE md5(name) = md5('\\xe9'::bytea) AND octet_length(name) = 1")"
+    done
+
+    say "$encoding: dumps"
+    pg_dump -p "$R" -Fc -f "$WORK/dump" "$db" || fail "pg_dump"
+    must "$R" "DROP DATABASE $db"
+    pg_restore -p "$R" -C -e -d postgres "$WORK/dump" || fail "pg_restore"
+    equal "after pg_restore" "$encoding|255|$ALL_BYTES" "$(summary "$db")"
+    equal "the name of the index" $'h\xe4sh' "$(in_db "$db" "$R" "SELECT indexname FROM pg_indexes WHERE tablename = 'file'")"
+
+    say "$encoding: what is not built"
+    long=$(printf 'é%.0s' {1..32})
+    for statement in "SELECT 1 AS $long" "SELECT repeat('é', 32)::name" "SELECT '{$long}'::name[]" "CREATE TABLE ${long:0:15}_0123456789_0123456789_0123456 (a int PRIMARY KEY)" \
+        "SELECT jsonb_build_object(chr(233), 1, 'ab', 2)" "SELECT jsonb_object_agg(k, 1) FROM unnest(ARRAY[chr(233), 'ab']) k" \
+        "SELECT E'{\"\\xe9\": 1, \"ab\": 2}'::jsonb" "CREATE EXTENSION hstore" "CREATE ROLE bob PASSWORD 'é'" \
+        "SELECT pg_column_size(ARRAY['é'])" "SET client_encoding = 'SJIS'" "COPY file TO STDOUT (ENCODING 'SJIS')" \
+        "COPY file TO STDOUT (DELIMITER E'\\xa7')" "CREATE EXTENSION citext; SELECT citext_hash('é')" \
+        "CREATE EXTENSION pgcrypto; SELECT pgp_sym_encrypt('é', 'key')" "CREATE EXTENSION fuzzystrmatch; SELECT dmetaphone('ç')"; do
+        fails_with 0A000 "$db" "$statement"
+    done
+done
+fails_with 0A000 postgres "CREATE DATABASE é ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0"
+
+say "pg_dumpall, REST and the prompt"
+pg_dumpall -p "$R" | grep -av '^CREATE ROLE postgres;' >"$WORK/all" || fail "pg_dumpall"
+must "$R" "DROP DATABASE sql_ascii"
+must "$R" "DROP DATABASE latin1"
+psql -Xq -v ON_ERROR_STOP=1 -p "$R" -f "$WORK/all" >/dev/null || fail "loading the dump"
+equal "after pg_dumpall" "SQL_ASCII|255|$ALL_BYTES LATIN1|255|$ALL_BYTES" "$(summary sql_ascii) $(summary latin1)"
+said=$(curl -s --noproxy '*' -m 60 -H 'Content-Type: application/json' -H "RustyDB-Database: latin1" \
+    -d "{\"sql\": \"SELECT name || octet_length('é') FROM file WHERE name = 'é'\"}" "http://127.0.0.1:$((R + 1000))/api/v1/query")
+[[ $said == *'"é1"'* ]] || fail "REST: $said"
+said=$("$BIN/rusty-db-cli" --port "$R" --database latin1 -c "SELECT chr(233) || length('é')" 2>&1)
+[[ $said == *é1* ]] || fail "rusty-db-cli: $said"
