@@ -3,6 +3,7 @@
 #include "base/wait.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/system/postgres_form.h"
+#include "storage/btree/same_value.h"
 
 static bool
 same_bytes(const struct type *type, const struct value *a, const struct value *b)
@@ -11,7 +12,7 @@ same_bytes(const struct type *type, const struct value *a, const struct value *b
         return a->is_null == b->is_null;
     }
     return type->physical == PHYSICAL_BYTES
-               ? slice_equal(a->bytes, b->bytes)
+               ? column_bytes_are_same(type->column_kind, a->bytes, b->bytes)
                : memcmp(&a->bytes, &b->bytes, physical_size(type->physical)) ==
                      0; /* the union */
 }

@@ -4,6 +4,7 @@
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/trigger_queue.h"
+#include "storage/btree/same_value.h"
 
 /* The key's columns; returns how many are NULL. `columns` are attribute numbers. */
 static unsigned
@@ -41,12 +42,15 @@ load_key(struct sql_context *cx, const struct table_def *table, struct column_va
 /* By their bytes: a change from 1.0 to 1.00 cascades, as in PostgreSQL. A value in another
  * stored form counts as changed, which only costs a look-up. */
 static bool
-same_key(unsigned count, const struct column_value *a, const struct column_value *b)
+same_key(const struct table_def *table, const uint16_t *columns, unsigned count,
+         const struct column_value *a, const struct column_value *b)
 {
     for (unsigned i = 0; i < count; i++) {
+        const enum column_kind kind =
+            a[i].form == COLUMN_PLAIN ? table->storage.kinds[columns[i] - 1] : COLUMN_BYTES;
         if (a[i].is_null != b[i].is_null ||
-            (!a[i].is_null &&
-             (a[i].form != b[i].form || !slice_equal(a[i].bytes, b[i].bytes)))) {
+            (!a[i].is_null && (a[i].form != b[i].form ||
+                               !column_bytes_are_same(kind, a[i].bytes, b[i].bytes)))) {
             return false;
         }
     }
@@ -180,7 +184,7 @@ keeps_key(const struct table_def *table, const struct index_definition *index, s
     }
     (void)take_key(table, columns, index->column_count, old, before);
     (void)take_key(table, columns, index->column_count, tuple, after);
-    return same_key(index->column_count, before, after);
+    return same_key(table, columns, index->column_count, before, after);
 }
 
 /* A row that is alone with its key needs no event: a later writer will meet it. `old` is
@@ -339,7 +343,7 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
         (void)take_key(table, columns, count, tuple, after);
         TRY(load_key(cx, table, before, count));
         TRY(load_key(cx, table, after, count));
-        if (nulls == 0 && !same_key(count, before, after)) {
+        if (nulls == 0 && !same_key(table, columns, count, before, after)) {
             TRY(note_removed(cx, table, constraint, before, after));
         }
     }
@@ -351,7 +355,7 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
         }
         (void)take_key(table, constraint->columns, count, old, before);
         (void)take_key(table, constraint->columns, count, tuple, after);
-        if (!same_key(count, before, after)) {
+        if (!same_key(table, constraint->columns, count, before, after)) {
             TRY(note_added(cx, constraint, row));
         }
     }

@@ -3,9 +3,7 @@
 #include "sql/types/json.h"
 #include "base/thread.h"
 #include "base/wait.h"
-#include "storage/value/tuple_sized.h"
-
-#define CONTAINER_HEADER 9 /* kind, count, size */
+#include "storage/value/jsonb_layout.h"
 
 /* ---- texts, which were checked: a value's end is found without looking closely ---- */
 
@@ -90,24 +88,12 @@ open_text(const uint8_t *at, const uint8_t *end)
 
 /* ---- jsonb ---- */
 
-static inline const uint8_t *
-skip_binary(const uint8_t *at)
-{
-    const uint8_t *end = at + 1;
-    if (at[0] == JSON_STRING || at[0] == JSON_NUMBER) {
-        (void)read_sized(&end);
-    } else if (at[0] >= JSON_ARRAY) {
-        end = at + CONTAINER_HEADER + get_u32(at + 5);
-    }
-    return end;
-}
-
 static struct json
 open_binary(const uint8_t *at)
 {
-    return (struct json){.kind = (enum json_kind)at[0],
+    return (struct json){.kind = (enum json_kind)jsonb_kind(at[0]),
                          .is_binary = true,
-                         .raw = slice_make(at, (size_t)(skip_binary(at) - at))};
+                         .raw = slice_make(at, (size_t)(jsonb_end(at) - at))};
 }
 
 struct json
@@ -122,10 +108,11 @@ json_open(bool is_binary, struct slice document)
 struct json_items
 json_items(const struct json *container)
 {
-    size_t skip = container->is_binary ? CONTAINER_HEADER : 1;
-    const uint8_t *end = container->raw.data + container->raw.size;
-    return (struct json_items){*container, container->raw.data + skip,
-                               container->is_binary ? end : end - 1};
+    const uint8_t *start = container->raw.data, *end = start + container->raw.size;
+    return container->is_binary && container->kind >= JSON_ARRAY
+               ? (struct json_items){*container, jsonb_first_item(start), end}
+               : (struct json_items){*container, start + 1,
+                                     container->is_binary ? start : end - 1};
 }
 
 static bool
@@ -170,9 +157,13 @@ json_next(struct json_items *items, struct arena *arena, struct slice *key_out,
 void
 json_skip_elements(struct json_items *elements, uint32_t count)
 {
+    if (jsonb_has_offsets(elements->of.raw.data[0])) {
+        elements->at = jsonb_run(elements->of.raw.data, count / JSONB_RUN_ITEMS);
+        count %= JSONB_RUN_ITEMS;
+    }
     const uint8_t *at = elements->at;
     for (; count > 0; count--) {
-        at = skip_binary(at);
+        at = jsonb_end(at);
     }
     (void)waiter_pass((size_t)(at - elements->at)); /* loops of callers look */
     elements->at = at;
@@ -187,18 +178,40 @@ is_key(struct slice name, struct slice key)
                               memcmp(name.data, key.data, key.size) == 0));
 }
 
+/* Moves to the only run of fields that may have the key, and returns the end of that run. */
+static const uint8_t *
+seek_run(struct json_items *fields, struct slice key)
+{
+    const uint8_t *object = fields->of.raw.data, *end = fields->end;
+    uint32_t low = 0, high = jsonb_offset_count(*object, jsonb_item_count(object));
+    while (low < high) {
+        const uint32_t middle = high - (high - low) / 2;
+        const uint8_t *run = jsonb_run(object, middle), *at = run;
+        if (json_compare_keys(read_sized(&at), key) <= 0) {
+            low = middle;
+        } else {
+            high = middle - 1;
+            end = run;
+        }
+    }
+    fields->at = jsonb_run(object, low);
+    return end;
+}
+
 bool
 json_seek_field(struct json_items *fields, struct slice key, struct json *value_out)
 {
+    const uint8_t *end =
+        jsonb_has_offsets(fields->of.raw.data[0]) ? seek_run(fields, key) : fields->end;
     const uint8_t *at = fields->at;
     bool found = false;
-    while (at < fields->end) {
+    while (at < end) {
         const struct slice name = read_sized(&at);
         if (is_key(name, key)) {
             *value_out = open_binary(at);
             found = true;
         }
-        at = skip_binary(at);
+        at = jsonb_end(at);
         if (found || name.size > key.size) {
             break;
         }
@@ -212,7 +225,7 @@ uint32_t
 json_count(const struct json *container)
 {
     if (container->is_binary) {
-        return get_u32(container->raw.data + 1);
+        return jsonb_item_count(container->raw.data);
     }
     struct json_items items = json_items(container);
     uint32_t count = 0;
@@ -345,7 +358,7 @@ json_unquoted(const struct json *string, struct arena *arena)
 static bool
 is_deeper_than(const struct json *value, size_t levels)
 {
-    if (value->kind < JSON_ARRAY || value->raw.size <= levels * CONTAINER_HEADER) {
+    if (value->kind < JSON_ARRAY || value->raw.size <= levels * JSONB_HEADER_BYTES) {
         return false;
     }
     struct json_items items = json_items(value);

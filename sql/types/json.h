@@ -1,10 +1,9 @@
 /* json.h: JSON documents: json, a text kept as it came, and jsonb, bytes without white space,
  * doubled keys and lost digits.
  *
- * Layout:   of jsonb: a value is a kind byte and its payload. STRING: varint size, bytes.
- *           NUMBER: varint size, a stored numeric. ARRAY: u32 count, u32 bytes that follow, the
- *           values. OBJECT: the same, of each pair the key (varint size, bytes) and the value,
- *           sorted by the key's length, then bytes. A value in a document is a document.
+ * Layout:   of jsonb: docs/format/tuple.md. A value in a document is a document. A container
+ *           that was read from a table may have offsets (storage/value/jsonb_layout.h), so
+ *           equal documents may differ in their bytes.
  * Promises: texts, errors and the order of values are PostgreSQL 15's.
  * Thread:   pure functions.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -45,8 +44,14 @@ struct json_items json_items(const struct json *container);
 /* False at the end. `arena` for keys with escapes; the key of an array's element is empty. */
 bool json_next(struct json_items *items, struct arena *arena, struct slice *key_out,
                struct json *value_out);
-/* Of a jsonb array: passes that many elements, which must be there. */
+/* Of a jsonb array: moves from its first element to number `count`, which must be there. */
 void json_skip_elements(struct json_items *elements, uint32_t count);
+/* The order of the keys in a jsonb object. */
+static inline int
+json_compare_keys(struct slice a, struct slice b)
+{
+    return a.size != b.size ? (a.size < b.size ? -1 : 1) : slice_compare(a, b);
+}
 /* Of a jsonb object: moves behind the field of that name. The keys of all objects are in one
  * order, so a search for a later name may go on from there, but not after a miss. */
 bool json_seek_field(struct json_items *fields, struct slice key, struct json *value_out);

@@ -49,16 +49,10 @@ struct pair {
 };
 
 static int
-compare_keys(struct slice a, struct slice b)
-{
-    return a.size != b.size ? (a.size < b.size ? -1 : 1) : slice_compare(a, b);
-}
-
-static int
 compare_pairs(const void *a, const void *b)
 {
     const struct pair *x = a, *y = b;
-    int order = compare_keys(x->node->key, y->node->key);
+    int order = json_compare_keys(x->node->key, y->node->key);
     return order != 0 ? order : x->number < y->number ? -1 : 1;
 }
 

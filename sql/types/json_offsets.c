@@ -2,7 +2,7 @@
 #include "sql/types/json_offsets.h"
 #include "base/memory.h"
 #include "base/wait.h"
-#include "storage/value/tuple_sized.h"
+#include "storage/value/jsonb_layout.h"
 
 #define ITEMS_MIN 24U /* a walk over fewer is as fast as a search */
 
@@ -37,7 +37,8 @@ json_offsets_forget(struct json_offsets *offsets, struct slice bytes)
 bool
 json_is_worth_offsets(const struct json *container)
 {
-    return container->is_binary && json_count(container) >= ITEMS_MIN;
+    return container->is_binary && json_count(container) >= ITEMS_MIN &&
+           !jsonb_has_offsets(container->raw.data[0]);
 }
 
 bool
@@ -119,8 +120,7 @@ json_offsets_seek(struct json_offsets *offsets, struct json_items *fields, struc
         const uint32_t middle = low + (high - low) / 2;
         const uint8_t *start = searched->container + searched->starts[middle], *at = start;
         struct slice name = read_sized(&at);
-        const int order =
-            name.size == key.size ? slice_compare(name, key) : (name.size > key.size ? 1 : -1);
+        const int order = json_compare_keys(name, key);
         if (order == 0) {
             fields->at = start;
             return json_next(fields, NULL, &name, value_out);

@@ -1,5 +1,5 @@
 /* json_offsets.h: finds elements and fields of large jsonb containers that are searched again
- * and again, without a walk. The stored form has no offsets, so they are collected here.
+ * and again, without a walk. It serves those without stored offsets, such as computed ones.
  *
  * Promises: the answers of json_skip_elements() and json_seek_field(). A container gets offsets
  *           once the walks in it have passed twice its size, and only if memory allows.

@@ -72,6 +72,7 @@ struct path_item {
 
 struct path {
     bool is_strict;
+    bool has_keyvalue; /* that method is called somewhere */
     struct path_item *root;
 };
 

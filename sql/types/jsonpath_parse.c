@@ -38,6 +38,7 @@ struct parser {
     unsigned filters, subscripts; /* that the place is inside of */
     unsigned operators;           /* so far */
     struct path_item *begun;      /* the next operand, whose steps are still to be read */
+    bool has_keyvalue;
 };
 
 typedef enum status (*parse_fn)(struct parser *p, struct path_item **out);
@@ -362,6 +363,7 @@ parse_method(struct parser *p, struct path_item *item)
         return bad_syntax(p);
     }
     item->kind = PATH_METHOD;
+    p->has_keyvalue |= slice_equal(item->text, slice_from_text("keyvalue"));
     TRY(advance(p));
     if (p->token == TOKEN_STRING && slice_equal(item->text, slice_from_text("datetime"))) {
         item->left = new_item(p, PATH_STRING);
@@ -772,5 +774,6 @@ path_parse(struct slice text, struct arena *arena, struct path *out, struct diag
         TRY(advance(&parser));
     }
     TRY(parse_condition(&parser, &out->root));
+    out->has_keyvalue = parser.has_keyvalue;
     return parser.token == TOKEN_END ? STATUS_OK : bad_syntax(&parser);
 }

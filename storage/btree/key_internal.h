@@ -17,8 +17,6 @@ MUST_CHECK enum status key__run_program(const struct index_definition *definitio
                                         struct column_value *keys, bool *holds_out,
                                         struct diag *diag);
 
-enum { JSON_STRING = 1, JSON_NUMBER = 2, JSON_ARRAY = 5, JSON_OBJECT = 6 }; /* kinds */
-
 /* Reads the elements of a stored array in order. */
 struct array_reader {
     struct reader in;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
 #include "storage/btree/key_internal.h"
-#include "storage/value/tuple_sized.h"
+#include "storage/value/jsonb_layout.h"
 
 enum { ARRAY_END = 1, ARRAY_VALUE = 2, ARRAY_NULL = 3 };
 #define ARRAY_FLAG_NULLS 1
@@ -119,18 +119,19 @@ key__encode_composite(struct buf *out, struct slice bytes)
 static void
 encode_json(struct buf *out, const uint8_t **at)
 {
-    uint8_t kind = *(*at)++;
+    const uint8_t *value = (*at)++;
+    uint8_t kind = jsonb_kind(*value);
     buf_u8(out, kind);
-    if (kind == JSON_STRING) {
+    if (kind == JSONB_STRING) {
         key__encode_bytes(out, read_sized(at));
-    } else if (kind == JSON_NUMBER) {
+    } else if (kind == JSONB_NUMBER) {
         key__encode_value(out, COLUMN_NUMERIC, read_sized(at));
-    } else if (kind >= JSON_ARRAY) {
+    } else if (kind >= JSONB_ARRAY) {
         uint32_t count = get_u32(*at);
         buf_be32(out, count);
-        *at += 8;
+        *at = jsonb_first_item(value);
         for (uint32_t i = 0; i < count; i++) {
-            if (kind == JSON_OBJECT) {
+            if (kind == JSONB_OBJECT) {
                 key__encode_bytes(out, read_sized(at));
             }
             encode_json(out, at);
@@ -144,7 +145,7 @@ key__encode_jsonb(struct buf *out, struct slice bytes)
 {
     enum { EMPTY_ARRAY = 1, SCALAR = 2, CONTAINER = 3 };
     const uint8_t *at = bytes.data;
-    bool is_empty = at[0] == JSON_ARRAY && get_u32(at + 1) == 0;
-    buf_u8(out, is_empty ? EMPTY_ARRAY : at[0] < JSON_ARRAY ? SCALAR : CONTAINER);
+    bool is_empty = at[0] == JSONB_ARRAY && get_u32(at + 1) == 0;
+    buf_u8(out, is_empty ? EMPTY_ARRAY : at[0] < JSONB_ARRAY ? SCALAR : CONTAINER);
     encode_json(out, &at);
 }

@@ -2,6 +2,7 @@
 #include "storage/btree/terms.h"
 #include "base/hash.h"
 #include "storage/btree/key_internal.h"
+#include "storage/value/jsonb_layout.h"
 #include "storage/value/words.h"
 
 #define DEPTH_MAX 200U
@@ -94,15 +95,15 @@ static void
 add_scalar(struct extractor *x, struct reader *in, uint8_t kind, struct json_place place)
 {
     struct slice bytes =
-        kind == JSON_STRING || kind == JSON_NUMBER ? read_bytes(in) : (struct slice){0};
+        kind == JSONB_STRING || kind == JSONB_NUMBER ? read_bytes(in) : (struct slice){0};
     buf_u8(begin_part(x, TAG_SCALAR), kind);
-    if (kind == JSON_NUMBER) {
+    if (kind == JSONB_NUMBER) {
         key__encode_value(&x->part, COLUMN_NUMERIC, bytes);
     } else {
         buf_append(&x->part, bytes.data, bytes.size);
     }
     add_part(x, place.path);
-    if (x->with_names && kind == JSON_STRING && place.depth <= 1 && !place.in_object) {
+    if (x->with_names && kind == JSONB_STRING && place.depth <= 1 && !place.in_object) {
         add_name(x, bytes);
     }
 }
@@ -110,15 +111,16 @@ add_scalar(struct extractor *x, struct reader *in, uint8_t kind, struct json_pla
 static void
 add_json(struct extractor *x, struct reader *in, struct json_place place)
 {
-    uint8_t kind = read_u8(in);
+    const uint8_t first = read_u8(in), kind = jsonb_kind(first);
     x->overflow |= place.depth > DEPTH_MAX;
-    if (kind < JSON_ARRAY) {
+    if (kind < JSONB_ARRAY) {
         add_scalar(x, in, kind, place);
         return;
     }
     uint32_t count = read_u32(in);
     (void)read_u32(in); /* the size of the items */
-    struct json_place inner = {place.path, place.depth + 1, kind == JSON_OBJECT};
+    (void)read_slice(in, jsonb_offset_count(first, count) * sizeof(uint32_t));
+    struct json_place inner = {place.path, place.depth + 1, kind == JSONB_OBJECT};
     for (uint32_t i = 0; i < count && !x->overflow && !in->failed; i++) {
         if (inner.in_object) {
             struct slice name = read_bytes(in);

@@ -5,10 +5,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/arena.h"
 #include "base/errors.h"
+#include "base/release.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/walk.h"
 #include "storage/heap/wide_row.h"
+#include "storage/page/pages_versions.h"
+#include "storage/value/jsonb_layout.h"
 
+#define JSONB_OFFSETS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define LONG_ENOUGH ((size_t)128) /* to be worth a look, while the row would fit */
 /* The reference to a short value: two sizes of a byte each, and a piece number, which a row map
  * limits to 44 bits. */
@@ -94,6 +98,25 @@ share_unchanged(struct shrinking *s, struct slice old, struct diag *diag)
         }
     }
     return STATUS_OK;
+}
+
+/* Offsets are added after the first search for an unchanged value, which may have none. */
+static enum status
+add_jsonb_offsets(struct shrinking *s, struct slice old, struct diag *diag)
+{
+    if (pages_versions(s->heap.pages).cluster < JSONB_OFFSETS_SINCE) {
+        return STATUS_OK;
+    }
+    const size_t size_before = s->size;
+    for (unsigned i = 0; i < s->count; i++) {
+        struct column_value value = s->values[i];
+        if (s->heap.definition->kinds[i] == COLUMN_JSONB && value.form == COLUMN_PLAIN &&
+            !value.is_null && value.bytes.size > ROW_BYTES_GOAL) {
+            value.bytes = jsonb_with_offsets(value.bytes, &s->arena);
+            replace(s, i, &value);
+        }
+    }
+    return s->size == size_before ? STATUS_OK : share_unchanged(s, old, diag);
 }
 
 static bool
@@ -210,6 +233,9 @@ row_shrink(struct txn *txn, const struct table_view *view, struct slice tuple, s
     enum status status = row_make_whole(&s.heap, NULL, &old, &old_whole, diag);
     if (status == STATUS_OK) {
         status = share_unchanged(&s, old, diag);
+    }
+    if (status == STATUS_OK) {
+        status = add_jsonb_offsets(&s, old, diag);
     }
     if (status == STATUS_OK) {
         status = shrink(&s, diag);

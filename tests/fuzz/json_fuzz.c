@@ -3,6 +3,9 @@
 #include "sql/types/json_offsets.h"
 #include "sql/types/jsonpath.h"
 #include "sql/types/utf8.h"
+#include "storage/btree/key.h"
+#include "storage/btree/same_value.h"
+#include "storage/value/jsonb_layout.h"
 #include "tests/fuzz/decoder.h"
 
 static enum status
@@ -18,11 +21,12 @@ void
 fuzz_seeds(struct buf *seeds_out)
 {
     static const char *const texts[] = {
-        "[0,1,2,3,4,5,6,7,8,9,[],{},\"\",true,null,0,1,2,3,4,5,6,7,8,{\"\":0,\"a\":1,\"b\":2,"
+        "[0,1,2,3,4,5,6,7,8,9,0,1,2,3,4,5,6,7,8,9,[],{},\"\",true,null,0,1,2,3,4,5,6,7,8,{\"\":"
+        "0,\"a\":1,\"b\":2,"
         "\"c\":3,\"d\":4,\"e\":5,\"f\":6,\"g\":7,\"h\":8,\"i\":9,\"j\":0,\"k\":1,\"l\":2,\"m\":"
         "3,"
         "\"aa\":[],\"ba\":{},\"ca\":0,\"da\":1,\"ea\":2,\"fa\":3,\"ga\":4,\"ha\":5,\"iaa\":6,"
-        "\"iba\":7}]",
+        "\"iba\":7,\"n\":0,\"o\":1,\"p\":2,\"q\":3,\"r\":4,\"s\":5,\"t\":6,\"u\":7}]",
         "{\"a\": [1, -2.50e+3, true, false, null], \"\": {\"b\": {}, \"b\": [[], 0.1E-7]}}",
         "[\"\\u00e4\\ud83d\\ude00\\n\\\"\\\\\\/\", \"\xc3\xa4\xe2\x82\xac\", {\"\\t\": 1e40}]",
         "strict $.a[0, 2 to last].**{1 to 3}.* ? (@.b >= -1.5 && !(@ == \"x\\u00e4\")).size()",
@@ -105,6 +109,24 @@ walk(const struct json *value, struct arena *arena)
     }
 }
 
+/* The form with offsets is the same value, with the same key. */
+static void
+try_offsets(const struct json *value, struct arena *arena)
+{
+    static const struct index_column column = {.kind = COLUMN_JSONB};
+    const struct json stored = json_open(true, jsonb_with_offsets(value->raw, arena));
+    struct buf key = BUF_EMPTY, stored_key = BUF_EMPTY;
+    walk(&stored, arena);
+    ASSERT(json_compare(value, &stored) == 0 && json_hash(value) == json_hash(&stored));
+    ASSERT(column_bytes_are_same(COLUMN_JSONB, value->raw, stored.raw));
+    ASSERT(slice_equal(jsonb_without_offsets(stored.raw, arena), value->raw));
+    key_encode_column(&key, &column, &(struct column_value){.bytes = value->raw});
+    key_encode_column(&stored_key, &column, &(struct column_value){.bytes = stored.raw});
+    ASSERT(slice_equal(buf_slice(&key), buf_slice(&stored_key)));
+    buf_deinit(&key);
+    buf_deinit(&stored_key);
+}
+
 static bool
 try_document(struct slice text, struct arena *arena)
 {
@@ -120,6 +142,7 @@ try_document(struct slice text, struct arena *arena)
     if (fuzz_accepts(read_jsonb(text, arena, &value, &diag), &diag)) {
         ASSERT(is_json);
         walk(&value, arena);
+        try_offsets(&value, arena);
         json_append(&value, -1, &shown);
         ASSERT(read_jsonb(buf_slice(&shown), arena, &again, &diag) == STATUS_OK);
         ASSERT(json_compare(&value, &again) == 0 && json_hash(&value) == json_hash(&again));

@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "sql/func/json/json_search.h"
 #include "sql/func/json/jsonpath_internal.h"
+#include "storage/value/jsonb_layout.h"
 
 /* A path that does not change from row to row is parsed once. */
 struct parsed {
@@ -51,6 +52,9 @@ run_path(struct func_call *call, const struct value *v, unsigned arg_count, bool
         return status;
     }
     TRY(get_path(call, v[1].bytes, &query.path));
+    if (query.path->has_keyvalue) { /* its ids are places in the document, in either form */
+        query.document = json_open(true, jsonb_without_offsets(v[0].bytes, call->arena));
+    }
     return path_run(call, &query, found, outcome_out);
 }
 
