@@ -203,6 +203,9 @@ eval_func(struct execution *ex, const struct px *px, const struct batch *in,
             return STATUS_OK;
         }
     }
+    if (px->counts_bytes) {
+        late__keep_sizes(in->row_count, arena, &args[0]);
+    }
     return px__call(ex, px, px->func, px->type, args, px->arg_count, in->row_count, arena, out);
 }
 
@@ -348,7 +351,9 @@ px__eval(struct execution *ex, const struct px *px, const struct batch *in, stru
     case EXPR_COLUMN:
         ASSERT(px->no < in->column_count);
         *out = in->columns[px->no];
-        return STATUS_OK;
+        return LIKELY(px->late_table.v == 0)
+                   ? STATUS_OK
+                   : late__load(ex, px->late_table, in->row_count, arena, out);
     case EXPR_CONST:
         return eval_constant(px, arena, out);
     case EXPR_PARAM:

@@ -72,6 +72,7 @@ exec__make_node(struct execution *ex, const struct plan_node *plan, const struct
     node->bound = ROWS_UNBOUNDED;
     node->out.column_count = plan->column_count;
     node->out.columns = arena_array(&ex->arena, struct vector, MAX(plan->column_count, 1U));
+    node->late = plan->late != NULL ? arena_new(&ex->arena, struct late_rows) : NULL;
     node->older = ex->newest;
     ex->newest = node;
     return node;
@@ -276,8 +277,7 @@ execution_next(struct execution *ex, struct batch **batch_out)
         ex->begun_run_no = ex->run_no;
         TRY(tid_range__warn_of_filters(ex, NULL));
     }
-    TRY(ex->plan->late_count == 0 ? exec__next(ex->root, batch_out)
-                                  : late__next(ex, batch_out));
+    TRY(exec__next(ex->root, batch_out));
     if (*batch_out == NULL) {
         TRY(with__finish_changes(ex));
         execution_stop(ex);
@@ -328,6 +328,7 @@ bytes_of_runs(const struct execution *ex)
     uint64_t bytes = ex->memory_used + ex->run_arena.used_bytes;
     for (const struct node *node = ex->newest; node != NULL; node = node->older) {
         bytes += node->scratch.arena.used_bytes;
+        bytes += node->late != NULL ? node->late->scratch.arena.used_bytes : 0;
     }
     return bytes;
 }
@@ -356,7 +357,6 @@ execution_stop(struct execution *ex)
         spool_delete(ex->answers[i]);
         ex->answers[i] = NULL;
     }
-    ex->late.from = NULL;
     ex->done = true;
 }
 
@@ -372,6 +372,9 @@ execution_close(struct execution *ex)
             node->ops->close(node);
         }
         scratch__deinit(&node->scratch);
+        if (node->late != NULL) {
+            scratch__deinit(&node->late->scratch);
+        }
     }
     for (unsigned i = 0; i < ex->plan->subplan_count; i++) {
         subplan__close(ex->subplans[i]);
@@ -379,7 +382,6 @@ execution_close(struct execution *ex)
     for (unsigned i = 0; i < ex->plan->with_count; i++) {
         with__close(ex->with[i]);
     }
-    scratch__deinit(&ex->late.scratch);
     arena_deinit(&ex->run_arena);
     arena_deinit(&ex->arena);
     free(ex);

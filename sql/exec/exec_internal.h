@@ -44,6 +44,14 @@ struct node_ops {
     void (*resume)(struct node *node); /* `left` has ended, and now has more rows */
 };
 
+/* A batch with references to long values, which is given out a few rows at a time. */
+struct late_rows {
+    struct batch *from; /* NULL: ask for the next */
+    unsigned next;      /* row of it */
+    struct batch out;
+    struct scratch scratch;
+};
+
 struct node {
     const struct node_ops *ops;
     const struct plan_node *plan;
@@ -59,18 +67,11 @@ struct node {
     bool is_cut;       /* a join's left input ends with `failure` behind the rows in hand */
     bool is_shared;    /* clones read what it has built, so that stays when `left` ends */
     struct diag *failure;
+    struct late_rows *late; /* for plan->late; else NULL */
 };
 
 struct subplan_state;
 struct with_state;
-
-/* Rows of the root whose long values are loaded a few rows at a time. */
-struct late_rows {
-    struct batch *from; /* the root's; NULL: ask for the next */
-    unsigned next;      /* row of it */
-    struct batch out;
-    struct scratch scratch;
-};
 
 struct execution {
     struct sql_context *cx;
@@ -88,7 +89,6 @@ struct execution {
     struct call_chain *chain; /* of a direct plan, once `has_tried_chain`; NULL: it has none */
     bool has_tried_chain;
     uint64_t begun_run_no;      /* the last run that was asked for rows */
-    struct late_rows late;      /* plan->late */
     struct spool **answers;     /* for each of plan->steps; NULL: no row of it is kept */
     struct plan_counts *counts; /* by operator; NULL: nobody measures */
     struct clock *clock;
@@ -114,6 +114,9 @@ px__note_outcome(struct execution *ex, const struct px *px, enum status status)
 /* ---- failing_row.c ---- */
 /* These apply the node's filter, or put its targets into node->out, in its scratch. If a row
  * fails they may give the rows before it, at least one: the node must return those at once. */
+MUST_CHECK enum status exec__filter_rows_by(struct node *node, struct px *filter,
+                                            const struct batch *in, uint16_t *rows_out,
+                                            unsigned *count_out);
 MUST_CHECK enum status exec__filter_rows(struct node *node, const struct batch *in,
                                          uint16_t *rows_out, unsigned *count_out);
 MUST_CHECK enum status exec__project_rows(struct node *node, const struct batch *in,
@@ -153,14 +156,18 @@ exec__restart(struct node *node)
     node->bound = ROWS_UNBOUNDED;
     node->expected = 0;
     node->has_begun = node->has_failed = node->is_cut = node->is_shared = false;
+    if (node->late != NULL) {
+        node->late->from = NULL;
+    }
     node->ops->restart(node);
 }
 /* The reader will probably stop after so many rows, so the first batches should be small. */
 void exec__expect_rows(struct node *node, uint64_t rows);
 /* exec__next(), counted. */
 MUST_CHECK enum status exec__next_measured(struct node *node, struct batch **batch_out);
+/* exec__next(), without regard to plan->late. */
 static inline enum status
-exec__next(struct node *node, struct batch **batch_out)
+exec__next_whole(struct node *node, struct batch **batch_out)
 {
     *batch_out = NULL;
     TRY(thread_check_stack(node->ex->cx->diag));
@@ -171,6 +178,14 @@ exec__next(struct node *node, struct batch **batch_out)
         return exec__next_measured(node, batch_out);
     }
     return node->ops->next(node, batch_out);
+}
+/* long_cells.c */
+MUST_CHECK enum status late__next(struct node *node, struct batch **batch_out);
+static inline enum status
+exec__next(struct node *node, struct batch **batch_out)
+{
+    return LIKELY(node->late == NULL) ? exec__next_whole(node, batch_out)
+                                      : late__next(node, batch_out);
 }
 /* Nobody will read more than `rows`: sorts keep no more, locks take no more. */
 void exec__set_bound(struct node *node, uint64_t rows);
@@ -189,8 +204,12 @@ struct execution *execution__make(struct sql_context *cx, const struct plan *pla
 void execution__renew(struct execution *ex, struct sql_context *cx);
 
 /* ---- long_cells.c ---- */
-/* As exec__next(ex->root), with long values loaded that the plan left for last. */
-MUST_CHECK enum status late__next(struct execution *ex, struct batch **batch_out);
+/* Both replace a vector that has references with another. After the second, only the sizes of
+ * the values may be read. */
+MUST_CHECK enum status late__load(struct execution *ex, struct object_id table,
+                                  unsigned row_count, struct arena *arena,
+                                  struct vector *column);
+void late__keep_sizes(unsigned row_count, struct arena *arena, struct vector *column);
 
 /* ---- vectors.c ---- */
 void vector__gather(struct vector *out, const struct vector *from, const uint16_t *rows,

@@ -158,14 +158,20 @@ exec__select_good_rows(struct node *node, struct px *px, struct batch *in, struc
 }
 
 enum status
+exec__filter_rows_by(struct node *node, struct px *filter, const struct batch *in,
+                     uint16_t *rows_out, unsigned *count_out)
+{
+    struct batch good = *in;
+    TRY(exec__select_good_rows(node, filter, &good, &node->scratch.arena, rows_out, count_out));
+    node->has_failed = good.row_count < in->row_count;
+    return node->has_failed && *count_out == 0 ? exec__report_failure(node) : STATUS_OK;
+}
+
+enum status
 exec__filter_rows(struct node *node, const struct batch *in, uint16_t *rows_out,
                   unsigned *count_out)
 {
-    struct batch good = *in;
-    TRY(exec__select_good_rows(node, node->plan->filter, &good, &node->scratch.arena, rows_out,
-                               count_out));
-    node->has_failed = good.row_count < in->row_count;
-    return node->has_failed && *count_out == 0 ? exec__report_failure(node) : STATUS_OK;
+    return exec__filter_rows_by(node, node->plan->filter, in, rows_out, count_out);
 }
 
 static enum status

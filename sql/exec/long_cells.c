@@ -35,18 +35,37 @@ load(const struct decoder *decoder, struct node *node, struct long_cell *cell, u
     return STATUS_OK;
 }
 
+/* Loads for all rows what the filter needs of all. *filter_out loads the rest itself. */
+static enum status
+prepare_filter(struct decoder *decoder, struct node *node, struct px **filter_out)
+{
+    struct px *filter = *filter_out = node->plan->filter;
+    const enum bytes_need most =
+        decoder->past == NULL && decoder->source.v >= CATALOG_OBJECT_ID_END ? BYTES_OF_SOME_ROWS
+                                                                            : BYTES_OF_NO_ROW;
+    for (unsigned s = 0; s < filter->slot_count; s++) {
+        const unsigned slot = filter->slots[s];
+        const enum bytes_need need = px_needs_bytes(filter, slot);
+        if (need == BYTES_OF_SOME_ROWS && need <= most) {
+            *filter_out =
+                px_with_loads(&node->scratch.arena, *filter_out, slot, decoder->source);
+        }
+        for (unsigned i = 0; need > most && i < decoder->cell_count; i++) {
+            struct long_cell *cell = &decoder->cells[i];
+            TRY(cell->slot == slot ? load(decoder, node, cell, cell->row) : STATUS_OK);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* The rows that the filter leaves, at their old numbers; the batch is narrowed. */
 static enum status
 select_rows(struct decoder *decoder, struct node *node, uint16_t *rows, unsigned *count_out)
 {
-    const struct px *filter = node->plan->filter;
+    struct px *filter;
     struct batch *out = &node->out;
-    for (unsigned i = 0; i < decoder->cell_count; i++) {
-        if (px_reads_bytes(filter, decoder->cells[i].slot)) {
-            TRY(load(decoder, node, &decoder->cells[i], decoder->cells[i].row));
-        }
-    }
-    TRY(exec__filter_rows(node, out, rows, count_out));
+    TRY(prepare_filter(decoder, node, &filter));
+    TRY(exec__filter_rows_by(node, filter, out, rows, count_out));
     for (unsigned i = 0; *count_out > 0 && i < out->column_count; i++) {
         vector_select(&out->columns[i], rows, *count_out);
     }
@@ -80,7 +99,7 @@ decoder__filter_long(struct decoder *decoder, struct node *node, bool *any_out)
     return STATUS_OK;
 }
 
-/* ---- loaded behind the last operator ---- */
+/* ---- references in batches ---- */
 
 static struct column_value
 reference_of(struct slice late)
@@ -91,32 +110,84 @@ reference_of(struct slice late)
                                  .bytes = slice_make(in.next, reader_left(&in))};
 }
 
-static struct slice
-late_slice(const struct execution *ex, unsigned no, unsigned row)
+static bool
+is_reference(const struct vector *column, unsigned row)
 {
-    const struct vector *column = &ex->late.from->columns[ex->plan->late[no].slot];
-    return vector_is_null(column, row) ? (struct slice){0}
-                                       : VECTOR_AT(column, struct slice, row);
+    return !vector_is_null(column, row) &&
+           (VECTOR_AT(column, struct slice, row).size & SLICE_LATE) != 0;
 }
 
-/* How many rows come next: all that have no long values, or a few. */
-static unsigned
-count_rows(const struct execution *ex, bool *any_out)
+static bool
+has_references(const struct vector *column, unsigned row_count)
 {
+    const struct slice *values = column->data;
+    const unsigned count = column->is_constant ? MIN(row_count, 1U) : row_count;
+    size_t sizes = 0;
+    for (unsigned i = 0; i < count; i++) {
+        sizes |= column->nulls != NULL && column->nulls[i] ? 0 : values[i].size;
+    }
+    return (sizes & SLICE_LATE) != 0;
+}
+
+/* Gives the vector slices of its own, because others may read it too. Returns their number. */
+static unsigned
+own_slices(struct vector *column, unsigned row_count, struct arena *arena)
+{
+    const unsigned count = column->is_constant ? 1 : row_count;
+    const size_t size = count * sizeof(struct slice);
+    column->data = memcpy(arena_alloc(arena, size), column->data, size);
+    return count;
+}
+
+enum status
+late__load(struct execution *ex, struct object_id table, unsigned row_count,
+           struct arena *arena, struct vector *column)
+{
+    const unsigned count =
+        has_references(column, row_count) ? own_slices(column, row_count, arena) : 0;
+    struct slice *values = column->data;
+    for (unsigned i = 0; i < count; i++) {
+        if (is_reference(column, i)) {
+            struct column_value value = reference_of(values[i]);
+            TRY(stored_value_load(ex->cx, table, &value, arena));
+            values[i] = value.bytes;
+        }
+    }
+    return STATUS_OK;
+}
+
+void
+late__keep_sizes(unsigned row_count, struct arena *arena, struct vector *column)
+{
+    const unsigned count =
+        has_references(column, row_count) ? own_slices(column, row_count, arena) : 0;
+    struct slice *values = column->data;
+    for (unsigned i = 0; i < count; i++) {
+        if (is_reference(column, i)) {
+            const struct column_value value = reference_of(values[i]);
+            values[i] = (struct slice){.size = column_value_size(&value)};
+        }
+    }
+}
+
+/* How many of the rows in hand come next. */
+static unsigned
+count_rows(const struct node *node)
+{
+    const struct late_rows *late = node->late;
     size_t bytes = 0;
-    unsigned row = ex->late.next;
-    *any_out = false;
-    for (; row < ex->late.from->row_count && bytes <= LONG_BYTES_MAX; row++) {
-        for (unsigned i = 0; i < ex->plan->late_count; i++) {
-            struct slice late = late_slice(ex, i, row);
-            if (UNLIKELY((late.size & SLICE_LATE) != 0)) {
-                struct column_value value = reference_of(late);
+    unsigned row = late->next;
+    for (; row < late->from->row_count && bytes <= LONG_BYTES_MAX; row++) {
+        for (const struct plan_late *one = node->plan->late; one != NULL; one = one->next) {
+            const struct vector *column = &late->from->columns[one->slot];
+            if (is_reference(column, row)) {
+                const struct column_value value =
+                    reference_of(VECTOR_AT(column, struct slice, row));
                 bytes += column_value_size(&value);
-                *any_out = true;
             }
         }
     }
-    return row - ex->late.next;
+    return row - late->next;
 }
 
 /* Rows [next, next + count) of the column, borrowed. */
@@ -133,58 +204,50 @@ window(const struct vector *from, unsigned next)
 }
 
 static enum status
-load_late(struct execution *ex, unsigned no, unsigned count)
+give_next_rows(struct node *node, struct batch **batch_out)
 {
-    struct arena *arena = &ex->late.scratch.arena;
-    struct vector *column = &ex->late.out.columns[ex->plan->late[no].slot];
-    struct vector loaded;
-    vector_init(&loaded, column->type, count, arena);
-    for (unsigned i = 0; i < count; i++) {
-        struct slice bytes = late_slice(ex, no, ex->late.next + i);
-        if ((bytes.size & SLICE_LATE) != 0) {
-            struct column_value value = reference_of(bytes);
-            TRY(stored_value_load(ex->cx, ex->plan->late[no].table, &value, arena));
-            bytes = value.bytes;
-        }
-        ((struct slice *)loaded.data)[i] = bytes;
-        if (vector_is_null(column, i)) {
-            vector_nulls(&loaded, count, arena)[i] = true;
+    struct late_rows *late = node->late;
+    struct batch *out = &late->out;
+    struct arena *arena = &late->scratch.arena;
+    TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
+    scratch__reset(&late->scratch);
+    *out =
+        (struct batch){.row_count = count_rows(node), .column_count = late->from->column_count};
+    out->columns = arena_array(arena, struct vector, out->column_count);
+    for (unsigned i = 0; i < out->column_count; i++) {
+        out->columns[i] = window(&late->from->columns[i], late->next);
+    }
+    for (const struct plan_late *one = node->plan->late; one != NULL; one = one->next) {
+        if (one->is_loaded) {
+            TRY(late__load(node->ex, one->table, out->row_count, arena,
+                           &out->columns[one->slot]));
         }
     }
-    *column = loaded;
+    late->next += out->row_count;
+    late->from = late->next < late->from->row_count ? late->from : NULL;
+    *batch_out = out;
     return STATUS_OK;
 }
 
 enum status
-late__next(struct execution *ex, struct batch **batch_out)
+late__next(struct node *node, struct batch **batch_out)
 {
-    struct late_rows *late = &ex->late;
+    struct late_rows *late = node->late;
     *batch_out = NULL;
-    if (late->from == NULL || late->next == late->from->row_count) {
-        late->next = 0;
-        TRY(exec__next(ex->root, &late->from));
-        if (late->from == NULL) {
+    if (late->from == NULL) {
+        struct batch *all;
+        bool any = false;
+        TRY(exec__next_whole(node, &all));
+        for (const struct plan_late *one = node->plan->late; all != NULL && one != NULL;
+             one = one->next) {
+            any = any || has_references(&all->columns[one->slot], all->row_count);
+        }
+        if (LIKELY(!any)) {
+            *batch_out = all;
             return STATUS_OK;
         }
+        late->from = all;
+        late->next = 0;
     }
-    bool any;
-    unsigned count = count_rows(ex, &any);
-    if (LIKELY(!any && late->next == 0)) {
-        *batch_out = late->from;
-        late->next = count;
-        return STATUS_OK;
-    }
-    scratch__reset(&late->scratch);
-    late->out = (struct batch){.row_count = count, .column_count = late->from->column_count};
-    late->out.columns =
-        arena_array(&late->scratch.arena, struct vector, late->out.column_count);
-    for (unsigned i = 0; i < late->out.column_count; i++) {
-        late->out.columns[i] = window(&late->from->columns[i], late->next);
-    }
-    for (unsigned i = 0; i < ex->plan->late_count; i++) {
-        TRY(load_late(ex, i, count));
-    }
-    late->next += count;
-    *batch_out = &late->out;
-    return STATUS_OK;
+    return give_next_rows(node, batch_out);
 }

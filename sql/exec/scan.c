@@ -67,6 +67,7 @@ decoder__init(struct decoder *decoder, const struct plan_node *plan, struct aren
         unsigned size = physical_size(plan->types[i]->physical);
         step->slot = (int)i;
         step->late = plan->scan.columns[i].late;
+        step->is_filtered = plan->filter != NULL && px_reads_slot(plan->filter, i);
         ASSERT(step->size == 0 ? size == sizeof(struct slice) : size == step->size);
     }
 }
@@ -127,15 +128,16 @@ decode_columns(struct decoder *decoder, struct slice tuple, unsigned row, unsign
             struct long_cell cell = {
                 .slot = (unsigned)step->slot,
                 .row = row,
+                .loaded = step->late,
                 .value = {.form = (enum column_form)(head >> 1 & 3),
                           .bytes = slice_make(next, size)},
             };
-            if (column != NULL && step->late) {
+            if (column != NULL) {
                 size_t whole = (size_t)(next + size - start);
                 ((struct slice *)column->data)[row] = slice_make(start, whole | SLICE_LATE);
-            } else if (column != NULL) {
+            }
+            if (column != NULL && (!step->late || step->is_filtered)) {
                 decoder__note_long(decoder, &cell, arena);
-                ((struct slice *)column->data)[row] = slice_make("", 0);
             }
         } else if (column != NULL) {
             ((struct slice *)column->data)[row] = slice_make(next, size);

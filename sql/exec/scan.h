@@ -10,15 +10,16 @@
 #define SEARCH_ROWS_MAX 128U /* ids in a batch for a GIN_FETCH */
 
 struct decode_step {
-    int slot;      /* -1: stepped over */
-    unsigned size; /* 0: varying */
-    bool late;     /* long values stay references */
+    int slot;         /* -1: stepped over */
+    unsigned size;    /* 0: varying */
+    bool late;        /* long values stay references */
+    bool is_filtered; /* the scan's filter reads it */
 };
 
 /* A value of the batch that does not lie in its row as it is. */
 struct long_cell {
     unsigned slot, row;
-    bool loaded;
+    bool loaded; /* or it stays a reference */
     struct column_value value;
 };
 
@@ -47,7 +48,7 @@ unsigned decoder__add(struct decoder *decoder, const struct row_view *views, uns
 /* Applies the node's filter to its own batch, in place. */
 MUST_CHECK enum status scan__filter_batch(struct node *node, bool *any_out);
 /* The same for a batch of the decoder, whose long values are loaded: those that the filter
- * reads for all rows, the others for rows that it leaves. */
+ * needs, and the others for rows that it leaves. */
 MUST_CHECK enum status decoder__filter(struct decoder *decoder, struct node *node,
                                        bool *any_out);
 /* scan_columns.c: the columns of decoder__add(), one at a time for all rows. False, with

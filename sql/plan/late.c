@@ -1,6 +1,6 @@
-/* late.c: long values that nobody reads before the last operator are loaded behind it: a sort,
- * a join, a window or a LIMIT in between carries references, and rows are dropped before
- * anything is read for them. Those that are only counted or tested for NULL are never loaded.
+/* late.c: long values are loaded as late as possible. A sort, a join, a window or a LIMIT
+ * carries references, so rows are dropped before anything is read for them. Values that are
+ * only counted, measured or tested for NULL are never loaded, and those under a CASE on demand.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 
@@ -27,32 +27,51 @@ all_late(struct sql_context *cx, unsigned count)
     return late;
 }
 
-bool
-px_reads_bytes(const struct px *px, unsigned slot)
-{
-    unsigned i = 0;
-    while (i < px->slot_count && px->slots[i] != slot) {
-        i++;
-    }
-    bool asks_null = px->kind == EXPR_IS_NULL || px->kind == EXPR_IS_NOT_NULL;
-    if (i == px->slot_count || (asks_null && px->args[0]->kind == EXPR_COLUMN)) {
-        return false;
-    }
-    bool any = px->arg_count == 0 || px->subplan != NULL;
-    for (i = 0; i < px->arg_count && !any; i++) {
-        any = px_reads_bytes(px->args[i], slot);
-    }
-    return any;
-}
-
-/* What a scalar reads must be there; its slots begin at `first`. */
+/* Takes out the slots of which the scalar needs more than `most`. They begin at `first`. */
 static void
-take_out(struct late *late, const struct px *px, unsigned first)
+take_out_beyond(struct late *late, const struct px *px, unsigned first, enum bytes_need most)
 {
     for (unsigned i = 0; px != NULL && i < px->slot_count; i++) {
         bool *is_late = &late->is[first + px->slots[i]];
-        *is_late = *is_late && !px_reads_bytes(px, px->slots[i]);
+        *is_late = *is_late && px_needs_bytes(px, px->slots[i]) <= most;
     }
+}
+
+/* What a scalar reads must be there. */
+static void
+take_out(struct late *late, const struct px *px, unsigned first)
+{
+    take_out_beyond(late, px, first, BYTES_OF_NO_ROW);
+}
+
+static void
+add_late(struct sql_context *cx, struct plan_node *node, struct plan_late column)
+{
+    for (const struct plan_late *one = node->late; one != NULL; one = one->next) {
+        if (one->slot == column.slot) {
+            return;
+        }
+    }
+    struct plan_late *copy = arena_new(cx->arena, struct plan_late);
+    *copy = column;
+    copy->next = node->late;
+    node->late = copy;
+}
+
+/* Makes a scalar over the node's input load what it needs of the columns that come late. */
+static struct px *
+with_loads(struct sql_context *cx, struct plan_node *node, const struct late *below,
+           struct px *px)
+{
+    for (unsigned i = 0; px != NULL && i < px->slot_count; i++) {
+        const unsigned slot = px->slots[i];
+        if (below->is[slot] && px_needs_bytes(px, slot) != BYTES_OF_NO_ROW) {
+            px = px_with_loads(cx->arena, px, slot, below->tables[slot]);
+            add_late(cx, node->left,
+                     (struct plan_late){.slot = slot, .table = below->tables[slot]});
+        }
+    }
+    return px;
 }
 
 static void defer(struct sql_context *cx, struct plan_node *node, struct late *late);
@@ -82,16 +101,17 @@ static void
 defer_project(struct sql_context *cx, struct plan_node *node, struct late *late)
 {
     struct late below = all_late(cx, node->left->column_count);
-    struct px *const *targets = node->project.targets;
+    struct px **targets = node->project.targets;
     for (unsigned i = 0; i < node->column_count; i++) {
         if (!late->is[i] || !passes_on(node, i)) {
-            take_out(&below, targets[i], 0);
+            take_out_beyond(&below, targets[i], 0, BYTES_OF_SOME_ROWS);
         }
     }
     defer(cx, node->left, &below);
     for (unsigned i = 0; i < node->column_count; i++) {
         late->is[i] = late->is[i] && passes_on(node, i) && below.is[targets[i]->no];
         late->tables[i] = late->is[i] ? below.tables[targets[i]->no] : (struct object_id){0};
+        targets[i] = passes_on(node, i) ? targets[i] : with_loads(cx, node, &below, targets[i]);
     }
 }
 
@@ -116,6 +136,14 @@ defer_join(struct sql_context *cx, struct plan_node *node, struct late *late)
     memcpy(late->tables, both.tables, node->column_count * sizeof(*both.tables));
 }
 
+static bool
+counts_column(const struct plan_aggregate *call)
+{
+    return call->aggregate != NULL && call->aggregate->oid == COUNT_ANY_OID &&
+           !call->distinct && call->order_count == 0 && call->args[0]->kind == EXPR_COLUMN;
+}
+
+/* The arguments of a call with a FILTER are computed only for the rows that pass it. */
 static void
 defer_aggregate(struct sql_context *cx, struct plan_node *node)
 {
@@ -125,15 +153,20 @@ defer_aggregate(struct sql_context *cx, struct plan_node *node)
     }
     for (unsigned i = 0; i < node->aggregate.aggregate_count; i++) {
         const struct plan_aggregate *call = &node->aggregate.aggregates[i];
-        bool counts_column = call->aggregate != NULL && call->aggregate->oid == COUNT_ANY_OID &&
-                             !call->distinct && call->order_count == 0 &&
-                             call->args[0]->kind == EXPR_COLUMN;
-        take_out(&below, call->filter, 0);
-        for (unsigned k = 0; !counts_column && k < call->arg_count; k++) {
-            take_out(&below, call->args[k], 0);
+        take_out_beyond(&below, call->filter, 0, BYTES_OF_SOME_ROWS);
+        for (unsigned k = 0; !counts_column(call) && k < call->arg_count; k++) {
+            take_out_beyond(&below, call->args[k], 0,
+                            call->filter != NULL ? BYTES_OF_ALL_ROWS : BYTES_OF_SOME_ROWS);
         }
     }
     defer(cx, node->left, &below);
+    for (unsigned i = 0; i < node->aggregate.aggregate_count; i++) {
+        struct plan_aggregate *call = &node->aggregate.aggregates[i];
+        call->filter = with_loads(cx, node, &below, call->filter);
+        for (unsigned k = 0; !counts_column(call) && k < call->arg_count; k++) {
+            call->args[k] = with_loads(cx, node, &below, call->args[k]);
+        }
+    }
 }
 
 /* `column` is one of the window's kept rows, which begin with those of its input. */
@@ -177,17 +210,9 @@ defer_distinct(struct sql_context *cx, struct plan_node *node, struct late *late
 }
 
 static void
-defer(struct sql_context *cx, struct plan_node *node, struct late *late)
+defer_unfiltered(struct sql_context *cx, struct plan_node *node, struct late *late)
 {
-    take_out(late, node->filter, 0);
     switch (node->kind) {
-    case PLAN_SEQ_SCAN:
-    case PLAN_INDEX_SCAN:
-    case PLAN_GIN_FETCH:
-    case PLAN_TID_SCAN:
-    case PLAN_CURSOR_ROW:
-        defer_scan(node, late);
-        return;
     case PLAN_PROJECT:
         defer_project(cx, node, late);
         return;
@@ -208,7 +233,6 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
         }
         defer(cx, node->left, late);
         return;
-    case PLAN_FILTER:
     case PLAN_INCREMENTAL:
         defer(cx, node->left, late);
         return;
@@ -228,6 +252,59 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
     }
 }
 
+static void
+defer_operator(struct sql_context *cx, struct plan_node *node, struct late *late)
+{
+    switch (node->kind) {
+    case PLAN_SEQ_SCAN:
+    case PLAN_INDEX_SCAN:
+    case PLAN_GIN_FETCH:
+    case PLAN_TID_SCAN:
+    case PLAN_CURSOR_ROW: /* a scan's filter loads for itself: exec/long_cells.c */
+        take_out_beyond(late, node->filter, 0, BYTES_OF_SOME_ROWS);
+        defer_scan(node, late);
+        return;
+    case PLAN_FILTER:
+        take_out_beyond(late, node->filter, 0, BYTES_OF_SOME_ROWS);
+        defer(cx, node->left, late);
+        node->filter = with_loads(cx, node, late, node->filter);
+        return;
+    default:
+        take_out(late, node->filter, 0);
+        defer_unfiltered(cx, node, late);
+    }
+}
+
+/* Are fewer values of that column loaded behind the operator than before it? */
+static bool
+drops_values(const struct plan_node *node, unsigned slot)
+{
+    if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
+        return node->rows < (slot < node->left->column_count ? node->left : node->right)->rows;
+    }
+    return node->kind == PLAN_LIMIT || node->kind == PLAN_FILTER || node->kind == PLAN_DISTINCT;
+}
+
+/* What must be there above the operator is loaded behind the last one that drops rows. */
+static void
+defer(struct sql_context *cx, struct plan_node *node, struct late *late)
+{
+    bool *loads = NULL;
+    for (unsigned i = 0; i < node->column_count; i++) {
+        if (!late->is[i] && type_is_often_long(node->types[i]) && drops_values(node, i)) {
+            loads = loads != NULL ? loads : arena_array(cx->arena, bool, node->column_count);
+            late->is[i] = loads[i] = true;
+        }
+    }
+    defer_operator(cx, node, late);
+    for (unsigned i = 0; loads != NULL && i < node->column_count; i++) {
+        if (loads[i] && late->is[i]) {
+            add_late(cx, node, (struct plan_late){i, late->tables[i], .is_loaded = true});
+            late->is[i] = false;
+        }
+    }
+}
+
 void
 plan__load_late(struct sql_context *cx, struct plan *plan)
 {
@@ -241,11 +318,9 @@ plan__load_late(struct sql_context *cx, struct plan *plan)
     struct late late =
         only_scans ? late_new(cx, root->column_count) : all_late(cx, root->column_count);
     defer(cx, root, &late);
-    plan->late = arena_array(cx->arena, struct plan_late, MAX(root->column_count, 1U));
     for (unsigned i = 0; i < root->column_count; i++) {
         if (late.is[i]) {
-            plan->late[plan->late_count++] =
-                (struct plan_late){.slot = i, .table = late.tables[i]};
+            add_late(cx, root, (struct plan_late){i, late.tables[i], .is_loaded = true});
         }
     }
 }

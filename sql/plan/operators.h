@@ -272,6 +272,17 @@ struct plan_action {
     struct plan_node *change; /* INSERT, UPDATE or DELETE without an input; NULL: DO NOTHING */
 };
 
+/* A column of an operator in which long values are still references: slices with SLICE_LATE in
+ * their size, which point to their place in the stored row. The operator gives its rows in
+ * batches whose long values fit into memory. */
+#define SLICE_LATE ((size_t)1 << 63)
+struct plan_late {
+    unsigned slot;
+    struct object_id table;
+    bool is_loaded; /* into those batches; else the scalars above load what they need */
+    const struct plan_late *next;
+};
+
 struct plan_node {
     enum plan_kind kind;
     unsigned no; /* in the plan, from 0 */
@@ -286,6 +297,7 @@ struct plan_node {
     /* Of a scan whose filter has a range of ctids: its bounds, for sql/exec/tid_range.h. If
      * both are open, the query picks rows by their position in a way that cannot be checked. */
     struct index_bounds *filtered_ctids;
+    const struct plan_late *late; /* a list; mostly NULL */
     union {
         struct { /* scans */
             const struct table_def *table;
@@ -449,15 +461,6 @@ struct plan_ids {
     struct object_id *ids;
 };
 
-/* A column of the root whose long values are loaded last. Until then a value that is long is a
- * slice with SLICE_LATE in its size, which points to its place in the stored row; operators in
- * between move slices and look at none of this column. */
-#define SLICE_LATE ((size_t)1 << 63)
-struct plan_late {
-    unsigned slot;
-    struct object_id table;
-};
-
 struct scanned_index {
     struct object_id id;
     const struct scanned_index *next;
@@ -475,8 +478,6 @@ struct plan {
     struct plan_node *root;
     const struct rule_steps *steps; /* of its query; then it has no root, but a plan for each */
     struct plan **step_plans;
-    unsigned late_count;
-    struct plan_late *late;
     unsigned node_count, param_count, state_count, subplan_count, with_count, work_count;
     struct plan_with *with;    /* the newest first */
     unsigned inlined_count;    /* WITH queries that were planned where they are named */

@@ -352,6 +352,14 @@ plan__require_call(struct planner *pl, const struct expr *expr)
     return STATUS_OK;
 }
 
+static bool
+counts_bytes(const struct expr *expr)
+{
+    enum { BYTEA_OCTET_LENGTH = 720, BYTEA_LENGTH = 2010 }; /* functions.def */
+    const uint32_t oid = expr->kind == EXPR_FUNC ? expr->op.func->oid : 0;
+    return oid == BYTEA_OCTET_LENGTH || oid == BYTEA_LENGTH;
+}
+
 static void
 take_operation(struct planner *pl, const struct expr *expr, struct px *px)
 {
@@ -360,6 +368,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
         px->func = expr->op.func;
         px->aggregate = expr->op.aggregate;
         px->is_ascii = call_is_ascii(pl->cx, expr);
+        px->counts_bytes = counts_bytes(expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
             px->user_function = expr->op.user_call->function;
         }

@@ -39,11 +39,14 @@ struct px {
     bool of_executor;  /* EXPR_PARAM */
     bool cast_explicit, negated;
     bool is_ascii;         /* for struct func_call */
+    bool counts_bytes;     /* a call that looks only at the size of its argument */
     bool has_operand;      /* CASE: the last argument is what the conditions read as a slot */
     unsigned operand_slot; /* the first behind those of the input */
     unsigned no;           /* slot or parameter, from 0 */
     unsigned state_no;     /* of functions: their memory between batches */
     unsigned list_no;      /* IN, ANY, ALL: from 1, the state that has its hashed list; or 0 */
+    /* Of a column that may have references to long values of this table, and loads them. */
+    struct object_id late_table;
     struct value constant;
     const struct func *func;
     const struct user_function *user_function; /* that `func` calls; else NULL */
@@ -147,5 +150,23 @@ MUST_CHECK enum status plan_over_columns(struct sql_context *cx,
                                          const struct expr *expr, struct px **px_out);
 /* Fills px->slots from the slots that its parts read. The builder of a scalar calls it last. */
 void px_note_slots(struct arena *arena, struct px *px);
-/* Does the scalar need the bytes of that slot's values? IS NULL does not. */
-bool px_reads_bytes(const struct px *px, unsigned slot);
+
+/* ---- late_scalars.c ---- */
+/* For which rows a scalar needs the bytes of a slot's values. */
+enum bytes_need {
+    BYTES_OF_NO_ROW,    /* IS NULL and octet_length() do without them */
+    BYTES_OF_SOME_ROWS, /* a CASE, AND, OR or COALESCE decides */
+    BYTES_OF_ALL_ROWS,
+    BYTES_BEFOREHAND, /* it cannot load them itself */
+};
+enum bytes_need px_needs_bytes(const struct px *px, unsigned slot);
+bool px_reads_slot(const struct px *px, unsigned slot);
+/* The scalar or a copy, which loads the slot's long values for the rows that need them. */
+struct px *px_with_loads(struct arena *arena, struct px *px, unsigned slot,
+                         struct object_id table);
+/* Are its values long often enough to be worth a look at each? */
+static inline bool
+type_is_often_long(const struct type *type)
+{
+    return type->physical == PHYSICAL_BYTES && type->column_kind != COLUMN_NUMERIC;
+}

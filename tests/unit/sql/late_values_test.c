@@ -1,0 +1,60 @@
+/* late_values_test.c: a query touches the pages of those long values only that it needs.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/page/pages.h"
+#include "tests/unit/sql/cases.h"
+
+static uint64_t
+pages_touched(struct lab_session *session, const char *text)
+{
+    expect_state(session, text, NULL); /* reads the catalog */
+    const struct page_counts before = pages_counts_of_thread();
+    expect_state(session, text, NULL);
+    const struct page_counts after = pages_counts_of_thread();
+    return after.hits + after.reads - before.hits - before.reads;
+}
+
+/* Method: each query needs 3 of 200 values at most, and is held against one that needs all. */
+static void
+query__discards_most_rows__loads_few_values(void **state)
+{
+    static const char *const texts[] = {
+        "SELECT octet_length(b), length(b) FROM t",
+        "SELECT sum(octet_length(b)) FROM t",
+        "SELECT id FROM t WHERE octet_length(b) > 5 ORDER BY length(b)",
+        "SELECT CASE WHEN id < 3 THEN md5(s) END FROM t",
+        "SELECT coalesce(nullif(id, 7), length(s)) FROM t",
+        "SELECT max(CASE id WHEN 3 THEN s END), min(s) FILTER (WHERE id = 9) FROM t",
+        "SELECT id FROM t WHERE id % 100 = 0 AND s LIKE '%z%'",
+        "SELECT id FROM t WHERE id > 2 OR s = 'z'",
+        "DELETE FROM t WHERE id % 100 = 0 AND s LIKE '%z%'",
+        "SELECT md5(s) FROM (SELECT * FROM t ORDER BY -id LIMIT 3) few",
+        "SELECT max(s) FROM (SELECT * FROM t OFFSET 197) few",
+        "SELECT md5(s) FROM (SELECT DISTINCT ON (id % 2) * FROM t) few",
+        "SELECT md5(s) FROM t JOIN (VALUES (1), (2)) few (n) ON n = id",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE t (id int, s text, v varchar, b bytea);"
+                 "ALTER TABLE t ALTER s SET STORAGE EXTERNAL, ALTER v SET STORAGE EXTERNAL, "
+                 "ALTER b SET STORAGE EXTERNAL;"
+                 "INSERT INTO t SELECT g, s, s, s::bytea FROM generate_series(1, 200) g, "
+                 "repeat(g::text, 5000) s; ANALYZE t",
+                 NULL);
+    const uint64_t all = pages_touched(&f->a, "SELECT md5(s) FROM t");
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        const uint64_t pages = pages_touched(&f->a, texts[i]);
+        if (pages * 10 > all) {
+            fail_msg("%s: %u of %u pages", texts[i], (unsigned)pages, (unsigned)all);
+        }
+    }
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(query__discards_most_rows__loads_few_values,
+                                        fixture_open, fixture_close),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
