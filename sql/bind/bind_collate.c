@@ -6,34 +6,39 @@
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/collation.h"
+#include "sql/types/encoding.h"
 #include "sql/types/postgres_names.h"
 
 enum status
-bind_check_collation(const char *schema, const char *name, struct diag *diag)
+bind_check_collation(const struct sql_context *cx, const char *schema, const char *name)
 {
-    if ((schema == NULL || strcmp(schema, "pg_catalog") == 0) &&
-        collation_by_name(name) != NULL) {
+    const struct encoding *encoding = encoding_of_database(cx->encoding);
+    const struct collation *found =
+        schema == NULL || strcmp(schema, "pg_catalog") == 0 ? collation_by_name(name) : NULL;
+    if (found != NULL &&
+        (found->encoding < 0 || found->encoding == encoding_number(encoding))) {
         return STATUS_OK;
     }
-    if (postgres_has(POSTGRES_COLLATION, schema, name)) {
-        return postgres_refuse("collation", name, diag);
+    if (found == NULL && postgres_has(POSTGRES_COLLATION, schema, name)) {
+        return postgres_refuse("collation", name, cx->diag);
     }
-    return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                     "collation \"%s\" for encoding \"UTF8\" does not exist", name);
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                     "collation \"%s\" for encoding \"%s\" does not exist", name,
+                     encoding->name);
 }
 
 enum status
-bind_check_collation_of(const struct type *type, const char *schema, const char *name,
-                        struct diag *diag)
+bind_check_collation_of(const struct sql_context *cx, const struct type *type,
+                        const char *schema, const char *name)
 {
     if (name == NULL) {
         return STATUS_OK;
     }
     if (type_named(type)->category != 'S' && type_collation(type) == 0) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "collations are not supported by type %s", type->sql_name);
     }
-    return bind_check_collation(schema, name, diag);
+    return bind_check_collation(cx, schema, name);
 }
 
 bool
@@ -56,8 +61,7 @@ bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (!bind__is_stored_text(b) || ast->op.schema != NULL) {
         (*expr_out)->written_collation = ast->op.name;
     }
-    enum status status =
-        bind_check_collation_of(type, ast->op.schema, ast->op.name, b->cx->diag);
+    enum status status = bind_check_collation_of(b->cx, type, ast->op.schema, ast->op.name);
     return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
 }
 

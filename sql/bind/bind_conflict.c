@@ -32,7 +32,7 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
                     "NULLS FIRST/LAST is not allowed in ON CONFLICT clause");
     }
     if (ast->collation != NULL) {
-        enum status status = bind_check_collation(NULL, ast->collation, b->cx->diag);
+        enum status status = bind_check_collation(b->cx, NULL, ast->collation);
         TRY(status == STATUS_OK ? status : bind__fail_at(b, ast->position, status));
     }
     if (ast->name == NULL) {

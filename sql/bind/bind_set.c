@@ -223,7 +223,7 @@ define_row(struct binder *b, const struct ast_field_list *list, const struct typ
                              fields[i].type->sql_name);
         }
         const char *collation = list->items[i].collation;
-        TRY(bind_check_collation_of(fields[i].type, NULL, collation, b->cx->diag));
+        TRY(bind_check_collation_of(b->cx, fields[i].type, NULL, collation));
         fields[i].collation = collation != NULL ? collation_by_name(collation)->oid : 0;
         for (unsigned k = 0; k < i; k++) {
             if (strcmp(fields[k].name, fields[i].name) == 0) {

@@ -126,6 +126,28 @@ check_escapes(enum database_encoding encoding, const struct escaped *token, stru
     return STATUS_OK;
 }
 
+/* Of a U&".." whose escapes have been checked. */
+static enum status
+check_escaped_name(enum database_encoding encoding, const struct escaped *token,
+                   struct arena *arena, struct diag *diag)
+{
+    const struct slice text = token->text;
+    uint8_t *name = arena_alloc(arena, text.size + 1);
+    size_t size = 0;
+    for (size_t at = 1; at + 1 < text.size; at++) {
+        const int64_t code =
+            text.data[at] == token->mark ? code_behind_mark(token, at + 1) : -1;
+        if (code > 0 && code <= UINT8_MAX) {
+            size += utf8_encode((uint32_t)code, name + size);
+            at += text.data[at + 1] == '+' ? strlen("+000041") : strlen("0041");
+        } else {
+            name[size++] = text.data[at];
+            at += text.data[at] == token->mark || text.data[at] == '"'; /* these are doubled */
+        }
+    }
+    return byte_text_check_name(encoding, slice_make(name, size), diag);
+}
+
 /* Takes what follows a U&, which is several tokens if it has doubled quotes or several
  * lines. */
 static struct escaped
@@ -160,6 +182,9 @@ byte_source_check(enum database_encoding encoding, const char *text, struct aren
             rest = slice_make(rest.data + 1, rest.size - 1);
             const struct escaped escaped = take_unicode_token(&rest);
             TRY(check_escapes(encoding, &escaped, diag));
+            TRY(escaped.text.data[0] == '"'
+                    ? check_escaped_name(encoding, &escaped, arena, diag)
+                    : STATUS_OK);
         } else if (parse_is_name(token) && !utf8_is_ascii(token)) {
             TRY(byte_text_check_name(encoding, slice_from_text(parse_name_of(token, arena)),
                                      diag));

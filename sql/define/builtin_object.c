@@ -10,6 +10,7 @@
 #include "sql/extensions/extension.h"
 #include "sql/session/session.h"
 #include "sql/types/collation.h"
+#include "sql/types/encoding.h"
 
 /* *schema_out is 0 if the name has none. */
 static enum status
@@ -34,10 +35,10 @@ find_collation(struct sql_context *cx, const struct ast_relation *name, uint32_t
     TRY(written_schema(cx, name, &schema));
     if (schema != 0 && schema != SCHEMA_PG_CATALOG) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "collation \"%s\" for encoding \"UTF8\" does not exist",
-                         written_name(cx, name));
+                         "collation \"%s\" for encoding \"%s\" does not exist",
+                         written_name(cx, name), encoding_of_database(cx->encoding)->name);
     }
-    TRY(bind_check_collation(NULL, name->name, cx->diag));
+    TRY(bind_check_collation(cx, NULL, name->name));
     *id_out = collation_by_name(name->name)->oid;
     return STATUS_OK;
 }

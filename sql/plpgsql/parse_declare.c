@@ -296,8 +296,10 @@ read_collation(struct pl_parser *p, struct type_field *variable)
     unsigned count;
     const struct pl_token *collate = p->at - 1;
     TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
+    struct sql_context cx = *p->cx;
+    cx.diag = p->diag;
     const enum status status = bind_check_collation_of(
-        variable->type, count > 1 ? names[0] : NULL, names[count - 1], p->diag);
+        &cx, variable->type, count > 1 ? names[0] : NULL, names[count - 1]);
     if (status != STATUS_OK) { /* as in PostgreSQL, an unknown name has no position */
         return strcmp(p->diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) == 0
                    ? pl__point_at(p, collate, status)

@@ -40,8 +40,9 @@ for encoding in SQL_ASCII LATIN1; do
     equal "the name of the index" $'h\xe4sh' "$(in_db "$db" "$R" "SELECT indexname FROM pg_indexes WHERE tablename = 'file'")"
 
     say "$encoding: what is not built"
-    long=$(printf 'é%.0s' {1..32})
-    for statement in "SELECT 1 AS $long" "SELECT repeat('é', 32)::name" "SELECT '{$long}'::name[]" "CREATE TABLE ${long:0:15}_0123456789_0123456789_0123456 (a int PRIMARY KEY)" \
+    long=$(printf 'é%.0s' {1..32}) stem=éé$(printf '_%.0s' {1..10})
+    for statement in "SELECT 1 AS $long" "SELECT repeat('é', 32)::name" "SELECT '{$long}'::name[]" "CREATE TABLE ${stem}_0123456789_0123456789_0123456789_0123456789_0 (a int PRIMARY KEY)" \
+        "SELECT 1 AS U&\"${long//é/\\00e9}\"" "CREATE TYPE ${stem}_0123456789_0123456789_0123456789_0123456789_0 AS RANGE (subtype = int)" \
         "SELECT jsonb_build_object(chr(233), 1, 'ab', 2)" "SELECT jsonb_object_agg(k, 1) FROM unnest(ARRAY[chr(233), 'ab']) k" \
         "SELECT E'{\"\\xe9\": 1, \"ab\": 2}'::jsonb" "CREATE EXTENSION hstore" "CREATE ROLE bob PASSWORD 'é'" \
         "SELECT pg_column_size(ARRAY['é'])" "SET client_encoding = 'SJIS'" "COPY file TO STDOUT (ENCODING 'SJIS')" \

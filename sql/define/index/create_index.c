@@ -222,7 +222,7 @@ add_column(struct index_maker *m, unsigned no)
         type = m->table->columns[column->column_no].type;
         (void)add_name(m, ast->name);
     }
-    TRY(bind_check_collation_of(type, NULL, ast->collation, cx->diag));
+    TRY(bind_check_collation_of(cx, type, NULL, ast->collation));
     if (ast->collation != NULL) {
         m->index.collations[no] = collation_by_name(ast->collation)->oid;
     }

@@ -97,7 +97,7 @@ take_collation(struct sql_context *cx, const struct table_def *table,
                const struct ast_index_column *ast, struct expr *expr, struct partition_key *key)
 {
     const char *name = ast->collation != NULL ? ast->collation : expr->written_collation;
-    TRY(bind_check_collation_of(expr->type, NULL, ast->collation, cx->diag));
+    TRY(bind_check_collation_of(cx, expr->type, NULL, ast->collation));
     const uint32_t implied = expr_collation(expr);
     key->collation = name != NULL   ? collation_by_name(name)->oid
                      : implied != 0 ? implied

@@ -128,7 +128,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     TRY(access_require_type(cx, type, RIGHT_USAGE));
     TRY(added_check_type(cx, type));
     TRY(catalog_hold_domains(cx, type));
-    TRY(bind_check_collation_of(type, NULL, column->collation, cx->diag));
+    TRY(bind_check_collation_of(cx, type, NULL, column->collation));
     const struct type *info = type;
     if (type_named(info)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,

@@ -208,7 +208,7 @@ static enum status
 choose_collation(struct sql_context *cx, const struct ast_relation *name,
                  struct new_column *domain)
 {
-    TRY(bind_check_collation_of(domain->type, name->schema, name->name, cx->diag));
+    TRY(bind_check_collation_of(cx, domain->type, name->schema, name->name));
     uint32_t oid = name->name == NULL ? 0 : collation_by_name(name->name)->oid;
     domain->collation = oid == type_collation(domain->type) ? 0 : oid;
     return domain->collation == 0

@@ -11,6 +11,7 @@
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/collation.h"
 #include "sql/types/name_list.h"
 #include "sql/types/utf8.h"
@@ -90,7 +91,7 @@ read_options(struct sql_context *cx, const struct ast_create_range *ast,
                          "range collation specified but subtype does not support collation");
     }
     if (ast->collation.name != NULL) {
-        TRY(bind_check_collation(ast->collation.schema, ast->collation.name, cx->diag));
+        TRY(bind_check_collation(cx, ast->collation.schema, ast->collation.name));
         range->options.collation = collation_by_name(ast->collation.name)->oid;
     }
     return ast->difference.name == NULL
@@ -99,16 +100,24 @@ read_options(struct sql_context *cx, const struct ast_create_range *ast,
 }
 
 /* timerange gives timemultirange, and span gives span_multirange. */
-static const char *
-multirange_name(struct arena *arena, const struct ast_create_range *ast)
+static enum status
+multirange_name(struct sql_context *cx, const struct ast_create_range *ast,
+                const char **name_out)
 {
+    struct arena *arena = cx->arena;
     const char *range = ast->name.name, *word = strstr(range, "range");
     char *name = ast->multirange.name != NULL ? arena_strdup(arena, ast->multirange.name)
                  : word != NULL
                      ? arena_printf(arena, "%.*smulti%s", (int)(word - range), range, word)
                      : arena_printf(arena, "%.52s_multirange", range);
+    const bool appends = ast->multirange.name == NULL && word == NULL;
+    TRY(byte_text_check_name(
+        cx->encoding,
+        slice_from_text(appends ? arena_printf(arena, "%s_multirange", range) : name),
+        cx->diag));
     name[utf8_valid_prefix(slice_make(name, strnlen(name, NAME_TEXT_MAX - 1)))] = '\0';
-    return name;
+    *name_out = name;
+    return STATUS_OK;
 }
 
 enum status
@@ -119,8 +128,8 @@ statement_create_range(struct sql_session *session, struct run *run, struct sql_
     UNUSED(result);
     const struct ast_create_range *ast = &run->compiled->ast->create_range;
     struct sql_context *cx = session_context(session);
-    struct new_range range = {.name = ast->name.name,
-                              .multirange_name = multirange_name(cx->arena, ast)};
+    struct new_range range = {.name = ast->name.name};
+    TRY(multirange_name(cx, ast, &range.multirange_name));
     const struct ast_relation multirange = {
         .schema = ast->multirange.name != NULL ? ast->multirange.schema : ast->name.schema,
         .name = range.multirange_name};
