@@ -4,7 +4,6 @@
 #include "sql/func/implement.h"
 #include "sql/types/numeric.h"
 
-#define NEEDLE_SHORT_MAX 32
 #define LARGE_BYTES 4096 /* whose making takes time */
 #define BYTES_A_STEP 4
 
@@ -165,63 +164,6 @@ enum status
 func__data_exception(struct func_call *call, const char *message)
 {
     return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATA_EXCEPTION, "%s", message);
-}
-
-typedef uint8_t byte_vector __attribute__((vector_size(16)));
-
-/* A byte of all ones for each of the 16 places from `at` on where the text has the needle's
- * first and last byte. */
-static inline unsigned __int128
-likely_places(const uint8_t *at, struct slice needle)
-{
-    byte_vector firsts, lasts;
-    memcpy(&firsts, at, sizeof(firsts));
-    memcpy(&lasts, at + needle.size - 1, sizeof(lasts));
-    return (unsigned __int128)((firsts == needle.data[0]) &
-                               (lasts == needle.data[needle.size - 1]));
-}
-
-/* `place_count` is at least the size of a vector. The last step may overlap the one before. */
-static const uint8_t *
-find_by_vectors(const uint8_t *text, size_t place_count, struct slice needle)
-{
-    for (size_t done = 0; done < place_count; done += sizeof(byte_vector)) {
-        const uint8_t *at = text + MIN(done, place_count - sizeof(byte_vector));
-        for (unsigned __int128 places = likely_places(at, needle); places != 0;
-             places >>= 8, at++) {
-            if ((uint8_t)places != 0 && memcmp(at, needle.data, needle.size) == 0) {
-                return at;
-            }
-        }
-    }
-    return NULL;
-}
-
-/* memmem() prepares itself for long needles; people look for short ones, often many times. */
-const uint8_t *
-func__find(struct slice text, struct slice needle)
-{
-    if (needle.size == 0 || needle.size > text.size) {
-        return needle.size == 0 ? text.data : NULL;
-    }
-    if (needle.size == 1) {
-        return memchr(text.data, needle.data[0], text.size);
-    }
-    if (needle.size > NEEDLE_SHORT_MAX) {
-        return memmem(text.data, text.size, needle.data, needle.size);
-    }
-    const size_t place_count = text.size - needle.size + 1;
-    if (place_count >= sizeof(byte_vector)) {
-        return find_by_vectors(text.data, place_count, needle);
-    }
-    for (const uint8_t *at = text.data; at < text.data + place_count; at++) {
-        if (((at[0] ^ needle.data[0]) | (at[needle.size - 1] ^ needle.data[needle.size - 1])) ==
-                0 &&
-            memcmp(at, needle.data, needle.size) == 0) {
-            return at;
-        }
-    }
-    return NULL;
 }
 
 struct slice
