@@ -18,7 +18,6 @@ struct ends {
     const struct query *query;
     const struct table_def *table; /* NULL: FROM is a UNION ALL */
     bool possible;
-    bool fits_many; /* WHERE */
     const struct planner *pl;
 };
 
@@ -48,6 +47,66 @@ visit_column(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
+static bool
+index_answers(const struct index_definition *index, const struct expr *condition)
+{
+    struct columns_read read = {.index = index};
+    expr_walk(condition, 0, visit_column, &read);
+    return !read.others;
+}
+
+/* Only statistics count. A range does not, because its rows often lie together at one end, as
+ * the recent ones do. */
+static double
+known_share(struct planner *pl, const struct expr *condition)
+{
+    if (condition->kind == EXPR_AND || condition->kind == EXPR_OR) {
+        double share = condition->kind == EXPR_AND;
+        for (unsigned i = 0; i < condition->arg_count; i++) {
+            const double own = known_share(pl, condition->args[i]);
+            share = condition->kind == EXPR_AND ? share * own : MAX(share, own);
+        }
+        return share;
+    }
+    const struct expr *tested = condition->arg_count > 0 ? condition->args[0] : condition;
+    return plan__column_stats(pl, tested) != NULL && !expr__has_query_inside(condition) &&
+                   (condition->kind != EXPR_FUNC || plan__is_hashable(condition))
+               ? plan__selectivity(pl, condition)
+               : 0;
+}
+
+/* Of the rows that fit the terms which `index` answers, the share that fits the others, too.
+ * `index` may be NULL. */
+static double
+share_beside(struct planner *pl, const struct expr *condition,
+             const struct index_definition *index)
+{
+    if (condition == NULL || (index != NULL && index_answers(index, condition))) {
+        return 1;
+    }
+    if (condition->kind != EXPR_AND) {
+        return known_share(pl, condition);
+    }
+    double share = 1;
+    for (unsigned i = 0; i < condition->arg_count; i++) {
+        share *= share_beside(pl, condition->args[i], index);
+    }
+    return share;
+}
+
+/* Does a walk along the index soon meet a row that fits WHERE? */
+static bool
+ends_soon(const struct ends *ends, const struct index_definition *index)
+{
+    if (ends->pl == NULL) { /* an arm of a UNION ALL */
+        return index_answers(index, ends->query->where);
+    }
+    struct planner estimator = *ends->pl;
+    double rows = access__table_rows(&estimator, ends->table);
+    estimator.total_rows = &rows;
+    return share_beside(&estimator, ends->query->where, index) >= COMMON_SHARE_LEAST;
+}
+
 /* Does a term of the condition give the column one value? */
 static bool
 is_fixed(const struct expr *condition, unsigned column_no)
@@ -70,16 +129,14 @@ has_index(const struct ends *ends, unsigned column_no)
 {
     for (unsigned i = 0; i < ends->table->index_count; i++) {
         const struct index_definition *index = &ends->table->indexes[i].storage;
-        struct columns_read read = {.index = index};
-        expr_walk(ends->query->where, 0, visit_column, &read);
         unsigned first = 0;
         while (first + 1 < index->column_count &&
                index->columns[first].column_no != column_no &&
                is_fixed(ends->query->where, index->columns[first].column_no)) {
             first++;
         }
-        if (index->columns[first].column_no == column_no && (!read.others || ends->fits_many) &&
-            !index_is_inverted(index) && ends->table->indexes[i].condition == NULL) {
+        if (index->columns[first].column_no == column_no && !index_is_inverted(index) &&
+            ends->table->indexes[i].condition == NULL && ends_soon(ends, index)) {
             return true;
         }
     }
@@ -90,8 +147,7 @@ has_index(const struct ends *ends, unsigned column_no)
 static bool
 has_computed_index(const struct ends *ends, const struct expr *expr)
 {
-    if (ends->table == NULL || (ends->query->where != NULL && !ends->fits_many) ||
-        type_is_row(expr->type)) {
+    if (ends->table == NULL || type_is_row(expr->type) || !ends_soon(ends, NULL)) {
         return false;
     }
     struct planner reader = *ends->pl;
@@ -255,37 +311,6 @@ reads_whole_union(const struct query *query)
            query->where == NULL;
 }
 
-/* Only statistics count. A range does not, because its rows often lie together at one end, as
- * the recent ones do. */
-static double
-known_share(struct planner *pl, const struct expr *condition)
-{
-    if (condition->kind == EXPR_AND) {
-        double share = 1;
-        for (unsigned i = 0; i < condition->arg_count; i++) {
-            share *= known_share(pl, condition->args[i]);
-        }
-        return share;
-    }
-    const struct expr *tested = condition->arg_count > 0 ? condition->args[0] : condition;
-    return plan__column_stats(pl, tested) != NULL && !expr__has_query_inside(condition) &&
-                   (condition->kind != EXPR_FUNC || plan__is_hashable(condition))
-               ? plan__selectivity(pl, condition)
-               : 0;
-}
-
-static bool
-fits_many_rows(const struct planner *pl, const struct table_def *table)
-{
-    if (table == NULL || pl->query->where == NULL) {
-        return false;
-    }
-    struct planner estimator = *pl;
-    double rows = access__table_rows(&estimator, table);
-    estimator.total_rows = &rows;
-    return known_share(&estimator, pl->query->where) >= COMMON_SHARE_LEAST;
-}
-
 const struct query *
 plan__find_ends(const struct planner *pl)
 {
@@ -297,7 +322,7 @@ plan__find_ends(const struct planner *pl)
     }
     const struct range *range = &query->ranges[0];
     const struct table_def *table = range->kind == RANGE_TABLE ? range->table : NULL;
-    struct ends ends = {arena, query, table, true, fits_many_rows(pl, table), pl};
+    struct ends ends = {arena, query, table, true, pl};
     for (unsigned i = 0; i < query->target_count; i++) {
         expr_walk(query->targets[i].expr, 0, visit_aggregate, &ends);
     }

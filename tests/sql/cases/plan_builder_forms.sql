@@ -35,6 +35,7 @@ SELECT within(80, 'EXECUTE sorted(''up'')'), within(80, 'EXECUTE sorted(''down''
 
 \echo the first row is enough
 SELECT within(80, 'SELECT min(id), max(id) FROM sale WHERE cents IN (2, 3, 4, 5, 6, 7, 8)');
+SELECT within(80, 'SELECT min(id), max(id) FROM sale WHERE (shop IS NOT NULL OR cents = 2) AND id >= 35 AND id < 9000');
 SELECT within(80, 'SELECT EXISTS (SELECT FROM sale GROUP BY shop HAVING sum(cents) > 1)');
 SELECT within(200, 'SELECT count(*) FROM (SELECT DISTINCT a.id FROM sale a JOIN sale b ON b.id = a.cents LIMIT 3) s');
 SELECT within(80, 'SELECT b.id FROM sale a JOIN sale b ON b.id = a.shop AND b.id IN (SELECT shop FROM sale) WHERE a.id = 50');
