@@ -25,6 +25,7 @@ LOOK_UP_PAGES = 10  # what a few look-ups may touch at any size
 SIZES = ("small", "large", "huge")
 ROUNDS = 3
 LISTED = 12
+SHOWN_CHARACTERS = 2000
 
 
 class Work(NamedTuple):
@@ -66,8 +67,8 @@ def pid_at(port):
 
 
 class Server:
-    def __init__(self, port, is_ours):
-        self.connection = wire.Connection(port, {"work_mem": "64MB", "statement_timeout": "60s"})
+    def __init__(self, port, is_ours, database="postgres"):
+        self.connection = wire.Connection(port, {"work_mem": "64MB", "statement_timeout": "60s", "database": database})
         self.pid = pid_at(port) if is_ours else self.connection.pid
 
     def load(self, schema, rows):
@@ -101,6 +102,9 @@ class Server:
 
     def work(self, schema, text, values):
         self.connection.run(f"SET search_path = {schema}")
+        return self.explain(text, values)
+
+    def explain(self, text, values):
         shown = self.ask(f"EXPLAIN (ANALYZE, TIMING OFF, BUFFERS, FORMAT JSON) {text}", values)
         if shown == "57014":
             return ENDLESS
@@ -110,7 +114,7 @@ class Server:
 
 
 class Result(NamedTuple):
-    seed: int
+    name: str
     statement: cliff_statements.Statement
     microseconds: float
     ratio: float
@@ -125,9 +129,9 @@ class Result(NamedTuple):
         return not has_grown(large.pages, huge.pages, LOOK_UP_PAGES) and not has_grown(large.rows, huge.rows, FEW_ROWS)
 
     def __str__(self):
-        return (f"seed {self.seed}: {self.ratio:.2f}, {self.microseconds:.0f} us, pages "
+        return (f"{self.name}: {self.ratio:.2f}, {self.microseconds:.0f} us, pages "
                 f"{[work.pages for work in self.ours]} against {[work.pages for work in self.theirs]}\n"
-                f"    {self.statement.text}  {self.statement.values or ''}")
+                f"    {self.statement.text[:SHOWN_CHARACTERS]}  {self.statement.values or ''}")
 
 
 def is_alike(seed, statement, ours, theirs, schema):
@@ -153,7 +157,7 @@ def measure(seed, statement, ours, theirs):
         works[0][2] = ours.work(SIZES[2], *statement)
     if grows(works[0]):
         works[1].append(theirs.work(SIZES[2], *statement))
-    return Result(seed, statement, times[0], times[1] / times[0], *works)
+    return Result(f"seed {seed}", statement, times[0], times[1] / times[0], *works)
 
 
 def report(results):

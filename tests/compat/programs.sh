@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# programs.sh NAME: installs the program of programs/NAME.sh and runs it unchanged, in a database and under a role of its
+# programs.sh NAME [--record]: installs the program of programs/NAME.sh and runs it unchanged, in a database and under a role of its
 # own: on PostgreSQL 15 as control, and then through a replica of three nodes. It must work without an error while the
 # primary is switched back and forth, and work again after a kill of the primary. Run as root.
+# With --record it runs only on PostgreSQL, and keeps its statements and its data for program_cliffs.sh.
 #
 # README.md says what the file of a program holds. Packages are kept in build/programs; nothing of them belongs into this
 # repository. Status 77 if the program cannot be installed, or meets its known refusal.
@@ -9,7 +10,7 @@
 source "$(dirname "$0")/../cluster/lib.sh"
 unset RUSTYDB_MAINTENANCE_STATISTICS_CHANGE_PERCENT
 PROGRAMS=$ROOT/tests/compat/programs
-NAME=${1:?the name of a program}
+NAME=${1:?the name of a program} MODE=${2:-}
 PACKAGES=$BUILD/programs/$NAME
 export PGUSER=postgres DO_NOT_TRACK=1 LC_ALL=C.UTF-8 NODE_PATH=$PACKAGES/node_modules:$PROGRAMS
 PATH=$PACKAGES/node_modules/.bin:$PACKAGES/conda/bin:$PATH
@@ -108,13 +109,20 @@ also_clean_up() {
     stop_postgres
 }
 
+keep_record() {
+    stop_program
+    cat "$WORK"/pg/data/sent/*.json >"$PACKAGES/sent.json" && pg_dump --no-owner --no-acl -f "$PACKAGES/dump.sql" || fail "no record"
+}
+
 on_postgres() {
+    local options="-p $((PORT + 3)) -k '' -c listen_addresses=127.0.0.1 -c fsync=off"
+    [ "$MODE" != --record ] || options+=' -c logging_collector=on -c log_destination=jsonlog -c log_statement=all -c log_directory=sent'
     chmod 711 "$WORK" && mkdir "$WORK/pg" && chown postgres "$WORK/pg" || exit 2
     as_postgres initdb -D data -N -A trust -U postgres --locale=C.UTF-8 >"$WORK/pg.log" 2>&1 &&
-        as_postgres pg_ctl -D data -l log -w -o "-p $((PORT + 3)) -k '' -c listen_addresses=127.0.0.1 -c fsync=off" start \
-            >"$WORK/pg.log" 2>&1 || fail "PostgreSQL does not start: $(cat "$WORK/pg.log")"
+        as_postgres pg_ctl -D data -l log -w -o "$options" start >"$WORK/pg.log" 2>&1 || fail "PostgreSQL does not start: $(cat "$WORK/pg.log")"
     start_program $((PORT + 3)) "on PostgreSQL"
     must_step work "on PostgreSQL, a second time"
+    [ "$MODE" != --record ] || keep_record
     also_clean_up
     say "works on PostgreSQL"
 }
@@ -161,6 +169,7 @@ work_after_kill() {
 PORT=${PORT:-$(free_base)} || fail "no free ports"
 export PACKAGES PROGRAMS HTTP_PORT=$((PORT + 4))
 on_postgres
+[ "$MODE" != --record ] || exit 0
 as_operator up 3
 PRIMARY=$(as_operator primary_name)
 [ "$PRIMARY" != n3 ] || switch_over
