@@ -7,8 +7,10 @@
 #include "sql/exec/attribute_scan.h"
 #include "sql/exec/next_runs.h"
 #include "sql/exec/scan.h"
+#include "sql/plan/index_only.h"
 #include "sql/types/cross_type.h"
 #include "sql/types/record.h"
+#include "storage/heap/index/key_widths.h"
 #include "storage/heap/index/next_keys.h"
 #include "storage/heap/index/row_sieve.h"
 
@@ -35,8 +37,9 @@ struct index_scan_node {
     unsigned view_capacity, view_count, next_view;
     unsigned fetch_count; /* since it was stopped */
     bool is_open, started, ended, is_index_only;
-    bool has_last_views;    /* no rows follow those in `views` */
-    unsigned decoded_count; /* of an index-only scan: leading columns of the key */
+    bool has_last_views;               /* no rows follow those in `views` */
+    unsigned decoded_count;            /* of an index-only scan: leading columns of the key */
+    int32_t widths[INDEX_COLUMNS_MAX]; /* of such a scan */
     struct buf low, high;
     struct scratch key_room; /* of `lists`; a restart frees them */
     struct key_list *lists;  /* by column; one without a list has no keys */
@@ -53,6 +56,10 @@ index_scan_node_open(struct node *node)
     struct index_scan_node *scan = (struct index_scan_node *)node;
     decoder__init(&scan->decoder, node->plan, &node->ex->arena);
     scan->is_index_only = plan_node_is_index_only(node->plan, &scan->decoded_count);
+    const struct index_definition *index = &node->plan->scan.index->storage;
+    for (unsigned i = 0; scan->is_index_only && i < index->column_count; i++) {
+        scan->widths[i] = index_key_width(node->plan->scan.table, index, i);
+    }
     scan->view_capacity = node->plan->scan.bounds->is_single ? 1 : INDEX_ROWS_MAX;
     scan->views = arena_array(&node->ex->arena, struct row_view, scan->view_capacity);
     scan->attributes = attribute_scan__new(node);
@@ -238,6 +245,7 @@ seek(struct index_scan_node *scan, const struct index_range *range)
         index_scan_spare_heap(scan->scan, scan->decoded_count,
                               ex->counts != NULL ? &ex->counts[scan->node.plan->no].heap_fetches
                                                  : NULL);
+        index_scan_use_widths(scan->scan, scan->widths);
     }
     return STATUS_OK;
 }

@@ -1,15 +1,52 @@
 /* index_only.c: which index scans need nothing of a row but its key.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/index_only.h"
 #include "sql/plan/access.h"
+#include "sql/types/numeric.h"
+
+#define TYPMOD_BASE 4
+#define PADDED_MAX 1000 /* a longer char(n) is compressed in its row, so no scan confirms it */
+
+int32_t
+index_key_width(const struct table_def *table, const struct index_definition *index,
+                unsigned no)
+{
+    const struct index_column *key = &index->columns[no];
+    const int32_t typmod =
+        key->column_no == COLUMN_COMPUTED ? -1 : table->columns[key->column_no].typmod;
+    if (typmod >= TYPMOD_BASE && key->kind == COLUMN_NUMERIC) {
+        return MAX(numeric_typmod_scale(typmod), 0);
+    }
+    return typmod >= TYPMOD_BASE && typmod <= TYPMOD_BASE + PADDED_MAX &&
+                   key->kind == COLUMN_BPCHAR
+               ? typmod - TYPMOD_BASE
+               : -1;
+}
+
+/* As index_keys_for_column(), but 0 for a column that needs a width and has none. */
+static unsigned
+keys_for_column(const struct table_def *table, const struct index_definition *index,
+                unsigned column_no)
+{
+    const unsigned count = index_keys_for_column(index, &table->storage, column_no);
+    if (count == 0) {
+        return 0;
+    }
+    const enum column_kind kind = index->columns[count - 1].kind;
+    return (kind == COLUMN_NUMERIC || kind == COLUMN_BPCHAR) &&
+                   index_key_width(table, index, count - 1) < 0
+               ? 0
+               : count;
+}
 
 /* *key_count_io rises to the key columns that give the column. False: the keys lack it. */
 static bool
 take_column(const struct plan_node *node, unsigned column_no, unsigned *key_count_io)
 {
-    const unsigned count = column_no >= node->scan.table->column_count
-                               ? 0
-                               : index_keys_for_column(&node->scan.index->storage,
-                                                       &node->scan.table->storage, column_no);
+    const unsigned count =
+        column_no >= node->scan.table->column_count
+            ? 0
+            : keys_for_column(node->scan.table, &node->scan.index->storage, column_no);
     *key_count_io = MAX(*key_count_io, count);
     return count > 0;
 }
@@ -45,7 +82,7 @@ index_only__covers(const struct scan_request *request, const struct index_keys *
         covers = !pl->used[no][i];
         for (unsigned k = 0; !covers && k < index->column_count; k++) {
             covers = keys->columns[k].column_no == i &&
-                     index_keys_for_column(index, &request->table->storage, i) > 0;
+                     keys_for_column(request->table, index, i) > 0;
         }
     }
     return covers;

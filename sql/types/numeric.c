@@ -532,6 +532,12 @@ whole_digits(const struct numeric *n)
     return digits - (first < 10 ? 3 : first < 100 ? 2 : first < 1000 ? 1 : 0);
 }
 
+int
+numeric_typmod_scale(int32_t typmod)
+{
+    return (((typmod - 4) & 0x7ff) ^ 1024) - 1024;
+}
+
 enum status
 numeric_apply_typmod(struct numeric *n, int32_t typmod, struct arena *arena, struct diag *diag)
 {
@@ -539,7 +545,7 @@ numeric_apply_typmod(struct numeric *n, int32_t typmod, struct arena *arena, str
         return STATUS_OK;
     }
     int precision = ((typmod - 4) >> 16) & 0xffff;
-    int scale = (((typmod - 4) & 0x7ff) ^ 1024) - 1024;
+    int scale = numeric_typmod_scale(typmod);
     if (numeric_is_special(n)) {
         (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE,
                         "numeric field overflow");

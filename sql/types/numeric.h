@@ -98,3 +98,5 @@ void numeric_ceil(struct numeric *n, struct arena *arena);
 /* numeric(precision, scale); -1: nothing to do. */
 MUST_CHECK enum status numeric_apply_typmod(struct numeric *n, int32_t typmod,
                                             struct arena *arena, struct diag *diag);
+/* The s of numeric(p, s), which may be negative. */
+int numeric_typmod_scale(int32_t typmod);

@@ -189,7 +189,7 @@ format(const struct type *type, int32_t typmod, struct buf *out)
     buf_append_text(out, type->sql_name);
     if (typmod >= 0) {
         int modifier = typmod - 4;
-        int scale = ((modifier & 0x7ff) ^ 1024) - 1024; /* 11 bits, signed */
+        int scale = numeric_typmod_scale(typmod);
         buf_printf(out, "(%d,%d)", (modifier >> 16) & 0xffff, scale);
     }
 }

@@ -3,19 +3,6 @@
 #include "base/unicode.h"
 #include "storage/btree/key_internal.h"
 
-/* Numerics are first told apart by class; see docs/format/btree.md. */
-enum {
-    NUMERIC_MINUS_INFINITY = 1,
-    NUMERIC_MINUS = 2,
-    NUMERIC_ZERO = 3,
-    NUMERIC_PLUS = 4,
-    NUMERIC_PLUS_INFINITY = 5,
-    NUMERIC_NAN = 6,
-};
-/* The flags byte of a stored numeric (tuple.h). */
-enum { STORED_MINUS = 1, STORED_NAN = 2, STORED_INFINITY = 4, STORED_MINUS_INFINITY = 8 };
-#define NUMERIC_HEADER_BYTES 7
-
 #define DAY_MICROSECONDS INT64_C(86400000000)
 #define SIGN_64 ((uint64_t)1 << 63)
 #define SIGN_32 ((uint32_t)1 << 31)

@@ -5,6 +5,19 @@
 
 enum { MARK_NULL_FIRST = 1, MARK_VALUE = 2, MARK_NULL_LAST = 3 };
 
+/* Numerics are first told apart by class; see docs/format/btree.md. */
+enum {
+    NUMERIC_MINUS_INFINITY = 1,
+    NUMERIC_MINUS = 2,
+    NUMERIC_ZERO = 3,
+    NUMERIC_PLUS = 4,
+    NUMERIC_PLUS_INFINITY = 5,
+    NUMERIC_NAN = 6,
+};
+/* The flags byte of a stored numeric (tuple.h). */
+enum { STORED_MINUS = 1, STORED_NAN = 2, STORED_INFINITY = 4, STORED_MINUS_INFINITY = 8 };
+#define NUMERIC_HEADER_BYTES 7
+
 void key__encode_value(struct buf *out, enum column_kind kind, struct slice bytes);
 void key__encode_bytes(struct buf *out, struct slice bytes);
 void key__encode_array(struct buf *out, struct slice bytes);

@@ -134,3 +134,11 @@ SELECT attname, typname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHE
 
 -- row: ADD and DROP COLUMN
 ALTER TABLE sink ADD x int; ALTER TABLE sink DROP x
+
+CREATE TABLE priced AS SELECT (g::bigint * 7919 % 200003 / 4.0)::numeric(12, 2) price, repeat(md5(g::text), 20) pad FROM generate_series(1, 200000) g;
+CREATE INDEX ON priced (price)
+
+VACUUM ANALYZE priced
+
+-- row: a sum over an index of numerics
+SELECT sum(price) FROM priced WHERE price < 5000

@@ -11,6 +11,7 @@
 #include "storage/btree/key_match.h"
 #include "storage/heap/index/confirmed_entries.h"
 #include "storage/heap/index/dead_entries.h"
+#include "storage/heap/index/key_widths.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/index/next_keys.h"
 #include "storage/heap/index/row_sieve.h"
@@ -215,6 +216,12 @@ index_scan_spare_heap(struct index_scan *scan, unsigned key_count, uint64_t *fet
     scan->spares_heap = scan->cursor.pieces.copies_notes = true;
     scan->fetch_count = fetch_count_io;
     key_decoder_start(&scan->decoder, scan->index->index_def, scan->heap.definition, key_count);
+}
+
+void
+index_scan_use_widths(struct index_scan *scan, const int32_t *widths)
+{
+    key_decoder_use_widths(&scan->decoder, widths);
 }
 
 /* SERIALIZABLE finds concurrent writers by visiting the rows of the range that it notes. */
@@ -445,7 +452,7 @@ fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *vi
             view_out->writer = walk->version.writer;
             view_out->revision = walk->version.revision;
             scan->usage.fetched++;
-            if (may_confirm(scan)) {
+            if (may_confirm(scan) && key_decoder_is_exact(&scan->decoder, entry.key, tuple)) {
                 confirmer_add(&scan->confirmer, scan->next_entry - 1, &walk->version);
             }
         }

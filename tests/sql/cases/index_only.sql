@@ -53,6 +53,33 @@ DROP INDEX alike_k_c_idx;
 CREATE INDEX ON alike (k, v);
 SELECT k, v FROM alike ORDER BY k \g
 \g
+-- values whose type tells what the key lacks
+CREATE TABLE typed (n numeric(30, 6), h numeric(5, -2), c char(4), f float8, r float4, free numeric, k int);
+INSERT INTO typed VALUES (0, 0, '', 0, 1, 1.50, 1), (-1.5, -149, 'é', -1.5, '-inf', 'inf', 2), (1e20 + 0.000001, 12345, 'a b', 1e300, 2.5, '-inf', 3),
+    (-0.00001, 99, 'äöüß', 'inf', -1e-30, 0.0, 4), ('NaN', 'NaN', ' x', 3, 0, 'NaN', 5), (NULL, NULL, NULL, NULL, NULL, NULL, 6);
+CREATE INDEX rising ON typed (n, h, c, f, r, free, k);
+VACUUM ANALYZE typed;
+SELECT n, h, c, f, r, k FROM typed ORDER BY n \g
+\g
+EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF, SUMMARY OFF) SELECT n, h, c, f, r, k FROM typed ORDER BY n;
+DROP INDEX rising;
+CREATE INDEX downwards ON typed (n DESC, h DESC, c DESC, f DESC, r DESC, free DESC, k);
+SELECT n, h, c, f, r, k FROM typed ORDER BY n \g
+\g
+EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF, SUMMARY OFF) SELECT n FROM typed ORDER BY n;
+UPDATE typed SET f = '-0' WHERE k = 1;
+UPDATE typed SET r = 'NaN' WHERE k = 2;
+SELECT count(n) FROM typed WHERE n < 5;
+SELECT n, f, r FROM typed ORDER BY n \g
+\g
+ALTER TABLE typed ALTER n TYPE numeric, ALTER c TYPE bpchar;
+INSERT INTO typed (n, c) VALUES (7.10, 'z');
+SELECT count(*) FROM typed WHERE n > -9;
+SELECT n, c FROM typed ORDER BY n \g
+\g
+ALTER TABLE typed ALTER n TYPE numeric(30, 7), ALTER c TYPE char(6);
+SELECT n, c FROM typed ORDER BY n \g
+\g
 -- a column that the rows lack, and a long key
 ALTER TABLE alike ADD added text DEFAULT 'missing';
 INSERT INTO alike (k, added) VALUES (3, repeat('long', 5000));
@@ -70,4 +97,4 @@ SELECT a, b FROM parted WHERE a = 1 AND b < 9 ORDER BY b \g
 \g
 SELECT b FROM other WHERE b IN (7, 8, 9) ORDER BY b \g
 \g
-DROP TABLE kinds, alike, parted;
+DROP TABLE kinds, alike, typed, parted;
