@@ -352,12 +352,14 @@ plan__require_call(struct planner *pl, const struct expr *expr)
     return STATUS_OK;
 }
 
+/* A text is stored in UTF-8, so its length in another encoding needs its bytes. */
 static bool
-counts_bytes(const struct expr *expr)
+counts_bytes(const struct sql_context *cx, const struct expr *expr)
 {
-    enum { BYTEA_OCTET_LENGTH = 720, BYTEA_LENGTH = 2010 }; /* functions.def */
+    enum { OF_BYTEA = 720, OF_TEXT = 1374, OF_BPCHAR = 1375, BYTEA_LENGTH = 2010 }; /* oids */
     const uint32_t oid = expr->kind == EXPR_FUNC ? expr->op.func->oid : 0;
-    return oid == BYTEA_OCTET_LENGTH || oid == BYTEA_LENGTH;
+    return oid == OF_BYTEA || oid == BYTEA_LENGTH ||
+           ((oid == OF_TEXT || oid == OF_BPCHAR) && cx->encoding == DATABASE_UTF8);
 }
 
 static void
@@ -368,7 +370,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
         px->func = expr->op.func;
         px->aggregate = expr->op.aggregate;
         px->is_ascii = call_is_ascii(pl->cx, expr);
-        px->counts_bytes = counts_bytes(expr);
+        px->counts_bytes = counts_bytes(pl->cx, expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
             px->user_function = expr->op.user_call->function;
         }

@@ -18,8 +18,8 @@ static void
 query__discards_most_rows__loads_few_values(void **state)
 {
     static const char *const texts[] = {
-        "SELECT octet_length(b), length(b) FROM t",
-        "SELECT sum(octet_length(b)) FROM t",
+        "SELECT octet_length(s), octet_length(v), length(b) FROM t",
+        "SELECT sum(octet_length(s)) FROM t",
         "SELECT id FROM t WHERE octet_length(b) > 5 ORDER BY length(b)",
         "SELECT CASE WHEN id < 3 THEN md5(s) END FROM t",
         "SELECT coalesce(nullif(id, 7), length(s)) FROM t",
@@ -49,11 +49,28 @@ query__discards_most_rows__loads_few_values(void **state)
     }
 }
 
+static void
+octet_length__database_in_latin1__counts_its_bytes(void **state)
+{
+    struct fixture *f = *state;
+    struct lab_session other;
+    lab_finalize(&f->lab);
+    expect_state(&f->a, "CREATE DATABASE other TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'",
+                 NULL);
+    lab_connect_to(&f->lab, "other", &other);
+    other.brief = true;
+    expect_state(&other, "CREATE TABLE t AS SELECT repeat(chr(228), 100000) s", NULL);
+    expect(&other, "SELECT octet_length(s) FROM t", "100000\n");
+    lab_disconnect(&other);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(query__discards_most_rows__loads_few_values,
+                                        fixture_open, fixture_close),
+        cmocka_unit_test_setup_teardown(octet_length__database_in_latin1__counts_its_bytes,
                                         fixture_open, fixture_close),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
