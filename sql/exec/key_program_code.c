@@ -328,7 +328,10 @@ find_member(struct reading *r, const char *extension, const struct func *wanted)
         return NULL;
     }
     struct func *func = arena_new(r->arena, struct func);
+    struct func_origin *origin = arena_new(r->arena, struct func_origin);
+    *origin = (struct func_origin){.extension = extension, .symbol = wanted->name};
     *func = *wanted;
+    func->origin = origin; /* func_run() tells by it whether the function sees bytes */
     func->strict = !code->takes_nulls;
     func->run = code->batch;
     return func;
