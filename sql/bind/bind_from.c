@@ -70,7 +70,7 @@ bind__shown_column(struct binder *b, const struct query *query, unsigned range_n
     unsigned rule_no;
     const unsigned *inputs = no == COLUMN_NO_XMIN ? shown_xmin_find(range->table, &rule_no)
                              : range->kind == RANGE_TABLE
-                                 ? shown_column_find(range->table->id.v, no, &rule_no)
+                                 ? shown_column_find(b->cx, range->table->id.v, no, &rule_no)
                                  : NULL;
     if (inputs == NULL) {
         return bind__acl_column(b, range->table, args[0]);

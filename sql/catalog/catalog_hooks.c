@@ -27,6 +27,7 @@
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/tid.h"
 #include "storage/heap/own_size.h"
 
@@ -262,7 +263,11 @@ name_by_oid(struct sql_context *cx, uint32_t index_id, uint32_t oid, struct buf 
     TRY(catalog__scan(cx, index_id, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, found_out);
     if (status == STATUS_OK && *found_out) {
-        buf_append(out, scan.values[1].bytes.data, scan.values[1].bytes.size);
+        const struct slice name =
+            index_id == NAMESPACE_OID_INDEX
+                ? scan.values[1].bytes
+                : byte_text_from_shared(cx->encoding, scan.values[1].bytes, cx->arena);
+        buf_append(out, name.data, name.size);
     }
     catalog__scan_close(&scan);
     return status;

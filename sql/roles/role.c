@@ -181,7 +181,7 @@ statement_alter_role(struct sql_session *session, struct run *run, struct sql_si
                          "NOSUPERUSER or NOLOGIN for the first role is not supported");
     }
     TRY(catalog_update_role(cx, &role));
-    return change_memberships(session, ast, role.name, sink);
+    return change_memberships(session, ast, ast->name, sink);
 }
 
 static enum status

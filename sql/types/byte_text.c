@@ -64,6 +64,83 @@ byte_text_clip(enum database_encoding encoding, struct slice text, size_t size_m
                : utf8_offset(text, size_max);
 }
 
+/* ---- texts that all databases share ---- */
+
+static bool
+has_character(enum database_encoding encoding, uint32_t code)
+{
+    return encoding == DATABASE_UTF8 || code < ENCODING_ASCII_END ||
+           (encoding == DATABASE_LATIN1 && code <= UINT8_MAX);
+}
+
+struct slice
+byte_text_from_shared(enum database_encoding encoding, struct slice text, struct arena *arena)
+{
+    if (encoding == DATABASE_UTF8 || utf8_is_ascii(text)) {
+        return text;
+    }
+    uint8_t *seen = arena_alloc(arena, 2 * text.size + 2);
+    size_t size = 0;
+    for (size_t at = 0; at < text.size;) {
+        const size_t end = MIN(at + utf8_size(text.data[at]), text.size);
+        const bool is_kept =
+            end - at == 2 && has_character(encoding, utf8_decode(text.data + at));
+        for (; at < end; at++) {
+            seen[size] = text.data[at];
+            size += is_kept ? 1 : utf8_encode(text.data[at], seen + size);
+        }
+    }
+    return slice_make(seen, size);
+}
+
+const char *
+byte_text_shared_name(enum database_encoding encoding, const char *name, struct arena *arena)
+{
+    const struct slice seen = byte_text_from_shared(encoding, slice_from_text(name), arena);
+    return seen.data == (const uint8_t *)name ? name
+                                              : arena_strndup(arena, seen.data, seen.size);
+}
+
+const char *
+byte_text_to_shared(enum database_encoding encoding, const char *text, struct arena *arena)
+{
+    if (encoding == DATABASE_UTF8 || utf8_is_ascii(slice_from_text(text))) {
+        return text;
+    }
+    const struct slice bytes = byte_text_bytes(slice_from_text(text), arena);
+    uint8_t *shared = arena_alloc(arena, 2 * bytes.size + 2);
+    size_t size = 0;
+    for (size_t at = 0; at < bytes.size;) {
+        const struct slice run =
+            slice_make(bytes.data + at, MIN(utf8_size(bytes.data[at]), bytes.size - at));
+        if (run.size > 1 && utf8_valid_prefix(run) == run.size &&
+            !has_character(encoding, utf8_decode(run.data))) {
+            memcpy(shared + size, run.data, run.size);
+            size += run.size;
+            at += run.size;
+        } else {
+            size += utf8_encode(bytes.data[at++], shared + size);
+        }
+    }
+    shared[size] = 0;
+    return (const char *)shared;
+}
+
+enum status
+byte_text_share(enum database_encoding encoding, const char **text_io, struct arena *arena,
+                struct diag *diag)
+{
+    const struct slice bytes = encoding == DATABASE_SQL_ASCII
+                                   ? byte_text_bytes(slice_from_text(*text_io), arena)
+                                   : slice_from_text("");
+    if (utf8_valid_prefix(bytes) < bytes.size) {
+        return byte_text_refuse(encoding,
+                                "a text that all databases share and that is not UTF-8", diag);
+    }
+    *text_io = byte_text_to_shared(encoding, *text_io, arena);
+    return STATUS_OK;
+}
+
 /* ---- checks ---- */
 
 enum status
@@ -77,8 +154,7 @@ byte_text_refuse(enum database_encoding encoding, const char *what, struct diag 
 enum status
 byte_text_check_code(enum database_encoding encoding, uint32_t code, struct diag *diag)
 {
-    if (encoding == DATABASE_UTF8 || code < ENCODING_ASCII_END ||
-        (encoding == DATABASE_LATIN1 && code <= UINT8_MAX)) {
+    if (has_character(encoding, code)) {
         return STATUS_OK;
     }
     if (encoding == DATABASE_SQL_ASCII) {

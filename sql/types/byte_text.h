@@ -21,6 +21,19 @@ size_t byte_text_size(enum database_encoding encoding, struct slice text);
  * allowed. */
 size_t byte_text_clip(enum database_encoding encoding, struct slice text, size_t size_max);
 
+/* Roles, databases and tablespaces belong to all databases, so their names, comments and
+ * settings may have any character. A database sees one that its encoding lacks as the bytes of
+ * its UTF-8. The first two give that view, and the third is the reverse. UTF8 is allowed. */
+struct slice byte_text_from_shared(enum database_encoding encoding, struct slice text,
+                                   struct arena *arena);
+const char *byte_text_shared_name(enum database_encoding encoding, const char *name,
+                                  struct arena *arena);
+const char *byte_text_to_shared(enum database_encoding encoding, const char *text,
+                                struct arena *arena);
+/* That reverse for a text that is to be stored: 0A000 if it would come back changed. */
+MUST_CHECK enum status byte_text_share(enum database_encoding encoding, const char **text_io,
+                                       struct arena *arena, struct diag *diag);
+
 /* Fails with 0A000. `what` is the subject of the message. */
 enum status byte_text_refuse(enum database_encoding encoding, const char *what,
                              struct diag *diag);

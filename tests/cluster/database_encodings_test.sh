@@ -10,6 +10,7 @@ wait_for 30 all_healthy
 PRIMARY=$(port_of "$(primary_name)")
 read -r R OTHER <<<"$(all_ports | grep -vx "$PRIMARY" | xargs)"
 ALL_BYTES=$(python3 -c 'import hashlib; print(hashlib.md5(bytes(range(1, 256))).hexdigest())')
+must "$R" 'CREATE ROLE é; CREATE ROLE "Ж"'
 
 for encoding in SQL_ASCII LATIN1; do
     db=${encoding,,}
@@ -32,11 +33,29 @@ for encoding in SQL_ASCII LATIN1; do
             "SELECT name FROM file WHERE md5(name) = md5('\\xe9'::bytea) AND octet_length(name) = 1")"
     done
 
+    say "$encoding: an index over a function of an extension"
+    in_db "$db" "$R" "CREATE EXTENSION pgcrypto; CREATE INDEX by_digest ON file (digest(name, 'md5'))"
+    equal "the row" $'\xe9' "$(PGOPTIONS='-c enable_seqscan=off' in_db "$db" "$R" \
+        "SELECT name FROM file WHERE digest(name, 'md5') = digest('\\xe9'::bytea, 'md5')")"
+    in_db "$db" "$R" "DROP EXTENSION pgcrypto CASCADE"
+
     say "$encoding: dumps"
+    must "$R" "ALTER DATABASE $db OWNER TO é; COMMENT ON DATABASE $db IS 'é Ж'; ALTER DATABASE $db SET app.y = 'é Ж'"
+    in_db "$db" "$R" "ALTER TABLE file OWNER TO \"Ж\"; GRANT SELECT ON file TO \"Ж\", PUBLIC"
+    in_db "$db" "$R" "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+        CREATE TRIGGER t AFTER DELETE ON file EXECUTE FUNCTION f(E'\\xe9')"
+    equal "a role for a client in UTF8" é "$(PGCLIENTENCODING=UTF8 in_db "$db" "$R" "SELECT rolname FROM pg_roles WHERE oid = 'é'::regrole")"
     pg_dump -p "$R" -Fc -f "$WORK/dump" "$db" || fail "pg_dump"
     must "$R" "DROP DATABASE $db"
     pg_restore -p "$R" -C -e -d postgres "$WORK/dump" || fail "pg_restore"
     equal "after pg_restore" "$encoding|255|$ALL_BYTES" "$(summary "$db")"
+    equal "what all databases share" "é|é Ж|{\"app.y=é Ж\"}" "$(must "$R" "SELECT pg_get_userbyid(datdba), shobj_description(oid, 'pg_database'),
+        setconfig FROM pg_database JOIN pg_db_role_setting ON setdatabase = oid WHERE datname = '$db'")"
+    equal "the owner and the setting" 'Ж|"Ж"=arwdDxt/"Ж"|t' "$(in_db "$db" "$R" "SELECT rolname, relacl[1],
+        current_setting('app.y') LIKE '% Ж' FROM pg_class JOIN pg_roles r ON r.oid = relowner WHERE relname = 'file' AND rolname = 'Ж'")"
+    equal "a role in other places" '"Ж"|Ж|Ж' "$(in_db "$db" "$R" "SET ROLE \"Ж\"; SELECT DISTINCT grantor::regrole, current_user, current_setting('role')
+        FROM pg_class, aclexplode(relacl) WHERE relname = 'file'")"
+    equal "the arguments of a trigger" '\xe900' "$(in_db "$db" "$R" "SELECT tgargs FROM pg_trigger")"
     equal "the name of the index" $'h\xe4sh' "$(in_db "$db" "$R" "SELECT indexname FROM pg_indexes WHERE tablename = 'file'")"
 
     say "$encoding: what is not built"
@@ -51,10 +70,11 @@ for encoding in SQL_ASCII LATIN1; do
         fails_with 0A000 "$db" "$statement"
     done
 done
+fails_with 0A000 sql_ascii "COMMENT ON DATABASE sql_ascii IS E'\\xe9'"
 fails_with 0A000 postgres "CREATE DATABASE é ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0"
 
 say "pg_dumpall, REST and the prompt"
-pg_dumpall -p "$R" | grep -av '^CREATE ROLE postgres;' >"$WORK/all" || fail "pg_dumpall"
+pg_dumpall -p "$R" | grep -av '^CREATE ROLE ' >"$WORK/all" || fail "pg_dumpall"
 must "$R" "DROP DATABASE sql_ascii"
 must "$R" "DROP DATABASE latin1"
 psql -Xq -v ON_ERROR_STOP=1 -p "$R" -f "$WORK/all" >/dev/null || fail "loading the dump"

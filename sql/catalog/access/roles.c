@@ -7,6 +7,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/types/byte_text.h"
 #include "storage/txn/snapshot.h"
 
 static const char *
@@ -42,7 +43,8 @@ find_role(struct sql_context *cx, uint32_t index, struct value key, struct role 
 enum status
 catalog_role_by_name(struct sql_context *cx, const char *name, struct role *role_out)
 {
-    return find_role(cx, AUTHID_NAME_INDEX, value_text(name), role_out);
+    return find_role(cx, AUTHID_NAME_INDEX,
+                     value_text(byte_text_to_shared(cx->encoding, name, cx->arena)), role_out);
 }
 
 enum status
@@ -288,10 +290,11 @@ catalog_role_settings(struct sql_context *cx, uint32_t role, uint32_t database,
     TRY(catalog__scan(cx, ROLE_SETTING_INDEX, keys, 2, &scan));
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         struct role_setting *setting = arena_new(cx->arena, struct role_setting);
-        *setting =
-            (struct role_setting){*list_out, role, database,
-                                  copy_text(cx, &scan.values[COL_RUSTYDB_ROLE_SETTING_NAME]),
-                                  copy_text(cx, &scan.values[COL_RUSTYDB_ROLE_SETTING_VALUE])};
+        struct value value = scan.values[COL_RUSTYDB_ROLE_SETTING_VALUE];
+        value.bytes = byte_text_from_shared(cx->encoding, value.bytes, cx->arena);
+        *setting = (struct role_setting){
+            *list_out, role, database,
+            copy_text(cx, &scan.values[COL_RUSTYDB_ROLE_SETTING_NAME]), copy_text(cx, &value)};
         *list_out = setting;
     }
     catalog__scan_close(&scan);
@@ -301,8 +304,10 @@ catalog_role_settings(struct sql_context *cx, uint32_t role, uint32_t database,
 enum status
 catalog_put_role_setting(struct sql_context *cx, const struct role_setting *setting)
 {
+    const char *value = setting->value;
+    TRY(value == NULL ? STATUS_OK : byte_text_share(cx->encoding, &value, cx->arena, cx->diag));
     const struct value row[] = {value_oid(setting->role), value_oid(setting->database),
-                                value_text(setting->name), value_text(setting->value)};
+                                value_text(setting->name), value_text(value)};
     TRY(catalog_hold_role(cx, setting->role));
     TRY(catalog__delete_where(cx, ROLE_SETTING_INDEX, row, 3));
     txn_next_command(cx->txn);

@@ -13,6 +13,7 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
+#include "sql/types/byte_text.h"
 
 const struct fixed_object catalog__fixed_objects[] = {
     {ACL_LANGUAGE, LANGUAGE_INTERNAL_OID, "internal"},
@@ -221,7 +222,7 @@ securable_find(struct sql_context *cx, enum acl_kind kind, const char *name, uin
         sqlstate = SQLSTATE_INVALID_SCHEMA_NAME;
         TRY(catalog_schema_id(cx, name, id_out));
     } else if (kind == ACL_DATABASE) {
-        struct value key = value_text(name), *row;
+        struct value key = value_text(byte_text_to_shared(cx->encoding, name, cx->arena)), *row;
         sqlstate = SQLSTATE_INVALID_CATALOG_NAME;
         TRY(catalog__read_row(cx, DATABASE_NAME_INDEX, &key, 1, &row));
         *id_out = row == NULL ? 0 : row[COL_PG_DATABASE_OID].u32;

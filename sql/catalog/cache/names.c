@@ -11,6 +11,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/types/byte_text.h"
 
 #include <stdlib.h>
 
@@ -111,7 +112,7 @@ catalog__usable_schema(struct sql_context *cx, const char *name, uint32_t *id_ou
 enum status
 catalog_role_id(struct sql_context *cx, const char *name, uint32_t *id_out)
 {
-    struct value key = value_text(name);
+    struct value key = value_text(byte_text_to_shared(cx->encoding, name, cx->arena));
     return find_oid(cx, AUTHID_NAME_INDEX, &key, 1, id_out);
 }
 

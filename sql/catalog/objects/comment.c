@@ -10,6 +10,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/descriptions.h"
+#include "sql/types/byte_text.h"
 
 #define PUBLIC_COMMENT "standard public schema"
 
@@ -47,6 +48,9 @@ catalog_set_comment(struct sql_context *cx, const struct comment_place *place, c
         TRY(catalog__has_databases(cx,
                                    &is_stored)); /* release 0.6.0 would show the empty text */
         text = "";
+    }
+    if (is_stored && comment_is_shared(place->class_id)) {
+        TRY(byte_text_share(cx->encoding, &text, cx->arena, cx->diag));
     }
     if (cx->ddl_log != NULL) {
         cx->ddl_log->commented = (struct object_address){place->class_id, place->object,
@@ -121,6 +125,15 @@ catalog__implies_public_comment(struct sql_context *cx, bool *implies_out)
     return STATUS_OK;
 }
 
+static struct slice
+text_of_row(struct sql_context *cx, const struct value *row)
+{
+    const struct slice text = row[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes;
+    return comment_is_shared(row[COL_RUSTYDB_COMMENT_CLASSOID].u32)
+               ? byte_text_from_shared(cx->encoding, text, cx->arena)
+               : text;
+}
+
 enum status
 catalog_comment(struct sql_context *cx, const struct comment_place *place, struct buf *out,
                 bool *found_out)
@@ -131,8 +144,8 @@ catalog_comment(struct sql_context *cx, const struct comment_place *place, struc
     TRY(catalog__scan(cx, COMMENT_INDEX, keys, place->class_id == 0 ? 1 : 3, &scan));
     enum status status = catalog__scan_next(cx, &scan, found_out);
     if (status == STATUS_OK && *found_out) {
-        buf_append(out, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.data,
-                   scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.size);
+        const struct slice text = text_of_row(cx, scan.values);
+        buf_append(out, text.data, text.size);
     }
     catalog__scan_close(&scan);
     if (status == STATUS_OK && !*found_out && place->object == SCHEMA_PUBLIC &&
@@ -171,9 +184,8 @@ add_rows(struct sql_context *cx, bool of_shared, const struct value *keys, unsig
                 v[0] = value_oid((uint32_t)v[2].i32);
                 v[2] = value_i32(0);
             }
-            v[rows->column_count - 1] = (struct value){
-                .bytes =
-                    arena_copy(cx->arena, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes)};
+            v[rows->column_count - 1] =
+                (struct value){.bytes = arena_copy(cx->arena, text_of_row(cx, scan.values))};
         }
     }
     catalog__scan_close(&scan);

@@ -9,6 +9,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/encoding.h"
 
 #include <stdlib.h>
@@ -58,7 +59,9 @@ enum status
 catalog_database_by_name(struct sql_context *cx, const char *name,
                          struct database *database_out)
 {
-    return read_database(cx, DATABASE_NAME_INDEX, value_text(name), database_out);
+    return read_database(cx, DATABASE_NAME_INDEX,
+                         value_text(byte_text_to_shared(cx->encoding, name, cx->arena)),
+                         database_out);
 }
 
 enum status

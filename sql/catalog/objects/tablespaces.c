@@ -11,6 +11,7 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 
+#include "sql/types/byte_text.h"
 #include "storage/page/tablespaces.h"
 #include <stdlib.h>
 
@@ -55,6 +56,7 @@ catalog_find_tablespace(struct sql_context *cx, const char *name, uint32_t id,
 {
     struct tablespace_list list;
     *found_out = NULL;
+    name = name == NULL ? NULL : byte_text_to_shared(cx->encoding, name, cx->arena);
     TRY(catalog_tablespaces(cx, &list));
     for (unsigned i = 0; i < list.count; i++) {
         if (name != NULL ? strcmp(list.items[i].name, name) == 0 : list.items[i].id == id) {
@@ -75,7 +77,8 @@ view_tablespaces(const struct table_def *table, struct sql_context *cx,
     for (const struct tablespace_def *one = list.items; one < list.items + list.count; one++) {
         struct value *v = view_rows_add(&rows);
         v[COL_PG_TABLESPACE_OID] = value_oid(one->id);
-        v[COL_PG_TABLESPACE_SPCNAME] = value_text(one->name);
+        v[COL_PG_TABLESPACE_SPCNAME] =
+            value_text(byte_text_shared_name(cx->encoding, one->name, cx->arena));
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_TABLESPACE, one->id, 0},
                                     &v[COL_PG_TABLESPACE_SPCOWNER],
                                     &v[COL_PG_TABLESPACE_SPCACL]));

@@ -13,6 +13,7 @@
 #include "sql/catalog/views/view_writer.h"
 #include "sql/catalog/views/views.h"
 #include "sql/types/array.h"
+#include "sql/types/byte_text.h"
 
 #define TRIGGERS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -214,7 +215,7 @@ argument_list(struct arena *arena, const struct trigger_def *trigger)
 }
 
 static void
-add_view_row(struct view_rows *rows, struct arena *arena, const struct trigger_def *trigger)
+add_view_row(struct view_rows *rows, struct sql_context *cx, const struct trigger_def *trigger)
 {
     struct value *row = view_rows_add(rows);
     row[COL_PG_TRIGGER_OID] = value_oid(trigger->id.v);
@@ -224,8 +225,11 @@ add_view_row(struct view_rows *rows, struct arena *arena, const struct trigger_d
     row[COL_PG_TRIGGER_TGTYPE] = value_i16((int)trigger->type);
     row[COL_PG_TRIGGER_TGENABLED] = value_char((char)trigger->mode);
     row[COL_PG_TRIGGER_TGNARGS] = value_i16((int)trigger->argument_count);
-    row[COL_PG_TRIGGER_TGATTR] = column_list(arena, trigger);
-    row[COL_PG_TRIGGER_TGARGS] = argument_list(arena, trigger);
+    row[COL_PG_TRIGGER_TGATTR] = column_list(cx->arena, trigger);
+    const struct slice arguments = argument_list(cx->arena, trigger).bytes;
+    row[COL_PG_TRIGGER_TGARGS] = (struct value){
+        .bytes =
+            cx->encoding == DATABASE_UTF8 ? arguments : byte_text_bytes(arguments, cx->arena)};
     row[COL_PG_TRIGGER_TGQUAL] = value_text(trigger->condition);
     row[COL_PG_TRIGGER_TGPARENTID] = value_oid(trigger->parent.v);
     row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(trigger->from.v);
@@ -252,7 +256,7 @@ view_triggers_of_users(struct sql_context *cx, const struct value *key, struct v
     }
     TRY(catalog__scan_all(cx, RUSTYDB_TRIGGER_OID, &scan));
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
-        add_view_row(rows, cx->arena, read_trigger(cx->arena, scan.values));
+        add_view_row(rows, cx, read_trigger(cx->arena, scan.values));
     }
     catalog__scan_close(&scan);
     return status;
@@ -272,7 +276,7 @@ view_triggers(const struct table_def *table, struct sql_context *cx, struct valu
     }
     view_rows_reserve(&rows, count);
     for (; internal != NULL; internal = internal->next) {
-        add_view_row(&rows, cx->arena, internal);
+        add_view_row(&rows, cx, internal);
     }
     TRY(view_triggers_of_users(cx, NULL, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
@@ -286,7 +290,7 @@ view_triggers_by_table(struct sql_context *cx, const struct value *key, struct v
     TRY(read_triggers(cx, TRIGGER_TABLE_INDEX, key->u32, cx->arena, &lists[1]));
     for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
         for (const struct trigger_def *one = lists[i]; one != NULL; one = one->next) {
-            add_view_row(rows, cx->arena, one);
+            add_view_row(rows, cx, one);
         }
     }
     return STATUS_OK;

@@ -14,6 +14,7 @@
 #include "sql/func/system/acl.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/tid.h"
 #include "storage/page/pages_versions.h"
 #include "storage/store.h"
@@ -106,6 +107,15 @@ static enum status
 show_schema_acl(const struct showing *s, struct value *value_io)
 {
     return show_own_acl(s, ACL_SCHEMA, value_io);
+}
+
+/* ---- catalogs that all databases share ---- */
+
+static enum status
+show_shared_text(const struct showing *s, struct value *value_io)
+{
+    value_io->bytes = byte_text_from_shared(s->cx->encoding, value_io->bytes, s->arena);
+    return STATUS_OK;
 }
 
 /* ---- pg_attribute ---- */
@@ -372,6 +382,7 @@ static const struct rule {
      COL_PG_ATTRIBUTE_ATTNDIMS,
      show_dimensions,
      {COL_PG_ATTRIBUTE_ATTTYPID, COL_PG_ATTRIBUTE_ATTRELID, COL_PG_ATTRIBUTE_ATTLEN}},
+    {PG_AUTHID_OID, COL_PG_AUTHID_ROLNAME, show_shared_text, {COL_PG_AUTHID_OID}},
     {PG_CLASS_OID, COL_PG_CLASS_RELACL, show_relation_acl, {COL_PG_CLASS_OID}},
     {PG_CLASS_OID, COL_PG_CLASS_RELFILENODE, show_file, {COL_PG_CLASS_RELKIND}},
     {PG_CLASS_OID, COL_PG_CLASS_RELHASINDEX, show_has_index, {COL_PG_CLASS_RELKIND}},
@@ -384,8 +395,13 @@ static const struct rule {
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPFEQOP, show_operators, OF_KEY},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONPPEQOP, show_operators, OF_KEY},
     {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFFEQOP, show_operators, OF_KEY},
+    {PG_DATABASE_OID, COL_PG_DATABASE_DATNAME, show_shared_text, {COL_PG_DATABASE_OID}},
     {PG_INDEX_OID, COL_PG_INDEX_INDOPTION, show_options, {COL_PG_INDEX_INDEXRELID}},
     {PG_NAMESPACE_OID, COL_PG_NAMESPACE_NSPACL, show_schema_acl, {COL_PG_NAMESPACE_OID}},
+    {ROLE_SETTING_OID,
+     COL_RUSTYDB_ROLE_SETTING_VALUE,
+     show_shared_text,
+     {COL_RUSTYDB_ROLE_SETTING_SETROLE}},
 };
 
 unsigned
@@ -405,11 +421,13 @@ shown_xmin_find(const struct table_def *relation, unsigned *rule_no_out)
 }
 
 const unsigned *
-shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
+shown_column_find(const struct sql_context *cx, uint32_t relation, unsigned column_no,
+                  unsigned *rule_no_out)
 {
     for (unsigned i = FIRST_RULE_OF_COLUMN;
          relation < CATALOG_OBJECT_ID_END && i < ARRAY_SIZE(rules); i++) {
-        if (rules[i].relation == relation && rules[i].column_no == column_no) {
+        if (rules[i].relation == relation && rules[i].column_no == column_no &&
+            (rules[i].show != show_shared_text || cx->encoding != DATABASE_UTF8)) {
             *rule_no_out = i;
             return rules[i].inputs;
         }

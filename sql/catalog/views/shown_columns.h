@@ -12,7 +12,8 @@ struct table_def;
 #define SHOWN_INPUT_COUNT 3
 
 /* Returns the columns of the same row that the rule for a column reads; NULL: it has none. */
-const unsigned *shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out);
+const unsigned *shown_column_find(const struct sql_context *cx, uint32_t relation,
+                                  unsigned column_no, unsigned *rule_no_out);
 /* The same for xmin of a computed catalog (catalog_xmin.h), whose stored value is NULL. */
 const unsigned *shown_xmin_find(const struct table_def *relation, unsigned *rule_no_out);
 /* ACLs are stored as text[], and are of the type aclitem[] after finalize. */

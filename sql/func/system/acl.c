@@ -172,6 +172,18 @@ cut_name(char *text, char end)
     return rest;
 }
 
+/* A stored ACL has the names as pg_authid stores them, whatever the database's encoding. */
+static struct sql_context *
+with_stored_names(struct sql_context *cx, struct sql_context *copy)
+{
+    if (cx->encoding == DATABASE_UTF8) {
+        return cx;
+    }
+    *copy = *cx;
+    copy->encoding = DATABASE_UTF8;
+    return copy;
+}
+
 /* In a value of aclitem, a role is # and its number. A name with that sign is quoted. */
 static enum status
 find_role(struct sql_context *cx, const char *name, bool is_number, uint32_t *role_out)
@@ -223,7 +235,7 @@ read_item(struct sql_context *cx, struct slice text, struct acl *acl)
 }
 
 enum status
-acl_read(struct sql_context *cx, struct slice array, struct acl *acl_out)
+acl_read_shown(struct sql_context *cx, struct slice array, struct acl *acl_out)
 {
     struct array items = array_open(TYPE_TEXT_ARRAY, array);
     *acl_out = (struct acl){0};
@@ -231,6 +243,13 @@ acl_read(struct sql_context *cx, struct slice array, struct acl *acl_out)
         TRY(read_item(cx, item.is_null ? slice_from_text("") : item.bytes, acl_out));
     }
     return STATUS_OK;
+}
+
+enum status
+acl_read(struct sql_context *cx, struct slice array, struct acl *acl_out)
+{
+    struct sql_context copy;
+    return acl_read_shown(with_stored_names(cx, &copy), array, acl_out);
 }
 
 static enum status
@@ -292,7 +311,8 @@ write_item(struct sql_context *cx, struct acl_item item,
 enum status
 acl_write_item(struct sql_context *cx, struct acl_item item, struct slice *text_out)
 {
-    return write_item(cx, item, write_name, text_out);
+    struct sql_context copy;
+    return write_item(with_stored_names(cx, &copy), item, write_name, text_out);
 }
 
 /* ---- the input of aclitem: [group | user] [grantee] = letters [/ grantor] ---- */
@@ -440,7 +460,8 @@ rewrite_item(struct sql_context *cx, struct slice text,
 enum status
 acl_item_from_stored(struct sql_context *cx, struct slice text, struct slice *value_out)
 {
-    return rewrite_item(cx, text, write_number, value_out);
+    struct sql_context copy;
+    return rewrite_item(with_stored_names(cx, &copy), text, write_number, value_out);
 }
 
 enum status

@@ -91,6 +91,9 @@ bool acl_mentions(const struct acl *acl, uint32_t role);
 /* Leaves out items of roles that do not exist. 22P02: an item is malformed. */
 MUST_CHECK enum status acl_read(struct sql_context *cx, struct slice array,
                                 struct acl *acl_out);
+/* The same for texts with the names as the session's database sees them (byte_text.h). */
+MUST_CHECK enum status acl_read_shown(struct sql_context *cx, struct slice array,
+                                      struct acl *acl_out);
 MUST_CHECK enum status acl_write(struct sql_context *cx, const struct acl *acl,
                                  struct slice *array_out);
 MUST_CHECK enum status acl_write_item(struct sql_context *cx, struct acl_item item,

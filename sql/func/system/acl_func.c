@@ -101,7 +101,7 @@ acl_explode(struct set_func_call *call, struct vector *result, unsigned *count_o
         struct sql_context cx = context_in(&call->call, call->call.state_arena);
         TRY(require_catalog(&call->call));
         call->state = arena_new(cx.arena, struct acl);
-        TRY(acl_read(&cx, call->args[0].bytes, call->state));
+        TRY(acl_read_shown(&cx, call->args[0].bytes, call->state));
     }
     struct acl *acl = call->state;
     *count_out = acl->count > 0;

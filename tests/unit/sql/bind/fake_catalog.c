@@ -349,8 +349,10 @@ shown_acl_rule(const struct type *type)
 }
 
 const unsigned *
-shown_column_find(uint32_t relation, unsigned column_no, unsigned *rule_no_out)
+shown_column_find(const struct sql_context *cx, uint32_t relation, unsigned column_no,
+                  unsigned *rule_no_out)
 {
+    (void)cx;
     UNUSED(relation);
     UNUSED(column_no);
     *rule_no_out = 0;
