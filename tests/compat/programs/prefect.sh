@@ -26,6 +26,7 @@ def twice(n):
 @flow
 def total():
     create_markdown_artifact("done", key="report")
+    twice(0)  # Prefect builds its models at their first use, which fails at times if several threads do it.
     return sum(twice.map(range(3)).result())
 
 assert total() == 6
