@@ -112,7 +112,7 @@ dead_entries_remove(const struct heap *heap, const struct generation *table,
     key_source_deinit(&r.key_source);
 }
 
-/* A row that has never changed is not suspected, so its terms are not computed. */
+/* A row that has had no other version is not suspected, so its terms are not computed. */
 bool
 dead_entries_suspect(const struct heap *heap, const struct generation *table,
                      const struct generation *index, struct row_id row, struct csn horizon,
@@ -125,10 +125,13 @@ dead_entries_suspect(const struct heap *heap, const struct generation *table,
     diag_clear(&ignored);
     needed_out->count = 0;
     walk_init(&walk, heap, row, NULL);
-    if (!heap->body->is_temporary && walk_newest(&walk, &there, &ignored) == STATUS_OK) {
+    bool is_read = !heap->body->is_temporary && walk_step(&walk, &there, &ignored) == STATUS_OK;
+    const bool has_undone = is_read && there && version_undone(store, &walk.version);
+    is_read = has_undone ? walk_newest(&walk, &there, &ignored) == STATUS_OK : is_read;
+    if (is_read) {
         const struct version *newest = &walk.version;
         is_suspect = !there || version_expired(store, newest, horizon);
-        if (!is_suspect && !version_at_none(newest->prev) &&
+        if (!is_suspect && (has_undone || !version_at_none(newest->prev)) &&
             !version_begins_after(store, newest, horizon) &&
             is_committed_generation(store, table) && is_committed_generation(store, index)) {
             struct removal r = {.heap = heap, .definition = index->index_def};

@@ -374,13 +374,15 @@ horizon_of(struct index_scan *scan)
     return scan->horizon;
 }
 
-/* *is_gone_out, if no version is seen: nobody else can see one either. */
+/* The versions that a walk has not seen on its way. */
+enum passed { PASSED_NONE, PASSED_DEAD, PASSED_LIVE }; /* LIVE: somebody may see one of them */
+
 static enum status
-find_visible(struct index_scan *scan, struct walk *walk, bool *there_out, bool *is_gone_out,
-             struct diag *diag)
+find_visible(struct index_scan *scan, struct walk *walk, bool *there_out,
+             enum passed *passed_out, struct diag *diag)
 {
     struct store *store = scan->heap.store;
-    *is_gone_out = true;
+    *passed_out = PASSED_NONE;
     TRY(try_remembered(scan, walk, there_out, diag));
     if (*there_out) {
         return STATUS_OK;
@@ -389,9 +391,10 @@ find_visible(struct index_scan *scan, struct walk *walk, bool *there_out, bool *
     TRY(walk_step(walk, there_out, diag));
     for (; *there_out && !version_readable(scan->txn, scan->heap.body, &walk->version);
          steps++) {
-        *is_gone_out =
-            *is_gone_out && (version_undone(store, &walk->version) ||
-                             version_expired(store, &walk->version, horizon_of(scan)));
+        const bool are_dead = *passed_out != PASSED_LIVE &&
+                              (version_undone(store, &walk->version) ||
+                               version_expired(store, &walk->version, horizon_of(scan)));
+        *passed_out = are_dead ? PASSED_DEAD : PASSED_LIVE;
         TRY(walk_step(walk, there_out, diag));
     }
     if (*there_out && steps > 2) {
@@ -401,11 +404,11 @@ find_visible(struct index_scan *scan, struct walk *walk, bool *there_out, bool *
 }
 
 /* The version that is seen has another key. Was it there before every snapshot? A row that has
- * never changed keeps its entry, also if a function now computes another key for it. */
+ * had no other version keeps its entry, also if a function now computes another key for it. */
 static bool
-has_outlived_key(struct index_scan *scan, const struct version *seen)
+has_outlived_key(struct index_scan *scan, const struct version *seen, enum passed passed)
 {
-    return !version_at_none(seen->prev) &&
+    return (passed == PASSED_DEAD || !version_at_none(seen->prev)) &&
            !version_begins_after(scan->heap.store, seen, horizon_of(scan));
 }
 
@@ -440,10 +443,12 @@ fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *vi
           bool *taken_out, struct diag *diag)
 {
     struct walk *walk = &scan->walk;
-    bool there = false, is_dead = false;
+    bool there = false;
+    enum passed passed;
     *taken_out = false;
     walk_move(walk, entry.row);
-    enum status status = find_visible(scan, walk, &there, &is_dead, diag);
+    enum status status = find_visible(scan, walk, &there, &passed, diag);
+    bool is_dead = passed != PASSED_LIVE;
     if (status == STATUS_OK && there) {
         const struct slice tuple = walk->version.tuple;
         status = compare_key(scan, tuple, entry.key, taken_out, diag);
@@ -456,7 +461,7 @@ fetch_row(struct index_scan *scan, struct btree_entry entry, struct row_view *vi
                 confirmer_add(&scan->confirmer, scan->next_entry - 1, &walk->version);
             }
         }
-        is_dead = !*taken_out && has_outlived_key(scan, &walk->version);
+        is_dead = !*taken_out && has_outlived_key(scan, &walk->version, passed);
     }
     if (UNLIKELY(is_dead) && status == STATUS_OK && scan->cursor.depth == 0) {
         scan->dead[scan->dead_count++] = (uint16_t)(scan->next_entry - 1);

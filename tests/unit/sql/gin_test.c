@@ -227,6 +227,10 @@ gin__scan_over_dead_entries__removes_those_that_nobody_needs(void **state)
                  NULL);
     assert_int_equal(candidates(&f->a), 3500);
     assert_in_range(candidates(&f->a), 1000, 1032);
+    expect_state(&f->a, "INSERT INTO t SELECT -1, '{job}' FROM generate_series(1, 500)", NULL);
+    expect_state(&f->b, "BEGIN; UPDATE t SET tags = '{new,job}' WHERE id < 0; ROLLBACK", NULL);
+    assert_in_range(candidates(&f->a), 1500, 1532);
+    assert_in_range(candidates(&f->a), 1000, 1064);
     compare(&f->a, "tags @> (SELECT '{job}'::text[])");
     expect_state(&f->a, "UPDATE t SET tags = '{new,job}' WHERE id % 2 = 0", NULL);
     compare(&f->a, "tags @> (SELECT '{new}'::text[])");

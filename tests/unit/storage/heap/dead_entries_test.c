@@ -98,6 +98,20 @@ scan__changed_undone_and_deleted_rows__are_passed_once(void **state)
 }
 
 static void
+scan__first_change_undone__is_passed_once(void **state)
+{
+    struct table_fixture *f = *state;
+    fill(f);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    set_all(f, 1);
+    session_abort(&f->a);
+    expect_passed_once(f, 1, false);
+    assert_int_equal(scan_anew(&f->a, 0, false).rows, ROWS);
+    commit_all(f, 1);
+    assert_int_equal(scan_anew(&f->a, 1, false).rows, ROWS);
+}
+
+static void
 scan__older_snapshot__keeps_its_entries(void **state)
 {
     struct table_fixture *f = *state;
@@ -176,6 +190,7 @@ main(void)
     cmocka_unit_test_setup_teardown(name, table_fixture_setup, table_fixture_teardown)
     const struct CMUnitTest tests[] = {
         T(scan__changed_undone_and_deleted_rows__are_passed_once),
+        T(scan__first_change_undone__is_passed_once),
         T(scan__older_snapshot__keeps_its_entries),
         T(scan__open_writer_has_key_again__keeps_its_entries),
         T(scan__beside_writer_and_vacuum__misses_no_row),
