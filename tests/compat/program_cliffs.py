@@ -21,17 +21,17 @@ SENT = re.compile(r"(?:statement|execute [^:]*): (.*)", re.DOTALL)
 QUERY = re.compile(r"(?:\s|/\*.*?\*/|--.*?\n|\()*(?:select|with|insert|update|delete)\b", re.DOTALL | re.IGNORECASE)
 PARAMETER = re.compile(r"\$\d+ = (?:NULL|'((?:[^']|'')*)')")
 LITERALS = re.compile(r"(?:(?:'(?:[^']|'')*'|\$?\b\d+\b)[\s,]*)+")
-# These show versions or settings, or leave the choice of the rows to the plan. Their rows are only counted.
-OWN_ROWS = re.compile(r"\b(?:version\(|current_setting|limit\b|fetch\b)", re.IGNORECASE)
+# These show versions, settings or the clock, or leave the choice of the rows to the plan. Their rows are only counted.
+OWN_ROWS = re.compile(r"\b(?:version\(|now\(|current_setting|limit\b|fetch\b)", re.IGNORECASE)
 CATALOG = re.compile(r"\b(?:pg_|information_schema)", re.IGNORECASE)  # its rows are not compared
 SLOW_MS = 1000
-KEY_STEP = 100000  # between the integer keys of two copies
+KEY_STEP = 100000  # between the integer keys of two copies, which lie below those that sequences give
 
 # For each table: its name, its columns, and their values in the copy with the number `copy`.
 COPIED_COLUMNS = f"""
 SELECT c.oid::regclass, string_agg(quote_ident(attname), ', ' ORDER BY attnum), string_agg(format(CASE
         WHEN NOT is_key THEN '%I'
-        WHEN atttypid IN ('int4'::regtype, 'int8'::regtype) THEN '%I + copy * {KEY_STEP}'
+        WHEN atttypid IN ('int4'::regtype, 'int8'::regtype) THEN '%I - copy * {KEY_STEP}'
         WHEN atttypid = 'uuid'::regtype THEN 'md5(%I::text || copy)::uuid'
         WHEN atttypid IN ('text'::regtype, 'varchar'::regtype) THEN '(copy || ''~'' || %I)::%s'
         ELSE '%I' END, attname, format_type(atttypid, atttypmod)), ', ' ORDER BY attnum)
@@ -119,12 +119,12 @@ def is_slow(statement, theirs):
 
 
 def is_alike(name, statement, ours, theirs):
-    """Rows that PostgreSQL itself does not repeat, such as those with now(), are only counted."""
-    expected, again = theirs.ask(*statement), theirs.ask(*statement)
-    _, answer, _ = (ours.ask(*statement) for _ in range(3))  # as often as there, so that the sequences stay in step
+    """Rows that PostgreSQL itself does not repeat, such as those with a new id, are only counted."""
+    expected, answer = theirs.ask(*statement), ours.ask(*statement)
+    again = theirs.ask(*statement)
+    if isinstance(answer, list) and CATALOG.search(statement.text):
+        return True
     if isinstance(answer, list) and isinstance(expected, list):
-        if CATALOG.search(statement.text):
-            return True
         if OWN_ROWS.search(statement.text) or again != expected:
             answer, expected = [len(answer)], [len(expected)]
         answer, expected = sorted(answer, key=repr), sorted(expected, key=repr)
