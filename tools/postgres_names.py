@@ -9,7 +9,7 @@ FOLDER = pathlib.Path(__file__).resolve().parent.parent / "sql/types"
 HEAD = """/* {name}: {what}
  * Made by tools/postgres_names.py; do not edit. SPDX-License-Identifier: Apache-2.0 */
 """
-# Row types are listed as their relations, and array types as their elements.
+# Row types are listed as their relations, and array types as their elements. The search needs the names sorted.
 NAMES = """
 WITH schema (oid, prefix) AS (VALUES ('pg_catalog'::regnamespace, ''), ('information_schema', 'INFORMATION_'))
 SELECT line FROM (
@@ -27,7 +27,7 @@ SELECT line FROM (
     UNION SELECT format('NAME(SETTING, "%s")', name) FROM pg_settings WHERE name NOT LIKE '%.%'
     UNION VALUES ('NAME(SETTING, "seed")'), ('NAME(SETTING, "ssl_renegotiation_limit")') -- pg_settings hides them
     UNION SELECT format('NAME(COLLATION, "%s")', collname) FROM pg_collation WHERE collprovider = 'i'
-) AS lines (line) ORDER BY line COLLATE "C"
+) AS lines (line) ORDER BY replace(line, '\\?', '?') COLLATE "C"
 """
 KEYWORDS = """
 SELECT format('KEYWORD("%s", %L, %s)', word, catcode, barelabel::text) FROM pg_get_keywords() ORDER BY word COLLATE "C"

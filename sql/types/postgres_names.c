@@ -14,18 +14,38 @@ static const struct postgres_name names[] = {
 #undef SIGNATURE
 };
 
+/* The place of the first entry that is not before this kind and name. */
+static size_t
+first_from(enum postgres_kind kind, const char *name)
+{
+    size_t low = 0;
+    for (size_t high = ARRAY_SIZE(names); low < high;) {
+        const size_t middle = low + (high - low) / 2;
+        const struct postgres_name *one = &names[middle];
+        if (one->kind != kind ? one->kind < kind : strcmp(one->name, name) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+/* The entries are sorted by their bytes, which does not help where case is ignored. */
 const struct postgres_name *
 postgres_name_next(enum postgres_kind kind, const char *name,
                    const struct postgres_name *previous)
 {
-    int (*compare)(const char *, const char *) = kind == POSTGRES_SETTING ? strcasecmp : strcmp;
-    for (size_t i = previous == NULL ? 0 : (size_t)(previous - names) + 1;
-         i < ARRAY_SIZE(names); i++) {
-        if (names[i].kind == kind && compare(names[i].name, name) == 0) {
-            return &names[i];
-        }
+    const bool ignores_case = kind == POSTGRES_SETTING;
+    size_t at = previous != NULL ? (size_t)(previous - names) + 1
+                                 : first_from(kind, ignores_case ? "" : name);
+    while (ignores_case && at < ARRAY_SIZE(names) && names[at].kind == kind &&
+           strcasecmp(names[at].name, name) != 0) {
+        at++;
     }
-    return NULL;
+    const bool is_found = at < ARRAY_SIZE(names) && names[at].kind == kind &&
+                          (ignores_case || strcmp(names[at].name, name) == 0);
+    return is_found ? &names[at] : NULL;
 }
 
 bool

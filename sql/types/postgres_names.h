@@ -11,16 +11,17 @@
 
 #include "sql/types/type.h"
 
+/* In the order of postgres_names.def. Those without INFORMATION are in pg_catalog. */
 enum postgres_kind {
-    POSTGRES_FUNCTION, /* these are in pg_catalog */
-    POSTGRES_OPERATOR,
-    POSTGRES_TYPE,
-    POSTGRES_RELATION,
     POSTGRES_COLLATION,
-    POSTGRES_SETTING,
-    POSTGRES_INFORMATION_FUNCTION, /* these are in information_schema */
-    POSTGRES_INFORMATION_TYPE,
     POSTGRES_INFORMATION_RELATION,
+    POSTGRES_INFORMATION_TYPE,
+    POSTGRES_RELATION,
+    POSTGRES_SETTING,
+    POSTGRES_TYPE,
+    POSTGRES_FUNCTION,
+    POSTGRES_INFORMATION_FUNCTION,
+    POSTGRES_OPERATOR,
 };
 
 struct postgres_name {
