@@ -98,7 +98,8 @@ convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *t
 enum status
 pl__renew_type(struct pl_frame *f, const struct type **type_io)
 {
-    if (f->cx->catalog == NULL || catalog_no(f) == f->call->routine->catalog) {
+    if (f->cx->catalog == NULL ||
+        (catalog_no(f) == f->call->routine->catalog && catalog_no(f) == f->catalog_no)) {
         return STATUS_OK;
     }
     struct sql_context cx = *f->cx;

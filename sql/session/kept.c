@@ -131,6 +131,7 @@ unpack_temporary(struct sql_session *session, struct reader *image, struct diag 
                                read_slice(image, reader_left(image)), &temporary->objects,
                                diag));
     atomic_store(&temporary->used, true);
+    session->changes.has_had_temporary = true;
     txn_set_read_only(session->transaction.txn, true); /* a CHECK may call any function */
     TRY(session_snapshot(session, diag));
     return ddl_check_arrived_rows(session);

@@ -5,7 +5,8 @@
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/user_function.h"
-#include "sql/session/routine/routine.h"
+#include "sql/session/routine/first_readings.h"
+#include "sql/session/routine/kept_routines.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -15,6 +16,8 @@
 #include <stdlib.h>
 
 #define UNTOLD_BYTES_MAX 4096 /* of ids; CHANGED_ALL stands for a longer list */
+
+#define VERSION_ADOPTED UINT64_MAX /* plan_unit.directory_version: it has other literals */
 
 /* The flags of literals_write(). The second needs `finalize`, so 0.6.0 never reads it. */
 enum { BASIS_IS_EXACT = 1, BASIS_NULL_EQUALS_TESTS = 2 };
@@ -82,41 +85,51 @@ stamp_exactly(struct sql_context *cx, uint32_t id, uint64_t *stamp_io)
     return catalog_stamp_object(cx, id, stamp_io);
 }
 
-/* A stamp that is not exact reads no catalog rows. It changes with any definition. */
+/* A stamp that is not exact reads no catalog rows. It changes with any definition.
+ * Within one node, was_redefined() tells of changed schemas, so that none has to be read. */
 static enum status
-stamp_of(struct sql_context *cx, const struct plan_unit *unit, uint64_t *stamp_out)
+stamp_of(const struct sql_context *planning, const struct literal_basis *basis,
+         struct slice objects, uint64_t *stamp_out)
 {
-    bool is_exact = unit->literals.is_exact;
-    *stamp_out = is_exact ? 0
-                          : hash64(slice_from_text(cx->session->settings.search_path),
-                                   MIN(catalog_seen_csn(cx).v, store_catalog_csn(cx->store)));
-    for (size_t at = 0; at < unit->objects.size; at += sizeof(uint32_t)) {
-        struct object_id id = {id_at(unit->objects, at)};
-        *stamp_out = hash_word(*stamp_out ^ table_generation_no(cx->txn, id));
-        TRY(is_exact ? stamp_exactly(cx, id.v, stamp_out) : STATUS_OK);
+    struct sql_context cx = *planning;
+    cx.reads = NULL; /* literals_confirm() asks again */
+    *stamp_out = basis->is_exact
+                     ? 0
+                     : hash64(slice_from_text(cx.session->settings.search_path),
+                              MIN(catalog_seen_csn(&cx).v, store_catalog_csn(cx.store)));
+    for (size_t at = 0; at < objects.size; at += sizeof(uint32_t)) {
+        struct object_id id = {id_at(objects, at)};
+        *stamp_out = hash_word(*stamp_out ^ table_generation_no(cx.txn, id));
+        TRY(basis->is_exact ? stamp_exactly(&cx, id.v, stamp_out) : STATUS_OK);
     }
-    return is_exact ? catalog_stamp_schemas(cx, stamp_out) : STATUS_OK;
+    if (!basis->is_exact) {
+        return STATUS_OK;
+    }
+    TRY(basis->is_of_plpgsql ? STATUS_OK : catalog_stamp_schemas(&cx, stamp_out));
+    return catalog_stamp_path(&cx, stamp_out);
 }
 
 static bool
-was_redefined(const struct sql_context *cx, const struct plan_unit *unit)
+was_redefined(const struct sql_context *cx, const struct literal_basis *basis,
+              struct slice objects)
 {
     uint64_t newest = store_redefined_csn(cx->store, CHANGED_ALL);
-    for (size_t at = 0; at < unit->objects.size; at += sizeof(uint32_t)) {
-        newest = MAX(newest, store_redefined_csn(cx->store, id_at(unit->objects, at)));
+    for (size_t at = 0; at < objects.size; at += sizeof(uint32_t)) {
+        newest = MAX(newest, store_redefined_csn(cx->store, id_at(objects, at)));
     }
-    return newest > unit->literals.csn;
+    return newest > basis->csn;
 }
 
 /* For a partitioned table, VACUUM and REINDEX concern only its partitions. */
 static enum status
-was_maintained(struct sql_context *cx, const struct plan_unit *unit, bool *was_out)
+was_maintained(struct sql_context *cx, const struct literal_basis *basis, struct slice objects,
+               bool *was_out)
 {
     *was_out = false;
-    for (size_t at = 0; !*was_out && at < unit->objects.size; at += sizeof(uint32_t)) {
-        struct object_id id = {id_at(unit->objects, at)};
+    for (size_t at = 0; !*was_out && at < objects.size; at += sizeof(uint32_t)) {
+        struct object_id id = {id_at(objects, at)};
         const struct table_def *table = NULL;
-        if (store_upkeep_mark(cx->store, id) > unit->literals.mark) {
+        if (store_upkeep_mark(cx->store, id) > basis->mark) {
             TRY(catalog_find_table_by_id(cx, id, &table));
             *was_out = table != NULL && table->partitioning == NULL;
         }
@@ -124,38 +137,72 @@ was_maintained(struct sql_context *cx, const struct plan_unit *unit, bool *was_o
     return STATUS_OK;
 }
 
+/* Sets *basis_io to NULL if the literals that were read under it are to be read anew. */
+static enum status
+drop_if_stale(struct sql_context *cx, struct slice objects,
+              const struct literal_basis **basis_io)
+{
+    const struct literal_basis *basis = *basis_io;
+    uint64_t stamp = 0;
+    bool is_stale = false;
+    TRY(stamp_of(cx, basis, objects, &stamp));
+    TRY(was_maintained(cx, basis, objects, &is_stale));
+    if (is_stale || stamp != basis->stamp || was_redefined(cx, basis, objects)) {
+        *basis_io = NULL;
+    }
+    return STATUS_OK;
+}
+
 /* ---- planning ---- */
+
+/* *kept_out is NULL if the literals are read anew. */
+static enum status
+find_kept(struct sql_context *cx, const struct sql_prepared *prepared,
+          const struct plan_unit *old, const struct literal_basis **kept_out)
+{
+    *kept_out = prepared->first_literals;
+    if (*kept_out != NULL) {
+        return STATUS_OK;
+    }
+    if (prepared->place.function != 0) {
+        const struct first_reading *reading = first_reading_find(cx->session, prepared->place);
+        *kept_out = reading != NULL ? &reading->basis : NULL;
+        return reading != NULL ? drop_if_stale(cx, reading->objects, kept_out) : STATUS_OK;
+    }
+    if (old == NULL || old != styled_unit(prepared) || old->is_discarded) {
+        return STATUS_OK;
+    }
+    *kept_out = &old->literals;
+    return drop_if_stale(cx, old->objects, kept_out);
+}
 
 enum status
 literals_choose(struct sql_context *cx, const struct sql_prepared *prepared,
                 const struct plan_unit *old, struct literal_basis *basis_out, bool *keeps_out)
 {
     const struct settings *settings = &cx->session->settings;
-    const struct literal_basis *kept = prepared->first_literals;
-    if (kept == NULL && old != NULL && old == styled_unit(prepared) && !old->is_discarded) {
-        uint64_t stamp = 0;
-        bool is_stale = false;
-        TRY(stamp_of(cx, old, &stamp));
-        TRY(was_maintained(cx, old, &is_stale));
-        is_stale = is_stale || stamp != old->literals.stamp || was_redefined(cx, old);
-        kept = is_stale ? NULL : &old->literals;
-    }
+    const bool is_of_plpgsql = prepared->statements[0].params.variables != NULL;
+    const struct literal_basis *kept;
+    TRY(find_kept(cx, prepared, old, &kept));
     *keeps_out = kept != NULL;
-    *basis_out = kept != NULL ? *kept
-                              : (struct literal_basis){.style = settings->style,
-                                                       .now_us = cx->txn_start_us,
-                                                       .style_changes = settings->style_changes,
-                                                       .csn = catalog_seen_csn(cx).v,
-                                                       .mark = store_present_mark(cx->store),
-                                                       .is_exact = prepared->is_named};
+    *basis_out = kept != NULL
+                     ? *kept
+                     : (struct literal_basis){.style = settings->style,
+                                              .now_us = cx->txn_start_us,
+                                              .style_changes = settings->style_changes,
+                                              .csn = catalog_seen_csn(cx).v,
+                                              .mark = store_present_mark(cx->store),
+                                              .is_exact = prepared->is_named || is_of_plpgsql,
+                                              .is_of_plpgsql = is_of_plpgsql};
     return STATUS_OK;
 }
 
 enum status
-literals_note_bound(struct sql_context *cx, const struct plan_unit *old, bool keeps,
-                    struct plan_unit *unit)
+literals_note_bound(struct sql_context *cx, const struct sql_prepared *prepared,
+                    const struct plan_unit *old, bool keeps, struct plan_unit *unit)
 {
-    if (!unit->style_was_read) {
+    /* PL/pgSQL reads a statement with 'now' anew for each run. */
+    if (!unit->style_was_read || (unit->literals.is_of_plpgsql && cx->now_was_read)) {
         return STATUS_OK;
     }
     struct buf ids = BUF_EMPTY;
@@ -165,28 +212,75 @@ literals_note_bound(struct sql_context *cx, const struct plan_unit *old, bool ke
     buf_deinit(&ids);
     unit->literals_untold = old != NULL && (old->literals_untold || !keeps);
     cx->session->changes.has_untold_literals |= unit->literals_untold;
-    return keeps ? STATUS_OK : stamp_of(cx, unit, &unit->literals.stamp);
+    TRY(keeps ? STATUS_OK
+              : stamp_of(cx, &unit->literals, unit->objects, &unit->literals.stamp));
+    if (prepared->place.function != 0 && prepared->first_literals == NULL) {
+        struct first_reading *kept =
+            keeps ? first_reading_find(cx->session, prepared->place) : NULL;
+        unit->reading = first_reading_ref(
+            kept != NULL ? kept : first_reading_put(cx->session, prepared->place, unit));
+    }
+    return STATUS_OK;
+}
+
+static bool
+has_void_reading(const struct plan_unit *unit)
+{
+    return unit->reading != NULL && unit->reading->is_void;
 }
 
 bool
 literals_stand(const struct sql_context *cx, const struct plan_unit *unit)
 {
     return !unit->style_was_read ||
-           unit->directory_version == store_directory_version(cx->store);
+           (unit->directory_version == store_directory_version(cx->store) &&
+            !has_void_reading(unit));
+}
+
+bool
+literals_confirm(const struct sql_context *cx, struct plan_unit *unit)
+{
+    if (!unit->style_was_read) {
+        return true;
+    }
+    if (unit->is_discarded || has_void_reading(unit) ||
+        unit->directory_version == VERSION_ADOPTED) {
+        return false;
+    }
+    const uint64_t version = store_directory_version(cx->store); /* before it looks */
+    const struct literal_basis *kept = &unit->literals;
+    bool holds = kept->style_changes == cx->session->settings.style_changes;
+    if (kept->is_exact) {
+        struct arena arena;
+        struct sql_context asking = *cx;
+        arena_init(&arena);
+        asking.arena = &arena;
+        asking.diag = &(struct diag){0};
+        holds = drop_if_stale(&asking, unit->objects, &kept) == STATUS_OK && kept != NULL;
+        arena_deinit(&arena);
+    }
+    unit->directory_version = holds ? version : unit->directory_version;
+    return holds;
 }
 
 /* ---- the session's own changes ---- */
 
-static bool
-depends_on(const struct plan_unit *unit, struct slice ids)
+bool
+literals_depend_on(struct slice objects, struct slice ids)
 {
     bool found = false;
     for (size_t at = 0; !found && at < ids.size; at += sizeof(uint32_t)) {
-        uint32_t id = id_at(ids, at);
-        found = id == CHANGED_ALL;
-        for (size_t own = 0; !found && own < unit->objects.size; own += sizeof(uint32_t)) {
-            found = id == id_at(unit->objects, own);
-        }
+        found = id_at(ids, at) == CHANGED_ALL || literals_lists(objects, id_at(ids, at));
+    }
+    return found;
+}
+
+bool
+literals_lists(struct slice ids, uint32_t id)
+{
+    bool found = false;
+    for (size_t at = 0; !found && at < ids.size; at += sizeof(uint32_t)) {
+        found = id == id_at(ids, at);
     }
     return found;
 }
@@ -194,11 +288,12 @@ depends_on(const struct plan_unit *unit, struct slice ids)
 static void
 discard_dependents(struct sql_session *session, struct slice ids)
 {
+    first_readings_discard(session, ids);
     for (struct named *named = NULL;
          (named = names_next(&session->cache.names, named)) != NULL;) {
         struct plan_unit *unit =
             styled_unit(CONTAINER_OF(named, struct named_prepared, named)->prepared);
-        if (unit != NULL && !unit->is_discarded && depends_on(unit, ids)) {
+        if (unit != NULL && !unit->is_discarded && literals_depend_on(unit->objects, ids)) {
             unit->is_discarded = unit->literals_untold = true;
             session->changes.has_untold_literals = true;
         }
@@ -222,9 +317,17 @@ void
 literals_apply_changes(struct sql_session *session)
 {
     struct own_changes *changes = &session->changes;
+    if (!changes->has_had_temporary && session->temporary.copy_count > 0) {
+        static const uint32_t all = CHANGED_ALL;
+        changes->has_had_temporary = true;
+        apply(session, slice_make(&all, sizeof(all)));
+    }
     if (changes->applied_bytes < changes->ids.size) {
-        apply(session, slice_make(changes->ids.data + changes->applied_bytes,
-                                  changes->ids.size - changes->applied_bytes));
+        const struct slice ids = slice_make(changes->ids.data + changes->applied_bytes,
+                                            changes->ids.size - changes->applied_bytes);
+        apply(session, ids);
+        kept_routines_forget(session, ids);
+        first_readings_forget_functions(session, ids);
         changes->applied_bytes = changes->ids.size;
     }
 }
@@ -244,7 +347,9 @@ void
 literals_end_transaction(struct sql_session *session)
 {
     if (session->changes.ids.size > 0) {
+        literals_apply_changes(session);
         apply(session, buf_slice(&session->changes.ids));
+        first_readings_accept_functions(session, buf_slice(&session->changes.ids));
         buf_deinit(&session->changes.ids);
         session->changes.applied_bytes = 0;
     }
@@ -255,7 +360,7 @@ prepared__discard_plans(struct sql_session *session)
 {
     static const uint32_t all = CHANGED_ALL;
     prepared__drop_texts(session);
-    routine__forget_all(session);
+    kept_routines_clear(session);
     apply(session, slice_make(&all, sizeof(all)));
     for (struct named *named = NULL;
          (named = names_next(&session->cache.names, named)) != NULL;) {
@@ -360,7 +465,7 @@ literals_adopt(struct sql_prepared *prepared, const struct literal_basis *told)
     unit->is_discarded = told == NULL;
     if (told != NULL) {
         unit->literals = *told;
-        unit->directory_version = UINT64_MAX; /* the next use compares the stamp */
+        unit->directory_version = VERSION_ADOPTED; /* the next use compares the stamp */
     }
 }
 

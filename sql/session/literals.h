@@ -8,6 +8,8 @@
  *           nothing was committed since the last one. The session's own changes count once more
  *           when their transaction ends, also by a rollback.
  *           The meaning of `x = NULL` under transform_null_equals is kept in the same way.
+ *           The first temporary object of a session changes its search path.
+ *           A statement of PL/pgSQL keeps them in the same way (routine/first_readings.h).
  *           A router passes both the changes and the new readings between its two sessions.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -22,11 +24,18 @@ MUST_CHECK enum status literals_choose(struct sql_context *cx,
                                        const struct plan_unit *old,
                                        struct literal_basis *basis_out, bool *keeps_out);
 /* Call it when the unit's query is bound, with what literals_choose() has answered. */
-MUST_CHECK enum status literals_note_bound(struct sql_context *cx, const struct plan_unit *old,
-                                           bool keeps, struct plan_unit *unit);
-/* False: the statement must be planned anew, to see whether its literals are read anew. */
+MUST_CHECK enum status literals_note_bound(struct sql_context *cx,
+                                           const struct sql_prepared *prepared,
+                                           const struct plan_unit *old, bool keeps,
+                                           struct plan_unit *unit);
+/* False: its literals may have to be read anew. */
 bool literals_stand(const struct sql_context *cx, const struct plan_unit *unit);
+/* Would a new plan give them the same values? They then stand. The unit has not read 'now'. */
+bool literals_confirm(const struct sql_context *cx, struct plan_unit *unit);
 
+/* `ids` and `objects` are arrays of ids, as in plan_unit.objects. */
+bool literals_lists(struct slice ids, uint32_t id);
+bool literals_depend_on(struct slice objects, struct slice ids); /* on a change of those */
 /* Discards the plans that depend on what the session has changed since the last call. */
 void literals_apply_changes(struct sql_session *session);
 void literals_before_commit(struct sql_session *session); /* tells the other sessions */

@@ -11,7 +11,8 @@
 #include "sql/bind/plan_needs.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/exec/exec.h"
-#include "sql/session/prepared.h"
+#include "sql/session/literals.h"
+#include "sql/session/routine/first_readings.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 
@@ -34,25 +35,53 @@ plan_unit_unref(struct plan_unit *unit)
     execution_close(unit->idle);
     catalog_unref(unit->catalog);
     catalog_unref(unit->first_catalog);
+    for (const struct plan_variant *one = unit->variants; one != NULL; one = one->next) {
+        catalog_unref(one->catalog);
+    }
+    first_reading_unref(unit->reading);
     plan_unit_unref(unit->base);
     struct arena arena = unit->arena; /* the unit lies in it */
     arena_deinit(&arena);
 }
 
-/* literals.c decides at each new plan whether dates and times are read anew. What variants have
- * read is not noted. */
+void
+plan_unit_describe(struct plan_unit *unit)
+{
+    const struct query *query = unit->query;
+    const struct rule_steps *steps = query->steps;
+    const bool has_uncounted = steps != NULL && steps->answering != steps->counted;
+    unit->has_result = query->table == NULL || (query->returning_count > 0 && !has_uncounted);
+    unit->has_rule_rows = !unit->has_result && steps != NULL && steps->answering != NULL;
+    query = unit->has_rule_rows ? steps->answering : query;
+    unit->columns = prepared__columns_of(
+        &unit->arena, query, unit->has_result ? &unit->column_count : &unit->rule_column_count);
+}
+
 bool
 plan_unit_may_outlive(const struct plan_unit *unit, const struct sql_session *session)
 {
-    return !unit->style_was_read && !unit->now_was_read && !unit->is_carried &&
-           unit->variants == NULL && memory_is_plentiful() &&
+    return !unit->now_was_read && !unit->is_carried && memory_is_plentiful() &&
            catalog_reads_may_stand(unit->reads, unit->catalog, session->cx.store);
+}
+
+static bool
+reads_stand(const struct plan_unit *unit, const struct sql_context *cx)
+{
+    bool stands = catalog_reads_stand(unit->reads, unit->catalog, cx);
+    for (const struct plan_variant *one = unit->variants; stands && one != NULL;
+         one = one->next) {
+        stands = catalog_answers_alike(one->reads, cx);
+    }
+    return stands;
 }
 
 void
 plan_unit_outlive(struct plan_unit *unit, struct sql_session *session)
 {
-    if (unit->catalog == session->cx.catalog || !plan_unit_may_outlive(unit, session)) {
+    const bool is_older = unit->catalog != session->cx.catalog;
+    if ((!is_older && literals_stand(&session->cx, unit)) ||
+        !plan_unit_may_outlive(unit, session) || !literals_confirm(&session->cx, unit) ||
+        !is_older) {
         return;
     }
     /* An open run looks at unit->catalog with its own snapshot. */
@@ -61,7 +90,7 @@ plan_unit_outlive(struct plan_unit *unit, struct sql_session *session)
             return;
         }
     }
-    if (!catalog_reads_stand(unit->reads, unit->catalog, &session->cx)) {
+    if (!reads_stand(unit, &session->cx)) {
         return;
     }
     execution_close(unit->idle); /* it may have looked up definitions, too */
@@ -87,6 +116,8 @@ copy_unit(struct plan_unit *unit, struct catalog *catalog, uint64_t budget_bytes
     copy->catalog = catalog_ref(catalog);
     copy->first_catalog = NULL;
     copy->base = plan_unit_ref(unit);
+    copy->reading = first_reading_ref(unit->reading);
+    copy->variants = NULL;
     copy->paced = NULL;
     copy->idle = NULL;
     return copy;
@@ -175,9 +206,14 @@ add_variant(struct plan_unit *unit, const struct sql_context *cx, uint64_t hash)
     planning.acting = unit->acting;
     planning.diag = &ignored;
     planning.now_was_read = planning.style_was_read = false;
-    if (plan_query_for_partitions(&planning, unit->query, &variant->plan) != STATUS_OK) {
+    variant->reads = planning.reads = catalog_reads_new(&planning);
+    const enum status status =
+        plan_query_for_partitions(&planning, unit->query, &variant->plan);
+    catalog_reads_finish(planning.reads);
+    if (status != STATUS_OK) {
         return NULL;
     }
+    variant->catalog = catalog_ref(cx->catalog);
     variant->hash = hash;
     variant->needs_values = plan_needs_values(variant->plan) || planning.now_was_read;
     variant->next = unit->variants;

@@ -79,8 +79,11 @@ static bool
 unit_stands(const struct sql_session *session, const struct plan_unit *unit,
             const struct catalog *catalog)
 {
-    uint64_t ignored =
-        unit->keeps_literals ? session->settings.style_changes - unit->style_changes : 0;
+    /* The upper half of the counters stands for the SET clauses of running routines. */
+    const uint64_t styles = session->settings.style_changes;
+    const uint64_t ignored = unit->keeps_literals && styles >> 32 == unit->style_changes >> 32
+                                 ? styles - unit->style_changes
+                                 : 0;
     return !unit->is_discarded && catalog_number(unit->catalog) == catalog_number(catalog) &&
            is_for_role(unit, &session->cx) &&
            unit->index_changes == store_index_changes(session->cx.store) &&
@@ -305,19 +308,6 @@ prepared__columns_of(struct arena *arena, const struct query *query, unsigned *c
     return columns;
 }
 
-static void
-describe_unit(struct plan_unit *unit)
-{
-    const struct query *query = unit->query;
-    const struct rule_steps *steps = query->steps;
-    const bool has_uncounted = steps != NULL && steps->answering != steps->counted;
-    unit->has_result = query->table == NULL || (query->returning_count > 0 && !has_uncounted);
-    unit->has_rule_rows = !unit->has_result && steps != NULL && steps->answering != NULL;
-    query = unit->has_rule_rows ? steps->answering : query;
-    unit->columns = prepared__columns_of(
-        &unit->arena, query, unit->has_result ? &unit->column_count : &unit->rule_column_count);
-}
-
 static enum status
 bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
           const struct compiled *compiled, struct bind_params *params, struct plan_unit *unit)
@@ -336,7 +326,7 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     bind_warn_of_hidden_column(cx, params);
     cx->now_was_read = first.now_was_read;
     unit->style_was_read = first.style_was_read;
-    TRY(literals_note_bound(cx, compiled->unit, keeps, unit));
+    TRY(literals_note_bound(cx, prepared, compiled->unit, keeps, unit));
     if (compiled->ast->kind == AST_CALL) {
         bind_as_call(cx, unit->query);
         unit->outputs = routine_output_columns(unit->query->procedure, &unit->arena);
@@ -443,7 +433,7 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
         plan_unit_unref(unit);
         return status;
     }
-    describe_unit(unit);
+    plan_unit_describe(unit);
     unit->names.first = names.first;
     unit->is_direct = params.variables != NULL && plan_is_direct(unit->plan);
     unit->now_was_read = cx.now_was_read;

@@ -25,6 +25,7 @@ struct literal_basis {
     uint64_t csn;           /* of the snapshot that saw those definitions */
     uint64_t mark;          /* store_present_mark() at that time */
     bool is_exact;          /* the stamp covers only what the statement depends on */
+    bool is_of_plpgsql;     /* it is exact, and no other node compares it */
 };
 
 /* The plan of a unit for some of its partitions. It lies in the unit's arena. */
@@ -32,6 +33,8 @@ struct plan_variant {
     struct plan_variant *next;
     uint64_t hash; /* plan_hash_partitions() */
     struct plan *plan;
+    struct catalog *catalog; /* reference: the one that it borrows from */
+    const struct catalog_reads *reads;
     bool needs_values;
 };
 
@@ -55,10 +58,11 @@ struct plan_unit {
     uint64_t style_changes;
     uint64_t routine_path; /* a hash of the search path of a SET clause; 0: the session's */
     struct literal_basis literals;
-    struct slice objects;       /* ids of its relations and functions, if `style_was_read` */
-    uint64_t directory_version; /* store_directory_version() when the stamp was compared */
-    bool keeps_literals;        /* as they were read, when TimeZone or DateStyle changes */
-    struct acting acting;       /* the role that it was planned for */
+    struct first_reading *reading; /* reference: where `literals` are from; or NULL */
+    struct slice objects;          /* ids of its relations and functions, if `style_was_read` */
+    uint64_t directory_version;    /* store_directory_version() when the stamp was compared */
+    bool keeps_literals;           /* as they were read, when TimeZone or DateStyle changes */
+    struct acting acting;          /* the role that it was planned for */
     struct query *query;
     const struct lifted *lifted; /* its parameters stand for literals (lifted.h); or NULL */
     struct plan *plan;
@@ -135,13 +139,20 @@ struct repetition {
         *retyped; /* with the types that it would get now, or NULL; a reference */
 };
 
+/* Tells a statement of a PL/pgSQL routine from all others, whenever its body was parsed. */
+struct statement_place {
+    uint32_t function; /* 0: it is no such statement */
+    uint64_t key;
+};
+
 /* A parsed text: of Parse, PREPARE or the simple protocol. */
 struct sql_prepared {
     struct list link; /* in the statement cache, if it is cached */
     bool is_cached;
     unsigned reference_count; /* names, portals, scripts, the list */
     unsigned routine_text_no; /* its place among the texts of a routine, from 1; or 0 */
-    struct arena arena;       /* text and tree */
+    struct statement_place place;
+    struct arena arena; /* text and tree */
     const char *text;
     const struct long_name *long_names; /* of the text */
     uint64_t text_hash;
@@ -188,6 +199,8 @@ void plan_unit_unref(struct plan_unit *unit);
 bool plan_unit_may_outlive(const struct plan_unit *unit, const struct sql_session *session);
 /* Makes it hold for the session's newer definitions, if nothing that it has read differs. */
 void plan_unit_outlive(struct plan_unit *unit, struct sql_session *session);
+/* Sets what it says of its result. */
+void plan_unit_describe(struct plan_unit *unit);
 /* Gives a copy of `unit` that runs its plan under the session's newer definitions, role and
  * settings. Its names and policies stay, and its privileges are checked again (42501).
  * *unit_out is NULL if the statement must be planned anew. */

@@ -22,7 +22,7 @@
 #include "sql/session/notice.h"
 #include "sql/session/rights.h"
 #include "sql/session/route/statement_route.h"
-#include "sql/session/routine/routine.h"
+#include "sql/session/routine/kept_routines.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -276,6 +276,7 @@ sql_session_reopen(struct sql_engine *engine, const struct sql_session_options *
     list_init(&session->transaction.open_runs);
     list_init(&session->cache.texts);
     list_init(&session->routines.cached);
+    names_init(&session->routines.readings);
     advisory_owner_init(&session->advisory, session->waiter, session->session_no,
                         options->router_id != 0 ? options->router_id : engine->options.origin);
     notify_init(session, options->notified);
@@ -324,7 +325,8 @@ sql_session_close(struct sql_session *session)
     prepared__close_all(session);
     sql_prepared_close(session, "");
     prepared__shelve_texts(session);
-    routine__forget_all(session);
+    kept_routines_clear(session);
+    names_deinit(&session->routines.readings);
     foreign_keys_deinit(&session->foreign_keys);
     names_deinit(&session->cache.names);
     names_deinit(&session->cache.listings);

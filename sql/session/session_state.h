@@ -187,6 +187,7 @@ struct session_transaction {
 struct session_routines {
     struct list cached; /* struct routine, the newest first */
     unsigned cached_count;
+    struct names readings;             /* first_readings.h */
     struct routine_call *call;         /* the innermost; NULL: no routine runs */
     struct routine_query *listed_loop; /* the innermost FOR loop over a query; or NULL */
     struct saved_context *saved;       /* the innermost; or NULL */
@@ -233,6 +234,7 @@ struct own_changes {
     size_t applied_bytes; /* of `ids` */
     struct buf untold;    /* ids that a router has yet to hear */
     bool has_untold_literals;
+    bool has_had_temporary; /* the first temporary object has been counted as a change */
 };
 
 struct sql_session {

@@ -5,10 +5,12 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/rows/temporary.h"
 #include "storage/heap/table.h"
 #include "storage/store.h"
 
 #define NOTES_MAX 512U /* they are searched one by one; a plan with more is made anew */
+#define NO_CSN UINT64_MAX
 
 /* A question with its answer. Its key lies in catalog_reads.keys. */
 struct note {
@@ -36,6 +38,18 @@ catalog_watch_common(struct store *store)
     store_set_relation_catalogs(store, noted_catalogs);
 }
 
+/* It decides which questions are asked: the search path begins with the temporary schema. */
+static uint64_t
+hash_temporary(const struct sql_context *cx)
+{
+    if (!temporary_used(cx)) {
+        return 0;
+    }
+    const struct temporary *own = cx->temporary;
+    return hash64(slice_make(own->copies, own->copy_count * sizeof(*own->copies)),
+                  (uint64_t)own->schema << 1 | own->has_permanent_parent);
+}
+
 struct catalog_reads *
 catalog_reads_new(const struct sql_context *cx)
 {
@@ -43,6 +57,8 @@ catalog_reads_new(const struct sql_context *cx)
     reads->arena = cx->arena;
     reads->catalog = cx->catalog;
     reads->database = cx->database_id;
+    reads->temporary = hash_temporary(cx);
+    reads->is_incomplete = cx->off_path.v != 0;
     return reads;
 }
 
@@ -198,26 +214,36 @@ catalog__note_whole_scan(const struct sql_context *cx, uint32_t catalog)
 
 /* ---- asking ---- */
 
-static bool
-is_shared(const struct catalog *catalog)
+/* The catalog CSN of its permanent definitions; NO_CSN if other sessions do not share them. */
+static uint64_t
+shared_csn(const struct catalog *catalog)
 {
-    return !catalog_is_private(catalog) && !catalog_has_temporary(catalog);
+    return catalog->shared != NULL ? catalog->shared->csn.v
+           : catalog->is_private   ? NO_CSN
+                                   : catalog->csn.v;
 }
 
 bool
 catalog_reads_may_stand(const struct catalog_reads *reads, const struct catalog *before,
                         struct store *store)
 {
-    return !reads->is_incomplete && is_shared(before) &&
-           store_common_catalog_csn(store) <= before->csn.v;
+    return !reads->is_incomplete && shared_csn(before) != NO_CSN &&
+           store_common_catalog_csn(store) <= shared_csn(before);
 }
 
 bool
 catalog_reads_stand(const struct catalog_reads *reads, const struct catalog *before,
                     const struct sql_context *cx)
 {
-    if (!is_shared(cx->catalog) || cx->catalog->csn.v <= before->csn.v ||
-        !catalog_reads_may_stand(reads, before, cx->store)) {
+    return shared_csn(cx->catalog) != NO_CSN && shared_csn(cx->catalog) >= shared_csn(before) &&
+           catalog_reads_may_stand(reads, before, cx->store) &&
+           catalog_answers_alike(reads, cx);
+}
+
+bool
+catalog_answers_alike(const struct catalog_reads *reads, const struct sql_context *cx)
+{
+    if (reads->is_incomplete || cx->off_path.v != 0 || reads->temporary != hash_temporary(cx)) {
         return false;
     }
     struct arena arena;

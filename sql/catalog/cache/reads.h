@@ -21,6 +21,8 @@ struct catalog_reads {
     const struct catalog *catalog; /* only compared */
     uint32_t database;
     uint64_t stamp; /* a hash of all answers */
+    uint64_t
+        temporary; /* where the session kept temporary definitions, as a hash; 0: nowhere */
     bool is_incomplete, is_finished;
     struct buf notes, keys; /* not in the arena at first, because its users rewind it */
 };
@@ -45,6 +47,9 @@ bool catalog_reads_may_stand(const struct catalog_reads *reads, const struct cat
 /* They stood in `before`. Do they in cx->catalog? */
 bool catalog_reads_stand(const struct catalog_reads *reads, const struct catalog *before,
                          const struct sql_context *cx);
+/* Does cx->catalog give the same answers? Unlike catalog_reads_stand(), it asks any catalog,
+ * and does not look for changes of databases and tablespaces. */
+bool catalog_answers_alike(const struct catalog_reads *reads, const struct sql_context *cx);
 /* Tells the store which catalogs do not void all plans when they change. */
 void catalog_watch_common(struct store *store);
 /* The plan depends on definitions that it cannot note, so it outlives no DDL. */

@@ -28,7 +28,8 @@ static const struct defining_column defining[] = {
     {0},
 };
 
-/* Mixes in the rows of an index whose keys begin with `key`; all rows if that is NULL. */
+/* Mixes in the rows of an index whose keys begin with `key`. If that is NULL, they are all
+ * rows but those of temporary objects. */
 static enum status
 stamp_rows(struct sql_context *cx, uint32_t index, const struct value *key, uint64_t *stamp_io)
 {
@@ -37,7 +38,8 @@ stamp_rows(struct sql_context *cx, uint32_t index, const struct value *key, uint
     bool found = false;
     TRY(catalog__scan(cx, index, key, key != NULL, &scan));
     enum status status;
-    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found &&
+           (key != NULL || !scan.in_copy)) {
         *stamp_io = hash_word(*stamp_io ^ catalog__hash_definition(scan.table, scan.values));
     }
     catalog__scan_close(&scan);
@@ -70,9 +72,17 @@ catalog_stamp_object(struct sql_context *cx, uint32_t id, uint64_t *stamp_io)
 enum status
 catalog_stamp_schemas(struct sql_context *cx, uint64_t *stamp_io)
 {
+    return stamp_rows(cx, NAMESPACE_OID_INDEX, NULL, stamp_io);
+}
+
+enum status
+catalog_stamp_path(struct sql_context *cx, uint64_t *stamp_io)
+{
     struct search_path_walk walk;
-    TRY(stamp_rows(cx, NAMESPACE_OID_INDEX, NULL, stamp_io));
     TRY(search_path_first(cx, &walk));
+    if (walk.is_implicit && schema_is_temporary(walk.schema)) {
+        TRY(search_path_next(cx, &walk));
+    }
     while (walk.schema != 0) {
         *stamp_io = hash_word(*stamp_io ^ walk.schema ^ (uint64_t)walk.is_implicit << 32);
         TRY(search_path_next(cx, &walk));

@@ -19,8 +19,10 @@
  * into *stamp_io. */
 MUST_CHECK enum status catalog_stamp_object(struct sql_context *cx, uint32_t id,
                                             uint64_t *stamp_io);
-/* Mixes in all schemas, and which of them the search path reaches. */
+/* These mix in all schemas, and those that the search path reaches. They leave out the
+ * session's temporary schema, which comes and goes with its objects. */
 MUST_CHECK enum status catalog_stamp_schemas(struct sql_context *cx, uint64_t *stamp_io);
+MUST_CHECK enum status catalog_stamp_path(struct sql_context *cx, uint64_t *stamp_io);
 
 /* Empties a table. That is a change unless the transaction has already given it new storage. */
 MUST_CHECK enum status catalog_truncate(struct sql_context *cx, struct object_id table);

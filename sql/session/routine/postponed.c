@@ -136,6 +136,7 @@ postponed_open(struct routine_call *call, struct sql_prepared *text, struct aren
     struct sql_prepared *own =
         prepared__within(session, text, text->statements[0].ast, NULL, 0);
     struct compiled *compiled = &own->statements[0];
+    own->place = text->place;
     *postponed_out = NULL;
     run_init(run_out, session, own, compiled, arena);
     prepared_unref(own);

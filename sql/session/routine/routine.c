@@ -1,6 +1,7 @@
 /* routine.c: the routines that a session keeps, and their calls: in expressions, CALL and DO.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/routine.h"
+#include "base/hash.h"
 #include "base/long_texts.h"
 #include "base/thread.h"
 #include "sql/bind/byte_source.h"
@@ -17,6 +18,7 @@
 #include "sql/session/failure.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
+#include "sql/session/routine/kept_routines.h"
 #include "sql/session/routine/trigger_times.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -26,8 +28,6 @@
 #include "sql/types/record.h"
 
 #include <stdio.h>
-
-#define ROUTINES_KEPT_MAX 32u
 
 void
 routine__add_context(struct diag *diag, const char *format, ...)
@@ -76,6 +76,11 @@ routine__add_text(struct sql_session *session, struct routine *routine, const ch
     buf_append(&routine->texts, text_out, sizeof(struct sql_prepared *));
     (*text_out)->routine_text_no =
         (unsigned)(routine->texts.size / sizeof(struct sql_prepared *));
+    if (routine->place_key != 0) {
+        (*text_out)->place = (struct statement_place){routine->function->func.oid,
+                                                      hash_word(routine->place_key) +
+                                                          (*text_out)->routine_text_no};
+    }
     routine->text_bytes += (*text_out)->arena.used_bytes;
     size_t limit_bytes = routine->arena.budget_bytes;
     return limit_bytes != 0 && routine->text_bytes + routine->arena.used_bytes > limit_bytes
@@ -166,6 +171,7 @@ read_body(struct sql_context *caller, struct routine *routine)
     const struct sql_context before = session->cx;
     enter(&session->cx, caller, routine);
     session->cx.arena = &routine->arena;
+    session->cx.reads = routine->reads != NULL ? caller->reads : NULL;
     struct settings_call settings;
     enum status status = take_settings(&session->cx, routine, &settings);
     if (function->body_form == BODY_QUOTED) {
@@ -185,77 +191,41 @@ read_body(struct sql_context *caller, struct routine *routine)
     return status;
 }
 
-static void
-forget(struct sql_session *session, struct routine *routine)
-{
-    list_remove(&routine->link);
-    session->routines.cached_count--;
-    routine__unref(routine);
-}
-
-void
-routine__forget_all(struct sql_session *session)
-{
-    while (!list_empty(&session->routines.cached)) {
-        forget(session, LIST_FIRST(&session->routines.cached, struct routine, link));
-    }
-}
-
 const char *
 routine__search_path(const struct sql_context *cx)
 {
     return cx->search_path != NULL ? *cx->search_path : "public";
 }
 
-/* What a routine is read for, besides the state of the session. */
-struct routine_key {
-    uint32_t oid;
-    bool is_ascii;
-    struct object_id table;
-    const struct user_function *instance; /* NULL: it is not generic, or not called */
-};
-
-static bool
-has_key(const struct routine *routine, const struct routine_key *key)
+/* It does not depend on the role or the search path, nor on the versions of types. */
+static uint64_t
+place_key_of(const struct routine *routine)
 {
     const struct user_function *function = routine->function;
-    return function->func.oid == key->oid && routine->is_ascii == key->is_ascii &&
-           routine->table.v == key->table.v &&
-           (key->instance == NULL
-                ? function->declared == NULL || routine->is_sample
-                : !routine->is_sample && instance_is_like(function, key->instance));
-}
-
-/* As in PostgreSQL, a body in PL/pgSQL keeps its plans, and so its dates, after SET DateStyle
- * or TimeZone. The upper half of the counters stands for the SET clauses around the call. */
-static uint64_t
-meaning_for(const struct user_function *function, const struct settings *settings)
-{
-    return settings->meaning_changes -
-           (function->is_plpgsql ? (uint32_t)settings->style_changes : 0);
-}
-
-static struct routine *
-find_kept(struct sql_context *cx, const struct routine_key *key)
-{
-    struct sql_session *session = cx->session;
-    LIST_EACH(it, &session->routines.cached)
-    {
-        struct routine *one = LIST_ITEM(it, struct routine, link);
-        if (!has_key(one, key) || one->caller != sql_role(cx) ||
-            strcmp(one->search_path, routine__search_path(cx)) != 0) {
-            continue;
-        }
-        if (one->catalog == catalog_number(cx->catalog) &&
-            one->meaning_changes == meaning_for(one->function, &session->settings)) {
-            list_remove(it);
-            list_push_front(&session->routines.cached, it);
-            return one;
-        }
-        forget(session, one);
-        break;
+    uint64_t key = hash64(slice_from_text(function->body),
+                          (uint64_t)routine->table.v << 1 | routine->is_ascii);
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        key = hash_word(key + function->parameters[i].type->oid);
     }
-    return NULL;
+    return key | 1;
+}
+
+static enum status
+read_routine(struct sql_context *cx, const struct routine_key *key, struct routine *routine)
+{
+    const struct table_def *table; /* NEW, OLD and transition tables depend on it */
+    TRY(key->relation.v != 0 ? catalog_find_table_by_id(cx, key->relation, &table) : STATUS_OK);
+    TRY(user_function_get(cx, key->oid, &routine->function));
+    if (key->instance != NULL) {
+        TRY(instance_make_like(routine->function, key->instance, cx->arena, &routine->function,
+                               cx->diag));
+    }
+    if (routine->function->library != NULL) {
+        routine->code = extension_function(routine->function->library, routine->function->body);
+        return STATUS_OK;
+    }
+    routine->place_key = routine->function->is_plpgsql ? place_key_of(routine) : 0;
+    return read_body(cx, routine);
 }
 
 static enum status
@@ -266,19 +236,15 @@ load(struct sql_context *caller, const struct routine_key *key, struct routine *
     routine->is_ascii = key->is_ascii;
     routine->table = key->table;
     routine->catalog = catalog_number(cx.catalog);
+    routine->csn = catalog_seen_csn(&cx).v;
+    routine->meaning_changes = cx.session->settings.meaning_changes;
     routine->caller = sql_role(&cx);
     routine->search_path = arena_strdup(cx.arena, routine__search_path(&cx));
-    TRY(user_function_get(&cx, key->oid, &routine->function));
-    routine->meaning_changes = meaning_for(routine->function, &cx.session->settings);
-    if (key->instance != NULL) {
-        TRY(instance_make_like(routine->function, key->instance, cx.arena, &routine->function,
-                               cx.diag));
-    }
-    if (routine->function->library != NULL) {
-        routine->code = extension_function(routine->function->library, routine->function->body);
-        return STATUS_OK;
-    }
-    return read_body(&cx, routine);
+    routine->reads = cx.reads = catalog_reads_new(&cx);
+    const enum status status = read_routine(&cx, key, routine);
+    catalog_reads_finish(cx.reads);
+    routine->first_bytes = routine->arena.used_bytes;
+    return status;
 }
 
 /* A trigger function is kept once for each table, because its plans depend on the columns,
@@ -287,7 +253,7 @@ static enum status
 get_routine(struct sql_context *cx, const struct routine_key *key, struct routine **routine_out)
 {
     struct sql_session *session = cx->session;
-    struct routine *routine = find_kept(cx, key);
+    struct routine *routine = kept_routines_find(cx, key);
     catalog_note_unknown_reads(cx); /* a plan does not see what its routine reads */
     *routine_out = NULL;
     if (routine == NULL) {
@@ -297,11 +263,7 @@ get_routine(struct sql_context *cx, const struct routine_key *key, struct routin
             routine__unref(routine);
             return status;
         }
-        if (session->routines.cached_count == ROUTINES_KEPT_MAX) {
-            forget(session, LIST_ITEM(session->routines.cached.prev, struct routine, link));
-        }
-        list_push_front(&session->routines.cached, &routine->link);
-        session->routines.cached_count++;
+        kept_routines_add(session, routine);
     }
     routine->reference_count++;
     *routine_out = routine;
@@ -338,7 +300,7 @@ get_called(const struct func_call *call, const struct routine_key *key,
     inner->sites = cx->sites;
     TRY(call_site_find(call, key->oid, &inner->site));
     inner->routine = call_site_routine(inner->site);
-    if (inner->routine != NULL && has_key(inner->routine, key)) {
+    if (inner->routine != NULL && routine_has_key(inner->routine, key)) {
         inner->routine->reference_count++;
         return STATUS_OK;
     }
@@ -724,8 +686,9 @@ call_trigger(struct sql_context *cx, struct trigger_call *call)
     struct routine_call inner = {.trigger = call, .result_arena = call->arena};
     struct object_id user =
         trigger_has_transitions(call->trigger) ? call->trigger->id : call->table->id;
-    TRY(get_routine(cx, &(struct routine_key){.oid = call->trigger->function, .table = user},
-                    &inner.routine));
+    const struct routine_key key = {
+        .oid = call->trigger->function, .table = user, .relation = call->table->id};
+    TRY(get_routine(cx, &key, &inner.routine));
     enum status status =
         inner.routine->function->library != NULL
             ? trigger_call_compiled(cx, inner.routine->function, call)

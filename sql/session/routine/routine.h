@@ -5,7 +5,7 @@
  *           snapshot each, and see all that the transaction has done. Those of another routine
  *           read by the caller's snapshot and may not write. The caller goes on with its own
  *           snapshot (saved_context.h).
- * Owns:     a session keeps the routines that it called last, with their plans.
+ * Owns:     a session keeps the routines that it called last (kept_routines.h).
  * Thread:   the session's.
  * Fails:    in the diag of session_context(). The outermost statement fails the transaction.
  * See:      ADR 0077.
@@ -38,8 +38,13 @@ struct routine {
     const struct run
         *source; /* the client's CREATE FUNCTION or DO that has the body; or NULL */
     /* what it was read for */
-    uint64_t catalog, meaning_changes;
-    uint64_t detour; /* for settings_begin_call() */
+    uint64_t catalog; /* catalog_number() of the last one in which `reads` have stood */
+    uint64_t meaning_changes;
+    const struct catalog_reads *reads; /* of the function and its declarations, not of plans */
+    uint64_t csn;                      /* of the definitions that they were answered by */
+    size_t first_bytes;                /* of `arena`, before the first call */
+    uint64_t place_key;                /* for statement_place; 0: its statements have none */
+    uint64_t detour;                   /* for settings_begin_call() */
     uint32_t caller;
     struct object_id table;  /* whose triggers call it, or that trigger; else 0 */
     const char *search_path; /* the caller's */
@@ -106,7 +111,6 @@ MUST_CHECK enum status routine__check(struct sql_session *session, const struct 
 MUST_CHECK enum status routine__get(struct sql_context *cx, uint32_t oid,
                                     struct routine **routine_out);
 void routine__unref(struct routine *routine); /* NULL is fine */
-void routine__forget_all(struct sql_session *session);
 /* Parses a text of the body. The routine keeps it. */
 MUST_CHECK enum status routine__add_text(struct sql_session *session, struct routine *routine,
                                          const char *text, struct sql_prepared **text_out);

@@ -1,5 +1,6 @@
 /* plan_outlives_test.c: which changes of definitions void a kept plan.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_text.h"
 #include "tests/unit/sql/cases.h"
@@ -47,6 +48,7 @@ static const char *const schema =
                     "more"
 
 #define POINT "SELECT v FROM t WHERE id = 1"
+#define DATED "SELECT date '2020-01-02' + v, interval '1 day' FROM t"
 #define UPSERT                                                                                 \
     "INSERT INTO t (id) VALUES (1) ON CONFLICT (id) DO UPDATE SET v = excluded.v RETURNING v"
 
@@ -57,6 +59,9 @@ static const struct change {
     {POINT, OTHER_OBJECTS, true},
     {UPSERT, OTHER_OBJECTS, true},
     {"SELECT f(v) + 1, m, abs(v), 'a'::mood, 1::small FROM t", OTHER_OBJECTS, true},
+    {DATED, OTHER_OBJECTS, false}, /* as in PostgreSQL, a new schema has dates read anew */
+    {DATED, "CREATE TABLE more (id int); TRUNCATE apart", true},
+    {DATED, "ALTER TABLE t ADD w int", false},
     {POINT, NEW_F "ALTER DOMAIN small SET DEFAULT 4; DROP FUNCTION skip", true},
     {"SELECT f(1)", NEW_F, false},
     {"SELECT f(1)", "ALTER FUNCTION f RENAME TO g", false},
@@ -138,41 +143,94 @@ try_run(struct lab_session *session, const char *text)
     return answer;
 }
 
-static void
-check_change(struct fixture *f, const char *setup, const struct change *change)
+/* Returns a reference to the plan of the first text of the function "run". */
+static struct plan_unit *
+plan_of_routine(struct lab_session *session)
 {
-    char prepare[256];
+    LIST_EACH(it, &session->session->routines.cached)
+    {
+        const struct routine *routine = LIST_ITEM(it, struct routine, link);
+        if (strcmp(routine->function->func.name, "run") == 0) {
+            return plan_unit_ref(
+                (*(struct sql_prepared **)routine->texts.data)->statements[0].unit);
+        }
+    }
+    fail_msg("the routine is not kept");
+    return NULL;
+}
+
+/* How the statement of a change is kept. */
+enum keeper { BY_NAME, BESIDE_TEMPORARY, IN_ROUTINE, KEEPER_COUNT };
+
+/* Returns the text that runs it. */
+static const char *
+keep_statement(struct fixture *f, enum keeper keeper, const char *statement)
+{
+    char text[512];
+    if (keeper != IN_ROUTINE) {
+        snprintf(text, sizeof(text), "PREPARE s AS %s", statement);
+        expect_state(&f->a, text, NULL);
+        return "EXECUTE s";
+    }
+    const bool has_rows = strncmp(statement, "SELECT", 6) == 0 ||
+                          strncmp(statement, "TABLE", 5) == 0 ||
+                          strstr(statement, "RETURNING") != NULL;
+    snprintf(text, sizeof(text),
+             "CREATE FUNCTION home.run() RETURNS text LANGUAGE plpgsql AS $$ DECLARE r record; "
+             "o text; BEGIN %s %s %s; RETURN concat(o, FOUND); END $$",
+             has_rows ? "FOR r IN" : "", statement,
+             has_rows ? "LOOP o := concat(o, r); END LOOP" : "");
+    expect_state(&f->b, "CREATE SCHEMA home; GRANT USAGE ON SCHEMA home TO guest", NULL);
+    expect_state(&f->b, text, NULL);
+    return "SELECT home.run()";
+}
+
+static void
+check_change_by(struct fixture *f, enum keeper keeper, const char *setup,
+                const struct change *change)
+{
     lab_finalize(&f->lab);
     expect_state(&f->b, schema, NULL);
     expect_state(&f->b, setup, NULL);
+    expect_state(
+        &f->a, keeper == BESIDE_TEMPORARY ? "CREATE TEMP TABLE own (id int)" : "SELECT", NULL);
     expect_state(&f->a, "SET ROLE guest; SET search_path = front, public", NULL);
-    snprintf(prepare, sizeof(prepare), "PREPARE s AS %s", change->statement);
     free(try_run(&f->a, change->statement)); /* caches may now hide what is read */
-    expect_state(&f->a, prepare, NULL);
-    expect_state(&f->a, "EXECUTE s", NULL);
-    struct plan_unit *before = plan_of(&f->a, "s");
+    const char *call = keep_statement(f, keeper, change->statement);
+    expect_state(&f->a, call, NULL);
+    struct plan_unit *before =
+        keeper == IN_ROUTINE ? plan_of_routine(&f->a) : plan_of(&f->a, "s");
     expect_state(&f->b, change->ddl, NULL);
-    char *got = try_run(&f->a, "EXECUTE s"), *wanted = try_run(&f->a, change->statement);
+    char *got = try_run(&f->a, call);
     const bool is_kept = before->first_catalog != NULL;
+    assert_true(!is_kept || before->reference_count > 1);
+    expect_state(&f->a, "DISCARD PLANS", NULL);
+    char *wanted = try_run(&f->a, keeper == IN_ROUTINE ? call : change->statement);
     if (is_kept != change->keeps || strcmp(got, wanted) != 0) {
-        fail_msg("%s\nafter %s\nis %s, and answers\n%s\ninstead of\n%s", change->statement,
-                 change->ddl, is_kept ? "kept" : "voided", got, wanted);
+        fail_msg("%s (keeper %d)\nafter %s\nis %s, and answers\n%s\ninstead of\n%s",
+                 change->statement, keeper, change->ddl, is_kept ? "kept" : "voided", got,
+                 wanted);
     }
-    struct plan_unit *after = plan_of(&f->a, "s");
-    assert_true(!is_kept || after == before);
     plan_unit_unref(before);
-    plan_unit_unref(after);
     free(got);
     free(wanted);
+}
+
+static void
+check_change(void **state, const char *setup, const struct change *change)
+{
+    for (enum keeper keeper = 0; keeper < KEEPER_COUNT; keeper++) {
+        assert_int_equal(fixture_open(state), 0);
+        check_change_by(*state, keeper, setup, change);
+        assert_int_equal(fixture_close(state), 0);
+    }
 }
 
 static void
 prepared__definitions_change__is_voided_by_what_it_has_read(void **state)
 {
     for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
-        assert_int_equal(fixture_open(state), 0);
-        check_change(*state, "SELECT", &changes[i]);
-        assert_int_equal(fixture_close(state), 0);
+        check_change(state, "SELECT", &changes[i]);
     }
 }
 
@@ -220,9 +278,7 @@ prepared__indirect_dependency_changes__is_voided(void **state)
           true}},
     };
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        assert_int_equal(fixture_open(state), 0);
-        check_change(*state, cases[i].setup, &cases[i].change);
-        assert_int_equal(fixture_close(state), 0);
+        check_change(state, cases[i].setup, &cases[i].change);
     }
 }
 
@@ -280,6 +336,57 @@ literals__other_table_changes__keep_their_plan(void **state)
     assert_true(run_text(&f->a, "DELETE FROM t WHERE id = 5", "DELETE 1"));
 }
 
+static void
+literals__date_or_partitions__keep_their_plan(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->b, schema, NULL);
+    expect_state(
+        &f->b,
+        "CREATE TABLE days (at date PRIMARY KEY); INSERT INTO days VALUES ('2020-01-03')",
+        NULL);
+    expect_state(&f->a, "BEGIN", NULL);
+    (void)run_text(&f->a, "DELETE FROM days WHERE at = '2020-01-01'", "DELETE 0");
+    (void)run_text(&f->a, "DELETE FROM days WHERE at = '2020-01-02'", "DELETE 0");
+    for (int i = 0; i < 3; i++) {
+        (void)run_text(&f->a, "UPDATE q SET v = 1 WHERE id = 1", "UPDATE 1");
+        (void)run_text(&f->a, "UPDATE q SET v = 1 WHERE id = 3", "UPDATE 1");
+    }
+    expect_state(&f->b, "DROP TABLE apart", NULL);
+    assert_false(run_text(&f->a, "DELETE FROM days WHERE at = '2020-01-03'", "DELETE 1"));
+    assert_false(run_text(&f->a, "UPDATE q SET v = 2 WHERE id = 1", "UPDATE 1"));
+    expect_state(&f->a, "COMMIT; BEGIN", NULL);
+    expect_state(&f->b,
+                 "CREATE TRIGGER s BEFORE UPDATE ON q0 FOR EACH ROW EXECUTE FUNCTION skip()",
+                 NULL);
+    (void)run_text(&f->a, "UPDATE q SET v = 3 WHERE id = 1", "UPDATE 0");
+    (void)run_text(&f->a, "UPDATE q SET v = 3 WHERE id = 3", "UPDATE 1");
+}
+
+static void
+routine__own_temporary_tables_or_settings_change__is_kept(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->b, schema, NULL);
+    expect_state(&f->a, "CREATE TEMP TABLE first (id int)", NULL);
+    const char *call = keep_statement(f, IN_ROUTINE, DATED);
+    expect_state(&f->a, call, NULL);
+    struct plan_unit *before = plan_of_routine(&f->a);
+    expect_state(
+        &f->a,
+        "BEGIN; CREATE TEMP TABLE second (id int) ON COMMIT DROP; SELECT home.run(); COMMIT",
+        NULL);
+    expect_state(&f->a, "SELECT lo_create(0); SET DateStyle = German", NULL);
+    expect_state(&f->a, call, NULL);
+    assert_int_equal(before->reference_count, 2);
+    expect_state(&f->a, "CREATE TEMP TABLE t (v int)", NULL);
+    assert_non_null(strstr(lab_run(&f->a, call), "\nf"));
+    assert_int_equal(before->reference_count, 1);
+    plan_unit_unref(before);
+}
+
 int
 main(void)
 {
@@ -291,6 +398,11 @@ main(void)
             fixture_close),
         cmocka_unit_test_setup_teardown(literals__other_table_changes__keep_their_plan,
                                         fixture_open, fixture_close),
+        cmocka_unit_test_setup_teardown(literals__date_or_partitions__keep_their_plan,
+                                        fixture_open, fixture_close),
+        cmocka_unit_test_setup_teardown(
+            routine__own_temporary_tables_or_settings_change__is_kept, fixture_open,
+            fixture_close),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
