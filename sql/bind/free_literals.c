@@ -197,3 +197,14 @@ query_each_free_literal(struct query *query, expr_visit_fn visit, void *arg)
 {
     search_query(&(struct search){.visit = visit, .arg = arg}, query);
 }
+
+void
+query_each_count_literal(struct query *query, expr_visit_fn visit, void *arg)
+{
+    struct expr *const counts[] = {query->limit, query->offset};
+    for (size_t i = 0; i < ARRAY_SIZE(counts); i++) {
+        if (counts[i] != NULL) {
+            search_value(&(struct search){.visit = visit, .arg = arg}, counts[i]);
+        }
+    }
+}

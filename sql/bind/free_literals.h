@@ -13,3 +13,5 @@
 /* The query was bound with bind_params.marks_literals. `visit` may make the constant a
  * parameter. If it does not, a constant that the tree holds twice is visited twice. */
 void query_each_free_literal(struct query *query, expr_visit_fn visit, void *arg);
+/* The same for the constants of its own LIMIT and OFFSET, whose values most plans depend on. */
+void query_each_count_literal(struct query *query, expr_visit_fn visit, void *arg);

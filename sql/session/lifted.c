@@ -54,6 +54,7 @@ struct lifter {
     int *positions; /* of each literal, in characters from 1 */
     struct buf params, values;
     struct slice *fixed;
+    bool *is_count;
 };
 
 static bool
@@ -121,8 +122,20 @@ fix_remaining(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
+/* expr_visit_fn */
+static void
+note_count(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    struct lifter *l = arg;
+    struct lifted_param param;
+    if (find_literal(l, expr, &param)) {
+        l->is_count[param.literal_no] = true;
+    }
+}
+
 struct lifted *
-lifted_make(struct sql_context *cx, const char *text, struct query *query)
+lifted_make(struct sql_context *cx, const char *text, struct query *query, bool opens_counts)
 {
     struct lifter l = {.cx = cx, .text = text};
     const bool has_shape = shape_read(slice_from_text(text), &l.shape);
@@ -130,6 +143,7 @@ lifted_make(struct sql_context *cx, const char *text, struct query *query)
     const unsigned literal_count = shape_literal_count(&l.shape);
     l.positions = arena_array(cx->arena, int, literal_count);
     l.fixed = arena_array(cx->arena, struct slice, literal_count);
+    l.is_count = arena_array(cx->arena, bool, literal_count);
     int position = 1;
     for (unsigned i = 0, at = 0; i < literal_count; i++) {
         const struct shape_literal *literal = shape_literal(&l.shape, i);
@@ -140,12 +154,18 @@ lifted_make(struct sql_context *cx, const char *text, struct query *query)
         l.fixed[i] = spelling(text, literal);
     }
     query_each_free_literal(query, lift, &l);
+    query_each_count_literal(query, note_count, &l);
+    if (opens_counts) {
+        query_each_count_literal(query, lift, &l);
+    }
     query_walk(query, 0, fix_remaining, &l);
     struct lifted *lifted = arena_new(cx->arena, struct lifted);
     lifted->count = (unsigned)(l.params.size / sizeof(struct lifted_param));
     lifted->params = arena_array(cx->arena, struct lifted_param, lifted->count);
     lifted->values = arena_array(cx->arena, struct value, lifted->count);
     lifted->fixed = l.fixed;
+    lifted->is_count = l.is_count;
+    lifted->has_open_counts = opens_counts;
     if (lifted->count > 0) {
         memcpy(lifted->params, l.params.data, l.params.size);
         memcpy(lifted->values, l.values.data, l.values.size);
@@ -167,11 +187,12 @@ lifted_undo(const struct lifted *lifted)
 
 /* ---- other texts ---- */
 
-bool
-lifted_fits(const struct lifted *lifted, const char *text, const struct shape *shape)
+static bool
+is_spelled_alike(const struct lifted *lifted, const char *text, const struct shape *shape,
+                 bool with_counts)
 {
     for (unsigned i = 0; i < shape_literal_count(shape); i++) {
-        if (lifted->fixed[i].size > 0 &&
+        if (lifted->fixed[i].size > 0 && (with_counts || !lifted->is_count[i]) &&
             !slice_equal(lifted->fixed[i], spelling(text, shape_literal(shape, i)))) {
             return false;
         }
@@ -179,12 +200,24 @@ lifted_fits(const struct lifted *lifted, const char *text, const struct shape *s
     return true;
 }
 
+bool
+lifted_fits(const struct lifted *lifted, const char *text, const struct shape *shape)
+{
+    return is_spelled_alike(lifted, text, shape, true);
+}
+
+bool
+lifted_fits_but_counts(const struct lifted *lifted, const char *text, const struct shape *shape)
+{
+    return is_spelled_alike(lifted, text, shape, false);
+}
+
 uint64_t
 lifted_hash_fixed(const struct lifted *lifted, const char *text, const struct shape *shape)
 {
     uint64_t hash = 0;
     for (unsigned i = 0; i < shape_literal_count(shape); i++) {
-        if (lifted->fixed[i].size > 0) {
+        if (lifted->fixed[i].size > 0 || lifted->is_count[i]) {
             hash = hash64(spelling(text, shape_literal(shape, i)), hash);
         }
     }

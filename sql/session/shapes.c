@@ -26,12 +26,16 @@ struct model {
     struct seen *seen;             /* NULL once it has served another text */
     struct slice key;              /* in the arena of `prepared` */
     struct sql_prepared *prepared; /* a reference */
+    bool wants_open;               /* for its first plan */
 };
 
-/* Several models have one key if their fixed literals differ. */
+/* Several models have one key if their fixed literals differ. An open one has parameters in
+ * LIMIT and OFFSET. It serves the values that come for the first time. Those that come again
+ * get a model of their own, whose plan knows them. */
 struct shapes {
     struct shape last; /* of the text that was last looked for */
     struct seen *last_seen;
+    bool wants_open; /* the model that is due for that text */
     uint64_t clock;
     unsigned count;
     struct model models[MODELS_MAX];
@@ -72,7 +76,7 @@ shapes_shelve(struct sql_session *session)
     while (shapes != NULL && shapes->count > 0) {
         const struct model *model = &shapes->models[--shapes->count];
         const struct plan_unit *unit = model->prepared->statements[0].unit;
-        if (unit != NULL && unit->lifted != NULL) {
+        if (unit != NULL && unit->lifted != NULL && !unit->lifted->has_open_counts) {
             plan_shelf_put(session, (struct shelved){model->hash, model->key, model->prepared});
         } else {
             prepared_unref(model->prepared);
@@ -91,14 +95,24 @@ forget_oldest(struct shapes *shapes)
     forget(shapes, oldest);
 }
 
-static void
-forget_model(struct shapes *shapes, const struct sql_prepared *model)
+/* Returns NULL if `prepared` is not among them. */
+static struct model *
+model_of(struct shapes *shapes, const struct sql_prepared *prepared)
 {
-    for (unsigned i = 0; shapes != NULL && i < shapes->count; i++) {
-        if (shapes->models[i].prepared == model) {
-            forget(shapes, i);
-            return;
+    for (unsigned i = 0; shapes != NULL && prepared != NULL && i < shapes->count; i++) {
+        if (shapes->models[i].prepared == prepared) {
+            return &shapes->models[i];
         }
+    }
+    return NULL;
+}
+
+static void
+forget_model(struct shapes *shapes, const struct sql_prepared *prepared)
+{
+    const struct model *model = model_of(shapes, prepared);
+    if (model != NULL) {
+        forget(shapes, (unsigned)(model - shapes->models));
     }
 }
 
@@ -215,10 +229,16 @@ is_usable(const struct sql_session *session, const struct sql_prepared *model)
             (prepared__suits_settings(session, unit) && plan_unit_may_outlive(unit, session)));
 }
 
-/* Returns NULL if no model fits. *fixed_out then tells the text from others of its shape that
- * would need another model, as far as that is known. */
+/* What is known of a text that no model with fixed LIMIT and OFFSET fits. */
+struct near_models {
+    uint64_t fixed; /* tells it from others of its shape that would need another model */
+    bool differs_in_counts;    /* alone, from some model */
+    struct sql_prepared *open; /* the open model that fits it; or NULL */
+};
+
 static struct model *
-find_model(struct sql_session *session, const char *text, uint64_t hash, uint64_t *fixed_out)
+find_model(struct sql_session *session, const char *text, uint64_t hash,
+           struct near_models *near_out)
 {
     struct shapes *shapes = session->cache.shapes;
     const struct lifted *other = NULL;
@@ -227,16 +247,20 @@ find_model(struct sql_session *session, const char *text, uint64_t hash, uint64_
         if (model->hash != hash || !slice_equal(model->key, buf_slice(&shapes->last.key))) {
             continue;
         }
-        const struct plan_unit *unit = model->prepared->statements[0].unit;
         if (!is_usable(session, model->prepared)) {
             forget(shapes, i);
-        } else if (lifted_fits(unit->lifted, text, &shapes->last)) {
-            return model;
+            continue;
+        }
+        other = model->prepared->statements[0].unit->lifted;
+        if (!lifted_fits(other, text, &shapes->last)) {
+            near_out->differs_in_counts |= lifted_fits_but_counts(other, text, &shapes->last);
+        } else if (other->has_open_counts) {
+            near_out->open = model->prepared;
         } else {
-            other = unit->lifted;
+            return model;
         }
     }
-    *fixed_out = other == NULL ? 0 : lifted_hash_fixed(other, text, &shapes->last);
+    near_out->fixed = other == NULL ? 0 : lifted_hash_fixed(other, text, &shapes->last);
     return NULL;
 }
 
@@ -282,11 +306,18 @@ shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
     if (!shape_read(text, &shapes->last)) {
         return NULL;
     }
-    uint64_t hash = hash64(buf_slice(&shapes->last.key), 0), fixed = 0;
-    struct model *model = find_model(session, (const char *)text.data, hash, &fixed);
+    uint64_t hash = hash64(buf_slice(&shapes->last.key), 0);
+    struct near_models near = {0};
+    struct model *model = find_model(session, (const char *)text.data, hash, &near);
     model = model != NULL ? model : take_from_shelf(session, (const char *)text.data, hash);
     if (model == NULL) {
-        *wants_model_out = note_seen(session, hash ^ fixed);
+        *wants_model_out = note_seen(session, hash ^ near.fixed);
+        shapes->wants_open = !*wants_model_out && near.open == NULL && near.differs_in_counts &&
+                             note_seen(session, ~hash);
+        *wants_model_out |= shapes->wants_open;
+        model = *wants_model_out ? NULL : model_of(shapes, near.open);
+    }
+    if (model == NULL) {
         return NULL;
     }
     model->used_at = ++shapes->clock;
@@ -316,8 +347,9 @@ shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
         forget_oldest(shapes);
     }
     const struct slice key = arena_copy(&prepared->arena, buf_slice(&shapes->last.key));
-    shapes->models[shapes->count++] = (struct model){
-        hash64(key, 0), ++shapes->clock, shapes->last_seen, key, prepared_ref(prepared)};
+    shapes->models[shapes->count++] =
+        (struct model){hash64(key, 0),         ++shapes->clock,   shapes->last_seen, key,
+                       prepared_ref(prepared), shapes->wants_open};
     prepared->is_model = true;
     return true;
 }
@@ -326,9 +358,11 @@ enum status
 shapes_plan_model(struct sql_context *cx, struct sql_prepared *model, struct plan_unit *unit)
 {
     struct shapes *shapes = cx->session->cache.shapes;
+    const struct model *own = model_of(shapes, model);
     /* Rules have copied the literals into other statements. */
-    unit->lifted =
-        unit->query->fired != NULL ? NULL : lifted_make(cx, model->text, unit->query);
+    unit->lifted = unit->query->fired != NULL ? NULL
+                                              : lifted_make(cx, model->text, unit->query,
+                                                            own != NULL && own->wants_open);
     enum status status = unit->lifted != NULL && unit->lifted->count > 0
                              ? plan_query_without_partitions(cx, unit->query, &unit->plan)
                              : plan_query(cx, unit->query, &unit->plan);

@@ -77,13 +77,13 @@ plans_each_run(const struct plan_unit *unit)
 
 /* Runs `format` with one number after another, and counts after the first two. */
 static struct counts
-count_runs(struct lab_session *session, const char *format)
+count_runs_from(struct lab_session *session, const char *format, unsigned first)
 {
     struct counts counts = {0};
     for (unsigned i = 0; i < RUN_COUNT + 2; i++) {
         char chars[TEXT_BYTES];
         const char *mark = strchr(format, '#');
-        snprintf(chars, sizeof(chars), "%.*s%u%s", (int)(mark - format), format, 100 + i,
+        snprintf(chars, sizeof(chars), "%.*s%u%s", (int)(mark - format), format, first + i,
                  mark + 1);
         struct sql_text text = {.session = session->session, .chars = chars};
         (void)sql_text_says(&text);
@@ -102,6 +102,12 @@ count_runs(struct lab_session *session, const char *format)
         sql_text_deinit(&text);
     }
     return counts;
+}
+
+static struct counts
+count_runs(struct lab_session *session, const char *format)
+{
+    return count_runs_from(session, format, 100);
 }
 
 static void
@@ -157,6 +163,31 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
             fail_msg("%s: %u parses, %u plans", cases[i].format, counts.parses, counts.plans);
         }
     }
+}
+
+static void
+limit_or_offset__new_values__are_not_parsed(void **state)
+{
+    struct fixture *f = *state;
+    static const struct {
+        const char *format;
+        unsigned plan_count;
+    } cases[] = {
+        {"SELECT * FROM t WHERE id = 1 LIMIT #", 0},
+        {"SELECT * FROM post ORDER BY id LIMIT 5 OFFSET #", RUN_COUNT},
+    };
+    begin_counting(f);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        (void)count_runs_from(&f->a, cases[i].format, 100);
+        const struct counts counts = count_runs_from(&f->a, cases[i].format, 1000);
+        assert_int_equal(counts.parses, 0);
+        assert_int_equal(counts.plans, cases[i].plan_count);
+    }
+    /* A value that comes again gets a plan that knows it. */
+    (void)count_runs(&f->a, "SELECT * FROM post WHERE id > 1 ORDER BY id LIMIT #");
+    const struct counts counts =
+        count_runs(&f->a, "SELECT * FROM post WHERE id > # ORDER BY id LIMIT 7");
+    assert_int_equal(counts.parses + counts.plans, 0);
 }
 
 static void
@@ -363,6 +394,16 @@ append_literal(struct rng *rng, char kind, struct buf *text)
 }
 
 static void
+fill_in(struct rng *rng, const char *format, struct buf *text)
+{
+    buf_clear(text);
+    for (const char *at = format; *at != '\0'; at++) {
+        *at == '#' ? append_literal(rng, *++at, text) : buf_u8(text, (uint8_t)*at);
+    }
+    buf_u8(text, 0);
+}
+
+static void
 run_both(struct lab_session *sharing, struct lab_session *plain, const char *text, bool parses)
 {
     const char *got = parses ? lab_extended(sharing, text, NULL, 0) : lab_run(sharing, text);
@@ -395,17 +436,37 @@ literals__vary_between_changes__answer_as_with_own_plans(void **state)
             if (rng_below(&rng, 16) == 0) {
                 run_both(&f->a, &g->a, PICK(&rng, changes), false);
             }
-            buf_clear(&text);
-            for (const char *at = format; *at != '\0'; at++) {
-                *at == '#' ? append_literal(&rng, *++at, &text) : buf_u8(&text, (uint8_t)*at);
-            }
-            buf_u8(&text, 0);
+            fill_in(&rng, format, &text);
             run_both(&f->a, &g->a, (const char *)text.data, rng_below(&rng, 3) == 0);
         }
     }
     assert_null(g->a.session->cache.shapes);
     buf_deinit(&text);
     assert_int_equal(fixture_close(&other), 0);
+}
+
+static void
+limit_or_offset__vary__answer_as_with_own_plans(void **state)
+{
+    static const char *const pages[] = {
+        "SELECT id FROM t ORDER BY id DESC LIMIT #k OFFSET #n",
+        "SELECT id FROM t WHERE id = #o LIMIT #n OFFSET -#o + 2",
+        "SELECT k FROM t ORDER BY k OFFSET #k FETCH FIRST #s ROWS WITH TIES",
+        "SELECT max(id) FROM t UNION SELECT id FROM p ORDER BY 1 LIMIT #k",
+        "SELECT * FROM h WHERE id = #o ORDER BY k, v LIMIT #k FOR UPDATE",
+    };
+    struct fixture *f = *state;
+    struct buf text = BUF_EMPTY;
+    struct rng rng;
+    rng_seed(&rng, 1);
+    lab_finalize(&f->lab);
+    expect_state(&f->a, schema, NULL);
+    expect_state(&f->b, "SET plan_cache_mode = force_custom_plan", NULL);
+    for (unsigned i = 0; i < 2000; i++) {
+        fill_in(&rng, PICK(&rng, pages), &text);
+        run_both(&f->a, &f->b, (const char *)text.data, i % 2 == 0);
+    }
+    buf_deinit(&text);
 }
 
 static void
@@ -425,6 +486,10 @@ int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(limit_or_offset__vary__answer_as_with_own_plans,
+                                        fixture_open, fixture_close),
+        cmocka_unit_test_setup_teardown(limit_or_offset__new_values__are_not_parsed,
+                                        fixture_open, fixture_close),
         CASE(literals__vary__are_parsed_and_planned_as_needed),
         CASE(partitioned_table__plan_is_shared__locks_only_the_chosen_partition),
         CASE(models__many_shapes__take_bounded_memory),
