@@ -13,6 +13,7 @@
 #include "storage/heap/index/key_widths.h"
 #include "storage/heap/index/next_keys.h"
 #include "storage/heap/index/row_sieve.h"
+#include "storage/heap/index/stored_keys.h"
 
 #include <stdlib.h>
 
@@ -38,8 +39,7 @@ struct index_scan_node {
     unsigned fetch_count; /* since it was stopped */
     bool is_open, started, ended, is_index_only;
     bool has_last_views;               /* no rows follow those in `views` */
-    unsigned decoded_count;            /* of an index-only scan: leading columns of the key */
-    int32_t widths[INDEX_COLUMNS_MAX]; /* of such a scan */
+    int32_t widths[INDEX_COLUMNS_MAX]; /* of an index-only scan */
     struct buf low, high;
     struct scratch key_room; /* of `lists`; a restart frees them */
     struct key_list *lists;  /* by column; one without a list has no keys */
@@ -55,11 +55,8 @@ index_scan_node_open(struct node *node)
 {
     struct index_scan_node *scan = (struct index_scan_node *)node;
     decoder__init(&scan->decoder, node->plan, &node->ex->arena);
-    scan->is_index_only = plan_node_is_index_only(node->plan, &scan->decoded_count);
-    const struct index_definition *index = &node->plan->scan.index->storage;
-    for (unsigned i = 0; scan->is_index_only && i < index->column_count; i++) {
-        scan->widths[i] = index_key_width(node->plan->scan.table, index, i);
-    }
+    unsigned key_count;
+    scan->is_index_only = plan_node_is_index_only(node->plan, &key_count);
     scan->view_capacity = node->plan->scan.bounds->is_single ? 1 : INDEX_ROWS_MAX;
     scan->views = arena_array(&node->ex->arena, struct row_view, scan->view_capacity);
     scan->attributes = attribute_scan__new(node);
@@ -94,6 +91,25 @@ index_scan_node_restart(struct node *node)
     struct index_scan_node *scan = (struct index_scan_node *)node;
     scan->started = scan->ended = scan->has_last_views = false;
     scan->view_count = scan->next_view = 0;
+}
+
+/* The tree that is open decides: a rebuild may have changed its columns since the plan. */
+static void
+spare_heap(struct index_scan_node *scan)
+{
+    const struct plan_node *plan = scan->node.plan;
+    const struct index_definition *keys = index_scan_definition(scan->scan);
+    struct plan_counts *counts = scan->node.ex->counts;
+    unsigned key_count;
+    if (!index_keys_serve_scan(keys, plan, &key_count)) {
+        return;
+    }
+    for (unsigned i = 0; i < keys->column_count; i++) {
+        scan->widths[i] = index_key_width(plan->scan.table, keys, i);
+    }
+    index_scan_spare_heap(scan->scan, key_count,
+                          counts != NULL ? &counts[plan->no].heap_fetches : NULL);
+    index_scan_use_widths(scan->scan, scan->widths);
 }
 
 static const struct value null_value = {.is_null = true};
@@ -242,10 +258,7 @@ seek(struct index_scan_node *scan, const struct index_range *range)
                           ex->cx->diag));
     scan->is_open = true;
     if (scan->is_index_only) {
-        index_scan_spare_heap(scan->scan, scan->decoded_count,
-                              ex->counts != NULL ? &ex->counts[scan->node.plan->no].heap_fetches
-                                                 : NULL);
-        index_scan_use_widths(scan->scan, scan->widths);
+        spare_heap(scan);
     }
     return STATUS_OK;
 }

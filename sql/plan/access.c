@@ -857,7 +857,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     node->scan.cursor_param_no = pl->query->cursor_param_no;
     node->scan.index = path.index;
     node->scan.has_system_attributes = attribute_rows__has_system(request);
-    node->scan.may_skip_heap = !access__disabled(pl).index_only_scan;
+    node->scan.may_skip_heap = index_only__is_allowed(request, path.keys);
     if (kind == PLAN_SEQ_SCAN && request->table->id.v >= CATALOG_OBJECT_ID_END &&
         !object_is_temporary(request->table->id)) {
         node->scan.wanted = plan__wanted_index(request);

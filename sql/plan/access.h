@@ -95,6 +95,8 @@ bool attribute_rows__fit_index(const struct scan_request *request, unsigned equa
 /* ---- index_only.c ---- */
 /* Do the keys of the index have all that the query reads of the table? */
 bool index_only__covers(const struct scan_request *request, const struct index_keys *keys);
+/* False if a setting forbids it, or the scan reads a column of INCLUDE that is not stored. */
+bool index_only__is_allowed(const struct scan_request *request, const struct index_keys *keys);
 
 /* ---- index_sieve.c ---- */
 /* Gives the scan in `rel`, which has its bounds but no filter yet, a sieve if that pays. */

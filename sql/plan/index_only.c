@@ -1,8 +1,10 @@
 /* index_only.c: which index scans need nothing of a row but its key.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/index_only.h"
+#include "sql/catalog/objects/covering.h"
 #include "sql/plan/access.h"
 #include "sql/types/numeric.h"
+#include "storage/heap/index/stored_keys.h"
 
 #define TYPMOD_BASE 4
 #define PADDED_MAX 1000 /* a longer char(n) is compressed in its row, so no scan confirms it */
@@ -41,14 +43,37 @@ keys_for_column(const struct table_def *table, const struct index_definition *in
 
 /* *key_count_io rises to the key columns that give the column. False: the keys lack it. */
 static bool
-take_column(const struct plan_node *node, unsigned column_no, unsigned *key_count_io)
+take_column(const struct index_definition *keys, const struct table_def *table,
+            unsigned column_no, unsigned *key_count_io)
 {
     const unsigned count =
-        column_no >= node->scan.table->column_count
-            ? 0
-            : keys_for_column(node->scan.table, &node->scan.index->storage, column_no);
+        column_no >= table->column_count ? 0 : keys_for_column(table, keys, column_no);
     *key_count_io = MAX(*key_count_io, count);
     return count > 0;
+}
+
+bool
+index_keys_serve_scan(const struct index_definition *keys, const struct plan_node *node,
+                      unsigned *key_count_out)
+{
+    const struct table_def *table = node->scan.table;
+    *key_count_out = 0;
+    bool serve = !node->scan.bounds->skips ||
+                 take_column(keys, table, keys->columns[0].column_no, key_count_out);
+    for (unsigned i = 0; serve && i < node->column_count; i++) {
+        serve = take_column(keys, table, node->scan.columns[i].column_no, key_count_out);
+    }
+    return serve;
+}
+
+static const struct index_definition *
+stored_keys(const struct planner *pl, const struct index_def *index)
+{
+    const struct index_definition *stored =
+        index->include_count > 0 && pl->cx->txn != NULL
+            ? index_stored_definition(pl->cx->txn, index->id)
+            : NULL;
+    return stored != NULL ? stored : &index->storage;
 }
 
 /* The rows of a catalog table are told apart by their database, which the plan does not read.
@@ -57,15 +82,13 @@ bool
 plan_node_is_index_only(const struct plan_node *node, unsigned *key_count_out)
 {
     *key_count_out = 0;
-    bool is =
-        node->kind == PLAN_INDEX_SCAN && node->scan.may_skip_heap &&
-        node->scan.table->id.v >= CATALOG_OBJECT_ID_END &&
-        (!node->scan.bounds->skips ||
-         take_column(node, node->scan.index->storage.columns[0].column_no, key_count_out));
-    for (unsigned i = 0; is && i < node->column_count; i++) {
-        is = take_column(node, node->scan.columns[i].column_no, key_count_out);
+    if (node->kind != PLAN_INDEX_SCAN || !node->scan.may_skip_heap ||
+        node->scan.table->id.v < CATALOG_OBJECT_ID_END) {
+        return false;
     }
-    return is;
+    const struct index_definition keys =
+        covering_definition(node->scan.table, node->scan.index);
+    return index_keys_serve_scan(&keys, node, key_count_out);
 }
 
 bool
@@ -74,16 +97,28 @@ index_only__covers(const struct scan_request *request, const struct index_keys *
     const struct planner *pl = request->pl;
     const unsigned no = request->range_no;
     const struct range *range = &pl->query->ranges[no];
-    const struct index_definition *index = &keys->index->storage;
+    const struct index_definition *index = stored_keys(pl, keys->index);
     bool covers = !request->gives_ids && !access__disabled(pl).index_only_scan &&
                   !pl->needs_id[no] && !pl->needs_row[no] && pl->system_columns[no] == 0 &&
                   request->table->id.v >= CATALOG_OBJECT_ID_END;
     for (unsigned i = 0; covers && i < range->column_count; i++) {
         covers = !pl->used[no][i];
         for (unsigned k = 0; !covers && k < index->column_count; k++) {
-            covers = keys->columns[k].column_no == i &&
-                     keys_for_column(request->table, index, i) > 0;
+            covers =
+                (k < keys->index->storage.column_count ? keys->columns[k].column_no
+                                                       : index->columns[k].column_no) == i &&
+                keys_for_column(request->table, index, i) > 0;
         }
     }
     return covers;
+}
+
+bool
+index_only__is_allowed(const struct scan_request *request, const struct index_keys *keys)
+{
+    return !access__disabled(request->pl).index_only_scan &&
+           (keys == NULL || keys->index->include_count == 0 ||
+            stored_keys(request->pl, keys->index)->column_count >
+                keys->index->storage.column_count ||
+            index_only__covers(request, keys));
 }

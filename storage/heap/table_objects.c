@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "storage/heap/index/index_build.h"
 #include "storage/heap/index/keys.h"
+#include "storage/heap/index/stored_keys.h"
 #include "storage/heap/own_size.h"
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
@@ -297,19 +298,28 @@ index_create_concurrently(struct txn *txn, const struct index_definition *defini
     return create_index(txn, definition, true, result_out, diag);
 }
 
-enum status
-index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
-              const struct index_computation *computation, struct change_result *result_out,
-              struct diag *diag)
+/* What `keys` or `computation` would give stays as it is if that is NULL. */
+static enum status
+rebuild(struct txn *txn, struct object_id table, struct object_id index,
+        const struct index_definition *keys, unsigned kept_count,
+        const struct index_computation *computation, struct change_result *result_out,
+        struct diag *diag)
 {
     const struct table_view *view = objects_table_write(txn, table);
     for (unsigned i = 0; view != NULL && i < view->index_count; i++) {
         if (view->indexes[i]->id.v == index.v) {
             struct index_definition definition = *view->indexes[i]->index_def;
-            definition.program = computation->program;
-            definition.read_count = computation->read_count;
-            for (unsigned read = 0; read < computation->read_count; read++) {
-                definition.reads[read] = computation->reads[read];
+            if (keys != NULL) {
+                definition.column_count = keys->column_count;
+                memcpy(definition.columns + kept_count, keys->columns + kept_count,
+                       (keys->column_count - kept_count) * sizeof(keys->columns[0]));
+            }
+            if (computation != NULL) {
+                definition.program = computation->program;
+                definition.read_count = computation->read_count;
+                for (unsigned read = 0; read < computation->read_count; read++) {
+                    definition.reads[read] = computation->reads[read];
+                }
             }
             return index_create(txn, &definition, result_out, diag);
         }
@@ -317,6 +327,23 @@ index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
     return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
                      "could not serialize access due to a concurrent drop of index %u",
                      index.v);
+}
+
+enum status
+index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
+              const struct index_computation *computation, struct change_result *result_out,
+              struct diag *diag)
+{
+    return rebuild(txn, table, index, NULL, 0, computation, result_out, diag);
+}
+
+enum status
+index_rebuild_with_keys(struct txn *txn, const struct index_definition *keys,
+                        unsigned kept_count, const struct index_computation *computation,
+                        struct change_result *result_out, struct diag *diag)
+{
+    return rebuild(txn, keys->table, keys->index, keys, kept_count, computation, result_out,
+                   diag);
 }
 
 bool

@@ -121,6 +121,9 @@ cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "upgrade"
 wait_for 30 all_healthy
 
 say "before finalize"
+must "$P" "CREATE TABLE covered AS SELECT 1 AS a, 2 AS b; CREATE INDEX ON covered (a) INCLUDE (b)"
+covered_scan() { PGOPTIONS="-c enable_seqscan=off" must "$P" "EXPLAIN SELECT b FROM covered WHERE a = 1" | grep -o 'Index.* Scan'; }
+equal "INCLUDE before finalize" "Index Scan" "$(covered_scan)"
 public_comment() { must "$P" "SELECT description FROM pg_description WHERE objoid = 2200 AND description = obj_description(2200, 'pg_namespace')"; }
 equal "the implied comment" "standard public schema" "$(public_comment)"
 for statement in "${WAITING[@]}" "INSERT INTO patterns VALUES ('(?b)a')" "ALTER TABLE w DROP a" "ALTER TABLE w ALTER a TYPE text"; do
@@ -175,6 +178,9 @@ wait_for 30 all_healthy
 
 say "after finalize"
 cluster finalize >/dev/null || fail "finalize"
+equal "INCLUDE of an older index" "Index Scan" "$(covered_scan)"
+must "$P" "REINDEX TABLE covered"
+equal "INCLUDE after REINDEX" "Index Only Scan" "$(covered_scan)"
 for statement in "${WAITING[@]}"; do
     must "$P" "$statement"
 done

@@ -7,6 +7,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/covering.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/rule.h"
 #include "sql/catalog/objects/stamp.h"
@@ -19,6 +20,7 @@
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/types/by_value.h"
+#include "storage/heap/index/stored_keys.h"
 
 #include <stdio.h>
 
@@ -588,13 +590,16 @@ report_build(struct sql_context *cx, const struct table_def *table,
 
 static enum status
 build_index(struct sql_context *cx, const struct table_def *table,
-            const struct index_definition *definition, const struct new_index *index)
+            const struct index_definition *definition, const struct new_index *index,
+            const struct operator_class *first_class)
 {
     struct change_result result = {0};
-    enum status status = (index->concurrently ? index_create_concurrently : index_create)(
-        cx->txn, definition, &result, cx->diag);
     struct index_def *def = arena_new(cx->arena, struct index_def);
     describe_new_index(index, definition, def);
+    def->classes[0] = first_class; /* it tells the access method */
+    const struct index_definition stored = covering_definition_to_build(cx, table, def);
+    enum status status = (index->concurrently ? index_create_concurrently : index_create)(
+        cx->txn, &stored, &result, cx->diag);
     return report_build(cx, table, def, status, &result);
 }
 
@@ -607,8 +612,12 @@ catalog_rebuild_index(struct sql_context *cx, const struct table_def *table,
     if (table->partitioning == NULL) {
         catalog__note_changed(cx, table->id.v);
     }
+    const struct index_definition keys = covering_definition_to_build(cx, table, index);
     enum status status =
-        index_rebuild(cx->txn, table->id, index->id, computation, &result, cx->diag);
+        index->include_count > 0
+            ? index_rebuild_with_keys(cx->txn, &keys, index->storage.column_count, computation,
+                                      &result, cx->diag)
+            : index_rebuild(cx->txn, table->id, index->id, computation, &result, cx->diag);
     return report_build(cx, table, index, status, &result);
 }
 
@@ -656,7 +665,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
                                           .deferrable = index->deferrable,
                                           .nulls_not_distinct = index->nulls_not_distinct,
                                           .column_count = index->column_count};
-    const struct operator_class *classes[INDEX_COLUMNS_MAX];
+    const struct operator_class *classes[INDEX_COLUMNS_MAX] = {0};
     memcpy(definition.columns, index->columns, sizeof(definition.columns));
     TRY(resolve_classes(cx, table, index, &definition, classes));
     TRY(table->partitioning == NULL ? STATUS_OK : catalog__check_unique_key(cx, table, index));
@@ -673,7 +682,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
         memcpy(definition.reads, index->program->reads,
                definition.read_count * sizeof(definition.reads[0]));
     }
-    TRY(build_index(cx, table, &definition, index));
+    TRY(build_index(cx, table, &definition, index, classes[0]));
     uint32_t id = definition.index.v;
     struct class_row class_row = {id,
                                   table->schema,

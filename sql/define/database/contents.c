@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/objects/copied_ids.h"
+#include "sql/catalog/objects/covering.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/stored_value.h"
@@ -197,7 +198,7 @@ copy_program(const struct table_copy *c, const struct index_def *index,
 static enum status
 build_index(const struct table_copy *c, const struct index_def *index)
 {
-    struct index_definition definition = index->storage;
+    struct index_definition definition = covering_definition_to_build(c->to, c->table, index);
     struct change_result result = {0};
     TRY(index_is_plain(index) ? STATUS_OK : copy_program(c, index, &definition));
     return index_create(c->to->txn, &definition, &result, c->to->diag);

@@ -9,6 +9,7 @@
 #include "sql/bind/stored_index.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/covering.h"
 #include "sql/catalog/objects/rule.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/objects/trigger.h"
@@ -575,6 +576,7 @@ complete_indexes(struct type_change *change)
     struct sql_context *cx = session_context(change->session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, change->old->id, &table));
+    TRY(covering_follow_type(cx, table, change->no));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         bool has = false;

@@ -15,6 +15,7 @@
 #include "storage/heap/index/keys.h"
 #include "storage/heap/index/next_keys.h"
 #include "storage/heap/index/row_sieve.h"
+#include "storage/heap/index/stored_keys.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/row_cache.h"
 #include "storage/heap/serial_keys.h"
@@ -103,6 +104,19 @@ index_usable(struct txn *txn, struct object_id index)
     return found != NULL && generation_index_state(found) == INDEX_COMPLETE &&
            !index_is_outdated(found->index_def) && !(may_write && was_replaced(txn, found)) &&
            !objects_filled_later(txn, found);
+}
+
+const struct index_definition *
+index_stored_definition(struct txn *txn, struct object_id index)
+{
+    const struct generation *found = objects_index_read(txn, index);
+    return found != NULL ? found->index_def : NULL;
+}
+
+const struct index_definition *
+index_scan_definition(const struct index_scan *scan)
+{
+    return scan->index->index_def;
 }
 
 struct slice
