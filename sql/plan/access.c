@@ -379,7 +379,7 @@ needs_row_column(const struct planner *pl, unsigned range_no, unsigned column_no
     return column_is_system(column_no)
                ? (pl->system_columns[range_no] & system_column_bit(column_no)) != 0
                : pl->needs_row[range_no] ||
-                     (column_no == COLUMN_NO_ROW_ID && pl->needs_id[range_no]);
+                     (column_no == COLUMN_NO_ROW_ID ? pl->needs_id : pl->needs_tuple)[range_no];
 }
 
 static const struct index_keys *

@@ -1,8 +1,9 @@
-/* column_size.c: pg_column_size() of a table's column. Whether PostgreSQL compresses a value
- * depends on the rest of its row, so the call gets all columns as arguments.
+/* column_size.c: pg_column_size() of a table's column. The stored row tells the size of a value
+ * that is compressed or lies outside it, so the scan passes that row on and nothing is loaded.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
+#include "storage/heap/long_value.h"
 
 #define COLUMN_SIZE_OID 1269U
 
@@ -35,22 +36,119 @@ constant(struct arena *arena, const struct type *type, struct value value)
     return expr;
 }
 
-/* `owner` has the column's range. Above a grouping, the other columns are gone. The inner side
- * of a loop gets them as parameters. */
 static bool
-can_read(const struct planner *owner, const struct layout *layout, const struct expr *column,
-         unsigned no)
+has_stored_rows(const struct range *range)
+{
+    const struct table_def *table = range->kind == RANGE_TABLE ? range->table : NULL;
+    return table != NULL && table->id.v >= CATALOG_OBJECT_ID_END && table->as_of == NULL &&
+           table->view_rows == NULL && !table->is_transition &&
+           (relation_stores_rows(table) || table->partitioning != NULL);
+}
+
+void
+plan__note_measured(struct planner *pl, unsigned range_no)
+{
+    const struct range *range = &pl->query->ranges[range_no];
+    const bool is_target =
+        pl->query->table != NULL && range_no == 0; /* it has its row anyway */
+    if (has_stored_rows(range) && !is_target) {
+        pl->needs_tuple[range_no] = true;
+        pl->system_columns[range_no] |=
+            range_has_partitions(range) ? system_column_bit(COLUMN_NO_PARTITION) : 0;
+    }
+}
+
+/* expr_visit_fn: sets the pointer at `arg` to NULL when it meets that expression. */
+static void
+cross_off(void *arg, struct expr *expr, unsigned depth)
+{
+    const struct expr **wanted = arg;
+    UNUSED(depth);
+    *wanted = *wanted == expr ? NULL : *wanted;
+}
+
+/* RETURNING has the new values of its table, but the old stored row. */
+static bool
+is_returned(const struct query *query, const struct expr *call)
+{
+    for (unsigned i = 0; i < query->returning_count; i++) {
+        expr_walk(query->returning[i].expr, 0, cross_off, &call);
+    }
+    return call == NULL;
+}
+
+/* `owner` has the column's range. Above a grouping, the row is gone. The inner side of a loop
+ * gets it as a parameter. */
+static bool
+can_read_row(const struct planner *owner, const struct layout *layout, const struct expr *call)
 {
     const struct query *query = owner->query;
+    const struct expr *column = expr__measured_column(call);
     const unsigned range_no = column->column.range_no;
-    if (column->column.level > 0) {
-        return query->kind == QUERY_SELECT && !query->has_aggregates &&
-               query->group_count == 0 && query->having == NULL;
+    if (!has_stored_rows(&query->ranges[range_no]) ||
+        (range_no == 0 && is_returned(query, call))) {
+        return false;
     }
-    return layout__find(layout, range_no, no) >= 0 ||
+    if (column->column.level > 0) {
+        return query->kind == QUERY_SELECT && query->group_count == 0;
+    }
+    return layout__find(layout, range_no, COLUMN_NO_TUPLE) >= 0 ||
            (owner->loop != NULL &&
             layout__find(layout, range_no, column->column.column_no) < 0);
 }
+
+/* The arguments are a stored row, its table and the name of a column, whose number differs
+ * between partitions. The result is NULL if the value lies in the row as it is. */
+static enum status
+run_size_in_row(struct func_call *call, const struct vector *args, unsigned count,
+                struct vector *result)
+{
+    const struct table_def *table = NULL;
+    struct column_value *values = NULL;
+    unsigned no = 0;
+    if (result->nulls == NULL) {
+        result->nulls = memset(arena_alloc(call->arena, count), 0, count);
+    }
+    for (unsigned row = 0; row < count; row++) {
+        if (vector_is_null(result, row)) {
+            continue;
+        }
+        const struct object_id id = {VECTOR_AT(&args[1], uint32_t, row)};
+        if (table == NULL || table->id.v != id.v) {
+            const struct slice name = VECTOR_AT(&args[2], struct slice, row);
+            TRY(catalog_table_by_id(call->cx, id, &table));
+            for (no = 0; table != NULL && no < table->column_count &&
+                         !slice_equal(name, slice_from_text(table->columns[no].name));
+                 no++) {
+            }
+            if (table == NULL || no == table->column_count) {
+                return diag_fail(
+                    call->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                    "could not serialize access due to a concurrent change of table %u", id.v);
+            }
+            values = arena_array(call->arena, struct column_value, no + 1);
+        }
+        table_decode_row(&table->storage, VECTOR_AT(&args[0], struct slice, row), no + 1,
+                         values);
+        const struct column_value *value = &values[no];
+        const bool is_plain = value->is_null || value->form == COLUMN_PLAIN;
+        const uint64_t size = is_plain                     ? 0
+                              : value->form == COLUMN_LONG ? long_value_of(value).stored
+                                                           : value->bytes.size;
+        ((int32_t *)result->data)[row] = (int32_t)size;
+        result->nulls[row] = is_plain;
+    }
+    return STATUS_OK;
+}
+
+static const struct func size_in_row = {
+    .name = "size_in_row",
+    .result = TYPE_INT4,
+    .arg_count = 3,
+    .args = (const struct type *const[]){TYPE_BYTEA, TYPE_OID, TYPE_TEXT},
+    .strict = true,
+    .volatility = VOLATILITY_STABLE,
+    .run = run_size_in_row};
 
 static const struct expr *
 target_of(const struct query *query, unsigned no)
@@ -82,28 +180,56 @@ table_behind(const struct range *range, unsigned *no_io)
     return range->kind == RANGE_TABLE ? range->table : NULL;
 }
 
-/* `row` has the values of the columns `defs`, of which number `no` is measured. */
-static const struct expr *
-call_with_row(struct arena *arena, const struct expr *call, const struct column_def *defs,
-              struct expr *row, unsigned count, unsigned no)
+/* A copy of `call` with another function. */
+static struct expr *
+call_of(struct arena *arena, const struct expr *call, const struct func *func,
+        struct expr *const *args)
 {
-    const size_t size = 2 * (size_t)count;
-    char *modes = arena_array(arena, char, size);
-    struct expr *wide = arena_new(arena, struct expr);
-    *wide = *call;
-    wide->op.func = func_behind_syntax("stored_column_size");
-    wide->arg_count = 2 + count;
-    wide->args = arena_array(arena, struct expr *, wide->arg_count);
-    wide->args[0] = constant(arena, TYPE_INT4, (struct value){.i32 = (int32_t)no});
-    wide->args[1] =
-        constant(arena, TYPE_BYTEA, (struct value){.bytes = slice_make(modes, size)});
-    for (unsigned i = 0; i < count; i++) {
-        wide->args[2 + i] = &row[i];
-        *modes++ =
-            (char)(defs[i].storage_mode != 0 ? defs[i].storage_mode : row[i].type->storage);
-        *modes++ = defs[i].compression;
-    }
-    return wide;
+    struct expr *copy = arena_new(arena, struct expr);
+    *copy = *call;
+    copy->op.func = func;
+    copy->arg_count = func->arg_count;
+    copy->args = memcpy(arena_array(arena, struct expr *, func->arg_count), args,
+                        func->arg_count * sizeof(struct expr *));
+    return copy;
+}
+
+static struct expr *
+call_with_value(struct arena *arena, const struct expr *call, const struct column_def *def)
+{
+    struct expr *args[] = {
+        expr__duplicate(arena, expr__measured_column(call)),
+        constant(arena, TYPE_CHAR,
+                 (struct value){.b = (uint8_t)(def->storage_mode != 0 ? def->storage_mode
+                                                                      : def->type->storage)}),
+        constant(arena, TYPE_CHAR, (struct value){.b = (uint8_t)def->compression})};
+    return call_of(arena, call, func_behind_syntax("stored_column_size"), args);
+}
+
+/* Another column of the same range. */
+static struct expr *
+beside(struct arena *arena, const struct expr *column, unsigned no, const struct type *type)
+{
+    struct expr *other = expr__duplicate(arena, column);
+    other->type = type;
+    other->typmod = -1;
+    other->column.column_no = no;
+    return other;
+}
+
+static struct expr *
+call_with_row(struct arena *arena, const struct expr *call, const struct range *range)
+{
+    const struct expr *column = expr__measured_column(call);
+    const char *name = range->table->columns[column->column.column_no].name;
+    struct expr *args[] = {
+        beside(arena, column, COLUMN_NO_TUPLE, TYPE_BYTEA),
+        range_has_partitions(range)
+            ? beside(arena, column, COLUMN_NO_PARTITION, TYPE_OID)
+            : constant(arena, TYPE_OID, (struct value){.u32 = range->table->id.v}),
+        constant(arena, TYPE_TEXT,
+                 (struct value){.bytes = arena_copy(arena, slice_from_text(name))})};
+    return call_of(arena, call, &size_in_row, args);
 }
 
 const struct expr *
@@ -124,22 +250,19 @@ plan__measure_in_row(struct planner *pl, const struct expr *call, const struct l
     if (table == NULL) {
         return call;
     }
-    if (range->kind != RANGE_TABLE) {
-        return call_with_row(arena, call, &table->columns[no], expr__duplicate(arena, column),
-                             1, 0);
+    struct expr *of_value = call_with_value(arena, call, &table->columns[no]);
+    if (!can_read_row(pl, layout, call)) {
+        return of_value;
     }
-    struct expr *row = arena_array(arena, struct expr, table->column_count);
-    for (unsigned i = 0; i < table->column_count; i++) {
-        const struct column_def *def = &table->columns[i];
-        row[i] = *column;
-        row[i].type = def->type;
-        row[i].typmod = def->typmod;
-        row[i].column.column_no = i;
-        if (def->dropped || (i != no && !can_read(pl, layout, column, i))) {
-            row[i] = *constant(arena, TYPE_BOOL, (struct value){.is_null = true});
-        }
-    }
-    return call_with_row(arena, call, table->columns, row, table->column_count, no);
+    struct expr *either = arena_new(arena, struct expr);
+    *either = (struct expr){.kind = EXPR_COALESCE,
+                            .type = TYPE_INT4,
+                            .typmod = -1,
+                            .arg_count = 2,
+                            .args = arena_array(arena, struct expr *, 2)};
+    either->args[0] = call_with_row(arena, call, range);
+    either->args[1] = of_value;
+    return either;
 }
 
 /* ---- columns of sub-queries ---- */

@@ -99,8 +99,8 @@ index_only__covers(const struct scan_request *request, const struct index_keys *
     const struct range *range = &pl->query->ranges[no];
     const struct index_definition *index = stored_keys(pl, keys->index);
     bool covers = !request->gives_ids && !access__disabled(pl).index_only_scan &&
-                  !pl->needs_id[no] && !pl->needs_row[no] && pl->system_columns[no] == 0 &&
-                  request->table->id.v >= CATALOG_OBJECT_ID_END;
+                  !pl->needs_id[no] && !pl->needs_row[no] && !pl->needs_tuple[no] &&
+                  pl->system_columns[no] == 0 && request->table->id.v >= CATALOG_OBJECT_ID_END;
     for (unsigned i = 0; covers && i < range->column_count; i++) {
         covers = !pl->used[no][i];
         for (unsigned k = 0; !covers && k < index->column_count; k++) {

@@ -81,10 +81,7 @@ visit_used(void *arg, struct expr *expr, unsigned depth)
     struct planner *pl = arg;
     const struct expr *measured = expr__measured_column(expr);
     if (measured != NULL && measured->column.level == depth) {
-        const struct range *range = &pl->query->ranges[measured->column.range_no];
-        for (unsigned i = 0; range->kind == RANGE_TABLE && i < range->column_count; i++) {
-            pl->used[measured->column.range_no][i] |= !range->table->columns[i].dropped;
-        }
+        plan__note_measured(pl, measured->column.range_no);
     }
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
         ASSERT(expr->column.range_no < pl->query->range_count);
@@ -130,6 +127,7 @@ plan__note_ranges(struct planner *pl)
     }
     pl->used = arena_array(pl->cx->arena, bool *, MAX(query->range_count, 1U));
     pl->needs_row = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
+    pl->needs_tuple = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
     pl->needs_id = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
     pl->system_columns = arena_array(pl->cx->arena, unsigned, MAX(query->range_count, 1U));
     pl->index_keys =

@@ -129,6 +129,7 @@ struct planner {
     bool **used;              /* [range][column] */
     bool *needs_id;           /* [range]: row id is wanted */
     bool *needs_row;          /* [range]: and the stored row, too */
+    bool *needs_tuple;        /* [range]: the stored row is wanted, only to be measured */
     unsigned *system_columns; /* [range]: system_column_bit() of those that are wanted */
     double *total_rows;       /* [range]: before any condition; once its leaf is planned */
     struct index_keys ***index_keys; /* [range][index]; made when they are asked for */
@@ -177,6 +178,8 @@ uint64_t conjunct__mask(const struct expr *expr, uint64_t inside);
 /* ---- column_size.c ---- */
 /* The column of varying size that a call of pg_column_size() takes as it is; else NULL. */
 const struct expr *expr__measured_column(const struct expr *expr);
+/* Makes the scan of that range give what the measuring of a column needs. */
+void plan__note_measured(struct planner *pl, unsigned range_no);
 /* Makes sub-queries of FROM measure the columns that they pass on, where the row is at hand. */
 const struct query *query__measure_below(struct arena *arena, const struct query *query);
 /* What computes such a call for the column of a table. Others are returned as they are. */

@@ -32,8 +32,6 @@ struct form_column {
     enum form_place place;
     size_t size;
 };
-/* Is the value, which is not NULL, so short that no row would shrink it? */
-bool form_is_untouched(struct arena *arena, const struct form_column *column);
 /* Shrinks a row as an INSERT does. The arena is left as it was. */
 void form_store_row(struct arena *arena, struct form_column *columns, unsigned count);
 

@@ -102,16 +102,6 @@ move_outside(const struct shrinking *s, unsigned no)
     s->columns[no].size -= s->is_short[no] ? 1 : FORM_LENGTH_BYTES;
 }
 
-bool
-form_is_untouched(struct arena *arena, const struct form_column *column)
-{
-    struct buf form = BUF_EMPTY;
-    form_append(&form, arena, column->type, &column->value);
-    const bool is_untouched = form.size <= WORTHWHILE_BYTES;
-    buf_deinit(&form);
-    return is_untouched;
-}
-
 void
 form_store_row(struct arena *arena, struct form_column *columns, unsigned count)
 {

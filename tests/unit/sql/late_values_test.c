@@ -20,6 +20,8 @@ query__discards_most_rows__loads_few_values(void **state)
     static const char *const texts[] = {
         "SELECT octet_length(s), octet_length(v), length(b) FROM t",
         "SELECT sum(octet_length(s)) FROM t",
+        "SELECT pg_column_size(s), pg_column_size(b) FROM t",
+        "SELECT sum(pg_column_size(v)) FROM t WHERE pg_column_size(s) > 9",
         "SELECT id FROM t WHERE octet_length(b) > 5 ORDER BY length(b)",
         "SELECT CASE WHEN id < 3 THEN md5(s) END FROM t",
         "SELECT coalesce(nullif(id, 7), length(s)) FROM t",
