@@ -48,6 +48,8 @@ def by_name(name, none):
     """name -> signatures: the id, name and result come first, the number of arguments is eighth."""
     rows = {}
     for words in calls(name):
+        if words[0] == "0" and not words[1].startswith(('"current_', '"local')):
+            continue  # without an id, a function can be called only if it is a keyword
         count = int(words[7])
         rows.setdefault(words[1].strip('"'), []).append(signature(words[8 : 8 + count], words[2], none))
     return rows
