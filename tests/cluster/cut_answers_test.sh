@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # cut_answers_test.sh: a statement whose primary is lost in the middle of a long answer runs again, and its client gets each row
 # once. It does not run again if it has crashed that primary, or if the answer is beyond rustydb.replay_limit. A preloaded library
-# is the fault point. After its cbrt(2) long writes are slow, and after cbrt(3) they stop, both in the middle of a message.
+# is the fault point. After its cbrt(2) long answers are slow, and after cbrt(3) they stop, both in the middle of a message.
 # Its cbrt(1) crashes during such a write, and its cbrt(4) at once. After cbrt(5) no write succeeds from that moment on,
 # and the crash takes longer than an election.
 source "$(dirname "$0")/replay_lib.sh"
@@ -12,12 +12,20 @@ cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "bu
 #include <errno.h>
 #include <fcntl.h>
 #include <stdatomic.h>
+#include <string.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 static atomic_int mode, calls;
+/* Other threads send long messages to peers, such as the counts for a node that has just returned. */
+static int is_lane(void) {
+    char name[16] = "";
+    prctl(PR_GET_NAME, name);
+    return strncmp(name, "lane", 4) == 0;
+}
 ssize_t send(int fd, const void *data, size_t size, int flags) {
     if (mode == 5 && calls > 1) return usleep(2000), errno = EAGAIN, -1;
-    if (mode != 0 && size > 2001 && (mode == 3 || calls < 20)) {
+    if (mode != 0 && size > 2001 && is_lane() && (mode == 3 || calls < 20)) {
         const int call = calls++;
         usleep(2000);
         if (call == 1) close(creat(WORK "/half", 0600));
