@@ -81,14 +81,8 @@ byte_text_from_shared(enum database_encoding encoding, struct slice text, struct
     }
     uint8_t *seen = arena_alloc(arena, 2 * text.size + 2);
     size_t size = 0;
-    for (size_t at = 0; at < text.size;) {
-        const size_t end = MIN(at + utf8_size(text.data[at]), text.size);
-        const bool is_kept =
-            end - at == 2 && has_character(encoding, utf8_decode(text.data + at));
-        for (; at < end; at++) {
-            seen[size] = text.data[at];
-            size += is_kept ? 1 : utf8_encode(text.data[at], seen + size);
-        }
+    for (size_t at = 0; at < text.size; at++) {
+        size += utf8_encode(text.data[at], seen + size);
     }
     return slice_make(seen, size);
 }
@@ -113,8 +107,7 @@ byte_text_to_shared(enum database_encoding encoding, const char *text, struct ar
     for (size_t at = 0; at < bytes.size;) {
         const struct slice run =
             slice_make(bytes.data + at, MIN(utf8_size(bytes.data[at]), bytes.size - at));
-        if (run.size > 1 && utf8_valid_prefix(run) == run.size &&
-            !has_character(encoding, utf8_decode(run.data))) {
+        if (run.size > 1 && utf8_valid_prefix(run) == run.size) {
             memcpy(shared + size, run.data, run.size);
             size += run.size;
             at += run.size;
@@ -130,7 +123,7 @@ enum status
 byte_text_share(enum database_encoding encoding, const char **text_io, struct arena *arena,
                 struct diag *diag)
 {
-    const struct slice bytes = encoding == DATABASE_SQL_ASCII
+    const struct slice bytes = encoding != DATABASE_UTF8
                                    ? byte_text_bytes(slice_from_text(*text_io), arena)
                                    : slice_from_text("");
     if (utf8_valid_prefix(bytes) < bytes.size) {

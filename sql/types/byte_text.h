@@ -22,8 +22,8 @@ size_t byte_text_size(enum database_encoding encoding, struct slice text);
 size_t byte_text_clip(enum database_encoding encoding, struct slice text, size_t size_max);
 
 /* Roles, databases and tablespaces belong to all databases, so their names, comments and
- * settings may have any character. A database sees one that its encoding lacks as the bytes of
- * its UTF-8. The first two give that view, and the third is the reverse. UTF8 is allowed. */
+ * settings may have any character. A database sees the bytes of their UTF-8, so two names never
+ * look alike. The first two give that view, and the third is the reverse. UTF8 is allowed. */
 struct slice byte_text_from_shared(enum database_encoding encoding, struct slice text,
                                    struct arena *arena);
 const char *byte_text_shared_name(enum database_encoding encoding, const char *name,

@@ -10,7 +10,7 @@ wait_for 30 all_healthy
 PRIMARY=$(port_of "$(primary_name)")
 read -r R OTHER <<<"$(all_ports | grep -vx "$PRIMARY" | xargs)"
 ALL_BYTES=$(python3 -c 'import hashlib; print(hashlib.md5(bytes(range(1, 256))).hexdigest())')
-must "$R" 'CREATE ROLE é; CREATE ROLE "Ж"'
+must "$R" 'CREATE ROLE é; CREATE ROLE "Ã©"; CREATE ROLE "Ж"'
 
 for encoding in SQL_ASCII LATIN1; do
     db=${encoding,,}
@@ -40,16 +40,19 @@ for encoding in SQL_ASCII LATIN1; do
     in_db "$db" "$R" "DROP EXTENSION pgcrypto CASCADE"
 
     say "$encoding: dumps"
-    must "$R" "ALTER DATABASE $db OWNER TO é; COMMENT ON DATABASE $db IS 'é Ж'; ALTER DATABASE $db SET app.y = 'é Ж'"
+    owner=é
+    [ "$encoding" != LATIN1 ] || owner=postgres # pg_restore -C would send its bytes to a UTF8 database as LATIN1
+    must "$R" "ALTER DATABASE $db OWNER TO $owner; COMMENT ON DATABASE $db IS 'é Ж'; ALTER DATABASE $db SET app.y = 'é Ж'"
     in_db "$db" "$R" "ALTER TABLE file OWNER TO \"Ж\"; GRANT SELECT ON file TO \"Ж\", PUBLIC"
     in_db "$db" "$R" "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
         CREATE TRIGGER t AFTER DELETE ON file EXECUTE FUNCTION f(E'\\xe9')"
-    equal "a role for a client in UTF8" é "$(PGCLIENTENCODING=UTF8 in_db "$db" "$R" "SELECT rolname FROM pg_roles WHERE oid = 'é'::regrole")"
+    equal "roles whose names spell each other" 2 "$(in_db "$db" "$R" "SELECT count(DISTINCT rolname) FROM pg_roles
+        WHERE rolname IN ('é', 'Ã©') AND quote_ident(rolname)::regrole = oid")"
     pg_dump -p "$R" -Fc -f "$WORK/dump" "$db" || fail "pg_dump"
     must "$R" "DROP DATABASE $db"
     pg_restore -p "$R" -C -e -d postgres "$WORK/dump" || fail "pg_restore"
     equal "after pg_restore" "$encoding|255|$ALL_BYTES" "$(summary "$db")"
-    equal "what all databases share" "é|é Ж|{\"app.y=é Ж\"}" "$(must "$R" "SELECT pg_get_userbyid(datdba), shobj_description(oid, 'pg_database'),
+    equal "what all databases share" "$owner|é Ж|{\"app.y=é Ж\"}" "$(must "$R" "SELECT pg_get_userbyid(datdba), shobj_description(oid, 'pg_database'),
         setconfig FROM pg_database JOIN pg_db_role_setting ON setdatabase = oid WHERE datname = '$db'")"
     equal "the owner and the setting" 'Ж|"Ж"=arwdDxt/"Ж"|t' "$(in_db "$db" "$R" "SELECT rolname, relacl[1],
         current_setting('app.y') LIKE '% Ж' FROM pg_class JOIN pg_roles r ON r.oid = relowner WHERE relname = 'file' AND rolname = 'Ж'")"
