@@ -66,25 +66,10 @@ byte_text_clip(enum database_encoding encoding, struct slice text, size_t size_m
 
 /* ---- texts that all databases share ---- */
 
-static bool
-has_character(enum database_encoding encoding, uint32_t code)
-{
-    return encoding == DATABASE_UTF8 || code < ENCODING_ASCII_END ||
-           (encoding == DATABASE_LATIN1 && code <= UINT8_MAX);
-}
-
 struct slice
 byte_text_from_shared(enum database_encoding encoding, struct slice text, struct arena *arena)
 {
-    if (encoding == DATABASE_UTF8 || utf8_is_ascii(text)) {
-        return text;
-    }
-    uint8_t *seen = arena_alloc(arena, 2 * text.size + 2);
-    size_t size = 0;
-    for (size_t at = 0; at < text.size; at++) {
-        size += utf8_encode(text.data[at], seen + size);
-    }
-    return slice_make(seen, size);
+    return encoding == DATABASE_UTF8 ? text : byte_text_of(text, arena);
 }
 
 const char *
@@ -135,6 +120,13 @@ byte_text_share(enum database_encoding encoding, const char **text_io, struct ar
 }
 
 /* ---- checks ---- */
+
+static bool
+has_character(enum database_encoding encoding, uint32_t code)
+{
+    return encoding == DATABASE_UTF8 || code < ENCODING_ASCII_END ||
+           (encoding == DATABASE_LATIN1 && code <= UINT8_MAX);
+}
 
 enum status
 byte_text_refuse(enum database_encoding encoding, const char *what, struct diag *diag)
