@@ -2,9 +2,11 @@
 #include "sql/settings/settings_value.h"
 #include "base/errors.h"
 #include "sql/settings/settings_number.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/datetime.h"
 #include "sql/types/encoding_map.h"
 #include "sql/types/name_list.h"
+#include "sql/types/utf8.h"
 #include "sql/types/zone.h"
 
 #include <ctype.h>
@@ -362,13 +364,33 @@ check_locale(enum setting_id id, const char *value, struct diag *diag)
     return is_like_c ? STATUS_OK : not_supported(&setting_table[id], value, diag);
 }
 
+/* As in PostgreSQL, the value is cut like a name, and has a question mark for each byte that is
+ * not printable ASCII. */
+static const char *
+clean_application_name(enum database_encoding encoding, const char *value,
+                       char out[SETTING_VALUE_MAX])
+{
+    const struct slice text = slice_from_text(value);
+    const size_t size = byte_text_clip(encoding, text, NAME_TEXT_MAX - 1);
+    char *to = out;
+    for (size_t i = 0; i < size; i += encoding == DATABASE_UTF8 ? 1 : utf8_size(text.data[i])) {
+        *to++ = (char)(text.data[i] >= ' ' && text.data[i] <= '~' ? text.data[i] : '?');
+    }
+    *to = '\0';
+    return out;
+}
+
 static enum status
 check_text(enum setting_id id, const struct text_style *style, const char **value,
            char out[SETTING_VALUE_MAX], struct diag *diag)
 {
+    const enum database_encoding encoding = style != NULL ? style->encoding : DATABASE_UTF8;
     switch (id) {
+    case SETTING_APPLICATION_NAME:
+        *value = clean_application_name(encoding, *value, out);
+        return STATUS_OK;
     case SETTING_CLIENT_ENCODING:
-        return check_encoding(style != NULL ? style->encoding : DATABASE_UTF8, value, diag);
+        return check_encoding(encoding, value, diag);
     case SETTING_DATESTYLE:
         return check_date_style(style, value, out, diag);
     case SETTING_TIMEZONE:

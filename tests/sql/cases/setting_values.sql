@@ -98,3 +98,6 @@ SET bytea_output = 'he';
 SET default_transaction_isolation = 'read';
 SET default_transaction_isolation = 'READ Committed';
 RESET default_transaction_isolation;
+-- An application's name has only printable ASCII.
+SELECT set_config('application_name', E'café\tж', false);
+RESET application_name;
