@@ -10,6 +10,7 @@
 #include "base/tally.h"
 #include "base/tls.h"
 #include "sql/sql.h"
+#include "sql/types/database_encoding.h"
 #include "storage/txn/locks/lock_list.h"
 
 #define ACTIVITY_TEXT_BYTES 1024U /* of a query; a longer one is cut */
@@ -68,6 +69,7 @@ struct copy_report {
 struct session_report {
     uint64_t session_no;
     uint32_t role_id, database_id;
+    enum database_encoding encoding;
     char user[ACTIVITY_NAME_BYTES], database[ACTIVITY_NAME_BYTES];
     char application[ACTIVITY_NAME_BYTES];
     struct sql_end client;

@@ -56,7 +56,10 @@ put_statement(struct view_writer *out, const struct tally *statement, bool reads
     TRY(catalog_database_by_id(out->cx, database_id, &database));
     view_put(out, (struct value){.is_null = !is_shown,
                                  .i64 = (int64_t)counts[STATEMENT_FINGERPRINT]});
-    view_put_text(out, is_shown ? statement->label : "<insufficient privilege>");
+    /* PostgreSQL converts these texts for LATIN1, and leaves their bytes for SQL_ASCII. */
+    view_put_text_from(
+        out, out->cx->encoding == DATABASE_LATIN1 ? DATABASE_LATIN1 : database.encoding,
+        is_shown ? statement->label : "<insufficient privilege>");
     view_put_int(out, role_id);
     view_put_text(out, role.id != 0 ? role.name : NULL);
     view_put_count(out, counts[STATEMENT_CALLS]);

@@ -358,7 +358,7 @@ refused_rows(void *arg, struct view_writer *out)
     for (unsigned i = 0; i < count; i++) {
         const struct crashed_statement *crash = &entries[i].crash;
         view_put_int(out, id_of(crash->role, crash->fingerprint));
-        view_put_text(out, crash->role);
+        view_put_text_from(out, DATABASE_UTF8, crash->role);
         view_put_text(out, crash->text);
         view_put_text(out, crash->node);
         view_put_time(out, crash->crashed_us);

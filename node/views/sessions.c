@@ -54,7 +54,7 @@ put_activity(struct view_writer *out, const struct session_report *session)
     view_put_text(out, session->is_active ? waits[session->wait][1] : "ClientRead");
     view_put_text(out, state_name(session));
     view_put_float(out, (double)session->cpu_ns / 1e6);
-    view_put_text(out, session->text);
+    view_put_text_from(out, session->encoding, session->text);
 }
 
 enum status
@@ -102,9 +102,9 @@ put_session(struct view_writer *out, const struct listed_session *listed)
 {
     const struct session_report *session = listed->report;
     put_nonzero(out, session->session_no);
-    view_put_text(out, session->database);
+    view_put_text_from(out, DATABASE_UTF8, session->database);
     view_put_int(out, session->role_id);
-    view_put_text(out, session->user);
+    view_put_text_from(out, DATABASE_UTF8, session->user);
     view_put_text(out, session->application);
     view_put_text(out, listed->client_node);
     if (listed->is_shown) {
@@ -175,7 +175,7 @@ view_put_progress_head(struct view_writer *out, uint64_t session_no, uint32_t da
 {
     put_nonzero(out, session_no);
     view_put_int(out, database_id);
-    view_put_text(out, database);
+    view_put_text_from(out, DATABASE_UTF8, database);
 }
 
 static void

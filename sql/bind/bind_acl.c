@@ -17,18 +17,34 @@ sees_items(const struct binder *b)
 }
 
 static struct expr *
+shown_as(struct binder *b, struct expr *texts, const struct type *type)
+{
+    struct expr *args[2 + SHOWN_INPUT_COUNT] = {texts, bind__int(b, shown_acl_rule(type))};
+    for (unsigned i = 2; i < ARRAY_SIZE(args); i++) {
+        args[i] = bind__bool(b, true);
+    }
+    return bind__syntax_call(b, "shown_column", type, ARRAY_SIZE(args), args);
+}
+
+static struct expr *
 as_items(struct binder *b, struct expr *texts)
 {
     if (!sees_items(b)) {
         return texts;
     }
-    const struct type *type = texts->type == TYPE_TEXT ? TYPE_ACLITEM : TYPE_ACLITEM_ARRAY;
-    struct expr *args[2 + SHOWN_INPUT_COUNT] = {texts, bind__int(b, shown_acl_rule(type))};
-    for (unsigned i = 2; i < ARRAY_SIZE(args); i++) {
-        args[i] = bind__bool(b, true);
-    }
     b->reading = READING_AS_POSTGRES;
-    return bind__syntax_call(b, "shown_column", type, ARRAY_SIZE(args), args);
+    return shown_as(b, texts, texts->type == TYPE_TEXT ? TYPE_ACLITEM : TYPE_ACLITEM_ARRAY);
+}
+
+/* aclexplode() takes texts with the names that the database sees (byte_text.h), as the cast
+ * from aclitem[] gives them. The texts of a catalog have the stored names. */
+struct expr *
+bind__acl_argument(struct binder *b, const char *function, struct expr *arg)
+{
+    return b->cx->encoding != DATABASE_UTF8 && arg->type == TYPE_TEXT_ARRAY &&
+                   strcmp(function, "aclexplode") == 0
+               ? shown_as(b, arg, TYPE_TEXT_ARRAY)
+               : arg;
 }
 
 struct expr *

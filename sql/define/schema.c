@@ -59,9 +59,7 @@ statement_create_schema(struct sql_session *session, struct run *run, struct sql
     TRY(catalog_named_role(cx, ast->owner, &owner));
     TRY(access_require(cx, ACL_DATABASE, cx->database_id, RIGHT_CREATE));
     TRY(access_require_member(cx, &owner));
-    const char *name = ast->name != NULL
-                           ? ast->name
-                           : byte_text_shared_name(cx->encoding, owner.name, cx->arena);
+    const char *name = ast->name != NULL ? ast->name : owner.name;
     TRY(byte_text_check_name(cx->encoding, slice_from_text(name), cx->diag));
     if (strncmp(name, "pg_", 3) == 0) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_RESERVED_NAME,

@@ -50,10 +50,11 @@ set_password(struct sql_session *session, const char *text, struct sql_sink *sin
     if (text == NULL) {
         return STATUS_OK;
     }
+    const char *salt = catalog_stored_role_name(cx, role);
     struct verifier given;
     bool is_verifier = verifier_parse(text, &given), is_md5 = md5_password_is(text);
     if (is_verifier ? verifier_matches(&given, "")
-        : is_md5    ? md5_password_matches(text, "", role->name)
+        : is_md5    ? md5_password_matches(text, "", salt)
                     : text[0] == '\0') {
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                        "empty string is not a valid password, clearing password");
@@ -73,7 +74,7 @@ set_password(struct sql_session *session, const char *text, struct sql_sink *sin
         return STATUS_UNSUPPORTED;
     }
     char made[VERIFIER_TEXT_MAX];
-    if (makes_md5 ? !md5_password_make(text, role->name, made) : !verifier_make(text, made)) {
+    if (makes_md5 ? !md5_password_make(text, salt, made) : !verifier_make(text, made)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
                          "could not encrypt the password");
     }

@@ -21,7 +21,6 @@
 #include "sql/session/superuser_settings.h"
 #include "sql/session/transaction_modes.h"
 #include "sql/sql_move.h"
-#include "sql/types/byte_text.h"
 #include "storage/txn/serial/serial.h"
 
 #include <stdio.h>
@@ -314,8 +313,7 @@ assume_role(struct sql_context *cx, struct setting_change change, enum setting_s
     struct role role;
     TRY(catalog_role_by_id(cx, change.role_id, &role));
     if (role.id != 0 && !is_confirmed) {
-        TRY(session__set(cx, change.name,
-                         byte_text_shared_name(cx->encoding, role.name, cx->arena), scope));
+        TRY(session__set(cx, change.name, role.name, scope));
     }
     role = (struct role){.id = change.role_id, .name = change.value};
     role.flags[ROLE_SUPERUSER] = change.is_superuser;

@@ -9,7 +9,6 @@
 #include "sql/session/session_state.h"
 #include "sql/session/superuser_settings.h"
 #include "sql/sql_move.h"
-#include "sql/types/byte_text.h"
 
 #include <strings.h>
 
@@ -129,7 +128,6 @@ set_role(struct sql_context *cx, enum setting_id id, const char *name, enum sett
     }
     if (name != NULL && (id != SETTING_ROLE || strcmp(name, role.name) != 0)) {
         TRY(find_assumed(cx, id, name, &role));
-        role.name = byte_text_shared_name(cx->encoding, role.name, cx->arena);
         TRY(scope == SCOPE_LOCAL ? STATUS_OK : rights_vouch(cx));
         const bool is_in_doubt = rights_are_in_doubt(cx->session);
         cx->session->is_role_unconfirmed |= scope == SCOPE_SESSION && is_in_doubt;

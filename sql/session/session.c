@@ -29,7 +29,6 @@
 #include "sql/sql_move.h"
 #include "sql/types/byte_text.h"
 #include "sql/types/encoding_map.h"
-#include "sql/types/utf8.h"
 #include "sql/types/zone.h"
 #include "storage/txn/serial/serial.h"
 
@@ -132,12 +131,13 @@ static enum status
 check_client_login(struct sql_session *session, const struct earlier_login *earlier,
                    bool is_admitted, struct role *role_out)
 {
+    struct sql_context *cx = &session->cx;
+    const char *user = byte_text_shared_name(cx->encoding, session->user, cx->arena);
     if (earlier->role_id == 0) {
-        return catalog_check_login(&session->cx, session->user, session->database, is_admitted,
-                                   role_out);
+        return catalog_check_login(cx, user, session->database, is_admitted, role_out);
     }
     TRY(rights_check_login_again(session, earlier->role_id, is_admitted, role_out));
-    role_out->name = session->user;
+    role_out->name = user;
     if (earlier->tells_superuser) {
         role_out->flags[ROLE_SUPERUSER] = earlier->was_superuser;
     }
@@ -156,11 +156,6 @@ log_in(struct sql_session *session, const struct sql_session_options *options,
             ? check_node_login(session, &role)
             : check_client_login(session, earlier, options->is_admitted, &role));
     TRY(options->is_admitted ? STATUS_OK : rights_vouch(&session->cx));
-    if (session->cx.encoding != DATABASE_UTF8 && !session->is_of_node &&
-        !(utf8_is_ascii(slice_from_text(session->user)) &&
-          utf8_is_ascii(slice_from_text(session->database)))) {
-        return byte_text_refuse(session->cx.encoding, "a login with a name beyond ASCII", diag);
-    }
     mutex_lock(&session->engine->sessions_mu);
     session->login_role = role.id;
     mutex_unlock(&session->engine->sessions_mu);

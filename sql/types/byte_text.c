@@ -87,21 +87,7 @@ byte_text_to_shared(enum database_encoding encoding, const char *text, struct ar
         return text;
     }
     const struct slice bytes = byte_text_bytes(slice_from_text(text), arena);
-    uint8_t *shared = arena_alloc(arena, 2 * bytes.size + 2);
-    size_t size = 0;
-    for (size_t at = 0; at < bytes.size;) {
-        const struct slice run =
-            slice_make(bytes.data + at, MIN(utf8_size(bytes.data[at]), bytes.size - at));
-        if (run.size > 1 && utf8_valid_prefix(run) == run.size) {
-            memcpy(shared + size, run.data, run.size);
-            size += run.size;
-            at += run.size;
-        } else {
-            size += utf8_encode(bytes.data[at++], shared + size);
-        }
-    }
-    shared[size] = 0;
-    return (const char *)shared;
+    return arena_strndup(arena, bytes.data, bytes.size);
 }
 
 enum status

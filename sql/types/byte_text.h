@@ -23,7 +23,9 @@ size_t byte_text_clip(enum database_encoding encoding, struct slice text, size_t
 
 /* Roles, databases and tablespaces belong to all databases, so their names, comments and
  * settings may have any character. A database sees the bytes of their UTF-8, so two names never
- * look alike. The first two give that view, and the third is the reverse. UTF8 is allowed. */
+ * look alike. The structs that the catalog gives and takes hold that view. The first two
+ * functions make it. The third is the reverse, whose result matches no stored name if it is not
+ * valid UTF-8. UTF8 is allowed. */
 struct slice byte_text_from_shared(enum database_encoding encoding, struct slice text,
                                    struct arena *arena);
 const char *byte_text_shared_name(enum database_encoding encoding, const char *name,

@@ -10,7 +10,7 @@ wait_for 30 all_healthy
 PRIMARY=$(port_of "$(primary_name)")
 read -r R OTHER <<<"$(all_ports | grep -vx "$PRIMARY" | xargs)"
 ALL_BYTES=$(python3 -c 'import hashlib; print(hashlib.md5(bytes(range(1, 256))).hexdigest())')
-must "$R" 'CREATE ROLE é; CREATE ROLE "Ã©"; CREATE ROLE "Ж"'
+must "$R" 'CREATE ROLE é LOGIN; CREATE ROLE "Ã©"; CREATE ROLE "Ж"'
 
 for encoding in SQL_ASCII LATIN1; do
     db=${encoding,,}
@@ -48,6 +48,7 @@ for encoding in SQL_ASCII LATIN1; do
         CREATE TRIGGER t AFTER DELETE ON file EXECUTE FUNCTION f(E'\\xe9')"
     equal "roles whose names spell each other" 2 "$(in_db "$db" "$R" "SELECT count(DISTINCT rolname) FROM pg_roles
         WHERE rolname IN ('é', 'Ã©') AND quote_ident(rolname)::regrole = oid")"
+    in_db "$db" "$R" 'ALTER DEFAULT PRIVILEGES GRANT SELECT ON SEQUENCES TO "Ж"'
     pg_dump -p "$R" -Fc -f "$WORK/dump" "$db" || fail "pg_dump"
     must "$R" "DROP DATABASE $db"
     pg_restore -p "$R" -C -e -d postgres "$WORK/dump" || fail "pg_restore"
@@ -58,6 +59,14 @@ for encoding in SQL_ASCII LATIN1; do
         current_setting('app.y') LIKE '% Ж' FROM pg_class JOIN pg_roles r ON r.oid = relowner WHERE relname = 'file' AND rolname = 'Ж'")"
     equal "a role in other places" '"Ж"|Ж|Ж' "$(in_db "$db" "$R" "SET ROLE \"Ж\"; SELECT DISTINCT grantor::regrole, current_user, current_setting('role')
         FROM pg_class, aclexplode(relacl) WHERE relname = 'file'")"
+    in_db "$db" "$R" 'CREATE TABLE granted (); GRANT SELECT ON granted TO "Ã©"'
+    equal "a grantee and its description" 'Ã©|role Ã©|t' "$(in_db "$db" "$R" "SELECT grantee, pg_describe_object('pg_authid'::regclass, '\"Ã©\"'::regrole, 0),
+        to_regrole(E'\\xe9') IS NULL FROM information_schema.table_privileges WHERE table_name = 'granted' AND grantee <> 'postgres'")"
+    [[ $(psql -X -p "$R" "$db" -c 'DROP ROLE "Ã©"' 2>&1) == *'role "Ã©" cannot be dropped'* ]] || fail "DROP ROLE"
+    equal "a login beyond ASCII" 'é|é' "$(PGUSER=é in_db "$db" "$R" "SELECT session_user, usename FROM pg_stat_activity WHERE pid = pg_backend_pid()")"
+    PGUSER=é in_db "$db" "$R" "SET password_encryption = md5; ALTER ROLE CURRENT_USER PASSWORD 'secret'"
+    equal "the name is the salt" t "$(must "$R" "SELECT rolpassword = 'md5' || md5('secreté') FROM pg_authid WHERE rolname = 'é'")"
+    fails_with 0A000 postgres "ALTER DATABASE $db RENAME TO é"
     equal "the arguments of a trigger" '\xe900' "$(in_db "$db" "$R" "SELECT tgargs FROM pg_trigger")"
     equal "the name of the index" $'h\xe4sh' "$(in_db "$db" "$R" "SELECT indexname FROM pg_indexes WHERE tablename = 'file'")"
 

@@ -28,7 +28,8 @@ find_role(struct sql_context *cx, uint32_t index, struct value key, struct role 
     if (status == STATUS_OK && found) {
         const struct value *v = scan.values;
         role_out->id = v[COL_PG_AUTHID_OID].u32;
-        role_out->name = copy_text(cx, &v[COL_PG_AUTHID_ROLNAME]);
+        role_out->name = byte_text_shared_name(
+            cx->encoding, copy_text(cx, &v[COL_PG_AUTHID_ROLNAME]), cx->arena);
         for (unsigned i = 0; i < ROLE_FLAG_COUNT; i++) {
             role_out->flags[i] = v[COL_PG_AUTHID_ROLSUPER + i].b != 0;
         }
@@ -51,6 +52,12 @@ enum status
 catalog_role_by_id(struct sql_context *cx, uint32_t id, struct role *role_out)
 {
     return find_role(cx, AUTHID_OID_INDEX, value_oid(id), role_out);
+}
+
+const char *
+catalog_stored_role_name(struct sql_context *cx, const struct role *role)
+{
+    return byte_text_to_shared(cx->encoding, role->name, cx->arena);
 }
 
 enum status
@@ -145,7 +152,9 @@ enum status
 catalog_update_role(struct sql_context *cx, const struct role *role)
 {
     struct value key = value_oid(role->id);
-    TRY(catalog__edit_row(cx, AUTHID_OID_INDEX, &key, 1, fill_row, role));
+    struct role stored = *role;
+    stored.name = catalog_stored_role_name(cx, role);
+    TRY(catalog__edit_row(cx, AUTHID_OID_INDEX, &key, 1, fill_row, &stored));
     return catalog__finish_change(cx);
 }
 

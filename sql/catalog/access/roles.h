@@ -53,6 +53,8 @@ MUST_CHECK enum status catalog_role_by_name(struct sql_context *cx, const char *
                                             struct role *role_out);
 MUST_CHECK enum status catalog_role_by_id(struct sql_context *cx, uint32_t id,
                                           struct role *role_out);
+/* The name as pg_authid stores it. `role->name` is what the database sees (byte_text.h). */
+const char *catalog_stored_role_name(struct sql_context *cx, const struct role *role);
 /* As catalog_role_by_name(); 42704 if there is no such role. */
 MUST_CHECK enum status catalog_require_role(struct sql_context *cx, const char *name,
                                             struct role *role_out);

@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/event_trigger.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
@@ -13,7 +14,6 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
-#include "sql/types/byte_text.h"
 
 const struct fixed_object catalog__fixed_objects[] = {
     {ACL_LANGUAGE, LANGUAGE_INTERNAL_OID, "internal"},
@@ -126,6 +126,7 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
     const struct tablespace_def *tablespace;
     struct installed_extension *extension;
     struct event_trigger *trigger;
+    struct database database;
     *name_out = NULL;
     switch (ref.kind) {
     case ACL_FUNCTION:
@@ -160,12 +161,13 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
             *name_out = one->kind == ref.kind && one->id == ref.id ? one->name : *name_out;
         }
         return STATUS_OK;
+    case ACL_DATABASE:
+        TRY(catalog_database_by_id(cx, ref.id, &database));
+        *name_out = database.name;
+        return STATUS_OK;
     default:
-        TRY(catalog__read_row(cx,
-                              ref.kind == ACL_SCHEMA     ? NAMESPACE_OID_INDEX
-                              : ref.kind == ACL_DATABASE ? DATABASE_OID_INDEX
-                                                         : CLASS_OID_INDEX,
-                              &key, 1, &row));
+        TRY(catalog__read_row(
+            cx, ref.kind == ACL_SCHEMA ? NAMESPACE_OID_INDEX : CLASS_OID_INDEX, &key, 1, &row));
         *name_out =
             row == NULL ? NULL : arena_strndup(cx->arena, row[1].bytes.data, row[1].bytes.size);
         return STATUS_OK;
@@ -222,10 +224,10 @@ securable_find(struct sql_context *cx, enum acl_kind kind, const char *name, uin
         sqlstate = SQLSTATE_INVALID_SCHEMA_NAME;
         TRY(catalog_schema_id(cx, name, id_out));
     } else if (kind == ACL_DATABASE) {
-        struct value key = value_text(byte_text_to_shared(cx->encoding, name, cx->arena)), *row;
+        struct database database;
         sqlstate = SQLSTATE_INVALID_CATALOG_NAME;
-        TRY(catalog__read_row(cx, DATABASE_NAME_INDEX, &key, 1, &row));
-        *id_out = row == NULL ? 0 : row[COL_PG_DATABASE_OID].u32;
+        TRY(catalog_database_by_name(cx, name, &database));
+        *id_out = database.id;
     } else if (kind == ACL_TABLESPACE) {
         const struct tablespace_def *tablespace;
         TRY(catalog_find_tablespace(cx, name, 0, &tablespace));

@@ -551,7 +551,8 @@ mentions_role_users(struct sql_context *cx, uint32_t id, struct mention_users *u
 {
     struct role role;
     TRY(catalog_role_by_id(cx, id, &role));
-    const uint32_t key = role.name != NULL ? name_key(slice_from_text(role.name)) : 0;
+    const uint32_t key =
+        role.name != NULL ? name_key(slice_from_text(catalog_stored_role_name(cx, &role))) : 0;
     return mentions_users(cx, (struct sought){.ids = {id, key}, .as_role = true}, users_out);
 }
 

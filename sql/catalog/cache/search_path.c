@@ -3,7 +3,6 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/temporary.h"
-#include "sql/types/byte_text.h"
 #include "sql/types/name_list.h"
 
 #include <stdio.h>
@@ -38,9 +37,8 @@ put_user_name(struct sql_context *cx, struct search_path_walk *walk)
     struct arena_mark mark = arena_mark(cx->arena);
     TRY(sql_role(cx) == BOOTSTRAP_ROLE ? STATUS_OK
                                        : catalog_role_by_id(cx, sql_role(cx), &role));
-    snprintf(walk->name, sizeof(walk->name), "%s",
-             role.name != NULL ? byte_text_shared_name(cx->encoding, role.name, cx->arena)
-                               : "");
+    const bool may_name_schema = role.name != NULL && strlen(role.name) < sizeof(walk->name);
+    snprintf(walk->name, sizeof(walk->name), "%s", may_name_schema ? role.name : "");
     arena_rewind(cx->arena, mark);
     return STATUS_OK;
 }

@@ -26,6 +26,7 @@ static struct database
 database_of(struct sql_context *cx, const struct value *row)
 {
     uint32_t tablespace = row[COL_PG_DATABASE_DATTABLESPACE].u32;
+    const char *name = copy_text(cx, &row[COL_PG_DATABASE_DATNAME]);
     enum database_encoding encoding = DATABASE_UTF8;
     UNUSED(
         encoding_as_database(encoding_of_number(row[COL_PG_DATABASE_ENCODING].i32), &encoding));
@@ -33,7 +34,7 @@ database_of(struct sql_context *cx, const struct value *row)
                              .owner = row[COL_PG_DATABASE_DATDBA].u32,
                              .tablespace =
                                  tablespace == TABLESPACE_DEFAULT_OID ? 0 : tablespace,
-                             .name = copy_text(cx, &row[COL_PG_DATABASE_DATNAME]),
+                             .name = byte_text_shared_name(cx->encoding, name, cx->arena),
                              .collate = copy_text(cx, &row[COL_PG_DATABASE_DATCOLLATE]),
                              .ctype = copy_text(cx, &row[COL_PG_DATABASE_DATCTYPE]),
                              .encoding = encoding,
@@ -256,7 +257,9 @@ enum status
 catalog_update_database(struct sql_context *cx, const struct database *database)
 {
     struct value key = value_oid(database->id);
-    TRY(catalog__edit_row(cx, DATABASE_OID_INDEX, &key, 1, edit_options, database));
+    struct database stored = *database;
+    stored.name = byte_text_to_shared(cx->encoding, database->name, cx->arena);
+    TRY(catalog__edit_row(cx, DATABASE_OID_INDEX, &key, 1, edit_options, &stored));
     return catalog__finish_change(cx);
 }
 

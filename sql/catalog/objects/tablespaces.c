@@ -43,7 +43,9 @@ catalog_tablespaces(struct sql_context *cx, struct tablespace_list *list_out)
            list_out->count < capacity) {
         items[list_out->count++] = (struct tablespace_def){
             .id = scan.values[COL_RUSTYDB_TABLESPACE_OID].u32,
-            .name = keep_text(cx, &scan.values[COL_RUSTYDB_TABLESPACE_SPCNAME]),
+            .name = byte_text_shared_name(
+                cx->encoding, keep_text(cx, &scan.values[COL_RUSTYDB_TABLESPACE_SPCNAME]),
+                cx->arena),
             .location = keep_text(cx, &scan.values[COL_RUSTYDB_TABLESPACE_SPCLOCATION])};
     }
     catalog__scan_close(&scan);
@@ -56,7 +58,6 @@ catalog_find_tablespace(struct sql_context *cx, const char *name, uint32_t id,
 {
     struct tablespace_list list;
     *found_out = NULL;
-    name = name == NULL ? NULL : byte_text_to_shared(cx->encoding, name, cx->arena);
     TRY(catalog_tablespaces(cx, &list));
     for (unsigned i = 0; i < list.count; i++) {
         if (name != NULL ? strcmp(list.items[i].name, name) == 0 : list.items[i].id == id) {
@@ -77,8 +78,7 @@ view_tablespaces(const struct table_def *table, struct sql_context *cx,
     for (const struct tablespace_def *one = list.items; one < list.items + list.count; one++) {
         struct value *v = view_rows_add(&rows);
         v[COL_PG_TABLESPACE_OID] = value_oid(one->id);
-        v[COL_PG_TABLESPACE_SPCNAME] =
-            value_text(byte_text_shared_name(cx->encoding, one->name, cx->arena));
+        v[COL_PG_TABLESPACE_SPCNAME] = value_text(one->name);
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_TABLESPACE, one->id, 0},
                                     &v[COL_PG_TABLESPACE_SPCOWNER],
                                     &v[COL_PG_TABLESPACE_SPCACL]));

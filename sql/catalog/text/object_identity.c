@@ -491,9 +491,9 @@ identify_method(struct sql_context *cx, struct object_address at, struct object_
 static enum status
 role_name(struct sql_context *cx, uint32_t id, const char **name_out)
 {
-    struct value *row;
-    TRY(read_row(cx, PG_AUTHID_OID, AUTHID_OID_INDEX, id, &row));
-    *name_out = row == NULL ? NULL : text_of(cx, &row[COL_PG_AUTHID_ROLNAME]);
+    struct role role;
+    TRY(catalog_role_by_id(cx, id, &role));
+    *name_out = role.name;
     return STATUS_OK;
 }
 

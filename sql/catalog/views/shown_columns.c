@@ -61,11 +61,16 @@ show_acl_item(const struct showing *s, struct value *value_io)
     }
     struct sql_context cx = *s->cx;
     cx.arena = s->arena;
-    return acl_item_from_stored(&cx, value_io->bytes, &value_io->bytes);
+    TRY(acl_item_from_stored(&cx, value_io->bytes, &value_io->bytes));
+    /* The item of a role that has been dropped keeps its names. */
+    value_io->bytes = byte_text_from_shared(cx.encoding, value_io->bytes, s->arena);
+    return STATUS_OK;
 }
 
 static enum status
-show_acl(const struct showing *s, struct value *value_io)
+show_each(const struct showing *s, const struct type *type,
+          enum status (*show)(const struct showing *s, struct value *value_io),
+          struct value *value_io)
 {
     if (value_io->is_null) {
         return STATUS_OK;
@@ -73,13 +78,19 @@ show_acl(const struct showing *s, struct value *value_io)
     struct array stored = array_open(TYPE_TEXT_ARRAY, value_io->bytes);
     struct array_builder shown;
     enum status status = STATUS_OK;
-    array_begin(&shown, TYPE_ACLITEM);
+    array_begin(&shown, type);
     for (struct value item; status == STATUS_OK && array_next(&stored, &item);) {
-        status = show_acl_item(s, &item);
+        status = show(s, &item);
         array_add(&shown, &item);
     }
     value_io->bytes = array_finish(&shown, s->arena);
     return status;
+}
+
+static enum status
+show_acl(const struct showing *s, struct value *value_io)
+{
+    return show_each(s, TYPE_ACLITEM, show_acl_item, value_io);
 }
 
 /* The row of a system relation or schema has the ACL of the database `postgres`. */
@@ -114,8 +125,16 @@ show_schema_acl(const struct showing *s, struct value *value_io)
 static enum status
 show_shared_text(const struct showing *s, struct value *value_io)
 {
-    value_io->bytes = byte_text_from_shared(s->cx->encoding, value_io->bytes, s->arena);
+    if (!value_io->is_null) {
+        value_io->bytes = byte_text_from_shared(s->cx->encoding, value_io->bytes, s->arena);
+    }
     return STATUS_OK;
+}
+
+static enum status
+show_shared_texts(const struct showing *s, struct value *value_io)
+{
+    return show_each(s, TYPE_TEXT, show_shared_text, value_io);
 }
 
 /* ---- pg_attribute ---- */
@@ -364,7 +383,7 @@ show_options(const struct showing *s, struct value *value_io)
     }
 
 /* An input that is left out is the first column, which is the oid. */
-enum { RULE_ACL_ITEM, RULE_ACL, FIRST_RULE_OF_COLUMN };
+enum { RULE_ACL_ITEM, RULE_ACL, RULE_ACL_TEXTS, FIRST_RULE_OF_COLUMN };
 
 static const struct rule {
     uint32_t relation;
@@ -374,6 +393,7 @@ static const struct rule {
 } rules[] = {
     [RULE_ACL_ITEM] = {.show = show_acl_item},
     [RULE_ACL] = {.show = show_acl},
+    [RULE_ACL_TEXTS] = {.show = show_shared_texts},
     {PG_ATTRIBUTE_OID,
      COL_PG_ATTRIBUTE_ATTMISSINGVAL,
      show_missing,
@@ -407,7 +427,9 @@ static const struct rule {
 unsigned
 shown_acl_rule(const struct type *type)
 {
-    return type == TYPE_ACLITEM ? RULE_ACL_ITEM : RULE_ACL;
+    return type == TYPE_ACLITEM         ? RULE_ACL_ITEM
+           : type == TYPE_ACLITEM_ARRAY ? RULE_ACL
+                                        : RULE_ACL_TEXTS;
 }
 
 /* The rules for xmin have the numbers behind the others. */

@@ -20,7 +20,8 @@ const unsigned *shown_xmin_find(const struct table_def *relation, unsigned *rule
 bool shown_acls_are_typed(const struct sql_context *cx);
 bool shown_column_is_acl(const struct table_def *table, unsigned column_no);
 /* Returns the rule that turns a text or text[] with the names of roles into `type`, which is
- * aclitem or its array. It reads no input, but the first must not be NULL. */
+ * aclitem, its array, or text[] with the names as the database sees them. It reads no
+ * input, but the first must not be NULL. */
 unsigned shown_acl_rule(const struct type *type);
 /* Replaces the stored value by the shown one, whose bytes lie in `arena`. */
 MUST_CHECK enum status shown_column_compute(struct sql_context *cx, unsigned rule_no,

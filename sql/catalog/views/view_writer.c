@@ -7,6 +7,7 @@
 #include "sql/catalog/views/views.h"
 #include "sql/func/func_session.h"
 #include "sql/host.h"
+#include "sql/types/byte_text.h"
 #include "sql/types/utf8.h"
 
 #include <math.h>
@@ -99,6 +100,14 @@ view_put_text(struct view_writer *out, const char *text)
     /* A host's texts may be cut, or quote file names. SQL's functions rely on valid UTF-8. */
     char *copy = text == NULL ? NULL : utf8_mend(arena_strdup(out->cx->arena, text));
     view_put(out, value_text(copy));
+}
+
+void
+view_put_text_from(struct view_writer *out, enum database_encoding source, const char *text)
+{
+    view_put_text(out, source == DATABASE_UTF8 && text != NULL
+                           ? byte_text_shared_name(out->cx->encoding, text, out->cx->arena)
+                           : text);
 }
 
 void

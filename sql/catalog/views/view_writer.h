@@ -29,7 +29,11 @@ void view_put_int(struct view_writer *out, int64_t value); /* of any width, or a
 void view_put_count(struct view_writer *out, uint64_t value);
 void view_put_float(struct view_writer *out, double value);    /* NAN is NULL */
 void view_put_text(struct view_writer *out, const char *text); /* NULL is NULL */
-void view_put_time(struct view_writer *out, int64_t wall_us);  /* since 1970; 0 is NULL */
+/* A text from a database with the encoding `source`, which the reader gets as the same bytes.
+ * The names of roles and databases that the node holds have the source UTF8. */
+void view_put_text_from(struct view_writer *out, enum database_encoding source,
+                        const char *text);
+void view_put_time(struct view_writer *out, int64_t wall_us); /* since 1970; 0 is NULL */
 
 /* table_def.view_rows of every host view. */
 MUST_CHECK enum status view_of_host(const struct table_def *table, struct sql_context *cx,

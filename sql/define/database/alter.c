@@ -62,6 +62,7 @@ rename_database(struct sql_session *session, const struct ast_database *ast)
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "renaming a database to \"%s\" is not supported", ast->new_name);
     }
+    TRY(database__check_name_for(cx, ast->new_name, database.encoding));
     TRY(database_require_unused(session, &database, "database"));
     database.name = ast->new_name;
     return catalog_update_database(cx, &database);

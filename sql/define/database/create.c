@@ -161,20 +161,25 @@ choose_locale(struct sql_context *cx, const struct ast_database *ast,
 }
 
 /* The node works in `postgres` with texts of all databases. */
+enum status
+database__check_name_for(struct sql_context *cx, const char *name,
+                         enum database_encoding encoding)
+{
+    if (encoding != DATABASE_UTF8 &&
+        (strcmp(name, DATABASE_POSTGRES_NAME) == 0 || !utf8_is_ascii(slice_from_text(name)))) {
+        return refuse(cx, "this name and encoding", encoding_of_database(encoding)->name,
+                      "Use UTF8 for \"postgres\" and for names beyond ASCII.");
+    }
+    return STATUS_OK;
+}
+
 static enum status
 choose_encoding(struct sql_context *cx, const struct ast_database *ast,
                 const struct database *template, struct database *database)
 {
     database->encoding = template->encoding;
     TRY(read_encoding(cx, database__find_option(ast, "encoding"), &database->encoding));
-    if (database->encoding != DATABASE_UTF8 &&
-        (strcmp(ast->name, DATABASE_POSTGRES_NAME) == 0 ||
-         !utf8_is_ascii(slice_from_text(ast->name)))) {
-        return refuse(cx, "this name and encoding",
-                      encoding_of_database(database->encoding)->name,
-                      "Use UTF8 for \"postgres\" and for names beyond ASCII.");
-    }
-    return STATUS_OK;
+    return database__check_name_for(cx, ast->name, database->encoding);
 }
 
 static enum status

@@ -29,6 +29,9 @@ MUST_CHECK enum status database__read_limits(struct sql_context *cx,
 MUST_CHECK enum status database__read_tablespace(struct sql_session *session,
                                                  const struct ast_database *ast,
                                                  struct database *database_io);
+/* 0A000 if a database with this encoding cannot have this name. */
+MUST_CHECK enum status database__check_name_for(struct sql_context *cx, const char *name,
+                                                enum database_encoding encoding);
 /* 42P04 */
 MUST_CHECK enum status database__check_free_name(struct sql_context *cx, const char *name);
 

@@ -299,6 +299,7 @@ report_session(const struct sql_session *session, struct session_report *report)
     report->copy.excluded_rows = READ(activity->copy.excluded_rows);
     snprintf(report->user, sizeof(report->user), "%s", session->user);
     report->database_id = session->cx.database_id;
+    report->encoding = session->cx.encoding;
     snprintf(report->database, sizeof(report->database), "%s", session->database);
     snprintf(report->tls, sizeof(report->tls), "%s", report->has_client ? activity->tls : "");
     read_text(activity, activity->application, report->application,

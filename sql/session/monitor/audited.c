@@ -3,6 +3,7 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/session/session_state.h"
+#include "sql/types/byte_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -28,7 +29,8 @@ acting_role(struct sql_session *session)
 static void
 report(struct sql_session *session, struct audited_statement statement)
 {
-    const char *role = acting_role(session);
+    const char *role =
+        byte_text_to_shared(session->cx.encoding, acting_role(session), session->cx.arena);
     statement.role = strcmp(role, session->user) != 0 ? role : NULL;
     statement.user = session->user;
     statement.session_no = session->session_no;
