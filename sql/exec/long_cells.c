@@ -101,10 +101,32 @@ decoder__filter_long(struct decoder *decoder, struct node *node, bool *any_out)
 
 /* ---- references in batches ---- */
 
+/* A reference that names its table begins with this byte and the table's id. The head of a long
+ * value in a row is odd. */
+#define NAMES_TABLE 0U
+#define NAME_BYTES (1 + sizeof(struct object_id))
+
+static bool
+names_table(struct slice late)
+{
+    return late.data[0] == NAMES_TABLE;
+}
+
+static struct object_id
+table_of(struct slice late, struct object_id table)
+{
+    if (names_table(late)) {
+        memcpy(&table, late.data + 1, sizeof(table));
+    }
+    return table;
+}
+
 static struct column_value
 reference_of(struct slice late)
 {
-    struct reader in = reader_make(slice_make(late.data, late.size & ~SLICE_LATE));
+    const size_t skipped = names_table(late) ? NAME_BYTES : 0;
+    struct reader in =
+        reader_make(slice_make(late.data + skipped, (late.size & ~SLICE_LATE) - skipped));
     uint64_t head = read_varint(&in);
     return (struct column_value){.form = (enum column_form)(head >> 1 & 3),
                                  .bytes = slice_make(in.next, reader_left(&in))};
@@ -149,7 +171,7 @@ late__load(struct execution *ex, struct object_id table, unsigned row_count,
     for (unsigned i = 0; i < count; i++) {
         if (is_reference(column, i)) {
             struct column_value value = reference_of(values[i]);
-            TRY(stored_value_load(ex->cx, table, &value, arena));
+            TRY(stored_value_load(ex->cx, table_of(values[i], table), &value, arena));
             values[i] = value.bytes;
         }
     }
@@ -170,14 +192,35 @@ late__keep_sizes(unsigned row_count, struct arena *arena, struct vector *column)
     }
 }
 
-/* How many of the rows in hand come next. */
+static void
+name_table(struct object_id table, unsigned row_count, struct arena *arena,
+           struct vector *column)
+{
+    const unsigned count =
+        has_references(column, row_count) ? own_slices(column, row_count, arena) : 0;
+    struct slice *values = column->data;
+    for (unsigned i = 0; i < count; i++) {
+        if (is_reference(column, i) && !names_table(values[i])) {
+            const size_t size = values[i].size & ~SLICE_LATE;
+            uint8_t *named = arena_alloc(arena, NAME_BYTES + size);
+            named[0] = NAMES_TABLE;
+            memcpy(named + 1, &table, sizeof(table));
+            memcpy(named + NAME_BYTES, values[i].data, size);
+            values[i] = slice_make(named, (NAME_BYTES + size) | SLICE_LATE);
+        }
+    }
+}
+
+/* How many of the rows in hand come next. The first batches are small, because the reader may
+ * need only a few rows, as a queue does that locks the first free one. */
 static unsigned
 count_rows(const struct node *node)
 {
     const struct late_rows *late = node->late;
     size_t bytes = 0;
     unsigned row = late->next;
-    for (; row < late->from->row_count && bytes <= LONG_BYTES_MAX; row++) {
+    const unsigned end = MIN(late->from->row_count, 2 * row + 2);
+    for (; row < end && bytes <= LONG_BYTES_MAX; row++) {
         for (const struct plan_late *one = node->plan->late; one != NULL; one = one->next) {
             const struct vector *column = &late->from->columns[one->slot];
             if (is_reference(column, row)) {
@@ -218,9 +261,11 @@ give_next_rows(struct node *node, struct batch **batch_out)
         out->columns[i] = window(&late->from->columns[i], late->next);
     }
     for (const struct plan_late *one = node->plan->late; one != NULL; one = one->next) {
-        if (one->is_loaded) {
-            TRY(late__load(node->ex, one->table, out->row_count, arena,
-                           &out->columns[one->slot]));
+        struct vector *column = &out->columns[one->slot];
+        if (one->action == LATE_LOAD) {
+            TRY(late__load(node->ex, one->table, out->row_count, arena, column));
+        } else if (one->action == LATE_NAME) {
+            name_table(one->table, out->row_count, arena, column);
         }
     }
     late->next += out->row_count;

@@ -3,6 +3,7 @@
  * only counted, measured or tested for NULL are never loaded, and those under a CASE on demand.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/prune.h"
 
 #define COUNT_ANY_OID 2147 /* aggregates.def */
 
@@ -209,9 +210,54 @@ defer_distinct(struct sql_context *cx, struct plan_node *node, struct late *late
     defer(cx, node->left, late);
 }
 
+/* The inputs have the operator's columns, and their rows become its rows. */
+static void
+defer_inputs(struct sql_context *cx, const struct plan_node *node,
+             struct plan_node *const *inputs, unsigned input_count, struct late *late)
+{
+    const unsigned count = node->column_count;
+    struct late may = late_new(cx, count), of_input = late_new(cx, count);
+    for (unsigned i = 0; i < count; i++) {
+        may.is[i] = late->is[i];
+        late->is[i] = false;
+    }
+    for (unsigned k = 0; k < input_count; k++) {
+        ASSERT(inputs[k]->column_count == count);
+        memcpy(of_input.is, may.is, count * sizeof(*may.is));
+        defer(cx, inputs[k], &of_input);
+        for (unsigned i = 0; i < count; i++) {
+            if (of_input.is[i] && !late->is[i]) {
+                late->is[i] = true;
+                late->tables[i] = of_input.tables[i];
+            } else if (of_input.is[i] && of_input.tables[i].v != late->tables[i].v) {
+                add_late(cx, inputs[k],
+                         (struct plan_late){i, of_input.tables[i], .action = LATE_NAME});
+            }
+        }
+    }
+}
+
+static void
+take_out_sort_keys(struct late *late, const struct plan_node *node)
+{
+    for (unsigned i = 0; i < node->sort.key_count; i++) {
+        take_out(late, node->sort.keys[i].px, 0);
+    }
+}
+
+/* The operator takes and gives no references, but the operators of its inputs may. */
+static void
+defer_nothing(struct sql_context *cx, struct plan_node *node, struct late *late)
+{
+    memset(late->is, 0, node->column_count * sizeof(*late->is));
+    plan__load_late(cx, node->left);
+    plan__load_late(cx, node->right);
+}
+
 static void
 defer_unfiltered(struct sql_context *cx, struct plan_node *node, struct late *late)
 {
+    struct plan_node *const sides[] = {node->left, node->right};
     switch (node->kind) {
     case PLAN_PROJECT:
         defer_project(cx, node, late);
@@ -222,10 +268,22 @@ defer_unfiltered(struct sql_context *cx, struct plan_node *node, struct late *la
         return;
     case PLAN_SORT:
     case PLAN_SEGMENT:
-        for (unsigned i = 0; i < node->sort.key_count; i++) {
-            take_out(late, node->sort.keys[i].px, 0);
-        }
+        take_out_sort_keys(late, node);
         defer(cx, node->left, late);
+        return;
+    case PLAN_APPEND:
+        defer_inputs(cx, node, node->scan.append->scans, node->scan.append->count, late);
+        return;
+    case PLAN_MERGE_APPEND:
+        take_out_sort_keys(late, node);
+        defer_inputs(cx, node, sides, ARRAY_SIZE(sides), late);
+        return;
+    case PLAN_SET_OPERATION:
+        if (node->set.operation == SET_UNION_ALL) {
+            defer_inputs(cx, node, sides, ARRAY_SIZE(sides), late);
+        } else {
+            defer_nothing(cx, node, late);
+        }
         return;
     case PLAN_LIMIT:
         for (unsigned i = 0; i < node->limit.tie_count; i++) {
@@ -247,7 +305,7 @@ defer_unfiltered(struct sql_context *cx, struct plan_node *node, struct late *la
         memset(late->is, 0, node->column_count * sizeof(*late->is));
         return;
     default:
-        memset(late->is, 0, node->column_count * sizeof(*late->is));
+        defer_nothing(cx, node, late);
         return;
     }
 }
@@ -299,28 +357,27 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
     defer_operator(cx, node, late);
     for (unsigned i = 0; loads != NULL && i < node->column_count; i++) {
         if (loads[i] && late->is[i]) {
-            add_late(cx, node, (struct plan_late){i, late->tables[i], .is_loaded = true});
+            add_late(cx, node, (struct plan_late){i, late->tables[i], .action = LATE_LOAD});
             late->is[i] = false;
         }
     }
 }
 
 void
-plan__load_late(struct sql_context *cx, struct plan *plan)
+plan__load_late(struct sql_context *cx, struct plan_node *root)
 {
-    struct plan_node *root = plan->root;
-    bool only_scans =
-        root->left == NULL || (root->kind == PLAN_PROJECT && root->left->left == NULL);
-    if (plan->changes) {
+    if (root == NULL) {
         return;
     }
+    bool only_scans =
+        root->left == NULL || (root->kind == PLAN_PROJECT && root->left->left == NULL);
     /* A scan loads only for the rows that its filter leaves. */
     struct late late =
         only_scans ? late_new(cx, root->column_count) : all_late(cx, root->column_count);
     defer(cx, root, &late);
     for (unsigned i = 0; i < root->column_count; i++) {
         if (late.is[i]) {
-            add_late(cx, root, (struct plan_late){i, late.tables[i], .is_loaded = true});
+            add_late(cx, root, (struct plan_late){i, late.tables[i], .action = LATE_LOAD});
         }
     }
 }

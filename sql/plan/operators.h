@@ -274,12 +274,17 @@ struct plan_action {
 
 /* A column of an operator in which long values are still references: slices with SLICE_LATE in
  * their size, which point to their place in the stored row. The operator gives its rows in
- * batches whose long values fit into memory. */
+ * batches whose long values fit into memory. A reference is of `table` unless it names one. */
 #define SLICE_LATE ((size_t)1 << 63)
+enum late_action {
+    LATE_KEEP, /* the scalars above load what they need */
+    LATE_LOAD, /* into those batches */
+    LATE_NAME, /* each reference gets its table, because it will meet those of others */
+};
 struct plan_late {
     unsigned slot;
     struct object_id table;
-    bool is_loaded; /* into those batches; else the scalars above load what they need */
+    enum late_action action;
     const struct plan_late *next;
 };
 

@@ -857,7 +857,10 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
     if (query->is_cursor) {
         plan__pace(&pl, &plan->root);
     }
-    plan__load_late(cx, plan);
+    plan__load_late(cx, plan->root);
+    for (const struct plan_with *with = plan->with; with != NULL; with = with->next) {
+        plan__load_late(cx, with->root);
+    }
     *plan_out = plan;
     return STATUS_OK;
 }

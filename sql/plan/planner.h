@@ -548,8 +548,8 @@ MUST_CHECK enum status plan__test(struct planner *pl, const struct from_item *it
                                   const struct conjuncts *conds, struct rel *part);
 
 /* ---- late.c ---- */
-/* The plan is complete. */
-void plan__load_late(struct sql_context *cx, struct plan *plan);
+/* The operators from `root` down are complete. It then gives no references. */
+void plan__load_late(struct sql_context *cx, struct plan_node *root);
 
 /* ---- modify.c ---- */
 MUST_CHECK enum status plan__modify(struct planner *pl, struct plan_node **node_out);

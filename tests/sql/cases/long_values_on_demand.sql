@@ -22,4 +22,24 @@ SELECT sum(100 / (id - 199) + length(s)) FROM (SELECT * FROM (SELECT id, s, 1 / 
 UPDATE t SET n = 0 WHERE id % 10 = 3 AND s LIKE '%abc%';
 DELETE FROM t WHERE octet_length(s) > 9000 AND (id < 100 OR v LIKE 'a%');
 SELECT count(*), sum(n) FROM t;
-DROP TABLE t;
+-- References to the long values of several tables meet.
+CREATE TABLE parted (id int, s text) PARTITION BY HASH (id);
+CREATE TABLE parted0 PARTITION OF parted FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+CREATE TABLE parted1 (s text, id int);
+ALTER TABLE parted ATTACH PARTITION parted1 FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+INSERT INTO parted SELECT id, reverse(s) FROM t;
+SELECT id, md5(s), octet_length(s) FROM (SELECT * FROM parted ORDER BY -id LIMIT 8) few;
+SELECT md5(string_agg(s, '' ORDER BY id, side)) FROM (SELECT 1 AS side, id, s FROM t UNION ALL SELECT 2, id, s FROM parted UNION ALL SELECT 3, id, 'none' FROM t
+    ORDER BY 2, 1 OFFSET 9 LIMIT 500) few;
+CREATE INDEX ON parted (id);
+SELECT id, md5(s) FROM (SELECT id, s FROM parted UNION ALL SELECT id + 0, s FROM t WHERE id > 9 ORDER BY id LIMIT 8) few;
+SELECT id, md5((SELECT s FROM parted p WHERE p.id < t.id ORDER BY -p.id LIMIT 1)) FROM t WHERE id < 6 ORDER BY id;
+SELECT md5(s) FROM (SELECT s FROM parted ORDER BY -id LIMIT 2 FOR UPDATE) few;
+-- A statement reads the old values of rows that it, and its transaction, have changed.
+BEGIN;
+UPDATE parted SET s = s || 'x';
+UPDATE parted a SET s = b.s FROM parted b WHERE b.id = 241 - a.id;
+WITH gone AS (DELETE FROM parted RETURNING id) INSERT INTO parted SELECT * FROM parted WHERE (SELECT count(*) FROM gone) > 0 ORDER BY -id LIMIT 200;
+SELECT md5(string_agg(s, '' ORDER BY id)) FROM parted;
+COMMIT;
+DROP TABLE t, parted;

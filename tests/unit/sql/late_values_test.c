@@ -33,6 +33,15 @@ query__discards_most_rows__loads_few_values(void **state)
         "SELECT max(s) FROM (SELECT * FROM t OFFSET 197) few",
         "SELECT md5(s) FROM (SELECT DISTINCT ON (id % 2) * FROM t) few",
         "SELECT md5(s) FROM t JOIN (VALUES (1), (2)) few (n) ON n = id",
+        "SELECT id, s FROM t ORDER BY -id LIMIT 1 FOR UPDATE SKIP LOCKED",
+        "SELECT * FROM parted ORDER BY -id LIMIT 3",
+        "SELECT sum(octet_length(s)) FROM parted",
+        "SELECT id, s FROM t UNION ALL SELECT id, s FROM parted ORDER BY 1 LIMIT 3",
+        "(SELECT s FROM t ORDER BY -id LIMIT 3) EXCEPT SELECT 'z'",
+        "SELECT (SELECT s FROM t ORDER BY -id LIMIT 1)",
+        "WITH few AS MATERIALIZED (SELECT s FROM t ORDER BY -id LIMIT 3) TABLE few",
+        "INSERT INTO t SELECT * FROM (SELECT * FROM t ORDER BY -id LIMIT 3) q WHERE s = 'z'",
+        "UPDATE t SET id = id FROM (VALUES (1), (2)) few (n) WHERE n = id RETURNING s",
     };
     struct fixture *f = *state;
     expect_state(&f->a,
@@ -40,7 +49,10 @@ query__discards_most_rows__loads_few_values(void **state)
                  "ALTER TABLE t ALTER s SET STORAGE EXTERNAL, ALTER v SET STORAGE EXTERNAL, "
                  "ALTER b SET STORAGE EXTERNAL;"
                  "INSERT INTO t SELECT g, s, s, s::bytea FROM generate_series(1, 200) g, "
-                 "repeat(g::text, 5000) s; ANALYZE t",
+                 "repeat(g::text, 5000) s; ANALYZE t;"
+                 "CREATE TABLE parted (LIKE t INCLUDING STORAGE) PARTITION BY RANGE (id);"
+                 "CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (100);"
+                 "CREATE TABLE high PARTITION OF parted DEFAULT; INSERT INTO parted TABLE t",
                  NULL);
     const uint64_t all = pages_touched(&f->a, "SELECT md5(s) FROM t");
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
