@@ -261,6 +261,7 @@ name_by_oid(struct sql_context *cx, uint32_t index_id, uint32_t oid, struct buf 
     struct value key = value_oid(oid);
     struct catalog_scan scan;
     TRY(catalog__scan(cx, index_id, &key, 1, &scan));
+    scan.column_count = 2;
     enum status status = catalog__scan_next(cx, &scan, found_out);
     if (status == STATUS_OK && *found_out) {
         const struct slice name =

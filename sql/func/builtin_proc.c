@@ -4,6 +4,7 @@
 #include "sql/types/postgres_names.h"
 
 #include <stdlib.h>
+#include <wchar.h>
 
 static const struct type_ops no_ops;
 static const struct type signature_types[] = {
@@ -30,6 +31,14 @@ static const struct io_function {
 } io_functions[] = {
 #define IO_FUNCTION(oid, name, arguments, result, strict, volatility)                          \
     {oid, name, arguments, result, strict, VOLATILITY_##volatility},
+#include "sql/func/named_functions.def"
+#include "sql/func/type_io.def"
+#undef IO_FUNCTION
+};
+
+/* A search by oid reads only this list. */
+static const wchar_t io_oids[] = {
+#define IO_FUNCTION(oid, ...) oid,
 #include "sql/func/named_functions.def"
 #include "sql/func/type_io.def"
 #undef IO_FUNCTION
@@ -156,12 +165,9 @@ offer_io(const struct walk *walk, const struct io_function *io)
 }
 
 static void
-walk_tables(const struct walk *walk)
+walk_sets_and_aggregates(const struct walk *walk)
 {
     unsigned count;
-    for (const struct func *one = func_table(&count); count > 0; count--, one++) {
-        offer_plain(walk, one);
-    }
     for (const struct set_func *one = func__set_funcs(&count); count > 0; count--, one++) {
         if (wants(walk, one->func.oid, one->func.name)) {
             offer(walk, &one->func, &(struct builtin_proc){.kind = 'f', .set = one});
@@ -191,12 +197,29 @@ walk_tables(const struct walk *walk)
                             .strict = one->arg_count > 0};
         offer(walk, &func, &(struct builtin_proc){.kind = 'w'});
     }
-    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
-        offer_plain(walk, &one->func);
-    }
+}
+
+static void
+walk_casts(const struct walk *walk)
+{
+    unsigned count;
     for (const struct cast_entry *one = cast_table(&count); count > 0; count--, one++) {
         offer_plain(walk, &one->func);
     }
+}
+
+static void
+walk_tables(const struct walk *walk)
+{
+    unsigned count;
+    for (const struct func *one = func_table(&count); count > 0; count--, one++) {
+        offer_plain(walk, one);
+    }
+    walk_sets_and_aggregates(walk);
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        offer_plain(walk, &one->func);
+    }
+    walk_casts(walk);
     for (size_t i = 0; i < ARRAY_SIZE(io_functions); i++) {
         if (wants(walk, io_functions[i].oid, io_functions[i].name)) {
             offer_io(walk, &io_functions[i]);
@@ -226,12 +249,28 @@ keep_first(void *arg, const struct builtin_proc *proc)
     }
 }
 
+/* It asks the tables in the order of walk_tables(). */
 bool
 builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out)
 {
+    const struct walk walk = {.only = oid, .visit = keep_first, .arg = proc_out};
     *proc_out = (struct builtin_proc){0};
-    if (oid != 0) {
-        walk_tables(&(struct walk){.only = oid, .visit = keep_first, .arg = proc_out});
+    if (oid == 0) {
+        return false;
+    }
+    const struct func *func = func_by_oid(oid);
+    if (func == NULL) {
+        walk_sets_and_aggregates(&walk);
+        func = func__of_operator_by_oid(oid);
+    }
+    if (func != NULL) {
+        offer_plain(&walk, func);
+        return true;
+    }
+    walk_casts(&walk);
+    const wchar_t *io = wmemchr(io_oids, (wchar_t)oid, ARRAY_SIZE(io_oids));
+    if (io != NULL) {
+        offer_io(&walk, &io_functions[io - io_oids]);
     }
     return proc_out->func.oid != 0;
 }

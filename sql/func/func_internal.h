@@ -12,6 +12,8 @@ const struct set_func *func__set_funcs(unsigned *count_out);
  * name; else the count of rows. */
 unsigned func__next_function_like(const char *name, unsigned no);
 unsigned func__next_operator_like(const char *name, unsigned no);
+/* The function of the first operator whose function has this oid; NULL: there is none. */
+const struct func *func__of_operator_by_oid(uint32_t oid);
 
 /* ---- resolve.c ---- */
 /* Would the value go there without being asked to? */

@@ -4,6 +4,8 @@
 #include "sql/func/func_internal.h"
 #include "sql/func/implement.h"
 
+#include <wchar.h>
+
 #define OPERATOR(oid_, sign_, proc_, proc_name_, left_, right_, result_, strict_, run_)        \
     {.oid = oid_,                                                                              \
      .name = sign_,                                                                            \
@@ -100,6 +102,30 @@ unsigned
 func__next_operator_like(const char *name, unsigned no)
 {
     return next_of_size(operator_name_sizes, ARRAY_SIZE(operators), no, name);
+}
+
+/* A search by oid reads only these lists, with the C library's vector instructions. */
+#define FUNCTION(oid, ...) oid,
+#define VARIADIC_FUNCTION FUNCTION
+static const wchar_t function_oids[] = {
+#include "sql/func/functions.def"
+};
+#undef FUNCTION
+#undef VARIADIC_FUNCTION
+
+#define OPERATOR(oid, sign, proc, ...) proc,
+#define PREFIX_OPERATOR OPERATOR
+static const wchar_t operator_function_oids[] = {
+#include "sql/func/operators.def"
+};
+#undef OPERATOR
+#undef PREFIX_OPERATOR
+
+const struct func *
+func__of_operator_by_oid(uint32_t oid)
+{
+    const wchar_t *found = wmemchr(operator_function_oids, (wchar_t)oid, ARRAY_SIZE(operators));
+    return oid == 0 || found == NULL ? NULL : &operators[found - operator_function_oids].func;
 }
 
 /* The router asks for each call, so the rows that may have flags have a list of their own. */
@@ -202,12 +228,8 @@ func_behind_syntax(const char *name)
 const struct func *
 func_by_oid(uint32_t oid)
 {
-    for (size_t i = 0; oid != 0 && i < ARRAY_SIZE(functions); i++) {
-        if (functions[i].oid == oid) {
-            return &functions[i];
-        }
-    }
-    return NULL;
+    const wchar_t *found = wmemchr(function_oids, (wchar_t)oid, ARRAY_SIZE(functions));
+    return oid == 0 || found == NULL ? NULL : &functions[found - function_oids];
 }
 
 const char *

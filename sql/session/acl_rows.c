@@ -109,11 +109,15 @@ static enum status
 convert_column(const struct conversion *c, struct vector *column, unsigned row_count)
 {
     struct slice *values = arena_array(c->arena, struct slice, row_count + 1);
+    struct value last = {.is_null = true}, shown = last; /* most objects have the same ACL */
     for (unsigned row = 0; row < row_count; row++) {
         struct value value;
         vector_get(column, row, &value);
-        TRY(convert(c, column->type, &value));
-        values[row] = value.is_null ? (struct slice){0} : value.bytes;
+        if (!value.is_null && (last.is_null || !slice_equal(value.bytes, last.bytes))) {
+            last = shown = value;
+            TRY(convert(c, column->type, &shown));
+        }
+        values[row] = value.is_null ? (struct slice){0} : shown.bytes;
     }
     column->type = acl_type_as_text(column->type);
     column->data = values;

@@ -97,19 +97,52 @@ rights_never_held(const struct sql_context *cx, struct object_ref ref)
                : 0;
 }
 
+/* What the privileges of a role on any object follow from. */
+struct standing {
+    bool is_superuser;
+    unsigned count;
+    uint32_t inherited[]; /* the role itself, and those whose privileges it has */
+};
+
+static enum status
+find_standing(struct sql_context *cx, uint32_t id, struct standing **standing_out)
+{
+    struct catalog *settled = catalog__settled(cx);
+    const struct kept_key key = {PG_AUTHID_OID, slice_make(&id, sizeof(id))};
+    *standing_out = settled == NULL ? NULL : kept_find(settled, key);
+    if (*standing_out != NULL) {
+        return STATUS_OK;
+    }
+    struct role role;
+    struct role_set set = {0};
+    TRY(catalog_role_by_id(cx, id, &role));
+    TRY(role.flags[ROLE_SUPERUSER] ? STATUS_OK : catalog_roles_of(cx, id, true, &set));
+    const size_t size = sizeof(struct standing) + set.count * sizeof(id);
+    struct standing *standing = *standing_out = arena_alloc(cx->arena, size);
+    *standing = (struct standing){role.flags[ROLE_SUPERUSER], set.count};
+    for (unsigned i = 0; i < set.count; i++) {
+        standing->inherited[i] = set.ids[i];
+    }
+    if (settled != NULL) {
+        kept_add(settled, KEPT_RIGHTS, key, slice_make(standing, size));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 compute_rights(struct sql_context *cx, uint32_t id, struct object_ref ref, uint32_t *rights_out)
 {
-    struct role role;
-    struct role_set inherited;
+    struct standing *standing;
     struct securable object;
-    TRY(catalog_role_by_id(cx, id, &role));
-    if (role.flags[ROLE_SUPERUSER]) {
+    TRY(find_standing(cx, id, &standing));
+    if (standing->is_superuser) {
         *rights_out = ALL_RIGHTS;
         return STATUS_OK;
     }
-    TRY(catalog_roles_of(cx, id, true, &inherited));
+    const struct role_set inherited = {.count = standing->count, .ids = standing->inherited};
     if (ref.kind == ACL_ROLE) {
+        struct role role;
+        TRY(catalog_role_by_id(cx, id, &role));
         *rights_out =
             role_set_has(&inherited, ref.id) ? MEMBERSHIP_BIT(MEMBERSHIP_INHERITED) : 0;
         return add_role_rights(cx, &role, ref.id, rights_out);

@@ -4,12 +4,14 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/kept.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/value_text.h"
+#include "sql/types/name_list.h"
 
 #include <ctype.h>
 #include <strings.h>
@@ -113,31 +115,55 @@ names_system_column(struct sql_context *cx, struct name_or_number given, uint32_
     return STATUS_OK;
 }
 
-/* Leaves ref->attribute_no 0 if there is no such column. */
+/* *no_out 0: the relation has no column with that name. */
 static enum status
-find_column(struct sql_context *cx, struct name_or_number given, const char *relation,
-            struct object_ref *ref)
+find_column_number(struct sql_context *cx, uint32_t relation, struct slice name,
+                   uint32_t *no_out)
 {
-    struct value key = value_oid(ref->id);
+    const struct value key = value_oid(relation);
     struct catalog_scan scan;
     bool found;
     enum status status;
+    *no_out = 0;
     TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
+    scan.column_count = COL_PG_ATTRIBUTE_ATTNUM + 1;
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
-        unsigned no = (unsigned)scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
-        if (given.name == NULL ? no == given.number
-                               : slice_equal(scan.values[COL_PG_ATTRIBUTE_ATTNAME].bytes,
-                                             slice_from_text(given.name))) {
-            ref->attribute_no = scan.values[COL_PG_ATTRIBUTE_ATTISDROPPED].b ? 0 : no;
+        if (slice_equal(scan.values[COL_PG_ATTRIBUTE_ATTNAME].bytes, name)) {
+            *no_out = (uint32_t)scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
             break;
         }
     }
     catalog__scan_close(&scan);
-    return status != STATUS_OK || found || given.name == NULL
-               ? status
-               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
-                           "column \"%s\" of relation \"%s\" does not exist", given.name,
-                           relation);
+    return status;
+}
+
+/* A column without an ACL has the privileges of its relation, so *ref_io becomes that. */
+static enum status
+find_column(struct sql_context *cx, struct name_or_number given, const char *relation,
+            struct object_ref *ref_io, bool *exists_out)
+{
+    uint32_t no = given.number;
+    if (given.name != NULL) {
+        TRY(find_column_number(cx, ref_io->id, slice_from_text(given.name), &no));
+        if (no == 0) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
+                             "column \"%s\" of relation \"%s\" does not exist", given.name,
+                             relation);
+        }
+    }
+    const struct value keys[] = {value_oid(ref_io->id), value_i16((int)no)};
+    struct catalog_scan scan;
+    bool found = false;
+    TRY(catalog__scan(cx, ATTRIBUTE_INDEX, keys, 2, &scan));
+    const enum status status = catalog__scan_next(cx, &scan, &found);
+    *exists_out = found && !scan.values[COL_PG_ATTRIBUTE_ATTISDROPPED].b;
+    if (*exists_out && !scan.values[COL_PG_ATTRIBUTE_ATTACL].is_null) {
+        ref_io->attribute_no = no;
+    } else {
+        ref_io->kind = ACL_RELATION;
+    }
+    catalog__scan_close(&scan);
+    return status;
 }
 
 static enum status
@@ -165,10 +191,10 @@ rights_on(struct sql_context *cx, const struct privilege_inquiry *inquiry, uint3
         return access_any_column(cx, role, table, &rights_out->u32);
     }
     if (ref.kind == ACL_COLUMN && !inquiry->of_any_column) {
-        bool is_system; /* then it has the privileges of the relation */
+        bool is_system, exists = true; /* a system column has the privileges of the relation */
         TRY(names_system_column(cx, inquiry->column, ref.id, &is_system));
-        TRY(is_system ? STATUS_OK : find_column(cx, inquiry->column, name, &ref));
-        rights_out->is_null = !is_system && ref.attribute_no == 0;
+        TRY(is_system ? STATUS_OK : find_column(cx, inquiry->column, name, &ref, &exists));
+        rights_out->is_null = !exists;
         ref.kind = is_system ? ACL_RELATION : ref.kind;
     }
     if (ref.kind == ACL_TYPE) {
@@ -177,6 +203,48 @@ rights_on(struct sql_context *cx, const struct privilege_inquiry *inquiry, uint3
         TRY(securable_type_id(cx, type, &ref.id));
     }
     return access_rights(cx, role, ref, &rights_out->u32);
+}
+
+/* The key of a kept answer. Only the bytes of the column's name that are used belong to it. */
+struct question {
+    uint32_t role, kind, id, of_any_column, has_name, column_no;
+    char column_name[NAME_TEXT_MAX];
+};
+
+/* A query about a whole catalog asks about each object several times, and so does the next one.
+ * Large objects change without a new generation. */
+static enum status
+kept_rights_on(struct sql_context *cx, const struct privilege_inquiry *inquiry, uint32_t role,
+               struct object_ref ref, struct value *rights_out)
+{
+    const struct name_or_number column = inquiry->column;
+    const size_t name_size = column.name == NULL ? 0 : strlen(column.name);
+    struct catalog *catalog = kept_common_catalog(cx);
+    if (catalog == NULL || ref.kind == ACL_LARGE_OBJECT || name_size > NAME_TEXT_MAX) {
+        return rights_on(cx, inquiry, role, ref, rights_out);
+    }
+    struct question question = {.role = role,
+                                .kind = (uint32_t)ref.kind,
+                                .id = ref.id,
+                                .of_any_column = inquiry->of_any_column,
+                                .has_name = column.name != NULL,
+                                .column_no = column.number};
+    if (column.name != NULL) {
+        memcpy(question.column_name, column.name, name_size);
+    }
+    const struct kept_key key = {
+        RUSTYDB_ACL_OID,
+        slice_make(&question, offsetof(struct question, column_name) + name_size)};
+    const struct value *kept = kept_find(catalog, key);
+    if (kept != NULL) {
+        *rights_out = *kept;
+        return STATUS_OK;
+    }
+    TRY(rights_on(cx, inquiry, role, ref, rights_out));
+    if (!rights_out->is_null) {
+        kept_add(catalog, KEPT_RIGHTS, key, slice_make(rights_out, sizeof(*rights_out)));
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -193,7 +261,7 @@ catalog__has_privilege(struct sql_context *cx, const struct privilege_inquiry *i
     TRY(find_id(cx, ref.kind, inquiry->object, &ref.id));
     TRY(read_privileges(cx, inquiry, &wanted));
     if (ref.kind != ACL_ROLE) {
-        TRY(rights_on(cx, inquiry, role, ref, &rights));
+        TRY(kept_rights_on(cx, inquiry, role, ref, &rights));
     }
     for (enum membership how = 0; ref.kind == ACL_ROLE && how <= MEMBERSHIP_ADMIN; how++) {
         bool is_member;

@@ -271,17 +271,6 @@ catalog__keeps_tables(const struct sql_context *cx)
            !cx->host->is_primary(cx->host_arg);
 }
 
-enum status
-catalog_view_rows(struct sql_context *cx, const struct table_def *view,
-                  struct value **values_out, unsigned *row_count_out)
-{
-    if (cx->catalog->ahead_csn.v == 0 || !relation_is_computed_catalog(view)) {
-        return view->view_rows(view, cx, values_out, row_count_out);
-    }
-    struct sql_context behind = catalog__behind(cx);
-    return view->view_rows(view, &behind, values_out, row_count_out);
-}
-
 struct catalog *
 catalogs_with_temporary(struct catalogs *catalogs, uint32_t database, struct csn csn)
 {
@@ -311,6 +300,7 @@ catalog_unref(struct catalog *catalog)
         }
         struct catalog *previous = catalog->previous;
         catalog__free_facts(catalog);
+        kept_free_all(catalog);
         catalog_unref(catalog->shared);
         catalog_unref(catalog->behind);
         mutex_deinit(&catalog->mu);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/list.h"
+#include "sql/catalog/cache/kept.h"
 #include "sql/catalog/objects/rule.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/change.h"
@@ -62,6 +63,7 @@ struct catalog {
     _Atomic(enum presence) functions, operators, casts;
     _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
     _Atomic(uint32_t) found_tables[CATALOG_FOUND_TABLES]; /* of catalog__has_table(), by id */
+    struct kept_pieces kept;
     struct mutex mu;                        /* rank CATALOG; below it: the buckets */
     struct cached_table **by_name, **by_id; /* one allocation; it grows with table_count */
     size_t bucket_count, table_count;
@@ -93,6 +95,7 @@ struct catalogs {
     catalog_partition_fn show_partition;
     catalog_updatable_fn view_is_updatable;
     _Atomic(uint64_t) next_version;
+    _Atomic(size_t) kept_bytes; /* of all generations: kept.c */
     struct mentions *mentions;
     struct mutex mu;         /* rank LEAF; below it: all that follows */
     struct catalog *current; /* a list: one for each database in use, all of one CSN */

@@ -23,6 +23,7 @@ find_oid(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     *oid_out = 0;
     struct catalog_scan scan;
     TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    scan.column_count = 1;
     bool found = false;
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (status == STATUS_OK && found) {

@@ -110,7 +110,8 @@ struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahe
 /* The context reads the definitions that were committed up to this CSN. */
 struct csn catalog_seen_csn(const struct sql_context *cx);
 bool catalog_has_changes(const struct catalog *catalog); /* by its own transaction */
-/* Calls view->view_rows. A computed catalog shows the snapshot, as the stored ones do. */
+/* The rows of view->view_rows. A computed catalog shows the snapshot, as the stored ones do.
+ * They may belong to cx->catalog, and must not be changed. */
 MUST_CHECK enum status catalog_view_rows(struct sql_context *cx, const struct table_def *view,
                                          struct value **values_out, unsigned *row_count_out);
 /* One for a session that has temporary objects: theirs are its own, the others shared. */

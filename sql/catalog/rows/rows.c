@@ -13,8 +13,10 @@
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
+#include "sql/catalog/rows/kept_rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
+#include "storage/heap/index/next_keys.h"
 #include "storage/txn/snapshot.h"
 
 #define FIXED_BYTES                                                                            \
@@ -69,6 +71,7 @@ begin_scan(struct catalog_scan *scan)
     scan->table = NULL;
     scan->spare = NULL;
     scan->note = (struct scan_note){0};
+    scan->kept = (struct scan_keeping){0};
 }
 
 static const struct index_def *
@@ -100,13 +103,16 @@ open_index(struct sql_context *cx, const struct index_def *index, struct slice k
         .low = key, .high = key, .low_inclusive = true, .high_inclusive = true};
     const struct snapshot own = look_ahead(cx, scan->table->id.v);
     scan->column_count = scan->table->column_count;
-    scan->spare = cx->spare_scan;
-    if (scan->spare != NULL) {
-        scan->index = *scan->spare;
-        *scan->spare = NULL;
+    enum status status = STATUS_OK;
+    if (!kept_rows_find(cx, index->id.v, key, scan)) {
+        scan->spare = cx->spare_scan;
+        if (scan->spare != NULL) {
+            scan->index = *scan->spare;
+            *scan->spare = NULL;
+        }
+        status =
+            index_scan_reopen(cx->txn, index->storage.index, &range, &scan->index, cx->diag);
     }
-    enum status status =
-        index_scan_reopen(cx->txn, index->storage.index, &range, &scan->index, cx->diag);
     const struct temporary_copy *copy = temporary__find(cx, scan->table->id);
     if (status == STATUS_OK && copy != NULL) {
         status = index_scan_open(cx->txn, copy->indexes[index - scan->table->indexes], &range,
@@ -163,6 +169,14 @@ catalog__scan_all(struct sql_context *cx, uint32_t table_id, struct catalog_scan
 static enum status
 fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
 {
+    if (scan->kept.next != NULL && !scan->in_copy) {
+        scan->next_row = 0;
+        kept_rows_fetch(scan);
+        if (scan->row_count > 0) {
+            return STATUS_OK;
+        }
+        scan->in_copy = true;
+    }
     for (;;) {
         struct index_scan *index = scan->in_copy ? scan->copy_index : scan->index;
         struct table_scan *heap = scan->in_copy ? scan->copy_heap : scan->heap;
@@ -179,6 +193,9 @@ fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
         }
         scan->in_copy = scan->row_count == 0;
         scan->row_count = catalog_keep_own_rows(cx, scan->table, scan->rows, scan->row_count);
+        if (index != NULL) {
+            kept_rows_note(cx, scan, scan->in_copy || index_scan_is_drained(index));
+        }
         if (scan->row_count > 0) {
             return STATUS_OK;
         }
@@ -285,6 +302,7 @@ end_note(struct catalog_scan *scan)
 void
 catalog__scan_close(struct catalog_scan *scan)
 {
+    kept_rows_close(scan);
     end_note(scan);
     if (scan->index != NULL && scan->spare != NULL && *scan->spare == NULL) {
         index_scan_stop(scan->index);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "base/wait.h"
+#include "sql/catalog/cache/kept.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/columns.h"
 
@@ -30,6 +31,15 @@ struct scan_note {
     uint64_t stamp;      /* of the rows */
 };
 
+/* A scan takes its rows from the generation, or collects them for it (kept_rows.h). */
+struct scan_keeping {
+    const struct row_view *next; /* NULL: it reads the index */
+    size_t left_count;
+    struct catalog *keeper; /* NULL: it collects nothing */
+    struct kept_key key;
+    struct buf rows, tuples;
+};
+
 /* Rows of the session's copy come after the others. */
 struct catalog_scan {
     const struct table_def *table;
@@ -39,6 +49,7 @@ struct catalog_scan {
     unsigned column_count;     /* of `values`; a caller that needs only the first lowers it */
     bool in_copy;
     struct scan_note note;
+    struct scan_keeping kept;
     struct row_view rows[64];
     unsigned row_count, next_row;
     struct row_id row; /* of the values below; ROW_OF_COPY: the session's */

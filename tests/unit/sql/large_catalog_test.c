@@ -310,6 +310,15 @@ views__by_key__give_the_rows_of_the_whole(void **state)
     expect(&f->a, "SELECT count(*) > 2 FROM pg_trigger WHERE tgisinternal", "t\n");
 }
 
+/* A transaction that has written takes no rows from its generation, so each look-up counts. */
+static long
+rows_read_after_write(struct fixture *f, const char *statement)
+{
+    char text[512];
+    snprintf(text, sizeof(text), "INSERT INTO t0 DEFAULT VALUES; %s", statement);
+    return rows_read(f, text);
+}
+
 /* Each look-up of a table's type reads at least its row of pg_class. */
 static void
 views__many_look_ups__make_no_row_twice(void **state)
@@ -328,7 +337,9 @@ views__many_look_ups__make_no_row_twice(void **state)
         "DO $$BEGIN EXECUTE (SELECT 'CREATE TABLE wide (' || string_agg('c' || g || ' t' "
         "|| g % 2, ',') || ')' FROM generate_series(1, 1000) g); END$$");
     for (size_t i = 0; i < ARRAY_SIZE(pairs); i++) {
-        assert_in_range(rows_read(f, pairs[i][1]) - rows_read(f, pairs[i][0]), 1, 2 * TABLES);
+        assert_in_range(rows_read_after_write(f, pairs[i][1]) -
+                            rows_read_after_write(f, pairs[i][0]),
+                        1, 2 * TABLES);
     }
 }
 
