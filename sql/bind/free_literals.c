@@ -41,17 +41,67 @@ is_routine_call(const struct expr *expr)
            expr->op.user_call != NULL && expr->op.user_call->form == CALL_PLAIN;
 }
 
+static bool
+is_time(const struct type *type)
+{
+    return type->category == 'D' || type->category == 'T';
+}
+
+/* Others, such as set_config(), have arguments that a session or a router reads in the text. */
+static bool
+is_pure_call(const struct expr *expr)
+{
+    if (expr->kind != EXPR_FUNC || expr->op.user_call != NULL || expr->op.words != NULL ||
+        expr->op.place_no != 0 || expr->op.func->origin != NULL || expr->op.func->oid == 0 ||
+        expr->op.func->volatility == VOLATILITY_VOLATILE) {
+        return false;
+    }
+    bool has_time = is_time(expr->type);
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        has_time |= is_time(expr->args[i]->type);
+    }
+    return has_time || expr->op.func->volatility == VOLATILITY_IMMUTABLE ||
+           expr__writes_fixed_texts(expr);
+}
+
+static bool
+has_free_operands(const struct expr *expr)
+{
+    switch (expr->kind) {
+    case EXPR_CAST:
+    case EXPR_ARRAY:
+    case EXPR_COALESCE:
+    case EXPR_NULLIF:
+    case EXPR_GREATEST:
+    case EXPR_LEAST:
+        return true;
+    case EXPR_CASE:
+        return !expr->op.has_operand && !expr->op.orders_rows;
+    default:
+        return is_builtin_operator(expr) || is_routine_call(expr) || is_pure_call(expr);
+    }
+}
+
+static void
+search_subquery(const struct search *s, struct expr *expr)
+{
+    if (expr_has_query(expr) && expr->op.subquery_text == NULL) {
+        search_query(s, expr->op.subquery);
+    }
+}
+
 static void
 search_value(const struct search *s, struct expr *expr)
 {
     if (expr->kind == EXPR_CONST && expr->is_written && !expr->constant.is_null &&
         is_plain_type(expr->type)) {
         s->visit(s->arg, expr, 0);
-    } else if (expr->kind == EXPR_CAST || expr->kind == EXPR_ARRAY ||
-               is_builtin_operator(expr) || is_routine_call(expr)) {
+    } else if (has_free_operands(expr)) {
         for (unsigned i = 0; i < expr->arg_count; i++) {
             search_value(s, expr->args[i]);
         }
+    } else {
+        search_subquery(s, expr);
     }
 }
 
@@ -77,9 +127,7 @@ search_operands(const struct search *s, struct expr *test)
 {
     const bool is_open = has_column(test);
     for (unsigned i = 0; is_open && i < test->arg_count; i++) {
-        if (!has_column(test->args[i])) {
-            search_value(s, test->args[i]);
-        }
+        (has_column(test->args[i]) ? search_subquery : search_value)(s, test->args[i]);
     }
 }
 
@@ -96,8 +144,8 @@ search_condition(const struct search *s, struct expr *expr)
     } else if (expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY ||
                is_builtin_operator(expr)) {
         search_operands(s, expr);
-    } else if (expr_has_query(expr) && expr->op.subquery_text == NULL) {
-        search_query(s, expr->op.subquery);
+    } else {
+        search_subquery(s, expr);
     }
 }
 
@@ -119,6 +167,34 @@ search_assignments(const struct search *s, struct assignment *assignments, unsig
     }
 }
 
+/* ORDER BY may have found a target by its expression, or two equal ones by their name. With
+ * other literals it may find one more, which shows only if that is volatile. */
+static bool
+may_be_sort_key(const struct query *query, const struct target *target)
+{
+    bool may = query->sort_count > 0 && expr__is_volatile(target->expr);
+    for (unsigned i = 0; !may && i < query->sort_count; i++) {
+        const struct target *key = &query->targets[query->sort_keys[i].target_no];
+        may = key == target || (!key->junk && strcmp(key->name, target->name) == 0);
+    }
+    return may;
+}
+
+/* For the select list of the statement. That of a sub-query may end up in a condition. */
+static void
+search_targets(const struct search *s, struct query *query)
+{
+    if (query->kind != QUERY_SELECT || query->set_operation != SET_NONE || query->distinct ||
+        query->group_count > 0 || query->window_count > 0 || query->has_set_calls) {
+        return;
+    }
+    for (unsigned i = 0; i < query->target_count; i++) {
+        if (!query->targets[i].junk && !may_be_sort_key(query, &query->targets[i])) {
+            search_value(s, query->targets[i].expr);
+        }
+    }
+}
+
 static void
 search_source(const struct search *s, struct query *insert)
 {
@@ -132,6 +208,7 @@ search_source(const struct search *s, struct query *insert)
             search_value(s, list->rows[row][i]);
         }
     }
+    search_targets(s, source);
     search_query(s, source);
 }
 
@@ -195,7 +272,9 @@ search_query(const struct search *s, struct query *query)
 void
 query_each_free_literal(struct query *query, expr_visit_fn visit, void *arg)
 {
-    search_query(&(struct search){.visit = visit, .arg = arg}, query);
+    const struct search search = {.visit = visit, .arg = arg};
+    search_targets(&search, query);
+    search_query(&search, query);
 }
 
 void

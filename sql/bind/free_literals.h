@@ -2,8 +2,9 @@
  *
  * Promises: with another value of its type in such a constant, the tree is the one that the
  *           binder makes of a text with that value. These are operands in conditions,
- *           values that INSERT and UPDATE store, and arguments of users' functions. The binder
- *           compares targets with groups, sort keys and windows, so beside them none is free.
+ *           values that INSERT and UPDATE store, the statement's select list, and arguments of
+ *           functions in those places. The binder compares targets with groups, sort keys and
+ *           windows, so a target that it may have matched with one of these has none.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

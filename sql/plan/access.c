@@ -5,44 +5,16 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/access.h"
 #include "sql/bind/barrier.h"
-#include "sql/bind/implied.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
-#define ROWS_UNKNOWN 1000.0
 #define KEY_COST 2.0       /* of a row that is made from its key, in the place of FETCH_COST */
 #define TID_COST 1.5       /* of a row in a range of ctids */
 #define RANGE_OF_ROW 0.005 /* between two bounds that the outer row of a loop gives */
 #define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
-
-static bool
-has_statistics(const struct table_def *table)
-{
-    bool has = false;
-    for (unsigned i = 0; !has && i < table->column_count; i++) {
-        has = table->columns[i].stats != NULL;
-    }
-    return has;
-}
-
-/* A count without statistics is from VACUUM or CREATE INDEX, or of a table that was empty. Such
- * a table may be filled since. */
-double
-access__table_rows(struct planner *pl, const struct table_def *table)
-{
-    if (table->row_count >= 0 &&
-        (table->partitioning != NULL || table->as_of != NULL || has_statistics(table))) {
-        return MAX(table->row_count, 1.0);
-    }
-    struct object_size size = {0};
-    if (table->view_rows == NULL && pl->cx->store != NULL &&
-        object_size(pl->cx->store, table->id, &size, NULL) == STATUS_OK) {
-        return MAX((double)size.live_rows, table->row_count == 0 ? 1.0 : ROWS_UNKNOWN);
-    }
-    return ROWS_UNKNOWN;
-}
 
 /* One way to scan: conditions by their number in the list, -1 none. */
 struct scan_path {
@@ -189,9 +161,9 @@ take_equal(const struct scan_request *request, struct scan_path *path)
 }
 
 static bool
-has_known_length(const struct expr *list)
+has_known_length(const struct planner *pl, const struct expr *list)
 {
-    return list->kind == EXPR_IN_LIST || list->args[1]->kind == EXPR_CONST ||
+    return list->kind == EXPR_IN_LIST || premises__see(pl, list->args[1]) ||
            list->args[1]->kind == EXPR_ARRAY;
 }
 
@@ -201,9 +173,9 @@ static bool
 list_pays(const struct scan_request *request, const struct scan_path *path,
           const struct expr *list)
 {
-    const double length = plan__list_length(list);
+    const double length = plan__list_length(request->pl, list);
     if (path->lists != 0) {
-        return !path->has_open_list && has_known_length(list) &&
+        return !path->has_open_list && has_known_length(request->pl, list) &&
                path->look_ups * length * LOOP_LOOK_UP_COST < path->rows * FETCH_COST;
     }
     const bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
@@ -219,10 +191,10 @@ take_list(const struct scan_request *request, struct scan_path *path)
         const struct expr *expr = key_match__as_list(request, request->conjuncts[i].expr, key);
         if (expr != NULL && list_pays(request, path, expr)) {
             path->lists |= 1U << path->equal_count;
-            path->has_open_list = !has_known_length(expr);
+            path->has_open_list = !has_known_length(request->pl, expr);
             path->equal[path->equal_count++] = (int)i;
             path->rows *= share_of(request, (int)i);
-            path->look_ups *= MAX(plan__list_length(expr), 1);
+            path->look_ups *= MAX(plan__list_length(request->pl, expr), 1);
             return true;
         }
     }
@@ -665,10 +637,11 @@ scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
 
 /* Is the condition true of all rows of the path's partial index? */
 static bool
-holds_in_index(const struct scan_path *path, const struct expr *condition)
+holds_in_index(const struct planner *pl, const struct scan_path *path,
+               const struct expr *condition)
 {
     return is_partial(path) && !index_is_inverted(&path->index->storage) &&
-           expr_is_implied(condition, &path->keys->condition, 1);
+           plan__is_implied(pl, condition, &path->keys->condition, 1);
 }
 
 /* Conditions on this range alone that no bound takes. The range of `path` is counted in
@@ -686,7 +659,7 @@ scan_filter(const struct scan_request *request, const struct scan_path *path, co
             exprs[count++] = request->conjuncts[i].expr;
             bool is_counted = (int)i == path->low || (int)i == path->high ||
                               &request->conjuncts[i] == path->either ||
-                              holds_in_index(path, request->conjuncts[i].expr);
+                              holds_in_index(request->pl, path, request->conjuncts[i].expr);
             *rows = is_counted ? *rows : MAX(*rows * share_in_turn(request, i), 1);
         }
     }

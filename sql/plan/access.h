@@ -23,7 +23,6 @@ struct scan_request {
 };
 
 /* ---- access.c ---- */
-double access__table_rows(struct planner *pl, const struct table_def *table);
 struct disabled_methods access__disabled(const struct planner *pl);
 /* These two fill in all of *rel_io but its `loop`, to which the second adds. The first gives a
  * node with its columns; the second the best scan, and in `taken` what its bounds say. */

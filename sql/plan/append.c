@@ -16,6 +16,7 @@
 #include "sql/plan/access.h"
 #include "sql/plan/explain_internal.h"
 #include "sql/plan/path.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/prune.h"
 #include "sql/plan/rewrite.h"
 
@@ -69,7 +70,8 @@ contradicts(const struct scan_request *request, const struct table_def *table,
     for (unsigned i = 0; i < request->count; i++) {
         given[i] = request->conjuncts[i].expr;
     }
-    *does_out = expr_is_implied(expr_lower_nots(cx->arena, &broken), given, request->count);
+    *does_out = plan__is_implied(request->pl, expr_lower_nots(cx->arena, &broken), given,
+                                 request->count);
     return STATUS_OK;
 }
 

@@ -5,16 +5,55 @@
  *   a.x = b.x AND (a.k = 1 OR b.k = 2)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/implied.h"
-#include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
 #define TERMS_TRIED_MAX 32U /* of the first arm: each is looked for in all others */
 
+/* Could values of the parameters make them equal? */
 static bool
-has_term(const struct expr *all, const struct expr *term)
+may_be_equal(const struct planner *pl, const struct expr *a, const struct expr *b)
+{
+    if (a->arg_count == 0 || a->arg_count != b->arg_count) {
+        return (premises__see(pl, a) && premises__see(pl, b)) || expr_equal(a, b);
+    }
+    bool may = a->kind == b->kind && a->op.func == b->op.func;
+    for (unsigned i = 0; may && i < a->arg_count; i++) {
+        may = may_be_equal(pl, a->args[i], b->args[i]);
+    }
+    return may;
+}
+
+/* inquiry_fn */
+static struct finding
+find_equality(struct planner *pl, const struct inquiry *inquiry)
+{
+    UNUSED(pl);
+    return (struct finding){.is_known = true,
+                            .value.b = expr_equal(inquiry->exprs[0], inquiry->exprs[1])};
+}
+
+static bool
+is_equal(const struct planner *pl, const struct expr *a, const struct expr *b)
+{
+    const bool is = expr_equal(a, b);
+    if (is || pl->plan->premises == NULL || !may_be_equal(pl, a, b)) {
+        return is;
+    }
+    const struct expr *const both[] = {a, b};
+    const struct premise *premise = premises__ask(pl, &(struct inquiry){.find = find_equality,
+                                                                        .use = FINDING_DECISION,
+                                                                        .type = TYPE_BOOL,
+                                                                        .count = 2,
+                                                                        .exprs = both});
+    return premise != NULL && premise->finding.value.b != 0;
+}
+
+static bool
+has_term(const struct planner *pl, const struct expr *all, const struct expr *term)
 {
     for (unsigned i = 0; i < all->arg_count; i++) {
-        if (expr_equal(all->args[i], term)) {
+        if (is_equal(pl, all->args[i], term)) {
             return true;
         }
     }
@@ -23,10 +62,10 @@ has_term(const struct expr *all, const struct expr *term)
 
 /* A volatile term counts, too, as in PostgreSQL: it is then computed once for all arms. */
 static bool
-is_common(const struct expr *either, const struct expr *term)
+is_common(const struct planner *pl, const struct expr *either, const struct expr *term)
 {
     for (unsigned i = 1; i < either->arg_count; i++) {
-        if (!has_term(either->args[i], term)) {
+        if (!has_term(pl, either->args[i], term)) {
             return false;
         }
     }
@@ -35,11 +74,11 @@ is_common(const struct expr *either, const struct expr *term)
 
 /* Changes `arm`. NULL: no term is left. */
 static struct expr *
-remove_terms(struct expr *arm, const struct expr *common)
+remove_terms(const struct planner *pl, struct expr *arm, const struct expr *common)
 {
     unsigned kept = 0;
     for (unsigned i = 0; i < arm->arg_count; i++) {
-        if (!has_term(common, arm->args[i])) {
+        if (!has_term(pl, common, arm->args[i])) {
             arm->args[kept++] = arm->args[i];
         }
     }
@@ -48,8 +87,9 @@ remove_terms(struct expr *arm, const struct expr *common)
 }
 
 static struct expr *
-factor_or(struct arena *arena, struct expr *expr)
+factor_or(const struct planner *pl, struct expr *expr)
 {
+    struct arena *arena = pl->cx->arena;
     struct expr *either = expr__flatten(arena, expr, EXPR_OR);
     struct expr *common = expr__flatten(arena, either->args[0], EXPR_AND);
     for (unsigned i = 0; i < either->arg_count; i++) {
@@ -58,7 +98,7 @@ factor_or(struct arena *arena, struct expr *expr)
     unsigned tried = MIN(common->arg_count, TERMS_TRIED_MAX);
     common->arg_count = 0;
     for (unsigned i = 0; i < tried; i++) {
-        if (is_common(either, common->args[i])) {
+        if (is_common(pl, either, common->args[i])) {
             common->args[common->arg_count++] = common->args[i];
         }
     }
@@ -66,7 +106,7 @@ factor_or(struct arena *arena, struct expr *expr)
         return expr;
     }
     for (unsigned i = 0; i < either->arg_count; i++) {
-        either->args[i] = remove_terms(either->args[i], common);
+        either->args[i] = remove_terms(pl, either->args[i], common);
         if (either->args[i] == NULL) { /* a OR (a AND b) is a */
             return common;
         }
@@ -75,8 +115,9 @@ factor_or(struct arena *arena, struct expr *expr)
 }
 
 const struct expr *
-expr__factor(struct arena *arena, const struct expr *expr)
+expr__factor(const struct planner *pl, const struct expr *expr)
 {
+    struct arena *arena = pl->cx->arena;
     expr = expr != NULL ? expr__turn_nots(arena, expr_lower_nots(arena, expr)) : NULL;
     if (expr == NULL || (expr->kind != EXPR_AND && expr->kind != EXPR_OR)) {
         return expr;
@@ -84,7 +125,7 @@ expr__factor(struct arena *arena, const struct expr *expr)
     struct expr *all = expr__flatten(arena, expr, EXPR_AND);
     for (unsigned i = 0; i < all->arg_count; i++) {
         if (all->args[i]->kind == EXPR_OR) {
-            all->args[i] = factor_or(arena, all->args[i]);
+            all->args[i] = factor_or(pl, all->args[i]);
         }
     }
     return all->arg_count == 1 ? all->args[0] : all;

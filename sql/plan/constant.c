@@ -4,6 +4,7 @@
  *   name LIKE 'abc' || '%'      nullif('', '') IS NULL OR guest = 77      n <= 2 * 10
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
 #define NODES_MAX 64U /* bounds the depth of the recursion, and the work */
@@ -174,6 +175,15 @@ find_value(struct planner *pl, const struct expr *expr, struct value *value_out)
     }
 }
 
+/* inquiry_fn */
+static struct finding
+find_constant(struct planner *pl, const struct inquiry *inquiry)
+{
+    const struct expr *constant = plan__as_constant(pl, inquiry->exprs[0]);
+    return constant != NULL ? (struct finding){.is_known = true, .value = constant->constant}
+                            : (struct finding){0};
+}
+
 const struct expr *
 plan__as_constant(struct planner *pl, const struct expr *expr)
 {
@@ -181,7 +191,18 @@ plan__as_constant(struct planner *pl, const struct expr *expr)
     if (expr->kind == EXPR_CONST) {
         return expr;
     }
-    return expr__node_count(expr) <= NODES_MAX && find_value(pl, expr, &value)
-               ? new_constant(pl->cx->arena, expr, value)
-               : NULL;
+    if (expr__node_count(expr) > NODES_MAX) {
+        return NULL;
+    }
+    const struct premise *premise = premises__ask(pl, &(struct inquiry){.find = find_constant,
+                                                                        .use = FINDING_DECISION,
+                                                                        .type = expr->type,
+                                                                        .count = 1,
+                                                                        .exprs = &expr});
+    if (premise != NULL) {
+        return premise->finding.is_known
+                   ? new_constant(pl->cx->arena, expr, premise->finding.value)
+                   : NULL;
+    }
+    return find_value(pl, expr, &value) ? new_constant(pl->cx->arena, expr, value) : NULL;
 }

@@ -7,6 +7,7 @@
 #include "sql/func/text/byte_calls.h"
 #include "sql/func/value_text.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/types/array.h"
 
 #define FOLD_WORK_BYTES_MAX ((size_t)1 << 20)
@@ -146,17 +147,23 @@ compute(struct sql_context *cx, struct px *px, struct arena *work, struct value 
     return STATUS_OK;
 }
 
+static bool
+is_foldable(const struct px *px)
+{
+    bool is_func = px->kind == EXPR_FUNC;
+    bool is_cast = px->kind == EXPR_CAST && px->cast.method != CAST_DOMAIN;
+    const struct func *func = is_func ? px->func : is_cast ? px->cast.func : NULL;
+    return (is_func ? func->run != NULL : is_cast || px->kind == EXPR_ARRAY) &&
+           (func == NULL || func->volatility == VOLATILITY_IMMUTABLE);
+}
+
 /* An error stays for the execution to report, if it ever gets there: CASE may never do. */
 void
 plan__fold(struct sql_context *cx, struct px *px)
 {
-    bool is_func = px->kind == EXPR_FUNC;
-    bool is_cast = px->kind == EXPR_CAST;
-    const struct func *func = is_func ? px->func : is_cast ? px->cast.func : NULL;
-    bool is_null = is_func && func->strict && any_null(px) && !px->is_volatile;
-    if ((!is_func && !is_cast && px->kind != EXPR_ARRAY) || !(is_null || all_constant(px)) ||
-        (is_func && func->run == NULL) ||
-        (func != NULL && func->volatility != VOLATILITY_IMMUTABLE)) {
+    bool is_null =
+        px->kind == EXPR_FUNC && px->func->strict && any_null(px) && !px->is_volatile;
+    if (!is_foldable(px) || !(is_null || all_constant(px))) {
         return;
     }
     struct arena work;
@@ -169,6 +176,93 @@ plan__fold(struct sql_context *cx, struct px *px)
     }
     px->kind = EXPR_CONST;
     px->constant = value;
+    px->arg_count = px->slot_count = 0;
+    px->is_safe = true;
+}
+
+/* inquiry_fn. The detail is the operation, whose arguments are those of the expression. */
+static struct finding
+find_result(struct planner *pl, const struct inquiry *inquiry)
+{
+    const struct expr *expr = inquiry->exprs[0];
+    struct px call = *(const struct px *)inquiry->detail;
+    struct px *constants = arena_array(pl->cx->arena, struct px, call.arg_count);
+    call.args = arena_array(pl->cx->arena, struct px *, call.arg_count);
+    call.constancy = call.constancy == CONSTANCY_NONE ? CONSTANCY_NONE : CONSTANCY_FULL;
+    for (unsigned i = 0; i < call.arg_count; i++) {
+        constants[i] = (struct px){.kind = EXPR_CONST,
+                                   .type = expr->args[i]->type,
+                                   .constant = expr->args[i]->constant};
+        call.args[i] = &constants[i];
+    }
+    plan__fold(pl->cx, &call);
+    return call.kind == EXPR_CONST ? (struct finding){.is_known = true, .value = call.constant}
+                                   : (struct finding){0};
+}
+
+static bool
+all_known(const struct px *px)
+{
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        const struct px *arg = px->args[i];
+        if (arg->kind != EXPR_CONST && (arg->kind != EXPR_PARAM || arg->of_executor)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The operation with the arguments of `px`, in which parts have been folded. */
+static const struct expr *
+with_known_args(struct arena *arena, const struct expr *expr, const struct px *px)
+{
+    struct expr *call = memcpy(arena_new(arena, struct expr), expr, sizeof(*expr));
+    call->args = arena_array(arena, struct expr *, px->arg_count);
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        const struct px *arg = px->args[i];
+        struct expr *leaf = call->args[i] = arena_new(arena, struct expr);
+        *leaf = (struct expr){.kind = arg->kind, .type = arg->type, .typmod = arg->typmod};
+        if (arg->kind == EXPR_CONST) {
+            leaf->constant = arg->constant;
+        } else {
+            leaf->param_no = arg->no + 1;
+        }
+    }
+    return call;
+}
+
+/* A truth value or a NULL may decide what else is computed, so it becomes a constant. */
+void
+plan__fold_params(struct planner *pl, const struct expr *expr, struct px *px)
+{
+    const bool is_routine = px->user_function != NULL || !px_is_repeatable(px);
+    if (pl->plan->partitions == PARTITIONS_NONE) {
+        pl->plan->guesses |=
+            px->kind == EXPR_FUNC && px->constancy == CONSTANCY_BY_PARAMS && !is_routine;
+    }
+    if (pl->plan->premises == NULL || !is_foldable(px) || !all_known(px) || all_constant(px)) {
+        return;
+    }
+    if (is_routine) { /* it would run for each plan whose premises are checked */
+        premises__give_up(pl);
+        return;
+    }
+    const struct expr *call = with_known_args(pl->cx->arena, expr, px);
+    const struct premise *premise = premises__ask(
+        pl, &(struct inquiry){.find = find_result,
+                              .use = px->type == TYPE_BOOL ? FINDING_DECISION : FINDING_PARAM,
+                              .type = px->type,
+                              .count = 1,
+                              .exprs = &call,
+                              .detail = px,
+                              .detail_size = sizeof(*px)});
+    if (premise == NULL || premise->expr == NULL) {
+        return;
+    }
+    px->kind = premise->expr->kind;
+    px->constant = premise->finding.value;
+    px->no = px->kind == EXPR_PARAM ? premise->expr->param_no - 1 : 0;
+    px->func = NULL;
     px->arg_count = px->slot_count = 0;
     px->is_safe = true;
 }

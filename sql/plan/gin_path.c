@@ -1,9 +1,9 @@
 /* gin_path.c: which conditions an index of terms answers, what that costs, and its operators.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/implied.h"
 #include "sql/catalog/objects/statistics.h"
 #include "sql/func/operator_class.h"
 #include "sql/plan/access.h"
+#include "sql/plan/premises.h"
 #include "sql/types/cross_type.h"
 #include "sql/types/jsonpath.h"
 #include "sql/types/record.h"
@@ -238,37 +238,53 @@ sampled_share(const struct column_stats *stats, const struct term_query *query,
     return share;
 }
 
-/* The share of the rows that the index gives for one condition. Adds its descents to *cost. */
-static double
-estimate_match(const struct scan_request *request, const struct match *match, double *cost)
+/* inquiry_fn. The share of the rows that the index gives for a match, and its descents. */
+static struct finding
+find_terms(struct planner *pl, const struct inquiry *inquiry)
 {
-    const struct expr *expr = request->conjuncts[match->conjunct].expr;
+    const struct match *match = inquiry->detail;
+    const struct expr *expr = inquiry->exprs[0];
     struct value operand;
     struct term_query query = {0};
-    if (match->condition.terms.kind == TERMS_VALUE) {
-        *cost +=
-            LOOK_UP_COST * (match->condition.is_list ? MAX(plan__list_length(expr), 1) : 1);
-        return plan__selectivity(request->pl, expr);
+    if (!fold_operand(pl, expr->args[match->operand_side], &operand)) {
+        return (struct finding){.is_known = true, .share = TERM_SELECTIVITY, .count = 1};
     }
-    if (!fold_operand(request->pl, expr->args[match->operand_side], &operand)) {
-        *cost += LOOK_UP_COST;
-        return TERM_SELECTIVITY;
-    }
-    gin_condition_query(&match->condition, request->pl->cx,
-                        expr->args[match->operand_side]->type, operand, &query);
+    gin_condition_query(&match->condition, pl->cx, expr->args[match->operand_side]->type,
+                        operand, &query);
     double count = (double)query.terms.count;
     double share = term_query_admits_all(&query) ? 1 : TERM_SELECTIVITY;
     const struct column_stats *stats =
-        plan__column_stats(request->pl, expr->args[1 - match->operand_side]);
+        plan__column_stats(pl, expr->args[1 - match->operand_side]);
     if (stats != NULL && stats->common_count + stats->bound_count > 0) {
         double sampled = sampled_share(stats, &query, &match->condition.terms);
         share = MAX(share, sampled);
     } else if (!query.needs_all) {
         share = MIN(share * count, GUESSED_SELECTIVITY_MAX);
     }
-    *cost += LOOK_UP_COST * count;
     term_set_deinit(&query.terms);
-    return share;
+    return (struct finding){.is_known = true, .share = share, .count = count};
+}
+
+/* The share of the rows that the index gives for one condition. Adds its descents to *cost. */
+static double
+estimate_match(const struct scan_request *request, const struct match *match, double *cost)
+{
+    const struct expr *expr = request->conjuncts[match->conjunct].expr;
+    if (match->condition.terms.kind == TERMS_VALUE) {
+        *cost += LOOK_UP_COST *
+                 (match->condition.is_list ? MAX(plan__list_length(request->pl, expr), 1) : 1);
+        return plan__selectivity(request->pl, expr);
+    }
+    const struct inquiry inquiry = {.find = find_terms,
+                                    .count = 1,
+                                    .exprs = &expr,
+                                    .detail = match,
+                                    .detail_size = sizeof(*match)};
+    const struct premise *premise = premises__ask(request->pl, &inquiry);
+    const struct finding found =
+        premise != NULL ? premise->finding : find_terms(request->pl, &inquiry);
+    *cost += LOOK_UP_COST * found.count;
+    return found.share;
 }
 
 bool
@@ -306,7 +322,8 @@ plan_predicate(const struct scan_request *request, const struct index_keys *keys
         arena_array(request->pl->cx->arena, const struct expr *, request->count);
     unsigned count = 0;
     for (unsigned i = 0; keys->condition != NULL && i < request->count; i++) {
-        if (!taken[i] && expr_is_implied(request->conjuncts[i].expr, &keys->condition, 1)) {
+        if (!taken[i] &&
+            plan__is_implied(request->pl, request->conjuncts[i].expr, &keys->condition, 1)) {
             exprs[count++] = request->conjuncts[i].expr;
             taken[i] = true;
         }

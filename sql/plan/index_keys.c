@@ -3,10 +3,10 @@
  * rows than it has.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
-#include "sql/bind/implied.h"
 #include "sql/bind/stored_index.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
 /* The indexes of `table`, whose column n is column map[n] of the range; NULL: column n. */
@@ -73,8 +73,8 @@ load_computed(struct planner *pl, const struct key_source *source, struct index_
     }
     if (exprs.condition != NULL) {
         keys->condition = expr__factor(
-            arena, plan__inline_calls(pl, expr_map_columns(arena, exprs.condition, source->map,
-                                                           source->range_no)));
+            pl, plan__inline_calls(pl, expr_map_columns(arena, exprs.condition, source->map,
+                                                        source->range_no)));
     }
     return true;
 }
@@ -136,7 +136,7 @@ index_keys__serve(struct planner *pl, const struct index_keys *keys,
     for (unsigned i = 0; i < count; i++) {
         given[i] = conds[i].expr;
     }
-    return expr_is_implied(keys->condition, given, count);
+    return plan__is_implied(pl, keys->condition, given, count);
 }
 
 /* Casts that keep equality and order: to a type of the same form, to a wider integer. */

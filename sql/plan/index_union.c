@@ -27,7 +27,7 @@ is_any_of_arms(const struct expr *expr)
                                : array->kind == EXPR_ARRAY && array->arg_count > 0 &&
                                      array->args[0]->type == array->type->element_type;
     return is_listed && (name == NULL || strcmp(name, "=") != 0) &&
-           plan__list_length(expr) <= ELEMENTS_MAX;
+           plan__list_length(NULL, expr) <= ELEMENTS_MAX;
 }
 
 static bool

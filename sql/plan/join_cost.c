@@ -242,7 +242,8 @@ static double
 pair_cost(const struct join_sides *sides)
 {
     bool is_any = sides->count > 0 && sides->conds[0].expr->kind == EXPR_ANY_ARRAY;
-    return PAIR_COST * (is_any ? MAX(plan__list_length(sides->conds[0].expr), 1) : 1);
+    return PAIR_COST *
+           (is_any ? MAX(plan__list_length(sides->pl, sides->conds[0].expr), 1) : 1);
 }
 
 static void

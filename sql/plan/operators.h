@@ -513,6 +513,8 @@ struct plan {
     bool lacks_partitions; /* see plan_lacks_partitions() */
     bool has_call_locks;   /* `call_locks` are those of the general plan, and complete */
     const struct prune_guard *guards;
+    struct premises *premises; /* of plan_query_for_class(); else NULL */
+    bool has_literals;         /* each parameter stands for a literal, and becomes a constant */
 };
 
 static inline unsigned

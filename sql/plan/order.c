@@ -2,6 +2,7 @@
  * them are read, and which partitions may stop early.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
 #define LIMIT_UNKNOWN 0.1  /* the share of the rows that a LIMIT $1 or a cursor reads */
@@ -50,12 +51,32 @@ rows_with_offset(const struct query *query, double limit)
     return limit < 0 || offset < 0 ? -1 : MAX(limit + offset, 1);
 }
 
+/* inquiry_fn, about a LIMIT and perhaps an OFFSET. */
+static struct finding
+find_page_end(struct planner *pl, const struct inquiry *inquiry)
+{
+    UNUSED(pl);
+    const double limit = plan__constant_rows(inquiry->exprs[0]);
+    const double offset = inquiry->count == 1 ? 0 : plan__constant_rows(inquiry->exprs[1]);
+    return limit < 0 || offset < 0
+               ? (struct finding){0}
+               : (struct finding){.is_known = true, .count = MAX(limit + offset, 1)};
+}
+
 double
 plan__rows_wanted(const struct planner *pl)
 {
     const struct query *query = pl->query;
     if (query->limit == NULL) {
         return query->is_cursor && query->sort_count > 0 ? -1 : pl->rows_asked;
+    }
+    const struct expr *const counts[] = {query->limit, query->offset};
+    const struct premise *premise =
+        premises__ask(pl, &(struct inquiry){.find = find_page_end,
+                                            .count = query->offset != NULL ? 2 : 1,
+                                            .exprs = counts});
+    if (premise != NULL && premise->finding.is_known && pl->rows_asked <= 0) {
+        return premise->finding.count;
     }
     const double limit = plan__constant_rows(query->limit);
     return rows_with_offset(query, pl->rows_asked > 0 ? MIN(limit, pl->rows_asked) : limit);

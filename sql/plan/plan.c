@@ -7,9 +7,11 @@
 #include "sql/plan/first_rows.h"
 #include "sql/plan/lateral_calls.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
 #define QUERY_STEPS 10000 /* of waiter_work(), for planning one query */
+#define CLASS_COST_MARGIN 1.1
 
 struct plan_node *
 plan__node(struct planner *pl, enum plan_kind kind)
@@ -824,18 +826,14 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     return STATUS_OK;
 }
 
-/* `general`: as for plan_query_for_values(); NULL: the values are not known. */
+/* `start` has the fields that say what is known of parameters. `general` is as for
+ * plan_query_for_values(), or NULL. */
 static enum status
 plan_statement(struct sql_context *cx, const struct query *query, const struct plan *general,
-               enum partition_choice partitions, struct plan **plan_out)
+               const struct plan *start, struct plan **plan_out)
 {
     *plan_out = NULL;
-    struct plan *plan = arena_new(cx->arena, struct plan);
-    plan->has_values = general != NULL;
-    plan->bound_indexes = general != NULL ? general->bound_indexes : NULL;
-    plan->has_call_locks = general != NULL && !general->lacks_partitions;
-    plan->call_locks = plan->has_call_locks ? general->call_locks : (struct plan_ids){0};
-    plan->partitions = partitions;
+    struct plan *plan = memcpy(arena_new(cx->arena, struct plan), start, sizeof(*start));
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     ASSERT(query->is_authorized || cx->roles == NULL);
     if (query->refusal != NULL) {
@@ -868,28 +866,48 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
 enum status
 plan_query(struct sql_context *cx, const struct query *query, struct plan **plan_out)
 {
-    return plan_statement(cx, query, NULL, PARTITIONS_BY_CONSTANTS, plan_out);
+    return plan_statement(cx, query, NULL, &(struct plan){0}, plan_out);
 }
 
 enum status
 plan_query_without_partitions(struct sql_context *cx, const struct query *query,
                               struct plan **plan_out)
 {
-    return plan_statement(cx, query, NULL, PARTITIONS_NONE, plan_out);
+    return plan_statement(cx, query, NULL, &(struct plan){.partitions = PARTITIONS_NONE},
+                          plan_out);
 }
 
+/* Comparing it with `own` finds the uses of constants for which the planner asks no premise. */
 enum status
-plan_query_for_partitions(struct sql_context *cx, const struct query *query,
-                          struct plan **plan_out)
+plan_query_for_class(struct sql_context *cx, const struct query *query, const struct plan *own,
+                     struct arena *scratch, struct plan_class *class_out)
 {
-    return plan_statement(cx, query, NULL, PARTITIONS_BY_VALUES, plan_out);
+    const struct plan start = {.partitions = PARTITIONS_BY_VALUES,
+                               .premises = premises__new(cx, scratch)};
+    struct plan *plan;
+    TRY(plan_statement(cx, query, NULL, &start, &plan));
+    const bool is_complete = premises__finish(start.premises);
+    *class_out = (struct plan_class){
+        .premises = start.premises,
+        .plan = plan,
+        .is_shared = is_complete && plan->root != NULL && own->root != NULL &&
+                     plans_are_alike(plan, own) &&
+                     plan->root->cost <= own->root->cost * CLASS_COST_MARGIN};
+    return STATUS_OK;
 }
 
 enum status
 plan_query_for_values(struct sql_context *cx, const struct query *query,
                       const struct plan *general, struct plan **plan_out)
 {
-    return plan_statement(cx, query, general, PARTITIONS_BY_CONSTANTS, plan_out);
+    const bool has_call_locks = !general->lacks_partitions;
+    const struct plan start = {.has_values = true,
+                               .has_literals = general->partitions == PARTITIONS_NONE,
+                               .bound_indexes = general->bound_indexes,
+                               .has_call_locks = has_call_locks,
+                               .call_locks =
+                                   has_call_locks ? general->call_locks : (struct plan_ids){0}};
+    return plan_statement(cx, query, general, &start, plan_out);
 }
 
 bool

@@ -22,17 +22,28 @@ MUST_CHECK enum status plan_query(struct sql_context *cx, const struct query *qu
 MUST_CHECK enum status plan_query_for_values(struct sql_context *cx, const struct query *query,
                                              const struct plan *general,
                                              struct plan **plan_out);
-/* A general plan that scans and locks no partition. If plan_lacks_partitions(), it must not
- * run, and each run needs plan_query_for_partitions() or plan_query_for_values(). */
+/* A general plan for parameters that stand for literals. It scans and locks no partition. If
+ * plan_needs_values(), each run needs plan_query_for_class() or plan_query_for_values(). */
 MUST_CHECK enum status plan_query_without_partitions(struct sql_context *cx,
                                                      const struct query *query,
                                                      struct plan **plan_out);
 bool plan_lacks_partitions(const struct plan *plan);
-/* A plan with parameters, for the partitions that the values of cx->params leave. */
-MUST_CHECK enum status plan_query_for_partitions(struct sql_context *cx,
-                                                 const struct query *query,
-                                                 struct plan **plan_out);
-/* Do the values of cx->params leave just the partitions of such a plan? */
+
+/* The values that are like those of one run: see premises.h. */
+struct plan_class {
+    struct premises *premises;
+    struct plan *plan; /* with parameters */
+    bool is_shared;    /* else each run with such values needs a plan of its own */
+};
+/* For the values of cx->params, none of which is NULL. `own` is their plan_query_for_values(),
+ * and the new plan is shared only if it is as good. `scratch` is needed until it returns. */
+MUST_CHECK enum status plan_query_for_class(struct sql_context *cx, const struct query *query,
+                                            const struct plan *own, struct arena *scratch,
+                                            struct plan_class *class_out);
+/* Do they hold for cx->params? Then these get the further values that the plan reads, in
+ * cx->arena. */
+bool premises_hold(const struct premises *premises, struct sql_context *cx);
+/* Do the values of cx->params leave just the partitions of the plan of a class? */
 MUST_CHECK enum status plan_has_partitions_of(const struct sql_context *cx,
                                               const struct plan *plan, bool *has_out);
 /* Values that leave the same partitions get the same hash. `general` lacks partitions. */
@@ -40,8 +51,7 @@ MUST_CHECK enum status plan_hash_partitions(const struct sql_context *cx,
                                             const struct plan *general, uint64_t *hash_out);
 /* The estimated cost of what values may improve, in multiples of that of planning. */
 double plan_worth_of_values(const struct plan *plan);
-/* False if its parameters are only stored, or are keys that find few rows or an ordered page by
- * an index. */
+/* False if its parameters are only stored, or are whole keys of unique indexes. */
 bool plan_needs_values(const struct plan *plan);
 /* Do they have as many operators, and scan the same indexes? */
 bool plans_are_alike(const struct plan *a, const struct plan *b);

@@ -291,6 +291,8 @@ MUST_CHECK enum status plan__function_scan(struct planner *pl, const struct rang
 /* ---- fold.c ---- */
 /* Constants in, a constant out, where that cannot fail. */
 void plan__fold(struct sql_context *cx, struct px *px);
+/* The same for `px`, the operation `expr`, over parameters that stand for literals. */
+void plan__fold_params(struct planner *pl, const struct expr *expr, struct px *px);
 /* A strict call or a cast of a constant NULL becomes NULL, whatever else it would compute. */
 void plan__fold_null(const struct expr *expr, struct px *px);
 /* The present value of a constant, of arithmetic on integers or of a time such as
@@ -426,8 +428,10 @@ double plan__share_between(struct planner *pl, const struct expr *a, const struc
  * may equal. Both are columns of the query. */
 double plan__share_before(const struct planner *pl, const struct expr *column,
                           const struct expr *other, const struct sort_key *order);
-/* How many values an IN list or the array of an ANY has; a guess for an unknown array. */
-double plan__list_length(const struct expr *expr);
+/* How many values an IN list or the array of an ANY has; a guess for an unknown array.
+ * `pl` may be NULL if the array is no parameter. */
+double plan__list_length(const struct planner *pl, const struct expr *expr);
+double access__table_rows(struct planner *pl, const struct table_def *table);
 /* What a row that an index finds costs more because it is not on the page of the row before. */
 double plan__scatter_cost(const struct table_def *table, double table_rows,
                           const struct index_key *first);

@@ -3,6 +3,7 @@
  * every text.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 
 #define STARTS_WITH_OID 3696U
 
@@ -115,10 +116,46 @@ is_valid_regex(struct planner *pl, const struct expr *expr, struct slice text)
     return match.kind == EXPR_CONST;
 }
 
+/* inquiry_fn */
+static struct finding
+find_low(struct planner *pl, const struct inquiry *inquiry)
+{
+    struct prefix_range range;
+    return plan__prefix_range(pl, inquiry->exprs[0], &range)
+               ? (struct finding){.is_known = true, .value = range.low->constant}
+               : (struct finding){0};
+}
+
+/* inquiry_fn */
+static struct finding
+find_high(struct planner *pl, const struct inquiry *inquiry)
+{
+    struct prefix_range range;
+    return plan__prefix_range(pl, inquiry->exprs[0], &range)
+               ? (struct finding){.is_known = true, .value = range.high->constant}
+               : (struct finding){0};
+}
+
+static const struct premise *
+ask_bound(struct planner *pl, const struct expr *expr, inquiry_fn find)
+{
+    return premises__ask(
+        pl,
+        &(struct inquiry){
+            .find = find, .use = FINDING_PARAM, .type = TYPE_TEXT, .count = 1, .exprs = &expr});
+}
+
 bool
 plan__prefix_range(struct planner *pl, const struct expr *expr, struct prefix_range *out)
 {
     const enum pattern_kind kind = kind_of_pattern(expr);
+    const struct premise *of_low = kind != PATTERN_NONE ? ask_bound(pl, expr, find_low) : NULL;
+    if (of_low != NULL) {
+        const struct premise *of_high =
+            of_low->expr != NULL ? ask_bound(pl, expr, find_high) : NULL;
+        *out = (struct prefix_range){of_low->expr, of_high != NULL ? of_high->expr : NULL};
+        return out->high != NULL;
+    }
     const struct expr *pattern =
         kind != PATTERN_NONE ? plan__as_constant(pl, expr->args[1]) : NULL;
     if (pattern == NULL || pattern->constant.is_null) {

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/prune.h"
 
 struct prune_guard {
@@ -56,8 +57,9 @@ prune_guards__choose(struct planner *pl, const struct pruner *pruner,
         return STATUS_OK;
     }
     if (guard == NULL) {
-        /* Constants in the place of the parameters may leave fewer partitions to lock. */
-        plan->guesses |= varies && plan->partitions == PARTITIONS_BY_VALUES;
+        if (varies) { /* constants in the place of parameters may leave fewer to lock */
+            premises__give_up(pl);
+        }
         return prune_partitions(pruner, step, kept_out);
     }
     TRY(choose(pl->cx, guard, kept_out));

@@ -71,10 +71,12 @@ void query__join_row_tests(struct arena *arena, struct query *query);
  * takes only if the query reads no outer row. NULL: `in` has another form. */
 struct expr *expr__in_by_fields(struct arena *arena, const struct expr *in);
 
+struct planner;
+
 /* ---- common_terms.c ---- */
 /* The condition (or NULL) with the terms that all arms of an OR share in front of that OR,
  * and with no NOT over an AND, an OR or a test that has an opposite. */
-const struct expr *expr__factor(struct arena *arena, const struct expr *expr);
+const struct expr *expr__factor(const struct planner *pl, const struct expr *expr);
 
 /* ---- having.c ---- */
 const struct query *query__move_having(struct arena *arena, const struct query *query);

@@ -529,6 +529,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     px->constancy = constancy_of(expr, px);
     plan__order_operands(px);
     plan__fold(pl->cx, px);
+    plan__fold_params(pl, expr, px);
     /* Key programs, which belong to no query, keep the form in which they are stored. */
     if (pl->query != NULL || px->is_volatile) {
         plan__fold_null(expr, px);
@@ -571,6 +572,9 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
             outer_refs__add(
                 pl, &pl->outer,
                 (struct outer_ref){.level = LOOP_PARAM_FIRST, .param_no = (*px_out)->no});
+        } else if (pl->plan->has_literals) {
+            (*px_out)->kind = EXPR_CONST;
+            (*px_out)->constant = pl->cx->params[expr->param_no - 1];
         }
         return STATUS_OK;
     case EXPR_COLUMN:

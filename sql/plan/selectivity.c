@@ -3,10 +3,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/statistics.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 #include "sql/types/array.h"
 #include "sql/types/cross_type.h"
 
+#define ROWS_UNKNOWN 1000.0
 #define EQUAL_SELECTIVITY 0.005
 #define CODE_SELECTIVITY 0.1 /* a "char", such as relkind, names one of a few kinds */
 #define RANGE_SELECTIVITY 0.33
@@ -25,6 +27,43 @@ static double
 clamp(double share)
 {
     return MIN(MAX(share, SMALLEST), 1.0);
+}
+
+static bool
+has_statistics(const struct table_def *table)
+{
+    bool has = false;
+    for (unsigned i = 0; !has && i < table->column_count; i++) {
+        has = table->columns[i].stats != NULL;
+    }
+    return has;
+}
+
+/* inquiry_fn */
+static struct finding
+find_live_rows(struct planner *pl, const struct inquiry *inquiry)
+{
+    const struct table_def *table = inquiry->table;
+    struct object_size size = {0};
+    const bool is_counted = table->view_rows == NULL && pl->cx->store != NULL &&
+                            object_size(pl->cx->store, table->id, &size, NULL) == STATUS_OK;
+    const double least = is_counted && table->row_count == 0 ? 1.0 : ROWS_UNKNOWN;
+    return (struct finding){.is_known = true,
+                            .count = is_counted ? MAX((double)size.live_rows, least) : least};
+}
+
+/* A count without statistics is from VACUUM or CREATE INDEX, or of a table that was empty. Such
+ * a table may be filled since. */
+double
+access__table_rows(struct planner *pl, const struct table_def *table)
+{
+    if (table->row_count >= 0 &&
+        (table->partitioning != NULL || table->as_of != NULL || has_statistics(table))) {
+        return MAX(table->row_count, 1.0);
+    }
+    const struct inquiry inquiry = {.find = find_live_rows, .table = table};
+    const struct premise *premise = premises__ask(pl, &inquiry);
+    return premise != NULL ? premise->finding.count : find_live_rows(pl, &inquiry).count;
 }
 
 const struct column_stats *
@@ -458,10 +497,27 @@ unseen_share(const struct planner *pl, const struct comparison *a, const struct 
     return MIN((MAX(width, -width) + 1) * usual_share(pl, a->column), EQUAL_SELECTIVITY);
 }
 
+/* inquiry_fn, about one condition or two bounds. */
+static struct finding
+find_share(struct planner *pl, const struct inquiry *inquiry)
+{
+    const struct expr *const *exprs = inquiry->exprs;
+    return (struct finding){.is_known = true,
+                            .share = inquiry->count == 1
+                                         ? plan__selectivity(pl, exprs[0])
+                                         : plan__share_between(pl, exprs[0], exprs[1])};
+}
+
 /* What is above one bound and below the other is in both: the rest is counted once. */
 double
 plan__share_between(struct planner *pl, const struct expr *a, const struct expr *b)
 {
+    const struct expr *const bounds[] = {a, b};
+    const struct premise *premise =
+        premises__ask(pl, &(struct inquiry){.find = find_share, .count = 2, .exprs = bounds});
+    if (premise != NULL) {
+        return premise->finding.share;
+    }
     const struct comparison of_a = read_comparison(pl, a), of_b = read_comparison(pl, b);
     double share = plan__selectivity(pl, a) + plan__selectivity(pl, b) - 1;
     if (!is_known_bound(pl, &of_a) || !is_known_bound(pl, &of_b)) {
@@ -509,8 +565,16 @@ list_share(const struct planner *pl, const struct expr *expr)
     return clamp(expr->op.negated ? 1 - share : share);
 }
 
+/* inquiry_fn */
+static struct finding
+find_length(struct planner *pl, const struct inquiry *inquiry)
+{
+    return (struct finding){.is_known = true,
+                            .count = plan__list_length(pl, inquiry->exprs[0])};
+}
+
 double
-plan__list_length(const struct expr *expr)
+plan__list_length(const struct planner *pl, const struct expr *expr)
 {
     const struct expr *array = expr->args[1];
     if (expr->kind == EXPR_IN_LIST) {
@@ -519,7 +583,12 @@ plan__list_length(const struct expr *expr)
     if (array->kind == EXPR_CONST && !array->constant.is_null) {
         return array_open(array->type, array->constant.bytes).count;
     }
-    return array->kind == EXPR_ARRAY ? array->arg_count : ARRAY_LENGTH_UNKNOWN;
+    if (array->kind == EXPR_ARRAY) {
+        return array->arg_count;
+    }
+    const struct premise *premise =
+        premises__ask(pl, &(struct inquiry){.find = find_length, .count = 1, .exprs = &expr});
+    return premise != NULL ? premise->finding.count : ARRAY_LENGTH_UNKNOWN;
 }
 
 static double
@@ -530,7 +599,7 @@ any_share(const struct planner *pl, const struct expr *expr)
         return OTHER_SELECTIVITY;
     }
     double one = equal_share(pl, expr->args[0], expr->args[1]);
-    return clamp(MIN(one * plan__list_length(expr), OTHER_SELECTIVITY));
+    return clamp(MIN(one * plan__list_length(pl, expr), OTHER_SELECTIVITY));
 }
 
 static double
@@ -555,6 +624,11 @@ null_share(const struct planner *pl, const struct expr *expr)
 double
 plan__selectivity(struct planner *pl, const struct expr *expr)
 {
+    const struct premise *premise =
+        premises__ask(pl, &(struct inquiry){.find = find_share, .count = 1, .exprs = &expr});
+    if (premise != NULL) {
+        return premise->finding.share;
+    }
     const char *name = NULL;
     double share = 1;
     switch (expr->kind) {

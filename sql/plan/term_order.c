@@ -27,6 +27,7 @@ struct term {
 
 struct costing {
     struct sql_context *cx;
+    bool sees_params; /* they stand for literals */
     unsigned bodies_read;
     double cost;
 };
@@ -85,11 +86,13 @@ add_function(struct costing *costing, const struct user_function *function)
 
 /* Several constants become an array, of which half is searched. */
 static double
-cost_of_list(const struct px *list)
+cost_of_list(const struct costing *costing, const struct px *list)
 {
     unsigned constants = 0;
     for (unsigned i = 1; i < list->arg_count; i++) {
-        constants += list->args[i]->kind == EXPR_CONST;
+        const struct px *item = list->args[i];
+        constants += item->kind == EXPR_CONST ||
+                     (costing->sees_params && item->kind == EXPR_PARAM && !item->of_executor);
     }
     return list->arg_count - 1 - (constants > 1 ? constants / 2.0 : 0);
 }
@@ -100,7 +103,7 @@ add_scalar(struct costing *costing, const struct px *px)
     if (px->kind == EXPR_FUNC && px->user_function != NULL) {
         add_function(costing, px->user_function);
     } else if (px->kind == EXPR_IN_LIST) {
-        costing->cost += cost_of_list(px);
+        costing->cost += cost_of_list(costing, px);
     } else if (px->kind == EXPR_CAST) {
         costing->cost += px->cast.method != CAST_RELABEL;
     } else {
@@ -143,7 +146,9 @@ plan__order_terms(struct planner *pl, struct px **terms, unsigned count)
     }
     for (unsigned i = 0; i < count; i++) {
         const bool goes_first = terms[i]->is_safe && !has_bare_call;
-        struct costing costing = {.cx = pl->cx, .cost = goes_first ? -1 : 0};
+        struct costing costing = {.cx = pl->cx,
+                                  .sees_params = pl->plan->premises != NULL,
+                                  .cost = goes_first ? -1 : 0};
         if (has_effects && !goes_first) {
             add_scalar(&costing, terms[i]);
             costing.cost += has_bare_call && is_equality(terms[i]) ? COST_OF_A_TIE : 0;

@@ -8,6 +8,7 @@
 #include "sql/bind/implied.h"
 #include "sql/plan/access.h"
 #include "sql/plan/path.h"
+#include "sql/plan/premises.h"
 #include "sql/plan/prune.h"
 #include "sql/plan/rewrite.h"
 
@@ -20,12 +21,6 @@
 
 static const struct layout no_columns = {0};
 
-static bool
-is_client_param(const struct expr *expr)
-{
-    return expr->kind == EXPR_PARAM && expr->param_no < LOOP_PARAM_FIRST;
-}
-
 /* $1 IS NULL, which turns an optional filter off. */
 static bool
 is_switch(const struct expr *expr)
@@ -34,7 +29,7 @@ is_switch(const struct expr *expr)
     while (tested != NULL && tested->kind == EXPR_CAST) {
         tested = tested->args[0];
     }
-    return tested != NULL && is_client_param(tested);
+    return tested != NULL && expr__is_client_param(tested);
 }
 
 static struct expr *
@@ -49,6 +44,22 @@ constant_like(struct planner *pl, const struct expr *expr, struct value value)
     return constant;
 }
 
+static struct expr *
+param_like(struct planner *pl, const struct expr *expr, unsigned param_no)
+{
+    struct expr *param = arena_new(pl->cx->arena, struct expr);
+    *param = (struct expr){
+        .kind = EXPR_PARAM, .type = expr->type, .typmod = expr->typmod, .param_no = param_no};
+    return param;
+}
+
+static bool
+is_equality(const struct func *func)
+{
+    const char *name = func_comparison_name(func);
+    return name != NULL && strcmp(name, "=") == 0;
+}
+
 /* Computes an operation whose arguments have just become constants, where that is possible. */
 static enum status
 fold(struct planner *pl, struct expr **expr_io)
@@ -61,11 +72,15 @@ fold(struct planner *pl, struct expr **expr_io)
             expr->arg_count--;
         }
         *expr_io =
-            expr->arg_count == 1 || expr->args[0]->kind == EXPR_CONST ? expr->args[0] : expr;
+            expr->arg_count == 1 || premises__see(pl, expr->args[0]) ? expr->args[0] : expr;
         return STATUS_OK;
     }
+    if (expr->kind == EXPR_ANY_ARRAY && !expr->op.negated &&
+        expr__is_client_param(expr->args[1]) && !is_equality(expr->op.func)) {
+        premises__give_up(pl); /* each element may get a scan: index_union.c */
+    }
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (expr->args[i]->kind != EXPR_CONST) {
+        if (!premises__see(pl, expr->args[i])) {
             return STATUS_OK;
         }
     }
@@ -74,8 +89,11 @@ fold(struct planner *pl, struct expr **expr_io)
         !expr__is_volatile(expr)) {
         TRY(plan__scalar(pl, expr, &no_columns, &px));
     }
-    *expr_io =
-        px != NULL && px->kind == EXPR_CONST ? constant_like(pl, expr, px->constant) : expr;
+    if (px != NULL && px->kind == EXPR_CONST) {
+        *expr_io = constant_like(pl, expr, px->constant);
+    } else if (px != NULL && px->kind == EXPR_PARAM) { /* plan__fold_params() */
+        *expr_io = param_like(pl, expr, px->no + 1);
+    }
     return STATUS_OK;
 }
 
@@ -96,10 +114,12 @@ static enum status
 give_values(struct planner *pl, struct expr **expr_io)
 {
     const struct expr *expr = *expr_io;
-    if (is_client_param(expr)) {
+    if (expr__is_client_param(expr)) {
         pl->has_params = true;
         if (pl->plan->has_values && expr->param_no <= pl->cx->param_count) {
             *expr_io = constant_like(pl, expr, pl->cx->params[expr->param_no - 1]);
+        } else if (pl->plan->premises != NULL) { /* a new node has what is above it folded */
+            *expr_io = param_like(pl, expr, expr->param_no);
         }
         return STATUS_OK;
     }
@@ -279,7 +299,7 @@ plan__condition(struct planner *pl, const struct expr *expr, const struct expr *
 {
     struct expr *simple = (struct expr *)expr;
     TRY(simplify(pl, &simple));
-    *expr_out = expr__factor(pl->cx->arena, simple);
+    *expr_out = expr__factor(pl, simple);
     return STATUS_OK;
 }
 
@@ -336,14 +356,6 @@ finds_single_rows(const struct plan_node *node)
     return node->kind == PLAN_NEST_LOOP
                ? finds_single_rows(node->left) && finds_single_rows(node->right)
                : node->kind == PLAN_INDEX_SCAN && node->scan.bounds->is_single;
-}
-
-/* Every condition is an equality that one index answers, and no LIMIT favours another. */
-static bool
-finds_equal_keys(const struct planner *pl, const struct plan_node *node)
-{
-    return node->kind == PLAN_INDEX_SCAN && node->filter == NULL && pl->query->limit == NULL &&
-           pl->query->range_count == 1;
 }
 
 static bool
@@ -473,8 +485,8 @@ plan__note_blind_cost(struct planner *pl, const struct rel *rel)
         for (unsigned i = 0; pl->has_switch && i < pl->query->range_count; i++) {
             pl->plan->blind_cost += pl->total_rows[i];
         }
-        pl->plan->guesses |= !finds_single_rows(rel->node) && !finds_equal_keys(pl, rel->node);
     }
+    pl->plan->guesses |= pl->has_params && !finds_single_rows(rel->node);
 }
 
 double

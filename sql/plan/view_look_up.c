@@ -47,9 +47,10 @@ read_key_condition(const struct scan_request *request, const struct expr *expr,
         found = (struct key_condition){
             .count = 1, .values = one, .look_ups = of->is_coarse ? ROWS_OF_COARSE_KEY : 1};
     } else if (key_match__list(request, expr, &key)) {
-        found = (struct key_condition){.count = expr->arg_count - 1,
-                                       .values = (const struct expr *const *)&expr->args[1],
-                                       .look_ups = MAX(plan__list_length(expr), 1)};
+        found =
+            (struct key_condition){.count = expr->arg_count - 1,
+                                   .values = (const struct expr *const *)&expr->args[1],
+                                   .look_ups = MAX(plan__list_length(request->pl, expr), 1)};
     }
     for (unsigned i = 0; i < found.count; i++) {
         const struct type *type = found.values[i]->type;

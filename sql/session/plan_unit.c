@@ -4,8 +4,8 @@
  * A prepared statement whose plan costs less than planning always keeps that plan. Any other is
  * planned for each run. While the values lead to the same plan, that is tried less and less
  * often, so that it takes at most a thirty-second of the time. Lifted literals never get a
- * plan that is worse for not seeing them, so nothing is saved that way for them. If they choose
- * partitions, the unit keeps a variant of its plan for each choice.
+ * plan that is worse for not seeing them, so nothing is saved that way for them. Instead, the
+ * unit keeps a variant of its plan for each class of values, and each choice of partitions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "sql/bind/plan_needs.h"
@@ -17,6 +17,7 @@
 #include "sql/session/session_state.h"
 
 #define VAIN_COUNT_MAX 5U
+#define CLASSES_MAX 24U /* for one choice of partitions; a run may check them all */
 #define VARIANTS_BYTES_MAX ((size_t)1 << 20) /* of a unit that may get one more */
 
 struct plan_unit *
@@ -26,12 +27,27 @@ plan_unit_ref(struct plan_unit *unit)
     return unit;
 }
 
+/* The next run of the variant gets the execution of this one. */
+static void
+pass_idle_on(struct plan_unit *copy)
+{
+    struct plan_unit *base = copy->base;
+    if (base != NULL && copy->variant != NULL && copy->idle != NULL &&
+        copy->catalog == base->catalog) {
+        execution_close(base->idle);
+        base->idle = copy->idle;
+        base->variant = copy->variant;
+        copy->idle = NULL;
+    }
+}
+
 void
 plan_unit_unref(struct plan_unit *unit)
 {
     if (unit == NULL || --unit->reference_count > 0) {
         return;
     }
+    pass_idle_on(unit);
     execution_close(unit->idle);
     catalog_unref(unit->catalog);
     catalog_unref(unit->first_catalog);
@@ -118,6 +134,7 @@ copy_unit(struct plan_unit *unit, struct catalog *catalog, uint64_t budget_bytes
     copy->base = plan_unit_ref(unit);
     copy->reading = first_reading_ref(unit->reading);
     copy->variants = NULL;
+    copy->variant = NULL;
     copy->paced = NULL;
     copy->idle = NULL;
     return copy;
@@ -175,7 +192,7 @@ is_due(struct plan_unit *unit, const struct sql_context *cx)
         return false;
     }
     if (unit->lifted != NULL) {
-        return plan_lacks_partitions(unit->plan) || plan_needs_values(unit->plan);
+        return plan_needs_values(unit->plan);
     }
     const double worth = cx->param_count > 0 ? plan_worth_of_values(unit->plan) : 0;
     const struct settings *settings = &cx->session->settings;
@@ -194,61 +211,99 @@ has_room_for_variant(const struct plan_unit *unit)
            (arena->budget_bytes == 0 || arena->used_bytes < arena->budget_bytes / 2);
 }
 
-/* An error that needs no values shows again in the plan for them. */
-static struct plan_variant *
-add_variant(struct plan_unit *unit, const struct sql_context *cx, uint64_t hash)
+/* `own` is the plan for the values of cx->params. Without a variant, they get one again. */
+static void
+add_variant(struct plan_unit *unit, const struct sql_context *cx, const struct plan *own,
+            uint64_t hash)
 {
     struct plan_variant *variant = arena_new(&unit->arena, struct plan_variant);
     struct diag ignored;
     struct sql_context planning = *cx;
     diag_clear(&ignored);
     planning.arena = &unit->arena;
-    planning.acting = unit->acting;
     planning.diag = &ignored;
     planning.now_was_read = planning.style_was_read = false;
     variant->reads = planning.reads = catalog_reads_new(&planning);
     const enum status status =
-        plan_query_for_partitions(&planning, unit->query, &variant->plan);
+        plan_query_for_class(&planning, unit->query, own, cx->arena, &variant->class);
     catalog_reads_finish(planning.reads);
-    if (status != STATUS_OK) {
-        return NULL;
+    if (status == STATUS_OK) {
+        variant->catalog = catalog_ref(cx->catalog);
+        variant->hash = hash;
+        variant->class.is_shared &= !planning.now_was_read;
+        variant->next = unit->variants;
+        unit->variants = variant;
     }
-    variant->catalog = catalog_ref(cx->catalog);
-    variant->hash = hash;
-    variant->needs_values = plan_needs_values(variant->plan) || planning.now_was_read;
-    variant->next = unit->variants;
-    return unit->variants = variant;
 }
 
-/* *plan_out is NULL if the run needs a plan for its own values. */
+/* Moves the variant for the values to the front. *count_out: how many others it has tried. */
 static enum status
-find_variant(struct plan_unit *unit, const struct sql_context *cx, struct plan **plan_out)
+find_variant(struct plan_unit *unit, struct sql_context *cx, uint64_t hash,
+             const struct plan_variant **variant_out, unsigned *count_out)
 {
-    struct plan_variant *variant = unit->variants;
-    uint64_t hash;
-    *plan_out = NULL;
-    TRY(plan_hash_partitions(cx, unit->plan, &hash));
-    for (; variant != NULL; variant = variant->next) {
-        bool fits = false;
-        TRY(variant->hash == hash ? plan_has_partitions_of(cx, variant->plan, &fits)
-                                  : STATUS_OK);
+    const struct value *params = cx->params;
+    const unsigned param_count = cx->param_count;
+    *variant_out = NULL;
+    *count_out = 0;
+    for (struct plan_variant **link = &unit->variants; *link != NULL; link = &(*link)->next) {
+        struct plan_variant *variant = *link;
+        bool fits = variant->hash == hash && premises_hold(variant->class.premises, cx);
+        if (fits && variant->class.is_shared) {
+            TRY(plan_has_partitions_of(cx, variant->class.plan, &fits));
+        }
         if (fits) {
+            *link = variant->next;
+            variant->next = unit->variants;
+            *variant_out = unit->variants = variant;
             break;
         }
-    }
-    if (variant == NULL && has_room_for_variant(unit)) {
-        variant = add_variant(unit, cx, hash);
-    }
-    if (variant != NULL && !variant->needs_values &&
-        !(cx->session->rng_is_seeded && plan_ignores_seed(variant->plan))) {
-        *plan_out = variant->plan;
+        *count_out += variant->hash == hash;
+        cx->params = params;
+        cx->param_count = param_count;
     }
     return STATUS_OK;
 }
 
+/* Gives `copy` the plan of a variant, or else one of its own. */
+static enum status
+plan_for_literals(struct plan_unit *unit, struct sql_context *cx, struct plan_unit *copy)
+{
+    const struct plan_variant *variant;
+    unsigned tried_count;
+    uint64_t hash;
+    TRY(plan_hash_partitions(cx, unit->plan, &hash));
+    TRY(find_variant(unit, cx, hash, &variant, &tried_count));
+    if (variant != NULL && variant->class.is_shared &&
+        !(cx->session->rng_is_seeded && plan_ignores_seed(variant->class.plan))) {
+        copy->plan = variant->class.plan;
+        copy->variant = variant;
+        if (unit->variant == variant) {
+            copy->idle = unit->idle;
+            unit->idle = NULL;
+        }
+        unit->miss_count = 0;
+        return STATUS_OK;
+    }
+    unit->miss_count++;
+    TRY(plan_query_for_values(cx, unit->query, unit->plan, &copy->plan));
+    if (variant == NULL && tried_count < CLASSES_MAX && has_room_for_variant(unit)) {
+        add_variant(unit, cx, copy->plan, hash);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+plan_for_params(struct plan_unit *unit, struct sql_context *cx, struct plan_unit *copy)
+{
+    TRY(plan_query_for_values(cx, unit->query, unit->plan, &copy->plan));
+    unit->unplanned_worth = 0;
+    unit->vain_count =
+        plans_are_alike(unit->plan, copy->plan) ? MIN(unit->vain_count + 1, VAIN_COUNT_MAX) : 0;
+    return STATUS_OK;
+}
+
 enum status
-plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
-                  struct plan_unit **unit_out)
+plan_unit_for_run(struct plan_unit *unit, struct sql_context *cx, struct plan_unit **unit_out)
 {
     *unit_out = NULL;
     if (!is_due(unit, cx)) {
@@ -259,21 +314,14 @@ plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
     struct sql_context planning = *cx;
     planning.arena = &custom->arena;
     planning.acting = unit->acting;
-    custom->plan = NULL;
-    enum status status = plan_lacks_partitions(unit->plan)
-                             ? find_variant(unit, &planning, &custom->plan)
-                             : STATUS_OK;
-    if (status == STATUS_OK && custom->plan == NULL) {
-        status = plan_query_for_values(&planning, unit->query, unit->plan, &custom->plan);
-    }
+    const enum status status = unit->lifted != NULL ? plan_for_literals(unit, &planning, custom)
+                                                    : plan_for_params(unit, &planning, custom);
     if (status != STATUS_OK) {
         plan_unit_unref(custom);
         return status;
     }
-    unit->unplanned_worth = 0;
-    unit->vain_count = plans_are_alike(unit->plan, custom->plan)
-                           ? MIN(unit->vain_count + 1, VAIN_COUNT_MAX)
-                           : 0;
+    cx->params = planning.params;
+    cx->param_count = planning.param_count;
     *unit_out = custom;
     return STATUS_OK;
 }

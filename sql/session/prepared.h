@@ -28,14 +28,13 @@ struct literal_basis {
     bool is_of_plpgsql;     /* it is exact, and no other node compares it */
 };
 
-/* The plan of a unit for some of its partitions. It lies in the unit's arena. */
+/* The plan of a unit for a class of values of its literals. It lies in the unit's arena. */
 struct plan_variant {
-    struct plan_variant *next;
-    uint64_t hash; /* plan_hash_partitions() */
-    struct plan *plan;
+    struct plan_variant *next; /* the one that was used less recently */
+    uint64_t hash;             /* plan_hash_partitions() */
+    struct plan_class class;
     struct catalog *catalog; /* reference: the one that it borrows from */
     const struct catalog_reads *reads;
-    bool needs_values;
 };
 
 /* A bound and planned query. It belongs to one session, and runs share it by reference. */
@@ -66,10 +65,13 @@ struct plan_unit {
     struct query *query;
     const struct lifted *lifted; /* its parameters stand for literals (lifted.h); or NULL */
     struct plan *plan;
-    struct plan_variant *variants; /* if plan_lacks_partitions(): those with partitions */
+    struct plan_variant *variants; /* if it is `lifted`, and plan_needs_values() */
     const struct plan *paced;      /* plan_paced() of `plan`; NULL until a run asks for it */
     struct execution *idle;        /* of an earlier run, for the next */
     struct plan_unit *base;        /* of a copy: a reference to the original */
+    /* Of a copy: the variant that it runs. Of the original: that of `idle`. Else NULL. */
+    const struct plan_variant *variant;
+    unsigned miss_count;    /* the last runs in a row that no variant has served */
     double unplanned_worth; /* plan_worth_of_values() of the runs since the last such unit */
     unsigned vain_count;    /* of the last such units, how many had no other plan */
     bool is_direct;         /* plan_is_direct(), of the expression of a routine */
@@ -206,8 +208,9 @@ void plan_unit_describe(struct plan_unit *unit);
  * *unit_out is NULL if the statement must be planned anew. */
 MUST_CHECK enum status plan_unit_carry(struct plan_unit *unit, struct sql_session *session,
                                        struct plan_unit **unit_out, struct diag *diag);
-/* A reference to `unit`, or to a copy whose plan is made for the values of cx->params. */
-MUST_CHECK enum status plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
+/* A reference to `unit`, or to a copy whose plan is made for the values of cx->params. These
+ * may get further values, which live as long as the copy. */
+MUST_CHECK enum status plan_unit_for_run(struct plan_unit *unit, struct sql_context *cx,
                                          struct plan_unit **unit_out);
 
 bool statement_is_query(const struct ast_statement *statement);

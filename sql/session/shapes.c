@@ -12,6 +12,7 @@
 #define SHAPED_TEXT_BYTES_MAX ((size_t)16 << 10)
 #define SEEN_COUNT 256U
 #define RECENT_COUNT 16U
+#define MISSES_MAX 1024U
 #define VAIN_PAUSE 64U /* texts of a shape that get no model after one that served none */
 
 /* Texts that would share a model. */
@@ -27,6 +28,7 @@ struct model {
     struct slice key;              /* in the arena of `prepared` */
     struct sql_prepared *prepared; /* a reference */
     bool wants_open;               /* for its first plan */
+    size_t plan_bytes;             /* when the sizes of all models were last added up */
 };
 
 /* Several models have one key if their fixed literals differ. An open one has parameters in
@@ -322,10 +324,21 @@ shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
     }
     model->used_at = ++shapes->clock;
     model->seen = NULL;
-    const bool needs_values = plan_needs_values(model->prepared->statements[0].unit->plan);
-    return needs_values && may_keep_text && is_recent(shapes, text)
+    struct sql_prepared *prepared = model->prepared;
+    const struct plan_unit *unit = prepared->statements[0].unit;
+    if (model->plan_bytes != unit->arena.used_bytes) { /* it has got a variant */
+        model->plan_bytes = unit->arena.used_bytes;
+        while (shapes->count > 1 && bytes_of_models(shapes) > MODELS_BYTES_MAX) {
+            forget_oldest(shapes);
+        }
+    }
+    if (unit->miss_count >= MISSES_MAX) { /* its variants are for values that come no more */
+        forget_model(shapes, prepared);
+        return NULL;
+    }
+    return unit->miss_count > 1 && may_keep_text && is_recent(shapes, text)
                ? NULL
-               : copy_of(session, model->prepared, text);
+               : copy_of(session, prepared, text);
 }
 
 /* ---- models ---- */
@@ -347,9 +360,12 @@ shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
         forget_oldest(shapes);
     }
     const struct slice key = arena_copy(&prepared->arena, buf_slice(&shapes->last.key));
-    shapes->models[shapes->count++] =
-        (struct model){hash64(key, 0),         ++shapes->clock,   shapes->last_seen, key,
-                       prepared_ref(prepared), shapes->wants_open};
+    shapes->models[shapes->count++] = (struct model){.hash = hash64(key, 0),
+                                                     .used_at = ++shapes->clock,
+                                                     .seen = shapes->last_seen,
+                                                     .key = key,
+                                                     .prepared = prepared_ref(prepared),
+                                                     .wants_open = shapes->wants_open};
     prepared->is_model = true;
     return true;
 }

@@ -5,4 +5,4 @@ source "$(dirname "$0")/postgres_lib.sh"
 
 up 1
 postgres_up -c jit=off
-python3 "$ROOT/tests/compat/cliffs.py" --ours "$P" --theirs "$PG_PORT" --answers-only --rows 3000 --count 1500 || fail "answers differ"
+python3 "$ROOT/tests/compat/cliffs.py" --ours "$P" --theirs "$PG_PORT" --answers-only --rows 3000 --count 1500 --turns 3 || fail "answers differ"

@@ -82,8 +82,9 @@ class Statement(NamedTuple):
 
 
 class Builder:
-    def __init__(self, rng):
+    def __init__(self, rng, turn):
         self.rng = rng
+        self.turn = turn
         self.has_parameters = rng.random() < 0.5
         self.values = []
         self.ranges = []  # (alias, the name of its relation)
@@ -94,8 +95,13 @@ class Builder:
             return f"${len(self.values)}::{type_name}"
         return f"NULL::{type_name}" if value is None else repr(value)
 
+    def below(self, end):
+        """Another number in each turn."""
+        first = self.rng.randrange(end)
+        return (first + self.turn * (2 * first + 37)) % end
+
     def number(self):
-        return self.value(self.rng.randrange(120), "int")
+        return self.value(self.below(120), "int")
 
     def add_range(self, name):
         self.ranges.append((f"t{len(self.ranges)}", name))
@@ -125,12 +131,12 @@ class Builder:
         if chance < 0.25 and filters:
             form = self.rng.choice(filters)
             return form.format(of[0], "{1}" in form and self.number(),
-                               "{2}" in form and self.value(f"{self.rng.randrange(256):02x}%", "text"),
+                               "{2}" in form and self.value(f"{self.below(256):02x}%", "text"),
                                "{3}" in form and self.value("new", "text"))
         if chance < 0.35:
             return f"{column} IN ({', '.join(self.number() for _ in range(self.rng.choice([2, 12])))})"
         if chance < 0.42:
-            listed = ",".join(str(self.rng.randrange(300)) for _ in range(self.rng.choice([1, 30])))
+            listed = ",".join(str(self.below(300)) for _ in range(self.rng.choice([1, 30])))
             return f"{column} = ANY ({self.value('{' + listed + '}', 'int[]')})"
         if chance < 0.52:
             low = self.number()
@@ -177,6 +183,7 @@ class Builder:
         return f"SELECT {head}{', '.join(shown)}{window}{source} ORDER BY {self.directed(shown)}{end}"
 
 
-def generate(rng):
-    builder = Builder(rng)
+def generate(rng, turn=0):
+    """The turns of one seed differ only in their values."""
+    builder = Builder(rng, turn)
     return Statement(builder.statement(), builder.values)

@@ -134,15 +134,15 @@ class Result(NamedTuple):
                 f"    {self.statement.text[:SHOWN_CHARACTERS]}  {self.statement.values or ''}")
 
 
-def is_alike(seed, statement, ours, theirs, schema):
-    answers = []
+def is_alike(seed, statements, ours, theirs, schema):
     for server in (ours, theirs):
         server.connection.run(f"SET search_path = {schema}")
-        answers.append(server.ask(*statement))
-    if answers[0] != answers[1] or not isinstance(answers[0], list):
-        print(f"seed {seed} differs in {schema}: {statement}\n"
-              f"  RustyDB:    {answers[0][:8]}\n  PostgreSQL: {answers[1][:8]}", flush=True)
-        return False
+    for statement in statements:
+        answers = [server.ask(*statement) for server in (ours, theirs)]
+        if answers[0] != answers[1] or not isinstance(answers[0], list):
+            print(f"seed {seed} differs in {schema}: {statement}\n"
+                  f"  RustyDB:    {answers[0][:8]}\n  PostgreSQL: {answers[1][:8]}", flush=True)
+            return False
     return True
 
 
@@ -180,6 +180,7 @@ def main():
     parser.add_argument("--count", type=int, default=500)
     parser.add_argument("--rows", type=int, default=3000, help="of the largest table, at the small size")
     parser.add_argument("--answers-only", action="store_true", help="at the small size")
+    parser.add_argument("--turns", type=int, default=0, help="further answers of each statement, with other values")
     options = parser.parse_args()
     ours, theirs = Server(options.ours, True), Server(options.theirs, False)
     sizes = SIZES[:1] if options.answers_only else SIZES
@@ -189,7 +190,8 @@ def main():
     results, differ_count = [], 0
     for seed in range(options.seed, options.seed + options.count):
         statement = cliff_statements.generate(random.Random(seed))
-        if not all(is_alike(seed, statement, ours, theirs, schema) for schema in sizes[:2]):
+        turns = [statement] + [cliff_statements.generate(random.Random(seed), 1 + no) for no in range(options.turns)]
+        if not all(is_alike(seed, turns, ours, theirs, schema) for schema in sizes[:2]):
             differ_count += 1
         elif not options.answers_only:
             results.append(measure(seed, statement, ours, theirs))

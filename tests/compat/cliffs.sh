@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# cliffs.sh [--seed N] [--count N] [--rows N] [--answers-only]: application-shaped statements on a RustyDB node and on PostgreSQL, at
-# three sizes of the tables. It lists those that are slowest here. PG_BIN names another PostgreSQL. Run as root.
+# cliffs.sh [--seed N] [--count N] [--rows N] [--turns N] [--answers-only]: application-shaped statements on a RustyDB node and on
+# PostgreSQL, at three sizes of the tables. It lists those that are slowest here. PG_BIN names another PostgreSQL. Run as root.
 # Status 1 if an answer differs.
 # SPDX-License-Identifier: Apache-2.0
 set -uo pipefail

@@ -45,6 +45,8 @@ static const char *const schema =
     "CREATE PROCEDURE put(a int, INOUT b text) LANGUAGE plpgsql"
     " AS 'BEGIN UPDATE t SET x = x || b WHERE id = $1 RETURNING x INTO b; END';"
     "CREATE VIEW v AS SELECT * FROM t WHERE k <> 3 WITH CHECK OPTION;"
+    "CREATE TABLE heir (id int); CREATE TABLE low (CHECK (id < 20)) INHERITS (heir);"
+    "INSERT INTO low VALUES (5), (19); INSERT INTO heir VALUES (30);"
     "CREATE SCHEMA other; CREATE TABLE other.t AS SELECT id::text, k FROM t;"
     "CREATE ROLE guest; GRANT SELECT, UPDATE ON t TO guest;"
     "CREATE POLICY few ON t USING (k < 4); ALTER TABLE t ENABLE ROW LEVEL SECURITY";
@@ -54,26 +56,6 @@ static const char *const schema =
 struct counts {
     unsigned parses, plans;
 };
-
-static unsigned
-count_variants(const struct plan_unit *unit)
-{
-    unsigned count = 0;
-    for (const struct plan_variant *one = unit->variants; one != NULL; one = one->next) {
-        count++;
-    }
-    return count;
-}
-
-static bool
-plans_each_run(const struct plan_unit *unit)
-{
-    bool does = unit->variants == NULL && plan_needs_values(unit->plan);
-    for (const struct plan_variant *one = unit->variants; one != NULL; one = one->next) {
-        does |= one->needs_values;
-    }
-    return does;
-}
 
 /* Runs `format` with one number after another, and counts after the first two. */
 static struct counts
@@ -89,15 +71,13 @@ count_runs_from(struct lab_session *session, const char *format, unsigned first)
         (void)sql_text_says(&text);
         const struct plan_unit *unit = text.parsed->statements[0].unit;
         counts.parses += i >= 2 && text.parsed->model == NULL;
-        const unsigned variant_count = unit == NULL ? 0 : count_variants(unit);
         struct sql_script *script;
         struct sql_result result = {0};
         assert_int_equal(sql_text_open_script(&text, &script, &result.diag), STATUS_OK);
         sql_script_run_next(script, &session->sink, &result);
         assert_int_not_equal(result.state, SQL_FAILED);
         assert_false(text.parsed->is_detached);
-        counts.plans += i >= 2 && (unit == NULL || plans_each_run(unit) ||
-                                   count_variants(unit) > variant_count);
+        counts.plans += i >= 2 && (unit == NULL || unit->miss_count > 0);
         sql_script_close(script);
         sql_text_deinit(&text);
     }
@@ -134,9 +114,28 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
         {"INSERT INTO t (id, s, at) VALUES (#, 'x', '2020-01-01 10:00')", {0, 0}},
         {"INSERT INTO t (id) VALUES (1), (#) ON CONFLICT (id) DO UPDATE SET k = 4", {0, 0}},
         {"INSERT INTO p VALUES (1, '#')", {0, 0}},
-        {"SELECT * FROM t WHERE id < #", {0, RUN_COUNT}},
-        {"SELECT * FROM t WHERE x LIKE 'ab#%'", {0, RUN_COUNT}},
-        {"SELECT * FROM t WHERE k = # ORDER BY id LIMIT 1", {0, RUN_COUNT}},
+        {"SELECT * FROM t WHERE id < #", {0, 0}},
+        {"SELECT * FROM t WHERE x LIKE 'ab#%'", {0, 0}},
+        {"SELECT * FROM t WHERE k = # ORDER BY id LIMIT 1", {0, 0}},
+        {"SELECT * FROM t WHERE k = 3 AND big > #", {0, 0}},
+        {"SELECT * FROM t WHERE n > # AND k IN (1, 2, 4)", {0, 0}},
+        {"SELECT * FROM t WHERE x = lower('A#')", {0, 0}},
+        {"SELECT count(*) FROM t WHERE at > now() - interval '# days'", {0, 0}},
+        {"SELECT * FROM t WHERE at > date_trunc('day', timestamptz '2#-01-01')", {0, 0}},
+        {"SELECT COALESCE(k, #), 'a', concat(x, 'b') FROM t ORDER BY id", {0, 0}},
+        {"SELECT EXISTS (SELECT FROM post WHERE topic = 1 AND score > #)", {0, 0}},
+        {"SELECT * FROM post WHERE id = ANY ('{1,2,#}') AND score = 3", {0, 0}},
+        {"SELECT * FROM post WHERE id BETWEEN 50 AND #", {0, 0}},
+        {"SELECT * FROM post WHERE t = (SELECT id FROM author WHERE name = '#')", {0, 0}},
+        {"UPDATE post SET score = least(score + 1, 8) WHERE topic = 1 AND t = #", {0, 0}},
+        {"DELETE FROM post WHERE t = # AND score > 20", {0, 0}},
+        {"INSERT INTO author SELECT #, 'a' WHERE NOT EXISTS (SELECT FROM t WHERE k = 1)",
+         {0, 0}},
+        {("SELECT name, count(*) FROM post a JOIN post b ON b.id = a.t JOIN author ON "
+          "author.id = b.t WHERE a.topic = 2 AND a.id < # GROUP BY name"),
+         {0, 0}},
+        {"SELECT * FROM t WHERE x LIKE ANY ('{a%,b#%}')", {0, RUN_COUNT}},
+        {"SELECT set_config('a.b', '#', true)", {RUN_COUNT, RUN_COUNT}},
         {"SELECT f(#, 'x')", {0, 0}},
         {"SELECT f(b => 'x#', a => -1, c => 1.5), g(7, 'a', 'b')", {0, 0}},
         {"SELECT g(#)", {0, 0}},
@@ -147,13 +146,13 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
         {"SELECT * FROM post WHERE topic = 3 AND id < # ORDER BY id DESC LIMIT 5", {0, 0}},
         {PAGE "WHERE topic = # ORDER BY post.id LIMIT 5", {0, 0}},
         {PAGE "WHERE post.id > # ORDER BY post.id LIMIT 20", {0, 0}},
-        {PAGE "WHERE score = # ORDER BY post.id LIMIT 5", {0, RUN_COUNT}},
-        {PAGE "WHERE topic = 1 AND name = '#' ORDER BY post.id LIMIT 5", {0, RUN_COUNT}},
-        {PAGE "WHERE topic = # ORDER BY name LIMIT 5", {0, RUN_COUNT}},
+        {PAGE "WHERE score = # ORDER BY post.id LIMIT 5", {0, 0}},
+        {PAGE "WHERE topic = 1 AND name = '#' ORDER BY post.id LIMIT 5", {0, 0}},
+        {PAGE "WHERE topic = # ORDER BY name LIMIT 5", {0, 0}},
         {"SELECT * FROM h WHERE id = # AND k = 1", {0, 1}},
         {"UPDATE h SET v = 'x' WHERE id = # AND k = 2", {0, 1}},
-        {"SELECT * FROM p WHERE id < #", {0, RUN_COUNT}},
-        {"SELECT k + # FROM t", {RUN_COUNT, RUN_COUNT}},
+        {"SELECT * FROM p WHERE id < #", {0, 0}},
+        {"SELECT k + # FROM t", {0, 0}},
     };
     struct fixture *f = *state;
     begin_counting(f);
@@ -174,7 +173,7 @@ limit_or_offset__new_values__are_not_parsed(void **state)
         unsigned plan_count;
     } cases[] = {
         {"SELECT * FROM t WHERE id = 1 LIMIT #", 0},
-        {"SELECT * FROM post ORDER BY id LIMIT 5 OFFSET #", RUN_COUNT},
+        {"SELECT * FROM post ORDER BY id LIMIT 5 OFFSET #", 0},
     };
     begin_counting(f);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -188,6 +187,105 @@ limit_or_offset__new_values__are_not_parsed(void **state)
     const struct counts counts =
         count_runs(&f->a, "SELECT * FROM post WHERE id > # ORDER BY id LIMIT 7");
     assert_int_equal(counts.parses + counts.plans, 0);
+}
+
+/* Returns a reference to the unit that has run the text. */
+static struct plan_unit *
+run_for_unit(struct lab_session *session, const char *chars)
+{
+    struct sql_text text = {.session = session->session, .chars = chars};
+    struct sql_script *script;
+    struct sql_result result = {0};
+    (void)sql_text_says(&text);
+    assert_int_equal(sql_text_open_script(&text, &script, &result.diag), STATUS_OK);
+    sql_script_run_next(script, &session->sink, &result);
+    assert_int_not_equal(result.state, SQL_FAILED);
+    struct plan_unit *unit = plan_unit_ref(text.parsed->statements[0].unit);
+    sql_script_close(script);
+    sql_text_deinit(&text);
+    return unit;
+}
+
+/* Returns whether a kept plan has served the text. It must scan what the text's own does. */
+static bool
+shares_own_scans(struct fixture *f, const char *text)
+{
+    struct plan_unit *shared = run_for_unit(&f->a, text), *own = run_for_unit(&f->b, text);
+    const bool is_shared = shared->variants != NULL && shared->miss_count == 0;
+    if (is_shared && !plans_are_alike(shared->variants->class.plan, own->plan)) {
+        fail_msg("%s has got the plan of other values", text);
+    }
+    plan_unit_unref(shared);
+    plan_unit_unref(own);
+    return is_shared;
+}
+
+static void
+begin_comparing(struct fixture *f, const char *tables)
+{
+    lab_finalize(&f->lab);
+    expect_state(&f->a, tables, NULL);
+    expect_state(&f->a, "SET rustydb.read_consistency = local; BEGIN", NULL);
+    expect_state(&f->b, "SET rustydb.read_consistency = local; BEGIN", NULL);
+    expect_state(&f->b, "SET plan_cache_mode = force_custom_plan", NULL);
+}
+
+/* The values of a shape need different plans. A number makes each text a new one. */
+static void
+values__need_other_plans__get_them_and_share_them(void **state)
+{
+    static const struct {
+        const char *before, *values[3], *after;
+    } cases[] = {
+        {"* FROM s WHERE owner = ", {"0", "7", "-5"}, ""},
+        {"* FROM s WHERE owner = abs(", {"0", "7", "99999"}, ")"},
+        {"* FROM s WHERE id > ", {"0", "4990", "99999"}, ""},
+        {"* FROM s WHERE id BETWEEN 10 AND ", {"4999", "12", "3"}, ""},
+        {"* FROM s WHERE owner IN (7, ", {"0", "14", "21"}, ")"},
+        {"* FROM s WHERE state = ", {"1", "2", "3"}, " ORDER BY name LIMIT 3"},
+        {"* FROM s WHERE name LIKE ", {"'%7'", "'n123%'", "'n456%'"}, ""},
+        {"* FROM s WHERE (owner = 7 AND id > 2) OR (state = 1 AND owner = ",
+         {"7", "0", "14"},
+         ")"},
+        {"* FROM s WHERE tags @> ", {"'{0}'", "'{17}'", "'{}'"}, ""},
+        {"* FROM s WHERE owner = ", {"0", "7", "14"}, " ORDER BY id LIMIT 2"},
+        {"* FROM s JOIN s o ON o.id = s.id + 1 WHERE s.owner = ", {"0", "7", "1"}, ""},
+    };
+    struct fixture *f = *state;
+    begin_comparing(
+        f, "CREATE TABLE s (id int PRIMARY KEY, owner int, state int, name text, tags int[]);"
+           "INSERT INTO s SELECT g, CASE WHEN g % 7 = 0 THEN g WHEN g % 50 > 1 THEN 0 END,"
+           " g % 4, 'n' || g, ARRAY[0, g] FROM generate_series(1, 5000) g;"
+           "CREATE INDEX ON s (owner); CREATE INDEX ON s (name) WHERE state = 2;"
+           "CREATE INDEX ON s (name text_pattern_ops, id); CREATE INDEX ON s USING gin (tags);"
+           "ANALYZE s");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        for (unsigned run = 0; run < 12; run++) {
+            char text[TEXT_BYTES];
+            snprintf(text, sizeof(text), "SELECT %u, %s%s%s", run, cases[i].before,
+                     cases[i].values[run % 3], cases[i].after);
+            if (!shares_own_scans(f, text) && run >= 9) {
+                fail_msg("%s is planned anew", text);
+            }
+        }
+    }
+}
+
+static void
+table_without_statistics__grows__gets_a_new_plan(void **state)
+{
+    struct fixture *f = *state;
+    char text[TEXT_BYTES];
+    begin_comparing(f, "CREATE TABLE q (id int PRIMARY KEY, v int)");
+    for (unsigned run = 0; run < 8; run++) {
+        if (run == 5) {
+            expect_state(&f->a, "INSERT INTO q SELECT generate_series(1, 9000); COMMIT; BEGIN",
+                         NULL);
+        }
+        snprintf(text, sizeof(text), "SELECT FROM q a JOIN q b ON b.id = a.v WHERE a.v > %u",
+                 run);
+        assert_int_equal(shares_own_scans(f, text), run >= 2 && run != 5);
+    }
 }
 
 static void
@@ -317,6 +415,30 @@ static const char *const formats[] = {
     "SELECT * FROM rows_of(#k), f(#k, #s)",
     "CALL put(#k, #s)",
     "SELECT relname FROM pg_class WHERE relname = #s",
+    "SELECT attname FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > #n",
+    "SELECT id FROM t WHERE k = #o AND big > #k AND 10 / (id - 4) > 0",
+    "SELECT id FROM t WHERE k IN (3, #o) AND big = #k",
+    "SELECT id FROM t WHERE x = 'ab' || #k AND id > #k",
+    "SELECT id FROM t WHERE x LIKE lower(#s) || #s OR x LIKE ANY (#a)",
+    "SELECT id FROM t WHERE x LIKE 'ab#o%' AND x ~ '^ab#k'",
+    "SELECT id FROM t WHERE 1 / (k - 3) > array_position(#a::int[], #o)",
+    "SELECT id, 1 / (k - 3) + array_position(#a::int[], #o) FROM t WHERE id = #k",
+    "SELECT id FROM t WHERE 1 / (k - 3) > 0 AND id = 6 / (#o - 2) AND n < #n",
+    "SELECT id FROM t WHERE k = CASE WHEN #o = 2 THEN #o ELSE 1 / (#o - 1) END",
+    "SELECT id FROM t WHERE (k > 3) = (#o > 2) AND id > COALESCE(NULLIF(#o, 2), #k) ORDER BY 1",
+    "SELECT id FROM t WHERE at > date_trunc('day', #d::timestamptz) - #o * interval '1 day'",
+    "SELECT to_char(at, #s), substr(x, #o, #n), round(n, #o), concat(#s, #n) FROM t",
+    "SELECT COALESCE(j::text, #s), greatest(k, #n), #n * 1.0, #s::char(2) FROM t ORDER BY id",
+    "SELECT k + #o, id FROM t ORDER BY k + #o, id",
+    "SELECT #o AS a, #o AS a FROM t ORDER BY a",
+    "SELECT count(*) + #o, max(k + #o), (SELECT x FROM t WHERE id = #k) FROM t WHERE k > #o",
+    "SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id) r FROM t) s WHERE r <= #o",
+    "SELECT id FROM t WHERE k = (SELECT k FROM t WHERE big = #k) AND id = ANY (#a)",
+    "SELECT * FROM p WHERE id = abs(#k - 20) OR id > #k * #o ORDER BY id",
+    "SELECT * FROM heir WHERE id > #k AND id < #k",
+    (PAGE "WHERE score = #o AND name LIKE '#k%' ORDER BY post.id LIMIT 3"),
+    "INSERT INTO t (id, x) SELECT #k + 40, upper(#s) FROM t WHERE k = #o LIMIT 1 RETURNING x",
+    "UPDATE t SET n = least(n + #n, #k) WHERE k = #o AND big > #k RETURNING id, n",
     "INSERT INTO p VALUES (#k, #s) RETURNING *",
     "INSERT INTO t (id, s, c, n) VALUES (#k, #s, #s, #n) RETURNING *",
     "INSERT INTO t (id, d, o, a) VALUES (#k, #d, #k, #a), (#n, NULL, DEFAULT, ARRAY[#k])",
@@ -492,6 +614,8 @@ main(void)
                                         fixture_open, fixture_close),
         CASE(literals__vary__are_parsed_and_planned_as_needed),
         CASE(partitioned_table__plan_is_shared__locks_only_the_chosen_partition),
+        CASE(values__need_other_plans__get_them_and_share_them),
+        CASE(table_without_statistics__grows__gets_a_new_plan),
         CASE(models__many_shapes__take_bounded_memory),
         CASE(unnamed_parse__table_changes_before_bind__keeps_its_own_literals),
         CASE(literals__vary_between_changes__answer_as_with_own_plans),
