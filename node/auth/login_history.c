@@ -376,7 +376,7 @@ failure_rows(void *arg, struct view_writer *out)
             view_put_text(out, state.members[i].member.name);
             view_put_time(out, read_time(&fields));
             while (out->column_no != 0) {
-                view_put_text(out, read_cstring(&fields));
+                view_put_text_from(out, DATABASE_UTF8, read_cstring(&fields));
             }
         }
     }

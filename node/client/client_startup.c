@@ -193,7 +193,13 @@ set_if_known(struct client *client, const char *name, const char *value, struct 
 static enum status
 apply_option(struct client *client, const char *name, const char *value, struct diag *diag)
 {
-    if (!client->is_relayed && strcmp(name, "application_name") != 0) {
+    if (strcmp(name, "application_name") == 0) { /* its bytes may be in any encoding */
+        char *ascii = arena_strdup(&client->message_arena, value);
+        for (char *at = ascii; *at != '\0'; at++) {
+            *at = (char)((uint8_t)*at < ENCODING_ASCII_END ? *at : '?');
+        }
+        value = ascii;
+    } else if (!client->is_relayed) {
         /* As in PostgreSQL, its bytes are in the encoding of the database. */
         const struct encoding *raw = encoding_of_database(DATABASE_SQL_ASCII);
         struct slice text = slice_from_text(value);

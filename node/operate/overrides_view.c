@@ -129,7 +129,7 @@ put_member(struct view_writer *out, const char *node, struct slice reply, const 
         bool lacks_archive = key.is_archive && key.value[0] == '\0';
         view_put_text(out, node);
         view_put_text(out, key.name);
-        view_put_text(out, key.value);
+        view_put_text_from(out, DATABASE_UTF8, key.value);
         view_put_bool(out, is_per_node(key.name));
         view_put_text(out, key.note[0] != '\0' ? key.note : lacks_archive ? loss : NULL);
     }

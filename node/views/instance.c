@@ -15,7 +15,7 @@ configuration_rows(void *arg, struct view_writer *out)
         if (key != NULL && value != NULL) {
             view_put_text(out, section);
             view_put_text(out, key);
-            view_put_text(out, value);
+            view_put_text_from(out, DATABASE_UTF8, value);
         }
     }
     buf_deinit(&text);

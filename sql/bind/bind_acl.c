@@ -36,24 +36,19 @@ as_items(struct binder *b, struct expr *texts)
     return shown_as(b, texts, texts->type == TYPE_TEXT ? TYPE_ACLITEM : TYPE_ACLITEM_ARRAY);
 }
 
-/* aclexplode() takes texts with the names that the database sees (byte_text.h), as the cast
- * from aclitem[] gives them. The texts of a catalog have the stored names. */
-struct expr *
-bind__acl_argument(struct binder *b, const char *function, struct expr *arg)
-{
-    return b->cx->encoding != DATABASE_UTF8 && arg->type == TYPE_TEXT_ARRAY &&
-                   strcmp(function, "aclexplode") == 0
-               ? shown_as(b, arg, TYPE_TEXT_ARRAY)
-               : arg;
-}
-
+/* In an expression, the texts of an ACL have the names that the database sees (byte_text.h).
+ * The query of a system view has made them so already. */
 struct expr *
 bind__acl_column(struct binder *b, const struct table_def *table, struct expr *column)
 {
     const struct expr *stored = column->kind == EXPR_COLUMN ? column : column->args[0];
-    const bool is_acl = table != NULL && column->type == TYPE_TEXT_ARRAY &&
-                        shown_column_is_acl(table, stored->column.column_no);
-    return is_acl ? as_items(b, column) : column;
+    if (table == NULL || column->type != TYPE_TEXT_ARRAY ||
+        !shown_column_is_acl(table, stored->column.column_no)) {
+        return column;
+    }
+    const bool has_stored_names =
+        b->cx->encoding != DATABASE_UTF8 && table->system_query == NULL;
+    return as_items(b, has_stored_names ? shown_as(b, column, TYPE_TEXT_ARRAY) : column);
 }
 
 static bool

@@ -249,7 +249,6 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
                       "calls with more than %d arguments are not supported", FUNC_ARGS_MAX));
     }
     for (unsigned i = 0; i < count; i++) {
-        args[i] = bind__acl_argument(b, ast->op.name, args[i]);
         types[i] = args[i]->type;
     }
     *cast_out = NULL;

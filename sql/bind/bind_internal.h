@@ -957,7 +957,6 @@ MUST_CHECK enum status bind__system_column(struct binder *b, const struct scope 
 struct expr *bind__acl_column(struct binder *b, const struct table_def *table,
                               struct expr *column);
 struct expr *bind__acl_call(struct binder *b, struct expr *call);
-struct expr *bind__acl_argument(struct binder *b, const char *function, struct expr *arg);
 /* For a column, parameter or field. The second reading converts an ACL to texts. */
 MUST_CHECK enum status bind__held_acl(struct binder *b, struct expr **expr_io);
 /* 42883 for an ACL, as in PostgreSQL. The second reading then sorts the texts. */

@@ -72,8 +72,8 @@ rights_check_login_again(struct sql_session *session, uint32_t role_id, bool is_
     struct database database;
     TRY(catalog_role_by_id(cx, role_id, role_out));
     if (role_out->id != 0) {
-        return catalog_check_login(cx, role_out->name, session->database, is_admitted,
-                                   role_out);
+        return catalog_check_login(cx, catalog_stored_role_name(cx, role_out),
+                                   session->database, is_admitted, role_out);
     }
     if (!is_admitted) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,

@@ -132,12 +132,11 @@ check_client_login(struct sql_session *session, const struct earlier_login *earl
                    bool is_admitted, struct role *role_out)
 {
     struct sql_context *cx = &session->cx;
-    const char *user = byte_text_shared_name(cx->encoding, session->user, cx->arena);
     if (earlier->role_id == 0) {
-        return catalog_check_login(cx, user, session->database, is_admitted, role_out);
+        return catalog_check_login(cx, session->user, session->database, is_admitted, role_out);
     }
     TRY(rights_check_login_again(session, earlier->role_id, is_admitted, role_out));
-    role_out->name = user;
+    role_out->name = byte_text_shared_name(cx->encoding, session->user, cx->arena);
     if (earlier->tells_superuser) {
         role_out->flags[ROLE_SUPERUSER] = earlier->was_superuser;
     }

@@ -671,7 +671,7 @@ enum status
 settings_set_role(struct settings *settings, enum setting_id id, const struct role *role,
                   enum setting_scope scope, struct diag *diag)
 {
-    char text[SETTING_VALUE_MAX], *value = NULL;
+    char *value = NULL;
     if (settings->undo_count >= UNDO_COUNT_FREE && !memory_has_room(MEMORY_TINY_BYTES)) {
         return memory_report(diag);
     }
@@ -681,9 +681,12 @@ settings_set_role(struct settings *settings, enum setting_id id, const struct ro
                               diag));
     }
     if (role != NULL) {
-        snprintf(text, sizeof(text), "%u%c:%s", role->id,
-                 role->flags[ROLE_SUPERUSER] ? 's' : '-', role->name);
-        value = memory_strdup_anyway(text);
+        struct buf text = BUF_EMPTY;
+        buf_printf(&text, "%u%c:%s", role->id, role->flags[ROLE_SUPERUSER] ? 's' : '-',
+                   role->name);
+        buf_u8(&text, 0);
+        value = memory_strdup_anyway((const char *)text.data);
+        buf_deinit(&text);
     }
     if (scope == SCOPE_STARTUP) {
         memory_free(settings->slots[id].startup);

@@ -10,7 +10,7 @@ wait_for 30 all_healthy
 PRIMARY=$(port_of "$(primary_name)")
 read -r R OTHER <<<"$(all_ports | grep -vx "$PRIMARY" | xargs)"
 ALL_BYTES=$(python3 -c 'import hashlib; print(hashlib.md5(bytes(range(1, 256))).hexdigest())')
-must "$R" 'CREATE ROLE é LOGIN; CREATE ROLE "Ã©"; CREATE ROLE "Ж"'
+must "$R" 'CREATE ROLE é LOGIN; CREATE ROLE "Ã©"; CREATE ROLE "Ж"; CREATE ROLE "Константин Александров" LOGIN'
 
 for encoding in SQL_ASCII LATIN1; do
     db=${encoding,,}
@@ -63,6 +63,11 @@ for encoding in SQL_ASCII LATIN1; do
     equal "a grantee and its description" 'Ã©|role Ã©|t' "$(in_db "$db" "$R" "SELECT grantee, pg_describe_object('pg_authid'::regclass, '\"Ã©\"'::regrole, 0),
         to_regrole(E'\\xe9') IS NULL FROM information_schema.table_privileges WHERE table_name = 'granted' AND grantee <> 'postgres'")"
     [[ $(psql -X -p "$R" "$db" -c 'DROP ROLE "Ã©"' 2>&1) == *'role "Ã©" cannot be dropped'* ]] || fail "DROP ROLE"
+    equal "an ACL in a view, and as texts" '"Ã©"|t' "$(in_db "$db" "$R" "CREATE VIEW v AS SELECT grantee::regrole FROM pg_class, aclexplode(relacl)
+        WHERE relname = 'granted' AND grantee <> relowner; SELECT grantee, array_cat(relacl, '{}'::text[])::text LIKE '%Ã©%' FROM v, pg_class WHERE relname = 'granted'")"
+    equal "a long name at the login" 'Константин Александров|??' "$(PGAPPNAME=é PGUSER='Константин Александров' in_db "$db" "$R" \
+        "SELECT current_setting('session_authorization'), current_setting('application_name')")"
+    [[ $(psql -X -p "$R" -U Ж "$db" -c '' 2>&1) == *'role "Ж" is not permitted'* ]] || fail "a refused login"
     equal "a login beyond ASCII" 'é|é' "$(PGUSER=é in_db "$db" "$R" "SELECT session_user, usename FROM pg_stat_activity WHERE pid = pg_backend_pid()")"
     PGUSER=é in_db "$db" "$R" "SET password_encryption = md5; ALTER ROLE CURRENT_USER PASSWORD 'secret'"
     equal "the name is the salt" t "$(must "$R" "SELECT rolpassword = 'md5' || md5('secreté') FROM pg_authid WHERE rolname = 'é'")"

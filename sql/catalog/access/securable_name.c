@@ -85,19 +85,20 @@ static enum status
 defaults_name(struct sql_context *cx, uint32_t id, const char **name_out)
 {
     struct value key = value_oid(id), *row;
-    const char *role, *schema;
+    struct role role;
+    const char *schema;
     TRY(catalog__read_row(cx, DEFAULT_ACL_OID_INDEX, &key, 1, &row));
     if (row == NULL) {
         return STATUS_OK;
     }
     uint8_t kind = row[COL_RUSTYDB_DEFAULT_ACL_DEFACLOBJTYPE].b;
-    bool has_schema = row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32 != 0;
-    TRY(show_id(cx, TYPE_REGROLE, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE].u32, &role));
-    TRY(show_id(cx, TYPE_REGNAMESPACE, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32,
-                &schema));
+    const struct object_ref space = {ACL_SCHEMA,
+                                     row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32, 0};
+    TRY(catalog_role_by_id(cx, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE].u32, &role));
+    TRY(securable_name(cx, space, &schema));
     *name_out = arena_printf(cx->arena, "on new %ss belonging to role %s%s%s",
-                             kind == ACL_RELATION ? "relation" : noun_of(kind), role,
-                             has_schema ? " in schema " : "", has_schema ? schema : "");
+                             kind == ACL_RELATION ? "relation" : noun_of(kind), role.name,
+                             schema != NULL ? " in schema " : "", schema != NULL ? schema : "");
     return STATUS_OK;
 }
 

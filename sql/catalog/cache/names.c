@@ -135,7 +135,7 @@ catalog_check_login(struct sql_context *cx, const char *name, const char *databa
                     bool is_admitted, struct role *role_out)
 {
     struct role role;
-    TRY(catalog_role_by_name(cx, name, &role));
+    TRY(catalog_role_by_name(cx, byte_text_shared_name(cx->encoding, name, cx->arena), &role));
     if (role.id == 0 || !(role.flags[ROLE_LOGIN] || is_admitted)) {
         diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                   role.id == 0 ? "role \"%s\" does not exist"

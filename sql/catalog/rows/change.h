@@ -164,7 +164,8 @@ MUST_CHECK enum status catalog_name_taken(struct sql_context *cx, uint32_t schem
 MUST_CHECK enum status catalog_role_id(struct sql_context *cx, const char *name,
                                        uint32_t *id_out); /* 0: none */
 /* 28000: no such role, or it may not log in; 3D000: no such database; 55000: it takes none;
- * 42501: the role lacks CONNECT. If it `is_admitted`, role and database need only exist. */
+ * 42501: the role lacks CONNECT. If it `is_admitted`, role and database need only exist.
+ * `name` is as the client sends it and pg_authid stores it. */
 MUST_CHECK enum status catalog_check_login(struct sql_context *cx, const char *name,
                                            const char *database, bool is_admitted,
                                            struct role *role_out);

@@ -61,10 +61,7 @@ show_acl_item(const struct showing *s, struct value *value_io)
     }
     struct sql_context cx = *s->cx;
     cx.arena = s->arena;
-    TRY(acl_item_from_stored(&cx, value_io->bytes, &value_io->bytes));
-    /* The item of a role that has been dropped keeps its names. */
-    value_io->bytes = byte_text_from_shared(cx.encoding, value_io->bytes, s->arena);
-    return STATUS_OK;
+    return acl_item_from_stored(&cx, value_io->bytes, &value_io->bytes);
 }
 
 static enum status
@@ -418,6 +415,7 @@ static const struct rule {
     {PG_DATABASE_OID, COL_PG_DATABASE_DATNAME, show_shared_text, {COL_PG_DATABASE_OID}},
     {PG_INDEX_OID, COL_PG_INDEX_INDOPTION, show_options, {COL_PG_INDEX_INDEXRELID}},
     {PG_NAMESPACE_OID, COL_PG_NAMESPACE_NSPACL, show_schema_acl, {COL_PG_NAMESPACE_OID}},
+    {RUSTYDB_ACL_OID, COL_RUSTYDB_ACL_ACL, show_shared_texts, {COL_RUSTYDB_ACL_OBJOID}},
     {ROLE_SETTING_OID,
      COL_RUSTYDB_ROLE_SETTING_VALUE,
      show_shared_text,
@@ -449,7 +447,8 @@ shown_column_find(const struct sql_context *cx, uint32_t relation, unsigned colu
     for (unsigned i = FIRST_RULE_OF_COLUMN;
          relation < CATALOG_OBJECT_ID_END && i < ARRAY_SIZE(rules); i++) {
         if (rules[i].relation == relation && rules[i].column_no == column_no &&
-            (rules[i].show != show_shared_text || cx->encoding != DATABASE_UTF8)) {
+            (cx->encoding != DATABASE_UTF8 ||
+             (rules[i].show != show_shared_text && rules[i].show != show_shared_texts))) {
             *rule_no_out = i;
             return rules[i].inputs;
         }

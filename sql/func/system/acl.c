@@ -100,19 +100,29 @@ find_item(const struct acl *acl, struct acl_item item)
     return no;
 }
 
+static void
+append_item(struct arena *arena, struct acl *acl, struct acl_item item)
+{
+    if (item.rights == 0) {
+        return;
+    }
+    if (acl->count == acl->capacity) {
+        acl->capacity = 2 * acl->count + 4;
+        struct acl_item *grown = arena_array(arena, struct acl_item, acl->capacity);
+        acl->items =
+            acl->count == 0 ? grown : memcpy(grown, acl->items, acl->count * sizeof(item));
+    }
+    acl->items[acl->count++] = item;
+}
+
 void
 acl_add(struct arena *arena, struct acl *acl, struct acl_item item)
 {
     unsigned no = find_item(acl, item);
     if (no < acl->count) {
         acl->items[no].rights |= item.rights;
-    } else if (item.rights != 0) {
-        if (no == acl->capacity) {
-            acl->capacity = 2 * no + 4;
-            struct acl_item *grown = arena_array(arena, struct acl_item, acl->capacity);
-            acl->items = no == 0 ? grown : memcpy(grown, acl->items, no * sizeof(item));
-        }
-        acl->items[acl->count++] = item;
+    } else {
+        append_item(arena, acl, item);
     }
 }
 
@@ -229,7 +239,7 @@ read_item(struct sql_context *cx, struct slice text, struct acl *acl)
     const char *lacking = NULL;
     TRY(parse_item(cx, text, &item, &lacking));
     if (lacking == NULL) {
-        acl_add(cx->arena, acl, item);
+        append_item(cx->arena, acl, item);
     }
     return STATUS_OK;
 }
@@ -311,8 +321,7 @@ write_item(struct sql_context *cx, struct acl_item item,
 enum status
 acl_write_item(struct sql_context *cx, struct acl_item item, struct slice *text_out)
 {
-    struct sql_context copy;
-    return write_item(with_stored_names(cx, &copy), item, write_name, text_out);
+    return write_item(cx, item, write_name, text_out);
 }
 
 /* ---- the input of aclitem: [group | user] [grantee] = letters [/ grantor] ---- */
@@ -460,8 +469,7 @@ rewrite_item(struct sql_context *cx, struct slice text,
 enum status
 acl_item_from_stored(struct sql_context *cx, struct slice text, struct slice *value_out)
 {
-    struct sql_context copy;
-    return rewrite_item(with_stored_names(cx, &copy), text, write_number, value_out);
+    return rewrite_item(cx, text, write_number, value_out);
 }
 
 enum status
@@ -478,7 +486,7 @@ acl_item_open(struct sql_context *cx, struct slice value, struct acl_item *item_
 }
 
 enum status
-acl_write(struct sql_context *cx, const struct acl *acl, struct slice *array_out)
+acl_write_shown(struct sql_context *cx, const struct acl *acl, struct slice *array_out)
 {
     struct array_builder items;
     enum status status = STATUS_OK;
@@ -490,4 +498,11 @@ acl_write(struct sql_context *cx, const struct acl *acl, struct slice *array_out
     }
     *array_out = array_finish(&items, cx->arena);
     return status;
+}
+
+enum status
+acl_write(struct sql_context *cx, const struct acl *acl, struct slice *array_out)
+{
+    struct sql_context copy;
+    return acl_write_shown(with_stored_names(cx, &copy), acl, array_out);
 }

@@ -91,11 +91,14 @@ bool acl_mentions(const struct acl *acl, uint32_t role);
 /* Leaves out items of roles that do not exist. 22P02: an item is malformed. */
 MUST_CHECK enum status acl_read(struct sql_context *cx, struct slice array,
                                 struct acl *acl_out);
-/* The same for texts with the names as the session's database sees them (byte_text.h). */
-MUST_CHECK enum status acl_read_shown(struct sql_context *cx, struct slice array,
-                                      struct acl *acl_out);
 MUST_CHECK enum status acl_write(struct sql_context *cx, const struct acl *acl,
                                  struct slice *array_out);
+/* Those two are for the texts in catalog rows. All functions below are for the texts in
+ * expressions, which have the names as the session's database sees them (byte_text.h). */
+MUST_CHECK enum status acl_read_shown(struct sql_context *cx, struct slice array,
+                                      struct acl *acl_out);
+MUST_CHECK enum status acl_write_shown(struct sql_context *cx, const struct acl *acl,
+                                       struct slice *array_out);
 MUST_CHECK enum status acl_write_item(struct sql_context *cx, struct acl_item item,
                                       struct slice *text_out);
 /* The input of aclitem. 22P02, or 42704 for a role that does not exist. */

@@ -50,7 +50,7 @@ DEFINE_ROWS(default_privileges, 2)
         }
     }
     struct acl acl = acl_default(cx.arena, v[0].b, v[1].u32);
-    TRY(acl_write(&cx, &acl, &out->bytes));
+    TRY(acl_write_shown(&cx, &acl, &out->bytes));
     if (known < end) {
         *known = (struct written_default){v[0].b, v[1].u32,
                                           arena_copy(call->state_arena, out->bytes)};
