@@ -672,12 +672,14 @@ view_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct buf *o
     return *found_out ? cx->catalog->catalogs->show_view(cx, view, pretty, out) : STATUS_OK;
 }
 
+/* As in PostgreSQL, the functions show the comments of the snapshot, like pg_description. */
 static enum status
 comment(struct sql_context *cx, uint32_t object, uint32_t class_id, unsigned attribute_no,
         struct buf *out, bool *found_out)
 {
     struct comment_place place = {object, class_id, attribute_no};
-    return catalog_comment(cx, &place, out, found_out);
+    struct sql_context seen = cx->catalog->ahead_csn.v != 0 ? catalog__behind(cx) : *cx;
+    return catalog_comment(&seen, &place, out, found_out);
 }
 
 static enum status
