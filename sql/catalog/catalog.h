@@ -137,6 +137,8 @@ struct index_def {
     const char *expressions; /* of the keys that index_key_has_text(), in order */
     const char *condition;   /* of a partial index */
     const struct type *computed[INDEX_COLUMNS_MAX]; /* types, by column of the index */
+    /* Of the computed columns, by column of the index. NULL: ANALYZE has found out nothing. */
+    const struct column_stats **stats;
     /* A bit for each key of a unique index written like price::numeric. The cast is only
      * shown: the key is the column, because release 0.6.0 let constraints build on it. */
     uint32_t cast_keys;

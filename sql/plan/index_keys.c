@@ -125,6 +125,71 @@ plan__take_index_keys(struct planner *pl, unsigned range_no, const struct table_
     }
 }
 
+/* ---- statistics of computed keys ---- */
+
+static bool
+bind_analyzed(const struct planner *pl, const struct table_def *table,
+              const struct index_def *index, struct index_exprs *exprs_out)
+{
+    if (index->stats == NULL) {
+        return false;
+    }
+    struct diag ignored;
+    struct sql_context quiet = *pl->cx;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    return bind_once(&quiet, pl->plan, &(struct key_source){.table = table}, index, exprs_out);
+}
+
+void
+plan__bind_analyzed_indexes(const struct planner *pl, unsigned range_no)
+{
+    const struct range *range = &pl->query->ranges[range_no];
+    for (unsigned i = 0; range->kind == RANGE_TABLE && i < range->table->index_count; i++) {
+        struct index_exprs exprs;
+        UNUSED(bind_analyzed(pl, range->table, &range->table->indexes[i], &exprs));
+    }
+}
+
+static const struct column_stats *
+stats_in_index(const struct planner *pl, const struct expr *expr, unsigned range_no,
+               const struct index_def *index)
+{
+    struct index_exprs exprs;
+    if (!bind_analyzed(pl, pl->query->ranges[range_no].table, index, &exprs)) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        if (index->stats[i] == NULL || index->computed[i] != expr->type) {
+            continue;
+        }
+        const struct expr *key = exprs.exprs[index_computed_no(index, i)];
+        if (expr_same_values(expr, expr_map_columns(pl->cx->arena, key, NULL, range_no))) {
+            return index->stats[i];
+        }
+    }
+    return NULL;
+}
+
+const struct column_stats *
+plan__key_stats(const struct planner *pl, const struct expr *expr)
+{
+    const uint64_t mask = expr->arg_count > 0 ? expr__mask(expr) : 0;
+    if (__builtin_popcountll(mask) != 1) {
+        return NULL;
+    }
+    const unsigned range_no = (unsigned)__builtin_ctzll(mask);
+    const struct range *range = &pl->query->ranges[range_no];
+    const struct column_stats *stats = NULL;
+    for (unsigned i = 0;
+         stats == NULL && range->kind == RANGE_TABLE && i < range->table->index_count; i++) {
+        stats = stats_in_index(pl, expr, range_no, &range->table->indexes[i]);
+    }
+    return stats;
+}
+
+/* ---- conditions and keys ---- */
+
 bool
 index_keys__serve(struct planner *pl, const struct index_keys *keys,
                   const struct conjunct *conds, unsigned count)

@@ -448,6 +448,10 @@ const struct column_stats *plan__column_stats(const struct planner *pl,
 /* ---- index_keys.c ---- */
 const struct index_keys *plan__index_keys(struct planner *pl, unsigned range_no,
                                           unsigned index_no);
+/* The statistics of the computed key of an index that `expr` equals; or NULL. */
+const struct column_stats *plan__key_stats(const struct planner *pl, const struct expr *expr);
+/* Adds what plan__key_stats() needs for the range to plan->bound_indexes. */
+void plan__bind_analyzed_indexes(const struct planner *pl, unsigned range_no);
 /* From now on the range has the indexes of `partition`, whose column n is its column map[n]. */
 void plan__take_index_keys(struct planner *pl, unsigned range_no,
                            const struct table_def *partition, const uint16_t *map);

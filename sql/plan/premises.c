@@ -13,6 +13,7 @@ struct noted {
     struct premise premise;
     const struct query *query; /* with the ranges as they were */
     double *total_rows;
+    const struct bound_index *bound_indexes;
     uint64_t mask; /* the ranges that the expressions read */
 };
 
@@ -127,7 +128,7 @@ find(const struct sql_context *cx, const struct noted *noted, const struct value
 {
     struct diag ignored;
     struct sql_context quiet = *cx;
-    struct plan plan = {.has_call_locks = true};
+    struct plan plan = {.has_call_locks = true, .bound_indexes = noted->bound_indexes};
     struct planner pl = {
         .cx = &quiet, .plan = &plan, .query = noted->query, .total_rows = noted->total_rows};
     const struct inquiry inquiry = copy_inquiry(arena, &noted->inquiry, values);
@@ -249,7 +250,9 @@ new_noted(const struct planner *pl, const struct inquiry *inquiry)
         const unsigned no = (unsigned)__builtin_ctzll(rest);
         query->ranges[no] = pl->query->ranges[no];
         noted->total_rows[no] = rows_of_range(pl, no);
+        plan__bind_analyzed_indexes(pl, no);
     }
+    noted->bound_indexes = pl->plan->bound_indexes;
     return noted;
 }
 

@@ -66,14 +66,23 @@ access__table_rows(struct planner *pl, const struct table_def *table)
     return premise != NULL ? premise->finding.count : find_live_rows(pl, &inquiry).count;
 }
 
-const struct column_stats *
-plan__column_stats(const struct planner *pl, const struct expr *expr)
+static const struct expr *
+without_relabels(const struct expr *expr)
 {
     while (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL) {
         expr = expr->args[0];
     }
-    if (expr->kind != EXPR_COLUMN || expr->column.level != 0 ||
-        expr->column.column_no >= COLUMN_NO_ROW_ID) {
+    return expr;
+}
+
+const struct column_stats *
+plan__column_stats(const struct planner *pl, const struct expr *expr)
+{
+    expr = without_relabels(expr);
+    if (expr->kind != EXPR_COLUMN) {
+        return plan__key_stats(pl, expr);
+    }
+    if (expr->column.level != 0 || expr->column.column_no >= COLUMN_NO_ROW_ID) {
         return NULL;
     }
     const struct range *range = &pl->query->ranges[expr->column.range_no];
@@ -84,10 +93,11 @@ plan__column_stats(const struct planner *pl, const struct expr *expr)
 static const struct type *
 column_type(const struct planner *pl, const struct expr *expr)
 {
-    while (expr->kind == EXPR_CAST) {
-        expr = expr->args[0];
-    }
-    return pl->query->ranges[expr->column.range_no].table->columns[expr->column.column_no].type;
+    expr = without_relabels(expr);
+    return expr->kind == EXPR_COLUMN ? pl->query->ranges[expr->column.range_no]
+                                           .table->columns[expr->column.column_no]
+                                           .type
+                                     : expr->type;
 }
 
 double
@@ -177,9 +187,7 @@ static bool
 constant_of(const struct planner *pl, const struct type *type, const struct expr *expr,
             struct value *out)
 {
-    while (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL) {
-        expr = expr->args[0];
-    }
+    expr = without_relabels(expr);
     bool fits = cross_type_common(type, expr->type) != NULL ||
                 (type_is_text(type) && type_is_text(expr->type));
     if (!fits || !plan__present_value(pl->cx, expr, out)) {

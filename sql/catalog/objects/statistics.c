@@ -108,12 +108,11 @@ catalog__delete_statistics(struct sql_context *cx, const struct value *keys, uns
     return status;
 }
 
-enum status
-catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
-                       unsigned attribute_no, const struct column_stats *stats)
+static enum status
+write_row(struct sql_context *cx, struct object_id relation, unsigned attribute_no,
+          const struct type *type, const struct column_stats *stats)
 {
-    const struct type *type = table->columns[attribute_no - 1].type;
-    struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no),
+    struct value keys[] = {value_oid(relation.v), value_i16((int)attribute_no),
                            value_bool(stats->is_inherited)};
     struct catalog_row row;
     unsigned place = 0;
@@ -146,6 +145,20 @@ catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
     v[COMMON_NUMBERED] = numbered_texts_of(cx, type, stats->common, stats->common_count);
     v[BOUNDS_NUMBERED] = numbered_texts_of(cx, type, stats->bounds, stats->bound_count);
     return catalog__insert(cx, PG_STATISTIC_OID, row.values);
+}
+
+enum status
+catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
+                       unsigned attribute_no, const struct column_stats *stats)
+{
+    return write_row(cx, table->id, attribute_no, table->columns[attribute_no - 1].type, stats);
+}
+
+enum status
+catalog_set_index_statistics(struct sql_context *cx, const struct index_def *index,
+                             unsigned attribute_no, const struct column_stats *stats)
+{
+    return write_row(cx, index->id, attribute_no, index->computed[attribute_no - 1], stats);
 }
 
 /* ---- reading ---- */
@@ -242,6 +255,32 @@ catalog_get_statistics(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+static enum status
+load_index_statistics(struct sql_context *cx, struct index_def *index, struct arena *arena)
+{
+    const struct value key = value_oid(index->id.v);
+    struct catalog_scan scan;
+    enum status status;
+    bool found;
+    TRY(catalog__scan(cx, STATISTIC_INDEX, &key, 1, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const unsigned no = (unsigned)scan.values[COL_PG_STATISTIC_STAATTNUM].i16 - 1;
+        if (no >= index->storage.column_count ||
+            index->storage.columns[no].column_no != COLUMN_COMPUTED) {
+            continue;
+        }
+        if (index->stats == NULL) {
+            index->stats =
+                arena_array(arena, const struct column_stats *, index->storage.column_count);
+        }
+        struct column_stats *stats = arena_new(arena, struct column_stats);
+        read_row(index->computed[no], scan.values, arena, stats);
+        index->stats[no] = stats;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
 enum status
 catalog__load_statistics(struct sql_context *cx, struct cached_table *table)
 {
@@ -265,5 +304,10 @@ catalog__load_statistics(struct sql_context *cx, struct cached_table *table)
         column->stats = stats;
     }
     catalog__scan_close(&scan);
+    for (unsigned i = 0; status == STATUS_OK && i < table->def.index_count; i++) {
+        struct index_def *index = &table->def.indexes[i];
+        status = index_computes_keys(index) ? load_index_statistics(cx, index, &table->arena)
+                                            : STATUS_OK;
+    }
     return status;
 }

@@ -29,6 +29,11 @@ MUST_CHECK enum status catalog_set_statistics(struct sql_context *cx,
                                               const struct table_def *table,
                                               unsigned attribute_no,
                                               const struct column_stats *stats);
+/* The same for a computed column of an index. */
+MUST_CHECK enum status catalog_set_index_statistics(struct sql_context *cx,
+                                                    const struct index_def *index,
+                                                    unsigned attribute_no,
+                                                    const struct column_stats *stats);
 /* What is known of the column, in cx->arena; all zero if nothing is. */
 MUST_CHECK enum status catalog_get_statistics(struct sql_context *cx,
                                               const struct table_def *table,

@@ -39,8 +39,9 @@ struct column_sample {
     struct sampled *items; /* neither NULL nor wide */
 };
 
-struct condition_sample {        /* of a partial index */
-    struct key_program *program; /* NULL: the index is not wanted, or has all rows */
+struct condition_sample {        /* of an index that is partial or computes keys */
+    struct key_program *program; /* NULL: the index is not wanted */
+    struct column_sample *keys;  /* of its computed columns, in order; NULL: not wanted */
     struct index_exprs exprs;    /* for the columns that the program reads */
     unsigned held_count;         /* rows of the sample that are in the index */
 };
@@ -54,6 +55,7 @@ struct sample {
     struct column_sample *columns;       /* by column of the table; items NULL: not wanted */
     struct condition_sample *conditions; /* by index of the table; NULL: is_inherited */
     bool is_inherited;                   /* it is taken of partitions or children */
+    unsigned key_target;                 /* for the computed keys of indexes; 0: not wanted */
     bool gives_way;
     int64_t next_look_ns; /* of give_way(); 0: it has not been called */
 };
@@ -101,7 +103,7 @@ add_value(struct sample *sample, struct column_sample *column,
 
 /* A row for which the program fails is in no index: only an old snapshot still shows it. */
 static enum status
-test_condition(struct sql_context *cx, struct object_id table,
+test_condition(struct sql_context *cx, struct sample *sample, struct object_id table,
                const struct column_value *values, struct condition_sample *condition)
 {
     struct arena arena;
@@ -118,10 +120,14 @@ test_condition(struct sql_context *cx, struct object_id table,
         reads[i] = values[condition->exprs.reads[i]];
         status = reads[i].is_null ? STATUS_OK : stored_value_load(cx, table, &reads[i], &arena);
     }
-    condition->held_count += status == STATUS_OK &&
-                             sql_key_programs.run(condition->program, reads, &bytes, keys,
-                                                  &holds, &ignored) == STATUS_OK &&
-                             holds;
+    holds = status == STATUS_OK &&
+            sql_key_programs.run(condition->program, reads, &bytes, keys, &holds, &ignored) ==
+                STATUS_OK &&
+            holds;
+    condition->held_count += holds;
+    for (unsigned i = 0; holds && condition->keys != NULL && i < condition->exprs.count; i++) {
+        add_value(sample, &condition->keys[i], &keys[i]);
+    }
     buf_deinit(&bytes);
     arena_deinit(&arena);
     return status;
@@ -134,8 +140,9 @@ add_row(struct sql_context *cx, struct sample *sample, const struct table_def *t
 {
     for (unsigned i = 0; sample->conditions != NULL && i < table->index_count; i++) {
         struct condition_sample *condition = &sample->conditions[i];
-        TRY(condition->program == NULL ? STATUS_OK
-                                       : test_condition(cx, table->id, values, condition));
+        TRY(condition->program == NULL
+                ? STATUS_OK
+                : test_condition(cx, sample, table->id, values, condition));
     }
     for (unsigned i = 0; i < table->column_count; i++) {
         if (map[i] != COLUMN_ABSENT && sample->columns[map[i]].items != NULL) {
@@ -400,6 +407,33 @@ write_columns(struct sql_context *cx, const struct table_def *table, struct samp
     return STATUS_OK;
 }
 
+static enum status
+write_keys(struct sql_context *cx, const struct index_def *index, struct column_sample *keys,
+           struct sample *sample)
+{
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        struct column_stats stats;
+        if (index->storage.columns[i].column_no == COLUMN_COMPUTED) {
+            summarise(sample, &keys[index_computed_no(index, i)], (double)sample->seen,
+                      &sample->arena, &stats);
+            TRY(catalog_set_index_statistics(cx, index, i + 1, &stats));
+        }
+    }
+    return txn_check(cx->txn, cx->diag);
+}
+
+static enum status
+write_indexes(struct sql_context *cx, const struct table_def *table, struct sample *sample)
+{
+    for (unsigned i = 0; sample->conditions != NULL && i < table->index_count; i++) {
+        struct column_sample *keys = sample->conditions[i].keys;
+        TRY(keys == NULL || sample->row_count == 0
+                ? STATUS_OK
+                : write_keys(cx, &table->indexes[i], keys, sample));
+    }
+    return STATUS_OK;
+}
+
 /* A high target makes the sample larger, as far as the statement's memory allows. */
 static uint64_t
 rows_to_take(const struct sql_context *cx, const struct sample *sample, unsigned column_count)
@@ -422,6 +456,29 @@ is_sampled_index(const struct index_def *index, struct object_id only)
     return index->condition != NULL && (only.v == 0 || only.v == index->id.v);
 }
 
+/* The keys of a partial index say nothing about the other rows. */
+static bool
+has_sampled_keys(const struct index_def *index, const struct sample *sample)
+{
+    return sample->key_target > 0 && index->condition == NULL && index_computes_keys(index);
+}
+
+static struct column_sample *
+new_key_samples(const struct index_def *index, struct sample *sample)
+{
+    struct column_sample *keys =
+        arena_array(&sample->arena, struct column_sample, index->storage.column_count);
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        if (index->storage.columns[i].column_no == COLUMN_COMPUTED) {
+            keys[index_computed_no(index, i)] = (struct column_sample){
+                .type = index->computed[i],
+                .target = sample->key_target,
+                .items = arena_array(&sample->arena, struct sampled, sample->capacity)};
+        }
+    }
+    return keys;
+}
+
 static enum status
 open_conditions(struct sql_context *cx, const struct table_def *table, struct object_id only,
                 struct sample *sample)
@@ -434,12 +491,17 @@ open_conditions(struct sql_context *cx, const struct table_def *table, struct ob
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         struct condition_sample *condition = &sample->conditions[i];
-        const struct slice code = is_sampled_index(index, only)
-                                      ? index_program_bytes(cx->txn, index->id)
-                                      : (struct slice){0};
+        const struct slice code =
+            is_sampled_index(index, only) || has_sampled_keys(index, sample)
+                ? index_program_bytes(cx->txn, index->id)
+                : (struct slice){0};
         if (code.size > 0) {
             TRY(sql_key_programs.open(code, &condition->program, cx->diag));
             TRY(stored_bind_index(cx, table, index, &condition->exprs));
+            condition->keys =
+                has_sampled_keys(index, sample) && condition->exprs.omitted == NULL
+                    ? new_key_samples(index, sample)
+                    : NULL;
         }
     }
     return STATUS_OK;
@@ -489,6 +551,7 @@ statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
 {
     const struct table_def *table = tree->tables[0];
     struct sample sample = {.is_inherited = table->partitioning != NULL || tree->count > 1,
+                            .key_target = wanted == NULL ? default_target : 0,
                             .gives_way = cx->session->is_of_node};
     uint64_t live_rows = 0;
     for (unsigned i = 0; i < tree->count; i++) {
@@ -525,6 +588,7 @@ statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
     if (status == STATUS_OK) {
         status = write_columns(cx, table, &sample);
     }
+    status = status == STATUS_OK ? write_indexes(cx, table, &sample) : status;
     arena_deinit(&sample.arena);
     return status;
 }
