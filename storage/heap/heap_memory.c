@@ -1,6 +1,9 @@
-/* heap_memory.c: what is kept in memory beside a table's pages: a page that each thread likes
- * to insert into, so that threads do not meet on one page; what is known of free space; who has
- * the table for vacuum.
+/* heap_memory.c: what is kept in memory beside a table's pages: the page to insert into; what
+ * is known of free space; who has the table for vacuum.
+ *
+ * All threads insert into one page, so a scan gives rows that were inserted one after the other
+ * in that order, as programs written for PostgreSQL expect. Once inserts have often had to wait
+ * for that page, each thread gets its own.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/heap_memory.h"
 #include "base/thread.h"
@@ -13,13 +16,15 @@
 #include <stdlib.h>
 
 #define TARGETS 16
+#define WAITS_TO_SPREAD 64U
 #define MOVING (1U << 31) /* in `scans` */
 
 struct table_memory {
     struct {
         _Atomic(uint32_t) page; /* PAGE_NO_NONE: none */
         char own_line[60];
-    } targets[TARGETS + 1]; /* by thread; the last one is for heap.is_in_log_order */
+    } targets[TARGETS + 1];  /* by thread; the last one is for heap.is_in_log_order */
+    _Atomic(uint32_t) waits; /* for the latch of a target, up to WAITS_TO_SPREAD */
     _Atomic(bool) looked, vacuuming, fill_wanted;
     _Atomic(uint32_t) scans; /* that are open, and the bit MOVING */
     struct free_space free_space;
@@ -89,11 +94,27 @@ btree_of(struct store *store, const struct generation *index)
                           .last_leaf = &index->body->last_leaf};
 }
 
+static bool
+is_spread(const struct table_memory *memory)
+{
+    return atomic_load_explicit(&memory->waits, memory_order_relaxed) >= WAITS_TO_SPREAD;
+}
+
+void
+heap_memory_note_wait(const struct heap *heap)
+{
+    if (!is_spread(heap->memory)) {
+        atomic_fetch_add_explicit(&heap->memory->waits, 1, memory_order_relaxed);
+    }
+}
+
 static _Atomic(uint32_t) *
 target_of(const struct heap *heap)
 {
-    return &heap->memory->targets[heap->is_in_log_order ? TARGETS : thread_number() % TARGETS]
-                .page;
+    const uint64_t no = heap->is_in_log_order     ? TARGETS
+                        : is_spread(heap->memory) ? thread_number() % TARGETS
+                                                  : 0;
+    return &heap->memory->targets[no].page;
 }
 
 /* Nobody has noted how full the last page is: at first, also after a restart, it is tried. */

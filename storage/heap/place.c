@@ -123,7 +123,10 @@ add_to_target(const struct heap *heap, const struct version *version, struct pag
     struct page *page = *target;
     size_t need = version->tuple.size;
     uint8_t *data = page_data(page);
-    page_latch_exclusive(page);
+    if (!page_try_latch_exclusive(page)) {
+        heap_memory_note_wait(heap);
+        page_latch_exclusive(page);
+    }
     bool fits = heap_page_room(data, heap->page_size) >= need;
     if (!fits && heap_page_room_compacted(data, heap->page_size) >= need) {
         fits = place_make_room(heap, page, need);
@@ -157,7 +160,7 @@ add_to_new_page(const struct heap *heap, struct warm *warm, const struct version
     return STATUS_OK;
 }
 
-/* This thread's own page first, then those said to have room; PAGE_NO_NONE: grow. */
+/* The target page first, then those said to have room; PAGE_NO_NONE: grow. */
 static enum status
 next_candidate(const struct heap *heap, struct warm *warm, size_t need, unsigned tries,
                struct page_no *no_out, struct diag *diag)
