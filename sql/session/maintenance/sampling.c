@@ -463,6 +463,19 @@ has_sampled_keys(const struct index_def *index, const struct sample *sample)
     return sample->key_target > 0 && index->condition == NULL && index_computes_keys(index);
 }
 
+/* An index that queries cannot use may hold NULLs, or the results of a former function. */
+static bool
+has_true_keys(const struct sql_context *cx, const struct table_def *table,
+              const struct index_def *index, struct index_exprs exprs)
+{
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    return stored_index_staleness(&quiet, table, index, &exprs) == STALE_NOT &&
+           exprs.omitted == NULL;
+}
+
 static struct column_sample *
 new_key_samples(const struct index_def *index, struct sample *sample)
 {
@@ -498,10 +511,10 @@ open_conditions(struct sql_context *cx, const struct table_def *table, struct ob
         if (code.size > 0) {
             TRY(sql_key_programs.open(code, &condition->program, cx->diag));
             TRY(stored_bind_index(cx, table, index, &condition->exprs));
-            condition->keys =
-                has_sampled_keys(index, sample) && condition->exprs.omitted == NULL
-                    ? new_key_samples(index, sample)
-                    : NULL;
+            if (has_sampled_keys(index, sample) &&
+                has_true_keys(cx, table, index, condition->exprs)) {
+                condition->keys = new_key_samples(index, sample);
+            }
         }
     }
     return STATUS_OK;

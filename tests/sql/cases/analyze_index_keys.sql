@@ -23,6 +23,14 @@ SELECT id FROM t WHERE upper(s) = 'RARE8' ORDER BY id DESC LIMIT 1;
 SELECT id FROM t WHERE upper(s) = 'COMMON' ORDER BY id DESC LIMIT 1;
 SELECT id FROM t WHERE upper(s) = 'RARE9' ORDER BY id DESC LIMIT 1;
 SELECT id FROM t WHERE upper(s) = 'RARE19' ORDER BY id DESC LIMIT 1;
+-- A key that the index leaves out does not count as NULL.
+CREATE FUNCTION odd(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 % 2 + 0 * length(current_user); END';
+SET client_min_messages = error;
+CREATE INDEX odd ON t (odd(id));
+RESET client_min_messages;
+ANALYZE t;
+SELECT hundreds('odd(id) IS NOT NULL');
+DROP FUNCTION odd CASCADE;
 -- Only the owner sees them.
 CREATE ROLE key_reader;
 GRANT SELECT ON t TO key_reader;
