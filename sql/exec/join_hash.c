@@ -273,13 +273,18 @@ make_batch(struct hash_join_node *join, unsigned count)
     struct node *node = &join->node;
     unsigned left_count = node->plan->left->column_count;
     struct arena *arena = &node->scratch.arena;
-    for (unsigned i = 0; i < left_count; i++) {
-        vector__gather(&join->pairs->columns[i], &join->input.left.columns[i], join->pair_left,
-                       count, arena);
-    }
-    for (unsigned i = left_count; i < join->pairs->column_count; i++) {
-        rows__gather(&join->rows, i - left_count, join->pair_right, count,
-                     &join->pairs->columns[i], arena);
+    const bool *is_read = node->plan->join.is_read;
+    for (unsigned i = 0; i < join->pairs->column_count; i++) {
+        struct vector *column = &join->pairs->columns[i];
+        if (is_read != NULL && !is_read[i]) {
+            const struct type *type = i < left_count ? node->plan->left->types[i]
+                                                     : node->plan->right->types[i - left_count];
+            vector_set_constant(column, type, &(struct value){.is_null = true}, arena);
+        } else if (i < left_count) {
+            vector__gather(column, &join->input.left.columns[i], join->pair_left, count, arena);
+        } else {
+            rows__gather(&join->rows, i - left_count, join->pair_right, count, column, arena);
+        }
     }
     join->pairs->row_count = count;
 }

@@ -358,6 +358,9 @@ struct plan_node {
              * of arm i are those from arm_starts[i] to before arm_starts[i + 1]. */
             unsigned arm_count;
             unsigned *arm_starts;
+            /* By column of a pair: `on`, the filter or an operator above reads it. The others
+             * may be given as NULL. A null pointer stands for all. */
+            const bool *is_read;
         } join;
         struct {
             unsigned group_count;

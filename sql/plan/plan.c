@@ -855,9 +855,9 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
     if (query->is_cursor) {
         plan__pace(&pl, &plan->root);
     }
-    plan__load_late(cx, plan->root);
+    plan__finish_tree(cx, plan->root);
     for (const struct plan_with *with = plan->with; with != NULL; with = with->next) {
-        plan__load_late(cx, with->root);
+        plan__finish_tree(cx, with->root);
     }
     *plan_out = plan;
     return STATUS_OK;

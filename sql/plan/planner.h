@@ -555,9 +555,21 @@ MUST_CHECK enum status plan__key_arms(struct planner *pl, const struct rel *left
 MUST_CHECK enum status plan__test(struct planner *pl, const struct from_item *item,
                                   const struct conjuncts *conds, struct rel *part);
 
+/* ---- unread.c ---- */
+/* The operators from `root` down are complete. NULL is allowed. */
+void plan__find_unread(struct arena *arena, struct plan_node *root);
+
 /* ---- late.c ---- */
 /* The operators from `root` down are complete. It then gives no references. */
 void plan__load_late(struct sql_context *cx, struct plan_node *root);
+
+/* The last steps for the operators of a statement, a WITH query or a sub-query. */
+static inline void
+plan__finish_tree(struct sql_context *cx, struct plan_node *root)
+{
+    plan__find_unread(cx->arena, root);
+    plan__load_late(cx, root);
+}
 
 /* ---- modify.c ---- */
 MUST_CHECK enum status plan__modify(struct planner *pl, struct plan_node **node_out);

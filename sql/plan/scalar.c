@@ -240,7 +240,7 @@ plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subque
     planned->expr = expr;
     planned->outer = child.outer;
     planned->is_ordered = plan__order_calls(pl, &subplan->root) && !subplan->is_constant;
-    plan__load_late(pl->cx, subplan->root);
+    plan__finish_tree(pl->cx, subplan->root);
     planned->is_volatile =
         planned->is_ordered || (!subplan->is_constant && query__is_volatile(query));
     planned->locks_rows = pl->plan->row_lock_count > row_locks_before && !subplan->is_constant;

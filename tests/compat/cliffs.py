@@ -23,7 +23,7 @@ FEW_PAGES = 50  # up to GROWTH / 2 times as many are no cliff
 FEW_ROWS = 1000  # the same for rows
 LOOK_UP_PAGES = 10  # what a few look-ups may touch at any size
 SIZES = ("small", "large", "huge")
-ROUNDS = 3
+ROUNDS = 7
 LISTED = 12
 SHOWN_CHARACTERS = 2000
 
@@ -93,12 +93,9 @@ class Server:
         return errors[0] if errors else [each.row() for each in messages if each.kind == "D"]
 
     def microseconds(self, text, values):
-        times = []
-        for _ in range(ROUNDS):
-            before = self.nanoseconds()
-            self.ask(text, values)
-            times.append(max(self.nanoseconds() - before, 1) / 1000)
-        return statistics.median(times)
+        before = self.nanoseconds()
+        self.ask(text, values)
+        return max(self.nanoseconds() - before, 1) / 1000
 
     def work(self, schema, text, values):
         self.connection.run(f"SET search_path = {schema}")
@@ -146,12 +143,16 @@ def is_alike(seed, statements, ours, theirs, schema):
     return True
 
 
+def median_times(ours, theirs, statement):
+    """The servers take turns, so that a slow moment of the machine meets both."""
+    rounds = [[server.microseconds(*statement) for server in (ours, theirs)] for _ in range(ROUNDS)]
+    return [statistics.median(times) for times in zip(*rounds)]
+
+
 def measure(seed, statement, ours, theirs):
     """The statement has run at the first two sizes."""
-    works, times = [], []
-    for server in (ours, theirs):
-        works.append([server.work(schema, *statement) for schema in SIZES[:2]])
-        times.append(server.microseconds(*statement))
+    works = [[server.work(schema, *statement) for schema in SIZES[:2]] for server in (ours, theirs)]
+    times = median_times(ours, theirs, statement)
     works[0].append(ours.work(SIZES[2], *statement))
     if grows(works[0]):  # an index-only scan reads the heap in its first run
         works[0][2] = ours.work(SIZES[2], *statement)
