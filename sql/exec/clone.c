@@ -2,6 +2,7 @@
 #include "sql/exec/clone.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/pipeline.h"
+#include "sql/exec/row_feed.h"
 #include "sql/exec/scan.h"
 #include "storage/txn/reader.h"
 
@@ -37,9 +38,15 @@ morsel__bytes_max(const struct sql_context *cx)
 }
 
 struct node *
-pipeline__scan(struct node *top)
+pipeline__below(const struct node *node)
 {
-    while (top->left != NULL) {
+    return node->ops == &exec__row_feed_ops ? NULL : node->left;
+}
+
+struct node *
+pipeline__bottom(struct node *top)
+{
+    while (pipeline__below(top) != NULL) {
         top = top->left;
     }
     return top;
@@ -48,12 +55,12 @@ pipeline__scan(struct node *top)
 void
 pipeline__resume(struct node *top, struct page_range pages)
 {
-    for (; top->left != NULL; top = top->left) {
+    for (; pipeline__below(top) != NULL; top = top->left) {
         if (top->ops->resume != NULL) {
             top->ops->resume(top);
         }
     }
-    seq_scan__resume(top, pages);
+    (top->ops == &exec__row_feed_ops ? row_feed__resume : seq_scan__resume)(top, pages);
 }
 
 /* The context has nothing of the session that belongs to one thread. */
@@ -96,7 +103,7 @@ open_like(struct execution *ex, struct node *model, struct node **node_out)
     struct node *node = *node_out = exec__make_node(ex, plan, model->ops);
     const bool borrows = model->right != NULL && pipeline__keeps_right(plan);
     node->is_shared = node->has_begun = true;
-    if (model->left != NULL) {
+    if (pipeline__below(model) != NULL) {
         TRY(open_like(ex, model->left, &node->left));
     }
     if (model->right != NULL && !borrows) {
@@ -106,7 +113,9 @@ open_like(struct execution *ex, struct node *model, struct node **node_out)
     if (borrows) {
         node->ops->borrow(node, model);
     }
-    if (model->left == NULL) {
+    if (model->ops == &exec__row_feed_ops) {
+        row_feed__open_beside(node, model);
+    } else if (model->left == NULL) {
         seq_scan__open_beside(node, model);
     }
     return STATUS_OK;

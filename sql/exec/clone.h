@@ -17,7 +17,7 @@ struct morsel_batch {
     struct batch batch;
 };
 
-/* What a pipeline has made of a range of pages. */
+/* What a pipeline has made of a range of pages, or of a feed's rows. */
 struct morsel {
     struct page_range pages;
     bool has_states; /* its batches are as aggregate__states() gives them, and no rows */
@@ -40,8 +40,9 @@ MUST_CHECK bool clone__run(struct clone *clone, struct morsel *morsel);
 /* Adds what it has counted to the model's execution. NULL is fine. */
 void clone__close(struct clone *clone);
 
-/* The sequential scan at the bottom. */
-struct node *pipeline__scan(struct node *top);
+/* The next lower node of a pipeline. NULL: this is its scan or its feed. */
+struct node *pipeline__below(const struct node *node);
+struct node *pipeline__bottom(struct node *top);
 /* The pipeline has ended, or not begun, and now gives the rows of these pages. */
 void pipeline__resume(struct node *top, struct page_range pages);
 /* The bytes that one morsel may take, and that all which wait may take before no more begin. */

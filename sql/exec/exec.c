@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/pipeline.h"
+#include "sql/exec/row_feed.h"
 #include "sql/exec/spool.h"
 #include "sql/exec/tid_range.h"
 #include "sql/exec/view_look_up.h"
@@ -78,9 +79,21 @@ exec__make_node(struct execution *ex, const struct plan_node *plan, const struct
     return node;
 }
 
+/* To exec__set_bound() and its like, it is a FILTER without a condition. */
+struct node *
+exec__make_passage(struct execution *ex, const struct plan_node *input,
+                   const struct node_ops *ops)
+{
+    struct plan_node *plan = arena_new(&ex->arena, struct plan_node);
+    *plan = (struct plan_node){
+        .kind = PLAN_FILTER, .column_count = input->column_count, .types = input->types};
+    return exec__make_node(ex, plan, ops);
+}
+
+/* `pipeline` is NULL outside of one. */
 static enum status
-open_operator(struct execution *ex, const struct plan_node *plan, bool is_in_pipeline,
-              struct node **node_out)
+open_operator(struct execution *ex, const struct plan_node *plan,
+              const struct pipeline *pipeline, struct node **node_out)
 {
     TRY(thread_check_stack(ex->cx->diag));
     bool changes =
@@ -96,8 +109,8 @@ open_operator(struct execution *ex, const struct plan_node *plan, bool is_in_pip
     struct node *node = exec__make_node(ex, plan, ops);
     *node_out = node;
     if (plan->left != NULL) {
-        TRY(is_in_pipeline ? open_operator(ex, plan->left, true, &node->left)
-                           : exec__open_node(ex, plan->left, &node->left));
+        TRY(pipeline != NULL ? exec__open_in_pipeline(ex, plan->left, pipeline, &node->left)
+                             : exec__open_node(ex, plan->left, &node->left));
     }
     if (plan->right != NULL) {
         TRY(exec__open_node(ex, plan->right, &node->right));
@@ -107,17 +120,22 @@ open_operator(struct execution *ex, const struct plan_node *plan, bool is_in_pip
 
 enum status
 exec__open_in_pipeline(struct execution *ex, const struct plan_node *plan,
-                       struct node **node_out)
+                       const struct pipeline *pipeline, struct node **node_out)
 {
-    return open_operator(ex, plan, true, node_out);
+    if (!pipeline->is_fed || plan != pipeline->source) {
+        return open_operator(ex, plan, pipeline, node_out);
+    }
+    *node_out = exec__make_passage(ex, plan, &exec__row_feed_ops);
+    return exec__open_node(ex, plan, &(*node_out)->left);
 }
 
 enum status
 exec__open_node(struct execution *ex, const struct plan_node *plan, struct node **node_out)
 {
     struct node *node; /* a repeated scalar must not find one that is half open */
-    TRY(pipeline__is_worth_sharing(ex, plan) ? gather__open(ex, plan, &node)
-                                             : open_operator(ex, plan, false, &node));
+    struct pipeline pipeline;
+    TRY(pipeline__find(ex, plan, &pipeline) ? gather__open(ex, plan, &pipeline, &node)
+                                            : open_operator(ex, plan, NULL, &node));
     *node_out = node;
     return STATUS_OK;
 }
@@ -288,8 +306,8 @@ execution_next(struct execution *ex, struct batch **batch_out)
 enum status
 exec__next_measured(struct node *node, struct batch **batch_out)
 {
-    if (node->ops == &exec__gather_ops) { /* it is no operator of the plan */
-        return node->ops->next(node, batch_out);
+    if (node->ops == &exec__gather_ops || node->ops == &exec__row_feed_ops) {
+        return node->ops->next(node, batch_out); /* it is no operator of the plan */
     }
     struct plan_counts *counts = &node->ex->counts[node->plan->no];
     struct page_counts before = pages_counts_of_thread();

@@ -143,13 +143,18 @@ MUST_CHECK enum status rule_steps__next(struct execution *ex, struct batch **bat
 /* ---- exec.c ---- */
 MUST_CHECK enum status exec__open_node(struct execution *ex, const struct plan_node *plan,
                                        struct node **node_out);
-/* The same for a plan that is the upper end of a pipeline, or a part of one. */
+struct pipeline;
+/* The same for a plan that is the upper end of that pipeline. */
 MUST_CHECK enum status exec__open_in_pipeline(struct execution *ex,
                                               const struct plan_node *plan,
+                                              const struct pipeline *pipeline,
                                               struct node **node_out);
 /* Only the struct: the caller gives it its inputs, and calls ops->open. */
 struct node *exec__make_node(struct execution *ex, const struct plan_node *plan,
                              const struct node_ops *ops);
+/* The same for a node that is no operator of the plan, and passes the rows of `input` on. */
+struct node *exec__make_passage(struct execution *ex, const struct plan_node *input,
+                                const struct node_ops *ops);
 static inline void
 exec__restart(struct node *node)
 {

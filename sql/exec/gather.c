@@ -12,6 +12,7 @@
 #include "base/core_pool.h"
 #include "sql/exec/clone.h"
 #include "sql/exec/pipeline.h"
+#include "sql/exec/row_feed.h"
 #include "sql/exec/scan.h"
 #include "storage/txn/reader.h"
 #include "storage/txn/usage.h"
@@ -21,8 +22,10 @@
 #define MORSEL_BYTES_MAX ((uint64_t)1 << 20) /* so that a worker soon gives way */
 #define MORSELS_WANTED 64U /* of a large table, so that the threads end together */
 #define MORSEL_GROWTH 8U   /* its rows may take so many times the bytes of its pages */
+#define BYTES_PER_NS 16.0  /* work of any kind counts as a scan at the speed of memory */
 #define RING_PER_THREAD 4U
-#define ROWS_PER_GROUP_MIN 8U /* with fewer, combining states costs as much as taking rows */
+#define ROWS_PER_GROUP_MIN 3U /* with fewer, combining states costs as much as taking rows */
+#define FEW_GROUPS 128U       /* of a morsel; these cost little to combine in any case */
 #define SELECTIVE_SHARE 4U    /* without a drain, at most this part of the rows may pass */
 #define CHECK_NS ((int64_t)2 * 1000 * 1000) /* between two looks for a cancel */
 
@@ -62,14 +65,17 @@ struct sharing {
 
 struct gather_node {
     struct node node;
-    struct node *scan;
-    double weight;           /* pipeline__weight() */
+    struct pipeline pipeline;
+    struct node *bottom;     /* its scan or its feed */
     struct sharing *sharing; /* NULL: the pipeline runs alone */
     bool is_over;            /* it will not be cut any more */
     bool is_streaming;       /* the next rows come from the pipeline itself */
     bool is_drained, gave_states;
     struct gather_groups groups;
     uint32_t offer_from;        /* the page at which to consider a cut next */
+    uint32_t timed_from;        /* the page that was next at `timed_at_ns` */
+    int64_t timed_at_ns;        /* 0: the pages in hand are not being timed */
+    double page_ns;             /* that the pipeline has taken for one; 0: not known */
     uint64_t given;             /* rows, before the cut */
     struct slot *open;          /* whose batches are being given out; NULL: none */
     struct morsel_batch *batch; /* the next of them */
@@ -120,7 +126,7 @@ run_morsel(struct sharing *s, struct clone *clone)
     slot->state = is_done ? SLOT_DONE : SLOT_FAILED;
     s->has_failure |= !is_done;
     s->done_bytes += bytes_of(morsel);
-    s->wants_states &= morsel->group_count <= BATCH_ROWS_MAX / ROWS_PER_GROUP_MIN ||
+    s->wants_states &= morsel->group_count <= FEW_GROUPS ||
                        morsel->group_count * ROWS_PER_GROUP_MIN <= morsel->row_count;
     cond_broadcast(&s->changed);
     mutex_unlock(&s->mu);
@@ -190,7 +196,9 @@ start_workers(struct gather_node *gather)
         }
         any = true;
         if (counts != NULL) {
-            unsigned *most = &counts[gather->scan->plan->no].worker_count;
+            const struct plan_node *shown =
+                gather->pipeline.is_fed ? gather->node.left->plan : gather->pipeline.source;
+            unsigned *most = &counts[shown->no].worker_count;
             *most = MAX(*most, i + 1);
         }
     }
@@ -219,7 +227,7 @@ join_workers(struct sharing *s, bool abandons)
 static void
 mark_shared(struct gather_node *gather, bool is_shared)
 {
-    for (struct node *node = gather->node.left; node != NULL; node = node->left) {
+    for (struct node *node = gather->node.left; node != NULL; node = pipeline__below(node)) {
         node->is_shared = is_shared;
     }
 }
@@ -291,7 +299,8 @@ static bool
 is_built(const struct gather_node *gather)
 {
     bool all = true;
-    for (const struct node *node = gather->node.left; all && node != NULL; node = node->left) {
+    for (const struct node *node = gather->node.left; all && node != NULL;
+         node = pipeline__below(node)) {
         all = node->ops->is_built == NULL || node->ops->is_built(node);
     }
     return all;
@@ -303,11 +312,10 @@ static bool
 may_cut(const struct gather_node *gather, struct core_pool *pool)
 {
     const struct sql_context *cx = gather->node.ex->cx;
-    const bool is_selective =
-        gather->given * SELECTIVE_SHARE <= seq_scan__rows_read(gather->scan);
+    const bool pays = gather->is_drained ||
+                      gather->given * SELECTIVE_SHARE <= seq_scan__rows_read(gather->bottom);
     return is_built(gather) && txn_allows_readers(cx->txn) &&
-           (cx->parallel->is_forced ||
-            ((gather->is_drained || is_selective) && core_pool_has_idle_core(pool)));
+           (cx->parallel->is_forced || (pays && core_pool_has_idle_core(pool)));
 }
 
 /* Each morsel has fixed costs, and a worker rests when it is a few morsels ahead. So those of a
@@ -320,36 +328,67 @@ morsel_bytes(const struct sql_context *cx, uint64_t table_bytes)
     return MAX(least, MIN(table_bytes / MORSELS_WANTED, most));
 }
 
-void
-gather__offer(struct node *node)
+/* Times the pages since the last call, unless a join may have been built meanwhile. */
+static void
+note_pace(struct gather_node *gather, uint32_t next)
 {
-    struct gather_node *gather = (struct gather_node *)node;
-    struct table_scan *scan = seq_scan__table_scan(gather->scan);
-    const struct page_range left = table_scan_pages_left(scan);
-    if (gather->is_over || left.first < gather->offer_from) {
-        return;
+    const int64_t now_ns = clock_monotonic_ns(clock_system());
+    if (gather->timed_at_ns != 0 && next > gather->timed_from) {
+        const int64_t taken_ns = MAX(now_ns - gather->timed_at_ns, 1);
+        gather->page_ns = (double)taken_ns / (next - gather->timed_from);
     }
-    const struct sql_context *cx = node->ex->cx;
-    struct core_pool *pool = txn_waiter(cx->txn)->core_pool;
+    gather->timed_from = next;
+    gather->timed_at_ns = is_built(gather) ? now_ns : 0;
+}
+
+/* The planner knows little of what a sub-query or a look-up costs, so the clock is asked. */
+static bool
+will_take_long(const struct gather_node *gather, struct page_range left)
+{
+    const struct parallel_limits *limits = gather->node.ex->cx->parallel;
+    return !limits->is_forced && gather->page_ns * (left.end - left.first) * BYTES_PER_NS >=
+                                     (double)limits->table_bytes;
+}
+
+/* Both set `offer_from`, and return the size of a morsel, or 0 if there is too little to share.
+ * The first morsel runs alone in any case: the reader may want only a few rows. */
+static uint32_t
+weigh_pages(struct gather_node *gather, struct page_range left)
+{
+    const struct sql_context *cx = gather->node.ex->cx;
+    const struct table_scan *scan = seq_scan__table_scan(gather->bottom);
     /* A page counts for the work that the joins above the scan do with its rows. */
     const uint64_t page_bytes =
-        (uint64_t)((double)table_scan_page_bytes(scan) * gather->weight);
-    gather->is_over = pool == NULL || cx->parallel == NULL || cx->parallel->worker_count == 0 ||
-                      left.end * page_bytes < cx->parallel->table_bytes ||
-                      left.first >= left.end;
-    if (gather->is_over) {
-        return;
-    }
-    const uint32_t morsel_pages =
-        (uint32_t)MAX(morsel_bytes(cx, left.end * page_bytes) / page_bytes, 1U);
-    gather->offer_from = left.first + morsel_pages;
-    /* The first morsel runs alone in any case: the reader may want only a few rows. */
-    if (left.first == 0 || !may_cut(gather, pool)) {
-        return;
-    }
-    struct sharing *s = gather->sharing = sharing_new(cx, left, morsel_pages);
+        (uint64_t)((double)table_scan_page_bytes(scan) * gather->pipeline.weight);
+    const uint64_t table_bytes = left.end * page_bytes;
+    const uint32_t size = (uint32_t)MAX(morsel_bytes(cx, table_bytes) / page_bytes, 1U);
+    const bool is_long =
+        table_bytes >= cx->parallel->table_bytes || will_take_long(gather, left);
+    gather->offer_from = left.first + size;
+    return left.first > 0 && is_long ? size : 0;
+}
+
+/* Each offer ends a batch of the feed, so there are few of them. */
+static uint32_t
+weigh_rows(struct gather_node *gather, struct page_range left)
+{
+    const uint32_t size = (left.end - 1) / MORSELS_MIN + 1;
+    const bool is_long = gather->node.ex->cx->parallel->is_forced
+                             ? left.first > 0
+                             : will_take_long(gather, left);
+    const bool is_short =
+        !gather->node.ex->cx->parallel->is_forced && !is_long && gather->page_ns > 0;
+    gather->offer_from = is_short ? left.end : left.first + MAX(size, left.first);
+    return is_long && left.end - left.first > size ? size : 0;
+}
+
+static void
+cut(struct gather_node *gather, struct page_range left, uint32_t morsel_pages)
+{
+    struct sharing *s = gather->sharing = sharing_new(gather->node.ex->cx, left, morsel_pages);
+    const struct page_range none = {left.first, left.first};
     gather->is_over = true;
-    table_scan_set_pages(scan, (struct page_range){left.first, left.first});
+    pipeline__resume(gather->bottom, none);
     mark_shared(gather, true);
     if (gather->is_drained) {
         const struct plan_node *aggregate = gather->groups.plan;
@@ -359,6 +398,41 @@ gather__offer(struct node *node)
         s->claim_end = s->count;
         start_workers(gather);
     }
+}
+
+uint32_t
+gather__offer(struct node *node, struct page_range left)
+{
+    struct gather_node *gather = (struct gather_node *)node;
+    if (gather->is_over || left.first < gather->offer_from) {
+        return gather->is_over ? UINT32_MAX : gather->offer_from;
+    }
+    const struct sql_context *cx = node->ex->cx;
+    struct core_pool *pool = txn_waiter(cx->txn)->core_pool;
+    const bool is_fed = gather->pipeline.is_fed;
+    gather->is_over = pool == NULL || cx->parallel == NULL || cx->parallel->worker_count == 0 ||
+                      (is_fed && !gather->is_drained);
+    if (!gather->is_over) {
+        note_pace(gather, left.first);
+    }
+    gather->is_over |= left.first >= left.end;
+    if (gather->is_over) {
+        return UINT32_MAX;
+    }
+    const uint32_t morsel_pages = (is_fed ? weigh_rows : weigh_pages)(gather, left);
+    if (morsel_pages > 0 && may_cut(gather, pool)) {
+        cut(gather, left, morsel_pages);
+    }
+    return gather->offer_from;
+}
+
+void
+gather__begin_batch(struct node *node)
+{
+    struct gather_node *gather = (struct gather_node *)node;
+    gather->is_over = false;
+    gather->offer_from = 0;
+    gather->timed_at_ns = 0;
 }
 
 /* ---- giving rows out ---- */
@@ -540,8 +614,8 @@ gather_restart(struct node *node)
     struct gather_node *gather = (struct gather_node *)node;
     gather_stop(node);
     exec__restart(node->left);
-    gather->is_over = false;
-    gather->offer_from = 0;
+    gather__begin_batch(node);
+    gather->page_ns = 0;
     gather->given = 0;
 }
 
@@ -550,18 +624,15 @@ const struct node_ops exec__gather_ops = {.size = sizeof(struct gather_node),
                                           .next = gather_next,
                                           .stop = gather_stop};
 
-/* To exec__set_bound() and its like, a gather is a FILTER without a condition. */
 enum status
-gather__open(struct execution *ex, const struct plan_node *top, struct node **node_out)
+gather__open(struct execution *ex, const struct plan_node *top, const struct pipeline *pipeline,
+             struct node **node_out)
 {
-    struct plan_node *plan = arena_new(&ex->arena, struct plan_node);
-    *plan = (struct plan_node){
-        .kind = PLAN_FILTER, .column_count = top->column_count, .types = top->types};
-    struct node *node = *node_out = exec__make_node(ex, plan, &exec__gather_ops);
+    struct node *node = *node_out = exec__make_passage(ex, top, &exec__gather_ops);
     struct gather_node *gather = (struct gather_node *)node;
-    TRY(exec__open_in_pipeline(ex, top, &node->left));
-    gather->scan = pipeline__scan(node->left);
-    gather->weight = pipeline__weight(top);
-    seq_scan__set_gather(gather->scan, node);
+    TRY(exec__open_in_pipeline(ex, top, pipeline, &node->left));
+    gather->pipeline = *pipeline;
+    gather->bottom = pipeline__bottom(node->left);
+    (pipeline->is_fed ? row_feed__set_gather : seq_scan__set_gather)(gather->bottom, node);
     return STATUS_OK;
 }

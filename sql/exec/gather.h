@@ -4,7 +4,8 @@
  *                         '<-- morsels, in the order of their pages <-- clones, on workers
  *
  * The pipeline begins alone. Once its joins are built and a core is idle, the gather cuts the
- * remaining pages into morsels. Clones work ahead on later morsels and keep their rows.
+ * remaining pages into morsels. Clones work ahead on later morsels and keep their rows. With a
+ * feed (row_feed.h), the same happens to the rows of each of its batches.
  *
  * Promises: rows and errors come exactly as the pipeline alone would give them, but batches may
  *           end elsewhere. No worker runs outside the gather's next(), except between
@@ -16,13 +17,17 @@
 #pragma once
 
 #include "sql/exec/exec_internal.h"
+#include "storage/heap/scan_pages.h"
 
 extern const struct node_ops exec__gather_ops;
 
 MUST_CHECK enum status gather__open(struct execution *ex, const struct plan_node *top,
-                                    struct node **node_out);
-/* The pipeline's scan calls it before each batch. */
-void gather__offer(struct node *node);
+                                    const struct pipeline *pipeline, struct node **node_out);
+/* The pipeline's scan or feed calls it before each batch, with the pages or rows that it has
+ * left. A cut takes them all. Returns a later one, at which the gather may decide anew. */
+uint32_t gather__offer(struct node *node, struct page_range left);
+/* The feed has a new batch, whose rows may be cut again. */
+void gather__begin_batch(struct node *node);
 
 /* An aggregation that reads a gather, and would take states for rows. */
 struct gather_groups {

@@ -14,6 +14,7 @@
 #include "sql/exec/gather.h"
 #include "sql/exec/join_input.h"
 
+#include <stdatomic.h>
 #include <stdlib.h>
 
 enum hash_state { HASH_BUILD, HASH_PROBE, HASH_REST, HASH_PART, HASH_ENDED };
@@ -25,7 +26,8 @@ struct hash_join_node {
     unsigned kept_count; /* right's columns: none of them if only the keys are asked */
     struct row_hash hash;
     struct join_input input;
-    bool *right_matched; /* RIGHT, FULL: by row number */
+    /* RIGHT, FULL: by row number. Clones set them, too, and have ended before HASH_REST. */
+    _Atomic(bool) *right_matched;
     uint32_t rest_next;
     bool has_left;       /* input.left is in hand */
     struct batch *pairs; /* left's columns, then right's; what is given out, but for tests */
@@ -83,9 +85,9 @@ hash_join_close(struct node *node)
     if (node->right != NULL) { /* else they are borrowed */
         rows__deinit(&join->rows);
         row_hash__deinit(&join->hash);
+        memory_free(join->right_matched);
     }
     join_input__deinit(&join->input);
-    memory_free(join->right_matched);
 }
 
 static void
@@ -196,7 +198,8 @@ build(struct hash_join_node *join, bool *split_out)
         row_hash__put_oldest_first(&join->hash);
     }
     if (plan_node_gives_all_right(node->plan)) {
-        join->right_matched = memory_zalloc(MAX(join->rows.count, 1U));
+        join->right_matched =
+            memory_zalloc(MAX(join->rows.count, 1U) * sizeof(*join->right_matched));
         if (join->right_matched == NULL) {
             return sql_out_of_memory(node->ex->cx);
         }
@@ -313,13 +316,21 @@ filter_pairs(struct hash_join_node *join, unsigned *count)
     return STATUS_OK;
 }
 
+static bool
+has_matched(const struct hash_join_node *join, uint32_t right)
+{
+    return atomic_load_explicit(&join->right_matched[right], memory_order_relaxed);
+}
+
+/* A mark is written only once, so that the cores can share its cache line. */
 static void
 note_matches(struct hash_join_node *join, unsigned count)
 {
     for (unsigned i = 0; i < count; i++) {
         join->left_matched[join->pair_left[i]] = true;
-        if (join->right_matched != NULL) {
-            join->right_matched[join->pair_right[i]] = true;
+        if (join->right_matched != NULL && !has_matched(join, join->pair_right[i])) {
+            atomic_store_explicit(&join->right_matched[join->pair_right[i]], true,
+                                  memory_order_relaxed);
         }
     }
 }
@@ -438,7 +449,7 @@ give_rest(struct hash_join_node *join)
     struct node *node = &join->node;
     unsigned left_count = node->plan->left->column_count, count = 0;
     while (join->rest_next < join->rows.count && count < BATCH_ROWS_MAX) {
-        if (!join->right_matched[join->rest_next]) {
+        if (!has_matched(join, join->rest_next)) {
             join->pair_right[count++] = join->rest_next;
         }
         join->rest_next++;
@@ -531,6 +542,7 @@ hash_join_borrow(struct node *node, const struct node *model)
     struct hash_join_node *join = (struct hash_join_node *)node;
     join->rows = ((const struct hash_join_node *)model)->rows;
     join->hash = ((const struct hash_join_node *)model)->hash;
+    join->right_matched = ((const struct hash_join_node *)model)->right_matched;
     join->rows.ex = node->ex;
 }
 

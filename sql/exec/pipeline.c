@@ -5,6 +5,8 @@
 /* A scan of fewer rows ends before a worker is awake. The gather looks at the real size. */
 #define SCAN_COST_MIN 2000.0
 #define WEIGHT_MAX 64.0
+#define FEED_ROWS_MIN 16.0    /* fewer are not worth dividing */
+#define FEED_ROW_COST_MIN 8.0 /* of the work for one of them; an index look-up costs more */
 
 static bool is_safe_plan(const struct plan_node *plan);
 
@@ -202,36 +204,71 @@ streams(const struct plan_node *plan)
     case PLAN_FILTER:
         return plan->filter != NULL && !plan->filters_once && !plan->filters_at_fetch;
     case PLAN_NEST_LOOP:
-    case PLAN_HASH_JOIN:
         return !plan_node_gives_all_right(plan);
+    case PLAN_HASH_JOIN:
+        return true; /* right rows without a match come when the sharing has ended */
     default:
         return false;
     }
 }
 
-double
-pipeline__weight(const struct plan_node *top)
+/* The cost of the operators from `top` down to `source`, without the rows that joins keep. */
+static double
+cost_above(const struct plan_node *top, const struct plan_node *source)
 {
-    double cost = top->cost;
-    for (; streams(top); top = top->left) {
+    double cost = top->cost - source->cost;
+    for (; top != source; top = top->left) {
         cost -= top->right != NULL && pipeline__keeps_right(top) ? top->right->cost : 0;
     }
-    return MIN(MAX(cost / MAX(top->cost, 1), 1), WEIGHT_MAX);
+    return MAX(cost, 0);
+}
+
+static bool
+is_safe_above(const struct plan_node *top, const struct plan_node *source)
+{
+    bool is = true;
+    for (; is && top != source; top = top->left) {
+        is = is_safe_operator(top) &&
+             (top->right == NULL || pipeline__keeps_right(top) || is_safe_plan(top->right));
+    }
+    return is;
+}
+
+/* The lowest operator below `top` that gives enough rows to divide; NULL: none does. */
+static const struct plan_node *
+find_fed_source(const struct plan_node *top)
+{
+    const struct plan_node *source = NULL;
+    for (; streams(top); top = top->left) {
+        source = top->left->rows >= FEED_ROWS_MIN ? top->left : source;
+    }
+    return source;
 }
 
 bool
-pipeline__is_worth_sharing(const struct execution *ex, const struct plan_node *top)
+pipeline__find(const struct execution *ex, const struct plan_node *top,
+               struct pipeline *pipeline_out)
 {
     const struct parallel_limits *limits = ex->cx->parallel;
+    const double cost_min = limits != NULL && limits->is_forced ? 0 : SCAN_COST_MIN;
+    if (limits == NULL || top->cost < cost_min) {
+        return false;
+    }
     const struct plan_node *scan = top;
     while (streams(scan)) {
         scan = scan->left;
     }
-    bool is = scan->kind == PLAN_SEQ_SCAN && limits != NULL &&
-              (scan->cost * pipeline__weight(top) >= SCAN_COST_MIN || limits->is_forced);
-    for (const struct plan_node *plan = top; is && plan != NULL; plan = plan->left) {
-        is = is_safe_operator(plan) &&
-             (plan->right == NULL || pipeline__keeps_right(plan) || is_safe_plan(plan->right));
+    const double weight = 1 + cost_above(top, scan) / MAX(scan->cost, 1);
+    const bool has_pages =
+        scan->kind == PLAN_SEQ_SCAN && (scan->cost >= SCAN_COST_MIN || weight <= WEIGHT_MAX);
+    if (has_pages) {
+        *pipeline_out = (struct pipeline){.source = scan, .weight = MIN(weight, WEIGHT_MAX)};
+        return scan->cost * weight >= cost_min && is_safe_operator(scan) &&
+               is_safe_above(top, scan);
     }
-    return is;
+    const struct plan_node *source = find_fed_source(top);
+    *pipeline_out = (struct pipeline){.source = source, .is_fed = true};
+    return source != NULL &&
+           cost_above(top, source) >= MAX(cost_min, source->rows * FEED_ROW_COST_MIN) &&
+           is_safe_above(top, source);
 }

@@ -1,7 +1,8 @@
 /* pipeline.h: which parts of a plan parallel workers can run (sql/exec only).
  *
- * A pipeline is a sequential scan with the filters, projections and joins above it that take it
- * as their left side. Its rows for a range of pages do not depend on the other pages.
+ * A pipeline is a source with the filters, projections and joins above it that take it as their
+ * left side. Its rows for one part of the source do not depend on the other parts. A sequential
+ * scan is divided by pages. Any other source, and a scan of too few pages, is divided by rows.
  *
  * Promises: a pipeline that is accepted has no effects, and needs nothing of its session but a
  *           snapshot, the parameters and the text style.
@@ -11,10 +12,15 @@
 
 #include "sql/exec/exec_internal.h"
 
-/* Is `top` the upper end of such a pipeline, over a table that may be large? */
-bool pipeline__is_worth_sharing(const struct execution *ex, const struct plan_node *top);
-/* How many times as much as its scan alone the pipeline is expected to do for a page. */
-double pipeline__weight(const struct plan_node *top);
+struct pipeline {
+    const struct plan_node *source;
+    bool is_fed;   /* clones do not run the source, but take its rows (row_feed.h) */
+    double weight; /* else: how many times as much as the scan alone it does for a page */
+};
+
+/* Is `top` the upper end of a pipeline that may have much work? */
+bool pipeline__find(const struct execution *ex, const struct plan_node *top,
+                    struct pipeline *pipeline_out);
 /* Does this join of a pipeline read its right side once, so that clones borrow those rows? */
 bool pipeline__keeps_right(const struct plan_node *join);
 /* Can workers compute this aggregation for parts of its input, to be combined later? */

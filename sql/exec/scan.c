@@ -527,7 +527,7 @@ seq_scan_next(struct node *node, struct batch **batch_out)
             scan->advised.start_us = ex->cx->statement_start_us;
         }
         if (scan->gather != NULL) {
-            gather__offer(scan->gather);
+            (void)gather__offer(scan->gather, table_scan_pages_left(scan->scan));
         }
         scratch__reset(&node->scratch);
         bool has_read = false;

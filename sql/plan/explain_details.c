@@ -293,6 +293,20 @@ explain__outputs(struct explainer *e, const struct plan_node *top)
     explain_list(e->out, "Output", columns.items, columns.count);
 }
 
+/* Operators from `top` down to `node` are shown as one. */
+static void
+write_workers(struct explainer *e, const struct plan_node *top, const struct plan_node *node,
+              const struct plan_counts *counts)
+{
+    unsigned most = 0;
+    for (const struct plan_node *at = top; at != node->left; at = at->left) {
+        most = MAX(most, counts[at->no].worker_count);
+    }
+    if (most > 0) {
+        explain_number(e->out, "Workers Launched", most, 0);
+    }
+}
+
 void
 explain__details(struct explainer *e, const struct plan_node *top)
 {
@@ -339,8 +353,8 @@ explain__details(struct explainer *e, const struct plan_node *top)
     if (counts != NULL && plan_node_is_index_only(node, &key_count)) {
         explain_number(e->out, "Heap Fetches", (double)counts[node->no].heap_fetches, 0);
     }
-    if (counts != NULL && counts[node->no].worker_count > 0) {
-        explain_number(e->out, "Workers Launched", counts[node->no].worker_count, 0);
+    if (counts != NULL) {
+        write_workers(e, top, node, counts);
     }
     if (counts != NULL && e->options->buffers) {
         write_buffers(e, &counts[top->no].pages);

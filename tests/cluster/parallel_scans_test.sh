@@ -55,6 +55,22 @@ with_workers "SELECT count(*), max(a.s || b.s) FROM big a JOIN big b ON a.id + 1
 with_workers "SELECT count(*), sum(a.id) FROM big a JOIN big b USING (s)" "SET work_mem = '512kB'"
 with_workers "SELECT k, (SELECT count(*) FROM big WHERE big.k = small.k) FROM small WHERE k < 6"
 
+# Right rows without a match come once, after all others.
+with_workers "SELECT id, name FROM big RIGHT JOIN small ON small.k = big.k * 2 AND id > 29000"
+with_workers "SELECT id, name FROM big FULL JOIN small ON small.k = big.id / 50 - 300"
+with_workers "SELECT name, count(id) FROM small LEFT JOIN big ON small.k = big.k - 200 GROUP BY name"
+
+# Look-ups for the rows of a tiny table, an aggregation or a function are divided by rows.
+loops="SET enable_hashjoin = off; SET enable_mergejoin = off"
+ids="(SELECT nullif(g * 7, 70) AS id, 'no. ' || g AS name FROM generate_series(1, 3000) g OFFSET 0) x"
+with_workers "SELECT name, count(*), sum(n) FROM small JOIN big ON id BETWEEN small.k * 70 AND small.k * 70 + 200 GROUP BY name"
+with_workers "SELECT name, s, length(long) FROM $ids LEFT JOIN big USING (id) ORDER BY m" "$loops"
+with_workers "SELECT sum(f), md5(string_agg(name || s, '')) FROM $ids JOIN big USING (id)" "$loops"
+with_workers "SELECT m, count(*), max(s) FROM (SELECT k, max(id) AS id FROM big GROUP BY k) x JOIN big USING (id) GROUP BY m" "$loops"
+with_workers "SELECT g, (SELECT count(s) FROM $ids JOIN big USING (id) WHERE k > g) FROM generate_series(1, 3) g" "$loops"
+with_workers "SELECT count(*) FROM $ids JOIN big ON big.id = x.id AND CASE WHEN x.id > 9000 THEN k < (SELECT max(k) FROM small) END" "$loops"
+same "$loops; SELECT count(*) FROM $ids JOIN big ON big.id = x.id AND CASE WHEN x.id = 9100 THEN s::int WHEN x.id > 9900 THEN k / 0 END > 0"
+
 # Where a worker cannot go on, the session reads those pages itself.
 with_workers "SELECT id FROM big WHERE 1 / (id - 20000) = 0 LIMIT 19000"
 with_workers "SELECT count(*) FROM big WHERE CASE WHEN id > 25000 THEN k = (SELECT max(k) FROM small) END"
