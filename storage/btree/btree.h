@@ -128,6 +128,7 @@ struct btree_cursor {
      * turn have begun on one leaf, the next one tries that leaf before it descends. */
     bool tries_last_leaf;
     bool has_stayed;
+    uint16_t first_slot;          /* a guess for the next start on `first_leaf`; 0: none */
     struct btree_link first_leaf; /* of the last forward start */
     struct buf note;              /* of that leaf (page/page_note.h); empty: it has none */
 };

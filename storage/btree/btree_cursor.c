@@ -218,15 +218,23 @@ surely_covers(const uint8_t *page, struct btree_entry entry)
            btree_compare(btree_page_item(page, 0).entry, entry) <= 0;
 }
 
-/* As find_leaf(). Keys of a join often rise slowly. A miss at the edge of a leaf is followed by
- * a descent to the same leaf, or to a new one that the next key confirms. */
+/* As find_leaf(), with the lower bound in it. Keys of a join often rise slowly. A miss at the
+ * edge of a leaf is followed by a descent to the same leaf, or to a new one that the next key
+ * confirms. */
 static enum status
 find_near(struct btree_cursor *cursor, struct btree_entry from, struct page **leaf_out,
-          struct diag *diag)
+          unsigned *slot_out, struct diag *diag)
 {
+    *slot_out = cursor->first_slot;
+    cursor->first_slot = 0;
     if (cursor->has_stayed) {
         TRY(pin_shared(&cursor->tree, cursor->first_leaf, leaf_out, diag));
-        if (*leaf_out != NULL && surely_covers(page_data(*leaf_out), from)) {
+        const uint8_t *data = *leaf_out != NULL ? page_data(*leaf_out) : NULL;
+        if (data != NULL && btree_page_is_bound_inside(data, *slot_out, from)) {
+            return STATUS_OK;
+        }
+        if (data != NULL && surely_covers(data, from)) {
+            *slot_out = btree_page_lower_bound(data, from);
             return STATUS_OK;
         }
         if (*leaf_out != NULL) {
@@ -238,6 +246,7 @@ find_near(struct btree_cursor *cursor, struct btree_entry from, struct page **le
                                      btree_page_use(page_data(*leaf_out))};
     cursor->has_stayed = cursor->tries_last_leaf && btree_link_equal(found, cursor->first_leaf);
     cursor->first_leaf = found;
+    *slot_out = btree_page_lower_bound(page_data(*leaf_out), from);
     return STATUS_OK;
 }
 
@@ -245,9 +254,9 @@ static enum status
 find_from(struct btree_cursor *cursor, struct btree_entry from, struct diag *diag)
 {
     struct page *leaf = NULL;
-    TRY(find_near(cursor, from, &leaf, diag));
+    unsigned slot;
+    TRY(find_near(cursor, from, &leaf, &slot, diag));
     const uint8_t *data = page_data(leaf);
-    const unsigned slot = btree_page_lower_bound(data, from);
     const bool is_of_key = from.row.v > 0 && slot < btree_page_count(data) &&
                            slice_equal(btree_page_item(data, slot).entry.key, from.key);
     copy_forward(cursor, leaf, slot, is_of_key ? from.row.v : 0);

@@ -211,26 +211,56 @@ btree_page_lower_bound(const uint8_t *page, struct btree_entry entry)
     return low;
 }
 
-static inline void
-prefetch_middle(const struct btree_search *search)
+bool
+btree_page_is_bound_inside(const uint8_t *page, unsigned slot, struct btree_entry entry)
 {
+    return page[AT_LEVEL] == 0 && slot > 0 && slot < btree_page_count(page) &&
+           btree_compare(slot_entry(page, LEAF_ITEM_BYTES, slot - 1), entry) < 0 &&
+           btree_compare(slot_entry(page, LEAF_ITEM_BYTES, slot), entry) >= 0;
+}
+
+/* The first eight bytes of a key, filled up with zeros. Keys whose heads differ are in the
+ * order of those. It reads backwards from a short key's end, into the header of its item. */
+static inline uint64_t
+head_of_stored(struct slice key)
+{
+    const size_t size = MIN(key.size, sizeof(uint64_t));
+    const unsigned half_shift = (unsigned)(sizeof(uint64_t) - size) * 4;
+    return btree__big_endian(key.data + size - sizeof(uint64_t), sizeof(uint64_t))
+           << half_shift << half_shift;
+}
+
+static inline void
+prefetch_middle(const struct btree_search *search, size_t header)
+{
+    /* A search that has ended may be behind the last slot, which still lies within the page. */
     const uint8_t *slot = slot_at(search->page, (search->low + search->high) / 2);
-    __builtin_prefetch(search->page + get_u16(slot) + LEAF_ITEM_BYTES);
+    __builtin_prefetch(search->page + get_u16(slot) + header);
+}
+
+static void
+begin_search(struct btree_search *search, unsigned level, size_t header)
+{
+    search->high = search->page == NULL ? 0 : btree_page_count(search->page);
+    search->low = MIN(level > 0 ? 1U : 0U, search->high);
+    search->head = 0;
+    for (size_t i = 0; i < MIN(search->key.size, sizeof(search->head)); i++) {
+        search->head |= (uint64_t)search->key.data[i] << (sizeof(search->head) - 1 - i) * 8;
+    }
+    if (search->low < search->high) {
+        prefetch_middle(search, header);
+        __builtin_prefetch(search->page + get_u16(search->page + AT_HIGH_OFFSET) +
+                           LEAF_ITEM_BYTES);
+    }
 }
 
 void
-btree_pages_search(struct btree_search *searches, unsigned count)
+btree_pages_search(struct btree_search *searches, unsigned count, unsigned level)
 {
+    const size_t header = level == 0 ? LEAF_ITEM_BYTES : INNER_ITEM_BYTES;
     struct btree_search *const end = searches + count;
     for (struct btree_search *search = searches; search < end; search++) {
-        search->low = 0;
-        search->high = search->page == NULL ? 0 : btree_page_count(search->page);
-        if (search->high > 0) {
-            prefetch_middle(search);
-            __builtin_prefetch(search->page + get_u16(search->page + AT_HIGH_OFFSET) +
-                               LEAF_ITEM_BYTES);
-            __builtin_prefetch(search->page + get_u16(slot_at(search->page, 0)));
-        }
+        begin_search(search, level, header);
     }
     for (bool goes_on = true; goes_on;) {
         goes_on = false;
@@ -239,14 +269,17 @@ btree_pages_search(struct btree_search *searches, unsigned count)
                 continue;
             }
             const unsigned middle = (search->low + search->high) / 2;
-            const struct slice key = slot_entry(search->page, LEAF_ITEM_BYTES, middle).key;
-            const unsigned if_below = -(unsigned)(btree_compare_keys(key, search->key) < 0);
+            const struct btree_entry item = slot_entry(search->page, header, middle);
+            const uint64_t head = head_of_stored(item.key);
+            bool is_below = head < search->head;
+            if (UNLIKELY(head == search->head)) {
+                is_below = btree_compare(item, (struct btree_entry){.key = search->key}) <= 0;
+            }
+            const unsigned if_below = -(unsigned)is_below;
             search->low += (middle + 1 - search->low) & if_below; /* no branch to mispredict */
             search->high = middle + ((search->high - middle) & if_below);
-            if (search->low < search->high) {
-                prefetch_middle(search);
-                goes_on = true;
-            }
+            prefetch_middle(search, header);
+            goes_on = true;
         }
     }
 }

@@ -102,14 +102,18 @@ struct btree_item btree_page_item(const uint8_t *page, unsigned slot);
 unsigned btree_page_mark(const uint8_t *page, unsigned slot, unsigned index);
 /* First slot that has an entry >= `entry`; the count when none has. Leaves. */
 unsigned btree_page_lower_bound(const uint8_t *page, struct btree_entry entry);
-/* The same for keys in several leaves. The searches take their steps in turn, so that they wait
- * for memory at the same time. Each leaf's first item and high key are prefetched, too. */
+/* Is this a leaf with that lower bound, and with items on both sides of it? */
+bool btree_page_is_bound_inside(const uint8_t *page, unsigned slot, struct btree_entry entry);
+/* The lower bounds of keys in several pages of one level; in an inner page, the slot behind
+ * that of the key's child. The searches take their steps in turn, so that they wait for memory
+ * at the same time. Each page's high key is prefetched, too. */
 struct btree_search {
     const uint8_t *page; /* NULL: it is left out */
     struct slice key;
     unsigned low, high; /* both end at the answer */
+    uint64_t head;      /* of `key`; the search sets it */
 };
-void btree_pages_search(struct btree_search *searches, unsigned count);
+void btree_pages_search(struct btree_search *searches, unsigned count, unsigned level);
 /* Inner pages: the slot whose child covers `entry`; slot 0 stands for everything below slot 1.
  */
 unsigned btree_page_child_slot(const uint8_t *page, struct btree_entry entry);

@@ -5,7 +5,7 @@
 
 #define CACHE_LINE_BYTES 64U
 #define FRAMES_PER_PIN                                                                         \
-    256U               /* the leaves that are pinned together are a small share of the pool */
+    256U               /* the pages that are pinned together are a small share of the pool */
 #define SLOTS_SHARE 6U /* of a full page of short keys, one such part is header and slots */
 
 static bool
@@ -48,53 +48,46 @@ is_expected(const uint8_t *page, unsigned level, const struct btree_probe *probe
     return btree_page_use(page) == probe->leaf.use && btree_page_level(page) == level;
 }
 
-/* ---- inner pages ---- */
-
-/* All these probes have come to `page`, which should be of that level. */
-static void
-read_inner_page(const uint8_t *page, unsigned level, struct btree_probe *probes, unsigned count)
-{
-    const bool is_there = is_expected(page, level, probes);
-    for (unsigned i = 0; i < count; i++) {
-        const struct btree_entry entry = {.key = probes[i].key};
-        probes[i].leaf = is_there
-                             ? btree_page_item(page, btree_page_child_slot(page, entry)).child
-                             : (struct btree_link){.page = {PAGE_NO_NONE}};
-    }
-}
+/* The pages of one level that a few probes read together. Neighbours that have come to the same
+ * page share the first one's pin and latch. */
+struct step {
+    struct btree_probe *probes;
+    unsigned count;
+    struct page *pages[PROBES_MAX]; /* pinned, or NULL */
+    bool is_latched[PROBES_MAX];
+    struct btree_search searches[PROBES_MAX];
+};
 
 static enum status
-read_inner_level(const struct btree *tree, unsigned level, struct btree_probe *probes,
-                 unsigned count, struct diag *diag)
+pin_pages(const struct btree *tree, unsigned level, struct step *step, struct diag *diag)
 {
-    prefetch_slots(tree, probes, count);
-    for (unsigned first = 0, end = 0; first < count; first = end) {
-        struct page *page = NULL;
-        end = end_of_run(probes, first, count);
-        if (!is_lost(&probes[first])) {
-            TRY(page_pin(tree->pages, tree->space, probes[first].leaf.page, 0, &page, diag));
-            page_latch_shared(page);
-            read_inner_page(page_data(page), level, probes + first, end - first);
-            page_unlatch(page);
-            page_unpin(page);
+    for (unsigned i = 0; i < step->count; i = end_of_run(step->probes, i, step->count)) {
+        const struct page_no no = step->probes[i].leaf.page;
+        if (is_lost(&step->probes[i])) {
+            continue;
+        }
+        if (level == 0) {
+            step->pages[i] = page_pin_resident(tree->pages, tree->space, no);
+        } else {
+            TRY(page_pin(tree->pages, tree->space, no, 0, &step->pages[i], diag));
         }
     }
     return STATUS_OK;
 }
 
-/* ---- leaves ---- */
-
-/* Pinned and latched, or NULL. It never waits, because the caller holds other latches. */
-static struct page *
-try_leaf(const struct btree *tree, const struct btree_probe *probe)
+/* It never waits for a latch, because it holds others. */
+static void
+latch_pages(unsigned level, struct step *step)
 {
-    struct page *page =
-        is_lost(probe) ? NULL : page_pin_resident(tree->pages, tree->space, probe->leaf.page);
-    if (page != NULL && !page_try_latch_shared(page)) {
-        page_unpin(page);
-        return NULL;
+    for (unsigned i = 0; i < step->count;) {
+        struct page *page = step->pages[i];
+        step->is_latched[i] = page != NULL && page_try_latch_shared(page);
+        const bool is_there =
+            step->is_latched[i] && is_expected(page_data(page), level, &step->probes[i]);
+        for (const unsigned end = end_of_run(step->probes, i, step->count); i < end; i++) {
+            step->searches[i].page = is_there ? page_data(page) : NULL;
+        }
     }
-    return page;
 }
 
 static void
@@ -118,29 +111,65 @@ list_rows(const struct btree_search *search, struct btree_probe *probe)
     }
 }
 
+/* The pages of the searches are latched. */
 static void
-read_leaves(const struct btree *tree, struct btree_probe *probes, unsigned count)
+search_pages(unsigned level, struct btree_search *searches, struct btree_probe *probes,
+             unsigned count)
 {
-    struct page *leaves[PROBES_MAX];
-    struct btree_search searches[PROBES_MAX];
+    for (unsigned i = 0; i < count; i++) {
+        searches[i].key = probes[i].key;
+    }
+    btree_pages_search(searches, count, level);
+    for (unsigned i = 0; i < count; i++) {
+        const struct btree_search *search = &searches[i];
+        if (level > 0) {
+            probes[i].leaf = search->low > 0
+                                 ? btree_page_item(search->page, search->low - 1).child
+                                 : (struct btree_link){.page = {PAGE_NO_NONE}};
+        } else if (search->page != NULL) {
+            probes[i].slot = search->low;
+            list_rows(search, &probes[i]);
+        }
+    }
+}
+
+static enum status
+read_level(const struct btree *tree, unsigned level, struct btree_probe *probes, unsigned count,
+           struct diag *diag)
+{
+    struct step step;
+    step.probes = probes;
+    step.count = count;
+    memset(step.pages, 0, sizeof(step.pages));
+    memset(step.is_latched, 0, sizeof(step.is_latched));
     prefetch_slots(tree, probes, count);
-    for (unsigned i = 0; i < count; i++) {
-        leaves[i] = try_leaf(tree, &probes[i]);
-        const bool is_there =
-            leaves[i] != NULL && is_expected(page_data(leaves[i]), 0, &probes[i]);
-        searches[i] = (struct btree_search){.page = is_there ? page_data(leaves[i]) : NULL,
-                                            .key = probes[i].key};
+    const enum status status = pin_pages(tree, level, &step, diag);
+    if (status == STATUS_OK) {
+        latch_pages(level, &step);
+        search_pages(level, step.searches, probes, count);
     }
-    btree_pages_search(searches, count);
     for (unsigned i = 0; i < count; i++) {
-        if (searches[i].page != NULL) {
-            list_rows(&searches[i], &probes[i]);
+        if (step.is_latched[i]) {
+            page_unlatch(step.pages[i]);
         }
-        if (leaves[i] != NULL) {
-            page_unlatch(leaves[i]);
-            page_unpin(leaves[i]);
-        }
+        page_unpin(step.pages[i]);
     }
+    return status;
+}
+
+/* Returns its level. */
+static unsigned
+read_root(struct page *root, struct btree_probe *probes, unsigned count)
+{
+    struct btree_search searches[PROBES_MAX];
+    page_latch_shared(root);
+    const unsigned level = btree_page_level(page_data(root));
+    for (unsigned i = 0; i < count; i++) {
+        searches[i].page = page_data(root);
+    }
+    search_pages(level, searches, probes, count);
+    page_unlatch(root);
+    return level;
 }
 
 enum status
@@ -151,26 +180,21 @@ btree_probe_all(const struct btree *tree, struct btree_probe *probes, unsigned c
     const bool is_empty = space_page_count(tree->pages, tree->space) == 0;
     for (unsigned i = 0; i < count; i++) {
         probes[i].leaf = is_empty ? (struct btree_link){.page = {PAGE_NO_NONE}} : BTREE_ROOT;
-        probes[i].row_count = 0;
+        probes[i].slot = probes[i].row_count = 0;
     }
     if (is_empty || count == 0) {
         return STATUS_OK;
     }
     struct page *root = NULL;
     TRY(page_pin(tree->pages, tree->space, BTREE_ROOT.page, 0, &root, diag));
-    page_latch_shared(root);
-    unsigned level = btree_page_level(page_data(root));
-    if (level > 0) {
-        read_inner_page(page_data(root), level, probes, count);
-    }
-    page_unlatch(root);
+    unsigned level = read_root(root, probes, count);
     page_unpin(root);
-    for (; level > 1; level--) {
-        TRY(read_inner_level(tree, level - 1, probes, count, diag));
-    }
     const unsigned together = MAX(pages_frame_count(tree->pages) / FRAMES_PER_PIN, 1U);
-    for (unsigned first = 0; first < count; first += together) {
-        read_leaves(tree, probes + first, MIN(together, count - first));
+    for (; level > 0; level--) {
+        for (unsigned first = 0; first < count; first += together) {
+            TRY(read_level(tree, level - 1, probes + first, MIN(together, count - first),
+                           diag));
+        }
     }
     return STATUS_OK;
 }

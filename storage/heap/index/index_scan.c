@@ -314,7 +314,7 @@ use_probe(struct index_scan *scan, struct slice key)
 {
     for (unsigned i = scan->next_probe; i < scan->probe_count; i++) {
         if (scan->probed.v == scan->tree.space.v && slice_equal(scan->probes[i].key, key)) {
-            btree_cursor_hint(&scan->cursor.pieces, scan->probes[i].leaf);
+            btree_cursor_hint(&scan->cursor.pieces, &scan->probes[i]);
             scan->next_probe = i + 1;
             return;
         }

@@ -273,6 +273,36 @@ btree_probe__scattered_keys__give_their_first_rows(void **state)
     assert_in_range(found, wanted * 95 / 100, wanted); /* some go on in the next leaf */
 }
 
+/* Method: each probe's place is used after another key has come, which may move the items or
+ * split the leaf. The keys differ only behind their first eight bytes. */
+static void
+btree_probe__outdated_place__still_finds_the_key(void **state)
+{
+    enum { COUNT = 4000, SIZE = 12 };
+    struct fixture *f = *state;
+    struct key key = {.bytes = {2}, .size = SIZE};
+    unsigned placed = 0;
+    for (unsigned i = 0; i < 2 * COUNT; i++) {
+        const unsigned number = i < COUNT ? 2 * i + 2 : (i * 7 % COUNT) * 2 + 1;
+        uint8_t sought[SIZE] = {2};
+        struct btree_probe probe = {.key = slice_make(sought, SIZE)};
+        const uint32_t own = htobe32(number), next = htobe32(number + 1);
+        memcpy(key.bytes + SIZE - sizeof(own), &own, sizeof(own));
+        memcpy(sought + SIZE - sizeof(next), &next, sizeof(next));
+        key.row = number;
+        assert_int_equal(btree_probe_all(&f->tree, &probe, 1, &f->diag), STATUS_OK);
+        insert(f, &key);
+        const struct btree_bound bound = {probe.key, true};
+        key_cursor_start(&f->cursor, &f->tree, bound, bound, false);
+        btree_cursor_hint(&f->cursor.pieces, &probe);
+        assert_int_equal(key_cursor_next(&f->cursor, &f->diag), STATUS_OK);
+        assert_int_equal(f->cursor.count, i >= COUNT);
+        assert_true(i < COUNT || key_cursor_entry(&f->cursor, 0).row.v == number + 1);
+        placed += probe.row_count;
+    }
+    assert_in_range(placed, COUNT * 95 / 100, COUNT);
+}
+
 int
 main(void)
 {
@@ -283,6 +313,8 @@ main(void)
                                         setup, teardown),
         cmocka_unit_test_setup_teardown(key_cursor__neighbouring_keys__stay_on_their_leaf,
                                         setup, teardown),
+        cmocka_unit_test_setup_teardown(btree_probe__outdated_place__still_finds_the_key, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(btree_probe__scattered_keys__give_their_first_rows,
                                         setup, teardown),
     };
