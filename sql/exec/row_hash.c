@@ -2,7 +2,8 @@
  *
  * A batch is looked up in passes: the heads of all chains, then the first row of each chain
  * with the same hash, then the keys column by column. No load of a pass waits for another one,
- * so the cache misses of a large table overlap.
+ * so the cache misses of a large table overlap. Whether a key is found is a matter of chance,
+ * so the passes have no branch for that: each lists the keys that the next one has to look at.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
 
@@ -136,14 +137,20 @@ skip_to_key(const struct row_hash *hash, const struct rows *rows,
     }
 }
 
+/* Some keys of a batch, by their numbers. */
+struct key_numbers {
+    unsigned count;
+    uint16_t items[BATCH_ROWS_MAX];
+};
+
 static inline bool
 all_bytes_equal(const uint8_t *kept, const uint32_t *numbers, const uint8_t *keys,
-                unsigned count, size_t size)
+                const struct key_numbers *found, size_t size)
 {
     bool equal = true;
-    for (unsigned i = 0; i < count; i++) {
-        equal &= numbers[i] == ROW_NONE ||
-                 memcmp(kept + numbers[i] * size, keys + i * size, size) == 0;
+    for (unsigned k = 0; k < found->count; k++) {
+        const size_t i = found->items[k];
+        equal &= memcmp(kept + numbers[i] * size, keys + i * size, size) == 0;
     }
     return equal;
 }
@@ -151,54 +158,79 @@ all_bytes_equal(const uint8_t *kept, const uint32_t *numbers, const uint8_t *key
 /* Do all rows that were found by their hash agree with their keys in this column? */
 static bool
 column_agrees(const struct rows *rows, const struct hashed_keys *keys, unsigned column_no,
-              const uint32_t *numbers)
+              const uint32_t *numbers, const struct key_numbers *found)
 {
     const struct rows_column *kept = &rows->columns[keys->first_column + column_no];
     const struct vector *key = &keys->columns[column_no];
     bool is_plain = kept->nulls == NULL && key->nulls == NULL && !key->is_constant &&
                     type_compares_bytes(kept->type);
     if (is_plain && kept->size == 4) {
-        return all_bytes_equal(kept->data, numbers, key->data, keys->row_count, 4);
+        return all_bytes_equal(kept->data, numbers, key->data, found, 4);
     }
     if (is_plain && kept->size == 8) {
-        return all_bytes_equal(kept->data, numbers, key->data, keys->row_count, 8);
+        return all_bytes_equal(kept->data, numbers, key->data, found, 8);
     }
-    for (unsigned i = 0; kept->is_bytes && i < keys->row_count; i++) {
-        if (numbers[i] != ROW_NONE) {
-            __builtin_prefetch(
-                ((const struct slice *)(const void *)kept->data)[numbers[i]].data);
-        }
+    const struct slice *slices = (const void *)kept->data;
+    for (unsigned k = 0; kept->is_bytes && rows->count > BATCH_ROWS_MAX && k < found->count;
+         k++) {
+        __builtin_prefetch(slices[numbers[found->items[k]]].data);
     }
-    for (unsigned i = 0; i < keys->row_count; i++) {
-        if (numbers[i] != ROW_NONE &&
-            !rows__equal(rows, numbers[i], keys->first_column + column_no, key, 1, i)) {
+    for (unsigned k = 0; k < found->count; k++) {
+        const unsigned i = found->items[k];
+        if (!rows__equal(rows, numbers[i], keys->first_column + column_no, key, 1, i)) {
             return false;
         }
     }
     return true;
 }
 
+/* skip_to_hash() for all keys, from the heads of their chains on. */
+static void
+find_hashes(const struct row_hash *hash, const struct hashed_keys *keys, uint32_t *numbers_out,
+            struct key_numbers *found_out)
+{
+    const uint64_t *wanted = keys->hashes, *hashes = hash->hashes;
+    const uint32_t *next = hash->next;
+    uint16_t open[BATCH_ROWS_MAX];
+    unsigned open_count = 0, found_count = 0;
+    for (unsigned i = 0, count = keys->row_count; i < count; i++) {
+        const uint32_t number = numbers_out[i] = head_of(hash, wanted[i]);
+        open[open_count] = (uint16_t)i;
+        open_count += number != ROW_NONE;
+    }
+    while (open_count > 0) {
+        const unsigned count = open_count;
+        open_count = 0;
+        for (unsigned k = 0; hash->count > BATCH_ROWS_MAX && k < count; k++) {
+            __builtin_prefetch(&hashes[numbers_out[open[k]]]);
+            __builtin_prefetch(&next[numbers_out[open[k]]]);
+        }
+        for (unsigned k = 0; k < count; k++) {
+            const uint16_t i = open[k];
+            const uint32_t number = numbers_out[i], later = next[number];
+            const uint32_t is_found = hashes[number] == wanted[i];
+            numbers_out[i] = later ^ ((later ^ number) & -is_found);
+            found_out->items[found_count] = open[open_count] = i;
+            found_count += is_found;
+            open_count += (is_found ^ 1) & (later != ROW_NONE);
+        }
+    }
+    found_out->count = found_count;
+}
+
 enum status
 row_hash__find(const struct row_hash *hash, const struct rows *rows,
                const struct hashed_keys *keys, uint32_t *numbers_out)
 {
-    unsigned count = keys->row_count;
-    for (unsigned i = 0; i < count; i++) {
-        numbers_out[i] = head_of(hash, keys->hashes[i]);
-    }
-    for (unsigned i = 0; hash->count > BATCH_ROWS_MAX && i < count; i++) {
-        uint32_t number = numbers_out[i] == ROW_NONE ? 0 : numbers_out[i];
-        __builtin_prefetch(&hash->hashes[number]);
-        __builtin_prefetch(&hash->next[number]);
-    }
-    for (unsigned i = 0; i < count; i++) {
-        numbers_out[i] = skip_to_hash(hash, numbers_out[i], keys->hashes[i]);
-    }
+    struct key_numbers found;
+    ASSERT(keys->row_count <= BATCH_ROWS_MAX);
+    find_hashes(hash, keys, numbers_out, &found);
     bool agree = true;
     for (unsigned c = 0; agree && c < keys->column_count; c++) {
-        agree = column_agrees(rows, keys, c, numbers_out);
+        agree = column_agrees(rows, keys, c, numbers_out, &found);
     }
-    for (unsigned i = 0; !agree && i < count; i++) { /* different keys with one hash */
+    for (unsigned i = 0; !agree && i < keys->row_count;
+         i++) { /* different keys with one hash */
         numbers_out[i] = skip_to_key(hash, rows, keys, i, numbers_out[i]);
     }
     return waiter_report_work(rows->ex->cx->diag);

@@ -320,6 +320,10 @@ rows__gather(const struct rows *rows, unsigned column_no, const uint32_t *number
             vector_nulls(out, count, arena)[i] = true;
         }
     }
+    /* The bytes of many rows lie scattered, and their reader would wait for each in turn. */
+    for (unsigned i = 0; column->is_bytes && rows->count > BATCH_ROWS_MAX && i < count; i++) {
+        __builtin_prefetch(((const struct slice *)out->data)[i].data);
+    }
 }
 
 void

@@ -259,8 +259,15 @@ widen(struct vector *vector, unsigned count, struct arena *arena)
     }
     unsigned rows = vector->is_constant ? 1 : count;
     int64_t *data = arena_alloc(arena, sizeof(*data) * MAX(rows, 1U));
-    for (unsigned i = 0; i < rows; i++) {
-        data[i] = vector_integer(vector, i);
+    if (vector->type == TYPE_INT4) { /* most keys, and without a branch */
+        const int32_t *from = vector->data;
+        for (unsigned i = 0; i < rows; i++) {
+            data[i] = from[i];
+        }
+    } else {
+        for (unsigned i = 0; i < rows; i++) {
+            data[i] = vector_integer(vector, i);
+        }
     }
     vector->type = TYPE_INT8;
     vector->data = data;
@@ -300,6 +307,17 @@ word_at(const struct vector *vector, unsigned row, unsigned size, bool generic)
     return waiter_pass(bytes.size) ? 0 : hash64(bytes, 0);
 }
 
+/* The size is a constant in each call, so that the loop has no branch. */
+static inline void
+hash_words(const uint8_t *data, size_t size, unsigned row_count, uint64_t *hashes_io)
+{
+    for (size_t i = 0; i < row_count; i++) {
+        uint64_t word = 0;
+        memcpy(&word, data + i * size, size);
+        hashes_io[i] = hash_word(hashes_io[i] + word);
+    }
+}
+
 void
 vector__hash_all(const struct vector *vectors, unsigned column_count, unsigned row_count,
                  uint64_t *hashes_out)
@@ -311,8 +329,15 @@ vector__hash_all(const struct vector *vectors, unsigned column_count, unsigned r
             !type_compares_bytes(vectors[c].type) || vectors[c].type->physical == PHYSICAL_WIDE;
         const struct vector vector =
             vectors[c]; /* a copy, which the stores below cannot change */
-        for (unsigned i = 0; i < row_count; i++) {
-            hashes_out[i] = hash_word(hashes_out[i] + word_at(&vector, i, size, generic));
+        const bool is_plain = !generic && !vector.is_constant && vector.nulls == NULL;
+        if (is_plain && size == sizeof(uint32_t)) {
+            hash_words(vector.data, sizeof(uint32_t), row_count, hashes_out);
+        } else if (is_plain && size == sizeof(uint64_t)) {
+            hash_words(vector.data, sizeof(uint64_t), row_count, hashes_out);
+        } else {
+            for (unsigned i = 0; i < row_count; i++) {
+                hashes_out[i] = hash_word(hashes_out[i] + word_at(&vector, i, size, generic));
+            }
         }
     }
 }
