@@ -936,7 +936,8 @@ step_input(struct client *client)
         return relay_pack(client);
     }
     struct wire_message message;
-    struct diag diag = {0};
+    struct diag diag;
+    diag_clear(&diag);
     size_t size = 0;
     struct slice bytes =
         slice_make(client->in.data + client->in_used, client->in.size - client->in_used);
