@@ -12,6 +12,11 @@
 #define LONG_TURN_NS 200000
 #define CREDIT_AFTER_LONG_TURN (-16)
 
+/* Several clients that commit are as fast as the log, and polls only cost them processor time.
+ * Few of their turns show it, because a poll catches each client alone: one in a hundred is
+ * enough. */
+#define CREDIT_AFTER_SHARED_COMMIT (-256)
+
 /* A poll that ends this much too late has given a time slice to another thread. A sleeping loop
  * would have preempted that thread when its event came. That happens now and then on any
  * machine; only overruns that follow each other closely show that no processor is free. */
@@ -54,6 +59,14 @@ void
 busy_poll_worked(struct busy_poll *poll, int64_t worked_ns)
 {
     if (worked_ns > LONG_TURN_NS) {
-        poll->credit = CREDIT_AFTER_LONG_TURN;
+        poll->credit = MIN(poll->credit, CREDIT_AFTER_LONG_TURN);
+    }
+}
+
+void
+busy_poll_committed(struct busy_poll *poll, unsigned client_count)
+{
+    if (client_count > 1) {
+        poll->credit = CREDIT_AFTER_SHARED_COMMIT;
     }
 }

@@ -4,9 +4,9 @@
  * loop whose events follow each other closely therefore polls for the next one first, and
  * yields the processor between two looks.
  *
- * Promises: a loop whose waits or turns are long does not poll. On a machine without a free
- *           processor, where a yield loses a whole time slice, polls take about 1 % of the
- *           time.
+ * Promises: a loop whose waits or turns are long does not poll, nor does one with several
+ *           clients that commit. On a machine without a free processor, where a yield loses a
+ *           whole time slice, polls take about 1 % of the time.
  * Does not: read a clock or poll; the caller does both and reports the times.
  * Thread:   the one that drives the loop.
  * See:      docs/adr/0046-lanes-poll-before-they-sleep.md.
@@ -35,3 +35,6 @@ void busy_poll_waited(struct busy_poll *poll, int64_t waited_ns);
 
 /* Reports the time between two waits. */
 void busy_poll_worked(struct busy_poll *poll, int64_t worked_ns);
+
+/* Reports that a commit is answered, in a turn that serves `client_count` clients. */
+void busy_poll_committed(struct busy_poll *poll, unsigned client_count);

@@ -68,11 +68,15 @@ lane_make_ready(struct lane *lane, struct client *client)
 static bool
 run_ready(struct driver *driver, struct lane *lane)
 {
-    for (unsigned left = lane->ready_count; left > 0 && lane->ready_count > 0; left--) {
+    const unsigned count = lane->ready_count;
+    for (unsigned left = count; left > 0 && lane->ready_count > 0; left--) {
         struct client *client = LIST_ITEM(lane->ready.next, struct client, ready_link);
         list_remove(&client->ready_link);
         client->queued = false;
         lane->ready_count--;
+        if (client_is(client, CLIENT_COMMITTING)) {
+            busy_poll_committed(&lane->loop->poll, count);
+        }
         client_run(client, driver);
         if (driver->lane == NULL) {
             return false;

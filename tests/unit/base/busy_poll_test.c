@@ -10,6 +10,7 @@ struct load {
     int64_t limit_us, work_us;
     int64_t waits_us[2]; /* they alternate */
     int overrun_each;    /* so many polls lose a time slice once; 0: never */
+    int shared_each;     /* so many commits share a turn with another client once; 0: never */
 };
 
 /* Plays a loop under the load. Returns the percentage of its waits that began with a poll. */
@@ -29,6 +30,8 @@ polled_percent(const struct load *load)
             wait_ns = MAX(wait_ns, poll_ns);
         }
         busy_poll_waited(&poll, wait_ns);
+        bool is_shared = load->shared_each != 0 && i % load->shared_each == 0;
+        busy_poll_committed(&poll, is_shared ? 2 : 1);
         busy_poll_worked(&poll, load->work_us * US);
         now_ns += wait_ns + load->work_us * US;
     }
@@ -42,13 +45,15 @@ busy_poll__kinds_of_load__polls_only_where_it_pays(void **state)
         struct load load;
         int percent;
     } cases[] = {
-        {{200, 10, {20, 20}, 0}, 99},    /* a client that answers at once */
-        {{200, 10, {20, 900}, 0}, 99},   /* and commits */
-        {{200, 10, {20, 20}, 1000}, 99}, /* another program runs now and then */
-        {{200, 10, {20, 20}, 2}, 0},     /* no processor is free */
-        {{200, 10, {900, 900}, 0}, 0},   /* a client that is far away */
-        {{200, 500, {20, 20}, 0}, 0},    /* many clients in each turn */
-        {{0, 10, {0, 0}, 0}, 0},         /* switched off */
+        {{200, 10, {20, 20}, 0, 0}, 99},     /* a client that answers at once */
+        {{200, 10, {20, 900}, 0, 0}, 99},    /* and commits */
+        {{200, 10, {20, 20}, 1000, 0}, 99},  /* another program runs now and then */
+        {{200, 10, {20, 20}, 2, 0}, 0},      /* no processor is free */
+        {{200, 10, {900, 900}, 0, 0}, 0},    /* a client that is far away */
+        {{200, 500, {20, 20}, 0, 0}, 0},     /* many clients in each turn */
+        {{200, 10, {20, 20}, 0, 100}, 0},    /* several clients that commit */
+        {{200, 10, {20, 20}, 0, 20000}, 99}, /* a second client that comes now and then */
+        {{0, 10, {0, 0}, 0, 0}, 0},          /* switched off */
     };
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
