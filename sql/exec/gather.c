@@ -68,6 +68,8 @@ struct gather_node {
     struct pipeline pipeline;
     struct node *bottom;     /* its scan or its feed */
     struct sharing *sharing; /* NULL: the pipeline runs alone */
+    struct sharing *resting; /* between two batches of a feed: its clones keep their memos */
+    bool has_given_up;       /* after a failure, later batches are not cut either */
     bool is_over;            /* it will not be cut any more */
     bool is_streaming;       /* the next rows come from the pipeline itself */
     bool is_drained, gave_states;
@@ -233,13 +235,10 @@ mark_shared(struct gather_node *gather, bool is_shared)
 }
 
 static struct sharing *
-sharing_new(const struct sql_context *cx, struct page_range pages, uint32_t morsel_pages)
+sharing_new(const struct sql_context *cx)
 {
     struct sharing *s = memory_zalloc_anyway(sizeof(*s));
     s->pool = txn_waiter(cx->txn)->core_pool;
-    s->pages = pages;
-    s->morsel_pages = morsel_pages;
-    s->count = (pages.end - pages.first - 1) / morsel_pages + 1;
     s->bytes_max = morsel__bytes_max(cx);
     s->worker_count = MIN(cx->parallel->worker_count, core_pool_threads_max(s->pool));
     s->ring_size = (s->worker_count + 1) * RING_PER_THREAD;
@@ -258,9 +257,8 @@ sharing_new(const struct sql_context *cx, struct page_range pages, uint32_t mors
 }
 
 static void
-end_sharing(struct gather_node *gather)
+sharing_delete(struct sharing *s)
 {
-    struct sharing *s = gather->sharing;
     if (s == NULL) {
         return;
     }
@@ -279,20 +277,15 @@ end_sharing(struct gather_node *gather)
     memory_free(s->ring);
     memory_free(s->workers);
     memory_free(s);
-    gather->sharing = NULL;
-    gather->open = NULL;
-    mark_shared(gather, false);
 }
 
-/* The pipeline reads what is left, which may be nothing, and so comes to its usual end. */
 static void
-go_on_alone(struct gather_node *gather)
+end_sharing(struct gather_node *gather)
 {
-    const struct sharing *s = gather->sharing;
-    const struct page_range rest = pages_of(s, s->next, s->count);
-    end_sharing(gather);
-    pipeline__resume(gather->node.left, rest);
-    gather->is_streaming = true;
+    sharing_delete(gather->sharing != NULL ? gather->sharing : gather->resting);
+    gather->sharing = gather->resting = NULL;
+    gather->open = NULL;
+    mark_shared(gather, false);
 }
 
 static bool
@@ -304,6 +297,39 @@ is_built(const struct gather_node *gather)
         all = node->ops->is_built == NULL || node->ops->is_built(node);
     }
     return all;
+}
+
+/* Times the pages since the last call, unless a join may have been built meanwhile. */
+static void
+note_pace(struct gather_node *gather, uint32_t next)
+{
+    const int64_t now_ns = clock_monotonic_ns(clock_system());
+    if (gather->timed_at_ns != 0 && next > gather->timed_from) {
+        const int64_t taken_ns = MAX(now_ns - gather->timed_at_ns, 1);
+        gather->page_ns = (double)taken_ns / (next - gather->timed_from);
+    }
+    gather->timed_from = next;
+    gather->timed_at_ns = is_built(gather) ? now_ns : 0;
+}
+
+/* The pipeline reads what is left, which may be nothing, and so comes to its usual end. */
+static void
+go_on_alone(struct gather_node *gather)
+{
+    struct sharing *s = gather->sharing;
+    const struct page_range rest = pages_of(s, s->next, s->count);
+    gather->has_given_up = rest.first < rest.end;
+    if (gather->pipeline.is_fed && gather->is_drained && !gather->has_given_up) {
+        join_workers(s, false);
+        note_pace(gather, rest.end);
+        mark_shared(gather, false);
+        gather->resting = s;
+        gather->sharing = NULL;
+    } else {
+        end_sharing(gather);
+    }
+    pipeline__resume(gather->node.left, rest);
+    gather->is_streaming = true;
 }
 
 /* Without a drain the workers rest while the rows are given out. That pays only if the
@@ -326,19 +352,6 @@ morsel_bytes(const struct sql_context *cx, uint64_t table_bytes)
     const uint64_t least = MIN(cx->parallel->table_bytes / MORSELS_MIN, MORSEL_BYTES);
     const uint64_t most = MIN(MORSEL_BYTES_MAX, morsel__bytes_max(cx) / MORSEL_GROWTH);
     return MAX(least, MIN(table_bytes / MORSELS_WANTED, most));
-}
-
-/* Times the pages since the last call, unless a join may have been built meanwhile. */
-static void
-note_pace(struct gather_node *gather, uint32_t next)
-{
-    const int64_t now_ns = clock_monotonic_ns(clock_system());
-    if (gather->timed_at_ns != 0 && next > gather->timed_from) {
-        const int64_t taken_ns = MAX(now_ns - gather->timed_at_ns, 1);
-        gather->page_ns = (double)taken_ns / (next - gather->timed_from);
-    }
-    gather->timed_from = next;
-    gather->timed_at_ns = is_built(gather) ? now_ns : 0;
 }
 
 /* The planner knows little of what a sub-query or a look-up costs, so the clock is asked. */
@@ -385,19 +398,25 @@ weigh_rows(struct gather_node *gather, struct page_range left)
 static void
 cut(struct gather_node *gather, struct page_range left, uint32_t morsel_pages)
 {
-    struct sharing *s = gather->sharing = sharing_new(gather->node.ex->cx, left, morsel_pages);
-    const struct page_range none = {left.first, left.first};
-    gather->is_over = true;
-    pipeline__resume(gather->bottom, none);
-    mark_shared(gather, true);
-    if (gather->is_drained) {
-        const struct plan_node *aggregate = gather->groups.plan;
-        s->wants_states =
-            aggregate != NULL && !*gather->groups.is_full && pipeline__may_aggregate(aggregate);
+    struct sharing *s = gather->resting;
+    if (s == NULL) {
+        const struct plan_node *aggregate = gather->is_drained ? gather->groups.plan : NULL;
+        s = sharing_new(gather->node.ex->cx);
+        s->wants_states = aggregate != NULL && pipeline__may_aggregate(aggregate);
         s->aggregate = s->wants_states ? aggregate : NULL;
-        s->claim_end = s->count;
-        start_workers(gather);
     }
+    s->wants_states = s->wants_states && !*gather->groups.is_full;
+    s->pages = left;
+    s->morsel_pages = morsel_pages;
+    s->count = (left.end - left.first - 1) / morsel_pages + 1;
+    s->next = s->claimed = 0;
+    s->claim_end = gather->is_drained ? s->count : 0;
+    gather->sharing = s;
+    gather->resting = NULL;
+    gather->is_over = true;
+    pipeline__resume(gather->bottom, (struct page_range){left.first, left.first});
+    mark_shared(gather, true);
+    start_workers(gather);
 }
 
 uint32_t
@@ -430,7 +449,7 @@ void
 gather__begin_batch(struct node *node)
 {
     struct gather_node *gather = (struct gather_node *)node;
-    gather->is_over = false;
+    gather->is_over = gather->has_given_up;
     gather->offer_from = 0;
     gather->timed_at_ns = 0;
 }
@@ -591,6 +610,8 @@ gather__end_drain(struct node *node)
     gather->is_drained = false;
     if (gather->sharing != NULL) {
         join_workers(gather->sharing, true);
+    } else {
+        end_sharing(gather); /* of clones that rest */
     }
 }
 
@@ -614,6 +635,7 @@ gather_restart(struct node *node)
     struct gather_node *gather = (struct gather_node *)node;
     gather_stop(node);
     exec__restart(node->left);
+    gather->has_given_up = false;
     gather__begin_batch(node);
     gather->page_ns = 0;
     gather->given = 0;

@@ -55,7 +55,8 @@ is_full(const struct loop_memo *memo, const struct rows *rows)
 {
     const struct sql_context *cx = rows->ex->cx;
     const size_t bytes = rows->accounted + memo->keys.size + memo->entries.size;
-    return entry_count(memo) == ENTRIES_MAX || bytes > cx->work_bytes / 4 ||
+    const bool has_work_mem = !rows->ex->is_clone; /* a clone has a memory limit instead */
+    return entry_count(memo) == ENTRIES_MAX || (has_work_mem && bytes > cx->work_bytes / 4) ||
            (cx->memory_limit_bytes != 0 && bytes > cx->memory_limit_bytes / 32);
 }
 

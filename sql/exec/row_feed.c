@@ -4,7 +4,8 @@
 
 struct feed_node {
     struct node node;
-    struct node *gather; /* NULL in a clone */
+    struct node *gather;           /* NULL in a clone */
+    const struct feed_node *model; /* of a clone, which reads its batch; else NULL */
     struct batch *in;
     struct page_range rows; /* of `in`, that are not given out yet */
 };
@@ -18,13 +19,17 @@ row_feed__set_gather(struct node *node, struct node *gather)
 void
 row_feed__open_beside(struct node *node, const struct node *model)
 {
-    ((struct feed_node *)node)->in = ((const struct feed_node *)model)->in;
+    ((struct feed_node *)node)->model = (const struct feed_node *)model;
 }
 
 void
 row_feed__resume(struct node *node, struct page_range rows)
 {
-    ((struct feed_node *)node)->rows = rows;
+    struct feed_node *feed = (struct feed_node *)node;
+    if (feed->model != NULL) {
+        feed->in = feed->model->in;
+    }
+    feed->rows = rows;
 }
 
 static void

@@ -69,6 +69,12 @@ with_workers "SELECT sum(f), md5(string_agg(name || s, '')) FROM $ids JOIN big U
 with_workers "SELECT m, count(*), max(s) FROM (SELECT k, max(id) AS id FROM big GROUP BY k) x JOIN big USING (id) GROUP BY m" "$loops"
 with_workers "SELECT g, (SELECT count(s) FROM $ids JOIN big USING (id) WHERE k > g) FROM generate_series(1, 3) g" "$loops"
 with_workers "SELECT count(*) FROM $ids JOIN big ON big.id = x.id AND CASE WHEN x.id > 9000 THEN k < (SELECT max(k) FROM small) END" "$loops"
+# Clones remember the answers of a sub-query from batch to batch.
+repeated="SELECT (SELECT max(name) FROM small WHERE small.k > x.k)
+    FROM (SELECT g % 10 AS k, g % 30000 AS id FROM generate_series(1, 100000) g OFFSET 0) x JOIN big USING (id) ORDER BY 1"
+with_workers "$repeated" "$loops"
+runs=$(answers "$shared; $loops" "EXPLAIN ANALYZE $repeated" | sed -n 's/.* on small .*loops=\([0-9]*\).*/\1/p')
+[ "$runs" -le 500 ] || fail "a sub-query ran $runs times for 10 values"
 same "$loops; SELECT count(*) FROM $ids JOIN big ON big.id = x.id AND CASE WHEN x.id = 9100 THEN s::int WHEN x.id > 9900 THEN k / 0 END > 0"
 
 # Where a worker cannot go on, the session reads those pages itself.

@@ -1,4 +1,5 @@
 -- Nested loops: an OR of values for one key, and keys that return.
+SET max_parallel_workers_per_gather = 0;
 CREATE TABLE member (id int PRIMARY KEY, name text UNIQUE, club int);
 INSERT INTO member SELECT i, 'm' || i, i % 40 FROM generate_series(1, 20000) i;
 CREATE INDEX ON member (club);
