@@ -39,6 +39,21 @@ timeline_of(const struct simulation *simulation, const struct sim_client *client
     return simulation->machines[client->node].timeline;
 }
 
+/* A forced recovery agrees on the commits that wait on its survivor. Their positions lie beyond
+ * the top of the timeline on which they began. A router passes such an answer on, also one
+ * about a transaction's status, before its own node has entered the new timeline. */
+static void
+note_later_timeline(struct simulation *simulation, uint64_t id)
+{
+    const uint64_t timeline = roster_timeline(simulation);
+    struct stamp *told = &simulation->transfers[id].told;
+    const struct stamp *top = &simulation->branches[timeline].top;
+    if (timeline > told->timeline && top->index > told->index) {
+        told->index = top->index;
+        told->term = top->term;
+    }
+}
+
 /* The answer of a later timeline stands, also if an older one answers after it. */
 static void
 note_end(struct simulation *simulation, uint64_t id, enum transfer_state state,
@@ -55,21 +70,9 @@ note_end(struct simulation *simulation, uint64_t id, enum transfer_state state,
         transfer->state = state;
         transfer->told = simulation->branches[timeline].top;
         transfer->told.timeline = timeline;
-    }
-}
-
-/* A forced recovery agrees on the commits that wait on its survivor. Their positions lie beyond
- * the top of the timeline on which they began. A router passes such an answer on before its own
- * node has entered the new timeline. */
-static void
-note_later_timeline(struct simulation *simulation, uint64_t id)
-{
-    const uint64_t timeline = roster_timeline(simulation);
-    struct stamp *told = &simulation->transfers[id].told;
-    const struct stamp *top = &simulation->branches[timeline].top;
-    if (timeline > told->timeline && top->index > told->index) {
-        told->index = top->index;
-        told->term = top->term;
+        if (state == TRANSFER_COMMITTED) {
+            note_later_timeline(simulation, id);
+        }
     }
 }
 
@@ -220,7 +223,6 @@ learn(struct simulation *simulation, struct sim_client *client, uint64_t id,
     uint64_t timeline = simulation->transfers[id].timeline;
     if (answer == SIM_DONE) {
         note_end(simulation, id, TRANSFER_COMMITTED, timeline);
-        note_later_timeline(simulation, id);
         simulation->result->commit_count++;
     } else if (answer == SIM_ERROR && strncmp(client->sqlstate, "40", 2) == 0) {
         note_end(simulation, id, TRANSFER_REFUSED, timeline);
