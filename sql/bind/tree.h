@@ -490,6 +490,7 @@ struct query {
     unsigned implied_sort_count; /* of them the last ones: only DISTINCT ON asks for them */
     struct expr *limit, *offset; /* int8; NULL: none */
     bool with_ties;              /* rows that order like the last one come, too */
+    bool counts_ties_once; /* the planner's: with_ties, and LIMIT counts them as one row */
     struct row_lock_request
         lock;               /* SELECT .. FOR UPDATE: what each locked range gets at least */
     bool has_several_locks; /* it was written with more than one locking clause */

@@ -166,6 +166,21 @@ exec__restart(struct node *node)
     }
     node->ops->restart(node);
 }
+/* Must the operator do without what it trusts the catalogs for? */
+static inline bool
+exec__doubts_catalogs(const struct node *node)
+{
+    const struct sql_context *cx = node->ex->cx;
+    return node->plan->trusts_catalogs &&
+           txn_snapshot_csn(cx->txn).v < store_catalog_csn(cx->store);
+}
+
+static inline bool
+exec__drops_pairs(const struct node *join)
+{
+    return join->plan->join.drops_pairs && !exec__doubts_catalogs(join);
+}
+
 /* The reader will probably stop after so many rows, so the first batches should be small. */
 void exec__expect_rows(struct node *node, uint64_t rows);
 /* exec__next(), counted. */

@@ -242,18 +242,30 @@ keeps_unmatched_in_place(const struct hash_join_node *join)
     return gives_all_left(join) && !join_input__has_rounds(&join->input);
 }
 
+static bool
+has_matched(const struct hash_join_node *join, uint32_t right)
+{
+    return atomic_load_explicit(&join->right_matched[right], memory_order_relaxed);
+}
+
 /* Pairs with equal keys, as many as fit into a batch. A test needs one good pair for a row. */
 static unsigned
 collect_pairs(struct hash_join_node *join)
 {
     struct hashed_keys keys = left_keys(join);
-    bool tests = is_test(join), first_only = tests && join->node.plan->join.on == NULL;
+    const struct plan_node *plan = join->node.plan;
+    const bool drops = exec__drops_pairs(&join->node);
+    bool tests = is_test(join) || (drops && gives_all_left(join));
+    bool first_only = tests && plan->join.on == NULL;
+    /* Whoever has marked a right row also marks the later ones with its key. */
+    bool marks_by_key = drops && !tests && plan->join.on == NULL;
     bool reserves = keeps_unmatched_in_place(join);
     unsigned count = 0, row = join->left_row;
-    unsigned room = join->node.plan->join.is_paced ? 1 : BATCH_ROWS_MAX;
+    unsigned room = plan->join.is_paced ? 1 : BATCH_ROWS_MAX;
     while (row < keys.row_count && room > 0) {
         uint32_t partner = join->partners[row];
-        if (partner == ROW_NONE || (tests && join->left_matched[row])) {
+        if (partner == ROW_NONE || (tests && join->left_matched[row]) ||
+            (marks_by_key && has_matched(join, partner))) {
             room -= reserves && (count == 0 || join->pair_left[count - 1] != row);
             row++;
             continue;
@@ -314,12 +326,6 @@ filter_pairs(struct hash_join_node *join, unsigned *count)
     }
     *count = kept;
     return STATUS_OK;
-}
-
-static bool
-has_matched(const struct hash_join_node *join, uint32_t right)
-{
-    return atomic_load_explicit(&join->right_matched[right], memory_order_relaxed);
 }
 
 /* A mark is written only once, so that the cores can share its cache line. */
@@ -435,6 +441,7 @@ probe(struct hash_join_node *join)
     }
     TRY(filter_pairs(join, &kept));
     note_matches(join, kept);
+    kept = exec__drops_pairs(node) ? 0 : kept;
     unsigned count =
         keeps_unmatched_in_place(join) ? insert_unmatched(join, first, kept) : kept;
     if (!is_test(join) && !(filters && kept == found && count == found)) {

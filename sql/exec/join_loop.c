@@ -226,6 +226,11 @@ open_inner(struct nest_loop_node *loop)
                         loop->outer_row);
     }
     exec__restart(node->right);
+    if (exec__drops_pairs(node) && plan->join.on == NULL) {
+        exec__set_bound(node->right, 1);
+    } else if (exec__drops_pairs(node) && !loop->is_keeping) {
+        exec__expect_rows(node->right, 1);
+    }
     return STATUS_OK;
 }
 
@@ -409,6 +414,21 @@ select_pairs(struct nest_loop_node *loop)
     return STATUS_OK;
 }
 
+/* The outer row has a partner, so an anti join needs no more of them. But a merge has to pass
+ * them, and another outer row with the same parameters may fit only a later one. */
+static enum status
+leave_partners(struct nest_loop_node *loop)
+{
+    const struct plan_node *plan = loop->node.plan;
+    const bool is_keeping = loop->is_keeping && !loop->kept;
+    if (!loop->kept && (plan_node_merges(plan) || (is_keeping && plan->join.on != NULL))) {
+        return STATUS_OK;
+    }
+    loop->inner_open = false;
+    loop->outer_row++;
+    return is_keeping ? keep_for_next_row(loop, NULL, 0) : STATUS_OK;
+}
+
 /* A batch of inner rows for the outer row, or its end. */
 static enum status
 join_some(struct nest_loop_node *loop)
@@ -428,6 +448,10 @@ join_some(struct nest_loop_node *loop)
     if (has_pairs) {
         TRY(select_pairs(loop));
         loop->matched = loop->matched || loop->selected_count > 0;
+        if (loop->matched && exec__drops_pairs(node)) {
+            loop->selected_count = 0;
+            return leave_partners(loop);
+        }
     } else if (may_lack) {
         give_unmatched(loop);
     }

@@ -138,6 +138,7 @@ pass_all_or_none(struct filter_node *filter, struct batch **batch_out)
         scratch__reset(&node->scratch);
         TRY(px__holds(node->ex, node->plan->filter, &(struct batch){.row_count = 1},
                       &node->scratch.arena, &filter->holds));
+        filter->holds |= exec__doubts_catalogs(node);
         filter->was_asked = true;
     }
     return filter->holds ? exec__next(node->left, batch_out) : STATUS_OK;
@@ -328,6 +329,26 @@ count_ties(struct limit_node *limit, const struct batch *in, unsigned first, uns
     return waiter_report_work(limit->node.ex->cx->diag);
 }
 
+/* Takes the rows from `first` on that the limit leaves, and their ties. *end_out: their end. */
+static enum status
+take_rows(struct limit_node *limit, const struct batch *in, unsigned first, unsigned *end_out)
+{
+    const struct plan_node *plan = limit->node.plan;
+    if (plan->limit.counts_ties_once) {
+        *end_out = 0;
+        TRY(limit->last.count > 0 ? count_ties(limit, in, 0, end_out) : STATUS_OK);
+        for (; limit->left > 0 && *end_out < in->row_count; limit->left--) {
+            TRY(count_ties(limit, in, *end_out + 1, end_out));
+        }
+        return STATUS_OK;
+    }
+    *end_out = first + (unsigned)MIN(limit->left, in->row_count - first);
+    limit->left -= *end_out - first;
+    return limit->left == 0 && plan->limit.tie_count > 0
+               ? count_ties(limit, in, *end_out, end_out)
+               : STATUS_OK;
+}
+
 static void
 limit_restart(struct node *node)
 {
@@ -399,20 +420,15 @@ limit_next(struct node *node, struct batch **batch_out)
             limit->skip -= in->row_count;
             continue;
         }
-        unsigned first = (unsigned)limit->skip;
-        unsigned count = (unsigned)MIN(limit->left, in->row_count - first);
+        unsigned first = (unsigned)limit->skip, end;
         limit->skip = 0;
-        limit->left -= count;
-        if (limit->left == 0 && node->plan->limit.tie_count > 0) {
-            unsigned end;
-            TRY(count_ties(limit, in, first + count, &end));
-            if (end < in->row_count) {
-                rows__reset(&limit->last); /* the next one differs */
-            }
-            count = end - first;
-            if (count == 0) {
-                return STATUS_OK;
-            }
+        TRY(take_rows(limit, in, first, &end));
+        if (end < in->row_count && limit->last.count > 0) {
+            rows__reset(&limit->last); /* the next one differs */
+        }
+        const unsigned count = end - first;
+        if (count == 0) {
+            return STATUS_OK;
         }
         *batch_out = in;
         if (count < in->row_count) {

@@ -962,11 +962,13 @@ enum status
 plan__scan_in_order(struct planner *pl, const struct rel *part, struct rel *rel_out)
 {
     enum wanted_order order = pl->wants_order;
-    bool *taken = arena_array(pl->cx->arena, bool, MAX(part->own.count, 1U));
+    const struct conjuncts *conds = &part->with_carried;
+    bool *taken = arena_array(pl->cx->arena, bool, MAX(conds->count, 1U));
     pl->wants_order = ORDER_NEEDED;
-    enum status status = plan__scan_table(pl, part->range_no, part->own.list, part->own.count,
-                                          0, taken, rel_out);
+    enum status status =
+        plan__scan_table(pl, part->range_no, conds->list, conds->count, 0, taken, rel_out);
     pl->wants_order = order;
     rel_out->own = part->own;
+    rel_out->with_carried = *conds;
     return status;
 }

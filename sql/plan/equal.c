@@ -26,11 +26,17 @@ is_exact(const struct expr *expr)
             type_is_integer(expr->args[1]->type));
 }
 
+bool
+plan__equates_columns(const struct expr *condition)
+{
+    return is_exact(condition) && is_own_column(condition->args[0]) &&
+           is_own_column(condition->args[1]);
+}
+
 struct expr *
 plan__equated_column(const struct expr *condition, const struct expr *column)
 {
-    if (!is_exact(condition) || !is_own_column(condition->args[0]) ||
-        !is_own_column(condition->args[1])) {
+    if (!plan__equates_columns(condition)) {
         return NULL;
     }
     return expr_equal(condition->args[0], column)   ? condition->args[1]
@@ -67,7 +73,7 @@ known_value(const struct conjuncts *conds, const struct expr *column)
 static struct expr *
 with_value(struct planner *pl, const struct expr *link, const struct conjuncts *conds)
 {
-    if (!is_exact(link) || !is_own_column(link->args[0]) || !is_own_column(link->args[1])) {
+    if (!plan__equates_columns(link)) {
         return NULL;
     }
     for (unsigned i = 0; i < 2; i++) {
@@ -204,8 +210,7 @@ member(struct equal_columns *columns, const struct expr *column)
 static bool
 links_columns(const struct conjunct *cond)
 {
-    return !cond->placed && cond->inside == 0 && is_equality(cond->expr) &&
-           is_own_column(cond->expr->args[0]) && is_own_column(cond->expr->args[1]);
+    return !cond->placed && cond->inside == 0 && plan__equates_columns(cond->expr);
 }
 
 static void
@@ -242,6 +247,10 @@ add_pair(struct planner *pl, struct conjuncts *conds, const struct expr *like,
     equal->args = arena_array(pl->cx->arena, struct expr *, 2);
     equal->args[0] = (struct expr *)a->column;
     equal->args[1] = (struct expr *)b->column;
+    if (a->column->type != like->args[0]->type || b->column->type != like->args[1]->type) {
+        equal->op.func = operator_func("=", a->column->type, b->column->type);
+        ASSERT(equal->op.func != NULL); /* both are integers */
+    }
     conjuncts__add(pl, conds, equal);
     conds->list[conds->count - 1].set_no = a->set_no;
 }

@@ -77,7 +77,9 @@ name_operator(struct arena *arena, const struct plan_node *node, struct operator
             head->title = head->type = "Merge Join";
             method = "Merge";
         }
-        head->join = joins[node->join.kind];
+        head->join = !node->join.drops_pairs        ? joins[node->join.kind]
+                     : node->join.kind == JOIN_LEFT ? joins[JOIN_ANTI]
+                                                    : "Right Anti";
         if (node->join.kind != JOIN_INNER && node->join.kind != JOIN_CROSS) {
             head->title = arena_printf(arena, "%s %s Join", method, head->join);
         }

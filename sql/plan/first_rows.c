@@ -63,7 +63,8 @@ least_bound(struct planner *pl, const struct query *query, const struct conjunct
     return rows;
 }
 
-/* The rows with a rank() of at most n are the first n rows and their ties. */
+/* The rows with a rank() of at most n are the first n rows and their ties. Those with such a
+ * dense_rank() are the first n sets of ties. */
 const struct query *
 plan__limit_numbered(struct planner *pl, const struct query *query,
                      const struct conjuncts *conds)
@@ -76,12 +77,15 @@ plan__limit_numbered(struct planner *pl, const struct query *query,
     const bool has_ties = rows >= NUMBERED_ROWS_MAX && query->windows[0]->order_count > 0 &&
                           !query__is_volatile(query);
     rows = has_ties ? least_bound(pl, query, conds, WINDOW_RANK) : rows;
+    const bool is_dense = has_ties && rows >= NUMBERED_ROWS_MAX;
+    rows = is_dense ? least_bound(pl, query, conds, WINDOW_DENSE_RANK) : rows;
     if (rows >= NUMBERED_ROWS_MAX) {
         return query;
     }
     query = has_ties ? query__ordered_by_window(arena, query, query->windows[0]) : query;
     struct query *limited = memcpy(arena_new(arena, struct query), query, sizeof(*query));
     limited->with_ties = has_ties;
+    limited->counts_ties_once = is_dense;
     limited->sort_count = has_ties ? limited->sort_count : 0; /* the window gives that order */
     limited->limit = plan__row_count(arena, rows);
     return limited;

@@ -7,8 +7,8 @@
 
 #include "sql/plan/planner.h"
 
-/* Returns `query`, a range of FROM, with a LIMIT if one of `conds` bounds its row_number()
- * or rank(). The conditions read no other range, and must still be applied. */
+/* Returns `query`, a range of FROM, with a LIMIT if one of `conds` bounds its row_number(),
+ * rank() or dense_rank(). The conditions read no other range, and must still be applied. */
 const struct query *plan__limit_numbered(struct planner *pl, const struct query *query,
                                          const struct conjuncts *conds);
 /* Returns how many rows pl->query reads of its only range, as for planner.rows_asked. `conds`

@@ -284,6 +284,10 @@ make_join(struct join_request *request, const struct path *path, struct rel *rel
                                           ? JOIN_SIDE_LEFT
                                           : plan__waiting_side(rel_out->node);
     }
+    if (rel__drops_pairs(request->right)) {
+        rel_out->node->join.drops_pairs = true;
+        rel_out->node->trusts_catalogs = request->right->option->trusts_catalogs;
+    }
     rel_out->node->rows = path->rows;
     rel_out->node->cost = path->cost;
     rel_out->ordered = path->ordered;
@@ -400,7 +404,7 @@ move_conditions(struct planner *pl, struct conjuncts *from, uint64_t mask, struc
         struct conjunct *cond = &from->list[i];
         if (!cond->placed && cond->mask != 0 && (cond->mask & ~mask) == 0) {
             cond->placed = true;
-            conjuncts__add(pl, to, cond->expr);
+            conjuncts__add_again(pl, to, cond);
         }
     }
 }
@@ -485,13 +489,14 @@ optional_side(const struct from_item *outer)
 }
 
 /* Plans that side of an outer join and gives it its option. `known` is true of all rows of the
- * other side that matter, or of those of a FULL JOIN itself. */
+ * other side that matter, and `above` of those of the join itself. */
 static enum status
 plan_optional(struct planner *pl, const struct from_item *outer, const struct conjuncts *known,
-              struct rel *rel_out)
+              const struct conjuncts *above, struct rel *rel_out)
 {
     struct from_item *side = optional_side(outer);
     struct conjuncts on = {0}, own = {0};
+    struct part_option *option = arena_new(pl->cx->arena, struct part_option);
     bool never_fits;
     TRY(add_condition(pl, &on, outer->on, 0));
     TRY(keep_false_term(pl, &on, &never_fits));
@@ -500,12 +505,13 @@ plan_optional(struct planner *pl, const struct from_item *outer, const struct co
         conjuncts__add(pl, &own, never_fits ? on.list[0].expr : NULL);
         move_conditions(pl, &on, from__mask(side), &own);
         plan__carry_values(pl, known, &on, from__mask(side), &own);
+        plan__carry_bounds(pl, known, &on, from__mask(side), &own);
+        plan__find_anti_join(pl, side, &on, above, option);
     } else {
-        plan__split_merged(pl, known, outer->on, from__mask(side), &own);
+        plan__split_merged(pl, above, outer->on, from__mask(side), &own);
     }
     struct part_source *source = loop_part__source(pl, side, &own);
     TRY(plan__group(pl, &side, 1, &own, rel_out));
-    struct part_option *option = arena_new(pl->cx->arena, struct part_option);
     struct conjunct *list;
     option->count = unplaced(pl, &on, UINT64_MAX, &list);
     option->on = list;
@@ -535,7 +541,7 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
     pl->wants_order = full ? ORDER_ANY : order;
     TRY(plan__group(pl, &left, 1, &left_conds, &left_rel));
     pl->wants_order = ORDER_ANY;
-    TRY(plan_optional(pl, item, full ? conds : &left_conds, &right_rel));
+    TRY(plan_optional(pl, item, &left_conds, conds, &right_rel));
     pl->wants_order = order;
     struct join_request request = {
         .pl = pl,
@@ -630,9 +636,10 @@ plan_part(struct planner *pl, const struct parts *parts, unsigned no, struct con
     struct conjuncts own = {0};
     struct from_item *item = parts->items[no];
     if (parts->outers[no] != NULL) {
-        return plan_optional(pl, parts->outers[no], conds, rel_out);
+        return plan_optional(pl, parts->outers[no], conds, conds, rel_out);
     }
     move_conditions(pl, conds, from__mask(item), &own);
+    plan__carry_bounds(pl, conds, conds, from__mask(item), &own);
     struct part_source *source = parts->count > 1 ? loop_part__source(pl, item, &own) : NULL;
     TRY(!item->is_join             ? plan__leaf(pl, item->range_no, &own, rel_out)
         : parts->tests[no] != NULL ? plan__group(pl, &item, 1, &own, rel_out)

@@ -14,6 +14,10 @@
 /* A guess that no row lacks a partner makes all later joins look free, and is often wrong. */
 #define UNMATCHED_SHARE_LEAST 0.05
 #define SHARE_LEAST 0.001 /* of the rows of a semi or anti join: all of this is a guess */
+/* Where the rows of a join without a key lie is unknown. If they may fill the page, an index in
+ * its order wins over a scan of the table, which costs about this share of the whole walk. So a
+ * wrong choice costs a constant factor, where the scan could lose by the size of the table. */
+#define KEYLESS_SHARE_MAX 0.3
 
 struct path
 path__of_rel(const struct rel *rel)
@@ -83,21 +87,52 @@ distinct_values(const struct planner *pl, const struct expr *expr)
     return known > 0 ? known : is_single ? pl->total_rows[__builtin_ctzll(mask)] : 0;
 }
 
-static double
-share_of_pairs(const struct join_sides *sides, const struct expr *condition)
+/* NULL: the column is of another kind of range. */
+static const struct query *
+subquery_of(const struct planner *pl, const struct expr *column)
 {
+    const struct range *range = &pl->query->ranges[column->column.range_no];
+    return range->kind == RANGE_SUBQUERY ? range->subquery : NULL;
+}
+
+/* The same for one argument of a key, within its bounds. The other side tells how many values
+ * are left of "y / 2", and of a bounded column of a sub-query whose rows are no groups. */
+static double
+values_of_key(struct planner *pl, const struct conjunct *key, unsigned no)
+{
+    struct expr *const *args = key->expr->args;
+    const double values = distinct_values(pl, args[no]);
+    if (key->bounds[no] == NULL) {
+        const double other =
+            plan__may_merge_values(pl, args[no]) && plan__column_stats(pl, args[1 - no]) != NULL
+                ? distinct_values(pl, args[1 - no])
+                : values;
+        return MIN(values, other);
+    }
+    const struct query *query = subquery_of(pl, args[no]);
+    if (query == NULL) {
+        return MAX(values * plan__selectivity(pl, key->bounds[no]), 1);
+    }
+    return query->group_count > 0 || query->distinct || subquery_of(pl, args[1 - no]) != NULL
+               ? values
+               : MIN(values, values_of_key(pl, key, 1 - no));
+}
+
+static double
+share_of_pairs(const struct join_sides *sides, const struct conjunct *cond)
+{
+    const struct expr *condition = cond->expr;
     bool flipped;
     double values = 0;
     if (condition->kind == EXPR_OR) {
         double none = 1;
         for (unsigned i = 0; i < condition->arg_count; i++) {
-            none *= 1 - share_of_pairs(sides, condition->args[i]);
+            none *= 1 - share_of_pairs(sides, &(struct conjunct){.expr = condition->args[i]});
         }
         return 1 - none;
     }
     if (path__is_hash_key(sides->left->mask, sides->right->mask, condition, &flipped)) {
-        values = MAX(distinct_values(sides->pl, condition->args[0]),
-                     distinct_values(sides->pl, condition->args[1]));
+        values = MAX(values_of_key(sides->pl, cond, 0), values_of_key(sides->pl, cond, 1));
     }
     return values >= 1 ? 1 / values : plan__selectivity(sides->pl, condition);
 }
@@ -130,7 +165,7 @@ share_of_all_pairs(const struct join_sides *sides)
         const uint64_t own = tables_of_key(sides, &sides->conds[i]);
         tables = tables == 0 ? own : tables;
         const bool is_of_key = own != 0 && own == tables;
-        *(is_of_key ? &share_of_key : &share) *= share_of_pairs(sides, sides->conds[i].expr);
+        *(is_of_key ? &share_of_key : &share) *= share_of_pairs(sides, &sides->conds[i]);
         key_count += is_of_key;
     }
     if (key_count > 1) {
@@ -172,8 +207,8 @@ share_that_fits(const struct join_sides *sides)
             share *= is_inequality(expr) ? 1 : HALF_FITS;
             continue;
         }
-        double left = distinct_values(sides->pl, expr->args[flipped ? 1 : 0]);
-        double right = distinct_values(sides->pl, expr->args[flipped ? 0 : 1]);
+        double left = values_of_key(sides->pl, &sides->conds[i], flipped ? 1 : 0);
+        double right = values_of_key(sides->pl, &sides->conds[i], flipped ? 0 : 1);
         right = right >= 1 ? MIN(right, rows) : rows;
         share *= left >= 1 ? MIN(right / left, 1) : HALF_FITS;
     }
@@ -303,6 +338,10 @@ price_index(const struct join_sides *sides, struct path *path)
                                    sides->left->mask, &look_up)) {
         return false;
     }
+    if (rel__drops_pairs(sides->right) && look_up > LOOP_LOOK_UP_COST) {
+        const double partners = MAX(path->rows / MAX(sides->left->rows, 1), 1);
+        look_up = LOOP_LOOK_UP_COST + (look_up - LOOP_LOOK_UP_COST) / partners;
+    }
     path->start = sides->left->start + look_up;
     const double runs = count_runs(sides);
     const double repeat = MIN(REPEAT_COST + path->rows / MAX(sides->left->rows, 1), look_up);
@@ -407,7 +446,8 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
     }
     bool needs_loop = !path__has_hash_key(sides) && sides->kind != JOIN_FULL;
     if (needs_loop || (sides->kind != JOIN_FULL && gives_one_row(sides->right->node))) {
-        ways_out[count++] = loop;
+        ways_out[count] = loop;
+        ways_out[count++].is_keyless = needs_loop && sides->count > 0;
     }
     if (needs_loop) {
         return count;
@@ -444,11 +484,15 @@ path__price_in(const struct planner *pl, const struct path *path, double result_
         return whole;
     }
     const struct path *first = path;
-    while (first->left != NULL) {
-        first = first->left;
+    bool is_keyless = false;
+    for (; first->left != NULL; first = first->left) {
+        is_keyless |= first->is_keyless;
     }
     /* A sort waits at least for all that the joins make of one row of the first part. */
-    const double share = MAX(plan__share_read(pl, result_rows, path->leaders, path->ordered),
-                             sorts ? 1 / MAX(first->rows, 1) : 0);
+    double share = MAX(plan__share_read(pl, result_rows, path->leaders, path->ordered),
+                       sorts ? 1 / MAX(first->rows, 1) : 0);
+    if (is_keyless && path->ordered > 0 && share < 1) {
+        share = MIN(share, KEYLESS_SHARE_MAX);
+    }
     return path->start + MAX(whole - path->start, 0) * share;
 }

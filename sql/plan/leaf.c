@@ -174,8 +174,9 @@ plan__leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
         bool *taken = arena_array(pl->cx->arena, bool, MAX(conjuncts->count, 1U));
         TRY(plan__scan_table(pl, range_no, conjuncts->list, conjuncts->count, 0, taken,
                              rel_out));
-        rel_out->own = *conjuncts;
-        return STATUS_OK;
+        rel_out->own = conjuncts__copy(pl, conjuncts, false);
+        rel_out->with_carried = *conjuncts;
+        return plan__spare_scan(pl, conjuncts, rel_out);
     }
     *rel_out = (struct rel){.mask = UINT64_C(1) << range_no, .range_no = range_no};
     rel_out->depends = range__depends(range);

@@ -22,7 +22,7 @@ struct trial {
 
 struct part_source {
     struct from_item *item;
-    struct conjuncts conds; /* on the part alone */
+    struct conjuncts conds; /* on the part alone; copied, because planning changes them */
     struct trial *trials;
 };
 
@@ -32,17 +32,6 @@ may_run_again(const struct range *range)
     return range->kind == RANGE_SUBQUERY
                ? !query_has_effects(range->subquery) && range__depends(range) == 0
                : range->kind == RANGE_TABLE && range->table->view_rows == NULL;
-}
-
-/* Planning changes the conditions that it is given. */
-static struct conjuncts
-copy_conditions(struct planner *pl, const struct conjuncts *conds)
-{
-    struct conjuncts copy = {0};
-    for (unsigned i = 0; i < conds->count; i++) {
-        conjuncts__add(pl, &copy, conds->list[i].expr);
-    }
-    return copy;
 }
 
 struct part_source *
@@ -59,14 +48,14 @@ loop_part__source(struct planner *pl, struct from_item *item, const struct conju
     }
     struct part_source *source = arena_new(pl->cx->arena, struct part_source);
     source->item = item;
-    source->conds = copy_conditions(pl, conds);
+    source->conds = conjuncts__copy(pl, conds, true);
     return source;
 }
 
 enum status
 loop_part__in_order(struct planner *pl, const struct rel *part, struct rel *rel_out)
 {
-    struct conjuncts conds = copy_conditions(pl, &part->source->conds);
+    struct conjuncts conds = conjuncts__copy(pl, &part->source->conds, true);
     *rel_out = (struct rel){0};
     return pl->may_segment && pl->plan->node_count <= NODES_BEFORE_TRIAL_MAX
                ? plan__group(pl, &part->source->item, 1, &conds, rel_out)
@@ -136,7 +125,7 @@ loop_part__with(struct planner *pl, uint64_t left, const struct rel *part,
     struct from_item *item = part->source != NULL ? part->source->item : &table;
     struct outer_row row = {.pl = pl, .mask = left};
     struct conjuncts conds =
-        copy_conditions(pl, part->source != NULL ? &part->source->conds : &part->own);
+        conjuncts__copy(pl, part->source != NULL ? &part->source->conds : &part->own, false);
     const unsigned first_param = pl->plan->param_count;
     for (unsigned i = 0; i < count; i++) {
         conjuncts__add(

@@ -70,7 +70,8 @@ may_merge(const struct planner *pl, const struct path *path)
 {
     return (path->method == JOIN_BY_INDEX || path->method == JOIN_BY_PART) &&
            path->left->ordered > 0 && pl->plan->node_count <= NODES_BEFORE_TRIAL_MAX &&
-           path->right->own.count == 0 && gives_all_rows(path->right->node) &&
+           path->right->own.count == 0 &&
+           (path->right->with_carried.count > 0 || gives_all_rows(path->right->node)) &&
            !query_rows_have_effects(pl->query);
 }
 

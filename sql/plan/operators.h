@@ -298,6 +298,9 @@ struct plan_node {
     struct plan_node *left, *right; /* outer and inner; the only input is `left` */
     struct px *filter;              /* on the rows given out */
     bool filters_once; /* FILTER: its condition reads no slot, and is asked before any row */
+    /* filters_once or join.drops_pairs follows from a constraint. A snapshot from before the
+     * last change of the catalogs may not meet it, so nothing is left out for such a one. */
+    bool trusts_catalogs;
     bool filters_at_fetch; /* FILTER: gives single rows, each tested by the newest types */
     /* Of a scan whose filter has a range of ctids: its bounds, for sql/exec/tid_range.h. If
      * both are open, the query picks rows by their position in a way that cannot be checked. */
@@ -350,6 +353,7 @@ struct plan_node {
             bool memoizes;          /* and they are likely to return: exec/loop_memo.h */
             struct px *on;          /* what the keys do not say */
             bool is_paced;          /* one pair of rows at a time */
+            bool drops_pairs;       /* LEFT, RIGHT: it gives only the rows without a partner */
             enum join_side waiting; /* it runs only if the other side has a row */
             bool descends;          /* the key of a merge join */
             unsigned key_count;
@@ -380,6 +384,7 @@ struct plan_node {
             struct px *limit, *offset;
             unsigned tie_count; /* WITH TIES: columns that are ordered by */
             unsigned *ties;
+            bool counts_ties_once; /* as of a query; there is no offset then */
         } limit;
         struct { /* DISTINCT: the first row of those that are equal in these columns */
             unsigned key_count; /* 0: in all */

@@ -182,6 +182,18 @@ share_for_distinct(const struct planner *pl, double rows)
     return MIN(pl->rows_wanted / MIN(values, rows), 1);
 }
 
+/* How many values the first keys of ORDER BY have together in so many rows. */
+static double
+count_values(const struct planner *pl, unsigned key_count, double rows)
+{
+    double values = 1;
+    for (unsigned i = 0; i < key_count; i++) {
+        const double known = plan__distinct_values(pl, sort_key(pl->query, i));
+        values = MIN(values * (known > 0 ? known : VALUES_UNKNOWN), rows);
+    }
+    return values;
+}
+
 double
 plan__share_read(const struct planner *pl, double rows, double leaders, unsigned ordered)
 {
@@ -196,12 +208,8 @@ plan__share_read(const struct planner *pl, double rows, double leaders, unsigned
     if (plan__is_final_order(pl, ordered)) {
         return pl->rows_wanted < 0 ? LIMIT_UNKNOWN : MIN(pl->rows_wanted / rows, 1);
     }
-    double values = 1;
     leaders = MIN(MAX(leaders, LEADERS_LEAST), rows);
-    for (unsigned i = 0; i < ordered; i++) {
-        const double known = plan__distinct_values(pl, sort_key(query, i));
-        values = MIN(values * (known > 0 ? known : VALUES_UNKNOWN), leaders);
-    }
+    const double values = count_values(pl, ordered, leaders);
     double results = query->group_count > 0 || query->distinct ? values : rows;
     if (query->distinct && query->distinct_on_count == 0 && query->target_count > ordered) {
         results = MAX(results, rows / 2); /* other columns tell the rows of a value apart */
@@ -210,6 +218,15 @@ plan__share_read(const struct planner *pl, double rows, double leaders, unsigned
     /* One leader must be found, and the rows of the last value are read to their end. */
     const double wanted = pl->rows_wanted < 0 ? LIMIT_UNKNOWN : pl->rows_wanted / results;
     return MIN(MAX(wanted, 1 / leaders) + 1 / values, 1);
+}
+
+double
+plan__rows_counted_once(const struct planner *pl, double rows)
+{
+    const struct query *query = pl->query;
+    return query->counts_ties_once
+               ? MAX(rows, 1) / count_values(pl, query->sort_count, MAX(rows, 1))
+               : 1;
 }
 
 /* ---- partitions that stop early ---- */

@@ -30,6 +30,7 @@ struct path {
     double leaders;     /* how many rows of the first part are still among its rows */
     uint64_t single; /* ranges of which a row of the first part finds at most about one row */
     enum join_method method;
+    bool is_keyless;         /* JOIN_BY_LOOP: it has conditions, but no hash key */
     const struct path *left; /* NULL: `right` by itself */
     const struct rel *right;
     const struct path *kept; /* a join of parts, of which `right` has only the estimates */
@@ -47,6 +48,13 @@ struct join_sides {
     const struct conjunct *conds; /* all that both sides are needed for */
     unsigned count;
 };
+
+/* Is it the right side of a LEFT JOIN that gives only the rows without a partner? */
+static inline bool
+rel__drops_pairs(const struct rel *right)
+{
+    return right->option != NULL && right->option->drops_pairs;
+}
 
 /* ---- join_cost.c ---- */
 struct path path__of_rel(const struct rel *rel);

@@ -605,6 +605,7 @@ plan_limit(struct planner *pl, struct plan_node **node, const unsigned *place)
     *node = above(pl, PLAN_LIMIT, *node);
     if (query->with_ties) {
         (*node)->limit.tie_count = query->sort_count;
+        (*node)->limit.counts_ties_once = query->counts_ties_once;
         (*node)->limit.ties = arena_array(pl->cx->arena, unsigned, query->sort_count);
         for (unsigned i = 0; i < query->sort_count; i++) {
             unsigned target_no = query->sort_keys[i].target_no;
@@ -616,7 +617,8 @@ plan_limit(struct planner *pl, struct plan_node **node, const unsigned *place)
         plan__pace_volatile(pl, *node);
         const struct px *limit = (*node)->limit.limit;
         if (limit->kind == EXPR_CONST && !limit->constant.is_null) {
-            (*node)->rows = MIN((*node)->rows, (double)limit->constant.i64);
+            const double each = plan__rows_counted_once(pl, (*node)->rows);
+            (*node)->rows = MIN((*node)->rows, (double)limit->constant.i64 * each);
         }
     }
     return query->offset == NULL

@@ -49,6 +49,9 @@ struct conjunct {
     unsigned set_no; /* from 1: it says that two columns of a set are equal (equal.c) */
     bool placed;
     bool is_implied; /* by the values of both sides, so it is expected to drop no pair */
+    bool is_carried; /* by carried.c: the result is the same without it */
+    /* Of "column = column", by argument: what bounds that column before the join; or NULL. */
+    const struct expr *bounds[2];
 };
 struct conjuncts {
     unsigned count, capacity;
@@ -73,6 +76,7 @@ struct part_option {
     uint64_t needs;
     const struct conjunct *on; /* without those on the side alone */
     unsigned count;
+    bool drops_pairs, trusts_catalogs; /* as of a plan_node */
 };
 
 /* A part of FROM that is planned: its operator, and what its slots mean. */
@@ -85,6 +89,7 @@ struct rel {
     bool is_leaf;
     unsigned range_no;
     struct conjuncts own;             /* leaf: conditions on it alone */
+    struct conjuncts with_carried;    /* those and the carried ones, which no look-up needs */
     unsigned ordered;                 /* by how many leading keys of ORDER BY its rows come */
     double start;                     /* of a join: its cost until the first row */
     const struct part_test *test;     /* NULL: its rows are part of the result */
@@ -171,6 +176,9 @@ void conjuncts__add(struct planner *pl, struct conjuncts *list, const struct exp
 /* `inside`: as of a conjunct. */
 void conjuncts__add_inside(struct planner *pl, struct conjuncts *list, const struct expr *expr,
                            uint64_t inside);
+/* Adds the term of a conjunct of another list. */
+void conjuncts__add_again(struct planner *pl, struct conjuncts *list,
+                          const struct conjunct *cond);
 /* x IN (a, b) as x = a OR x = b. The arms share the node of x. */
 const struct expr *expr__list_as_or(struct arena *arena, const struct expr *list);
 uint64_t conjunct__mask(const struct expr *expr, uint64_t inside);
@@ -351,6 +359,8 @@ bool plan__is_final_order(const struct planner *pl, unsigned ordered);
  * made of `leaders` rows of the part that gives the order. */
 double plan__share_read(const struct planner *pl, double rows, double leaders,
                         unsigned ordered);
+/* How many rows of a result of `rows` its LIMIT counts as one. */
+double plan__rows_counted_once(const struct planner *pl, double rows);
 /* How many of the first rows of its only range the query can use; 0: that is not known. */
 double plan__first_rows(const struct planner *pl);
 /* A constant for a LIMIT. */
@@ -439,6 +449,8 @@ double plan__scatter_cost(const struct table_def *table, double table_rows,
 double plan__distinct_values(const struct planner *pl, const struct expr *expr);
 /* The same by the statistics, which may be NULL, of a table of so many rows. */
 double plan__values_in_rows(const struct column_stats *stats, double rows);
+/* Is it a call without statistics that may have far fewer values than its arguments? */
+bool plan__may_merge_values(const struct planner *pl, const struct expr *expr);
 /* Into how many groups these targets divide the rows. */
 double plan__group_count(const struct planner *pl, const unsigned *targets, unsigned count,
                          double rows);
@@ -518,7 +530,9 @@ bool plan__is_hashable(const struct expr *expr);
 bool plan__types_hash(const struct type *a, const struct type *b);
 
 /* ---- equal.c ---- */
-/* The other column, if the condition says that two are equal which sort alike; else NULL. */
+/* Does the condition say that two columns are equal which sort alike? */
+bool plan__equates_columns(const struct expr *condition);
+/* The other column, if the condition is such a one about `column`; else NULL. */
 struct expr *plan__equated_column(const struct expr *condition, const struct expr *column);
 /* A column that equals one whose value is known gets a condition of its own, in the place of
  * the one that links the two. */
@@ -540,6 +554,25 @@ void plan__split_merged(struct planner *pl, const struct conjuncts *conds,
 void plan__limit_distinct_on(struct planner *pl);
 /* Drops the keys of ORDER BY that have one value, so that an index may serve the others. */
 void plan__drop_fixed_keys(struct planner *pl);
+
+/* ---- carried.c ---- */
+/* Adds to `own`, the conditions of the part `mask`, what `known` says about the columns of
+ * other parts that one of `links` makes equal to its own. That link gets its `bounds`. */
+void plan__carry_bounds(struct planner *pl, const struct conjuncts *known,
+                        const struct conjuncts *links, uint64_t mask, struct conjuncts *own);
+/* The copy is not placed yet. */
+struct conjuncts conjuncts__copy(struct planner *pl, const struct conjuncts *conds,
+                                 bool with_carried);
+
+/* ---- not_null.c ---- */
+/* Keeps the scan of a table from running if NOT NULL rules one of its conditions out. */
+MUST_CHECK enum status plan__spare_scan(struct planner *pl, const struct conjuncts *conds,
+                                        struct rel *rel);
+/* Tells the option of a LEFT JOIN whether the conditions above drop all rows that have a
+ * partner in `side`. */
+void plan__find_anti_join(const struct planner *pl, const struct from_item *side,
+                          const struct conjuncts *on, const struct conjuncts *above,
+                          struct part_option *option);
 
 /* ---- arms.c ---- */
 /* Adds what an OR over several ranges says about each of them. */

@@ -213,6 +213,5 @@ query__rewrite(struct arena *arena, const struct query *query)
     const struct tree_copy copy = {.arena = arena, .replace = replace_nothing};
     struct query *ours = query_copy(&copy, query, 0);
     rewrite(arena, ours);
-    query__make_anti_joins(arena, ours);
     return ours;
 }

@@ -87,10 +87,6 @@ void query__reduce_outer_joins(struct query *query);
 /* Ranges of this query: if all columns of one of them are NULL, so is `expr`. */
 uint64_t expr__null_with(const struct expr *expr);
 
-/* ---- anti_join.c ---- */
-/* Changes WHERE and FROM of a query that will not be pulled up, so that its locks are known. */
-void query__make_anti_joins(struct arena *arena, struct query *query);
-
 /* ---- row_locks.c ---- */
 /* Does the query's FOR UPDATE apply to this range? */
 bool query__locks_range(const struct query *query, const struct range *range);

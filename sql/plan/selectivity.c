@@ -213,6 +213,16 @@ normalized_text(const struct expr *expr)
     return NULL;
 }
 
+bool
+plan__may_merge_values(const struct planner *pl, const struct expr *expr)
+{
+    const struct expr *operand =
+        expr->kind == EXPR_CAST ? expr->args[0] : expr__as_shifted(expr).operand;
+    operand = operand != NULL ? operand : normalized_text(expr);
+    return plan__column_stats(pl, expr) == NULL &&
+           (operand != NULL ? plan__may_merge_values(pl, operand) : expr->kind == EXPR_FUNC);
+}
+
 /* Of one value that is not known. */
 static double
 usual_share(const struct planner *pl, const struct expr *column)

@@ -221,3 +221,10 @@ conjuncts__add(struct planner *pl, struct conjuncts *list, const struct expr *ex
 {
     conjuncts__add_inside(pl, list, expr, 0);
 }
+
+void
+conjuncts__add_again(struct planner *pl, struct conjuncts *list, const struct conjunct *cond)
+{
+    conjuncts__add(pl, list, cond->expr);
+    list->list[list->count - 1].is_carried = cond->is_carried;
+}

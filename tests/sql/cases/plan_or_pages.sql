@@ -33,6 +33,10 @@ SELECT game.id, prize, host.town FROM game JOIN winner ON winner.id = game.town 
     LEFT JOIN club host ON host.id = home AND host.town < winner.town ORDER BY 1 DESC, 2 LIMIT 4;
 SELECT game.id, prize FROM game JOIN winner ON winner.id = game.town OR winner.town = guest WHERE prize * 0 = 1 ORDER BY 1, 2 LIMIT 4;
 
+\echo no index serves these joins, so the page walks the index of its order
+SELECT few('SELECT game.id FROM game JOIN club ON club.id = game.id OR club.id = game.id / 2 WHERE club.id IN (7, 9) ORDER BY 1 LIMIT 5');
+SELECT few('SELECT game.id, home FROM game JOIN prize ON prize.club = game.town OR prize.club = game.id / 10 WHERE prize.id = 1 ORDER BY 1 LIMIT 10');
+
 \echo an IN over columns uses their indexes
 SELECT few('SELECT count(*) FROM game WHERE 7 IN (home, guest)');
 SELECT few('SELECT count(*) FROM club JOIN game ON club.id IN (home, guest) WHERE club.id = 21');
