@@ -13,6 +13,7 @@
 
 struct bind_variables;
 struct bound_names;
+struct literal_matches;
 struct user_function;
 
 /* A second type of $no, beside the one in bind_params.types. */
@@ -34,8 +35,9 @@ struct bind_params {
     bool is_only_shown;  /* it will not run, and is bound as it was written: see written.h */
     bool is_definition;  /* its text is stored as it is, so added.h applies to every part */
     bool reads_as_0_6_0; /* for bind_locked_query(); see bind_reading.c */
-    bool marks_literals; /* the constants of this text get expr.is_written */
     bool is_stored;      /* the tree is for stored_make_query(), and keeps all its casts */
+    /* NULL, or the constants of this text get expr.is_written: see free_literals.h. */
+    struct literal_matches *matches;
     struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
     /* The types that release 0.6.0 inferred, where PostgreSQL infers others. The list lies in

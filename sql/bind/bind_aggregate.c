@@ -110,12 +110,12 @@ bind__place_aggregate(struct binder *b, struct scope *scope, const struct ast_ex
 
 /* A conversion that nobody wrote does not make another expression of an argument. */
 static bool
-is_argument(const struct expr *arg, const struct expr *expr)
+is_argument(const struct binder *b, const struct expr *arg, const struct expr *expr)
 {
     while (arg->kind == EXPR_CAST && !arg->op.cast_explicit && !expr_equal(arg, expr)) {
         arg = arg->args[0];
     }
-    return expr_equal(arg, expr);
+    return bind__are_equal(b, arg, expr);
 }
 
 /* An expression of ORDER BY is an argument, or joins them at the end. */
@@ -124,7 +124,7 @@ order_by_one(struct binder *b, const struct ast_sort *by, struct expr *key, stru
 {
     unsigned at = 0, given_count = call->arg_count - call->op.order_only_count;
     while (at < call->arg_count &&
-           !(is_argument(call->args[at], key) &&
+           !(is_argument(b, call->args[at], key) &&
              (call->op.distinct || expr_collated_alike(call->args[at], key)))) {
         at++;
     }

@@ -853,6 +853,8 @@ struct expr *bind__lift_aggregate(struct binder *b, struct query *owner, unsigne
 
 /* ---- bind_walk.c ---- */
 /* Targets that are in the result. */
+/* expr_equal(), for a decision of the binder: see free_literals.h. */
+bool bind__are_equal(const struct binder *b, const struct expr *one, const struct expr *other);
 unsigned bind__visible_count(const struct query *query);
 
 /* ---- bind_conflict.c: INSERT .. ON CONFLICT ---- */

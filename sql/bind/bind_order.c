@@ -66,7 +66,7 @@ find_output_name(struct binder *b, const struct query *query, const struct ast_e
             continue;
         }
         if (*found_out &&
-            !expr_equal(query->targets[i].expr, query->targets[*target_no_out].expr)) {
+            !bind__are_equal(b, query->targets[i].expr, query->targets[*target_no_out].expr)) {
             return bind__fail_at(b, ast->position,
                                  diag_fail(b->cx->diag, STATUS_INVALID,
                                            SQLSTATE_AMBIGUOUS_COLUMN, "%s \"%s\" is ambiguous",
@@ -88,7 +88,7 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     struct expr *expr = NULL;
     TRY(bind__expr(b, scope, ast, &expr));
     for (unsigned i = 0; expr->type == TYPE_UNKNOWN && i < query->target_count; i++) {
-        if (expr_equal(query->targets[i].expr, expr)) {
+        if (bind__are_equal(b, query->targets[i].expr, expr)) {
             *target_no_out = i;
             return STATUS_OK;
         }
@@ -96,7 +96,8 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     TRY(bind__resolve_unknown(b, &expr));
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
-        if (expr_equal(target, expr) && expr_is_bare_cast(target) == expr_is_bare_cast(expr) &&
+        if (bind__are_equal(b, target, expr) &&
+            expr_is_bare_cast(target) == expr_is_bare_cast(expr) &&
             (ignores_collate || expr_collated_alike(target, expr))) {
             *target_no_out = i;
             return STATUS_OK;
@@ -461,10 +462,10 @@ struct group_check {
 };
 
 static bool
-is_grouped(const struct query *query, const struct expr *expr)
+is_grouped(const struct binder *b, const struct query *query, const struct expr *expr)
 {
     for (unsigned i = 0; i < query->group_count; i++) {
-        if (expr_equal(query->targets[query->group_targets[i]].expr, expr)) {
+        if (bind__are_equal(b, query->targets[query->group_targets[i]].expr, expr)) {
             return true;
         }
     }
@@ -472,13 +473,14 @@ is_grouped(const struct query *query, const struct expr *expr)
 }
 
 static bool
-is_grouped_column(const struct query *query, unsigned range_no, unsigned column_no)
+is_grouped_column(const struct binder *b, const struct query *query, unsigned range_no,
+                  unsigned column_no)
 {
     const struct range_column *def = range_column(&query->ranges[range_no], column_no);
     struct expr column = {.kind = EXPR_COLUMN, .type = def->type, .typmod = def->typmod};
     column.column.range_no = range_no;
     column.column.column_no = column_no;
-    return is_grouped(query, &column);
+    return is_grouped(b, query, &column);
 }
 
 /* Is the column a group of every grouping set? */
@@ -560,7 +562,7 @@ check_column(struct group_check *check, struct expr *expr, bool in_subquery)
     const struct query *query = check->query;
     unsigned range_no = expr->column.range_no, column_no = expr->column.column_no;
     struct range *range = &query->ranges[range_no];
-    if (check->status != STATUS_OK || is_grouped_column(query, range_no, column_no)) {
+    if (check->status != STATUS_OK || is_grouped_column(check->b, query, range_no, column_no)) {
         return;
     }
     if (check->picking != NULL) {
@@ -612,7 +614,7 @@ lift_grouped_name(struct group_check *check, struct expr *expr, unsigned depth)
 {
     const struct expr *column = column_behind_name(expr);
     if (column == NULL || column->column.level != depth ||
-        !is_grouped(check->query, expr_move(check->b->arena, expr, -(int)depth))) {
+        !is_grouped(check->b, check->query, expr_move(check->b->arena, expr, -(int)depth))) {
         return;
     }
     check->query->has_aggregates = true;
@@ -668,7 +670,7 @@ static void
 check_grouping(struct group_check *check, const struct expr *expr)
 {
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (!is_grouped(check->query, expr->args[i])) {
+        if (!is_grouped(check->b, check->query, expr->args[i])) {
             check->status = bind__fail_at(
                 check->b, expr->args[i]->position,
                 diag_fail(check->b->cx->diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
@@ -682,7 +684,8 @@ check_grouping(struct group_check *check, const struct expr *expr)
 static void
 check_expr(struct group_check *check, struct expr *expr)
 {
-    if (expr == NULL || check->status != STATUS_OK || is_grouped(check->query, expr)) {
+    if (expr == NULL || check->status != STATUS_OK ||
+        is_grouped(check->b, check->query, expr)) {
         return;
     }
     if (expr->kind == EXPR_AGGREGATE) {

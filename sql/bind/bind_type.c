@@ -45,7 +45,7 @@ bind__new(struct binder *b, enum expr_kind kind, const struct type *type, int po
     expr->type = type;
     expr->typmod = -1;
     expr->position = b->no_positions ? 0 : position;
-    expr->is_written = expr->position > 0 && b->params != NULL && b->params->marks_literals;
+    expr->is_written = expr->position > 0 && b->params != NULL && b->params->matches != NULL;
     return expr;
 }
 

@@ -92,6 +92,7 @@ bind__apply_user_cast(struct binder *b, const struct user_function *cast, struct
     struct expr *args[] = {operand, bind__new(b, EXPR_CONST, TYPE_INT4, operand->position),
                            bind__bool(b, is_explicit)};
     args[1]->constant.i32 = typmod;
+    args[1]->is_written = false; /* it only has the position of a literal */
     TRY(bind__call_for(b, cast, args, expr_out));
     struct expr *call = *expr_out;
     if (expr_is_cast_with_typmod(call)) {

@@ -1,6 +1,7 @@
 /* bind_walk.c: questions about bound expressions; whether two are the same.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/free_literals.h"
 #include "sql/func/aggregate/user_aggregate.h"
 
 unsigned
@@ -271,6 +272,12 @@ expr_equal(const struct expr *a, const struct expr *b)
         same = expr_equal(a->args[i], b->args[i]);
     }
     return same;
+}
+
+bool
+bind__are_equal(const struct binder *b, const struct expr *one, const struct expr *other)
+{
+    return literal_matches_compare(b->params != NULL ? b->params->matches : NULL, one, other);
 }
 
 /* The operand of a cast that only applies a length or precision; else `expr`. */

@@ -1,13 +1,105 @@
-/* free_literals.c: see free_literals.h. Only what is listed here is entered.
+/* free_literals.c: see free_literals.h. Each constant is free unless a rule here says more.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/free_literals.h"
+#include "sql/bind/stored_index.h"
 
-struct search {
-    expr_visit_fn visit;
-    void *arg;
-};
+/* A buffer holds these lists of nodes. */
+static void
+add_node(struct buf *nodes, const struct expr *expr)
+{
+    buf_append(nodes, (const void *)&expr, sizeof(const struct expr *));
+}
 
-static void search_query(const struct search *s, struct query *query);
+static size_t
+node_count(const struct buf *nodes)
+{
+    return nodes->size / sizeof(const struct expr *);
+}
+
+static const struct expr *
+node_at(const struct buf *nodes, size_t no)
+{
+    return ((const struct expr *const *)(const void *)nodes->data)[no];
+}
+
+/* ---- matches ---- */
+
+/* expr_visit_fn */
+static void
+list_constant(void *nodes, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr->kind == EXPR_CONST) {
+        add_node(nodes, expr);
+    }
+}
+
+static int
+written_position(const struct expr *constant)
+{
+    return constant->is_written ? constant->position : 0;
+}
+
+/* Lists of different lengths cannot be paired, so their constants match no written one. */
+static void
+add_matches(struct literal_matches *matches, const struct buf *own, const struct buf *other)
+{
+    for (size_t i = 0; i < node_count(own); i++) {
+        const int position = written_position(node_at(own, i));
+        const int twin = own->size == other->size ? written_position(node_at(other, i)) : 0;
+        if (position > twin) {
+            struct literal_match *match = arena_new(matches->arena, struct literal_match);
+            *match = (struct literal_match){matches->first, {position, twin}};
+            matches->first = match;
+        }
+    }
+}
+
+bool
+literal_matches_compare(struct literal_matches *matches, const struct expr *a,
+                        const struct expr *b)
+{
+    const bool is_equal = expr_equal(a, b);
+    if (is_equal && matches != NULL && a != b) {
+        struct buf of_a = BUF_EMPTY, of_b = BUF_EMPTY;
+        expr_walk(a, 0, list_constant, &of_a);
+        expr_walk(b, 0, list_constant, &of_b);
+        add_matches(matches, &of_a, &of_b);
+        add_matches(matches, &of_b, &of_a);
+        buf_deinit(&of_a);
+        buf_deinit(&of_b);
+    }
+    return is_equal;
+}
+
+/* expr_visit_fn */
+static void
+list_repeatable(void *nodes, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW ||
+        expr->kind == EXPR_SET_CALL ||
+        (expr_has_query(expr) && expr->op.subquery_text != NULL)) {
+        add_node(nodes, expr);
+    }
+}
+
+void
+literal_matches_add_repeats(struct literal_matches *matches, const struct query *query)
+{
+    struct buf nodes = BUF_EMPTY;
+    query_walk(query, 0, list_repeatable, &nodes);
+    for (size_t i = 1; i < node_count(&nodes); i++) {
+        bool is_repeat = false;
+        for (size_t k = 0; !is_repeat && k < i; k++) {
+            is_repeat =
+                literal_matches_compare(matches, node_at(&nodes, k), node_at(&nodes, i));
+        }
+    }
+    buf_deinit(&nodes);
+}
+
+/* ---- questions ---- */
 
 /* Its input function needs no catalog. */
 static bool
@@ -27,263 +119,314 @@ is_plain_type(const struct type *type)
 }
 
 static bool
-is_builtin_operator(const struct expr *expr)
+reads_rows(const struct expr *expr)
 {
-    return expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
-           expr->op.func->origin == NULL && func_operator_sign(expr->op.func) != NULL;
-}
-
-/* The binder chooses a function of a user by the types of its arguments alone. */
-static bool
-is_routine_call(const struct expr *expr)
-{
-    return (expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
-           expr->op.user_call != NULL && expr->op.user_call->form == CALL_PLAIN;
-}
-
-static bool
-is_time(const struct type *type)
-{
-    return type->category == 'D' || type->category == 'T';
-}
-
-/* Others, such as set_config(), have arguments that a session or a router reads in the text. */
-static bool
-is_pure_call(const struct expr *expr)
-{
-    if (expr->kind != EXPR_FUNC || expr->op.user_call != NULL || expr->op.words != NULL ||
-        expr->op.place_no != 0 || expr->op.func->origin != NULL || expr->op.func->oid == 0 ||
-        expr->op.func->volatility == VOLATILITY_VOLATILE) {
-        return false;
+    bool reads = expr->kind == EXPR_COLUMN || expr->kind == EXPR_AGGREGATE ||
+                 expr->kind == EXPR_WINDOW || expr_has_query(expr);
+    for (unsigned i = 0; !reads && i < expr->arg_count; i++) {
+        reads = reads_rows(expr->args[i]);
     }
-    bool has_time = is_time(expr->type);
-    for (unsigned i = 0; i < expr->arg_count; i++) {
-        has_time |= is_time(expr->args[i]->type);
-    }
-    return has_time || expr->op.func->volatility == VOLATILITY_IMMUTABLE ||
-           expr__writes_fixed_texts(expr);
-}
-
-static bool
-has_free_operands(const struct expr *expr)
-{
-    switch (expr->kind) {
-    case EXPR_CAST:
-    case EXPR_ARRAY:
-    case EXPR_COALESCE:
-    case EXPR_NULLIF:
-    case EXPR_GREATEST:
-    case EXPR_LEAST:
-        return true;
-    case EXPR_CASE:
-        return !expr->op.has_operand && !expr->op.orders_rows;
-    default:
-        return is_builtin_operator(expr) || is_routine_call(expr) || is_pure_call(expr);
-    }
-}
-
-static void
-search_subquery(const struct search *s, struct expr *expr)
-{
-    if (expr_has_query(expr) && expr->op.subquery_text == NULL) {
-        search_query(s, expr->op.subquery);
-    }
-}
-
-static void
-search_value(const struct search *s, struct expr *expr)
-{
-    if (expr->kind == EXPR_CONST && expr->is_written && !expr->constant.is_null &&
-        is_plain_type(expr->type)) {
-        s->visit(s->arg, expr, 0);
-    } else if (has_free_operands(expr)) {
-        for (unsigned i = 0; i < expr->arg_count; i++) {
-            search_value(s, expr->args[i]);
-        }
-    } else {
-        search_subquery(s, expr);
-    }
+    return reads;
 }
 
 /* expr_visit_fn */
 static void
-note_column(void *found, struct expr *expr, unsigned depth)
+note_volatile_set(void *found, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
-    *(bool *)found |= expr->kind == EXPR_COLUMN;
+    *(bool *)found |= expr->kind == EXPR_SET_CALL &&
+                      expr->op.set_func->func.volatility == VOLATILITY_VOLATILE;
 }
 
+/* Does it matter whether it is computed once or twice? */
 static bool
-has_column(const struct expr *expr)
+has_effects(const struct expr *expr)
 {
-    bool found = false;
-    expr_walk(expr, 0, note_column, &found);
-    return found;
+    bool has = expr__is_volatile(expr) || expr__locks_rows(expr);
+    expr_walk(expr, 0, note_volatile_set, &has);
+    return has;
 }
 
-/* The planner decides a test without columns, and an index may hold an operand with columns. */
-static void
-search_operands(const struct search *s, struct expr *test)
+/* A router reads the arguments of set_config(.., false) in the text. */
+static bool
+sets_for_session(const struct expr *call)
 {
-    const bool is_open = has_column(test);
-    for (unsigned i = 0; is_open && i < test->arg_count; i++) {
-        (has_column(test->args[i]) ? search_subquery : search_value)(s, test->args[i]);
+    return (call->op.func->flags & FUNC_SETS_CONFIG) != 0 &&
+           call->args[2]->kind == EXPR_CONST && !call->args[2]->constant.b;
+}
+
+/* ---- uses ---- */
+
+struct search {
+    struct sql_context *cx;
+    literal_visit_fn visit;
+    void *arg;
+    struct query *statement;
+    bool is_volatile;
+    bool has_partitions;
+    struct buf key_operations; /* with a constant operand, in the indexes of its tables */
+};
+
+struct marking {
+    const struct search *search;
+    enum literal_use use;
+};
+
+/* expr_visit_fn */
+static void
+mark_constant(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    const struct marking *marking = arg;
+    if (expr->kind == EXPR_CONST && expr->position > 0) {
+        const bool may_vary =
+            expr->is_written && !expr->constant.is_null && is_plain_type(expr->type);
+        marking->search->visit(marking->search->arg, expr,
+                               may_vary ? marking->use : LITERAL_FIXED);
     }
 }
 
 static void
-search_condition(const struct search *s, struct expr *expr)
+mark_all(const struct search *s, const struct expr *expr, enum literal_use use)
+{
+    expr_walk(expr, 0, mark_constant, &(struct marking){s, use});
+}
+
+/* The planner looks for an index or a partition key by the whole expression. */
+static bool
+may_be_in_key(const struct search *s, const struct expr *expr)
+{
+    bool may = s->has_partitions;
+    for (size_t i = 0; !may && i < node_count(&s->key_operations); i++) {
+        const struct expr *operation = node_at(&s->key_operations, i);
+        may = operation->kind == expr->kind && func_is_same(operation->op.func, expr->op.func);
+    }
+    return may && reads_rows(expr);
+}
+
+/* For an expression whose form the planner looks at. Sub-queries have their own turn. */
+static void
+mark_form(const struct search *s, struct expr *expr)
+{
+    mark_constant(&(struct marking){s, LITERAL_STEERS}, expr, 0);
+    const bool is_in_key = expr->arg_count > 0 && may_be_in_key(s, expr);
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        if (is_in_key && !reads_rows(expr->args[i])) {
+            mark_all(s, expr->args[i], LITERAL_FIXED);
+        } else {
+            mark_form(s, expr->args[i]);
+        }
+    }
+}
+
+/* The planner asks premises about a value that is compared with something of a row. */
+static void
+mark_condition(const struct search *s, struct expr *expr)
 {
     if (expr == NULL) {
         return;
     }
-    if (expr->kind == EXPR_AND || expr->kind == EXPR_OR || expr->kind == EXPR_NOT) {
-        for (unsigned i = 0; i < expr->arg_count; i++) {
-            search_condition(s, expr->args[i]);
+    const bool is_logic =
+        expr->kind == EXPR_AND || expr->kind == EXPR_OR || expr->kind == EXPR_NOT;
+    const bool compares = expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY ||
+                          (expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
+                           func_operator_sign(expr->op.func) != NULL);
+    if (!is_logic && !(compares && reads_rows(expr))) {
+        mark_form(s, expr);
+        return;
+    }
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        if (is_logic) {
+            mark_condition(s, expr->args[i]);
+        } else if (reads_rows(expr->args[i])) {
+            mark_form(s, expr->args[i]);
         }
-    } else if (expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY ||
-               is_builtin_operator(expr)) {
-        search_operands(s, expr);
-    } else {
-        search_subquery(s, expr);
     }
 }
 
+/* expr_visit_fn, in a volatile statement. A constant that rules other operands out decides how
+ * often a sub-query or a function of FROM runs (sql/plan/dead_operands.c). */
 static void
-search_joins(const struct search *s, struct from_item *item)
+fix_deciding(void *search, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    const bool chooses = expr->kind == EXPR_CASE || expr->kind == EXPR_COALESCE;
+    if (!(chooses || expr->kind == EXPR_AND || expr->kind == EXPR_OR) || !reads_rows(expr)) {
+        return;
+    }
+    for (unsigned i = 0; i + chooses < expr->arg_count; i += expr->kind == EXPR_CASE ? 2 : 1) {
+        if (!reads_rows(expr->args[i])) {
+            mark_all(search, expr->args[i], LITERAL_FIXED);
+        }
+    }
+}
+
+/* expr_visit_fn: the rules that hold wherever the expression stands. */
+static void
+mark_operation(void *search, struct expr *expr, unsigned depth)
+{
+    const struct search *s = search;
+    bool is_fixed = false;
+    mark_constant(&(struct marking){s, LITERAL_FREE}, expr, depth);
+    if (expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW) {
+        mark_form(s, expr);
+        mark_condition(s, expr->op.filter);
+        is_fixed = expr->op.order_count > 0 && has_effects(expr);
+    } else if (expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) {
+        is_fixed =
+            expr->op.words != NULL ||
+            (expr->kind == EXPR_FUNC && (expr->op.place_no != 0 || sets_for_session(expr)));
+    } else if (expr_has_query(expr)) {
+        is_fixed = expr->op.subquery_text != NULL && has_effects(expr);
+    }
+    if (is_fixed) {
+        mark_all(s, expr, LITERAL_FIXED);
+    }
+    if (s->is_volatile && depth > 0) {
+        fix_deciding(search, expr, depth);
+    }
+}
+
+static bool
+is_key(const struct query *query, unsigned target_no)
+{
+    bool is = query->distinct || query->targets[target_no].junk;
+    for (unsigned i = 0; !is && i < query->sort_count; i++) {
+        is = query->sort_keys[i].target_no == target_no;
+    }
+    for (unsigned i = 0; !is && i < query->group_count; i++) {
+        is = query->group_targets[i] == target_no;
+    }
+    return is;
+}
+
+/* Other values may make two expressions equal that are not equal now. The binder would then
+ * take them for one, which changes the answer only with effects or with grouping sets. */
+static void
+mark_results(const struct search *s, const struct query *query, bool is_shown)
+{
+    const bool compares =
+        query->sort_count + query->group_count + query->window_count > 0 || query->distinct ||
+        (query->has_set_calls &&
+         (query->target_count > 1 || query->targets[0].expr->kind != EXPR_SET_CALL));
+    bool has_computed_sets = false;
+    for (unsigned i = 0; query->grouping_set_count > 0 && i < query->group_count; i++) {
+        has_computed_sets |= query->targets[query->group_targets[i]].expr->kind != EXPR_COLUMN;
+    }
+    for (unsigned i = 0; i <= query->target_count; i++) {
+        struct expr *expr = i < query->target_count ? query->targets[i].expr : query->having;
+        if (expr != NULL && (has_computed_sets || (compares && has_effects(expr)))) {
+            mark_all(s, expr, LITERAL_FIXED);
+        } else if (i < query->target_count && (!is_shown || is_key(query, i))) {
+            mark_form(s, expr);
+        }
+    }
+    mark_condition(s, query->having);
+    for (unsigned i = 0; i < query->window_count;
+         i++) { /* equal windows see one order of peers */
+        window_walk(query->windows[i], 0, mark_constant, &(struct marking){s, LITERAL_FIXED});
+    }
+}
+
+/* Whether a FULL JOIN can be planned depends on the constants of its condition. */
+static void
+mark_joins(const struct search *s, const struct from_item *item)
 {
     if (item->is_join) {
-        search_joins(s, item->left);
-        search_joins(s, item->right);
-        search_condition(s, item->join == JOIN_FULL ? NULL : item->on);
+        mark_joins(s, item->left);
+        mark_joins(s, item->right);
+        mark_condition(s, item->on);
+        mark_all(s, item->join == JOIN_FULL ? item->on : NULL, LITERAL_FIXED);
     }
 }
 
 static void
-search_assignments(const struct search *s, struct assignment *assignments, unsigned count)
+mark_range(const struct search *s, const struct range *range)
 {
-    for (unsigned i = 0; i < count; i++) {
-        search_value(s, assignments[i].expr);
+    mark_all(s, range->sample, LITERAL_FIXED);
+    for (unsigned i = 0; range->kind == RANGE_FUNCTION && i < range->call_count; i++) {
+        expr_walk(s->is_volatile ? range->calls[i] : NULL, 0, fix_deciding, (void *)s);
     }
 }
 
-/* ORDER BY may have found a target by its expression, or two equal ones by their name. With
- * other literals it may find one more, which shows only if that is volatile. */
-static bool
-may_be_sort_key(const struct query *query, const struct target *target)
-{
-    bool may = query->sort_count > 0 && expr__is_volatile(target->expr);
-    for (unsigned i = 0; !may && i < query->sort_count; i++) {
-        const struct target *key = &query->targets[query->sort_keys[i].target_no];
-        may = key == target || (!key->junk && strcmp(key->name, target->name) == 0);
-    }
-    return may;
-}
-
-/* For the select list of the statement. That of a sub-query may end up in a condition. */
+/* query_visit_fn */
 static void
-search_targets(const struct search *s, struct query *query)
+mark_query(void *search, struct query *query)
 {
-    if (query->kind != QUERY_SELECT || query->set_operation != SET_NONE || query->distinct ||
-        query->group_count > 0 || query->window_count > 0 || query->has_set_calls) {
-        return;
-    }
-    for (unsigned i = 0; i < query->target_count; i++) {
-        if (!query->targets[i].junk && !may_be_sort_key(query, &query->targets[i])) {
-            search_value(s, query->targets[i].expr);
-        }
-    }
-}
-
-static void
-search_source(const struct search *s, struct query *insert)
-{
-    struct query *source = insert->source;
-    for (unsigned i = 0; insert->has_values_row && i < source->target_count; i++) {
-        search_value(s, source->targets[i].expr);
-    }
-    const struct range *list = source->kind == QUERY_VALUES ? &source->ranges[0] : NULL;
-    for (unsigned row = 0; list != NULL && row < list->row_count; row++) {
-        for (unsigned i = 0; i < list->column_count; i++) {
-            search_value(s, list->rows[row][i]);
-        }
-    }
-    search_targets(s, source);
-    search_query(s, source);
-}
-
-static void
-search_call(const struct search *s, struct expr *expr)
-{
-    if (is_routine_call(expr) && !has_column(expr)) {
-        search_value(s, expr);
-    }
-}
-
-/* The calls that are the rows of FROM, or whole targets that nothing is compared with. The
- * targets of a CALL are its arguments. */
-static void
-search_calls(const struct search *s, struct query *query)
-{
-    const bool compares = query->sort_count > 0 || query->group_count > 0 || query->distinct ||
-                          query->window_count > 0 || query->has_aggregates;
-    for (unsigned i = 0; !compares && i < query->target_count; i++) {
-        (query->procedure != NULL ? search_value : search_call)(s, query->targets[i].expr);
-    }
+    const struct search *s = search;
+    const enum literal_use of_counts = query == s->statement ? LITERAL_COUNTS : LITERAL_FIXED;
     for (unsigned i = 0; i < query->range_count; i++) {
-        const struct range *range = &query->ranges[i];
-        for (unsigned k = 0; range->kind == RANGE_FUNCTION && k < range->call_count; k++) {
-            search_call(s, range->calls[k]);
-        }
-    }
-}
-
-static void
-search_query(const struct search *s, struct query *query)
-{
-    if (query == NULL || query->kind == QUERY_MERGE) {
-        return;
-    }
-    for (unsigned i = 0; i < query->with_count; i++) {
-        const struct with_query *with = query->with[i];
-        search_query(s, with->use_count > 0 || with->changes ? with->query : NULL);
-    }
-    for (unsigned i = 0; i < query->range_count; i++) {
-        const struct range *range = &query->ranges[i];
-        const bool is_written = range->kind == RANGE_SUBQUERY && range->table == NULL;
-        search_query(s, is_written ? range->subquery : NULL);
+        mark_range(s, &query->ranges[i]);
     }
     for (unsigned i = 0; i < query->from_count; i++) {
-        search_joins(s, query->from[i]);
+        mark_joins(s, query->from[i]);
     }
-    search_condition(s, query->where);
-    search_calls(s, query);
-    search_query(s, query->left);
-    search_query(s, query->right);
-    search_assignments(s, query->assignments, query->assignment_count);
-    if (query->conflict != NULL) {
-        search_assignments(s, query->conflict->assignments, query->conflict->assignment_count);
-    }
-    if (query->source != NULL) {
-        search_source(s, query);
-    }
+    mark_condition(s, query->where);
+    mark_condition(s, query->merge_on);
+    mark_results(s, query, query == s->statement || query == s->statement->source);
+    mark_all(s, query->limit, of_counts);
+    mark_all(s, query->offset, of_counts);
+    mark_all(s, query->conflict != NULL ? query->conflict->predicate : NULL, LITERAL_FIXED);
+    query_each_child(query, mark_query, search);
 }
 
-void
-query_each_free_literal(struct query *query, expr_visit_fn visit, void *arg)
+/* expr_visit_fn */
+static void
+list_key_operation(void *nodes, struct expr *expr, unsigned depth)
 {
-    const struct search search = {.visit = visit, .arg = arg};
-    search_targets(&search, query);
-    search_query(&search, query);
-}
-
-void
-query_each_count_literal(struct query *query, expr_visit_fn visit, void *arg)
-{
-    struct expr *const counts[] = {query->limit, query->offset};
-    for (size_t i = 0; i < ARRAY_SIZE(counts); i++) {
-        if (counts[i] != NULL) {
-            search_value(&(struct search){.visit = visit, .arg = arg}, counts[i]);
+    UNUSED(depth);
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        if (!reads_rows(expr->args[i])) {
+            add_node(nodes, expr);
+            return;
         }
     }
+}
+
+/* An index that cannot be bound serves no query. */
+static void
+note_keys_of(struct search *s, const struct table_def *table)
+{
+    struct diag ignored;
+    struct sql_context quiet = *s->cx;
+    quiet.diag = &ignored;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        struct index_exprs keys;
+        diag_clear(&ignored);
+        if (index_computes_keys(&table->indexes[i]) &&
+            stored_bind_index(&quiet, table, &table->indexes[i], &keys) == STATUS_OK) {
+            for (unsigned k = 0; k < keys.count; k++) {
+                expr_walk(keys.exprs[k], 0, list_key_operation, &s->key_operations);
+            }
+        }
+    }
+}
+
+/* query_visit_fn */
+static void
+note_keys(void *search, struct query *query)
+{
+    struct search *s = search;
+    for (unsigned i = 0; i < query->range_count; i++) {
+        if (query->ranges[i].kind == RANGE_TABLE) {
+            s->has_partitions |= range_has_partitions(&query->ranges[i]);
+            note_keys_of(s, query->ranges[i].table);
+        }
+    }
+    query_each_child(query, note_keys, search);
+}
+
+void
+query_each_literal(struct sql_context *cx, struct query *query, literal_visit_fn visit,
+                   void *arg)
+{
+    struct search search = {.cx = cx,
+                            .visit = visit,
+                            .arg = arg,
+                            .statement = query,
+                            .is_volatile = query__is_volatile(query)};
+    note_keys(&search, query);
+    query_walk(query, 0, mark_operation, &search);
+    mark_query(&search, query);
+    buf_deinit(&search.key_operations);
 }

@@ -126,7 +126,7 @@ struct expr {
     };
     bool is_bare_literal; /* CONST: text only because a parameter of type "any" took it */
     bool is_own_tableoid; /* CONST: stands for tableoid in a CHECK or a generated column */
-    bool is_written;      /* CONST: `position` is in the text of bind_params.marks_literals */
+    bool is_written;      /* CONST: `position` is in the text of bind_params.matches */
     unsigned arg_count;
     struct expr **args;
 };

@@ -1,7 +1,6 @@
 /* lifted.c: see lifted.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/lifted.h"
 #include "base/hash.h"
-#include "sql/bind/free_literals.h"
 #include "sql/func/value_text.h"
 
 #include <stdlib.h>
@@ -10,7 +9,20 @@
 struct lifted_param {
     struct expr *expr; /* it has the type and the type modifier */
     unsigned literal_no;
+    unsigned earlier_no; /* of another parameter for that literal; 0: there is none */
     bool is_negated;
+};
+
+struct lifted_node {
+    struct lifted_node *next;
+    struct expr *expr;
+};
+
+/* Matched literals have one leader, whose `use` and `fixed` count for all of them. */
+struct lifted_literal {
+    unsigned leader_no; /* the first of them */
+    enum literal_use use;
+    struct slice fixed; /* the spelling that it must have; empty: it is a parameter */
 };
 
 static struct slice
@@ -51,10 +63,10 @@ struct lifter {
     struct sql_context *cx;
     const char *text;
     struct shape shape;
-    int *positions; /* of each literal, in characters from 1 */
+    int *positions;          /* of each literal, in characters from 1 */
+    unsigned *last_param_no; /* of each leader; 0: it has none yet */
     struct buf params, values;
-    struct slice *fixed;
-    bool *is_count;
+    struct lifted *lifted;
 };
 
 static bool
@@ -72,20 +84,117 @@ compare_position(const void *key, const void *position)
 
 /* Finds the literal that a constant was made of. The grammar takes a minus for its sign. */
 static bool
-find_literal(const struct lifter *l, struct expr *expr, struct lifted_param *param_out)
+find_literal(const struct lifter *l, int position, struct lifted_param *param_out)
 {
-    for (int sign_size = 0; sign_size <= 1; sign_size++) {
-        const int position = expr->position + sign_size;
-        const int *found = bsearch(&position, l->positions, shape_literal_count(&l->shape),
+    for (int sign_size = 0; position > 0 && sign_size <= 1; sign_size++) {
+        const int start = position + sign_size;
+        const int *found = bsearch(&start, l->positions, shape_literal_count(&l->shape),
                                    sizeof(int), compare_position);
         if (found != NULL) {
-            *param_out = (struct lifted_param){expr, (unsigned)(found - l->positions),
+            *param_out = (struct lifted_param){.literal_no = (unsigned)(found - l->positions),
                                                .is_negated = sign_size == 1};
             return sign_size == 0 ||
                    follows_minus(l->text, shape_literal(&l->shape, param_out->literal_no));
         }
     }
     return false;
+}
+
+static unsigned
+find_leader(const struct lifted *lifted, unsigned no)
+{
+    while (lifted->literals[no].leader_no != no) {
+        no = lifted->literals[no].leader_no;
+    }
+    return no;
+}
+
+static void
+add_use(struct lifter *l, unsigned literal_no, enum literal_use use)
+{
+    struct lifted_literal *leader = &l->lifted->literals[find_leader(l->lifted, literal_no)];
+    leader->use = MAX(leader->use, use);
+}
+
+/* Equal values stay equal in other texts if they are spelled alike. */
+static void
+follow_match(struct lifter *l, const struct literal_match *match)
+{
+    struct lifted_param a, b;
+    const bool has_a = find_literal(l, match->positions[0], &a);
+    const bool has_b = find_literal(l, match->positions[1], &b);
+    if (has_a && has_b && a.is_negated == b.is_negated &&
+        slice_equal(spelling(l->text, shape_literal(&l->shape, a.literal_no)),
+                    spelling(l->text, shape_literal(&l->shape, b.literal_no)))) {
+        const unsigned of_a = find_leader(l->lifted, a.literal_no);
+        const unsigned of_b = find_leader(l->lifted, b.literal_no);
+        struct lifted_literal *follower = &l->lifted->literals[MAX(of_a, of_b)];
+        follower->leader_no = MIN(of_a, of_b);
+        add_use(l, follower->leader_no, follower->use);
+        return;
+    }
+    if (has_a) {
+        add_use(l, a.literal_no, LITERAL_FIXED);
+    }
+    if (has_b) {
+        add_use(l, b.literal_no, LITERAL_FIXED);
+    }
+}
+
+/* literal_visit_fn. A literal is fixed unless read_param() gives what the binder has read. */
+static void
+note_use(void *arg, struct expr *constant, enum literal_use use)
+{
+    struct lifter *l = arg;
+    struct lifted_param param;
+    struct expr read = *constant;
+    if (!find_literal(l, constant->position, &param)) {
+        return;
+    }
+    param.expr = constant;
+    const bool differs = use == LITERAL_FREE &&
+                         !(read_param(l->cx, &param, l->text, &l->shape, &read.constant) &&
+                           expr_equal(&read, constant));
+    add_use(l, param.literal_no, differs ? LITERAL_FIXED : use);
+}
+
+/* Gives a fixed spelling to each leader that is to stay a constant. */
+static void
+choose_params(struct lifter *l, const struct lift_request *request)
+{
+    for (unsigned i = 0; i < shape_literal_count(&l->shape); i++) {
+        struct lifted_literal *literal = &l->lifted->literals[i];
+        literal->leader_no = find_leader(l->lifted, i);
+        literal->use = literal->use == LITERAL_UNUSED ? LITERAL_FIXED : literal->use;
+        const bool is_lifted =
+            literal->use == LITERAL_FREE ||
+            (literal->use == LITERAL_STEERS && request->varied != NULL && request->varied[i]) ||
+            (literal->use == LITERAL_COUNTS && request->opens_counts);
+        if (!is_lifted) {
+            literal->fixed = spelling(l->text, shape_literal(&l->shape, i));
+        }
+    }
+}
+
+/* Constants that were equal get one parameter, so the planner still finds them equal. */
+static unsigned
+param_no_for(struct lifter *l, const struct lifted_param *wanted)
+{
+    const struct lifted_param *params = (const void *)l->params.data;
+    unsigned *last_no = &l->last_param_no[wanted->literal_no];
+    for (unsigned no = *last_no; no > 0; no = params[no - 1].earlier_no) {
+        const struct lifted_param *param = &params[no - 1];
+        if (param->is_negated == wanted->is_negated &&
+            param->expr->type == wanted->expr->type &&
+            param->expr->typmod == wanted->expr->typmod) {
+            return no;
+        }
+    }
+    struct lifted_param added = *wanted;
+    added.earlier_no = *last_no;
+    buf_append(&l->params, &added, sizeof(added));
+    buf_append(&l->values, &wanted->expr->constant, sizeof(struct value));
+    return *last_no = ++l->lifted->count;
 }
 
 /* expr_visit_fn */
@@ -95,77 +204,59 @@ lift(void *arg, struct expr *expr, unsigned depth)
     UNUSED(depth);
     struct lifter *l = arg;
     struct lifted_param param;
-    struct expr read = *expr;
-    if (!find_literal(l, expr, &param) ||
-        !read_param(l->cx, &param, l->text, &l->shape, &read.constant) ||
-        !expr_equal(&read, expr)) {
+    if (expr->kind != EXPR_CONST || !find_literal(l, expr->position, &param)) {
         return;
     }
-    buf_append(&l->params, &param, sizeof(param));
-    buf_append(&l->values, &expr->constant, sizeof(expr->constant));
-    l->fixed[param.literal_no] = (struct slice){0};
+    param.expr = expr;
+    param.literal_no = l->lifted->literals[param.literal_no].leader_no;
+    if (l->lifted->literals[param.literal_no].fixed.size > 0) {
+        return;
+    }
+    const unsigned param_no = param_no_for(l, &param);
+    struct lifted_node *node = arena_new(l->cx->arena, struct lifted_node);
+    *node = (struct lifted_node){l->lifted->nodes, expr};
+    l->lifted->nodes = node;
     expr->kind = EXPR_PARAM;
     expr->constant = (struct value){0};
-    expr->param_no = (unsigned)(l->params.size / sizeof(param));
+    expr->param_no = param_no;
 }
 
-/* expr_visit_fn: a literal that is also a constant somewhere must stay as it is. */
 static void
-fix_remaining(void *arg, struct expr *expr, unsigned depth)
+place_literals(struct lifter *l)
 {
-    UNUSED(depth);
-    struct lifter *l = arg;
-    struct lifted_param param;
-    if (expr->kind == EXPR_CONST && expr->is_written && find_literal(l, expr, &param)) {
-        l->fixed[param.literal_no] =
-            spelling(l->text, shape_literal(&l->shape, param.literal_no));
-    }
-}
-
-/* expr_visit_fn */
-static void
-note_count(void *arg, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    struct lifter *l = arg;
-    struct lifted_param param;
-    if (find_literal(l, expr, &param)) {
-        l->is_count[param.literal_no] = true;
+    const unsigned literal_count = shape_literal_count(&l->shape);
+    l->positions = arena_array(l->cx->arena, int, literal_count);
+    l->last_param_no = arena_array(l->cx->arena, unsigned, literal_count);
+    l->lifted->literals = arena_array(l->cx->arena, struct lifted_literal, literal_count);
+    int position = 1;
+    for (unsigned i = 0, at = 0; i < literal_count; i++) {
+        for (; at < shape_literal(&l->shape, i)->offset; at++) {
+            position += ((uint8_t)l->text[at] & 0xc0) != 0x80;
+        }
+        l->positions[i] = position;
+        l->lifted->literals[i].leader_no = i;
     }
 }
 
 struct lifted *
-lifted_make(struct sql_context *cx, const char *text, struct query *query, bool opens_counts)
+lifted_make(struct sql_context *cx, const struct lift_request *request)
 {
-    struct lifter l = {.cx = cx, .text = text};
-    const bool has_shape = shape_read(slice_from_text(text), &l.shape);
-    ASSERT(has_shape);
-    const unsigned literal_count = shape_literal_count(&l.shape);
-    l.positions = arena_array(cx->arena, int, literal_count);
-    l.fixed = arena_array(cx->arena, struct slice, literal_count);
-    l.is_count = arena_array(cx->arena, bool, literal_count);
-    int position = 1;
-    for (unsigned i = 0, at = 0; i < literal_count; i++) {
-        const struct shape_literal *literal = shape_literal(&l.shape, i);
-        for (; at < literal->offset; at++) {
-            position += ((uint8_t)text[at] & 0xc0) != 0x80;
-        }
-        l.positions[i] = position;
-        l.fixed[i] = spelling(text, literal);
-    }
-    query_each_free_literal(query, lift, &l);
-    query_each_count_literal(query, note_count, &l);
-    if (opens_counts) {
-        query_each_count_literal(query, lift, &l);
-    }
-    query_walk(query, 0, fix_remaining, &l);
     struct lifted *lifted = arena_new(cx->arena, struct lifted);
-    lifted->count = (unsigned)(l.params.size / sizeof(struct lifted_param));
+    struct lifter l = {.cx = cx, .text = request->text, .lifted = lifted};
+    const bool has_shape = shape_read(slice_from_text(l.text), &l.shape);
+    ASSERT(has_shape);
+    place_literals(&l);
+    literal_matches_add_repeats(request->matches, request->query);
+    for (const struct literal_match *one = request->matches->first; one != NULL;
+         one = one->next) {
+        follow_match(&l, one);
+    }
+    query_each_literal(cx, request->query, note_use, &l);
+    choose_params(&l, request);
+    query_walk(request->query, 0, lift, &l);
     lifted->params = arena_array(cx->arena, struct lifted_param, lifted->count);
     lifted->values = arena_array(cx->arena, struct value, lifted->count);
-    lifted->fixed = l.fixed;
-    lifted->is_count = l.is_count;
-    lifted->has_open_counts = opens_counts;
+    lifted->has_open_counts = request->opens_counts;
     if (lifted->count > 0) {
         memcpy(lifted->params, l.params.data, l.params.size);
         memcpy(lifted->values, l.values.data, l.values.size);
@@ -179,21 +270,37 @@ lifted_make(struct sql_context *cx, const char *text, struct query *query, bool 
 void
 lifted_undo(const struct lifted *lifted)
 {
-    for (unsigned i = 0; i < lifted->count; i++) {
-        lifted->params[i].expr->kind = EXPR_CONST;
-        lifted->params[i].expr->constant = lifted->values[i];
+    for (const struct lifted_node *node = lifted->nodes; node != NULL; node = node->next) {
+        node->expr->kind = EXPR_CONST;
+        node->expr->constant = lifted->values[node->expr->param_no - 1];
     }
 }
 
 /* ---- other texts ---- */
 
+/* Is literal `no` spelled as its leader in the same text, or as the plan has it? */
 static bool
-is_spelled_alike(const struct lifted *lifted, const char *text, const struct shape *shape,
-                 bool with_counts)
+literal_fits(const struct lifted *lifted, const char *text, const struct shape *shape,
+             unsigned no)
+{
+    const unsigned leader_no = lifted->literals[no].leader_no;
+    const struct slice fixed = lifted->literals[leader_no].fixed;
+    return (fixed.size == 0 && leader_no == no) ||
+           slice_equal(fixed.size > 0 ? fixed : spelling(text, shape_literal(shape, leader_no)),
+                       spelling(text, shape_literal(shape, no)));
+}
+
+static enum literal_use
+use_of(const struct lifted *lifted, unsigned no)
+{
+    return lifted->literals[lifted->literals[no].leader_no].use;
+}
+
+bool
+lifted_fits(const struct lifted *lifted, const char *text, const struct shape *shape)
 {
     for (unsigned i = 0; i < shape_literal_count(shape); i++) {
-        if (lifted->fixed[i].size > 0 && (with_counts || !lifted->is_count[i]) &&
-            !slice_equal(lifted->fixed[i], spelling(text, shape_literal(shape, i)))) {
+        if (!literal_fits(lifted, text, shape, i)) {
             return false;
         }
     }
@@ -201,15 +308,15 @@ is_spelled_alike(const struct lifted *lifted, const char *text, const struct sha
 }
 
 bool
-lifted_fits(const struct lifted *lifted, const char *text, const struct shape *shape)
+lifted_counts_keep_out(const struct lifted *lifted, const char *text, const struct shape *shape)
 {
-    return is_spelled_alike(lifted, text, shape, true);
-}
-
-bool
-lifted_fits_but_counts(const struct lifted *lifted, const char *text, const struct shape *shape)
-{
-    return is_spelled_alike(lifted, text, shape, false);
+    enum literal_use worst = LITERAL_UNUSED;
+    for (unsigned i = 0; i < shape_literal_count(shape); i++) {
+        if (!literal_fits(lifted, text, shape, i)) {
+            worst = MAX(worst, use_of(lifted, i));
+        }
+    }
+    return worst == LITERAL_COUNTS;
 }
 
 uint64_t
@@ -217,11 +324,21 @@ lifted_hash_fixed(const struct lifted *lifted, const char *text, const struct sh
 {
     uint64_t hash = 0;
     for (unsigned i = 0; i < shape_literal_count(shape); i++) {
-        if (lifted->fixed[i].size > 0 || lifted->is_count[i]) {
+        if (use_of(lifted, i) >= LITERAL_COUNTS) {
             hash = hash64(spelling(text, shape_literal(shape, i)), hash);
         }
     }
     return hash;
+}
+
+void
+lifted_note_varied(const struct lifted *lifted, const char *text, const struct shape *shape,
+                   bool *varied_io)
+{
+    for (unsigned i = 0; i < shape_literal_count(shape); i++) {
+        varied_io[i] |= lifted->literals[lifted->literals[i].leader_no].fixed.size == 0 ||
+                        !literal_fits(lifted, text, shape, i);
+    }
 }
 
 struct value *

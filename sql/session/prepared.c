@@ -416,12 +416,13 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
         params.types = arena_array(&unit->arena, const struct type *, params.capacity);
         memcpy(params.types, compiled->params.types, params.count * sizeof(*params.types));
     }
-    params.marks_literals = prepared->is_model;
+    struct literal_matches matches = {.arena = &unit->arena};
+    params.matches = prepared->is_model ? &matches : NULL;
     params.names = unit->needs != NULL || names.is_of_snapshot ? &names : NULL;
     session->cache.planning_count++;
     enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
-        status = prepared->is_model ? shapes_plan_model(&cx, prepared, unit)
+        status = prepared->is_model ? shapes_plan_model(&cx, prepared, &matches, unit)
                                     : plan_query(&cx, unit->query, &unit->plan);
     }
     session->cache.planning_count--;

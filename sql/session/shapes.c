@@ -28,16 +28,19 @@ struct model {
     struct slice key;              /* in the arena of `prepared` */
     struct sql_prepared *prepared; /* a reference */
     bool wants_open;               /* for its first plan */
+    const bool *varied;            /* the same; in the arena of `prepared`, or NULL */
     size_t plan_bytes;             /* when the sizes of all models were last added up */
 };
 
-/* Several models have one key if their fixed literals differ. An open one has parameters in
- * LIMIT and OFFSET. It serves the values that come for the first time. Those that come again
- * get a model of their own, whose plan knows them. */
+/* Several models have one key if their fixed literals differ. A literal that steers the plan is
+ * a parameter only in the models that are made after it has varied. An open model has
+ * parameters in LIMIT and OFFSET. It serves the values that come for the first time. Those that
+ * come again get a model of their own, whose plan knows them. */
 struct shapes {
     struct shape last; /* of the text that was last looked for */
     struct seen *last_seen;
-    bool wants_open; /* the model that is due for that text */
+    bool wants_open;   /* the model that is due for that text */
+    struct buf varied; /* for that model: lift_request.varied */
     uint64_t clock;
     unsigned count;
     struct model models[MODELS_MAX];
@@ -67,6 +70,7 @@ shapes_drop(struct sql_session *session)
         forget(shapes, 0);
     }
     shape_deinit(&shapes->last);
+    buf_deinit(&shapes->varied);
     memory_free(shapes);
     session->cache.shapes = NULL;
 }
@@ -234,7 +238,7 @@ is_usable(const struct sql_session *session, const struct sql_prepared *model)
 /* What is known of a text that no model with fixed LIMIT and OFFSET fits. */
 struct near_models {
     uint64_t fixed; /* tells it from others of its shape that would need another model */
-    bool differs_in_counts;    /* alone, from some model */
+    bool may_open;  /* an open model could serve it and the text of some model */
     struct sql_prepared *open; /* the open model that fits it; or NULL */
 };
 
@@ -255,7 +259,7 @@ find_model(struct sql_session *session, const char *text, uint64_t hash,
         }
         other = model->prepared->statements[0].unit->lifted;
         if (!lifted_fits(other, text, &shapes->last)) {
-            near_out->differs_in_counts |= lifted_fits_but_counts(other, text, &shapes->last);
+            near_out->may_open |= lifted_counts_keep_out(other, text, &shapes->last);
         } else if (other->has_open_counts) {
             near_out->open = model->prepared;
         } else {
@@ -264,6 +268,23 @@ find_model(struct sql_session *session, const char *text, uint64_t hash,
     }
     near_out->fixed = other == NULL ? 0 : lifted_hash_fixed(other, text, &shapes->last);
     return NULL;
+}
+
+/* Tells the model that is due which literals differ among the texts of the last shape. */
+static void
+note_varied(struct shapes *shapes, const char *text)
+{
+    buf_clear(&shapes->varied);
+    for (unsigned i = 0; i < shape_literal_count(&shapes->last); i++) {
+        buf_u8(&shapes->varied, false);
+    }
+    for (unsigned i = 0; i < shapes->count; i++) {
+        const struct model *model = &shapes->models[i];
+        if (slice_equal(model->key, buf_slice(&shapes->last.key))) {
+            lifted_note_varied(model->prepared->statements[0].unit->lifted, text, &shapes->last,
+                               (bool *)shapes->varied.data);
+        }
+    }
 }
 
 /* shelved_fits_fn */
@@ -314,10 +335,13 @@ shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
     model = model != NULL ? model : take_from_shelf(session, (const char *)text.data, hash);
     if (model == NULL) {
         *wants_model_out = note_seen(session, hash ^ near.fixed);
-        shapes->wants_open = !*wants_model_out && near.open == NULL && near.differs_in_counts &&
+        shapes->wants_open = !*wants_model_out && near.open == NULL && near.may_open &&
                              note_seen(session, ~hash);
         *wants_model_out |= shapes->wants_open;
         model = *wants_model_out ? NULL : model_of(shapes, near.open);
+    }
+    if (*wants_model_out) {
+        note_varied(shapes, (const char *)text.data);
     }
     if (model == NULL) {
         return NULL;
@@ -360,25 +384,31 @@ shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
         forget_oldest(shapes);
     }
     const struct slice key = arena_copy(&prepared->arena, buf_slice(&shapes->last.key));
+    const struct slice varied = arena_copy(&prepared->arena, buf_slice(&shapes->varied));
     shapes->models[shapes->count++] = (struct model){.hash = hash64(key, 0),
                                                      .used_at = ++shapes->clock,
                                                      .seen = shapes->last_seen,
                                                      .key = key,
                                                      .prepared = prepared_ref(prepared),
-                                                     .wants_open = shapes->wants_open};
+                                                     .wants_open = shapes->wants_open,
+                                                     .varied = (const bool *)varied.data};
     prepared->is_model = true;
     return true;
 }
 
 enum status
-shapes_plan_model(struct sql_context *cx, struct sql_prepared *model, struct plan_unit *unit)
+shapes_plan_model(struct sql_context *cx, struct sql_prepared *model,
+                  struct literal_matches *matches, struct plan_unit *unit)
 {
     struct shapes *shapes = cx->session->cache.shapes;
     const struct model *own = model_of(shapes, model);
+    const struct lift_request request = {.text = model->text,
+                                         .query = unit->query,
+                                         .matches = matches,
+                                         .varied = own != NULL ? own->varied : NULL,
+                                         .opens_counts = own != NULL && own->wants_open};
     /* Rules have copied the literals into other statements. */
-    unit->lifted = unit->query->fired != NULL ? NULL
-                                              : lifted_make(cx, model->text, unit->query,
-                                                            own != NULL && own->wants_open);
+    unit->lifted = unit->query->fired != NULL ? NULL : lifted_make(cx, &request);
     enum status status = unit->lifted != NULL && unit->lifted->count > 0
                              ? plan_query_without_partitions(cx, unit->query, &unit->plan)
                              : plan_query(cx, unit->query, &unit->plan);

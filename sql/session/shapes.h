@@ -12,6 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/bind/free_literals.h"
 #include "sql/session/prepared.h"
 
 /* Returns a reference to a copy for `text`, or NULL. Then *wants_model_out tells whether to
@@ -22,6 +23,7 @@ struct sql_prepared *shapes_find(struct sql_session *session, struct slice text,
 bool shapes_keep(struct sql_session *session, struct sql_prepared *prepared);
 /* plan_query() for a model whose query was just bound. */
 MUST_CHECK enum status shapes_plan_model(struct sql_context *cx, struct sql_prepared *model,
+                                         struct literal_matches *matches,
                                          struct plan_unit *unit);
 /* Gives a copy its own tree, and forgets its model. Any other text stays as it is. */
 MUST_CHECK enum status shapes_detach(struct sql_session *session, struct sql_prepared *prepared,

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
-"""compare.py [--kind NAME] [--rewrite] [--seed N] [--count N] [--set "NAME = VALUE"] --ours PORT --theirs PORT
+"""compare.py [--kind NAME] [--rewrite | --vary] [--seed N] [--count N] [--set "NAME = VALUE"] --ours PORT --theirs PORT
 
 Puts random queries to RustyDB and to PostgreSQL, or with --rewrite two equivalent queries to RustyDB. It prints each
 query whose rows or SQLSTATE differ, unless accepted.py has a reason, and has status 1 if there is one.
+With --vary each query is sent several times with other literals. Then only the answers count as different that RustyDB
+does not give without shared plans either.
 
 `run.sh` beside it starts both servers. The number before a query repeats it: --seed NUMBER --count 1.
 SPDX-License-Identifier: Apache-2.0
@@ -20,6 +22,7 @@ import format_queries
 import queries
 import rewriting
 import type_queries
+import varied_literals
 import volatile_queries
 import window_queries
 
@@ -85,12 +88,30 @@ def compare(args, seeds, outcomes):
     sys.stdout.flush()
 
 
+def compare_varied(args, seeds, outcomes):
+    texts = [(seed, text) for seed in seeds
+             for text in varied_literals.texts(KINDS[args.kind or MIX[seed % len(MIX)]].statement(seed), seed)]
+    ours, theirs = (answers(port, [text for _, text in texts], args.set) for port in (args.ours, args.theirs))
+    doubtful = [(seed, text, a, b) for (seed, text), a, b in zip(texts, ours, theirs) if a != b]
+    outcomes["texts with the same error"] += sum(a == b and bool(accepted.sqlstate(a)) for a, b in zip(ours, theirs))
+    outcomes["texts with the same rows"] += sum(a == b and not accepted.sqlstate(a) for a, b in zip(ours, theirs))
+    alone = answers(args.ours, [one[1] for one in doubtful], args.set + ["plan_cache_mode = force_custom_plan"])
+    for (seed, text, a, b), own in zip(doubtful, alone):
+        outcomes["texts that also differ with their own plans" if a == own else "different"] += 1
+        if a != own:
+            print(f"{MARK}{seed}: {text};")
+            show("ours", a, b)
+            show("oracle", b, a)
+    sys.stdout.flush()
+
+
 def main():
     args = argparse.ArgumentParser()
     args.add_argument("--seed", type=int, default=1)
     args.add_argument("--count", type=int, default=1000)
     args.add_argument("--kind", choices=KINDS, help="default: all of them in turn")
     args.add_argument("--rewrite", action="store_true")
+    args.add_argument("--vary", action="store_true")
     args.add_argument("--set", action="append", default=[], help="in both, such as \"work_mem = '64kB'\"")
     args.add_argument("--ours", type=int, required=True)
     args.add_argument("--theirs", type=int, required=True)
@@ -99,7 +120,7 @@ def main():
     outcomes = collections.Counter(different=0)
     end = args.seed + args.count
     for first in range(args.seed, end, BATCH):
-        compare(args, range(first, min(first + BATCH, end)), outcomes)
+        (compare_varied if args.vary else compare)(args, range(first, min(first + BATCH, end)), outcomes)
     print(f"{args.count} queries from seed {args.seed}")
     for outcome, count in outcomes.most_common():
         print(f"{count:7} {outcome}")

@@ -64,9 +64,12 @@ count_runs_from(struct lab_session *session, const char *format, unsigned first)
     struct counts counts = {0};
     for (unsigned i = 0; i < RUN_COUNT + 2; i++) {
         char chars[TEXT_BYTES];
-        const char *mark = strchr(format, '#');
-        snprintf(chars, sizeof(chars), "%.*s%u%s", (int)(mark - format), format, first + i,
-                 mark + 1);
+        size_t size = 0;
+        for (const char *at = format; *at != '\0'; at++) {
+            char *end = chars + size;
+            size += (size_t)(*at == '#' ? snprintf(end, sizeof(chars) - size, "%u", first + i)
+                                        : snprintf(end, sizeof(chars) - size, "%c", *at));
+        }
         struct sql_text text = {.session = session->session, .chars = chars};
         (void)sql_text_says(&text);
         const struct plan_unit *unit = text.parsed->statements[0].unit;
@@ -135,7 +138,8 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
           "author.id = b.t WHERE a.topic = 2 AND a.id < # GROUP BY name"),
          {0, 0}},
         {"SELECT * FROM t WHERE x LIKE ANY ('{a%,b#%}')", {0, RUN_COUNT}},
-        {"SELECT set_config('a.b', '#', true)", {RUN_COUNT, RUN_COUNT}},
+        {"SELECT set_config('a.b', '#', true)", {0, 0}},
+        {"SELECT set_config('a.b', '#', false)", {RUN_COUNT, RUN_COUNT}},
         {"SELECT f(#, 'x')", {0, 0}},
         {"SELECT f(b => 'x#', a => -1, c => 1.5), g(7, 'a', 'b')", {0, 0}},
         {"SELECT g(#)", {0, 0}},
@@ -153,6 +157,16 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
         {"UPDATE h SET v = 'x' WHERE id = # AND k = 2", {0, 1}},
         {"SELECT * FROM p WHERE id < #", {0, 0}},
         {"SELECT k + # FROM t", {0, 0}},
+        {"SELECT topic FROM post GROUP BY 1 HAVING count(*) > #", {0, 0}},
+        {"SELECT topic, count(*) * # FROM post GROUP BY topic", {0, 0}},
+        {"SELECT count(*) FILTER (WHERE score > #) FROM post", {0, 0}},
+        {"SELECT #, rank() OVER (ORDER BY id) FROM t", {0, 0}},
+        {"UPDATE t SET big = 1 WHERE id = 3 RETURNING big + #", {0, 0}},
+        {("MERGE INTO author USING (VALUES (#, 'a')) s (i, n) ON id = i WHEN MATCHED AND i > #"
+          " THEN UPDATE SET name = '#' WHEN NOT MATCHED THEN INSERT VALUES (i, '#')"),
+         {0, 0}},
+        {"SELECT * FROM generate_series(1, #)", {0, 0}},
+        {"SELECT pg_advisory_xact_lock(#), current_setting('a.b#', true)", {0, 0}},
     };
     struct fixture *f = *state;
     begin_counting(f);
@@ -160,6 +174,34 @@ literals__vary__are_parsed_and_planned_as_needed(void **state)
         const struct counts counts = count_runs(&f->a, cases[i].format);
         if (counts.parses != cases[i].counts.parses || counts.plans != cases[i].counts.plans) {
             fail_msg("%s: %u parses, %u plans", cases[i].format, counts.parses, counts.plans);
+        }
+    }
+}
+
+static void
+steering_literals__have_varied__are_not_parsed(void **state)
+{
+    static const char *const cases[] = {
+        "SELECT * FROM author WHERE COALESCE(id, #) > 7",
+        "SELECT * FROM author WHERE '#' = '' OR name = '#'",
+        "SELECT * FROM author ORDER BY abs(id - #) LIMIT 3",
+        "SELECT * FROM author ORDER BY CASE WHEN id = # THEN 0 ELSE 1 END, id LIMIT 3",
+        "SELECT * FROM author ORDER BY abs(id - #) LIMIT #",
+        "SELECT id / #, count(*) FROM author GROUP BY id / # HAVING id / # > 1 ORDER BY id / #",
+        "SELECT DISTINCT id % # FROM author ORDER BY id % #",
+        "SELECT sum(score * #), array_agg(DISTINCT t % # ORDER BY t % #) FROM post",
+        "SELECT * FROM (SELECT id + # AS a FROM author) s WHERE a > 5",
+        "SELECT id, '#' FROM author WHERE id = 1 UNION SELECT #, 'b'",
+        "SELECT lag(id, #) OVER (ORDER BY id) FROM author",
+        "SELECT id FROM t WHERE k * # = 3",
+    };
+    struct fixture *f = *state;
+    begin_counting(f);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        (void)count_runs_from(&f->a, cases[i], 100);
+        const struct counts counts = count_runs_from(&f->a, cases[i], 122);
+        if (counts.parses + counts.plans > 0) {
+            fail_msg("%s: %u parses, %u plans", cases[i], counts.parses, counts.plans);
         }
     }
 }
@@ -247,6 +289,8 @@ values__need_other_plans__get_them_and_share_them(void **state)
         {"* FROM s WHERE (owner = 7 AND id > 2) OR (state = 1 AND owner = ",
          {"7", "0", "14"},
          ")"},
+        {"* FROM s WHERE id % ", {"7", "1000", "9"}, " = 5"},
+        {"* FROM s WHERE owner = 7 OR 1 = ", {"0", "1", "2"}, ""},
         {"* FROM s WHERE tags @> ", {"'{0}'", "'{17}'", "'{}'"}, ""},
         {"* FROM s WHERE owner = ", {"0", "7", "14"}, " ORDER BY id LIMIT 2"},
         {"* FROM s JOIN s o ON o.id = s.id + 1 WHERE s.owner = ", {"0", "7", "1"}, ""},
@@ -258,13 +302,13 @@ values__need_other_plans__get_them_and_share_them(void **state)
            " g % 4, 'n' || g, ARRAY[0, g] FROM generate_series(1, 5000) g;"
            "CREATE INDEX ON s (owner); CREATE INDEX ON s (name) WHERE state = 2;"
            "CREATE INDEX ON s (name text_pattern_ops, id); CREATE INDEX ON s USING gin (tags);"
-           "ANALYZE s");
+           "CREATE INDEX ON s ((id % 1000)); ANALYZE s");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        for (unsigned run = 0; run < 12; run++) {
+        for (unsigned run = 0; run < 18; run++) {
             char text[TEXT_BYTES];
             snprintf(text, sizeof(text), "SELECT %u, %s%s%s", run, cases[i].before,
                      cases[i].values[run % 3], cases[i].after);
-            if (!shares_own_scans(f, text) && run >= 9) {
+            if (!shares_own_scans(f, text) && run >= 15) {
                 fail_msg("%s is planned anew", text);
             }
         }
@@ -431,6 +475,20 @@ static const char *const formats[] = {
     "SELECT COALESCE(j::text, #s), greatest(k, #n), #n * 1.0, #s::char(2) FROM t ORDER BY id",
     "SELECT k + #o, id FROM t ORDER BY k + #o, id",
     "SELECT #o AS a, #o AS a FROM t ORDER BY a",
+    "SELECT k * #o, sum(id * #o) FROM t GROUP BY k * #o HAVING k * #o < sum(id * #o) ORDER BY "
+    "1",
+    "SELECT k * #o FROM t GROUP BY ROLLUP (k, k * #o, k * #o) ORDER BY 1",
+    "SELECT k * -#o, k * 0#o FROM t GROUP BY k * - #o, k * #o ORDER BY 1",
+    "SELECT DISTINCT ON (k / #o) id FROM t ORDER BY k / #o, id",
+    "SELECT array_agg(DISTINCT k / #o ORDER BY k / #o), count(*) FILTER (WHERE k > #o) FROM t",
+    "SELECT sum((SELECT #o)), sum((SELECT #o)) FROM t GROUP BY (SELECT #o)",
+    "SELECT sum(id * #o) OVER (ORDER BY k / #o), sum(id * #o) OVER (ORDER BY k / #o) FROM t",
+    "SELECT generate_series(1, #o), generate_series(1, #o) ORDER BY generate_series(1, #o)",
+    "SELECT * FROM (SELECT #o a, id FROM t UNION ALL SELECT #o, #k) s WHERE a = #o ORDER BY id",
+    "SELECT id FROM t WHERE 1 / (k - 3) > 0 AND #o = #o",
+    "SELECT id FROM t ORDER BY CASE #o WHEN 1 THEN id WHEN #o THEN -id END, abs(k - #o), id",
+    ("MERGE INTO t USING (SELECT #k i, #s v) s ON id = i AND k <> #o WHEN MATCHED AND k > #o"
+     " THEN UPDATE SET big = #n WHEN NOT MATCHED THEN INSERT (id, s) VALUES (i + #o, v)"),
     "SELECT count(*) + #o, max(k + #o), (SELECT x FROM t WHERE id = #k) FROM t WHERE k > #o",
     "SELECT id FROM (SELECT id, row_number() OVER (ORDER BY id) r FROM t) s WHERE r <= #o",
     "SELECT id FROM t WHERE k = (SELECT k FROM t WHERE big = #k) AND id = ANY (#a)",
@@ -613,6 +671,7 @@ main(void)
         cmocka_unit_test_setup_teardown(limit_or_offset__new_values__are_not_parsed,
                                         fixture_open, fixture_close),
         CASE(literals__vary__are_parsed_and_planned_as_needed),
+        CASE(steering_literals__have_varied__are_not_parsed),
         CASE(partitioned_table__plan_is_shared__locks_only_the_chosen_partition),
         CASE(values__need_other_plans__get_them_and_share_them),
         CASE(table_without_statistics__grows__gets_a_new_plan),
