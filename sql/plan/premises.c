@@ -1,11 +1,13 @@
 /* premises.c: see premises.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/premises.h"
 #include "sql/bind/implied.h"
+#include "sql/types/array.h"
 
 #define PREMISES_MAX 256U /* more of them take longer to check than a plan takes to make */
 /* The factors by which the estimates differ from those of the plan may multiply to this. */
 #define DRIFT_MAX 3.0
-#define ROWS_MAX 1e9 /* for a share of rows whose number is not known */
+#define ELEMENTS_MAX 32 /* of an array whose elements become parameters */
+#define ROWS_MAX 1e9    /* for a share of rows whose number is not known */
 
 struct noted {
     struct noted *next;
@@ -351,6 +353,67 @@ premises__finish(struct premises *premises)
     premises->values = NULL;
     premises->scratch = NULL;
     return !premises->is_given_up && !premises->is_full;
+}
+
+/* ---- arrays ---- */
+
+/* inquiry_fn. It finds nothing for an array that is empty or too long. */
+static struct finding
+find_element_count(struct planner *pl, const struct inquiry *inquiry)
+{
+    UNUSED(pl);
+    const struct expr *array = inquiry->exprs[0];
+    const unsigned count = array_open(array->type, array->constant.bytes).count;
+    return count > 0 && count <= ELEMENTS_MAX
+               ? (struct finding){.is_known = true, .value.u32 = count}
+               : (struct finding){0};
+}
+
+/* inquiry_fn. The second expression tells which element, from 0. */
+static struct finding
+find_element(struct planner *pl, const struct inquiry *inquiry)
+{
+    UNUSED(pl);
+    struct array array = array_open(inquiry->exprs[0]->type, inquiry->exprs[0]->constant.bytes);
+    struct finding finding = {0};
+    for (unsigned i = 0; i <= inquiry->exprs[1]->constant.u32; i++) {
+        finding.is_known = array_next(&array, &finding.value);
+    }
+    return finding;
+}
+
+struct expr *
+premises__list_elements(const struct planner *pl, struct expr *array)
+{
+    struct expr no = {.kind = EXPR_CONST, .type = TYPE_INT4, .typmod = -1};
+    const struct expr *exprs[] = {array, &no};
+    const struct premise *length =
+        premises__ask(pl, &(struct inquiry){.find = find_element_count,
+                                            .use = FINDING_DECISION,
+                                            .type = TYPE_INT4,
+                                            .count = 1,
+                                            .exprs = exprs});
+    if (length == NULL || !length->finding.is_known) {
+        premises__give_up(pl);
+        return array;
+    }
+    struct expr *list = arena_new(pl->cx->arena, struct expr);
+    *list = (struct expr){.kind = EXPR_ARRAY, .type = array->type, .typmod = -1};
+    list->arg_count = length->finding.value.u32;
+    list->args = arena_array(pl->cx->arena, struct expr *, list->arg_count);
+    for (; no.constant.u32 < list->arg_count; no.constant.u32++) {
+        const struct premise *element =
+            premises__ask(pl, &(struct inquiry){.find = find_element,
+                                                .use = FINDING_PARAM,
+                                                .type = array->type->element_type,
+                                                .count = 2,
+                                                .exprs = exprs});
+        if (element == NULL) { /* there are too many premises */
+            return array;
+        }
+        list->args[no.constant.u32] = (struct expr *)element->expr;
+    }
+    return list;
 }
 
 /* ---- implications ---- */

@@ -74,6 +74,9 @@ void premises__give_up(const struct planner *pl);
 /* Returns false if the plan must not be used. */
 bool premises__finish(struct premises *premises);
 
+/* Returns an ARRAY[..] of further parameters that has the elements of the parameter `array`,
+ * but not its dimensions. Without premises, or for a long array, it returns `array`. */
+struct expr *premises__list_elements(const struct planner *pl, struct expr *array);
 /* expr_is_implied(), also for expressions with parameters. */
 bool plan__is_implied(const struct planner *pl, const struct expr *wanted,
                       const struct expr *const *given, unsigned count);

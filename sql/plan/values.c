@@ -77,7 +77,10 @@ fold(struct planner *pl, struct expr **expr_io)
     }
     if (expr->kind == EXPR_ANY_ARRAY && !expr->op.negated &&
         expr__is_client_param(expr->args[1]) && !is_equality(expr->op.func)) {
-        premises__give_up(pl); /* each element may get a scan: index_union.c */
+        /* Each element may get a scan: index_union.c. */
+        *expr_io = expr__with_arg(pl->cx->arena, expr, expr, 1,
+                                  premises__list_elements(pl, expr->args[1]));
+        return STATUS_OK;
     }
     for (unsigned i = 0; i < expr->arg_count; i++) {
         if (!premises__see(pl, expr->args[i])) {

@@ -25,6 +25,13 @@ struct lifted_literal {
     struct slice fixed; /* the spelling that it must have; empty: it is a parameter */
 };
 
+/* `no` counts from the statement's first literal, as everywhere in this file. */
+static const struct shape_literal *
+literal_at(const struct lifted *lifted, const struct shape *shape, unsigned no)
+{
+    return shape_literal(shape, lifted->first_no + no);
+}
+
 static struct slice
 spelling(const char *text, const struct shape_literal *literal)
 {
@@ -34,12 +41,11 @@ spelling(const char *text, const struct shape_literal *literal)
 /* A string that only an explicit cast would cut to its length is refused, too. */
 static bool
 read_param(struct sql_context *cx, const struct lifted_param *param, const char *text,
-           const struct shape *shape, struct value *value_out)
+           const struct shape_literal *literal, struct value *value_out)
 {
     static const struct type *const number_types[] = {[LITERAL_INT4] = TYPE_INT4,
                                                       [LITERAL_INT8] = TYPE_INT8,
                                                       [LITERAL_NUMERIC] = TYPE_NUMERIC};
-    const struct shape_literal *literal = shape_literal(shape, param->literal_no);
     const struct type *type = param->expr->type;
     const int32_t typmod = param->expr->typmod;
     struct diag ignored;
@@ -88,13 +94,13 @@ find_literal(const struct lifter *l, int position, struct lifted_param *param_ou
 {
     for (int sign_size = 0; position > 0 && sign_size <= 1; sign_size++) {
         const int start = position + sign_size;
-        const int *found = bsearch(&start, l->positions, shape_literal_count(&l->shape),
-                                   sizeof(int), compare_position);
+        const int *found = bsearch(&start, l->positions, l->lifted->literal_count, sizeof(int),
+                                   compare_position);
         if (found != NULL) {
             *param_out = (struct lifted_param){.literal_no = (unsigned)(found - l->positions),
                                                .is_negated = sign_size == 1};
-            return sign_size == 0 ||
-                   follows_minus(l->text, shape_literal(&l->shape, param_out->literal_no));
+            return sign_size == 0 || follows_minus(l->text, literal_at(l->lifted, &l->shape,
+                                                                       param_out->literal_no));
         }
     }
     return false;
@@ -124,8 +130,8 @@ follow_match(struct lifter *l, const struct literal_match *match)
     const bool has_a = find_literal(l, match->positions[0], &a);
     const bool has_b = find_literal(l, match->positions[1], &b);
     if (has_a && has_b && a.is_negated == b.is_negated &&
-        slice_equal(spelling(l->text, shape_literal(&l->shape, a.literal_no)),
-                    spelling(l->text, shape_literal(&l->shape, b.literal_no)))) {
+        slice_equal(spelling(l->text, literal_at(l->lifted, &l->shape, a.literal_no)),
+                    spelling(l->text, literal_at(l->lifted, &l->shape, b.literal_no)))) {
         const unsigned of_a = find_leader(l->lifted, a.literal_no);
         const unsigned of_b = find_leader(l->lifted, b.literal_no);
         struct lifted_literal *follower = &l->lifted->literals[MAX(of_a, of_b)];
@@ -152,9 +158,11 @@ note_use(void *arg, struct expr *constant, enum literal_use use)
         return;
     }
     param.expr = constant;
-    const bool differs = use == LITERAL_FREE &&
-                         !(read_param(l->cx, &param, l->text, &l->shape, &read.constant) &&
-                           expr_equal(&read, constant));
+    const bool differs =
+        use == LITERAL_FREE &&
+        !(read_param(l->cx, &param, l->text, literal_at(l->lifted, &l->shape, param.literal_no),
+                     &read.constant) &&
+          expr_equal(&read, constant));
     add_use(l, param.literal_no, differs ? LITERAL_FIXED : use);
 }
 
@@ -162,16 +170,16 @@ note_use(void *arg, struct expr *constant, enum literal_use use)
 static void
 choose_params(struct lifter *l, const struct lift_request *request)
 {
-    for (unsigned i = 0; i < shape_literal_count(&l->shape); i++) {
+    for (unsigned i = 0; i < l->lifted->literal_count; i++) {
         struct lifted_literal *literal = &l->lifted->literals[i];
         literal->leader_no = find_leader(l->lifted, i);
         literal->use = literal->use == LITERAL_UNUSED ? LITERAL_FIXED : literal->use;
-        const bool is_lifted =
-            literal->use == LITERAL_FREE ||
-            (literal->use == LITERAL_STEERS && request->varied != NULL && request->varied[i]) ||
-            (literal->use == LITERAL_COUNTS && request->opens_counts);
+        const bool is_lifted = literal->use == LITERAL_FREE ||
+                               (literal->use == LITERAL_STEERS && request->varied != NULL &&
+                                request->varied[l->lifted->first_no + i]) ||
+                               (literal->use == LITERAL_COUNTS && request->opens_counts);
         if (!is_lifted) {
-            literal->fixed = spelling(l->text, shape_literal(&l->shape, i));
+            literal->fixed = spelling(l->text, literal_at(l->lifted, &l->shape, i));
         }
     }
 }
@@ -222,15 +230,21 @@ lift(void *arg, struct expr *expr, unsigned depth)
 }
 
 static void
-place_literals(struct lifter *l)
+place_literals(struct lifter *l, const struct lift_request *request)
 {
-    const unsigned literal_count = shape_literal_count(&l->shape);
+    for (unsigned i = 0; i < shape_literal_count(&l->shape); i++) {
+        const unsigned offset = shape_literal(&l->shape, i)->offset;
+        l->lifted->first_no += offset < request->offset;
+        l->lifted->literal_count +=
+            offset >= request->offset && offset < request->offset + request->size;
+    }
+    const unsigned literal_count = l->lifted->literal_count;
     l->positions = arena_array(l->cx->arena, int, literal_count);
     l->last_param_no = arena_array(l->cx->arena, unsigned, literal_count);
     l->lifted->literals = arena_array(l->cx->arena, struct lifted_literal, literal_count);
     int position = 1;
     for (unsigned i = 0, at = 0; i < literal_count; i++) {
-        for (; at < shape_literal(&l->shape, i)->offset; at++) {
+        for (; at < literal_at(l->lifted, &l->shape, i)->offset; at++) {
             position += ((uint8_t)l->text[at] & 0xc0) != 0x80;
         }
         l->positions[i] = position;
@@ -245,7 +259,7 @@ lifted_make(struct sql_context *cx, const struct lift_request *request)
     struct lifter l = {.cx = cx, .text = request->text, .lifted = lifted};
     const bool has_shape = shape_read(slice_from_text(l.text), &l.shape);
     ASSERT(has_shape);
-    place_literals(&l);
+    place_literals(&l, request);
     literal_matches_add_repeats(request->matches, request->query);
     for (const struct literal_match *one = request->matches->first; one != NULL;
          one = one->next) {
@@ -256,7 +270,6 @@ lifted_make(struct sql_context *cx, const struct lift_request *request)
     query_walk(request->query, 0, lift, &l);
     lifted->params = arena_array(cx->arena, struct lifted_param, lifted->count);
     lifted->values = arena_array(cx->arena, struct value, lifted->count);
-    lifted->has_open_counts = request->opens_counts;
     if (lifted->count > 0) {
         memcpy(lifted->params, l.params.data, l.params.size);
         memcpy(lifted->values, l.values.data, l.values.size);
@@ -286,8 +299,9 @@ literal_fits(const struct lifted *lifted, const char *text, const struct shape *
     const unsigned leader_no = lifted->literals[no].leader_no;
     const struct slice fixed = lifted->literals[leader_no].fixed;
     return (fixed.size == 0 && leader_no == no) ||
-           slice_equal(fixed.size > 0 ? fixed : spelling(text, shape_literal(shape, leader_no)),
-                       spelling(text, shape_literal(shape, no)));
+           slice_equal(fixed.size > 0 ? fixed
+                                      : spelling(text, literal_at(lifted, shape, leader_no)),
+                       spelling(text, literal_at(lifted, shape, no)));
 }
 
 static enum literal_use
@@ -296,36 +310,25 @@ use_of(const struct lifted *lifted, unsigned no)
     return lifted->literals[lifted->literals[no].leader_no].use;
 }
 
-bool
-lifted_fits(const struct lifted *lifted, const char *text, const struct shape *shape)
-{
-    for (unsigned i = 0; i < shape_literal_count(shape); i++) {
-        if (!literal_fits(lifted, text, shape, i)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-bool
-lifted_counts_keep_out(const struct lifted *lifted, const char *text, const struct shape *shape)
+enum literal_use
+lifted_misfit(const struct lifted *lifted, const char *text, const struct shape *shape)
 {
     enum literal_use worst = LITERAL_UNUSED;
-    for (unsigned i = 0; i < shape_literal_count(shape); i++) {
+    for (unsigned i = 0; i < lifted->literal_count; i++) {
         if (!literal_fits(lifted, text, shape, i)) {
             worst = MAX(worst, use_of(lifted, i));
         }
     }
-    return worst == LITERAL_COUNTS;
+    return worst;
 }
 
 uint64_t
 lifted_hash_fixed(const struct lifted *lifted, const char *text, const struct shape *shape)
 {
     uint64_t hash = 0;
-    for (unsigned i = 0; i < shape_literal_count(shape); i++) {
+    for (unsigned i = 0; i < lifted->literal_count; i++) {
         if (use_of(lifted, i) >= LITERAL_COUNTS) {
-            hash = hash64(spelling(text, shape_literal(shape, i)), hash);
+            hash = hash64(spelling(text, literal_at(lifted, shape, i)), hash);
         }
     }
     return hash;
@@ -335,9 +338,10 @@ void
 lifted_note_varied(const struct lifted *lifted, const char *text, const struct shape *shape,
                    bool *varied_io)
 {
-    for (unsigned i = 0; i < shape_literal_count(shape); i++) {
-        varied_io[i] |= lifted->literals[lifted->literals[i].leader_no].fixed.size == 0 ||
-                        !literal_fits(lifted, text, shape, i);
+    for (unsigned i = 0; i < lifted->literal_count; i++) {
+        varied_io[lifted->first_no + i] |=
+            lifted->literals[lifted->literals[i].leader_no].fixed.size == 0 ||
+            !literal_fits(lifted, text, shape, i);
     }
 }
 
@@ -347,7 +351,9 @@ lifted_read(struct sql_context *cx, const struct lifted *lifted, const char *tex
 {
     struct value *values = arena_alloc(cx->arena, lifted->count * sizeof(struct value));
     for (unsigned i = 0; i < lifted->count; i++) {
-        if (!read_param(cx, &lifted->params[i], text, shape, &values[i])) {
+        const struct lifted_param *param = &lifted->params[i];
+        if (!read_param(cx, param, text, literal_at(lifted, shape, param->literal_no),
+                        &values[i])) {
             return NULL;
         }
     }

@@ -1,7 +1,7 @@
 /* lifted.h: literals that have become parameters of a plan, so that it serves other texts.
  *
- * Promises: a text of the same shape that lifted_fits() and whose values can be read gets from
- *           that plan the answer that it would get from its own.
+ * Promises: a text of the same shape that has no lifted_misfit() and whose values can be read
+ *           gets from that plan the answer that it would get from its own.
  * Owns:     all lies in the arena of the plan.
  * Thread:   the session's.
  * See:      docs/adr/0102-plans-by-shape.md
@@ -12,19 +12,21 @@
 #include "sql/parse/shape.h"
 
 struct lifted {
-    unsigned count;                  /* of parameters */
-    struct lifted_param *params;     /* $1 first */
-    struct value *values;            /* in the text that was bound */
-    struct lifted_literal *literals; /* in the order of the text */
-    struct lifted_node *nodes;       /* the constants that have become parameters */
-    bool has_open_counts;            /* the literals of LIMIT and OFFSET are parameters, too */
+    unsigned count;                   /* of parameters */
+    struct lifted_param *params;      /* $1 first */
+    struct value *values;             /* in the text that was bound */
+    unsigned first_no, literal_count; /* the literals of the text that its statement has */
+    struct lifted_literal *literals;  /* one for each of those */
+    struct lifted_node *nodes;        /* the constants that have become parameters */
 };
 
 struct lift_request {
     const char *text;
-    struct query *query; /* it was just bound from `text`, with `matches` */
+    unsigned offset, size; /* of the statement in the text */
+    struct query *query;   /* it was just bound from `text`, with `matches` */
     struct literal_matches *matches;
-    const bool *varied; /* by literal: lift it even if it steers the plan; or NULL */
+    const bool
+        *varied; /* by literal of the text: lift it even if it steers the plan; or NULL */
     bool opens_counts;
 };
 
@@ -33,11 +35,10 @@ struct lifted *lifted_make(struct sql_context *cx, const struct lift_request *re
 /* Makes constants of them again. */
 void lifted_undo(const struct lifted *lifted);
 
-/* `shape` is that of `text`, and has the key of the text that was bound. */
-bool lifted_fits(const struct lifted *lifted, const char *text, const struct shape *shape);
-/* Would a plan for both texts be possible, but only with parameters in LIMIT and OFFSET? */
-bool lifted_counts_keep_out(const struct lifted *lifted, const char *text,
-                            const struct shape *shape);
+/* Returns the highest use of a literal that `text` spells in a way that the plan cannot take,
+ * or LITERAL_UNUSED if it fits. `shape` is that of `text`, with the key of the bound text. */
+enum literal_use lifted_misfit(const struct lifted *lifted, const char *text,
+                               const struct shape *shape);
 /* Returns a hash of the literals that are fixed in any plan, and of LIMIT and OFFSET. */
 uint64_t lifted_hash_fixed(const struct lifted *lifted, const char *text,
                            const struct shape *shape);

@@ -422,8 +422,9 @@ make_unit_by(struct sql_session *session, struct compiled *compiled,
     session->cache.planning_count++;
     enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
-        status = prepared->is_model ? shapes_plan_model(&cx, prepared, &matches, unit)
-                                    : plan_query(&cx, unit->query, &unit->plan);
+        status = prepared->is_model
+                     ? shapes_plan_model(&cx, prepared, compiled->ast, &matches, unit)
+                     : plan_query(&cx, unit->query, &unit->plan);
     }
     session->cache.planning_count--;
     if (status == STATUS_OK && names.is_of_snapshot) {

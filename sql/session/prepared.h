@@ -99,6 +99,7 @@ struct compiled {
     struct plan_unit *unit; /* of the query, or of the one that EXPLAIN shows; else NULL */
     unsigned column_count;  /* of utility statements that return rows */
     const struct sql_column *columns;
+    const struct value *lifted_values; /* in a copy of a model: for the parameters of `unit` */
 };
 
 static inline const struct type *const *
@@ -176,7 +177,7 @@ struct sql_prepared {
     bool is_model;              /* other texts get its plan: shapes.h */
     bool is_detached;           /* it is a copy of a model, and has its own tree by now */
     struct sql_prepared *model; /* of a copy: a reference; else NULL */
-    const struct value *lifted_values;          /* of a copy, for the parameters of that plan */
+    const struct shape_literal *literals;       /* of a model: those of its text */
     const struct literal_basis *first_literals; /* lent for its next plan, or NULL */
     struct repetition *repetition; /* in `arena`, or NULL; such a text is not in the cache */
 };

@@ -172,7 +172,7 @@ run_plan(struct sql_session *session, struct run *run, struct sql_result *result
     const struct lifted *lifted = run->compiled->unit->lifted;
     if (lifted != NULL) {
         run->cx.params =
-            run->prepared->is_model ? lifted->values : run->prepared->lifted_values;
+            run->prepared->is_model ? lifted->values : run->compiled->lifted_values;
         run->cx.param_count = lifted->count;
     }
     TRY(plan_unit_for_run(run->compiled->unit, &run->cx, &run->unit));

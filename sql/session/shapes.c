@@ -4,6 +4,7 @@
 #include "base/memory.h"
 #include "sql/session/lifted.h"
 #include "sql/session/plan_shelf.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 
@@ -27,9 +28,9 @@ struct model {
     struct seen *seen;             /* NULL once it has served another text */
     struct slice key;              /* in the arena of `prepared` */
     struct sql_prepared *prepared; /* a reference */
-    bool wants_open;               /* for its first plan */
-    const bool *varied;            /* the same; in the arena of `prepared`, or NULL */
-    size_t plan_bytes;             /* when the sizes of all models were last added up */
+    bool is_open;
+    const bool *varied; /* for its first plans; in that arena, or NULL */
+    size_t plan_bytes;  /* when the sizes of all models were last added up */
 };
 
 /* Several models have one key if their fixed literals differ. A literal that steers the plan is
@@ -82,7 +83,7 @@ shapes_shelve(struct sql_session *session)
     while (shapes != NULL && shapes->count > 0) {
         const struct model *model = &shapes->models[--shapes->count];
         const struct plan_unit *unit = model->prepared->statements[0].unit;
-        if (unit != NULL && unit->lifted != NULL && !unit->lifted->has_open_counts) {
+        if (unit != NULL && unit->lifted != NULL && !model->is_open) {
             plan_shelf_put(session, (struct shelved){model->hash, model->key, model->prepared});
         } else {
             prepared_unref(model->prepared);
@@ -128,55 +129,146 @@ bytes_of_models(const struct shapes *shapes)
     size_t bytes = 0;
     for (unsigned i = 0; i < shapes->count; i++) {
         const struct sql_prepared *model = shapes->models[i].prepared;
-        const struct plan_unit *unit = model->statements[0].unit;
         bytes += prepared__bytes(model);
-        bytes += unit == NULL || unit->idle == NULL ? 0 : execution_bytes(unit->idle);
+        for (unsigned k = 0; k < model->count; k++) {
+            const struct plan_unit *unit = model->statements[k].unit;
+            bytes += unit == NULL || unit->idle == NULL ? 0 : execution_bytes(unit->idle);
+        }
     }
     return bytes;
 }
 
+/* ---- the statements of a model in another text of its shape ---- */
+
+/* Gives their places one after another. */
+struct statement_walk {
+    const struct sql_prepared *model;
+    const struct shape *shape; /* of the other text */
+    unsigned literal_no;       /* the first that is not passed yet */
+    unsigned shift;            /* by how much the passed ones are longer; it may wrap around */
+};
+
+static unsigned
+walk_to(struct statement_walk *walk, unsigned model_offset)
+{
+    const struct shape_literal *own = walk->model->literals;
+    for (; walk->literal_no < shape_literal_count(walk->shape) &&
+           own[walk->literal_no].offset < model_offset;
+         walk->literal_no++) {
+        walk->shift +=
+            shape_literal(walk->shape, walk->literal_no)->size - own[walk->literal_no].size;
+    }
+    return model_offset + walk->shift;
+}
+
+static struct slice
+next_statement(struct statement_walk *walk, const char *text, const struct ast_statement *ast)
+{
+    const unsigned offset = walk_to(walk, ast->text_offset);
+    return slice_make(text + offset, walk_to(walk, ast->text_offset + ast->text_size) - offset);
+}
+
+/* lifted_misfit() of all statements. One without a plan, like SET, has only fixed literals. */
+static enum literal_use
+misfit_of(const struct sql_prepared *model, const char *text, const struct shape *shape)
+{
+    struct statement_walk walk = {.model = model, .shape = shape};
+    enum literal_use worst = LITERAL_UNUSED;
+    for (unsigned i = 0; i < model->count; i++) {
+        const struct compiled *one = &model->statements[i];
+        if (one->unit != NULL) {
+            const enum literal_use use = lifted_misfit(one->unit->lifted, text, shape);
+            worst = MAX(worst, use);
+        } else if (!slice_equal(next_statement(&walk, text, one->ast),
+                                prepared__statement_text(model, one))) {
+            return LITERAL_FIXED;
+        }
+    }
+    return worst;
+}
+
+/* lifted_hash_fixed() of all statements. */
+static uint64_t
+hash_fixed(const struct sql_prepared *model, const char *text, const struct shape *shape)
+{
+    struct statement_walk walk = {.model = model, .shape = shape};
+    uint64_t hash = 0;
+    for (unsigned i = 0; i < model->count; i++) {
+        const struct compiled *one = &model->statements[i];
+        hash = one->unit != NULL
+                   ? hash_word(hash ^ lifted_hash_fixed(one->unit->lifted, text, shape))
+                   : hash64(next_statement(&walk, text, one->ast), hash);
+    }
+    return hash;
+}
+
 /* ---- copies ---- */
 
-/* Returns NULL if the text has to be bound itself: for the error of a literal, or because a
+/* Returns false if the text has to be bound itself: for the error of a literal, or because a
  * value depends on more than the plan knows. */
+static bool
+read_values(struct sql_context *cx, const struct plan_unit *unit, const char *text,
+            struct compiled *copy)
+{
+    cx->now_was_read = cx->style_was_read = false;
+    copy->lifted_values = lifted_read(cx, unit->lifted, text, &cx->session->cache.shapes->last);
+    return copy->lifted_values != NULL && !cx->now_was_read &&
+           (!cx->style_was_read || unit->style_was_read);
+}
+
+/* Returns NULL as read_values() returns false. */
+static struct compiled *
+copy_statements(struct sql_session *session, const struct sql_prepared *model, const char *text,
+                struct arena *arena)
+{
+    struct compiled *copies = arena_array(arena, struct compiled, model->count);
+    struct statement_walk walk = {.model = model, .shape = &session->cache.shapes->last};
+    struct sql_context cx = session->cx;
+    cx.arena = arena;
+    for (unsigned i = 0; i < model->count; i++) {
+        const struct plan_unit *unit = model->statements[i].unit;
+        if (unit != NULL && !read_values(&cx, unit, text, &copies[i])) {
+            return NULL;
+        }
+    }
+    for (unsigned i = 0; i < model->count; i++) {
+        const struct compiled *original = &model->statements[i];
+        const struct slice statement = next_statement(&walk, text, original->ast);
+        struct ast_statement *ast = arena_alloc(arena, sizeof(*ast));
+        *ast = *original->ast;
+        ast->text_offset = (unsigned)((const char *)statement.data - text);
+        ast->text_size = (unsigned)statement.size;
+        copies[i].ast = ast;
+        copies[i].params = original->params; /* there are none */
+        copies[i].fingerprint = original->fingerprint;
+        copies[i].unit = original->unit != NULL ? plan_unit_ref(original->unit) : NULL;
+    }
+    return copies;
+}
+
 static struct sql_prepared *
 copy_of(struct sql_session *session, struct sql_prepared *model, struct slice text)
 {
-    const struct compiled *original = &model->statements[0];
     struct arena arena;
     arena_init(&arena);
     arena.budget_bytes = session->settings.statement_memory_bytes;
     const char *chars = arena_strndup(&arena, text.data, text.size);
-    struct sql_context cx = session->cx;
-    cx.arena = &arena;
-    cx.now_was_read = cx.style_was_read = false;
-    const struct value *values =
-        lifted_read(&cx, original->unit->lifted, chars, &session->cache.shapes->last);
-    if (values == NULL || cx.now_was_read ||
-        (cx.style_was_read && !original->unit->style_was_read)) {
+    struct compiled *statements = copy_statements(session, model, chars, &arena);
+    if (statements == NULL) {
         arena_deinit(&arena);
         return NULL;
     }
-    struct ast_statement *ast = arena_alloc(&arena, sizeof(*ast));
-    *ast = *original->ast;
-    ast->text_size = (unsigned)(ast->text_size + text.size - strlen(model->text));
-    struct compiled *compiled = arena_new(&arena, struct compiled);
-    compiled->ast = ast;
-    compiled->params = original->params; /* there are none */
-    compiled->fingerprint = original->fingerprint;
-    compiled->unit = plan_unit_ref(original->unit);
     struct sql_prepared *copy = arena_new(&arena, struct sql_prepared);
     copy->reference_count = 1;
     copy->text = chars;
     copy->text_no = ++session->cache.last_text_no;
     copy->given = model->given;
-    copy->count = 1;
-    copy->statements = compiled;
+    copy->count = model->count;
+    copy->statements = statements;
     copy->needs_primary = model->needs_primary;
     copy->commits_midway = model->commits_midway;
     copy->calls = model->calls;
     copy->model = prepared_ref(model);
-    copy->lifted_values = values;
     copy->arena = arena;
     return copy;
 }
@@ -190,7 +282,10 @@ shapes_detach(struct sql_session *session, struct sql_prepared *prepared, struct
     forget_model(session->cache.shapes, prepared->model);
     struct parsed_script script;
     TRY(parse_script(prepared->text, &prepared->arena, &script, diag));
-    prepared->statements[0].ast = script.statements[0];
+    ASSERT(script.count == prepared->count);
+    for (unsigned i = 0; i < script.count; i++) {
+        prepared->statements[i].ast = script.statements[i];
+    }
     prepared->is_detached = true;
     return STATUS_OK;
 }
@@ -225,14 +320,27 @@ note_seen(struct sql_session *session, uint64_t hash)
     return seen->pause == 0;
 }
 
-/* Whether the plan has outlived a DDL shows when a copy is compiled. */
+static bool
+has_shared_plan(const struct ast_statement *ast)
+{
+    return statement_is_query(ast) || ast->kind == AST_CALL;
+}
+
+/* Whether a plan has outlived a DDL shows when a copy is compiled. */
 static bool
 is_usable(const struct sql_session *session, const struct sql_prepared *model)
 {
-    const struct plan_unit *unit = model->statements[0].unit;
-    return unit != NULL && unit->lifted != NULL &&
-           (prepared__is_current(session, model) ||
-            (prepared__suits_settings(session, unit) && plan_unit_may_outlive(unit, session)));
+    const bool is_current = prepared__is_current(session, model);
+    for (unsigned i = 0; i < model->count; i++) {
+        const struct plan_unit *unit = model->statements[i].unit;
+        if (has_shared_plan(model->statements[i].ast) &&
+            !(unit != NULL && unit->lifted != NULL &&
+              (is_current || (prepared__suits_settings(session, unit) &&
+                              plan_unit_may_outlive(unit, session))))) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* What is known of a text that no model with fixed LIMIT and OFFSET fits. */
@@ -247,7 +355,7 @@ find_model(struct sql_session *session, const char *text, uint64_t hash,
            struct near_models *near_out)
 {
     struct shapes *shapes = session->cache.shapes;
-    const struct lifted *other = NULL;
+    const struct sql_prepared *other = NULL;
     for (unsigned i = shapes->count; i-- > 0;) {
         struct model *model = &shapes->models[i];
         if (model->hash != hash || !slice_equal(model->key, buf_slice(&shapes->last.key))) {
@@ -257,16 +365,17 @@ find_model(struct sql_session *session, const char *text, uint64_t hash,
             forget(shapes, i);
             continue;
         }
-        other = model->prepared->statements[0].unit->lifted;
-        if (!lifted_fits(other, text, &shapes->last)) {
-            near_out->may_open |= lifted_counts_keep_out(other, text, &shapes->last);
-        } else if (other->has_open_counts) {
+        other = model->prepared;
+        const enum literal_use misfit = misfit_of(other, text, &shapes->last);
+        if (misfit != LITERAL_UNUSED) {
+            near_out->may_open |= misfit == LITERAL_COUNTS;
+        } else if (model->is_open) {
             near_out->open = model->prepared;
         } else {
             return model;
         }
     }
-    near_out->fixed = other == NULL ? 0 : lifted_hash_fixed(other, text, &shapes->last);
+    near_out->fixed = other == NULL ? 0 : hash_fixed(other, text, &shapes->last);
     return NULL;
 }
 
@@ -280,9 +389,13 @@ note_varied(struct shapes *shapes, const char *text)
     }
     for (unsigned i = 0; i < shapes->count; i++) {
         const struct model *model = &shapes->models[i];
-        if (slice_equal(model->key, buf_slice(&shapes->last.key))) {
-            lifted_note_varied(model->prepared->statements[0].unit->lifted, text, &shapes->last,
-                               (bool *)shapes->varied.data);
+        const bool has_shape = slice_equal(model->key, buf_slice(&shapes->last.key));
+        for (unsigned k = 0; has_shape && k < model->prepared->count; k++) {
+            const struct plan_unit *unit = model->prepared->statements[k].unit;
+            if (unit != NULL) {
+                lifted_note_varied(unit->lifted, text, &shapes->last,
+                                   (bool *)shapes->varied.data);
+            }
         }
     }
 }
@@ -293,7 +406,7 @@ has_last_shape(struct sql_session *session, const struct shelved *model, const v
 {
     const struct shape *last = &session->cache.shapes->last;
     return model->prepared->is_model && slice_equal(model->key, buf_slice(&last->key)) &&
-           lifted_fits(model->prepared->statements[0].unit->lifted, text, last);
+           misfit_of(model->prepared, text, last) == LITERAL_UNUSED;
 }
 
 static struct model *
@@ -312,6 +425,17 @@ take_from_shelf(struct sql_session *session, const char *text, uint64_t hash)
     shapes->models[shapes->count] =
         (struct model){.hash = hash, .key = found.key, .prepared = found.prepared};
     return &shapes->models[shapes->count++];
+}
+
+static unsigned
+most_misses(const struct sql_prepared *model)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < model->count; i++) {
+        const struct plan_unit *unit = model->statements[i].unit;
+        count = MAX(count, unit != NULL ? unit->miss_count : 0);
+    }
+    return count;
 }
 
 struct sql_prepared *
@@ -349,31 +473,44 @@ shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
     model->used_at = ++shapes->clock;
     model->seen = NULL;
     struct sql_prepared *prepared = model->prepared;
-    const struct plan_unit *unit = prepared->statements[0].unit;
-    if (model->plan_bytes != unit->arena.used_bytes) { /* it has got a variant */
-        model->plan_bytes = unit->arena.used_bytes;
+    const unsigned miss_count = most_misses(prepared);
+    if (model->plan_bytes != prepared__bytes(prepared)) { /* it has got a variant */
+        model->plan_bytes = prepared__bytes(prepared);
         while (shapes->count > 1 && bytes_of_models(shapes) > MODELS_BYTES_MAX) {
             forget_oldest(shapes);
         }
     }
-    if (unit->miss_count >= MISSES_MAX) { /* its variants are for values that come no more */
+    if (miss_count >= MISSES_MAX) { /* its variants are for values that come no more */
         forget_model(shapes, prepared);
         return NULL;
     }
-    return unit->miss_count > 1 && may_keep_text && is_recent(shapes, text)
+    return miss_count > 1 && may_keep_text && is_recent(shapes, text)
                ? NULL
                : copy_of(session, prepared, text);
 }
 
 /* ---- models ---- */
 
+/* The other statements change no definition, and their errors have no positions. */
+static bool
+may_be_model(const struct sql_prepared *prepared)
+{
+    bool has_plan = false;
+    for (unsigned i = 0; i < prepared->count; i++) {
+        const struct ast_statement *ast = prepared->statements[i].ast;
+        if (!has_shared_plan(ast) && ast->kind != AST_TRANSACTION && ast->kind != AST_SET) {
+            return false;
+        }
+        has_plan |= has_shared_plan(ast);
+    }
+    return has_plan && prepared->long_names == NULL;
+}
+
 bool
 shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
 {
     struct shapes *shapes = session->cache.shapes;
-    const struct ast_statement *ast = prepared->count == 1 ? prepared->statements[0].ast : NULL;
-    if (ast == NULL || !(statement_is_query(ast) || ast->kind == AST_CALL) ||
-        prepared->long_names != NULL) {
+    if (!may_be_model(prepared)) {
         return false;
     }
     if (!memory_is_plentiful()) {
@@ -390,23 +527,28 @@ shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
                                                      .seen = shapes->last_seen,
                                                      .key = key,
                                                      .prepared = prepared_ref(prepared),
-                                                     .wants_open = shapes->wants_open,
+                                                     .is_open = shapes->wants_open,
                                                      .varied = (const bool *)varied.data};
     prepared->is_model = true;
+    prepared->literals = memcpy(arena_alloc(&prepared->arena, shapes->last.literals.size),
+                                shapes->last.literals.data, shapes->last.literals.size);
     return true;
 }
 
 enum status
 shapes_plan_model(struct sql_context *cx, struct sql_prepared *model,
-                  struct literal_matches *matches, struct plan_unit *unit)
+                  const struct ast_statement *ast, struct literal_matches *matches,
+                  struct plan_unit *unit)
 {
     struct shapes *shapes = cx->session->cache.shapes;
     const struct model *own = model_of(shapes, model);
     const struct lift_request request = {.text = model->text,
+                                         .offset = ast->text_offset,
+                                         .size = ast->text_size,
                                          .query = unit->query,
                                          .matches = matches,
                                          .varied = own != NULL ? own->varied : NULL,
-                                         .opens_counts = own != NULL && own->wants_open};
+                                         .opens_counts = own != NULL && own->is_open};
     /* Rules have copied the literals into other statements. */
     unit->lifted = unit->query->fired != NULL ? NULL : lifted_make(cx, &request);
     enum status status = unit->lifted != NULL && unit->lifted->count > 0
@@ -419,7 +561,7 @@ shapes_plan_model(struct sql_context *cx, struct sql_prepared *model,
         diag_clear(cx->diag);
         status = plan_query(cx, unit->query, &unit->plan);
     }
-    if (model->arena.used_bytes + unit->arena.used_bytes > MODELS_BYTES_MAX / 4) {
+    if (prepared__bytes(model) + unit->arena.used_bytes > MODELS_BYTES_MAX / 4) {
         forget_model(shapes, model);
         return status;
     }

@@ -4,6 +4,8 @@
  *   second text              becomes the model: its free literals are lifted (lifted.h)
  *   further texts            copies, with the model's tree and plan and with their own values
  *
+ * A text of several statements has one model, with a plan for each of its queries.
+ *
  * Promises: a copy is never bound from the model's tree. If the plan does not stand any more,
  *           the copy parses its own text, so errors and their positions are its own.
  * Owns:     the session holds a bounded number and size of models, in its memory account.
@@ -21,11 +23,12 @@ struct sql_prepared *shapes_find(struct sql_session *session, struct slice text,
                                  bool may_keep_text, bool *wants_model_out);
 /* For the text of the last shapes_find(). Returns false if it cannot be a model. */
 bool shapes_keep(struct sql_session *session, struct sql_prepared *prepared);
-/* plan_query() for a model whose query was just bound. */
+/* plan_query() for a statement of a model, whose query was just bound. */
 MUST_CHECK enum status shapes_plan_model(struct sql_context *cx, struct sql_prepared *model,
+                                         const struct ast_statement *ast,
                                          struct literal_matches *matches,
                                          struct plan_unit *unit);
-/* Gives a copy its own tree, and forgets its model. Any other text stays as it is. */
+/* Gives a copy its own trees, and forgets its model. Any other text stays as it is. */
 MUST_CHECK enum status shapes_detach(struct sql_session *session, struct sql_prepared *prepared,
                                      struct diag *diag);
 void shapes_drop(struct sql_session *session);

@@ -6,7 +6,7 @@ import random
 import re
 
 TEXT_COUNT = 10
-TOKEN = re.compile(r"""("[^"]*"|[A-Za-z_$][\w$]*(?:'(?:[^']|'')*')?|'(?:[^']|'')*'|\d+\.\d*(?:e[-+]?\d+)?|\d+(?:e[-+]?\d+)?)""")
+TOKEN = re.compile(r"""("[^"]*"|[A-Za-z_$][\w$]*(?:'(?:[^']|'')*')?|'(?:[^']|'')*'|\d+(?:\.\d*)?(?:e[-+]?\d+)?)""")
 
 
 def other(rng, literal, all_literals):
@@ -15,7 +15,8 @@ def other(rng, literal, all_literals):
     kin = [one for one in all_literals if (one[0] == "'", one.isdigit()) == (is_string, literal.isdigit())]
     if rng.random() < 0.3:
         return rng.choice(kin)
-    places = [at for at, char in enumerate(literal) if char.isdigit()] or [at for at, char in enumerate(literal) if char.islower()]
+    places = [at for at, char in enumerate(literal) if char.isdigit()]
+    places = places or [at for at, char in enumerate(literal) if char.islower()]
     if not places:
         return literal
     at = places[-1]

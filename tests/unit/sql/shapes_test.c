@@ -72,15 +72,19 @@ count_runs_from(struct lab_session *session, const char *format, unsigned first)
         }
         struct sql_text text = {.session = session->session, .chars = chars};
         (void)sql_text_says(&text);
-        const struct plan_unit *unit = text.parsed->statements[0].unit;
         counts.parses += i >= 2 && text.parsed->model == NULL;
         struct sql_script *script;
         struct sql_result result = {0};
         assert_int_equal(sql_text_open_script(&text, &script, &result.diag), STATUS_OK);
-        sql_script_run_next(script, &session->sink, &result);
-        assert_int_not_equal(result.state, SQL_FAILED);
+        for (unsigned no = 0; no < text.parsed->count; no++) {
+            const struct compiled *compiled = &text.parsed->statements[no];
+            const struct plan_unit *unit = compiled->unit;
+            sql_script_run_next(script, &session->sink, &result);
+            assert_int_not_equal(result.state, SQL_FAILED);
+            counts.plans += i >= 2 && statement_planned_query(compiled->ast) != NULL &&
+                            (unit == NULL || unit->miss_count > 0);
+        }
         assert_false(text.parsed->is_detached);
-        counts.plans += i >= 2 && (unit == NULL || unit->miss_count > 0);
         sql_script_close(script);
         sql_text_deinit(&text);
     }
@@ -102,78 +106,84 @@ begin_counting(struct fixture *f)
     expect_state(&f->a, "BEGIN", NULL);
 }
 
+static const struct {
+    const char *format;
+    struct counts counts;
+} counted[] = {
+    {"SELECT * FROM t WHERE id = #", {0, 0}},
+    {"SELECT 'é', 1 FROM t WHERE id = -# ORDER BY 2 LIMIT 5;", {0, 0}},
+    {"SELECT k FROM t WHERE id = '#' AND x = 'it''s' FOR UPDATE", {0, 0}},
+    {"UPDATE t SET n = n + 1.5, big = big - # WHERE id = 3", {0, 0}},
+    {"DELETE FROM t WHERE id = #", {0, 0}},
+    {"INSERT INTO t (id, s, at) VALUES (#, 'x', '2020-01-01 10:00')", {0, 0}},
+    {"INSERT INTO t (id) VALUES (1), (#) ON CONFLICT (id) DO UPDATE SET k = 4", {0, 0}},
+    {"INSERT INTO p VALUES (1, '#')", {0, 0}},
+    {"SELECT * FROM t WHERE id < #", {0, 0}},
+    {"SELECT * FROM t WHERE x LIKE 'ab#%'", {0, 0}},
+    {"SELECT * FROM t WHERE k = # ORDER BY id LIMIT 1", {0, 0}},
+    {"SELECT * FROM t WHERE k = 3 AND big > #", {0, 0}},
+    {"SELECT * FROM t WHERE n > # AND k IN (1, 2, 4)", {0, 0}},
+    {"SELECT * FROM t WHERE x = lower('A#')", {0, 0}},
+    {"SELECT count(*) FROM t WHERE at > now() - interval '# days'", {0, 0}},
+    {"SELECT * FROM t WHERE at > date_trunc('day', timestamptz '2#-01-01')", {0, 0}},
+    {"SELECT COALESCE(k, #), 'a', concat(x, 'b') FROM t ORDER BY id", {0, 0}},
+    {"SELECT EXISTS (SELECT FROM post WHERE topic = 1 AND score > #)", {0, 0}},
+    {"SELECT * FROM post WHERE id = ANY ('{1,2,#}') AND score = 3", {0, 0}},
+    {"SELECT * FROM post WHERE id BETWEEN 50 AND #", {0, 0}},
+    {"SELECT * FROM post WHERE t = (SELECT id FROM author WHERE name = '#')", {0, 0}},
+    {"UPDATE post SET score = least(score + 1, 8) WHERE topic = 1 AND t = #", {0, 0}},
+    {"DELETE FROM post WHERE t = # AND score > 20", {0, 0}},
+    {"INSERT INTO author SELECT #, 'a' WHERE NOT EXISTS (SELECT FROM t WHERE k = 1)", {0, 0}},
+    {("SELECT name, count(*) FROM post a JOIN post b ON b.id = a.t JOIN author ON "
+      "author.id = b.t WHERE a.topic = 2 AND a.id < # GROUP BY name"),
+     {0, 0}},
+    {"SELECT * FROM t WHERE x LIKE ANY ('{a%,b#%}')", {0, 0}},
+    {"SELECT * FROM t WHERE x LIKE ANY (ARRAY['ab#%', NULL, 'c%'])", {0, 0}},
+    {"SAVEPOINT a; UPDATE t SET big = # WHERE id = 3; SELECT FROM t WHERE k = #; RELEASE a",
+     {0, 0}},
+    {"SET LOCAL lock_timeout = 500; DELETE FROM t WHERE id = #", {0, 0}},
+    {"SET LOCAL lock_timeout = #; DELETE FROM t WHERE id = 0", {RUN_COUNT, RUN_COUNT}},
+    {"SELECT set_config('a.b', '#', true)", {0, 0}},
+    {"SELECT set_config('a.b', '#', false)", {RUN_COUNT, RUN_COUNT}},
+    {"SELECT f(#, 'x')", {0, 0}},
+    {"SELECT f(b => 'x#', a => -1, c => 1.5), g(7, 'a', 'b')", {0, 0}},
+    {"SELECT g(#)", {0, 0}},
+    {"SELECT * FROM rows_of(#)", {0, 0}},
+    {"SELECT rows_of(#)", {0, 0}},
+    {"CALL put(#, 'x')", {0, 0}},
+    {"SELECT f(#, 'x') ORDER BY 1", {RUN_COUNT, RUN_COUNT}},
+    {"SELECT * FROM post WHERE topic = 3 AND id < # ORDER BY id DESC LIMIT 5", {0, 0}},
+    {PAGE "WHERE topic = # ORDER BY post.id LIMIT 5", {0, 0}},
+    {PAGE "WHERE post.id > # ORDER BY post.id LIMIT 20", {0, 0}},
+    {PAGE "WHERE score = # ORDER BY post.id LIMIT 5", {0, 0}},
+    {PAGE "WHERE topic = 1 AND name = '#' ORDER BY post.id LIMIT 5", {0, 0}},
+    {PAGE "WHERE topic = # ORDER BY name LIMIT 5", {0, 0}},
+    {"SELECT * FROM h WHERE id = # AND k = 1", {0, 1}},
+    {"UPDATE h SET v = 'x' WHERE id = # AND k = 2", {0, 1}},
+    {"SELECT * FROM p WHERE id < #", {0, 0}},
+    {"SELECT k + # FROM t", {0, 0}},
+    {"SELECT topic FROM post GROUP BY 1 HAVING count(*) > #", {0, 0}},
+    {"SELECT topic, count(*) * # FROM post GROUP BY topic", {0, 0}},
+    {"SELECT count(*) FILTER (WHERE score > #) FROM post", {0, 0}},
+    {"SELECT #, rank() OVER (ORDER BY id) FROM t", {0, 0}},
+    {"UPDATE t SET big = 1 WHERE id = 3 RETURNING big + #", {0, 0}},
+    {("MERGE INTO author USING (VALUES (#, 'a')) s (i, n) ON id = i WHEN MATCHED AND i > #"
+      " THEN UPDATE SET name = '#' WHEN NOT MATCHED THEN INSERT VALUES (i, '#')"),
+     {0, 0}},
+    {"SELECT * FROM generate_series(1, #)", {0, 0}},
+    {"SELECT pg_advisory_xact_lock(#), current_setting('a.b#', true)", {0, 0}},
+};
+
 static void
 literals__vary__are_parsed_and_planned_as_needed(void **state)
 {
-    static const struct {
-        const char *format;
-        struct counts counts;
-    } cases[] = {
-        {"SELECT * FROM t WHERE id = #", {0, 0}},
-        {"SELECT 'é', 1 FROM t WHERE id = -# ORDER BY 2 LIMIT 5;", {0, 0}},
-        {"SELECT k FROM t WHERE id = '#' AND x = 'it''s' FOR UPDATE", {0, 0}},
-        {"UPDATE t SET n = n + 1.5, big = big - # WHERE id = 3", {0, 0}},
-        {"DELETE FROM t WHERE id = #", {0, 0}},
-        {"INSERT INTO t (id, s, at) VALUES (#, 'x', '2020-01-01 10:00')", {0, 0}},
-        {"INSERT INTO t (id) VALUES (1), (#) ON CONFLICT (id) DO UPDATE SET k = 4", {0, 0}},
-        {"INSERT INTO p VALUES (1, '#')", {0, 0}},
-        {"SELECT * FROM t WHERE id < #", {0, 0}},
-        {"SELECT * FROM t WHERE x LIKE 'ab#%'", {0, 0}},
-        {"SELECT * FROM t WHERE k = # ORDER BY id LIMIT 1", {0, 0}},
-        {"SELECT * FROM t WHERE k = 3 AND big > #", {0, 0}},
-        {"SELECT * FROM t WHERE n > # AND k IN (1, 2, 4)", {0, 0}},
-        {"SELECT * FROM t WHERE x = lower('A#')", {0, 0}},
-        {"SELECT count(*) FROM t WHERE at > now() - interval '# days'", {0, 0}},
-        {"SELECT * FROM t WHERE at > date_trunc('day', timestamptz '2#-01-01')", {0, 0}},
-        {"SELECT COALESCE(k, #), 'a', concat(x, 'b') FROM t ORDER BY id", {0, 0}},
-        {"SELECT EXISTS (SELECT FROM post WHERE topic = 1 AND score > #)", {0, 0}},
-        {"SELECT * FROM post WHERE id = ANY ('{1,2,#}') AND score = 3", {0, 0}},
-        {"SELECT * FROM post WHERE id BETWEEN 50 AND #", {0, 0}},
-        {"SELECT * FROM post WHERE t = (SELECT id FROM author WHERE name = '#')", {0, 0}},
-        {"UPDATE post SET score = least(score + 1, 8) WHERE topic = 1 AND t = #", {0, 0}},
-        {"DELETE FROM post WHERE t = # AND score > 20", {0, 0}},
-        {"INSERT INTO author SELECT #, 'a' WHERE NOT EXISTS (SELECT FROM t WHERE k = 1)",
-         {0, 0}},
-        {("SELECT name, count(*) FROM post a JOIN post b ON b.id = a.t JOIN author ON "
-          "author.id = b.t WHERE a.topic = 2 AND a.id < # GROUP BY name"),
-         {0, 0}},
-        {"SELECT * FROM t WHERE x LIKE ANY ('{a%,b#%}')", {0, RUN_COUNT}},
-        {"SELECT set_config('a.b', '#', true)", {0, 0}},
-        {"SELECT set_config('a.b', '#', false)", {RUN_COUNT, RUN_COUNT}},
-        {"SELECT f(#, 'x')", {0, 0}},
-        {"SELECT f(b => 'x#', a => -1, c => 1.5), g(7, 'a', 'b')", {0, 0}},
-        {"SELECT g(#)", {0, 0}},
-        {"SELECT * FROM rows_of(#)", {0, 0}},
-        {"SELECT rows_of(#)", {0, 0}},
-        {"CALL put(#, 'x')", {0, 0}},
-        {"SELECT f(#, 'x') ORDER BY 1", {RUN_COUNT, RUN_COUNT}},
-        {"SELECT * FROM post WHERE topic = 3 AND id < # ORDER BY id DESC LIMIT 5", {0, 0}},
-        {PAGE "WHERE topic = # ORDER BY post.id LIMIT 5", {0, 0}},
-        {PAGE "WHERE post.id > # ORDER BY post.id LIMIT 20", {0, 0}},
-        {PAGE "WHERE score = # ORDER BY post.id LIMIT 5", {0, 0}},
-        {PAGE "WHERE topic = 1 AND name = '#' ORDER BY post.id LIMIT 5", {0, 0}},
-        {PAGE "WHERE topic = # ORDER BY name LIMIT 5", {0, 0}},
-        {"SELECT * FROM h WHERE id = # AND k = 1", {0, 1}},
-        {"UPDATE h SET v = 'x' WHERE id = # AND k = 2", {0, 1}},
-        {"SELECT * FROM p WHERE id < #", {0, 0}},
-        {"SELECT k + # FROM t", {0, 0}},
-        {"SELECT topic FROM post GROUP BY 1 HAVING count(*) > #", {0, 0}},
-        {"SELECT topic, count(*) * # FROM post GROUP BY topic", {0, 0}},
-        {"SELECT count(*) FILTER (WHERE score > #) FROM post", {0, 0}},
-        {"SELECT #, rank() OVER (ORDER BY id) FROM t", {0, 0}},
-        {"UPDATE t SET big = 1 WHERE id = 3 RETURNING big + #", {0, 0}},
-        {("MERGE INTO author USING (VALUES (#, 'a')) s (i, n) ON id = i WHEN MATCHED AND i > #"
-          " THEN UPDATE SET name = '#' WHEN NOT MATCHED THEN INSERT VALUES (i, '#')"),
-         {0, 0}},
-        {"SELECT * FROM generate_series(1, #)", {0, 0}},
-        {"SELECT pg_advisory_xact_lock(#), current_setting('a.b#', true)", {0, 0}},
-    };
     struct fixture *f = *state;
     begin_counting(f);
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        const struct counts counts = count_runs(&f->a, cases[i].format);
-        if (counts.parses != cases[i].counts.parses || counts.plans != cases[i].counts.plans) {
-            fail_msg("%s: %u parses, %u plans", cases[i].format, counts.parses, counts.plans);
+    for (size_t i = 0; i < ARRAY_SIZE(counted); i++) {
+        const struct counts counts = count_runs(&f->a, counted[i].format);
+        if (counts.parses != counted[i].counts.parses ||
+            counts.plans != counted[i].counts.plans) {
+            fail_msg("%s: %u parses, %u plans", counted[i].format, counts.parses, counts.plans);
         }
     }
 }
@@ -289,6 +299,7 @@ values__need_other_plans__get_them_and_share_them(void **state)
         {"* FROM s WHERE (owner = 7 AND id > 2) OR (state = 1 AND owner = ",
          {"7", "0", "14"},
          ")"},
+        {"* FROM s WHERE name LIKE ANY (", {"'{n12%,%7}'", "'{n123%,n45%}'", "'{n456%}'"}, ")"},
         {"* FROM s WHERE id % ", {"7", "1000", "9"}, " = 5"},
         {"* FROM s WHERE owner = 7 OR 1 = ", {"0", "1", "2"}, ""},
         {"* FROM s WHERE tags @> ", {"'{0}'", "'{17}'", "'{}'"}, ""},
@@ -411,6 +422,31 @@ invalid_literal__shape_is_kept__has_its_own_position(void **state)
     assert_int_equal(diag.position, strlen(text) - 2);
 }
 
+/* sql_part_fn */
+static void
+append_part(void *parts, const struct sql_part *part)
+{
+    buf_append(parts, part->text.data, part->text.size);
+    buf_u8(parts, '|');
+}
+
+static void
+several_statements__literals_change_length__have_their_own_texts(void **state)
+{
+    struct fixture *f = *state;
+    struct sql_text text = {.session = f->a.session,
+                            .chars = "SELECT '', 12345; BEGIN;SELECT 'long' ; END"};
+    struct buf parts = BUF_EMPTY;
+    expect_state(&f->a, "SELECT 'a', 1; BEGIN;SELECT 'b' ; END", NULL);
+    expect_state(&f->a, "SELECT 'abc', 2; BEGIN;SELECT 'c' ; END", NULL);
+    sql_text_each_part(&text, append_part, &parts);
+    buf_u8(&parts, 0);
+    assert_non_null(text.parsed->model);
+    assert_string_equal((const char *)parts.data, "SELECT '', 12345|BEGIN|SELECT 'long' |END|");
+    buf_deinit(&parts);
+    sql_text_deinit(&text);
+}
+
 /* ---- the same answers ---- */
 
 /* #k is a key, #n any number, #s a string, #d a date, #o an ordinal and #a an array. */
@@ -486,6 +522,10 @@ static const char *const formats[] = {
     "SELECT generate_series(1, #o), generate_series(1, #o) ORDER BY generate_series(1, #o)",
     "SELECT * FROM (SELECT #o a, id FROM t UNION ALL SELECT #o, #k) s WHERE a = #o ORDER BY id",
     "SELECT id FROM t WHERE 1 / (k - 3) > 0 AND #o = #o",
+    "SELECT id FROM t WHERE x LIKE ANY (ARRAY['ab#k%', #s]) OR id > ANY (#a) ORDER BY id",
+    "BEGIN; UPDATE t SET big = #n WHERE id = #k; SELECT #s, sum(big) FROM t WHERE id < #k; END",
+    "SELECT #s; SET TimeZone = '#o'; SELECT #d::timestamptz, #k; SELECT 6 / (#o - 1)",
+    "SELECT #k, set_config('TimeZone', '#o', true); SELECT #d::timestamptz; SELECT #s::int",
     "SELECT id FROM t ORDER BY CASE #o WHEN 1 THEN id WHEN #o THEN -id END, abs(k - #o), id",
     ("MERGE INTO t USING (SELECT #k i, #s v) s ON id = i AND k <> #o WHEN MATCHED AND k > #o"
      " THEN UPDATE SET big = #n WHEN NOT MATCHED THEN INSERT (id, s) VALUES (i + #o, v)"),
@@ -671,6 +711,7 @@ main(void)
         cmocka_unit_test_setup_teardown(limit_or_offset__new_values__are_not_parsed,
                                         fixture_open, fixture_close),
         CASE(literals__vary__are_parsed_and_planned_as_needed),
+        CASE(several_statements__literals_change_length__have_their_own_texts),
         CASE(steering_literals__have_varied__are_not_parsed),
         CASE(partitioned_table__plan_is_shared__locks_only_the_chosen_partition),
         CASE(values__need_other_plans__get_them_and_share_them),
