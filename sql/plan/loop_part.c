@@ -12,6 +12,9 @@
 /* A loop is a disaster if its left side has many more rows than estimated and its right side
  * finds no index. So the right side must cost at most this share of all of its rows. */
 #define COST_SHARE_MAX 0.05
+/* A carried bound may leave it only a few keys. Then this share will do for a cheap run. */
+#define CARRIED_SHARE_MAX 0.5
+#define CHEAP_RUN_COST 1000.0
 
 struct trial {
     struct trial *next;
@@ -152,6 +155,19 @@ loop_part__with(struct planner *pl, uint64_t left, const struct rel *part,
     return rel;
 }
 
+static double
+cost_allowed(const struct rel *part)
+{
+    const struct conjuncts *conds = &part->source->conds;
+    bool has_carried = false;
+    for (unsigned i = 0; i < conds->count; i++) {
+        has_carried |= conds->list[i].is_carried;
+    }
+    const double whole = part->node->cost;
+    return MAX(whole * COST_SHARE_MAX,
+               has_carried ? MIN(whole * CARRIED_SHARE_MAX, CHEAP_RUN_COST) : 0);
+}
+
 static const struct rel *
 plan_trial(const struct join_sides *sides, const struct trial *trial)
 {
@@ -164,8 +180,7 @@ plan_trial(const struct join_sides *sides, const struct trial *trial)
         loop_part__with(pl, sides->left->mask, sides->right, trial->keys, trial->count);
     pl->wants_order = order;
     pl->rows_wanted = rows_wanted;
-    return rel != NULL && rel->node->cost <= sides->right->node->cost * COST_SHARE_MAX ? rel
-                                                                                       : NULL;
+    return rel != NULL && rel->node->cost <= cost_allowed(sides->right) ? rel : NULL;
 }
 
 /* The other way may cost more than all rows of the part: without a hash key it meets them for

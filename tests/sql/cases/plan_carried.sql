@@ -36,6 +36,8 @@ SET plan_cache_mode = force_generic_plan;
 EXECUTE span(4, 6);
 EXECUTE span(1990, 3000);
 RESET plan_cache_mode;
+\echo a page still looks up the few keys that it needs
+SELECT within(60, 'SELECT shop.id, b.town FROM shop LEFT JOIN (sale JOIN shop b ON b.id = sale.cents) ON sale.shop = shop.id WHERE shop.id BETWEEN 1101 AND 1112 ORDER BY 1, 2 LIMIT 1');
 \echo the optional side bounds nothing of the other one
 SELECT count(*), count(sale.id) FROM shop LEFT JOIN sale ON sale.shop = shop.id AND sale.shop < 5;
 SELECT count(*) FROM shop WHERE NOT EXISTS (SELECT FROM sale WHERE shop = shop.id AND shop < 5);
