@@ -5,6 +5,13 @@
 #include "sql/catalog/rows/change.h"
 #include "storage/txn/locks/locks.h"
 
+enum status
+bind__fail_untyped_param(struct binder *b, unsigned param_no)
+{
+    return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INDETERMINATE_DATATYPE,
+                     "could not determine data type of parameter $%u", param_no);
+}
+
 /* Every parameter has a type by now, or the statement cannot tell it. */
 static enum status
 close_params(struct binder *b)
@@ -24,8 +31,7 @@ close_params(struct binder *b)
     for (unsigned i = 0; i < b->params->count; i++) {
         const struct type *type = b->params->types[i];
         if (type == TYPE_INVALID || type == TYPE_UNKNOWN) {
-            return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INDETERMINATE_DATATYPE,
-                             "could not determine data type of parameter $%u", i + 1);
+            return bind__fail_untyped_param(b, i + 1);
         }
     }
     return STATUS_OK;

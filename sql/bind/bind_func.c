@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/base_type.h"
 #include "sql/types/postgres_names.h"
@@ -220,15 +221,38 @@ try_cast_in_schema(struct binder *b, struct scope *scope, const struct ast_expr 
     return bind__cast_for_call(b, ast, arg, cast_out);
 }
 
+/* An argument of the type "any" does not tell the type of a parameter. Release 0.6.0 takes
+ * text, and so does its only database. */
+static enum status
+check_any_argument(struct binder *b, const struct expr *arg)
+{
+    if (!bind__is_open_param(b, arg) || !catalog_is_beside_postgres(b->cx)) {
+        return STATUS_OK;
+    }
+    return bind__fail_untyped_param(b, arg->param_no);
+}
+
+static bool
+takes_any(const struct func_match *match, unsigned no)
+{
+    const struct func *func = match->func;
+    const struct aggregate *aggregate = match->aggregate;
+    if (func != NULL) {
+        return func->args[MIN(no, func->arg_count - 1U)] == TYPE_ANY;
+    }
+    return aggregate != NULL && aggregate->kind == AGGREGATE_PLAIN &&
+           no < aggregate->arg_count && aggregate->args[no] == TYPE_ANY;
+}
+
 static enum status
 coerce_argument(struct binder *b, const struct func_match *match, unsigned no, int position,
                 struct expr **arg_io)
 {
-    const struct func *func = match->func;
     const struct expr *given = *arg_io;
-    bool is_bare = func != NULL && func->args[MIN(no, func->arg_count - 1U)] == TYPE_ANY &&
-                   given->type == TYPE_UNKNOWN && given->kind == EXPR_CONST &&
-                   !given->constant.is_null;
+    const bool is_any = takes_any(match, no);
+    const bool is_bare = is_any && match->func != NULL && given->type == TYPE_UNKNOWN &&
+                         given->kind == EXPR_CONST && !given->constant.is_null;
+    TRY(is_any ? check_any_argument(b, given) : STATUS_OK);
     TRY(bind__coerce(b, *arg_io, match->arg_types[no], -1, CAST_IMPLICIT, position, arg_io));
     TRY(bind__resolve_unknown(b, arg_io));
     if (is_bare) {

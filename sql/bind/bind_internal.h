@@ -185,6 +185,7 @@ MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_
 MUST_CHECK enum status bind__statement(struct binder *b, struct scope *parent,
                                        const struct ast_statement *statement,
                                        struct query **query_out);
+MUST_CHECK enum status bind__fail_untyped_param(struct binder *b, unsigned param_no);
 /* Locks the relations that it has found by name, and may wait. */
 MUST_CHECK enum status bind__lock_tables(const struct binder *b);
 

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/gather.h"
 #include "sql/exec/spill.h"
+#include "sql/exec/tie_order.h"
 
 struct sort_node {
     struct node node;
@@ -91,6 +92,9 @@ build(struct sort_node *sort)
         TRY(take_batch(sort, in));
     }
     TRY(row_sorter__finish(&sort->sorter));
+    if (node->plan->sort.imitates_ties && sort->sorter.run_count == 0) {
+        tie_order__imitate(&sort->sorter.order);
+    }
     sort->sorted = true;
     return STATUS_OK;
 }

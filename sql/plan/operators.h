@@ -379,6 +379,7 @@ struct plan_node {
         struct { /* SORT, SEGMENT, MERGE_APPEND */
             unsigned key_count;
             struct plan_sort_key *keys;
+            bool imitates_ties; /* of a SORT: see sql/exec/tie_order.h; else it is stable */
         } sort;
         struct {
             struct px *limit, *offset;

@@ -4,6 +4,7 @@
 #include "sql/bind/bound_names.h"
 #include "sql/bind/dead_calls.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/plan/first_rows.h"
 #include "sql/plan/lateral_calls.h"
 #include "sql/plan/planner.h"
@@ -376,12 +377,29 @@ above(struct planner *pl, enum plan_kind kind, struct plan_node *input)
     return node;
 }
 
+/* Only the sort of a whole result from tables gives up stability. Pages by LIMIT and OFFSET
+ * must agree with each other, and a query without tables must agree with its key program (ADR
+ * 0017). Programs of release 0.6.0, which has no other database than "postgres", keep a stable
+ * sort. */
+static bool
+may_imitate_ties(const struct planner *pl, const struct plan_node *input)
+{
+    const struct query *query = pl->query;
+    while (input->left != NULL) {
+        input = input->left;
+    }
+    return (input->kind == PLAN_SEQ_SCAN || input->kind == PLAN_INDEX_SCAN) &&
+           pl->parent == NULL && query->limit == NULL && query->offset == NULL &&
+           query->sort_count > query->implied_sort_count && catalog_is_beside_postgres(pl->cx);
+}
+
 static struct plan_node *
 sort_above(struct planner *pl, struct plan_node *input)
 {
     const struct query *query = pl->query;
     struct plan_node *node = above(pl, PLAN_SORT, input);
     node->cost = input->cost + input->rows * 2;
+    node->sort.imitates_ties = may_imitate_ties(pl, input);
     node->sort.key_count = query->sort_count;
     node->sort.keys = arena_array(pl->cx->arena, struct plan_sort_key, query->sort_count);
     for (unsigned i = 0; i < query->sort_count; i++) {

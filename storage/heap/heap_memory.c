@@ -25,7 +25,7 @@ struct table_memory {
         char own_line[60];
     } targets[TARGETS + 1];  /* by thread; the last one is for heap.is_in_log_order */
     _Atomic(uint32_t) waits; /* for the latch of a target, up to WAITS_TO_SPREAD */
-    _Atomic(bool) looked, vacuuming, fill_wanted;
+    _Atomic(bool) looked, vacuuming, fill_wanted, has_moved_rows;
     _Atomic(uint32_t) scans; /* that are open, and the bit MOVING */
     struct free_space free_space;
     struct key_claims claims;
@@ -133,6 +133,20 @@ void
 heap_memory_set_target(const struct heap *heap, struct page_no no)
 {
     atomic_store_explicit(target_of(heap), no.v, memory_order_relaxed);
+}
+
+void
+heap_memory_note_moved_row(const struct heap *heap)
+{
+    if (!heap_memory_has_moved_rows(heap)) {
+        atomic_store_explicit(&heap->memory->has_moved_rows, true, memory_order_relaxed);
+    }
+}
+
+bool
+heap_memory_has_moved_rows(const struct heap *heap)
+{
+    return atomic_load_explicit(&heap->memory->has_moved_rows, memory_order_relaxed);
 }
 
 struct key_claims *

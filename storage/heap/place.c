@@ -181,6 +181,9 @@ enum status
 place_version(const struct heap *heap, struct warm *warm, const struct version *version,
               struct page **target, struct version_at *at_out, struct diag *diag)
 {
+    if (!version_at_none(version->prev)) {
+        heap_memory_note_moved_row(heap);
+    }
     for (unsigned tries = 0;; tries++) {
         if (*target != NULL && add_to_target(heap, version, target, at_out)) {
             return STATUS_OK;

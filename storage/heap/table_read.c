@@ -11,6 +11,7 @@
 #include "storage/heap/scan_pages.h"
 #include "storage/heap/scan_value.h"
 #include "storage/heap/serial_keys.h"
+#include "storage/heap/small_table.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/heap/wide_row.h"
@@ -33,14 +34,17 @@ struct table_scan {
     uint32_t next_page;
     unsigned pin_flags;
     bool must_note;    /* SERIALIZABLE has not been told of it yet */
+    bool must_sort;    /* see small_table.h */
     struct page *page; /* what the rows lent lie on */
     struct buf whole;  /* or in, if they are wide */
     struct prefetch next;
     struct scan_usage usage;
     struct page *held[HELD_PAGES_MAX]; /* pinned */
     unsigned held_count;
+    struct small_table small;
+    const struct row_view *found; /* `of_page`, or all rows of `small` */
     unsigned found_count, found_next;
-    struct row_view found[]; /* of that page */
+    struct row_view of_page[];
 };
 
 static enum status
@@ -55,7 +59,7 @@ open_scan(struct txn *txn, struct generation *generation)
 {
     struct store *store = txn_store(txn);
     size_t rows = heap_page_rows_max(pages_page_size(store->pages));
-    struct table_scan *scan = malloc(sizeof(*scan) + rows * sizeof(scan->found[0]));
+    struct table_scan *scan = malloc(sizeof(*scan) + rows * sizeof(scan->of_page[0]));
     ASSERT(scan != NULL);
     *scan = (struct table_scan){.txn = txn,
                                 .generation = generation,
@@ -76,8 +80,13 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
                 struct diag *diag)
 {
     const struct table_view *view = objects_table_read(txn, table);
-    *scan_out = view == NULL ? NULL : open_scan(txn, view->table);
-    return view == NULL ? no_table(diag, table) : STATUS_OK;
+    *scan_out = NULL;
+    if (view == NULL) {
+        return no_table(diag, table);
+    }
+    struct table_scan *scan = *scan_out = open_scan(txn, view->table);
+    scan->must_sort = small_table_needs_sort(&scan->heap, scan->page_count);
+    return STATUS_OK;
 }
 
 struct table_scan *
@@ -106,6 +115,7 @@ table_scan_set_pages(struct table_scan *scan, struct page_range pages)
 {
     scan->next_page = pages.first;
     scan->page_count = pages.end;
+    scan->must_sort = false;
 }
 
 bool
@@ -189,8 +199,23 @@ next_page(struct table_scan *scan, struct diag *diag)
     TRY(page_pin(scan->heap.pages, scan->heap.space, no, scan->pin_flags, &scan->page, diag));
     page_counts_add_since(&scan->usage.pages, before);
     struct version_test visible = {is_visible, scan};
-    scan->found_count = collect(&scan->heap, scan->page, visible, &scan->next, scan->found);
+    scan->found_count = collect(&scan->heap, scan->page, visible, &scan->next, scan->of_page);
+    scan->found = scan->of_page;
     scan->found_next = 0;
+    return STATUS_OK;
+}
+
+static enum status
+read_small_table(struct table_scan *scan, struct diag *diag)
+{
+    while (scan->next_page < scan->page_count) {
+        TRY(next_page(scan, diag));
+        small_table_add(&scan->small, scan->of_page, scan->found_count);
+        scan->found_count = 0;
+    }
+    page_unpin(scan->page);
+    scan->page = NULL;
+    scan->found = small_table_sort(&scan->small, &scan->found_count);
     return STATUS_OK;
 }
 
@@ -207,7 +232,7 @@ table_scan_next_stored(struct table_scan *scan, struct row_view *rows, unsigned 
         if (scan->next_page >= scan->page_count) {
             return STATUS_OK;
         }
-        TRY(next_page(scan, diag));
+        TRY(scan->must_sort ? read_small_table(scan, diag) : next_page(scan, diag));
         /* A large table may have any number of pages without a visible row. */
         if (scan->found_count == 0 && scan->pin_flags == PIN_SCAN && waiter_work(PAGE_STEPS)) {
             return waiter_report_work(diag);
@@ -261,6 +286,7 @@ table_scan_close(struct table_scan *scan)
         heap_memory_end_scan(scan->heap.memory);
         generation_unpin(scan->generation);
         buf_deinit(&scan->whole);
+        small_table_deinit(&scan->small);
         free(scan);
     }
 }
