@@ -4,6 +4,8 @@
 #include "base/hash.h"
 #include <stdlib.h>
 
+#define LONG_NAME ((uint64_t)1 << 63) /* in a hash */
+
 static void
 init_heads(struct list *heads, unsigned count)
 {
@@ -30,21 +32,25 @@ names_deinit(struct names *names)
     }
 }
 
-/* FNV-1a. Names are short and looked up for each message, so library calls would cost more. */
+/* A name of up to seven bytes is its own hash, so a look-up need not fetch it from memory.
+ * Longer ones get FNV-1a and a mark. Names are looked up for each message, so library calls
+ * would cost more. */
 static uint64_t
 hash_name(const char *name)
 {
-    uint64_t hash = 0xcbf29ce484222325;
-    for (; *name != '\0'; name++) {
-        hash = (hash ^ (uint8_t)*name) * 0x100000001b3;
+    uint64_t hash = 0xcbf29ce484222325, bytes = 0;
+    size_t size = 0;
+    for (; name[size] != '\0'; size++) {
+        hash = (hash ^ (uint8_t)name[size]) * 0x100000001b3;
+        bytes = bytes << 8 | (uint8_t)name[size];
     }
-    return hash_word(hash);
+    return size < sizeof(bytes) ? bytes : hash | LONG_NAME;
 }
 
 static struct list *
 head_of(const struct names *names, uint64_t hash)
 {
-    return &names->heads[hash & (names->head_count - 1)];
+    return &names->heads[hash_word(hash) & (names->head_count - 1)];
 }
 
 /* Without memory for more heads the lists grow longer. */
@@ -75,7 +81,7 @@ grow(struct names *names)
 void
 names_add(struct names *names, struct named *named)
 {
-    if (names->count >= names->head_count * 2) {
+    if (names->count >= names->head_count) {
         grow(names);
     }
     named->hash = hash_name(named->name);
@@ -97,7 +103,7 @@ names_find(const struct names *names, const char *name)
     LIST_EACH(it, head_of(names, hash))
     {
         struct named *named = LIST_ITEM(it, struct named, link);
-        if (named->hash == hash && strcmp(named->name, name) == 0) {
+        if (named->hash == hash && (hash < LONG_NAME || strcmp(named->name, name) == 0)) {
             return named;
         }
     }

@@ -18,6 +18,15 @@ struct prefetch {
     size_t line_count; /* that are left */
 };
 
+/* Use this in place of the builtin. gcc takes a function that only prefetches for one without
+ * effects, and drops its calls; the empty statement is an effect. */
+static inline void
+prefetch_line(const void *memory)
+{
+    __builtin_prefetch(memory);
+    __asm__ volatile("");
+}
+
 /* `memory` may be NULL. */
 static inline struct prefetch
 prefetch_make(const void *memory, size_t size)
@@ -29,7 +38,7 @@ static inline void
 prefetch_step(struct prefetch *prefetch, size_t line_count)
 {
     for (; line_count > 0 && prefetch->line_count > 0; line_count--, prefetch->line_count--) {
-        __builtin_prefetch(prefetch->at);
+        prefetch_line(prefetch->at);
         prefetch->at += PREFETCH_LINE_BYTES;
     }
 }

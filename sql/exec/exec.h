@@ -35,6 +35,9 @@ void execution_close(struct execution *execution); /* takes execution; NULL is f
 /* Gives pins and scans back before the end was reached, keeping memory for execution_restart():
  * for one that is kept beyond its transaction. The end of the rows does the same. */
 void execution_stop(struct execution *execution);
+struct working_set;
+/* What the next run of a stopped execution will read first. */
+void execution_add_working_set(const struct execution *ex, struct working_set *set);
 /* false: it may hold temporary files or many rows, which execution_close() gives back. */
 bool execution_is_worth_keeping(const struct execution *execution);
 uint64_t execution_bytes(const struct execution *execution); /* that it holds */

@@ -111,6 +111,9 @@ px__note_outcome(struct execution *ex, const struct px *px, enum status status)
     return status;
 }
 
+/* ---- index_scan.c ---- */
+void index_scan__add_working_set(const struct node *node, struct working_set *set);
+
 /* ---- failing_row.c ---- */
 /* These apply the node's filter, or put its targets into node->out, in its scratch. If a row
  * fails they may give the rows before it, at least one: the node must return those at once. */

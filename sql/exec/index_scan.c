@@ -2,6 +2,7 @@
  * for behind each value of the first column. The look-up of a single row is the short path of
  * every prepared statement: no allocation once it has run.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/working_set.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/attribute_scan.h"
@@ -49,6 +50,17 @@ struct index_scan_node {
     struct row_sieve sieve;
     struct attribute_scan *attributes; /* NULL: all its rows are stored */
 };
+
+void
+index_scan__add_working_set(const struct node *node, struct working_set *set)
+{
+    const struct index_scan_node *scan = (const struct index_scan_node *)node;
+    working_set_add(set, scan->low.data, 1);
+    working_set_add(set, scan->decoder.steps, sizeof(*scan->decoder.steps));
+    if (scan->scan != NULL) {
+        index_scan_add_working_set(scan->scan, set);
+    }
+}
 
 static enum status
 index_scan_node_open(struct node *node)

@@ -5,6 +5,7 @@
  * so the cache misses of a large table overlap. Whether a key is found is a matter of chance,
  * so the passes have no branch for that: each lists the keys that the next one has to look at.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/prefetch.h"
 #include "sql/exec/exec_internal.h"
 
 #define CAPACITY_MIN 16U
@@ -173,7 +174,7 @@ column_agrees(const struct rows *rows, const struct hashed_keys *keys, unsigned 
     const struct slice *slices = (const void *)kept->data;
     for (unsigned k = 0; kept->is_bytes && rows->count > BATCH_ROWS_MAX && k < found->count;
          k++) {
-        __builtin_prefetch(slices[numbers[found->items[k]]].data);
+        prefetch_line(slices[numbers[found->items[k]]].data);
     }
     for (unsigned k = 0; k < found->count; k++) {
         const unsigned i = found->items[k];
@@ -202,8 +203,8 @@ find_hashes(const struct row_hash *hash, const struct hashed_keys *keys, uint32_
         const unsigned count = open_count;
         open_count = 0;
         for (unsigned k = 0; hash->count > BATCH_ROWS_MAX && k < count; k++) {
-            __builtin_prefetch(&hashes[numbers_out[open[k]]]);
-            __builtin_prefetch(&next[numbers_out[open[k]]]);
+            prefetch_line(&hashes[numbers_out[open[k]]]);
+            prefetch_line(&next[numbers_out[open[k]]]);
         }
         for (unsigned k = 0; k < count; k++) {
             const uint16_t i = open[k];

@@ -1,6 +1,7 @@
 /* rows.c: rows kept in memory, by column. The query's memory is counted here
  * (53200 beyond it).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/prefetch.h"
 #include "sql/exec/exec_internal.h"
 
 #include <stdlib.h>
@@ -322,7 +323,7 @@ rows__gather(const struct rows *rows, unsigned column_no, const uint32_t *number
     }
     /* The bytes of many rows lie scattered, and their reader would wait for each in turn. */
     for (unsigned i = 0; column->is_bytes && rows->count > BATCH_ROWS_MAX && i < count; i++) {
-        __builtin_prefetch(((const struct slice *)out->data)[i].data);
+        prefetch_line(((const struct slice *)out->data)[i].data);
     }
 }
 

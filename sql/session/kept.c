@@ -31,8 +31,8 @@ sql_must_pack(struct sql_session *session)
         session->ended_terms = ended_terms;
     }
     /* The store refuses writes before the engine hears that the term has ended. */
-    return sql_session_keeps(session) &&
-           (session->ended_terms != ended_terms || store_writer_term(session->cx.store) == 0);
+    return (session->ended_terms != ended_terms || store_writer_term(session->cx.store) == 0) &&
+           sql_session_keeps(session);
 }
 
 bool

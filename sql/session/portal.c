@@ -582,9 +582,14 @@ bind(struct sql_session *session, const char *portal_name, const char *prepared_
 {
     struct sql_prepared *prepared = NULL;
     struct crash_context scope;
+    struct named_prepared *named =
+        prepared_name[0] == '\0' ? NULL : prepared__find(session, prepared_name);
+    if (named != NULL) {
+        prepared__prefetch(named);
+    }
     TRY(prepared__get(session, prepared_name, &prepared, diag));
-    if (prepared_name[0] != '\0') {
-        prepared__find(session, prepared_name)->use_count++;
+    if (named != NULL) {
+        named->use_count++;
     }
     crash_scope_of_text(session,
                         prepared->count == 0

@@ -589,6 +589,7 @@ prepared__remove_name(struct sql_session *session, struct named_prepared *named)
     session->named_bytes -= named->bytes;
     prepared_unref(named->prepared);
     memory_free((char *)(uintptr_t)named->named.name);
+    memory_free(named->working_set);
     memory_free(named);
 }
 

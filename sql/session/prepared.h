@@ -92,10 +92,11 @@ struct compiled {
     uint32_t *former_types;    /* their oids with bind_params.former applied; or NULL */
     /* By bind_described_param(); NULL: the same as params.types. */
     const struct type **described_types;
-    uint64_t fingerprint;   /* of its normalized text; 0: not computed yet */
-    bool is_cursor;         /* OPEN of PL/pgSQL reads the query */
-    bool keeps_plan;        /* it belongs to a call site: see plan_unit_carry() */
-    bool described;         /* columns of a utility statement are known */
+    uint64_t fingerprint;              /* of its normalized text; 0: not computed yet */
+    const struct tally_slot *counters; /* where it was last counted; only to be prefetched */
+    bool is_cursor;                    /* OPEN of PL/pgSQL reads the query */
+    bool keeps_plan;                   /* it belongs to a call site: see plan_unit_carry() */
+    bool described;                    /* columns of a utility statement are known */
     struct plan_unit *unit; /* of the query, or of the one that EXPLAIN shows; else NULL */
     unsigned column_count;  /* of utility statements that return rows */
     const struct sql_column *columns;

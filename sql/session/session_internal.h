@@ -136,6 +136,7 @@ MUST_CHECK enum status prepared__replace(struct sql_session *session,
 void prepared__remove_name(struct sql_session *session, struct named_prepared *named);
 void prepared__close_all(struct sql_session *session); /* names; the cache stays */
 /* For Bind and Describe. 26000 if there is none. An error fails the transaction. */
+void prepared__prefetch(struct named_prepared *named); /* before a Bind */
 MUST_CHECK enum status prepared__get(struct sql_session *session, const char *name,
                                      struct sql_prepared **prepared_out, struct diag *diag);
 /* Compiles the statement anew with these parameter types, outside the statement cache. */

@@ -55,10 +55,11 @@ struct sql_engine {
 struct named_prepared {
     struct named named; /* its name is owned */
     struct sql_prepared *prepared;
-    size_t bytes;         /* in session->named_bytes */
-    int64_t made_us;      /* when the client made it, on any node */
-    int64_t use_count;    /* by Bind and EXECUTE in this session */
-    int64_t custom_count; /* those of them that were planned with their values */
+    struct working_set *working_set; /* owned; NULL until it has run a few times */
+    size_t bytes;                    /* in session->named_bytes */
+    int64_t made_us;                 /* when the client made it, on any node */
+    int64_t use_count;               /* by Bind and EXECUTE in this session */
+    int64_t custom_count;            /* those of them that were planned with their values */
 };
 
 struct sql_script {

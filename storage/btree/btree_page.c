@@ -1,5 +1,6 @@
 /* btree_page.c: see btree_page.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/btree_page.h"
+#include "base/prefetch.h"
 
 /* Page header behind the pages' own (docs/format/btree.md). */
 enum {
@@ -175,10 +176,10 @@ static inline void
 prefetch_search(const uint8_t *page, unsigned count)
 {
     for (unsigned slot = 0; slot < count; slot += CACHE_LINE_BYTES / SLOT_BYTES) {
-        __builtin_prefetch(slot_at(page, slot));
+        prefetch_line(slot_at(page, slot));
     }
     for (unsigned part = 1; count > SEARCH_PARTS && part < SEARCH_PARTS; part++) {
-        __builtin_prefetch(page + get_u16(slot_at(page, count * part / SEARCH_PARTS)));
+        prefetch_line(page + get_u16(slot_at(page, count * part / SEARCH_PARTS)));
     }
 }
 
@@ -186,8 +187,8 @@ prefetch_search(const uint8_t *page, unsigned count)
 static inline void
 prefetch_next_step(const uint8_t *page, unsigned low, unsigned middle, unsigned high)
 {
-    __builtin_prefetch(page + get_u16(slot_at(page, (low + middle) / 2)));
-    __builtin_prefetch(page + get_u16(slot_at(page, (middle + high) / 2)));
+    prefetch_line(page + get_u16(slot_at(page, (low + middle) / 2)));
+    prefetch_line(page + get_u16(slot_at(page, (middle + high) / 2)));
 }
 
 unsigned
@@ -235,7 +236,7 @@ prefetch_middle(const struct btree_search *search, size_t header)
 {
     /* A search that has ended may be behind the last slot, which still lies within the page. */
     const uint8_t *slot = slot_at(search->page, (search->low + search->high) / 2);
-    __builtin_prefetch(search->page + get_u16(slot) + header);
+    prefetch_line(search->page + get_u16(slot) + header);
 }
 
 static void
@@ -249,8 +250,7 @@ begin_search(struct btree_search *search, unsigned level, size_t header)
     }
     if (search->low < search->high) {
         prefetch_middle(search, header);
-        __builtin_prefetch(search->page + get_u16(search->page + AT_HIGH_OFFSET) +
-                           LEAF_ITEM_BYTES);
+        prefetch_line(search->page + get_u16(search->page + AT_HIGH_OFFSET) + LEAF_ITEM_BYTES);
     }
 }
 

@@ -2,6 +2,7 @@
  * reads next. It follows no right link: a probe that meets a split gives a useless hint.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/btree_probe.h"
+#include "base/prefetch.h"
 
 #define CACHE_LINE_BYTES 64U
 #define FRAMES_PER_PIN                                                                         \
@@ -37,7 +38,7 @@ prefetch_slots(const struct btree *tree, const struct btree_probe *probes, unsig
                                                                       probes[i].leaf.page);
         for (size_t at = 0; data != NULL && at < tree->page_size / SLOTS_SHARE;
              at += CACHE_LINE_BYTES) {
-            __builtin_prefetch(data + at);
+            prefetch_line(data + at);
         }
     }
 }

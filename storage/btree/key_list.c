@@ -1,6 +1,7 @@
 /* key_list.c: see key_list.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/key_list.h"
 #include "base/memory.h"
+#include "base/prefetch.h"
 
 #include <stdlib.h>
 
@@ -44,7 +45,7 @@ void
 key_list_prefetch(const struct key_list *list, size_t i)
 {
     if (list->unordered && i + PREFETCH_AHEAD < list->count) {
-        __builtin_prefetch(list->bytes.data + list->items[i + PREFETCH_AHEAD].payload);
+        prefetch_line(list->bytes.data + list->items[i + PREFETCH_AHEAD].payload);
     }
 }
 

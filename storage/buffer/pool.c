@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/prefetch.h"
 #include "base/thread.h"
 #include "storage/page/page_note.h"
 #include "storage/page/spaces.h"
@@ -176,7 +177,7 @@ pool_prefetch(struct pool *pool, uint64_t key)
 {
     const uint32_t at =
         atomic_load_explicit(&pool->buckets[bucket_of(pool, key)], memory_order_relaxed);
-    __builtin_prefetch(&pool->frames[at - (at != 0)].key);
+    prefetch_line(&pool->frames[at - (at != 0)].key);
 }
 
 struct page *

@@ -415,8 +415,8 @@ heap_page_check(const uint8_t *page, uint32_t page_size, const char **why_out)
 void
 heap_page_prefetch_line(const uint8_t *page, unsigned line)
 {
-    __builtin_prefetch(page + AT_LINE_COUNT);
-    __builtin_prefetch(line_at(page, line));
+    prefetch_line(page + AT_LINE_COUNT);
+    prefetch_line(line_at(page, line));
 }
 
 void
@@ -426,8 +426,8 @@ heap_page_prefetch_version(const uint8_t *page, unsigned line)
         const uint8_t *at = page + get_u16(line_at(page, line));
         const unsigned size = MIN(get_u16(line_at(page, line) + 2), 4U * CACHE_LINE_BYTES);
         for (unsigned done = 0; done < size; done += CACHE_LINE_BYTES) {
-            __builtin_prefetch(at + done);
+            prefetch_line(at + done);
         }
-        __builtin_prefetch(at + size);
+        prefetch_line(at + size);
     }
 }

@@ -43,6 +43,12 @@ place_stamp(const struct heap *heap, struct version *version, struct csn horizon
     return changed;
 }
 
+static bool
+may_prune_behind(const struct version *version, struct page_no no)
+{
+    return (version->flags & VERSION_KEYS_SAME) != 0 && version->prev.page.v == no.v;
+}
+
 /* Drops what `version` superseded on this page, as far as that goes without the indexes. */
 static bool
 prune_behind(const struct heap *heap, uint8_t *data, struct page_no no, struct version *version,
@@ -50,7 +56,7 @@ prune_behind(const struct heap *heap, uint8_t *data, struct page_no no, struct v
 {
     bool changed = false;
     struct version old;
-    while ((version->flags & VERSION_KEYS_SAME) != 0 && version->prev.page.v == no.v &&
+    while (may_prune_behind(version, no) &&
            heap_page_read(data, heap->page_size, version->prev.line, &old) &&
            old.row.v == version->row.v && version_expired(heap->store, &old, horizon)) {
         heap_page_free(data, version->prev.line);
@@ -65,10 +71,11 @@ prune_behind(const struct heap *heap, uint8_t *data, struct page_no no, struct v
 }
 
 /* Under the exclusive latch, dirty. */
-void
+bool
 place_prune(const struct heap *heap, struct page *page, struct csn horizon)
 {
     uint8_t *data = page_data(page);
+    bool has_more = false;
     for (unsigned line = 0; line < heap_page_line_count(data); line++) {
         struct version version;
         if (!heap_page_read(data, heap->page_size, line, &version) ||
@@ -83,7 +90,9 @@ place_prune(const struct heap *heap, struct page *page, struct csn horizon)
         if (changed) {
             heap_page_write_header(data, line, &version);
         }
+        has_more |= may_prune_behind(&version, page_number(page));
     }
+    return has_more;
 }
 
 bool
@@ -94,7 +103,10 @@ place_make_room(const struct heap *heap, struct page *page, size_t need)
         return true;
     }
     page_dirty(page);
-    if (heap_page_room_compacted(data, heap->page_size) < need) {
+    /* A new horizon costs a look at every transaction, so the last one is tried first. */
+    if (heap_page_room_compacted(data, heap->page_size) < need &&
+        place_prune(heap, page, store_last_horizon(heap->store)) &&
+        heap_page_room_compacted(data, heap->page_size) < need) {
         place_prune(heap, page, store_recent_horizon(heap->store));
     }
     if (heap_page_room_compacted(data, heap->page_size) < need || !page_only_mine(page)) {

@@ -10,7 +10,8 @@
  * prunes, compacts. Slices into the page are void after it. */
 bool place_make_room(const struct heap *heap, struct page *page, size_t need);
 bool place_stamp(const struct heap *heap, struct version *version, struct csn horizon);
-void place_prune(const struct heap *heap, struct page *page, struct csn horizon);
+/* True: a later horizon may free more. */
+bool place_prune(const struct heap *heap, struct page *page, struct csn horizon);
 /* Puts the version on *target (pinned, or NULL) or another page that takes its place: this
  * thread's, one with room, a new one. */
 MUST_CHECK enum status place_version(const struct heap *heap, struct warm *warm,

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/row_map.h"
 #include "base/errors.h"
+#include "base/prefetch.h"
 #include "base/wait.h"
 
 #define ENTRY_BYTES 8
@@ -165,7 +166,7 @@ prefetch_entries(const struct heap *heap, const struct row_id *rows, unsigned co
         const uint8_t *data =
             page_address_hint(heap->pages, heap->row_map, page_of(heap, rows[i]));
         if (data != NULL) {
-            __builtin_prefetch(data + offset_of(heap, rows[i]));
+            prefetch_line(data + offset_of(heap, rows[i]));
         }
     }
 }

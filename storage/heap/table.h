@@ -192,6 +192,8 @@ MUST_CHECK enum status index_scan_restart(struct index_scan *scan,
                                           const struct index_range *range, struct diag *diag);
 /* Gives up the transaction and the pins, but keeps small buffers. NULL is fine. */
 void index_scan_stop(struct index_scan *scan);
+struct working_set;
+void index_scan_add_working_set(const struct index_scan *scan, struct working_set *set);
 /* As index_scan_open(), in the memory of a stopped scan if *scan_io is one. */
 MUST_CHECK enum status index_scan_reopen(struct txn *txn, struct object_id index,
                                          const struct index_range *range,

@@ -95,7 +95,7 @@ uint32_t pages_frame_count(const struct pages *pages); /* of the buffer pool */
 /* Asks the processor for what page_address_hint() and a pin of the page will read. */
 void page_prefetch_frame(struct pages *pages, struct space_id space, struct page_no no);
 /* Where the page probably lies in memory; NULL if it does not. The address is good for
- * __builtin_prefetch() only: nothing is pinned, so nothing may be read there. */
+ * prefetch_line() only: nothing is pinned, so nothing may be read there. */
 const uint8_t *page_address_hint(struct pages *pages, struct space_id space, struct page_no no);
 /* Pins a page that the pool has, and counts no use of it. NULL: it would have to be read. */
 struct page *page_pin_resident(struct pages *pages, struct space_id space, struct page_no no);

@@ -266,6 +266,12 @@ store_horizon(struct store *store)
     }
 }
 
+struct csn
+store_last_horizon(struct store *store)
+{
+    return (struct csn){atomic_load(&store->txns.recent_horizon)};
+}
+
 /* A horizon stays one for ever, because no later snapshot is older. So it does no harm if two
  * threads store theirs in the wrong order, or if the two words are of different walks. */
 struct csn

@@ -142,8 +142,10 @@ accounted_step_begin(struct sql_session *session, struct run *run, int64_t now_n
 {
     identify(session, run, step_out);
     if (step_out->key != 0) {
-        step_out->is_sampled =
-            samples_cpu(tally_find(&session->accounts.writers[BOOK_STATEMENTS], step_out->key));
+        struct tally_slot *slot =
+            tally_find(&session->accounts.writers[BOOK_STATEMENTS], step_out->key);
+        run->compiled->counters = slot;
+        step_out->is_sampled = samples_cpu(slot);
         step_out->cpu_mark =
             cpu_mark_take(clock_of(session), now_ns, step_out->is_sampled ? 0 : LONG_STEP_NS);
         step_out->is_outermost = activity_begin_work(&session->activity, step_out->cpu_mark);

@@ -4,6 +4,7 @@
  * The tuples are copied into the scan, which holds no page between calls.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/working_set.h"
 #include "storage/btree/btree_probe.h"
 #include "storage/btree/key.h"
 #include "storage/btree/key_cursor.h"
@@ -704,6 +705,12 @@ free_buffers(struct index_scan *scan)
     buf_deinit(&scan->to);
     buf_deinit(&scan->confirmer.found);
     key_decoder_deinit(&scan->decoder);
+}
+
+void
+index_scan_add_working_set(const struct index_scan *scan, struct working_set *set)
+{
+    working_set_add(set, scan, offsetof(struct index_scan, confirmer));
 }
 
 void

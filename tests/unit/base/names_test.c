@@ -57,11 +57,33 @@ names__many__found_until_removed(void **state)
     names_deinit(&names);
 }
 
+/* A short name is its own hash, and must not be taken for the end of a longer one. */
+static void
+names__ends_of_one_text__are_told_apart(void **state)
+{
+    UNUSED(state);
+    static const char text[] = "\xff\xff\xff\xffstatement";
+    struct named entries[sizeof(text)];
+    struct names names;
+    names_init(&names);
+    for (size_t i = 0; i < sizeof(text); i++) {
+        assert_null(names_find(&names, text + i));
+        entries[i].name = text + i;
+        names_add(&names, &entries[i]);
+    }
+    for (size_t i = 0; i < sizeof(text); i++) {
+        assert_ptr_equal(names_find(&names, text + i), &entries[i]);
+        names_remove(&names, &entries[i]);
+    }
+    names_deinit(&names);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(names__many__found_until_removed),
+        cmocka_unit_test(names__ends_of_one_text__are_told_apart),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
