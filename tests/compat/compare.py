@@ -89,19 +89,25 @@ def compare(args, seeds, outcomes):
 
 
 def compare_varied(args, seeds, outcomes):
-    texts = [(seed, text) for seed in seeds
-             for text in varied_literals.texts(KINDS[args.kind or MIX[seed % len(MIX)]].statement(seed), seed)]
-    ours, theirs = (answers(port, [text for _, text in texts], args.set) for port in (args.ours, args.theirs))
-    doubtful = [(seed, text, a, b) for (seed, text), a, b in zip(texts, ours, theirs) if a != b]
-    outcomes["texts with the same error"] += sum(a == b and bool(accepted.sqlstate(a)) for a, b in zip(ours, theirs))
-    outcomes["texts with the same rows"] += sum(a == b and not accepted.sqlstate(a) for a, b in zip(ours, theirs))
-    alone = answers(args.ours, [one[1] for one in doubtful], args.set + ["plan_cache_mode = force_custom_plan"])
-    for (seed, text, a, b), own in zip(doubtful, alone):
-        outcomes["texts that also differ with their own plans" if a == own else "different"] += 1
-        if a != own:
-            print(f"{MARK}{seed}: {text};")
-            show("ours", a, b)
-            show("oracle", b, a)
+    """Other literals may make a query far slower. A text may depend on the sequences that earlier ones have set."""
+    settings = ["statement_timeout = '2s'"] + args.set
+    series = [varied_literals.texts(KINDS[args.kind or MIX[seed % len(MIX)]].statement(seed), seed) for seed in seeds]
+    ours, theirs = (iter(answers(port, sum(series, []), settings)) for port in (args.ours, args.theirs))
+    for seed, texts in zip(seeds, series):
+        pairs = [(next(ours), next(theirs)) for _ in texts]
+        alone = []
+        if any(a != b for a, b in pairs):
+            alone = answers(args.ours, texts, settings + ["plan_cache_mode = force_custom_plan"])
+        for number, (a, b) in enumerate(pairs):
+            if a == b:
+                outcomes["texts with the same error" if accepted.sqlstate(a) else "texts with the same rows"] += 1
+            elif a == alone[number]:
+                outcomes["texts that also differ with their own plans"] += 1
+            else:
+                outcomes["different"] += 1
+                print(f"{MARK}{seed}: {texts[number]};")
+                show("ours", a, b)
+                show("oracle", b, a)
     sys.stdout.flush()
 
 

@@ -497,7 +497,7 @@ static const char *const formats[] = {
     "SELECT relname FROM pg_class WHERE relname = #s",
     "SELECT attname FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > #n",
     "SELECT id FROM t WHERE k = #o AND big > #k AND 10 / (id - 4) > 0",
-    "SELECT id FROM t WHERE k IN (3, #o) AND big = #k",
+    "SELECT id FROM t WHERE k IN (3, #o) AND big = #k ORDER BY id",
     "SELECT id FROM t WHERE x = 'ab' || #k AND id > #k",
     "SELECT id FROM t WHERE x LIKE lower(#s) || #s OR x LIKE ANY (#a)",
     "SELECT id FROM t WHERE x LIKE 'ab#o%' AND x ~ '^ab#k'",
@@ -511,8 +511,7 @@ static const char *const formats[] = {
     "SELECT COALESCE(j::text, #s), greatest(k, #n), #n * 1.0, #s::char(2) FROM t ORDER BY id",
     "SELECT k + #o, id FROM t ORDER BY k + #o, id",
     "SELECT #o AS a, #o AS a FROM t ORDER BY a",
-    "SELECT k * #o, sum(id * #o) FROM t GROUP BY k * #o HAVING k * #o < sum(id * #o) ORDER BY "
-    "1",
+    "SELECT k * #o, sum(-#o) FROM t GROUP BY k * #o HAVING k * #o > sum(-#o) ORDER BY 1",
     "SELECT k * #o FROM t GROUP BY ROLLUP (k, k * #o, k * #o) ORDER BY 1",
     "SELECT k * -#o, k * 0#o FROM t GROUP BY k * - #o, k * #o ORDER BY 1",
     "SELECT DISTINCT ON (k / #o) id FROM t ORDER BY k / #o, id",
@@ -700,6 +699,25 @@ literals__now__is_read_for_each_text(void **state)
         lab_run(&f->a, "INSERT INTO q VALUES (3, 'now') RETURNING at = now()"), "\nt\n"));
 }
 
+/* The planner takes equal window calls for one, and compares sub-queries by their texts. */
+static void
+equal_sub_queries__literals_part__have_their_own_values(void **state)
+{
+    static const unsigned ids[][2] = {{1, 1}, {2, 2}, {1, 2}};
+    struct fixture *f = *state;
+    expect_state(&f->a, "CREATE TABLE q (id int PRIMARY KEY); INSERT INTO q VALUES (1), (2)",
+                 NULL);
+    expect_state(&f->b, "SET plan_cache_mode = force_custom_plan", NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(ids); i++) {
+        char text[TEXT_BYTES];
+        snprintf(text, sizeof(text),
+                 "SELECT max((SELECT id FROM q WHERE id = %u)) OVER (),"
+                 " max((SELECT id FROM q WHERE id = %u)) OVER () FROM q GROUP BY id",
+                 ids[i][0], ids[i][1]);
+        run_both(&f->a, &f->b, text, false);
+    }
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
 
 int
@@ -712,6 +730,7 @@ main(void)
                                         fixture_open, fixture_close),
         CASE(literals__vary__are_parsed_and_planned_as_needed),
         CASE(several_statements__literals_change_length__have_their_own_texts),
+        CASE(equal_sub_queries__literals_part__have_their_own_values),
         CASE(steering_literals__have_varied__are_not_parsed),
         CASE(partitioned_table__plan_is_shared__locks_only_the_chosen_partition),
         CASE(values__need_other_plans__get_them_and_share_them),
