@@ -229,6 +229,10 @@ check_any_argument(struct binder *b, const struct expr *arg)
     if (!bind__is_open_param(b, arg) || !catalog_is_beside_postgres(b->cx)) {
         return STATUS_OK;
     }
+    if (b->lacks_param_type != NULL) {
+        *b->lacks_param_type = true;
+        return STATUS_OK;
+    }
     return bind__fail_untyped_param(b, arg->param_no);
 }
 

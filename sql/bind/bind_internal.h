@@ -151,6 +151,7 @@ struct binder {
     struct arena *arena;
     struct bind_params *params; /* NULL: none allowed */
     struct param_use *open_params;
+    bool *lacks_param_type; /* set, not refused, while a later clause may tell it; or NULL */
     struct bound_table *tables;  /* those of users that were found by name */
     struct recursion *recursion; /* for the next query that is bound, a UNION */
     unsigned query_count, copies;

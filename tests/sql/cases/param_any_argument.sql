@@ -11,6 +11,19 @@ PREPARE typed AS SELECT $1 + 1, concat($1, $2::text), concat_ws($3, 'a', 'b'), '
 EXECUTE typed(1, 'two', '-', 'y', 'z');
 PREPARE declared(text) AS SELECT concat($1, '!');
 EXECUTE declared('a');
+-- WHERE and RETURNING come before SET, and OFFSET comes before LIMIT.
+CREATE TABLE note (id int, name text, body jsonb);
+INSERT INTO note VALUES (1, 'a');
+PREPARE by_id AS UPDATE note SET body = jsonb_build_object('id', $1) WHERE id = $1 RETURNING body;
+EXECUTE by_id(1);
+PREPARE by_name AS UPDATE note SET name = concat($1, '!') WHERE name = $1 RETURNING name;
+EXECUTE by_name('a');
+PREPARE page AS SELECT id FROM note LIMIT length(concat($1)) OFFSET $1;
+EXECUTE page(0);
+PREPARE nested AS UPDATE note SET id = (SELECT 2 LIMIT length(concat($1))) RETURNING id + $1;
+EXECUTE nested(5);
+PREPARE refused AS UPDATE note SET name = concat($1) WHERE id = $2;
+PREPARE refused AS UPDATE note SET name = concat($1) WHERE id = length(concat($1));
 CREATE TYPE span AS RANGE (subtype = float8);
 CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql RETURN $1 * 2;
 CREATE FUNCTION total(VARIADIC int[]) RETURNS int LANGUAGE sql RETURN $1[1] + $1[2];
