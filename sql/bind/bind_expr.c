@@ -562,19 +562,20 @@ bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
+/* By NOT, and then by the bound. */
+static const char *const between_operators[2][2] = {{">=", "<="}, {"<", ">"}};
+
+/* Adds the comparison with a bound to *test_io, which is NULL for the lower bound. */
 static enum status
-bind_between_pair(struct binder *b, const struct scope *scope, struct expr *value,
-                  struct expr *low, struct expr *high, const struct ast_expr *ast,
-                  struct expr **expr_out)
+add_between_bound(struct binder *b, const struct scope *scope, const struct ast_expr *ast,
+                  struct expr *value, struct expr *bound, struct expr **test_io)
 {
-    bool negated = ast->op.negated;
-    struct comparison how = {scope, NULL, negated ? "<" : ">=", ast->position,
-                             negated ? "OR" : "AND"};
-    struct expr *above = NULL, *below = NULL;
-    TRY(bind__compare(b, &how, value, low, &above));
-    how.name = negated ? ">" : "<=";
-    TRY(bind__compare(b, &how, value, high, &below));
-    *expr_out = new_logic(b, negated ? EXPR_OR : EXPR_AND, above, below);
+    const bool negated = ast->op.negated, is_upper = *test_io != NULL;
+    const struct comparison how = {scope, NULL, between_operators[negated][is_upper],
+                                   ast->position, negated ? "OR" : "AND"};
+    struct expr *test = NULL;
+    TRY(bind__compare(b, &how, value, bound, &test));
+    *test_io = is_upper ? new_logic(b, negated ? EXPR_OR : EXPR_AND, *test_io, test) : test;
     return STATUS_OK;
 }
 
@@ -584,7 +585,6 @@ static enum status
 bind_row_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                  unsigned low_no, struct expr **expr_out)
 {
-    static const char *const operators[2][2] = {{">=", "<="}, {"<", ">"}};
     struct expr *tests[2];
     for (unsigned i = 0; i < 2; i++) {
         struct ast_expr *operands[] = {ast->args.items[0],
@@ -592,7 +592,7 @@ bind_row_between(struct binder *b, struct scope *scope, const struct ast_expr *a
         struct ast_expr test = {.kind = AST_OPERATOR,
                                 .position = ast->position,
                                 .args = {.count = 2, .items = operands}};
-        test.op.name = operators[ast->op.negated][i];
+        test.op.name = between_operators[ast->op.negated][i];
         TRY(bind_operator_ast(b, scope, &test, &tests[i]));
         TRY(bind__require(b, tests[i], TYPE_BOOL, ast->op.negated ? "OR" : "AND", &tests[i]));
     }
@@ -616,14 +616,17 @@ bind_between(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         b->copies = copies;
         return STATUS_OK;
     }
+    /* The first comparison may give a parameter its type for the upper bound. */
+    *expr_out = NULL;
     for (unsigned i = 0; i < 3; i++) {
         TRY(bind__expr(b, scope, ast->args.items[i], &args[i]));
         TRY(i == 0 || ast->op.symmetric ? bind__repeat(b, args[i], 1) : STATUS_OK);
+        TRY(i > 0 ? add_between_bound(b, scope, ast, args[0], args[i], expr_out) : STATUS_OK);
     }
     b->copies = copies;
-    TRY(bind_between_pair(b, scope, args[0], args[1], args[2], ast, expr_out));
     if (ast->op.symmetric) {
-        TRY(bind_between_pair(b, scope, args[0], args[2], args[1], ast, &other));
+        TRY(add_between_bound(b, scope, ast, args[0], args[2], &other));
+        TRY(add_between_bound(b, scope, ast, args[0], args[1], &other));
         *expr_out = new_logic(b, ast->op.negated ? EXPR_AND : EXPR_OR, *expr_out, other);
     }
     return STATUS_OK;
