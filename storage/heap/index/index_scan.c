@@ -408,7 +408,8 @@ find_visible(struct index_scan *scan, struct walk *walk, bool *there_out,
          steps++) {
         const bool are_dead = *passed_out != PASSED_LIVE &&
                               (version_undone(store, &walk->version) ||
-                               version_expired(store, &walk->version, horizon_of(scan)));
+                               (walk->version.xmax != 0 && /* or it needs no horizon */
+                                version_expired(store, &walk->version, horizon_of(scan))));
         *passed_out = are_dead ? PASSED_DEAD : PASSED_LIVE;
         TRY(walk_step(walk, there_out, diag));
     }
