@@ -55,6 +55,16 @@ add_matches(struct literal_matches *matches, const struct buf *own, const struct
     }
 }
 
+/* Frees both lists. */
+static void
+match_lists(struct literal_matches *matches, struct buf *of_a, struct buf *of_b)
+{
+    add_matches(matches, of_a, of_b);
+    add_matches(matches, of_b, of_a);
+    buf_deinit(of_a);
+    buf_deinit(of_b);
+}
+
 bool
 literal_matches_compare(struct literal_matches *matches, const struct expr *a,
                         const struct expr *b)
@@ -64,10 +74,25 @@ literal_matches_compare(struct literal_matches *matches, const struct expr *a,
         struct buf of_a = BUF_EMPTY, of_b = BUF_EMPTY;
         expr_walk(a, 0, list_constant, &of_a);
         expr_walk(b, 0, list_constant, &of_b);
-        add_matches(matches, &of_a, &of_b);
-        add_matches(matches, &of_b, &of_a);
-        buf_deinit(&of_a);
-        buf_deinit(&of_b);
+        match_lists(matches, &of_a, &of_b);
+    }
+    return is_equal;
+}
+
+/* Sub-queries with one text must stay equal even if their operands differ, as in a IN (..) and
+ * b IN (..). The planner may make the operands equal, and then relies on that text. */
+static bool
+match_repeat(struct literal_matches *matches, const struct expr *a, const struct expr *b)
+{
+    if (!expr_has_query(a) || !expr_has_query(b)) {
+        return literal_matches_compare(matches, a, b);
+    }
+    const bool is_equal = strcmp(a->op.subquery_text, b->op.subquery_text) == 0;
+    if (is_equal) {
+        struct buf of_a = BUF_EMPTY, of_b = BUF_EMPTY;
+        query_walk(a->op.subquery, 0, list_constant, &of_a);
+        query_walk(b->op.subquery, 0, list_constant, &of_b);
+        match_lists(matches, &of_a, &of_b);
     }
     return is_equal;
 }
@@ -92,8 +117,7 @@ literal_matches_add_repeats(struct literal_matches *matches, const struct query 
     for (size_t i = 1; i < node_count(&nodes); i++) {
         bool is_repeat = false;
         for (size_t k = 0; !is_repeat && k < i; k++) {
-            is_repeat =
-                literal_matches_compare(matches, node_at(&nodes, k), node_at(&nodes, i));
+            is_repeat = match_repeat(matches, node_at(&nodes, k), node_at(&nodes, i));
         }
     }
     buf_deinit(&nodes);

@@ -703,7 +703,7 @@ literals__now__is_read_for_each_text(void **state)
 static void
 equal_sub_queries__literals_part__have_their_own_values(void **state)
 {
-    static const unsigned ids[][2] = {{1, 1}, {2, 2}, {1, 2}};
+    static const unsigned ids[][2] = {{1, 1}, {2, 2}, {3, 3}, {1, 2}};
     struct fixture *f = *state;
     expect_state(&f->a, "CREATE TABLE q (id int PRIMARY KEY); INSERT INTO q VALUES (1), (2)",
                  NULL);
@@ -713,6 +713,11 @@ equal_sub_queries__literals_part__have_their_own_values(void **state)
         snprintf(text, sizeof(text),
                  "SELECT max((SELECT id FROM q WHERE id = %u)) OVER (),"
                  " max((SELECT id FROM q WHERE id = %u)) OVER () FROM q GROUP BY id",
+                 ids[i][0], ids[i][1]);
+        run_both(&f->a, &f->b, text, false);
+        snprintf(text, sizeof(text), /* a and b become one column only in the planner */
+                 "SELECT bool_or(a IN (SELECT %u)) OVER (), bool_or(b IN (SELECT %u)) OVER ()"
+                 " FROM (SELECT id AS a, id AS b FROM q WHERE id < 2) s GROUP BY a, b",
                  ids[i][0], ids[i][1]);
         run_both(&f->a, &f->b, text, false);
     }
