@@ -83,6 +83,7 @@ bind_whole(struct binder *b, const void *statement, struct query **query_out)
         given[i] = before.types[i];
     }
     enum status status = bind__statement(b, NULL, statement, query_out);
+    status = status == STATUS_OK ? bind__check_any_params(b) : status;
     if (status == STATUS_OK && before.gives_result) {
         status = bind__cast_result(b, *query_out);
     }

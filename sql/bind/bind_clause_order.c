@@ -2,8 +2,8 @@
  *
  * PostgreSQL reads WHERE and RETURNING before SET, so in `SET a = $1 WHERE b = $1` the type
  * comes from b. Release 0.6.0 took that of a, which becomes the parameter's former type
- * (bind_reading.c). To learn both, SET is bound first, and again if the two differ or if it
- * could not tell a type. So it is with LIMIT, which PostgreSQL reads after OFFSET.
+ * (bind_reading.c). To learn both, SET is bound first, and again if the two differ. So it is
+ * with LIMIT, which PostgreSQL reads after OFFSET.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 
@@ -67,12 +67,7 @@ bind__clauses(struct binder *b, struct scope *scope, const void *ast,
         return bind_others(b, scope, ast);
     }
     const struct bind_params before = copy_of(b);
-    bool lacks_type = false;
-    bool *const outer = b->lacks_param_type;
-    b->lacks_param_type = &lacks_type;
-    enum status status = bind_first(b, scope, ast);
-    b->lacks_param_type = outer;
-    TRY(status);
+    TRY(bind_first(b, scope, ast));
     const struct bind_params of_first = copy_of(b);
     bool has_reopened = false;
     b->params->domains = before.domains;
@@ -82,12 +77,12 @@ bind__clauses(struct binder *b, struct scope *scope, const void *ast,
             has_reopened = true;
         }
     }
-    status = bind_others(b, scope, ast);
+    const enum status status = bind_others(b, scope, ast);
     if (status != STATUS_OK) {
         b->reading = has_reopened ? READING_AS_POSTGRES : b->reading;
         return status;
     }
-    if (note_other_types(b, &before, &of_first) || lacks_type) {
+    if (note_other_types(b, &before, &of_first)) {
         return bind_first(b, scope, ast);
     }
     restore_open_types(b, &of_first);

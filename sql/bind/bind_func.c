@@ -4,7 +4,6 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/change.h"
-#include "sql/catalog/rows/database_rows.h"
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/base_type.h"
 #include "sql/types/postgres_names.h"
@@ -221,21 +220,6 @@ try_cast_in_schema(struct binder *b, struct scope *scope, const struct ast_expr 
     return bind__cast_for_call(b, ast, arg, cast_out);
 }
 
-/* An argument of the type "any" does not tell the type of a parameter. Release 0.6.0 takes
- * text, and so does its only database. */
-static enum status
-check_any_argument(struct binder *b, const struct expr *arg)
-{
-    if (!bind__is_open_param(b, arg) || !catalog_is_beside_postgres(b->cx)) {
-        return STATUS_OK;
-    }
-    if (b->lacks_param_type != NULL) {
-        *b->lacks_param_type = true;
-        return STATUS_OK;
-    }
-    return bind__fail_untyped_param(b, arg->param_no);
-}
-
 static bool
 takes_any(const struct func_match *match, unsigned no)
 {
@@ -253,10 +237,9 @@ coerce_argument(struct binder *b, const struct func_match *match, unsigned no, i
                 struct expr **arg_io)
 {
     const struct expr *given = *arg_io;
-    const bool is_any = takes_any(match, no);
-    const bool is_bare = is_any && match->func != NULL && given->type == TYPE_UNKNOWN &&
-                         given->kind == EXPR_CONST && !given->constant.is_null;
-    TRY(is_any ? check_any_argument(b, given) : STATUS_OK);
+    const bool is_bare = takes_any(match, no) && match->func != NULL &&
+                         given->type == TYPE_UNKNOWN && given->kind == EXPR_CONST &&
+                         !given->constant.is_null;
     TRY(bind__coerce(b, *arg_io, match->arg_types[no], -1, CAST_IMPLICIT, position, arg_io));
     TRY(bind__resolve_unknown(b, arg_io));
     if (is_bare) {
@@ -323,6 +306,9 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
         if (asks_type && (args[i]->type == TYPE_UNKNOWN ||
                           type_without_domain(args[i]->type) != args[i]->type)) {
             continue;
+        }
+        if (takes_any(match_out, i) && !ast->op.distinct && bind__is_open_param(b, args[i])) {
+            bind__note_mention(b, args[i], true);
         }
         TRY(coerce_argument(b, match_out, i, ast->position, &args[i]));
     }

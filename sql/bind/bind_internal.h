@@ -151,9 +151,9 @@ struct binder {
     struct arena *arena;
     struct bind_params *params; /* NULL: none allowed */
     struct param_use *open_params;
-    bool *lacks_param_type; /* set, not refused, while a later clause may tell it; or NULL */
-    struct bound_table *tables;  /* those of users that were found by name */
-    struct recursion *recursion; /* for the next query that is bound, a UNION */
+    struct param_mention *mentions; /* bind_any_params.c */
+    struct bound_table *tables;     /* those of users that were found by name */
+    struct recursion *recursion;    /* for the next query that is bound, a UNION */
     unsigned query_count, copies;
     unsigned depth;                      /* of the expression that is being bound */
     uint64_t repeated_nodes;             /* see bind__repeat() */
@@ -181,6 +181,12 @@ MUST_CHECK enum status bind__no_such_function(struct binder *b, struct scope *sc
 /* 42601 if a name is repeated, or a positional argument follows a named one. */
 MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_expr_list *args,
                                              bool *named_out);
+
+/* ---- bind_any_params.c ---- */
+/* `is_any`: the parameter has no type yet, and is an argument of the type "any". */
+void bind__note_mention(struct binder *b, const struct expr *param, bool is_any);
+/* 42P18 for a parameter that the whole statement names only as such an argument. */
+MUST_CHECK enum status bind__check_any_params(struct binder *b);
 
 /* ---- bind.c ---- */
 MUST_CHECK enum status bind__statement(struct binder *b, struct scope *parent,
