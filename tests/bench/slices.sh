@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # slices.sh --old BUILD [--scale N (10)] [--seconds N (8)] [--runs N (3)] [--nodes "1 3"] [--clients "1 8 32"]
 #           [--tests "select tpcb"]: pgbench on this build and on the build of another commit, for a noisy machine.
-# Both systems run, each with its own pgbench. The two pgbench processes take turns in slices of 0.2 s, so a disturbance
+# Both systems run, each with its own pgbench. The two pgbench processes take turns in slices of 50 ms, so a disturbance
 # that lasts longer hits both alike. Prints the transactions, and the servers' processor time for each transaction, as
 # shares of the old build's: the median and each run.
 # Background work of one system also falls into the slices of the other; pgbench.sh does not have that error.
@@ -38,8 +38,8 @@ take_turns() {
     done
     sleep 0.5 # both connect
     kill -STOP "${pids[@]}"
-    for ((slice = 0; slice < seconds * 5 / 2 * 2; slice++)); do
-        kill -CONT "${pids[slice % 2]}" && sleep 0.2 && kill -STOP "${pids[slice % 2]}"
+    for ((slice = 0; slice < seconds * 20; slice++)); do
+        kill -CONT "${pids[slice % 2]}" && sleep 0.05 && kill -STOP "${pids[slice % 2]}"
     done
     kill -ALRM "${pids[@]}" # as when the time of -T is over
     kill -CONT "${pids[@]}"
