@@ -111,7 +111,8 @@ struct store {
 struct csn store_horizon(struct store *store);
 /* The same or an older one: it walks the transactions about once for each visible CSN. */
 struct csn store_recent_horizon(struct store *store);
-struct csn store_last_horizon(struct store *store); /* that the former has found; no walk */
+/* The last result of store_recent_horizon(), without a walk; 0 before its first call. */
+struct csn store_last_horizon(struct store *store);
 
 /* ---- store_apply.c ---- */
 /* Latches the node as damaged: divergence, corruption. */

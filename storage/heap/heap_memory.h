@@ -10,7 +10,7 @@
 struct page_no heap_memory_target(const struct heap *heap); /* of this thread */
 void heap_memory_set_target(const struct heap *heap, struct page_no no);
 void heap_memory_note_wait(const struct heap *heap); /* another thread has the target's latch */
-/* An update has put a version on another page than that of the old one, since the start. */
+/* Has an update moved a row to another page since the node started? */
 void heap_memory_note_moved_row(const struct heap *heap);
 bool heap_memory_has_moved_rows(const struct heap *heap);
 struct key_claims *heap_memory_claims(const struct heap *heap); /* key_claims.h */

@@ -5,6 +5,7 @@
  * the tests of applications rely on that. A scan therefore copies and sorts a small table in
  * which a row has moved. Other tables are read page by page.
  *
+ * Owns:   copies of the rows that were added.
  * Thread: the scan's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
