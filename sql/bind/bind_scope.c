@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/catalog/objects/inheritance.h"
+#include "storage/page/pages_versions.h"
+#include "storage/store.h"
 
 #include <stdlib.h>
 
@@ -272,7 +274,9 @@ bind_tableoid(struct binder *b, const struct scope *scope, const struct visible_
                                       expr_out);
         }
         scanned = range != NULL && range->kind == RANGE_TABLE ? range : scanned;
-        if (range == NULL || !tells_rows_apart(range->table, column->column.column_no)) {
+        if (range == NULL || !tells_rows_apart(range->table, column->column.column_no) ||
+            (range->table->columns[column->column.column_no].had_nulls && !is_over_row &&
+             pages_versions(store_pages(b->cx->store)).cluster >= INHERITANCE_SINCE)) {
             continue;
         }
         struct expr *is_null = bind__new(b, EXPR_IS_NULL, TYPE_BOOL, position);

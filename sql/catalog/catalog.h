@@ -53,6 +53,7 @@ struct column_def {
     uint32_t collation;    /* its oid; 0: that of the type */
     uint16_t attribute_no; /* from 1, as pg_attribute.attnum */
     bool not_null, dropped, has_acl;
+    bool had_nulls;            /* NOT NULL may be newer than rows that the snapshot shows */
     bool generated;            /* always computed: `default_sql` over the row */
     char identity;             /* 'a' GENERATED ALWAYS AS IDENTITY, 'd' BY DEFAULT; 0: none */
     const char *default_sql;   /* as sql/bind/stored.h keeps expressions; NULL: none */
@@ -63,6 +64,13 @@ struct column_def {
     struct origin origin;
     char storage_mode, compression; /* as in pg_attribute */
 };
+
+/* A writer obeys `not_null`. A reader may rely only on this. */
+static inline bool
+column_is_never_null(const struct column_def *column)
+{
+    return column->not_null && !column->had_nulls;
+}
 
 enum constraint_kind { /* pg_constraint.contype */
                        CONSTRAINT_NONE = 0,
@@ -137,6 +145,7 @@ struct index_def {
     const char *expressions; /* of the keys that index_key_has_text(), in order */
     const char *condition;   /* of a partial index */
     const struct type *computed[INDEX_COLUMNS_MAX]; /* types, by column of the index */
+    int16_t statistics_targets[INDEX_COLUMNS_MAX];  /* of those; -1: the default */
     /* Of the computed columns, by column of the index. NULL: ANALYZE has found out nothing. */
     const struct column_stats **stats;
     /* A bit for each key of a unique index written like price::numeric. The cast is only

@@ -630,6 +630,7 @@ struct ast_alter_command {
     struct ast_expr *expr; /* DEFAULT, USING */
     struct ast_option_list options;
     int32_t number;
+    unsigned column_no; /* STATISTICS: from 1, in place of `name`; else 0 */
     const char *word;
     struct ast_constraint constraint; /* ADD_CONSTRAINT */
     struct ast_column_def column;     /* ADD_COLUMN, COLUMN_TYPE */

@@ -202,9 +202,8 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
                                       &command->column.foreign_options);
     case AST_ALTER_STATISTICS:
         command->number = node->def->integer->ival;
-        return command->name != NULL
-                   ? STATUS_OK
-                   : parse__unsupported(reader, "SET STATISTICS of a column by its number", -1);
+        command->column_no = (unsigned)node->num;
+        return STATUS_OK;
     case AST_ALTER_STORAGE:
     case AST_ALTER_COMPRESSION:
         command->word = parse__string(reader, node->def);

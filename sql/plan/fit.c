@@ -30,7 +30,8 @@ reads_right(const struct table_def *old, const struct table_def *now,
         const struct column_def *a = &old->columns[i], *b = &now->columns[i];
         fits = b->dropped ? a->dropped || !plan_needs_column(needs, old->id, i)
                           : a->type == b->type && a->typmod == b->typmod &&
-                                a->collation == b->collation && (b->not_null || !a->not_null);
+                                a->collation == b->collation &&
+                                (column_is_never_null(b) || !column_is_never_null(a));
     }
     return fits;
 }

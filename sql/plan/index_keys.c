@@ -94,7 +94,7 @@ make_keys(struct planner *pl, const struct key_source *source, unsigned index_no
         keys->columns[i] = (struct index_key){
             .column_no = is_column && source->map != NULL ? source->map[no] : no,
             .type = index_key_type(table, index, i),
-            .not_null = is_column && table->columns[no].not_null};
+            .not_null = is_column && column_is_never_null(&table->columns[no])};
     }
     keys->is_known = index_is_plain(index) || load_computed(pl, source, keys);
     return keys;

@@ -283,7 +283,7 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
         (struct sort_key){.descending = descending, .nulls_first = descending};
     query->limit->constant.i64 = 1;
     if (ends->table == NULL || column->kind != EXPR_COLUMN ||
-        !ends->table->columns[column->column.column_no].not_null ||
+        !column_is_never_null(&ends->table->columns[column->column.column_no]) ||
         ends->table->child_count > 0) { /* a child may have dropped NOT NULL */
         query->where = expr__both(arena, query->where, is_not_null(arena, column));
     }

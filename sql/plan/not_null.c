@@ -29,7 +29,7 @@ is_declared_not_null(const struct planner *pl, const struct expr *column)
     const struct range *range = &pl->query->ranges[column->column.range_no];
     return range->kind == RANGE_TABLE && range->table->view_rows == NULL &&
            range->table->child_count == 0 && column->column.column_no < COLUMN_NO_ROW_ID &&
-           range->table->columns[column->column.column_no].not_null;
+           column_is_never_null(&range->table->columns[column->column.column_no]);
 }
 
 enum status

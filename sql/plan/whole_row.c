@@ -55,7 +55,7 @@ needs_witness(const struct row_search *search, const struct expr *first, unsigne
         return search->is_pulled_up || !becomes_table_column(range, first->column.column_no);
     }
     return relation_stores_rows(range->table) && !range->by_key &&
-           !range->table->columns[first->column.column_no].not_null;
+           !column_is_never_null(&range->table->columns[first->column.column_no]);
 }
 
 static struct expr *

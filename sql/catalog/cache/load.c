@@ -242,6 +242,8 @@ load_computed(struct sql_context *cx, struct index_def *index)
         int no = scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
         if (status == STATUS_OK && found && no >= 1 && no <= INDEX_COLUMNS_MAX) {
             types[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32;
+            index->statistics_targets[no - 1] =
+                (int16_t)scan.values[COL_PG_ATTRIBUTE_ATTSTATTARGET].i32;
         }
     }
     catalog__scan_close(&scan);
@@ -580,22 +582,54 @@ take_long_defaults(const struct long_default *list, struct cached_table *table)
     }
 }
 
+/* Marks the columns that `then` does not know as NOT NULL, if it knows the table. */
+static enum status
+compare_not_null(struct sql_context *cx, struct snapshot then, struct table_def *table)
+{
+    const struct snapshot own = txn_snapshot(cx->txn);
+    const struct value key = value_oid(table->id.v);
+    bool *was_not_null = arena_array(cx->arena, bool, table->column_count + 1);
+    bool found = false, is_known = false;
+    struct sql_context behind = catalog__behind(cx);
+    struct catalog_scan scan;
+    txn_look_through(cx->txn, then);
+    enum status status = catalog__scan(&behind, ATTRIBUTE_INDEX, &key, 1, &scan);
+    if (status == STATUS_OK) {
+        while ((status = catalog__scan_next(&behind, &scan, &found)) == STATUS_OK && found) {
+            const int no = scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
+            if (no >= 1 && (unsigned)no <= table->column_count) {
+                was_not_null[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTNOTNULL].b != 0;
+                is_known = true;
+            }
+        }
+        catalog__scan_close(&scan);
+    }
+    txn_look_through(cx->txn, own);
+    for (unsigned i = 0; is_known && i < table->column_count; i++) {
+        /* A partition may have been attached since. */
+        table->columns[i].had_nulls |= !was_not_null[i] || table->partitioning != NULL;
+    }
+    return status;
+}
+
+/* SET NOT NULL checks only the newest rows. An older snapshot may show others, also if the
+ * transaction itself has set it. */
+static enum status
+find_late_not_null(struct sql_context *cx, struct table_def *table)
+{
+    const struct snapshot own = txn_snapshot(cx->txn);
+    TRY(cx->catalog->ahead_csn.v != 0 ? compare_not_null(cx, own, table) : STATUS_OK);
+    return txn_isolation(cx->txn) != ISOLATION_READ_COMMITTED && txn_has_writes(cx->txn)
+               ? compare_not_null(cx, (struct snapshot){.csn = own.csn}, table)
+               : STATUS_OK;
+}
+
 /* Rows that only the transaction itself has replaced fit its newest columns: a change of
  * their layout would have hidden them from the snapshot. */
 static enum status
-load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
-            unsigned key_count, struct cached_table **out)
+fit_old_rows(struct sql_context *cx, struct cached_table *newest)
 {
-    TRY(load_as_seen(cx, index_id, keys, key_count, out));
-    struct cached_table *newest = *out;
-    if (cx->catalog->ahead_csn.v == 0 || newest == NULL ||
-        !relation_stores_rows(&newest->def)) {
-        return STATUS_OK;
-    }
-    const struct snapshot snapshot = txn_snapshot(cx->txn);
-    const bool looks_at_newest = txn_looks_at_newest(cx->txn);
     enum status status = STATUS_OK;
-    txn_look_again(cx->txn);
     take_long_defaults(cx->catalog->long_defaults, newest);
     if (txn_sees_replaced_rows(cx->txn, newest->def.id) &&
         !(cx->catalog->has_own_present && txn_has_renewed_alone(cx->txn, newest->def.id))) {
@@ -604,6 +638,25 @@ load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     if (newest->def.kind == RELATION_MATERIALIZED) {
         table_freeze_first_rows(cx->txn, newest->def.id);
     }
+    return status;
+}
+
+static enum status
+load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+            unsigned key_count, struct cached_table **out)
+{
+    TRY(load_as_seen(cx, index_id, keys, key_count, out));
+    struct cached_table *newest = *out;
+    const bool is_ahead = cx->catalog->ahead_csn.v != 0;
+    if (!(is_ahead || cx->catalog->has_changes) || newest == NULL ||
+        !relation_stores_rows(&newest->def)) {
+        return STATUS_OK;
+    }
+    const struct snapshot snapshot = txn_snapshot(cx->txn);
+    const bool looks_at_newest = txn_looks_at_newest(cx->txn);
+    txn_look_again(cx->txn);
+    enum status status = is_ahead ? fit_old_rows(cx, newest) : STATUS_OK;
+    status = status == STATUS_OK ? find_late_not_null(cx, &newest->def) : status;
     if (status != STATUS_OK) {
         catalog__cached_free(newest);
         *out = NULL;

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
 #include "sql/catalog/objects/toast.h"
+#include "sql/catalog/partition/partition.h"
 #include "sql/define/define.h"
 #include "sql/define/table/table.h"
 #include "sql/define/view.h"
@@ -124,13 +125,66 @@ ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relat
                : STATUS_OK;
 }
 
+/* *no_out counts from 0. */
+static enum status
+find_index_expression(struct sql_context *cx, const struct index_def *index,
+                      const struct ast_alter_command *command, unsigned *no_out)
+{
+    const unsigned key_count = index->storage.column_count;
+    for (unsigned no = 0; no < key_count + index->include_count; no++) {
+        const char *name;
+        TRY(catalog_index_column_name(cx, index->id, no, &name));
+        if (command->name != NULL ? strcmp(name, command->name) != 0
+                                  : no + 1 != command->column_no) {
+            continue;
+        }
+        *no_out = no;
+        if (no < key_count && index_key_has_text(index, no)) {
+            return STATUS_OK;
+        }
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "cannot alter statistics on %s column \"%s\" of index \"%s\"",
+                  no < key_count ? "non-expression" : "included", name, index->name);
+        if (no < key_count) {
+            diag_hint(cx->diag, "Alter statistics on table column instead.");
+        }
+        return STATUS_INVALID;
+    }
+    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
+                     "column %s of relation \"%s\" does not exist",
+                     command->name != NULL
+                         ? arena_printf(cx->arena, "\"%s\"", command->name)
+                         : arena_printf(cx->arena, "number %u", command->column_no),
+                     index->name);
+}
+
+/* The indexes of partitions that are attached to `index` get the target, too. */
+static enum status
+set_key_target(struct sql_context *cx, const struct table_def *table,
+               const struct index_def *index, unsigned no, int32_t target)
+{
+    TRY(catalog_set_statistics_target(cx, index->id, no + 1, target));
+    for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
+        const struct table_def *below;
+        TRY(catalog_table_by_id(cx, table->partitioning->partitions[i].table, &below));
+        for (unsigned k = 0; k < below->index_count; k++) {
+            TRY(below->indexes[k].parent.v == index->id.v
+                    ? set_key_target(cx, below, &below->indexes[k], no, target)
+                    : STATUS_OK);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl__set_statistics(struct sql_session *session, struct object_id relation,
                     const struct ast_alter_command *command, struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
     const struct table_def *table;
-    unsigned no;
+    const struct index_def *index;
+    unsigned no = 0;
+    TRY(catalog_index_by_id(cx, relation.v, &table, &index));
     if (command->number < -1) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "statistics target %d is too low", command->number);
@@ -139,9 +193,13 @@ ddl__set_statistics(struct sql_session *session, struct object_id relation,
         session_notice(session, sink, "WARNING", SQLSTATE_INVALID_PARAMETER_VALUE,
                        "lowering statistics target to %d", STATISTICS_TARGET_MAX);
     }
+    const int32_t target = MIN(command->number, STATISTICS_TARGET_MAX);
+    if (index != NULL) {
+        TRY(find_index_expression(cx, index, command, &no));
+        return set_key_target(cx, table, index, no, target);
+    }
     TRY(ddl_find_column(session, relation, command->name, &table, &no));
-    return catalog_set_statistics_target(cx, relation, no + 1,
-                                         MIN(command->number, STATISTICS_TARGET_MAX));
+    return catalog_set_statistics_target(cx, relation, no + 1, target);
 }
 
 enum status

@@ -531,7 +531,7 @@ static const struct {
                                  "ALTER COLUMN ... DROP IDENTITY"},
     [AST_ALTER_DROP_COLUMN] = {PASS_DROP, ddl__drop_column, "rf", "DROP COLUMN"},
     [AST_ALTER_COLUMN_TYPE] = {PASS_TYPE, NULL, "rf", "ALTER COLUMN ... SET DATA TYPE"},
-    [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rmf",
+    [AST_ALTER_STATISTICS] = {PASS_COLUMN, ddl__set_statistics, "rmfi",
                               "ALTER COLUMN ... SET STATISTICS"},
     [AST_ALTER_STORAGE] = {PASS_COLUMN, ddl__set_storage, "rmf",
                            "ALTER COLUMN ... SET STORAGE"},
@@ -637,6 +637,10 @@ find_altered(struct sql_context *cx, const struct ast_alter_table *statement,
                       "ALTER action %s cannot be performed on relation \"%s\"",
                       commands[kind].action, name);
             return relation_refuse_kind(cx, out->kind);
+        }
+        if (statement->commands[i].column_no != 0 && index == NULL) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "cannot refer to non-index column by number");
         }
     }
     return STATUS_OK;

@@ -126,7 +126,9 @@ test_condition(struct sql_context *cx, struct sample *sample, struct object_id t
             holds;
     condition->held_count += holds;
     for (unsigned i = 0; holds && condition->keys != NULL && i < condition->exprs.count; i++) {
-        add_value(sample, &condition->keys[i], &keys[i]);
+        if (condition->keys[i].items != NULL) {
+            add_value(sample, &condition->keys[i], &keys[i]);
+        }
     }
     buf_deinit(&bytes);
     arena_deinit(&arena);
@@ -413,7 +415,8 @@ write_keys(struct sql_context *cx, const struct index_def *index, struct column_
 {
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         struct column_stats stats;
-        if (index->storage.columns[i].column_no == COLUMN_COMPUTED) {
+        if (index->storage.columns[i].column_no == COLUMN_COMPUTED &&
+            index->statistics_targets[i] != 0) {
             summarise(sample, &keys[index_computed_no(index, i)], (double)sample->seen,
                       &sample->arena, &stats);
             TRY(catalog_set_index_statistics(cx, index, i + 1, &stats));
@@ -436,10 +439,17 @@ write_indexes(struct sql_context *cx, const struct table_def *table, struct samp
 
 /* A high target makes the sample larger, as far as the statement's memory allows. */
 static uint64_t
-rows_to_take(const struct sql_context *cx, const struct sample *sample, unsigned column_count)
+rows_to_take(const struct sql_context *cx, const struct sample *sample,
+             const struct table_def *table)
 {
     uint64_t rows = 0, row_bytes = 1;
-    for (unsigned i = 0; i < column_count; i++) {
+    for (unsigned i = 0; sample->key_target > 0 && i < table->index_count; i++) {
+        for (unsigned k = 0; k < table->indexes[i].storage.column_count; k++) {
+            const int target = MAX(table->indexes[i].statistics_targets[k], 0);
+            rows = MAX(rows, (uint64_t)target * ROWS_PER_TARGET);
+        }
+    }
+    for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_sample *column = &sample->columns[i];
         rows = MAX(rows, (uint64_t)column->target * ROWS_PER_TARGET);
         if (column->target > 0) {
@@ -482,10 +492,11 @@ new_key_samples(const struct index_def *index, struct sample *sample)
     struct column_sample *keys =
         arena_array(&sample->arena, struct column_sample, index->storage.column_count);
     for (unsigned i = 0; i < index->storage.column_count; i++) {
-        if (index->storage.columns[i].column_no == COLUMN_COMPUTED) {
+        const int target = index->statistics_targets[i];
+        if (index->storage.columns[i].column_no == COLUMN_COMPUTED && target != 0) {
             keys[index_computed_no(index, i)] = (struct column_sample){
                 .type = index->computed[i],
-                .target = sample->key_target,
+                .target = target < 0 ? sample->key_target : (unsigned)target,
                 .items = arena_array(&sample->arena, struct sampled, sample->capacity)};
         }
     }
@@ -580,7 +591,7 @@ statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
             sample.columns[i].target = target < 0 ? default_target : (unsigned)target;
         }
     }
-    uint64_t rows = rows_to_take(cx, &sample, table->column_count);
+    uint64_t rows = rows_to_take(cx, &sample, table);
     sample.distance = (double)live_rows / (double)rows;
     sample.capacity = (unsigned)MIN(live_rows + 1024, rows);
     for (unsigned i = 0; i < table->column_count; i++) {

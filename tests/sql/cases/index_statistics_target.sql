@@ -1,0 +1,22 @@
+-- ALTER INDEX .. SET STATISTICS for an expression, which ANALYZE obeys.
+CREATE TABLE t (k int, note int);
+INSERT INTO t SELECT i FROM generate_series(1, 500) i;
+CREATE INDEX i ON t ((k + 1), k, (k * 2), (k * 3)) INCLUDE (note);
+ALTER INDEX i ALTER COLUMN 1 SET STATISTICS 4;
+ALTER TABLE i ALTER COLUMN expr1 SET STATISTICS 0;
+ALTER INDEX i ALTER COLUMN 2 SET STATISTICS 4;
+ALTER INDEX i ALTER COLUMN 5 SET STATISTICS 4;
+ALTER INDEX i ALTER COLUMN 6 SET STATISTICS 4;
+ALTER INDEX i ALTER COLUMN other SET STATISTICS 4;
+ALTER TABLE t ALTER COLUMN 1 SET STATISTICS 4;
+REINDEX INDEX i;
+SELECT attname, attstattarget FROM pg_attribute WHERE attrelid = 'i'::regclass ORDER BY attnum;
+ANALYZE t;
+SELECT attname, cardinality(histogram_bounds::text::int[]) FROM pg_stats WHERE tablename = 'i' ORDER BY 1;
+CREATE TABLE whole (k int) PARTITION BY LIST (k);
+CREATE TABLE part PARTITION OF whole DEFAULT;
+CREATE INDEX ON whole (abs(k));
+ALTER INDEX whole_abs_idx ALTER 1 SET STATISTICS 7;
+SELECT attrelid::regclass::text, attstattarget FROM pg_attribute WHERE attname = 'abs' ORDER BY 1;
+ALTER TABLE whole ALTER 1 SET STATISTICS 7;
+DROP TABLE t, whole;
