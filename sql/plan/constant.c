@@ -124,6 +124,43 @@ find_first(struct planner *pl, const struct expr *coalesce, struct value *value_
     return true;
 }
 
+/* An arm that is not reached may be anything. */
+static bool
+find_arm(struct planner *pl, const struct expr *choice, struct value *value_out)
+{
+    unsigned no = 0;
+    for (struct value holds; no + 1 < choice->arg_count; no += 2) {
+        if (choice->op.has_operand || !find_value(pl, choice->args[no], &holds)) {
+            return false;
+        }
+        if (!holds.is_null && holds.b) {
+            no++;
+            break;
+        }
+    }
+    return choice->args[no]->type == choice->type &&
+           find_value(pl, choice->args[no], value_out);
+}
+
+/* Of AND and OR. */
+static bool
+find_truth(struct planner *pl, const struct expr *expr, struct value *value_out)
+{
+    const bool deciding = expr->kind == EXPR_OR;
+    bool is_decided = false, is_unknown = false;
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        struct value term;
+        if (!find_value(pl, expr->args[i], &term)) {
+            return false;
+        }
+        is_decided |= !term.is_null && (term.b != 0) == deciding;
+        is_unknown |= term.is_null;
+    }
+    *value_out = (struct value){.is_null = !is_decided && is_unknown};
+    value_out->b = is_decided == deciding;
+    return true;
+}
+
 /* IS NULL of a row would test its fields. */
 static bool
 find_test(struct planner *pl, const struct expr *test, struct value *value_out)
@@ -151,12 +188,26 @@ find_value(struct planner *pl, const struct expr *expr, struct value *value_out)
     case EXPR_CONST:
         *value_out = expr->constant;
         return true;
+    case EXPR_PARAM:
+        if (!pl->plan->has_literals || !expr__is_client_param(expr)) {
+            return false;
+        }
+        *value_out = pl->cx->params[expr->param_no - 1];
+        return true;
     case EXPR_FUNC:
     case EXPR_CAST:
     case EXPR_ARRAY:
         return find_result(pl, expr, value_out);
     case EXPR_COALESCE:
         return find_first(pl, expr, value_out);
+    case EXPR_GREATEST:
+    case EXPR_LEAST: /* only a NULL is found */
+        return find_first(pl, expr, value_out) && value_out->is_null;
+    case EXPR_CASE:
+        return find_arm(pl, expr, value_out);
+    case EXPR_AND:
+    case EXPR_OR:
+        return find_truth(pl, expr, value_out);
     case EXPR_IN_LIST:
         return find_membership(pl, expr, value_out);
     case EXPR_NULLIF:
@@ -205,4 +256,48 @@ plan__as_constant(struct planner *pl, const struct expr *expr)
                    : NULL;
     }
     return find_value(pl, expr, &value) ? new_constant(pl->cx->arena, expr, value) : NULL;
+}
+
+/* Is there a way to its value that needs no row? */
+static bool
+may_be_constant(const struct expr *expr)
+{
+    if (expr->kind == EXPR_CONST || expr__is_client_param(expr)) {
+        return true;
+    }
+    const bool is_lazy = expr->kind == EXPR_CASE || expr->kind == EXPR_COALESCE;
+    bool may = expr->arg_count > 0 && !expr_has_query(expr) && expr->kind != EXPR_AGGREGATE &&
+               expr->kind != EXPR_WINDOW;
+    for (unsigned i = 0; may && i < (is_lazy ? 1 : expr->arg_count); i++) {
+        may = may_be_constant(expr->args[i]);
+    }
+    return may;
+}
+
+/* expr_visit_fn */
+static void
+note_param(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr__is_client_param(expr);
+}
+
+/* A premise about the test holds for more values than one about the operand. */
+bool
+plan__always_passes(struct planner *pl, const struct expr *operand, enum expr_kind test)
+{
+    const bool is_param = expr__is_client_param(operand); /* no literal is NULL */
+    if ((is_param && test == EXPR_IS_NULL) || !may_be_constant(operand) ||
+        expr__node_count(operand) > NODES_MAX) {
+        return false;
+    }
+    if (pl->plan->partitions == PARTITIONS_NONE) { /* the plan of all literals cannot tell */
+        expr_walk(operand, 0, note_param, &pl->plan->guesses);
+    }
+    struct expr *asked = arena_new(pl->cx->arena, struct expr);
+    *asked = (struct expr){.kind = test, .type = TYPE_BOOL, .typmod = -1, .arg_count = 1};
+    asked->args = arena_array(pl->cx->arena, struct expr *, 1);
+    asked->args[0] = (struct expr *)operand;
+    const struct expr *answer = plan__as_constant(pl, asked);
+    return answer != NULL && answer->constant.b;
 }

@@ -268,11 +268,12 @@ plan__fold_params(struct planner *pl, const struct expr *expr, struct px *px)
 }
 
 void
-plan__fold_null(const struct expr *expr, struct px *px)
+plan__fold_null(struct planner *pl, const struct expr *expr, struct px *px)
 {
     bool is_null = false;
     for (unsigned i = MIN(expr_strict_arg_count(expr), px->arg_count); !is_null && i > 0; i--) {
-        is_null = is_null_constant(px->args[i - 1]);
+        is_null = is_null_constant(px->args[i - 1]) ||
+                  (px->is_volatile && plan__always_passes(pl, expr->args[i - 1], EXPR_IS_NULL));
     }
     if (is_null) {
         *px = (struct px){.kind = EXPR_CONST,

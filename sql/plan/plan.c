@@ -817,6 +817,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     pl->query = query__heed_unused_with(pl->cx->arena, pl->query);
     pl->query = plan__inline_functions(pl, pl->query);
     pl->query = query_without_dead_sets(pl->cx, pl->query);
+    plan__drop_dead_aggregates(pl);
     TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
@@ -856,7 +857,7 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
     struct plan *plan = memcpy(arena_new(cx->arena, struct plan), start, sizeof(*start));
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     ASSERT(query->is_authorized || cx->roles == NULL);
-    if (query->refusal != NULL) {
+    if (query->refusal != NULL && !plan__drop_refused_arms(&pl)) {
         plan->refusal = query->refusal;
         *plan_out = plan;
         return STATUS_OK;
@@ -920,7 +921,7 @@ enum status
 plan_query_for_values(struct sql_context *cx, const struct query *query,
                       const struct plan *general, struct plan **plan_out)
 {
-    const bool has_call_locks = !general->lacks_partitions;
+    const bool has_call_locks = !general->lacks_partitions && general->refusal == NULL;
     const struct plan start = {.has_values = true,
                                .has_literals = general->partitions == PARTITIONS_NONE,
                                .bound_indexes = general->bound_indexes,

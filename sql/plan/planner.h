@@ -194,6 +194,11 @@ const struct query *query__measure_below(struct arena *arena, const struct query
 const struct expr *plan__measure_in_row(struct planner *pl, const struct expr *call,
                                         const struct layout *layout);
 
+/* ---- dead_arms.c ---- */
+void plan__drop_dead_aggregates(struct planner *pl);
+/* Drops the sub-queries for which privileges are missing. Returns false if one is needed. */
+bool plan__drop_refused_arms(struct planner *pl);
+
 /* ---- dead_operands.c ---- */
 MUST_CHECK enum status plan__drop_dead_operands(struct planner *pl);
 
@@ -302,7 +307,7 @@ void plan__fold(struct sql_context *cx, struct px *px);
 /* The same for `px`, the operation `expr`, over parameters that stand for literals. */
 void plan__fold_params(struct planner *pl, const struct expr *expr, struct px *px);
 /* A strict call or a cast of a constant NULL becomes NULL, whatever else it would compute. */
-void plan__fold_null(const struct expr *expr, struct px *px);
+void plan__fold_null(struct planner *pl, const struct expr *expr, struct px *px);
 /* The present value of a constant, of arithmetic on integers or of a time such as
  * now() - '1 day'. It is for estimates only. False: it is unknown or NULL. */
 bool plan__present_value(struct sql_context *cx, const struct expr *expr,
@@ -311,6 +316,8 @@ bool plan__present_value(struct sql_context *cx, const struct expr *expr,
 /* ---- constant.c ---- */
 /* Returns a constant with the value of the expression, or NULL if that is not known yet. */
 const struct expr *plan__as_constant(struct planner *pl, const struct expr *expr);
+/* Do constants alone make `test`, such as EXPR_IS_NULL, true for the operand? */
+bool plan__always_passes(struct planner *pl, const struct expr *operand, enum expr_kind test);
 
 /* ---- plan.c ---- */
 /* What the query being planned reads of its ranges, and the locks it needs: comes first. */

@@ -532,7 +532,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     plan__fold_params(pl, expr, px);
     /* Key programs, which belong to no query, keep the form in which they are stored. */
     if (pl->query != NULL || px->is_volatile) {
-        plan__fold_null(expr, px);
+        plan__fold_null(pl, expr, px);
     }
     if (pl->query != NULL && has_hashable_list(px)) {
         px->list_no = ++pl->plan->state_count;

@@ -11,6 +11,14 @@ SELECT nextval('s') + NULL, in_sql(nextval('s'), NULL), in_pl(nextval('s')), to_
 SELECT count(*) FROM generate_series(1, 2) i WHERE i + nextval('s') = NULL;
 DO $$DECLARE x int := nextval('s') + NULL; BEGIN x := in_pl(nextval('s'), NULL); END$$;
 SELECT nextval('s');
+-- The NULL may be computed from constants.
+SELECT nextval('s') + nullif(2, 2), nextval('s') + coalesce(NULL::int, NULL), nextval('s') + greatest(NULL::int, NULL),
+       nextval('s') + CASE WHEN 1 < 2 THEN NULL ELSE i END, nextval('s') + (NULL AND true)::int, nextval('s') + (1 IN (2, NULL))::int
+  FROM generate_series(1, 2) i;
+SELECT nextval('s') + nullif(2, 3);
+SELECT nextval('s') + nullif(2, 4);
+SELECT nextval('s') + nullif(2, 2);
+SELECT nextval('s') + nullif(2, 5);
 -- These are no strict calls of a NULL.
 SELECT lax(nextval('s'), NULL), listed(nextval('s'), NULL), (ARRAY[nextval('s')])[NULL],
        jsonb_extract_path(to_jsonb(nextval('s')), NULL);
