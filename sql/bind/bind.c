@@ -5,13 +5,6 @@
 #include "sql/catalog/rows/change.h"
 #include "storage/txn/locks/locks.h"
 
-enum status
-bind__fail_untyped_param(struct binder *b, unsigned param_no)
-{
-    return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INDETERMINATE_DATATYPE,
-                     "could not determine data type of parameter $%u", param_no);
-}
-
 /* Every parameter has a type by now, or the statement cannot tell it. */
 static enum status
 close_params(struct binder *b)
@@ -31,7 +24,8 @@ close_params(struct binder *b)
     for (unsigned i = 0; i < b->params->count; i++) {
         const struct type *type = b->params->types[i];
         if (type == TYPE_INVALID || type == TYPE_UNKNOWN) {
-            return bind__fail_untyped_param(b, i + 1);
+            return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INDETERMINATE_DATATYPE,
+                             "could not determine data type of parameter $%u", i + 1);
         }
     }
     return STATUS_OK;
@@ -82,8 +76,12 @@ bind_whole(struct binder *b, const void *statement, struct query **query_out)
     for (unsigned i = 0; i < before.count; i++) {
         given[i] = before.types[i];
     }
+    const struct binder start = *b;
     enum status status = bind__statement(b, NULL, statement, query_out);
-    status = status == STATUS_OK ? bind__check_any_params(b) : status;
+    if (status == STATUS_OK && b->has_guessed_param) {
+        *b = start;
+        status = bind__statement(b, NULL, statement, query_out);
+    }
     if (status == STATUS_OK && before.gives_result) {
         status = bind__cast_result(b, *query_out);
     }

@@ -6,6 +6,7 @@
  * `record` holds becomes texts, too. Operators then convert a text beside an aclitem.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/views/shown_columns.h"
 
 /* The queries of system views work with the texts. */
@@ -112,6 +113,25 @@ bind__check_acl_order(struct binder *b, const struct expr *expr)
               "could not identify an ordering operator for type %s",
               bind__type_text(b, expr->type));
     return bind__fail_at(b, expr->position, STATUS_INVALID);
+}
+
+/* The operators of text would compare a literal as it is written, and "=" compares its value.
+ * Only the database of release 0.6.0 needs them. */
+enum status
+bind__check_acl_operator(struct binder *b, const char *name, struct expr *const args[2],
+                         const struct func_match *match)
+{
+    bool takes_text = false;
+    for (unsigned i = 0; i < 2; i++) {
+        takes_text |= args[i]->type == TYPE_ACLITEM && match->arg_types[i] == TYPE_TEXT;
+    }
+    if (!takes_text || strcmp(name, "||") == 0 || b->no_positions || !sees_items(b) ||
+        !catalog_is_beside_postgres(b->cx)) {
+        return STATUS_OK;
+    }
+    b->reading = READING_NOT_CHOSEN; /* there is no second reading */
+    return func_lacks_operator(name, (const struct type *[]){args[0]->type, args[1]->type},
+                               b->cx->diag);
 }
 
 enum status

@@ -1,6 +1,7 @@
 /* bind_args.c: arguments of calls: by name, left out, or as one array (VARIADIC).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/types/array.h"
 #include "sql/types/postgres_names.h"
@@ -91,6 +92,7 @@ bind__no_such_function(struct binder *b, struct scope *scope, const struct ast_e
         return bind__fail_at(b, ast->position,
                              postgres_refuse("function", ast->op.name, b->cx->diag));
     }
+    TRY(catalog_refuse_unbuilt_function(b->cx, ast->op.schema, ast->op.name));
     const char *list = "";
     for (unsigned i = 0; i < MIN(ast->args.count, FUNC_ARGS_MAX); i++) {
         const struct ast_expr *arg = ast->args.items[i];

@@ -100,7 +100,6 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
     if (params->is_closed) { /* such values were checked when they were made */
         return STATUS_OK;
     }
-    bind__note_mention(b, expr, false);
     if (type_without_domain(type) != type) { /* its text was read as the base type's */
         return bind__check_read(b, type, expr_out);
     }

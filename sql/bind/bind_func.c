@@ -284,6 +284,7 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
         }
     }
     if (status != STATUS_OK) {
+        TRY(catalog_refuse_unbuilt_function(b->cx, ast->op.schema, ast->op.name));
         status =
             bind__choose(b, choices, args, count, match_out, b->cx->diag); /* for its error */
     }
@@ -307,8 +308,8 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
                           type_without_domain(args[i]->type) != args[i]->type)) {
             continue;
         }
-        if (takes_any(match_out, i) && !ast->op.distinct && bind__is_open_param(b, args[i])) {
-            bind__note_mention(b, args[i], true);
+        if (takes_any(match_out, i) && !ast->op.distinct) {
+            args[i] = bind__any_argument(b, args[i]);
         }
         TRY(coerce_argument(b, match_out, i, ast->position, &args[i]));
     }

@@ -151,9 +151,9 @@ struct binder {
     struct arena *arena;
     struct bind_params *params; /* NULL: none allowed */
     struct param_use *open_params;
-    struct param_mention *mentions; /* bind_any_params.c */
-    struct bound_table *tables;     /* those of users that were found by name */
-    struct recursion *recursion;    /* for the next query that is bound, a UNION */
+    bool has_guessed_param;      /* bind_any_params.c */
+    struct bound_table *tables;  /* those of users that were found by name */
+    struct recursion *recursion; /* for the next query that is bound, a UNION */
     unsigned query_count, copies;
     unsigned depth;                      /* of the expression that is being bound */
     uint64_t repeated_nodes;             /* see bind__repeat() */
@@ -183,16 +183,13 @@ MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_
                                              bool *named_out);
 
 /* ---- bind_any_params.c ---- */
-/* `is_any`: the parameter has no type yet, and is an argument of the type "any". */
-void bind__note_mention(struct binder *b, const struct expr *param, bool is_any);
-/* 42P18 for a parameter that the whole statement names only as such an argument. */
-MUST_CHECK enum status bind__check_any_params(struct binder *b);
+/* Returns what stands for an argument of the type "any" in this binding. */
+struct expr *bind__any_argument(struct binder *b, struct expr *arg);
 
 /* ---- bind.c ---- */
 MUST_CHECK enum status bind__statement(struct binder *b, struct scope *parent,
                                        const struct ast_statement *statement,
                                        struct query **query_out);
-MUST_CHECK enum status bind__fail_untyped_param(struct binder *b, unsigned param_no);
 /* Locks the relations that it has found by name, and may wait. */
 MUST_CHECK enum status bind__lock_tables(const struct binder *b);
 
@@ -973,6 +970,10 @@ MUST_CHECK enum status bind__held_acl(struct binder *b, struct expr **expr_io);
 MUST_CHECK enum status bind__check_acl_order(struct binder *b, const struct expr *expr);
 /* The parameter gets `type`. Release 0.6.0 took any text where that is aclitem. */
 void bind__note_acl_param(struct binder *b, unsigned param_no, const struct type *type);
+/* 42883 outside `postgres` if the chosen operator takes an aclitem as a text. */
+MUST_CHECK enum status bind__check_acl_operator(struct binder *b, const char *name,
+                                                struct expr *const args[2],
+                                                const struct func_match *match);
 /* Converts those of an operator's two operands in which text stands in for aclitem. */
 MUST_CHECK enum status bind__acl_operands(struct binder *b, const char *name,
                                           struct expr **args);

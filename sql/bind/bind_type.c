@@ -4,6 +4,7 @@
 #include "sql/bind/written.h"
 #include "sql/catalog/cache/former_names.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
@@ -389,6 +390,7 @@ static enum status
 no_such_type(struct binder *b, const struct ast_type_name *name)
 {
     const char *schema = name->schema == NULL ? "" : name->schema;
+    TRY(catalog_refuse_unbuilt_type(b->cx, name->schema, name->name));
     bool is_refused = postgres_has_type(name->schema, name->name);
     struct search_path_walk walk = {0};
     TRY(name->schema == NULL ? search_path_first(b->cx, &walk) : STATUS_OK);

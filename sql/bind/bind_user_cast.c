@@ -33,7 +33,9 @@ bind__choose(struct binder *b, struct func_choices choices, struct expr *const *
     }
     TRY(func_resolve_among(&choices, types, count, match_out, diag));
     bind__keep_domains(b, args, types, count, match_out);
-    return STATUS_OK;
+    return choices.of_operators && count == 2
+               ? bind__check_acl_operator(b, choices.name, args, match_out)
+               : STATUS_OK;
 }
 
 /* Returns the row type among `types` to which all others convert as rows of its partitions or

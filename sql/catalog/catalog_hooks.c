@@ -11,6 +11,7 @@
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/dictionary.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/operator_class.h"
@@ -844,6 +845,7 @@ catalog_func_hooks(void)
         .dictionary_name = catalog_dictionary_name,
         .split_name = split_name,
         .functions = catalog_find_functions,
+        .refuse_unbuilt = catalog_refuse_unbuilt_function,
         .extension = available_extension,
         .hold_function = references_hold_function,
         .hold_type = references_hold_type,

@@ -159,9 +159,14 @@ struct extension {
     unsigned class_count;
     const struct extension_setting *settings;
     unsigned setting_count;
+    /* PostgreSQL's members that only its own indexes and handlers use. They are in no catalog,
+     * and their names answer 0A000. The list ends with a NULL. NULL: there is none. */
+    const char *const *unbuilt_functions;
+    const char *unbuilt_type;
 };
 
-#define EXTENSION_VERSIONS(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define EXTENSION_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
+#define EXTENSION_VERSIONS(...) EXTENSION_NAMES(__VA_ARGS__)
 
 enum type_io { IO_INPUT, IO_OUTPUT, IO_RECEIVE, IO_SEND, IO_COUNT }; /* as in type.io */
 

@@ -268,6 +268,9 @@ MUST_CHECK enum status operator_resolve(const char *name, const struct type *con
 /* 42883, with the types: there is no such function. */
 enum status func_is_missing(const char *name, const struct type *const *args,
                             unsigned arg_count, struct diag *diag);
+/* The same for an operator with two operands. */
+enum status func_lacks_operator(const char *name, const struct type *const args[2],
+                                struct diag *diag);
 /* Plain functions, aggregates and set functions; count(*) is "count" with no argument. */
 MUST_CHECK enum status func_resolve(const char *name, const struct type *const *args,
                                     unsigned arg_count, struct func_match *match_out,

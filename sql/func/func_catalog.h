@@ -74,6 +74,8 @@ struct func_catalog_hooks {
     /* Functions of users, in cx->arena. */
     enum status (*functions)(struct sql_context *cx, const struct function_search *search,
                              struct user_function **list_out);
+    /* catalog_refuse_unbuilt_function() */
+    enum status (*refuse_unbuilt)(struct sql_context *cx, const char *schema, const char *name);
     /* Name, version and comment of the available extension `no`, from 0. False: none. */
     bool (*extension)(unsigned no, const char *texts_out[3]);
     /* Keeps others from dropping the function until the transaction ends. */

@@ -63,6 +63,8 @@ search_user_functions(struct sql_context *cx, struct slice name, struct search *
         struct function_search by_name = {.of_operators = search->of_operators};
         TRY(cx->catalog_hooks->split_name(cx, name, &by_name.schema, &by_name.name));
         TRY(user_functions_find(cx, &by_name, &one));
+        TRY(one == NULL ? cx->catalog_hooks->refuse_unbuilt(cx, by_name.schema, by_name.name)
+                        : STATUS_OK);
     }
     for (; one != NULL; one = one->next) {
         const struct func *func = &one->func;

@@ -481,9 +481,11 @@ list_types(const struct type *const *args, unsigned arg_count, struct buf *out)
     }
 }
 
+enum operator_fault { OPERATOR_AMBIGUOUS, OPERATOR_NOT_FOUND, OPERATOR_NOT_IN_POSTGRES };
+
 static enum status
 report_operator(const char *name, const struct type *const *args, unsigned arg_count,
-                bool ambiguous, struct diag *diag)
+                enum operator_fault fault, struct diag *diag)
 {
     const struct type *left = args[0];
     const struct type *right = (args[arg_count - 1]);
@@ -495,14 +497,15 @@ report_operator(const char *name, const struct type *const *args, unsigned arg_c
     } else {
         (void)snprintf(shown, sizeof shown, "%s %.30s %s", left_name, name, right_name);
     }
-    if (ambiguous) {
+    if (fault == OPERATOR_AMBIGUOUS) {
         (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
                         "operator is not unique: %s", shown);
         diag_hint(diag, "Could not choose a best candidate operator. You might need to add "
                         "explicit type casts.");
         return STATUS_INVALID;
     }
-    if (diag != NULL && is_in_postgres(POSTGRES_OPERATOR, name, args, arg_count)) {
+    if (diag != NULL && fault == OPERATOR_NOT_FOUND &&
+        is_in_postgres(POSTGRES_OPERATOR, name, args, arg_count)) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "operator is not supported: %s", shown);
     }
@@ -514,6 +517,12 @@ report_operator(const char *name, const struct type *const *args, unsigned arg_c
                         : "No operator matches the given name and argument types. You "
                           "might need to add explicit type casts.");
     return STATUS_INVALID;
+}
+
+enum status
+func_lacks_operator(const char *name, const struct type *const args[2], struct diag *diag)
+{
+    return report_operator(name, args, 2, OPERATOR_NOT_IN_POSTGRES, diag);
 }
 
 /* PostgreSQL has these operators. Beside a literal, that of text would take their place. */
@@ -630,9 +639,11 @@ resolve_operator(const struct func_choices *choices, const struct type *const *g
         chosen = chosen != NULL ? chosen : find_best(&all, args, arg_count);
     }
     *out = (struct func_match){0};
-    enum status status = chosen == NULL
-                             ? report_operator(name, args, arg_count, all.count > 1, diag)
-                             : settle_with_domains(chosen, given, args, arg_count, out, diag);
+    enum status status =
+        chosen == NULL
+            ? report_operator(name, args, arg_count,
+                              all.count > 1 ? OPERATOR_AMBIGUOUS : OPERATOR_NOT_FOUND, diag)
+            : settle_with_domains(chosen, given, args, arg_count, out, diag);
     free(all.list);
     return status;
 }

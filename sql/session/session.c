@@ -59,6 +59,7 @@ take_locale(struct sql_session *session, const struct database *database)
     snprintf(facts->collate, sizeof(facts->collate), "%s", database->collate);
     snprintf(facts->ctype, sizeof(facts->ctype), "%s", database->ctype);
     facts->encoding = session->cx.encoding = database->encoding;
+    session->settings.style.has_strict_times = database->id != DATABASE_POSTGRES_OID;
     session->cx.knows_ascii_only = database_knows_ascii_only(database);
 }
 

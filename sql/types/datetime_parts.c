@@ -305,6 +305,13 @@ take_month(struct decoder *d, int month)
     d->month_is_word = true;
 }
 
+/* Release 0.6.0 passes over more forms of a date in a time of day than PostgreSQL does. */
+static bool
+is_strict_time(const struct decoder *d)
+{
+    return d->only_time && d->style->has_strict_times;
+}
+
 static void
 take_word(struct decoder *d, const char *text)
 {
@@ -317,6 +324,8 @@ take_word(struct decoder *d, const char *text)
         }
         return;
     }
+    require(d, !is_strict_time(d) || (word->parts != PARTS_DATE && word->parts != PART_MONTH &&
+                                      word->parts != PART_WEEKDAY));
     switch (word->parts) {
     case 0:
         d->label = (unsigned)word->value;
@@ -407,9 +416,11 @@ datetime__parts(struct slice text, const struct text_style *style, bool only_tim
     }
     for (unsigned i = 0; i < tokens.count && d.fault == DATETIME_OK; i++) {
         char *token = tokens.items[i].text;
+        const bool may_lead_clock =
+            tokens.items[i].kind != DATETIME_NUMBER || !is_strict_time(&d);
         bool may_be_date =
             !only_time || (i == 0 && tokens.count > 1 &&
-                           (tokens.items[1].kind == DATETIME_CLOCK ||
+                           ((tokens.items[1].kind == DATETIME_CLOCK && may_lead_clock) ||
                             tokens.items[tokens.count - 1].kind == DATETIME_JOINED));
         switch (tokens.items[i].kind) {
         case DATETIME_NUMBER:

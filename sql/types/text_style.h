@@ -33,6 +33,7 @@ struct text_style {
     bool escapes_strings;    /* standard_conforming_strings is off */
     bool quotes_all_names;   /* quote_all_identifiers */
     bool null_equals_tests;  /* transform_null_equals */
+    bool has_strict_times;   /* it is not for the database `postgres`: see datetime_parts.c */
     int float_digits_cut;    /* 1 - extra_float_digits; 0 or less: the shortest exact text */
     bool *now_was_read;      /* set when a text reads `now_us`; NULL: such texts are 0A000 */
     bool *was_read;          /* set when a date, a time or an interval is read; or NULL */

@@ -52,6 +52,11 @@ for change in "plpgsql ADD TABLE own" "citext ADD TYPE own" "citext ADD TYPE cit
     "citext DROP CAST (citext AS text)" "citext DROP OPERATOR CLASS citext_ops USING btree" "file_fdw DROP FOREIGN DATA WRAPPER file_fdw"; do
     equal "$change" 0A000 "$(PGDATABASE=grown sqlstate_of "$R" "CREATE TEMP TABLE brief (); ALTER EXTENSION $change")"
 done
+for use in "SELECT gtrgm_in('')" "SELECT public.gin_trgm_consistent(NULL)" "SELECT NULL::gtrgm" "SELECT 'gtrgm_in'::regproc" "COMMENT ON FUNCTION gtrgm_out IS ''"; do
+    equal "$use" 0A000 "$(PGDATABASE=grown sqlstate_of "$R" "CREATE EXTENSION pg_trgm; $use")"
+done
+equal "an unbuilt member of an absent extension" 42883 "$(PGDATABASE=grown sqlstate_of "$R" "SELECT gtrgm_in('')")"
+equal "an unbuilt member off the path" 42883 "$(PGDATABASE=grown sqlstate_of "$R" "CREATE EXTENSION pg_trgm; SET LOCAL search_path = ''; SELECT gtrgm_in('')")"
 PGDATABASE=grown open_session 1 "$R"
 ask 1 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1" >/dev/null
 PGDATABASE=grown must "$R" "ALTER EXTENSION citext ADD TABLE own"

@@ -3,6 +3,7 @@
 #include "base/release.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/foreign.h"
@@ -13,6 +14,7 @@
 #include "sql/extensions/extension.h"
 #include "sql/func/operator_class.h"
 #include "sql/types/array.h"
+#include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"
 
 #define EXTENSIONS_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -97,6 +99,54 @@ catalog_shows_built_in(struct sql_context *cx, uint32_t schema, const char *name
             TRY(catalog_extension_by_name(cx, code->name, &installed));
         }
         *shows_out = installed != NULL && installed->schema == schema;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+refuse_if_installed(struct sql_context *cx, const struct extension *code, const char *what,
+                    const char *schema, const char *name)
+{
+    struct installed_extension *installed;
+    struct search_path_walk walk = {0};
+    TRY(catalog_extension_by_name(cx, code->name, &installed));
+    if (installed == NULL) {
+        return STATUS_OK;
+    }
+    TRY(schema != NULL ? catalog_schema_id(cx, schema, &walk.schema)
+                       : search_path_first(cx, &walk));
+    while (schema == NULL && walk.schema != 0 && walk.schema != installed->schema) {
+        TRY(search_path_next(cx, &walk));
+    }
+    if (walk.schema != installed->schema) {
+        return STATUS_OK;
+    }
+    diag_clear(cx->diag);
+    return postgres_refuse(what, name, cx->diag);
+}
+
+enum status
+catalog_refuse_unbuilt_function(struct sql_context *cx, const char *schema, const char *name)
+{
+    const struct extension *code;
+    for (unsigned i = 0; (code = extension_at(i)) != NULL; i++) {
+        for (const char *const *at = code->unbuilt_functions; at != NULL && *at != NULL; at++) {
+            if (strcmp(*at, name) == 0) {
+                return refuse_if_installed(cx, code, "function", schema, name);
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_refuse_unbuilt_type(struct sql_context *cx, const char *schema, const char *name)
+{
+    const struct extension *code;
+    for (unsigned i = 0; (code = extension_at(i)) != NULL; i++) {
+        if (code->unbuilt_type != NULL && strcmp(code->unbuilt_type, name) == 0) {
+            return refuse_if_installed(cx, code, "type", schema, name);
+        }
     }
     return STATUS_OK;
 }

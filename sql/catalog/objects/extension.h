@@ -28,6 +28,12 @@ MUST_CHECK enum status catalog_extension_by_name(struct sql_context *cx, const c
  * They can also be named with the schema in which it was created. */
 MUST_CHECK enum status catalog_shows_built_in(struct sql_context *cx, uint32_t schema,
                                               const char *name, bool *shows_out);
+/* For a look-up that has failed: 0A000 if it has asked for an unbuilt member of an extension
+ * of the database. That replaces an error in cx->diag. `schema` NULL: the search path. */
+MUST_CHECK enum status catalog_refuse_unbuilt_function(struct sql_context *cx,
+                                                       const char *schema, const char *name);
+MUST_CHECK enum status catalog_refuse_unbuilt_type(struct sql_context *cx, const char *schema,
+                                                   const char *name);
 MUST_CHECK enum status catalog_extension_by_id(struct sql_context *cx, uint32_t id,
                                                struct installed_extension **extension_out);
 MUST_CHECK enum status catalog_extension_of_member(struct sql_context *cx, uint32_t member,

@@ -4,6 +4,7 @@
 #include "sql/bind/added.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/objects/event_trigger.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
@@ -557,6 +558,8 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     if (*function_out == NULL && missing_ok) {
         return STATUS_OK;
     }
+    TRY(*function_out == NULL ? catalog_refuse_unbuilt_function(cx, search.schema, search.name)
+                              : STATUS_OK);
     if (ast->is_name_only) {
         return find_by_name(cx, ast, missing_ok, function_out);
     }

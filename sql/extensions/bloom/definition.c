@@ -28,4 +28,5 @@ const struct extension extension_bloom = {
     .method = &method,
     .classes = classes,
     .class_count = ARRAY_SIZE(classes),
+    .unbuilt_functions = EXTENSION_NAMES("blhandler"),
 };

@@ -41,6 +41,9 @@ static const struct operator_class classes[] = {
     CLASS_SINCE(15058, "bpchar_ops", BPCHAR, "1.3"),
 };
 
+#define SUPPORT(type)                                                                          \
+    "gin_compare_prefix_" type, "gin_extract_query_" type, "gin_extract_value_" type
+
 const struct extension extension_btree_gin = {
     .name = "btree_gin",
     .version = "1.3",
@@ -50,4 +53,13 @@ const struct extension extension_btree_gin = {
     .is_trusted = true,
     .classes = classes,
     .class_count = ARRAY_SIZE(classes),
+    .unbuilt_functions = EXTENSION_NAMES(
+        "gin_btree_consistent", "gin_enum_cmp", "gin_numeric_cmp", SUPPORT("anyenum"),
+        SUPPORT("bit"), SUPPORT("bool"), SUPPORT("bpchar"), SUPPORT("bytea"), SUPPORT("char"),
+        SUPPORT("cidr"), SUPPORT("date"), SUPPORT("float4"), SUPPORT("float8"), SUPPORT("inet"),
+        SUPPORT("int2"), SUPPORT("int4"), SUPPORT("int8"), SUPPORT("interval"),
+        SUPPORT("macaddr"), SUPPORT("macaddr8"), SUPPORT("money"), SUPPORT("name"),
+        SUPPORT("numeric"), SUPPORT("oid"), SUPPORT("text"), SUPPORT("time"),
+        SUPPORT("timestamp"), SUPPORT("timestamptz"), SUPPORT("timetz"), SUPPORT("uuid"),
+        SUPPORT("varbit")),
 };

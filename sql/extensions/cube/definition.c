@@ -362,4 +362,7 @@ const struct extension extension_cube = {
     .function_count = ARRAY_SIZE(functions),
     .classes = &btree_class,
     .class_count = 1,
+    .unbuilt_functions =
+        EXTENSION_NAMES("g_cube_consistent", "g_cube_distance", "g_cube_penalty",
+                        "g_cube_picksplit", "g_cube_same", "g_cube_union"),
 };

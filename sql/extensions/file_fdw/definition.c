@@ -82,4 +82,5 @@ const struct extension extension_file_fdw = {
     .version = "1.0",
     .comment = "foreign-data wrapper for flat file access",
     .wrapper = &wrapper,
+    .unbuilt_functions = EXTENSION_NAMES("file_fdw_handler", "file_fdw_validator"),
 };

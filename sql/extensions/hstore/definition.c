@@ -623,4 +623,10 @@ const struct extension extension_hstore = {
     .function_count = ARRAY_SIZE(functions),
     .classes = classes,
     .class_count = ARRAY_SIZE(classes),
+    .unbuilt_functions = EXTENSION_NAMES(
+        "ghstore_compress", "ghstore_consistent", "ghstore_decompress", "ghstore_in",
+        "ghstore_options", "ghstore_out", "ghstore_penalty", "ghstore_picksplit",
+        "ghstore_same", "ghstore_union", "gin_consistent_hstore", "gin_extract_hstore",
+        "gin_extract_hstore_query", "hstore_subscript_handler"),
+    .unbuilt_type = "ghstore",
 };

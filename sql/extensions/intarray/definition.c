@@ -609,4 +609,13 @@ const struct extension extension_intarray = {
     .function_count = ARRAY_SIZE(functions),
     .classes = &gin_class,
     .class_count = 1,
+    .unbuilt_functions = EXTENSION_NAMES(
+        "_int_contained_joinsel", "_int_contained_sel", "_int_contains_joinsel",
+        "_int_contains_sel", "_int_matchsel", "_int_overlap_joinsel", "_int_overlap_sel",
+        "_intbig_in", "_intbig_out", "g_int_compress", "g_int_consistent", "g_int_decompress",
+        "g_int_options", "g_int_penalty", "g_int_picksplit", "g_int_same", "g_int_union",
+        "g_intbig_compress", "g_intbig_consistent", "g_intbig_decompress", "g_intbig_options",
+        "g_intbig_penalty", "g_intbig_picksplit", "g_intbig_same", "g_intbig_union",
+        "ginint4_consistent", "ginint4_queryextract"),
+    .unbuilt_type = "intbig_gkey",
 };

@@ -360,4 +360,10 @@ const struct extension extension_ltree = {
     .function_count = ARRAY_SIZE(functions),
     .classes = &btree_class,
     .class_count = 1,
+    .unbuilt_functions = EXTENSION_NAMES(
+        "_ltree_compress", "_ltree_consistent", "_ltree_gist_options", "_ltree_penalty",
+        "_ltree_picksplit", "_ltree_same", "_ltree_union", "ltree_compress", "ltree_consistent",
+        "ltree_decompress", "ltree_gist_in", "ltree_gist_options", "ltree_gist_out",
+        "ltree_penalty", "ltree_picksplit", "ltree_same", "ltree_union", "ltreeparentsel"),
+    .unbuilt_type = "ltree_gist",
 };

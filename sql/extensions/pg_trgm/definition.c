@@ -289,4 +289,10 @@ const struct extension extension_pg_trgm = {
     .class_count = ARRAY_SIZE(classes),
     .settings = thresholds,
     .setting_count = ARRAY_SIZE(thresholds),
+    .unbuilt_functions = EXTENSION_NAMES(
+        "gin_extract_query_trgm", "gin_extract_value_trgm", "gin_trgm_consistent",
+        "gin_trgm_triconsistent", "gtrgm_compress", "gtrgm_consistent", "gtrgm_decompress",
+        "gtrgm_distance", "gtrgm_in", "gtrgm_options", "gtrgm_out", "gtrgm_penalty",
+        "gtrgm_picksplit", "gtrgm_same", "gtrgm_union"),
+    .unbuilt_type = "gtrgm",
 };

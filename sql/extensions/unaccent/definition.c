@@ -73,4 +73,5 @@ const struct extension extension_unaccent = {
     .dictionary = "unaccent_dict",
     .functions = functions,
     .function_count = ARRAY_SIZE(functions),
+    .unbuilt_functions = EXTENSION_NAMES("unaccent_init", "unaccent_lexize"),
 };

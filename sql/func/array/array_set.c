@@ -1,6 +1,7 @@
 /* array_set.c: arrays with a part of them changed: UPDATE .. SET a[2] = 5, a[1:2] = '{1,2}'.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "sql/context.h"
 #include "sql/func/array/array_copy.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
@@ -165,6 +166,7 @@ DEFINE_ROWS_OF(array_set_slice, call->arg_count)
 {
     struct array array = open_whole(types[0], &v[0]);
     struct box box = {.dimensions = (call->arg_count - 3) / 2};
+    const bool is_lenient = call->cx == NULL || call->cx->database_id == DATABASE_POSTGRES_OID;
     bool is_nothing = v[1].is_null; /* then the array stays as it is */
     for (unsigned i = 0; i < box.dimensions; i++) {
         bool has_low = (v[2].i32 >> (2 * i) & 1) != 0;
@@ -180,13 +182,16 @@ DEFINE_ROWS_OF(array_set_slice, call->arg_count)
         box.high[i] = is_there ? box.low[i] + array.shape.sizes[i] - 1 : 0;
         TRY(has_low ? read_subscript(call, &v[3 + 2 * i], &box.low[i]) : STATUS_OK);
         TRY(has_high ? read_subscript(call, &v[4 + 2 * i], &box.high[i]) : STATUS_OK);
-        if (box.low[i] > box.high[i] + 1) {
+        const bool may_be_empty = is_lenient || array.shape.dimensions == 0; /* as a[2:1] is */
+        if (!v[1].is_null && box.low[i] > box.high[i] + may_be_empty) {
             return refuse(call, "upper bound cannot be less than lower bound");
         }
         is_nothing |= box.low[i] > box.high[i];
     }
     if (is_nothing) {
-        *out = v[0];
+        *out = v[0].is_null
+                   ? (struct value){.bytes = array_empty(types[0]->element_type, call->arena)}
+                   : v[0];
         return STATUS_OK;
     }
     struct array elements = array_open(types[1], v[1].bytes);

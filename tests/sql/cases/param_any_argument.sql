@@ -23,6 +23,7 @@ EXECUTE page(0);
 PREPARE nested AS UPDATE note SET id = (SELECT 2 LIMIT length(concat($1))) RETURNING id + $1;
 EXECUTE nested(5);
 PREPARE refused AS UPDATE note SET name = concat($1) WHERE id = $2;
+PREPARE refused AS SELECT concat($1), concat($1);
 PREPARE counted AS SELECT count(DISTINCT $1);
 PREPARE windowed AS SELECT sum(1) OVER (ORDER BY concat($1)), $1::int;
 CREATE TYPE span AS RANGE (subtype = float8);
@@ -32,5 +33,7 @@ CREATE AGGREGATE add_up(int) (sfunc = int4pl, stype = int);
 CREATE OPERATOR ## (rightarg = int, function = twice);
 PREPARE own AS SELECT span($1, $2), twice($3), total($4, $5), add_up($6), ## $7, rank($8) WITHIN GROUP (ORDER BY 2);
 EXECUTE own(1, 2, 3, 4, 5, 6, 7, 8);
+-- In EXPLAIN, a later place gives the type. pgbench sends the variable as a parameter.
+\! echo 'EXPLAIN SELECT concat(:n) FROM note WHERE id = $1' | pgbench -n -t 1 -M extended -D n=1 -f - untyped 2>&1 | grep -E 'processed|ERROR'
 \c postgres
 DROP DATABASE untyped;

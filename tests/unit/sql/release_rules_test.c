@@ -24,6 +24,12 @@ postgres__open_order_and_type__are_those_of_0_6_0(void **state)
     expect_state(&f->a, MAKE_TABLE, NULL);
     assert_true(is_stable(&f->a, "SELECT id FROM t ORDER BY k"));
     expect_state(&f->a, "PREPARE untyped AS SELECT concat($1, $2)", NULL);
+    expect_state(&f->a,
+                 "SELECT 'yesterday 10:00'::time, makeaclitem(10, 10, 'select', false) <> 'x'",
+                 NULL);
+    expect_state(&f->a,
+                 "CREATE TABLE list AS SELECT ARRAY[1] AS a; UPDATE list SET a[2:1] = '{5}'",
+                 NULL);
 }
 
 static void

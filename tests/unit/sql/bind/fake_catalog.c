@@ -455,3 +455,21 @@ search_path_next(struct sql_context *cx, struct search_path_walk *walk)
 {
     return search_path_first(cx, walk);
 }
+
+enum status
+catalog_refuse_unbuilt_function(struct sql_context *cx, const char *schema, const char *name)
+{
+    UNUSED(cx);
+    UNUSED(schema);
+    UNUSED(name);
+    return STATUS_OK;
+}
+
+enum status
+catalog_refuse_unbuilt_type(struct sql_context *cx, const char *schema, const char *name)
+{
+    UNUSED(cx);
+    UNUSED(schema);
+    UNUSED(name);
+    return STATUS_OK;
+}
