@@ -44,6 +44,9 @@ def reason(kind, query, ours, theirs, ask_ours, ask_postgres):
     if our_error == "22023" and not their_error and re.search('"timezone"|"date_trunc"', query):
         if re.search(r'zone "(\d+|-?\d+\.\d+)" not recognized', "".join(ask_ours(f"\\set VERBOSITY terse\n{query}"))):
             return "a bare number as a time zone"
+    if kind == "volatile" and our_error and our_error == their_error:
+        if all(row.startswith("next|") for row in set(ours) ^ set(theirs)):
+            return "calls before an error"
     if kind == "types" and our_error.startswith("22") and not their_error and " IN (" in query:
         return "a failing member of an IN list"
     if kind == "types" and their_error.startswith("22"):

@@ -3,8 +3,8 @@
 
 Puts random queries to RustyDB and to PostgreSQL, or with --rewrite two equivalent queries to RustyDB. It prints each
 query whose rows or SQLSTATE differ, unless accepted.py has a reason, and has status 1 if there is one.
-With --vary each query is sent several times with other literals. Then only the answers count as different that RustyDB
-does not give without shared plans either.
+With --vary each query is sent several times with other literals. No reason is accepted for an answer that RustyDB
+gives only with shared plans.
 
 `run.sh` beside it starts both servers. The number before a query repeats it: --seed NUMBER --count 1.
 SPDX-License-Identifier: Apache-2.0
@@ -19,6 +19,7 @@ import accepted
 import call_queries
 import column_queries
 import format_queries
+import literal_queries
 import queries
 import rewriting
 import type_queries
@@ -27,8 +28,9 @@ import volatile_queries
 import window_queries
 
 KINDS = {"joins": queries, "calls": call_queries, "columns": column_queries, "types": type_queries,
-         "volatile": volatile_queries, "windows": window_queries, "formats": format_queries}
+         "volatile": volatile_queries, "windows": window_queries, "formats": format_queries, "literals": literal_queries}
 MIX = ["joins"] * 6 + ["calls"] * 5 + ["formats"] + ["columns"] * 4 + ["types"] * 2 + ["volatile", "windows"]
+VARIED_MIX = MIX + ["literals"] * 5
 SETTINGS = ["statement_timeout = '60s'", "jit = off", "TimeZone = 'Europe/Berlin'", "client_min_messages = error"]
 MARK = "---- "
 BATCH = 500
@@ -91,21 +93,25 @@ def compare(args, seeds, outcomes):
 def compare_varied(args, seeds, outcomes):
     """Other literals may make a query far slower. A text may depend on the sequences that earlier ones have set."""
     settings = ["statement_timeout = '2s'"] + args.set
-    series = [varied_literals.texts(KINDS[args.kind or MIX[seed % len(MIX)]].statement(seed), seed) for seed in seeds]
+    kinds = [args.kind or VARIED_MIX[seed % len(VARIED_MIX)] for seed in seeds]
+    series = [varied_literals.texts(KINDS[kind].statement(seed), seed) for seed, kind in zip(seeds, kinds)]
     ours, theirs = (iter(answers(port, sum(series, []), settings)) for port in (args.ours, args.theirs))
-    for seed, texts in zip(seeds, series):
+    askers = [asker(port, settings) for port in (args.ours, args.theirs)]
+    for seed, kind, texts in zip(seeds, kinds, series):
         pairs = [(next(ours), next(theirs)) for _ in texts]
-        alone = []
+        alone = [a for a, _ in pairs]
         if any(a != b for a, b in pairs):
             alone = answers(args.ours, texts, settings + ["plan_cache_mode = force_custom_plan"])
-        for number, (a, b) in enumerate(pairs):
-            if a == b:
+        for text, (a, b), own in zip(texts, pairs, alone):
+            if "57014" in (accepted.sqlstate(b), accepted.sqlstate(own)):
+                outcomes["texts that take too long"] += 1
+            elif a == b:
                 outcomes["texts with the same error" if accepted.sqlstate(a) else "texts with the same rows"] += 1
-            elif a == alone[number]:
-                outcomes["texts that also differ with their own plans"] += 1
+            elif a == own and (reason := accepted.reason(kind, text, a, b, *askers)):
+                outcomes[f"accepted: {reason}"] += 1
             else:
                 outcomes["different"] += 1
-                print(f"{MARK}{seed}: {texts[number]};")
+                print(f"{MARK}{seed}, {'also with its own plan' if a == own else 'only with shared plans'}: {text};")
                 show("ours", a, b)
                 show("oracle", b, a)
     sys.stdout.flush()
