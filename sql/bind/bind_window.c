@@ -285,10 +285,11 @@ bind_keys(struct binder *b, struct scope *scope, const struct ast_window *ast,
 }
 
 static bool
-exprs_equal(struct expr *const *a, struct expr *const *b, unsigned count)
+exprs_equal(const struct binder *b, struct expr *const *x, struct expr *const *y,
+            unsigned count)
 {
     for (unsigned i = 0; i < count; i++) {
-        if (!expr_equal(a[i], b[i])) {
+        if (!bind__are_equal(b, x[i], y[i])) {
             return false;
         }
     }
@@ -296,25 +297,25 @@ exprs_equal(struct expr *const *a, struct expr *const *b, unsigned count)
 }
 
 static bool
-edges_equal(const struct frame_edge *a, const struct frame_edge *b)
+edges_equal(const struct binder *b, const struct frame_edge *x, const struct frame_edge *y)
 {
-    return a->bound == b->bound && (a->offset == NULL) == (b->offset == NULL) &&
-           (a->offset == NULL || expr_equal(a->offset, b->offset));
+    return x->bound == y->bound && (x->offset == NULL) == (y->offset == NULL) &&
+           (x->offset == NULL || bind__are_equal(b, x->offset, y->offset));
 }
 
 static bool
-windows_equal(const struct window *a, const struct window *b)
+windows_equal(const struct binder *b, const struct window *x, const struct window *y)
 {
-    if (a->partition_count != b->partition_count || a->order_count != b->order_count ||
-        a->mode != b->mode || a->exclusion != b->exclusion ||
-        !edges_equal(&a->start, &b->start) || !edges_equal(&a->end, &b->end) ||
-        !exprs_equal(a->partition, b->partition, a->partition_count) ||
-        !exprs_equal(a->order_by, b->order_by, a->order_count)) {
+    if (x->partition_count != y->partition_count || x->order_count != y->order_count ||
+        x->mode != y->mode || x->exclusion != y->exclusion ||
+        !edges_equal(b, &x->start, &y->start) || !edges_equal(b, &x->end, &y->end) ||
+        !exprs_equal(b, x->partition, y->partition, x->partition_count) ||
+        !exprs_equal(b, x->order_by, y->order_by, x->order_count)) {
         return false;
     }
-    for (unsigned i = 0; i < a->order_count; i++) {
-        if (a->directions[i].descending != b->directions[i].descending ||
-            a->directions[i].nulls_first != b->directions[i].nulls_first) {
+    for (unsigned i = 0; i < x->order_count; i++) {
+        if (x->directions[i].descending != y->directions[i].descending ||
+            x->directions[i].nulls_first != y->directions[i].nulls_first) {
             return false;
         }
     }
@@ -414,7 +415,7 @@ window_of(struct binder *b, struct scope *scope, const struct ast_window *ast,
     TRY(bind_window(b, scope, ast, &window));
     TRY(bind__repeat_window(b, window));
     for (unsigned i = 0; i < scope->query->window_count; i++) {
-        if (windows_equal(scope->query->windows[i], window)) {
+        if (windows_equal(b, scope->query->windows[i], window)) {
             *window_no_out = i;
             return STATUS_OK;
         }

@@ -1,38 +1,10 @@
 /* free_literals.c: see free_literals.h. Each constant is free unless a rule here says more.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/free_literals.h"
-#include "sql/bind/stored_index.h"
-
-/* A buffer holds these lists of nodes. */
-static void
-add_node(struct buf *nodes, const struct expr *expr)
-{
-    buf_append(nodes, (const void *)&expr, sizeof(const struct expr *));
-}
-
-static size_t
-node_count(const struct buf *nodes)
-{
-    return nodes->size / sizeof(const struct expr *);
-}
-
-static const struct expr *
-node_at(const struct buf *nodes, size_t no)
-{
-    return ((const struct expr *const *)(const void *)nodes->data)[no];
-}
+#include "sql/bind/literals_internal.h"
+#include "sql/func/value_text.h"
 
 /* ---- matches ---- */
-
-/* expr_visit_fn */
-static void
-list_constant(void *nodes, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    if (expr->kind == EXPR_CONST) {
-        add_node(nodes, expr);
-    }
-}
 
 static int
 written_position(const struct expr *constant)
@@ -125,32 +97,18 @@ literal_matches_add_repeats(struct literal_matches *matches, const struct query 
 
 /* ---- questions ---- */
 
-/* Its input function needs no catalog. */
+/* Its input function needs no catalog, and gives no notice as that of tsquery does. */
 static bool
 is_plain_type(const struct type *type)
 {
-    static const struct type *const plain[] = {
-        TYPE_INT4,      TYPE_INT8,        TYPE_TEXT,     TYPE_VARCHAR, TYPE_BPCHAR, TYPE_INT2,
-        TYPE_NUMERIC,   TYPE_FLOAT4,      TYPE_FLOAT8,   TYPE_BOOL,    TYPE_DATE,   TYPE_TIME,
-        TYPE_TIMESTAMP, TYPE_TIMESTAMPTZ, TYPE_INTERVAL, TYPE_UUID,    TYPE_BYTEA,  TYPE_JSON,
-        TYPE_JSONB,     TYPE_INET,        TYPE_NAME};
-    for (size_t i = 0; i < ARRAY_SIZE(plain); i++) {
-        if (type == plain[i] || type == plain[i]->array_type) {
-            return true;
-        }
+    type = type_without_domain(type);
+    bool is = !type_is_named(type) && type != TYPE_ACLITEM && type != TYPE_TSQUERY &&
+              type != TYPE_UNKNOWN && type->category != 'P' &&
+              (type->element_type == NULL || is_plain_type(type->element_type));
+    for (unsigned i = 0; is && i < type->field_count; i++) {
+        is = is_plain_type(type->fields[i].type);
     }
-    return false;
-}
-
-static bool
-reads_rows(const struct expr *expr)
-{
-    bool reads = expr->kind == EXPR_COLUMN || expr->kind == EXPR_AGGREGATE ||
-                 expr->kind == EXPR_WINDOW || expr_has_query(expr);
-    for (unsigned i = 0; !reads && i < expr->arg_count; i++) {
-        reads = reads_rows(expr->args[i]);
-    }
-    return reads;
+    return is;
 }
 
 /* expr_visit_fn */
@@ -171,24 +129,13 @@ has_effects(const struct expr *expr)
     return has;
 }
 
-/* A router reads the arguments of set_config(.., false) in the text. */
-static bool
-sets_for_session(const struct expr *call)
-{
-    return (call->op.func->flags & FUNC_SETS_CONFIG) != 0 &&
-           call->args[2]->kind == EXPR_CONST && !call->args[2]->constant.b;
-}
-
 /* ---- uses ---- */
 
 struct search {
-    struct sql_context *cx;
     literal_visit_fn visit;
     void *arg;
     struct query *statement;
     bool is_volatile;
-    bool has_partitions;
-    struct buf key_operations; /* with a constant operand, in the indexes of its tables */
 };
 
 struct marking {
@@ -216,30 +163,13 @@ mark_all(const struct search *s, const struct expr *expr, enum literal_use use)
     expr_walk(expr, 0, mark_constant, &(struct marking){s, use});
 }
 
-/* The planner looks for an index or a partition key by the whole expression. */
-static bool
-may_be_in_key(const struct search *s, const struct expr *expr)
-{
-    bool may = s->has_partitions;
-    for (size_t i = 0; !may && i < node_count(&s->key_operations); i++) {
-        const struct expr *operation = node_at(&s->key_operations, i);
-        may = operation->kind == expr->kind && func_is_same(operation->op.func, expr->op.func);
-    }
-    return may && reads_rows(expr);
-}
-
 /* For an expression whose form the planner looks at. Sub-queries have their own turn. */
 static void
 mark_form(const struct search *s, struct expr *expr)
 {
     mark_constant(&(struct marking){s, LITERAL_STEERS}, expr, 0);
-    const bool is_in_key = expr->arg_count > 0 && may_be_in_key(s, expr);
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (is_in_key && !reads_rows(expr->args[i])) {
-            mark_all(s, expr->args[i], LITERAL_FIXED);
-        } else {
-            mark_form(s, expr->args[i]);
-        }
+        mark_form(s, expr->args[i]);
     }
 }
 
@@ -298,8 +228,7 @@ mark_operation(void *search, struct expr *expr, unsigned depth)
         is_fixed = expr->op.order_count > 0 && has_effects(expr);
     } else if (expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) {
         is_fixed =
-            expr->op.words != NULL ||
-            (expr->kind == EXPR_FUNC && (expr->op.place_no != 0 || sets_for_session(expr)));
+            expr->op.words != NULL || (expr->kind == EXPR_FUNC && expr->op.place_no != 0);
     } else if (expr_has_query(expr)) {
         is_fixed = expr->op.subquery_text != NULL && has_effects(expr);
     }
@@ -324,6 +253,53 @@ is_key(const struct query *query, unsigned target_no)
     return is;
 }
 
+struct place {
+    const struct search *search;
+    const struct query *query;
+};
+
+/* Could other values of the literals make `expr` the same as this key of a grouping set? */
+static bool
+may_become(const struct expr *expr, const struct expr *key)
+{
+    key = expr_without_bare_casts(key);
+    return !reads_rows(key) ||
+           (expr->kind == key->kind && expr->type == key->type &&
+            (expr->kind != EXPR_FUNC || func_is_same(expr->op.func, key->op.func)));
+}
+
+/* expr_visit_fn. A key is NULL in the rows of the grouping sets that lack it. */
+static void
+fix_like_set_keys(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    const struct place *place = arg;
+    const struct query *query = place->query;
+    for (unsigned i = 0; query->grouping_set_count > 0 && i < query->group_count; i++) {
+        if (may_become(expr, query->targets[query->group_targets[i]].expr)) {
+            mark_all(place->search, expr, LITERAL_FIXED);
+            return;
+        }
+    }
+}
+
+/* Equal windows see one order of peers, so only a query's single window may change. A condition
+ * passes a window by the form of its PARTITION BY. */
+static void
+mark_window(const struct search *s, const struct query *query, const struct window *window)
+{
+    bool may_vary = query->window_count == 1;
+    for (unsigned i = 0; may_vary && i < window->order_count; i++) {
+        may_vary = !has_effects(window->order_by[i]);
+    }
+    for (unsigned i = 0; i < window->partition_count; i++) {
+        mark_all(s, window->partition[i], LITERAL_FIXED);
+    }
+    window_walk(window, 0, mark_constant,
+                &(struct marking){s, may_vary ? LITERAL_STEERS : LITERAL_FIXED});
+    window_walk(window, 0, fix_like_set_keys, &(struct place){s, query});
+}
+
 /* Other values may make two expressions equal that are not equal now. The binder would then
  * take them for one, which changes the answer only with effects or with grouping sets. */
 static void
@@ -333,26 +309,21 @@ mark_results(const struct search *s, const struct query *query, bool is_shown)
         query->sort_count + query->group_count + query->window_count > 0 || query->distinct ||
         (query->has_set_calls &&
          (query->target_count > 1 || query->targets[0].expr->kind != EXPR_SET_CALL));
-    bool has_computed_sets = false;
-    for (unsigned i = 0; query->grouping_set_count > 0 && i < query->group_count; i++) {
-        has_computed_sets |= query->targets[query->group_targets[i]].expr->kind != EXPR_COLUMN;
-    }
     for (unsigned i = 0; i <= query->target_count; i++) {
         struct expr *expr = i < query->target_count ? query->targets[i].expr : query->having;
-        if (expr != NULL && (has_computed_sets || (compares && has_effects(expr)))) {
+        expr_walk(expr, 0, fix_like_set_keys, &(struct place){s, query});
+        if (expr != NULL && compares && has_effects(expr)) {
             mark_all(s, expr, LITERAL_FIXED);
         } else if (i < query->target_count && (!is_shown || is_key(query, i))) {
             mark_form(s, expr);
         }
     }
     mark_condition(s, query->having);
-    for (unsigned i = 0; i < query->window_count;
-         i++) { /* equal windows see one order of peers */
-        window_walk(query->windows[i], 0, mark_constant, &(struct marking){s, LITERAL_FIXED});
+    for (unsigned i = 0; i < query->window_count; i++) {
+        mark_window(s, query, query->windows[i]);
     }
 }
 
-/* Whether a FULL JOIN can be planned depends on the constants of its condition. */
 static void
 mark_joins(const struct search *s, const struct from_item *item)
 {
@@ -360,14 +331,13 @@ mark_joins(const struct search *s, const struct from_item *item)
         mark_joins(s, item->left);
         mark_joins(s, item->right);
         mark_condition(s, item->on);
-        mark_all(s, item->join == JOIN_FULL ? item->on : NULL, LITERAL_FIXED);
     }
 }
 
 static void
 mark_range(const struct search *s, const struct range *range)
 {
-    mark_all(s, range->sample, LITERAL_FIXED);
+    mark_all(s, range->sample, LITERAL_STEERS);
     for (unsigned i = 0; range->kind == RANGE_FUNCTION && i < range->call_count; i++) {
         expr_walk(s->is_volatile ? range->calls[i] : NULL, 0, fix_deciding, (void *)s);
     }
@@ -378,7 +348,6 @@ static void
 mark_query(void *search, struct query *query)
 {
     const struct search *s = search;
-    const enum literal_use of_counts = query == s->statement ? LITERAL_COUNTS : LITERAL_FIXED;
     for (unsigned i = 0; i < query->range_count; i++) {
         mark_range(s, &query->ranges[i]);
     }
@@ -388,69 +357,19 @@ mark_query(void *search, struct query *query)
     mark_condition(s, query->where);
     mark_condition(s, query->merge_on);
     mark_results(s, query, query == s->statement || query == s->statement->source);
-    mark_all(s, query->limit, of_counts);
-    mark_all(s, query->offset, of_counts);
+    mark_all(s, query->limit, LITERAL_COUNTS);
+    mark_all(s, query->offset, LITERAL_COUNTS);
     mark_all(s, query->conflict != NULL ? query->conflict->predicate : NULL, LITERAL_FIXED);
     query_each_child(query, mark_query, search);
 }
 
-/* expr_visit_fn */
-static void
-list_key_operation(void *nodes, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (!reads_rows(expr->args[i])) {
-            add_node(nodes, expr);
-            return;
-        }
-    }
-}
-
-/* An index that cannot be bound serves no query. */
-static void
-note_keys_of(struct search *s, const struct table_def *table)
-{
-    struct diag ignored;
-    struct sql_context quiet = *s->cx;
-    quiet.diag = &ignored;
-    for (unsigned i = 0; i < table->index_count; i++) {
-        struct index_exprs keys;
-        diag_clear(&ignored);
-        if (index_computes_keys(&table->indexes[i]) &&
-            stored_bind_index(&quiet, table, &table->indexes[i], &keys) == STATUS_OK) {
-            for (unsigned k = 0; k < keys.count; k++) {
-                expr_walk(keys.exprs[k], 0, list_key_operation, &s->key_operations);
-            }
-        }
-    }
-}
-
-/* query_visit_fn */
-static void
-note_keys(void *search, struct query *query)
-{
-    struct search *s = search;
-    for (unsigned i = 0; i < query->range_count; i++) {
-        if (query->ranges[i].kind == RANGE_TABLE) {
-            s->has_partitions |= range_has_partitions(&query->ranges[i]);
-            note_keys_of(s, query->ranges[i].table);
-        }
-    }
-    query_each_child(query, note_keys, search);
-}
-
 void
-query_each_literal(struct sql_context *cx, struct query *query, literal_visit_fn visit,
-                   void *arg)
+query_each_literal(struct query *query, literal_visit_fn visit, void *arg)
 {
-    struct search search = {.cx = cx,
-                            .visit = visit,
+    struct search search = {.visit = visit,
                             .arg = arg,
                             .statement = query,
                             .is_volatile = query__is_volatile(query)};
-    note_keys(&search, query);
     query_walk(query, 0, mark_operation, &search);
     mark_query(&search, query);
-    buf_deinit(&search.key_operations);
 }

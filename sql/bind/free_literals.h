@@ -16,7 +16,7 @@ enum literal_use {
     LITERAL_UNUSED,
     LITERAL_FREE,   /* it is compared with a column, shown, stored or passed to a routine */
     LITERAL_STEERS, /* a plan may gain from knowing it, as in 1 = 1 or ORDER BY x + 1 */
-    LITERAL_COUNTS, /* it stands in the LIMIT or OFFSET of the statement */
+    LITERAL_COUNTS, /* it stands in a LIMIT or OFFSET */
     LITERAL_FIXED
 };
 
@@ -41,5 +41,4 @@ void literal_matches_add_repeats(struct literal_matches *matches, const struct q
 typedef void (*literal_visit_fn)(void *arg, struct expr *constant, enum literal_use use);
 /* Visits each constant that has a position: as FREE or FIXED, and then for its other uses. The
  * query was bound with bind_params.matches. */
-void query_each_literal(struct sql_context *cx, struct query *query, literal_visit_fn visit,
-                        void *arg);
+void query_each_literal(struct query *query, literal_visit_fn visit, void *arg);

@@ -42,6 +42,17 @@ shape_literal(const struct shape *shape, unsigned no)
     return (const struct shape_literal *)shape->literals.data + no;
 }
 
+/* Returns how many literals begin before byte `offset` of the text. */
+static inline unsigned
+shape_count_before(const struct shape *shape, unsigned offset)
+{
+    unsigned count = 0;
+    while (count < shape_literal_count(shape) && shape_literal(shape, count)->offset < offset) {
+        count++;
+    }
+    return count;
+}
+
 /* Returns the characters that a string literal of `text` stands for, before a zero byte. */
 struct slice shape_string(const char *text, const struct shape_literal *literal,
                           struct arena *arena);

@@ -64,6 +64,15 @@ find_page_end(struct planner *pl, const struct inquiry *inquiry)
 }
 
 double
+plan__expected_limit(const struct planner *pl)
+{
+    const struct expr *limit = pl->query->limit;
+    const struct premise *premise = premises__ask(
+        pl, &(struct inquiry){.find = find_page_end, .count = 1, .exprs = &limit});
+    return premise != NULL && premise->finding.is_known ? premise->finding.count : -1;
+}
+
+double
 plan__rows_wanted(const struct planner *pl)
 {
     const struct query *query = pl->query;

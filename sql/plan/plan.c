@@ -634,9 +634,12 @@ plan_limit(struct planner *pl, struct plan_node **node, const unsigned *place)
         TRY(plan__scalar(pl, query->limit, &none, &(*node)->limit.limit));
         plan__pace_volatile(pl, *node);
         const struct px *limit = (*node)->limit.limit;
-        if (limit->kind == EXPR_CONST && !limit->constant.is_null) {
+        const double count = limit->kind == EXPR_CONST && !limit->constant.is_null
+                                 ? (double)limit->constant.i64
+                                 : plan__expected_limit(pl);
+        if (count >= 0) {
             const double each = plan__rows_counted_once(pl, (*node)->rows);
-            (*node)->rows = MIN((*node)->rows, (double)limit->constant.i64 * each);
+            (*node)->rows = MIN((*node)->rows, count * each);
         }
     }
     return query->offset == NULL

@@ -533,6 +533,8 @@ MUST_CHECK enum status plan__filter(struct planner *pl, const struct conjunct *c
 /* "=" of two types whose values are equal if, and only if, a hash join finds them so. */
 /* The value of LIMIT or OFFSET if it is a plain number; else -1. */
 double plan__constant_rows(const struct expr *limit);
+/* An estimate of a LIMIT that is a parameter with premises; else -1. */
+double plan__expected_limit(const struct planner *pl);
 bool plan__is_hashable(const struct expr *expr);
 bool plan__types_hash(const struct type *a, const struct type *b);
 

@@ -1,6 +1,7 @@
 /* lifted.c: see lifted.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/lifted.h"
 #include "base/hash.h"
+#include "sql/bind/key_literals.h"
 #include "sql/func/value_text.h"
 
 #include <stdlib.h>
@@ -16,6 +17,13 @@ struct lifted_param {
 struct lifted_node {
     struct lifted_node *next;
     struct expr *expr;
+};
+
+/* The value that an index or a partition key has in the place of a parameter. */
+struct lifted_key {
+    struct lifted_key *next;
+    struct lifted_param param;
+    struct expr constant;
 };
 
 /* Matched literals have one leader, whose `use` and `fixed` count for all of them. */
@@ -61,6 +69,30 @@ read_param(struct sql_context *cx, const struct lifted_param *param, const char 
                                         shape_string(text, literal, cx->arena)};
     return value_read(cx, &source, cx->arena, value_out, &ignored) == STATUS_OK &&
            value_apply_typmod(type, typmod, false, value_out, cx->arena, &ignored) == STATUS_OK;
+}
+
+/* A type never gets the same object for its labels twice. */
+static uint64_t
+labels_mark_of(const struct type *type)
+{
+    type = type_without_domain(type);
+    uint64_t mark = type->labels != NULL         ? hash_word((uintptr_t)type_labels(type))
+                    : type->element_type != NULL ? labels_mark_of(type->element_type)
+                                                 : 0;
+    for (unsigned i = 0; i < type->field_count; i++) {
+        mark += labels_mark_of(type->fields[i].type);
+    }
+    return mark;
+}
+
+static uint64_t
+labels_mark(const struct lifted *lifted)
+{
+    uint64_t mark = 0;
+    for (unsigned i = 0; i < lifted->count; i++) {
+        mark += labels_mark_of(lifted->params[i].expr->type);
+    }
+    return mark;
 }
 
 /* ---- lifting ---- */
@@ -166,6 +198,13 @@ note_use(void *arg, struct expr *constant, enum literal_use use)
     add_use(l, param.literal_no, differs ? LITERAL_FIXED : use);
 }
 
+static void
+keep_constant(struct lifter *l, unsigned literal_no)
+{
+    l->lifted->literals[literal_no].fixed =
+        spelling(l->text, literal_at(l->lifted, &l->shape, literal_no));
+}
+
 /* Gives a fixed spelling to each leader that is to stay a constant. */
 static void
 choose_params(struct lifter *l, const struct lift_request *request)
@@ -174,14 +213,64 @@ choose_params(struct lifter *l, const struct lift_request *request)
         struct lifted_literal *literal = &l->lifted->literals[i];
         literal->leader_no = find_leader(l->lifted, i);
         literal->use = literal->use == LITERAL_UNUSED ? LITERAL_FIXED : literal->use;
-        const bool is_lifted = literal->use == LITERAL_FREE ||
-                               (literal->use == LITERAL_STEERS && request->varied != NULL &&
-                                request->varied[l->lifted->first_no + i]) ||
-                               (literal->use == LITERAL_COUNTS && request->opens_counts);
-        if (!is_lifted) {
-            literal->fixed = spelling(l->text, literal_at(l->lifted, &l->shape, i));
+        const bool may_lift = literal->use == LITERAL_STEERS ||
+                              (literal->use == LITERAL_COUNTS && request->opens_counts);
+        const bool has_varied =
+            request->varied != NULL && request->varied[l->lifted->first_no + i];
+        if (literal->use != LITERAL_FREE && !(may_lift && has_varied)) {
+            keep_constant(l, i);
         }
     }
+}
+
+/* Returns false unless the constant is to become a parameter. That is named by its leader. */
+static bool
+find_param(const struct lifter *l, const struct expr *expr, struct lifted_param *param_out)
+{
+    if (expr->kind != EXPR_CONST || !find_literal(l, expr->position, param_out)) {
+        return false;
+    }
+    param_out->expr = (struct expr *)expr;
+    param_out->literal_no = l->lifted->literals[param_out->literal_no].leader_no;
+    return l->lifted->literals[param_out->literal_no].fixed.size == 0;
+}
+
+/* key_literal_search.is_wanted */
+static bool
+is_steering_param(void *arg, const struct expr *constant)
+{
+    const struct lifter *l = arg;
+    struct lifted_param param;
+    return find_param(l, constant, &param) &&
+           l->lifted->literals[param.literal_no].use != LITERAL_FREE;
+}
+
+/* key_literal_search.visit. The key's value stays a constant, and all others share a plan. */
+static void
+note_key(void *arg, struct expr *constant, const struct expr *of_key)
+{
+    struct lifter *l = arg;
+    struct lifted_param param;
+    if (!find_param(l, constant, &param) || (of_key != NULL && of_key->constant.is_null)) {
+        return;
+    }
+    if (of_key == NULL || of_key->type != constant->type ||
+        expr_same_values(constant, of_key)) {
+        keep_constant(l, param.literal_no);
+        return;
+    }
+    for (const struct lifted_key *key = l->lifted->keys; key != NULL; key = key->next) {
+        if (key->param.expr == constant && expr_same_values(&key->constant, of_key)) {
+            return;
+        }
+    }
+    struct lifted_key *key = arena_new(l->cx->arena, struct lifted_key);
+    *key = (struct lifted_key){l->lifted->keys, param, *constant};
+    key->constant.constant = of_key->constant;
+    if (constant->type->physical == PHYSICAL_BYTES) {
+        key->constant.constant.bytes = arena_copy(l->cx->arena, of_key->constant.bytes);
+    }
+    l->lifted->keys = key;
 }
 
 /* Constants that were equal get one parameter, so the planner still finds them equal. */
@@ -212,12 +301,7 @@ lift(void *arg, struct expr *expr, unsigned depth)
     UNUSED(depth);
     struct lifter *l = arg;
     struct lifted_param param;
-    if (expr->kind != EXPR_CONST || !find_literal(l, expr->position, &param)) {
-        return;
-    }
-    param.expr = expr;
-    param.literal_no = l->lifted->literals[param.literal_no].leader_no;
-    if (l->lifted->literals[param.literal_no].fixed.size > 0) {
+    if (!find_param(l, expr, &param)) {
         return;
     }
     const unsigned param_no = param_no_for(l, &param);
@@ -232,12 +316,9 @@ lift(void *arg, struct expr *expr, unsigned depth)
 static void
 place_literals(struct lifter *l, const struct lift_request *request)
 {
-    for (unsigned i = 0; i < shape_literal_count(&l->shape); i++) {
-        const unsigned offset = shape_literal(&l->shape, i)->offset;
-        l->lifted->first_no += offset < request->offset;
-        l->lifted->literal_count +=
-            offset >= request->offset && offset < request->offset + request->size;
-    }
+    l->lifted->first_no = shape_count_before(&l->shape, request->offset);
+    l->lifted->literal_count =
+        shape_count_before(&l->shape, request->offset + request->size) - l->lifted->first_no;
     const unsigned literal_count = l->lifted->literal_count;
     l->positions = arena_array(l->cx->arena, int, literal_count);
     l->last_param_no = arena_array(l->cx->arena, unsigned, literal_count);
@@ -265,8 +346,10 @@ lifted_make(struct sql_context *cx, const struct lift_request *request)
          one = one->next) {
         follow_match(&l, one);
     }
-    query_each_literal(cx, request->query, note_use, &l);
+    query_each_literal(request->query, note_use, &l);
     choose_params(&l, request);
+    query_each_key_literal(cx, request->query,
+                           &(struct key_literal_search){is_steering_param, note_key, &l});
     query_walk(request->query, 0, lift, &l);
     lifted->params = arena_array(cx->arena, struct lifted_param, lifted->count);
     lifted->values = arena_array(cx->arena, struct value, lifted->count);
@@ -274,6 +357,7 @@ lifted_make(struct sql_context *cx, const struct lift_request *request)
         memcpy(lifted->params, l.params.data, l.params.size);
         memcpy(lifted->values, l.values.data, l.values.size);
     }
+    lifted->labels_mark = labels_mark(lifted);
     buf_deinit(&l.params);
     buf_deinit(&l.values);
     shape_deinit(&l.shape);
@@ -310,13 +394,43 @@ use_of(const struct lifted *lifted, unsigned no)
     return lifted->literals[lifted->literals[no].leader_no].use;
 }
 
+bool
+lifted_has_same_labels(const struct lifted *lifted)
+{
+    return lifted->labels_mark == 0 || lifted->labels_mark == labels_mark(lifted);
+}
+
+static bool
+has_value_of_key(const struct sql_context *cx, const struct lifted_key *key, const char *text,
+                 const struct shape_literal *literal)
+{
+    struct arena arena;
+    struct sql_context reader = *cx;
+    struct expr read = key->constant;
+    arena_init(&arena);
+    reader.arena = &arena;
+    const bool has = read_param(&reader, &key->param, text, literal, &read.constant) &&
+                     expr_same_values(&read, &key->constant);
+    arena_deinit(&arena);
+    return has;
+}
+
 enum literal_use
-lifted_misfit(const struct lifted *lifted, const char *text, const struct shape *shape)
+lifted_misfit(const struct sql_context *cx, const struct lifted *lifted, const char *text,
+              const struct shape *shape)
 {
     enum literal_use worst = LITERAL_UNUSED;
     for (unsigned i = 0; i < lifted->literal_count; i++) {
         if (!literal_fits(lifted, text, shape, i)) {
             worst = MAX(worst, use_of(lifted, i));
+        }
+    }
+    for (const struct lifted_key *key = lifted->keys; key != NULL && worst == LITERAL_UNUSED;
+         key = key->next) {
+        const unsigned no = key->param.literal_no;
+        if (lifted->literals[no].fixed.size == 0 &&
+            has_value_of_key(cx, key, text, literal_at(lifted, shape, no))) {
+            worst = use_of(lifted, no);
         }
     }
     return worst;
@@ -357,5 +471,5 @@ lifted_read(struct sql_context *cx, const struct lifted *lifted, const char *tex
             return NULL;
         }
     }
-    return values;
+    return lifted_has_same_labels(lifted) ? values : NULL;
 }

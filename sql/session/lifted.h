@@ -18,6 +18,8 @@ struct lifted {
     unsigned first_no, literal_count; /* the literals of the text that its statement has */
     struct lifted_literal *literals;  /* one for each of those */
     struct lifted_node *nodes;        /* the constants that have become parameters */
+    struct lifted_key *keys;          /* values that parameters must not take */
+    uint64_t labels_mark;             /* of the enums in their types; 0: there is none */
 };
 
 struct lift_request {
@@ -25,9 +27,8 @@ struct lift_request {
     unsigned offset, size; /* of the statement in the text */
     struct query *query;   /* it was just bound from `text`, with `matches` */
     struct literal_matches *matches;
-    const bool
-        *varied; /* by literal of the text: lift it even if it steers the plan; or NULL */
-    bool opens_counts;
+    const bool *varied; /* by literal of the text: it has had other values; or NULL */
+    bool opens_counts;  /* lift those of LIMIT and OFFSET that have varied */
 };
 
 /* Makes parameters of the free literals of the query. Matched ones share a parameter. */
@@ -35,10 +36,13 @@ struct lifted *lifted_make(struct sql_context *cx, const struct lift_request *re
 /* Makes constants of them again. */
 void lifted_undo(const struct lifted *lifted);
 
+/* False if an enum has other labels by now. A transaction that adds one changes the type in
+ * place, so a plan's definitions do not tell that. */
+bool lifted_has_same_labels(const struct lifted *lifted);
 /* Returns the highest use of a literal that `text` spells in a way that the plan cannot take,
  * or LITERAL_UNUSED if it fits. `shape` is that of `text`, with the key of the bound text. */
-enum literal_use lifted_misfit(const struct lifted *lifted, const char *text,
-                               const struct shape *shape);
+enum literal_use lifted_misfit(const struct sql_context *cx, const struct lifted *lifted,
+                               const char *text, const struct shape *shape);
 /* Returns a hash of the literals that are fixed in any plan, and of LIMIT and OFFSET. */
 uint64_t lifted_hash_fixed(const struct lifted *lifted, const char *text,
                            const struct shape *shape);

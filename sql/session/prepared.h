@@ -14,6 +14,7 @@
 #include "sql/bind/bound_names.h"
 #include "sql/exec/exec.h"
 #include "sql/parse/parse.h"
+#include "sql/session/set_literals.h"
 #include "sql/sql.h"
 
 /* The settings under which a statement's literals were first read. New plans use them, too. */
@@ -97,6 +98,7 @@ struct compiled {
     bool is_cursor;                    /* OPEN of PL/pgSQL reads the query */
     bool keeps_plan;                   /* it belongs to a call site: see plan_unit_carry() */
     bool described;                    /* columns of a utility statement are known */
+    enum set_literals set_literals;    /* in a model */
     struct plan_unit *unit; /* of the query, or of the one that EXPLAIN shows; else NULL */
     unsigned column_count;  /* of utility statements that return rows */
     const struct sql_column *columns;

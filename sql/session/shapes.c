@@ -34,9 +34,9 @@ struct model {
 };
 
 /* Several models have one key if their fixed literals differ. A literal that steers the plan is
- * a parameter only in the models that are made after it has varied. An open model has
- * parameters in LIMIT and OFFSET. It serves the values that come for the first time. Those that
- * come again get a model of their own, whose plan knows them. */
+ * a parameter only in the models that are made after it has varied. So is one in LIMIT or
+ * OFFSET, but only in an open model. That serves the values that come for the first time. Those
+ * that come again get a model of their own, whose plan knows them. */
 struct shapes {
     struct shape last; /* of the text that was last looked for */
     struct seen *last_seen;
@@ -168,20 +168,24 @@ next_statement(struct statement_walk *walk, const char *text, const struct ast_s
     return slice_make(text + offset, walk_to(walk, ast->text_offset + ast->text_size) - offset);
 }
 
-/* lifted_misfit() of all statements. One without a plan, like SET, has only fixed literals. */
+/* lifted_misfit() of all statements, and of those literals that their trees have. */
 static enum literal_use
-misfit_of(const struct sql_prepared *model, const char *text, const struct shape *shape)
+misfit_of(const struct sql_session *session, const struct sql_prepared *model, const char *text)
 {
+    const struct shape *shape = &session->cache.shapes->last;
     struct statement_walk walk = {.model = model, .shape = shape};
     enum literal_use worst = LITERAL_UNUSED;
     for (unsigned i = 0; i < model->count; i++) {
         const struct compiled *one = &model->statements[i];
-        if (one->unit != NULL) {
-            const enum literal_use use = lifted_misfit(one->unit->lifted, text, shape);
-            worst = MAX(worst, use);
-        } else if (!slice_equal(next_statement(&walk, text, one->ast),
-                                prepared__statement_text(model, one))) {
+        if (one->set_literals == SET_LITERALS_FIXED &&
+            !slice_equal(next_statement(&walk, text, one->ast),
+                         prepared__statement_text(model, one))) {
             return LITERAL_FIXED;
+        }
+        if (one->unit != NULL) {
+            const enum literal_use use =
+                lifted_misfit(&session->cx, one->unit->lifted, text, shape);
+            worst = MAX(worst, use);
         }
     }
     return worst;
@@ -195,9 +199,11 @@ hash_fixed(const struct sql_prepared *model, const char *text, const struct shap
     uint64_t hash = 0;
     for (unsigned i = 0; i < model->count; i++) {
         const struct compiled *one = &model->statements[i];
-        hash = one->unit != NULL
-                   ? hash_word(hash ^ lifted_hash_fixed(one->unit->lifted, text, shape))
-                   : hash64(next_statement(&walk, text, one->ast), hash);
+        if (one->set_literals == SET_LITERALS_FIXED) {
+            hash = hash64(next_statement(&walk, text, one->ast), hash);
+        } else if (one->unit != NULL) {
+            hash = hash_word(hash ^ lifted_hash_fixed(one->unit->lifted, text, shape));
+        }
     }
     return hash;
 }
@@ -238,9 +244,12 @@ copy_statements(struct sql_session *session, const struct sql_prepared *model, c
         *ast = *original->ast;
         ast->text_offset = (unsigned)((const char *)statement.data - text);
         ast->text_size = (unsigned)statement.size;
+        if (original->set_literals == SET_LITERALS_FREE) {
+            set_literals_replace(ast, text, walk.shape, arena);
+        }
         copies[i].ast = ast;
         copies[i].params = original->params; /* there are none */
-        copies[i].fingerprint = original->fingerprint;
+        copies[i].fingerprint = ast->kind != AST_SET ? original->fingerprint : 0;
         copies[i].unit = original->unit != NULL ? plan_unit_ref(original->unit) : NULL;
     }
     return copies;
@@ -334,7 +343,7 @@ is_usable(const struct sql_session *session, const struct sql_prepared *model)
     for (unsigned i = 0; i < model->count; i++) {
         const struct plan_unit *unit = model->statements[i].unit;
         if (has_shared_plan(model->statements[i].ast) &&
-            !(unit != NULL && unit->lifted != NULL &&
+            !(unit != NULL && unit->lifted != NULL && lifted_has_same_labels(unit->lifted) &&
               (is_current || (prepared__suits_settings(session, unit) &&
                               plan_unit_may_outlive(unit, session))))) {
             return false;
@@ -366,7 +375,7 @@ find_model(struct sql_session *session, const char *text, uint64_t hash,
             continue;
         }
         other = model->prepared;
-        const enum literal_use misfit = misfit_of(other, text, &shapes->last);
+        const enum literal_use misfit = misfit_of(session, other, text);
         if (misfit != LITERAL_UNUSED) {
             near_out->may_open |= misfit == LITERAL_COUNTS;
         } else if (model->is_open) {
@@ -406,7 +415,7 @@ has_last_shape(struct sql_session *session, const struct shelved *model, const v
 {
     const struct shape *last = &session->cache.shapes->last;
     return model->prepared->is_model && slice_equal(model->key, buf_slice(&last->key)) &&
-           misfit_of(model->prepared, text, last) == LITERAL_UNUSED;
+           misfit_of(session, model->prepared, text) == LITERAL_UNUSED;
 }
 
 static struct model *
@@ -495,21 +504,27 @@ shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
 static bool
 may_be_model(const struct sql_prepared *prepared)
 {
-    bool has_plan = false;
+    bool gains = false;
     for (unsigned i = 0; i < prepared->count; i++) {
-        const struct ast_statement *ast = prepared->statements[i].ast;
-        if (!has_shared_plan(ast) && ast->kind != AST_TRANSACTION && ast->kind != AST_SET) {
+        const struct compiled *one = &prepared->statements[i];
+        if (!has_shared_plan(one->ast) && one->ast->kind != AST_TRANSACTION &&
+            one->ast->kind != AST_SET) {
             return false;
         }
-        has_plan |= has_shared_plan(ast);
+        gains |= has_shared_plan(one->ast) || one->set_literals == SET_LITERALS_FREE;
     }
-    return has_plan && prepared->long_names == NULL;
+    return gains && prepared->long_names == NULL;
 }
 
 bool
 shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
 {
     struct shapes *shapes = session->cache.shapes;
+    for (unsigned i = 0; i < prepared->count; i++) {
+        struct compiled *one = &prepared->statements[i];
+        one->set_literals =
+            set_literals_find(one->ast, prepared->text, &shapes->last, &prepared->arena);
+    }
     if (!may_be_model(prepared)) {
         return false;
     }

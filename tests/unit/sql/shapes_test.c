@@ -14,6 +14,7 @@
 
 static const char *const schema =
     "CREATE TYPE mood AS ENUM ('a', 'b'); CREATE DOMAIN small AS int CHECK (VALUE < 20);"
+    "CREATE TYPE pair AS (n int, m mood);"
     "CREATE TABLE t (id int PRIMARY KEY, k int, big bigint, s varchar(3), c char(2), x text,"
     " n numeric(5, 1), at timestamptz, d date, m mood, o small DEFAULT 7, j jsonb, a int[]);"
     "INSERT INTO t (id, k, big, s, x, n, at, d) SELECT g, g % 7, g, chr(97 + g % 3), 'ab' || "
@@ -142,9 +143,18 @@ static const struct {
     {"SAVEPOINT a; UPDATE t SET big = # WHERE id = 3; SELECT FROM t WHERE k = #; RELEASE a",
      {0, 0}},
     {"SET LOCAL lock_timeout = 500; DELETE FROM t WHERE id = #", {0, 0}},
-    {"SET LOCAL lock_timeout = #; DELETE FROM t WHERE id = 0", {RUN_COUNT, RUN_COUNT}},
+    {"SET LOCAL lock_timeout = #; DELETE FROM t WHERE id = 0", {0, 0}},
+    {"SET a.b = '#'", {0, 0}},
+    {"SET LOCAL a.b TO 0#; SET a.c = #.5", {0, 0}},
+    {"SET a.b = -#", {RUN_COUNT, 0}},
     {"SELECT set_config('a.b', '#', true)", {0, 0}},
-    {"SELECT set_config('a.b', '#', false)", {RUN_COUNT, RUN_COUNT}},
+    {"SELECT set_config('a.b', '#', false)", {0, 0}},
+    {"SELECT set_config('a.b#', 'x', false), set_config('a.c', '#', false)", {0, 0}},
+    {"SELECT set_config('a.b', '#', false) LIMIT 1", {RUN_COUNT, RUN_COUNT}},
+    {"SELECT * FROM t WHERE '[0,#]'::int4range @> k", {0, 0}},
+    {"SELECT '(#,a)'::pair, '10.0.0.#'::cidr, '#'::oid, '$[#]'::jsonpath", {0, 0}},
+    {"SELECT FROM t a FULL JOIN t b ON a.id = b.id AND a.big < #", {0, 0}},
+    {"SELECT k + 1, sum(id) + # FROM t GROUP BY ROLLUP (k + 1) HAVING count(*) < #", {0, 0}},
     {"SELECT f(#, 'x')", {0, 0}},
     {"SELECT f(b => 'x#', a => -1, c => 1.5), g(7, 'a', 'b')", {0, 0}},
     {"SELECT g(#)", {0, 0}},
@@ -204,6 +214,12 @@ steering_literals__have_varied__are_not_parsed(void **state)
         "SELECT id, '#' FROM author WHERE id = 1 UNION SELECT #, 'b'",
         "SELECT lag(id, #) OVER (ORDER BY id) FROM author",
         "SELECT id FROM t WHERE k * # = 3",
+        "SELECT id FROM t WHERE k + # = 3",
+        "SELECT * FROM p WHERE COALESCE(v, '#') = 'a'",
+        "SELECT * FROM heir ORDER BY abs(id - #)",
+        "SELECT sum(id) OVER (ORDER BY id / # ROWS # PRECEDING) FROM t",
+        "SELECT sum(k) OVER (ROWS # PRECEDING), max(k) OVER (ROWS # PRECEDING) FROM t",
+        "SELECT * FROM t TABLESAMPLE BERNOULLI (0.#) REPEATABLE (#)",
     };
     struct fixture *f = *state;
     begin_counting(f);
@@ -226,6 +242,10 @@ limit_or_offset__new_values__are_not_parsed(void **state)
     } cases[] = {
         {"SELECT * FROM t WHERE id = 1 LIMIT #", 0},
         {"SELECT * FROM post ORDER BY id LIMIT 5 OFFSET #", 0},
+        {"SELECT * FROM (TABLE post ORDER BY id LIMIT 5 OFFSET #) s JOIN author ON author.id = "
+         "t",
+         0},
+        {"SELECT name FROM author WHERE id IN (SELECT t FROM post ORDER BY id LIMIT #)", 0},
     };
     begin_counting(f);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -302,6 +322,10 @@ values__need_other_plans__get_them_and_share_them(void **state)
         {"* FROM s WHERE name LIKE ANY (", {"'{n12%,%7}'", "'{n123%,n45%}'", "'{n456%}'"}, ")"},
         {"* FROM s WHERE id % ", {"7", "1000", "9"}, " = 5"},
         {"* FROM s WHERE owner = 7 OR 1 = ", {"0", "1", "2"}, ""},
+        {"* FROM s WHERE phase = ", {"'done'", "'open'", "'held'"}, ""},
+        {"* FROM s WHERE id > 9 AND phase = ",
+         {"'done'", "'held'", "'open'"},
+         " ORDER BY name LIMIT 3"},
         {"* FROM s WHERE tags @> ", {"'{0}'", "'{17}'", "'{}'"}, ""},
         {"* FROM s WHERE owner = ", {"0", "7", "14"}, " ORDER BY id LIMIT 2"},
         {"* FROM s JOIN s o ON o.id = s.id + 1 WHERE s.owner = ", {"0", "7", "1"}, ""},
@@ -313,6 +337,9 @@ values__need_other_plans__get_them_and_share_them(void **state)
            " g % 4, 'n' || g, ARRAY[0, g] FROM generate_series(1, 5000) g;"
            "CREATE INDEX ON s (owner); CREATE INDEX ON s (name) WHERE state = 2;"
            "CREATE INDEX ON s (name text_pattern_ops, id); CREATE INDEX ON s USING gin (tags);"
+           "CREATE TYPE phase AS ENUM ('open', 'held', 'done'); ALTER TABLE s ADD phase phase;"
+           "UPDATE s SET phase = (enum_range(phase))[least(id % 500 + 1, 3)];"
+           "CREATE INDEX ON s (phase); CREATE INDEX ON s (name) WHERE phase = 'held';"
            "CREATE INDEX ON s ((id % 1000)); ANALYZE s");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         for (unsigned run = 0; run < 18; run++) {
@@ -324,6 +351,78 @@ values__need_other_plans__get_them_and_share_them(void **state)
             }
         }
     }
+}
+
+/* The last text of each round has the value of the key. */
+static void
+literal_beside_column__is_that_of_a_key_at_times__finds_the_key(void **state)
+{
+    static const char *const cases[][3] = {
+        {"FROM e WHERE j ->> '", "7", "' = '5'"},      {"FROM e WHERE id % ", "0100", " = 5"},
+        {"FROM e ORDER BY id % ", "100", " LIMIT 1"},  {"FROM parted WHERE id % ", "2", " = 1"},
+        {"FROM parted WHERE j ->> '", "7", "' = '5'"},
+    };
+    struct fixture *f = *state;
+    begin_comparing(
+        f, "CREATE TABLE e AS SELECT id, jsonb_build_object(7, id) j FROM generate_series(1, "
+           "2000) id;"
+           "CREATE INDEX ON e ((j ->> '7')); CREATE INDEX ON e ((id % 100));"
+           "CREATE TABLE parted (LIKE e) PARTITION BY LIST ((id % 2));"
+           "CREATE TABLE even PARTITION OF parted FOR VALUES IN (0);"
+           "CREATE TABLE odd PARTITION OF parted DEFAULT; CREATE INDEX ON odd ((j ->> '7'));"
+           "INSERT INTO parted TABLE e; ANALYZE e, parted");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        const struct plan_unit *last[2] = {0};
+        for (unsigned run = 0; run < 16; run++) {
+            char text[TEXT_BYTES], other[16];
+            const bool is_key = run % 4 == 3;
+            snprintf(other, sizeof(other), "%u", 200 + run);
+            snprintf(text, sizeof(text), "SELECT %u %s%s%s", run, cases[i][0],
+                     is_key ? cases[i][1] : other, cases[i][2]);
+            struct plan_unit *shared = run_for_unit(&f->a, text),
+                             *own = run_for_unit(&f->b, text);
+            const struct plan *plan =
+                shared->variants != NULL ? shared->variants->class.plan : shared->plan;
+            if (!plans_are_alike(plan, own->plan) || (run >= 8 && shared != last[is_key])) {
+                fail_msg("%s has got a new or an unsuitable plan", text);
+            }
+            last[is_key] = shared;
+            plan_unit_unref(shared);
+            plan_unit_unref(own);
+        }
+    }
+}
+
+/* A number makes each text a new one. `sqlstate` NULL: the text is valid. */
+static void
+expect_label(struct lab_session *session, const char *label, const char *sqlstate)
+{
+    for (unsigned i = 0; i < 3; i++) {
+        char text[TEXT_BYTES];
+        snprintf(text, sizeof(text), "SELECT %u FROM q WHERE m = '%s'::mood", i, label);
+        expect_state(session, text, sqlstate);
+        snprintf(text, sizeof(text), "SELECT %u FROM q WHERE m = ANY ('{%s}')", i, label);
+        expect_state(session, text, sqlstate);
+    }
+}
+
+static void
+enum_literal__labels_change__is_read_as_without_a_shared_plan(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->a, "CREATE TYPE mood AS ENUM ('a', 'b'); CREATE TABLE q (m mood)", NULL);
+    expect_label(&f->a, "a", NULL);
+    expect_state(&f->b, "BEGIN; ALTER TYPE mood ADD VALUE 'c'; SELECT enum_range(NULL::mood)",
+                 NULL);
+    expect_label(&f->a, "c", "22P02");
+    expect_state(&f->b, "ROLLBACK", NULL);
+    expect_label(&f->a, "b", NULL);
+    expect_state(&f->b, "ALTER TYPE mood ADD VALUE 'd' BEFORE 'a'", NULL);
+    expect_label(&f->a, "d", NULL);
+    expect_state(&f->b, "ALTER TYPE mood RENAME VALUE 'a' TO 'e'", NULL);
+    expect_label(&f->a, "a", "22P02");
+    expect_label(&f->a, "e", NULL);
 }
 
 static void
@@ -447,6 +546,32 @@ several_statements__literals_change_length__have_their_own_texts(void **state)
     sql_text_deinit(&text);
 }
 
+/* sql_part_fn */
+static void
+append_name(void *names, const struct sql_part *part)
+{
+    buf_append(names, part->name.data, part->name.size);
+}
+
+static void
+set_config__is_a_copy__tells_the_router_its_own_name_and_value(void **state)
+{
+    struct fixture *f = *state;
+    struct sql_text text = {
+        .session = f->a.session,
+        .chars = "SELECT set_config('default_transaction_isolation', 'serializable', false)"};
+    struct buf names = BUF_EMPTY;
+    expect_state(&f->a, "SELECT set_config('a.b', 'x', false)", NULL);
+    expect_state(&f->a, "SELECT set_config('a.c', 'y', false)", NULL);
+    sql_text_each_part(&text, append_name, &names);
+    buf_u8(&names, 0);
+    assert_non_null(text.parsed->model);
+    assert_string_equal((const char *)names.data, "default_transaction_isolation");
+    assert_int_not_equal(sql_text_isolation(&text), 0);
+    buf_deinit(&names);
+    sql_text_deinit(&text);
+}
+
 /* ---- the same answers ---- */
 
 /* #k is a key, #n any number, #s a string, #d a date, #o an ordinal and #a an array. */
@@ -470,6 +595,19 @@ static const char *const formats[] = {
     "SELECT id FROM t WHERE at < #d AND id = #k",
     "SELECT id FROM t WHERE d = date #d + #o AND at > at - interval #s day",
     "SELECT id FROM t WHERE m = #s OR tableoid = #s::regclass",
+    "UPDATE t SET m = #s WHERE id = #k AND (m IS NULL OR m < #s) RETURNING m, '(#k,a)'::pair",
+    "SET a.b = #n; SET a.c = #s; SELECT current_setting('a.b'), current_setting('a.c')",
+    "SET a.b = - #n; SET search_path = #s, #s; SELECT current_setting('a.b'), "
+    "current_schemas(false)",
+    "SET work_mem = #n",
+    "SET TIME ZONE INTERVAL '#o' HOUR; SELECT current_setting('TimeZone')",
+    "SELECT set_config('a.b#o', #s, false); SELECT current_setting('a.b#o', true)",
+    "SELECT sum(k) OVER (ORDER BY id ROWS #o PRECEDING), max(k) OVER (ORDER BY id ROWS #o "
+    "PRECEDING) FROM t",
+    "SELECT id, sum(k) OVER (ORDER BY n RANGE #n PRECEDING) FROM t",
+    "SELECT k + #o, k * #o, sum(id + #o) FROM t GROUP BY CUBE (k, k + #o) ORDER BY 1, 2, 3",
+    "SELECT count(*) FROM t TABLESAMPLE BERNOULLI (#n) REPEATABLE (#o)",
+    "SELECT count(*) FROM t a FULL JOIN p ON a.id = p.id + #o AND #o = #o",
     "SELECT current_query() FROM t WHERE id = #k -- it's\n",
     "/* é ' */ SELECT \"x\" FROM t WHERE x <> #s AND id = -#k AND nothing = #k",
     "SELECT id FROM t WHERE x <> #s AND id = - -#k AND k <> #s",
@@ -672,6 +810,9 @@ limit_or_offset__vary__answer_as_with_own_plans(void **state)
         "SELECT id FROM t WHERE id = #o LIMIT #n OFFSET -#o + 2",
         "SELECT k FROM t ORDER BY k OFFSET #k FETCH FIRST #s ROWS WITH TIES",
         "SELECT max(id) FROM t UNION SELECT id FROM p ORDER BY 1 LIMIT #k",
+        "SELECT * FROM (SELECT id FROM p ORDER BY id LIMIT #k OFFSET #n) s ORDER BY id LIMIT "
+        "#o",
+        "SELECT (SELECT id FROM t ORDER BY id OFFSET #k LIMIT #o), EXISTS (TABLE p LIMIT #n)",
         "SELECT * FROM h WHERE id = #o ORDER BY k, v LIMIT #k FOR UPDATE",
     };
     struct fixture *f = *state;
@@ -744,6 +885,9 @@ main(void)
         CASE(unnamed_parse__table_changes_before_bind__keeps_its_own_literals),
         CASE(literals__vary_between_changes__answer_as_with_own_plans),
         CASE(invalid_literal__shape_is_kept__has_its_own_position),
+        CASE(literal_beside_column__is_that_of_a_key_at_times__finds_the_key),
+        CASE(enum_literal__labels_change__is_read_as_without_a_shared_plan),
+        CASE(set_config__is_a_copy__tells_the_router_its_own_name_and_value),
         CASE(literals__now__is_read_for_each_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
