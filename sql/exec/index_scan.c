@@ -1,11 +1,12 @@
 /* index_scan.c: rows by an index: one key, a range or a list of keys, which a skip scan looks
- * for behind each value of the first column. The look-up of a single row is the short path of
- * every prepared statement: no allocation once it has run.
+ * for behind each value of the first column; or the ranges of an OR. The look-up of a single
+ * row is the short path of every prepared statement: no allocation once it has run.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/working_set.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/attribute_scan.h"
+#include "sql/exec/key_ranges.h"
 #include "sql/exec/next_runs.h"
 #include "sql/exec/scan.h"
 #include "sql/plan/index_only.h"
@@ -42,8 +43,9 @@ struct index_scan_node {
     bool has_last_views;               /* no rows follow those in `views` */
     int32_t widths[INDEX_COLUMNS_MAX]; /* of an index-only scan */
     struct buf low, high;
-    struct scratch key_room; /* of `lists`; a restart frees them */
+    struct scratch key_room; /* of `lists` and `arms`; a restart frees them */
     struct key_list *lists;  /* by column; one without a list has no keys */
+    struct key_ranges arms;
     struct buf prefix; /* a skip scan's key of the first column; empty before the first one */
     struct buf next_keys;    /* lent to `scan` */
     struct node *sieve_scan; /* of plan->scan.sieve; NULL until it is needed */
@@ -199,13 +201,14 @@ encode_equal(struct index_scan_node *scan, bool *empty_out)
 /* Appends to `end`, which is scan->low or scan->high. The key stops at a value that its column
  * cannot hold exactly. An open side stops before the NULLs. */
 static enum status
-encode_end(struct index_scan_node *scan, struct buf *end, bool *inclusive_out, bool *empty_io)
+encode_end(struct index_scan_node *scan, const struct index_arm *sides, struct buf *end,
+           bool *inclusive_out, bool *empty_io)
 {
     const struct plan_node *plan = scan->node.plan;
     unsigned first = plan->scan.bounds->equal_count;
     const struct index_column *column = &plan->scan.index->storage.columns[first];
     bool is_start = end == &scan->low, is_low = is_start != column->descending;
-    const struct index_side *side = is_low ? &plan->scan.bounds->low : &plan->scan.bounds->high;
+    const struct index_side *side = is_low ? &sides->low : &sides->high;
     *inclusive_out = side->count > 0 ? side->inclusive : is_start != column->nulls_first;
     if (side->count == 0 && !*inclusive_out) {
         encode_column(scan, first, &null_value, end);
@@ -235,6 +238,20 @@ end_of_range(const struct buf *key)
     return key->size > 0 ? buf_slice(key) : (struct slice){0};
 }
 
+/* scan->low has the equal columns. */
+static enum status
+encode_ends(struct index_scan_node *scan, const struct index_arm *sides,
+            struct index_range *range, bool *empty_io)
+{
+    buf_clear(&scan->high);
+    buf_append(&scan->high, scan->low.data, scan->low.size);
+    TRY(encode_end(scan, sides, &scan->low, &range->low_inclusive, empty_io));
+    TRY(encode_end(scan, sides, &scan->high, &range->high_inclusive, empty_io));
+    range->low = end_of_range(&scan->low);
+    range->high = end_of_range(&scan->high);
+    return STATUS_OK;
+}
+
 static enum status
 make_range(struct index_scan_node *scan, struct index_range *range, bool *empty_out)
 {
@@ -247,13 +264,8 @@ make_range(struct index_scan_node *scan, struct index_range *range, bool *empty_
         range->low = range->high = end_of_range(&scan->low);
         return STATUS_OK;
     }
-    buf_clear(&scan->high);
-    buf_append(&scan->high, scan->low.data, scan->low.size);
-    TRY(encode_end(scan, &scan->low, &range->low_inclusive, empty_out));
-    TRY(encode_end(scan, &scan->high, &range->high_inclusive, empty_out));
-    range->low = end_of_range(&scan->low);
-    range->high = end_of_range(&scan->high);
-    return STATUS_OK;
+    return encode_ends(scan, &(struct index_arm){.low = bounds->low, .high = bounds->high},
+                       range, empty_out);
 }
 
 static enum status
@@ -300,7 +312,7 @@ find_next_columns(const struct index_scan_node *scan, const struct next_runs *ru
                   struct vector *columns_out)
 {
     const struct index_bounds *bounds = scan->node.plan->scan.bounds;
-    bool is_known = bounds->equal_count > 0 && bounds->lists == 0 && !bounds->skips &&
+    bool is_known = bounds->equal_count > 0 && bounds_have_one_range(bounds) &&
                     !bounds->backward && bounds->low.count == 0 && bounds->high.count == 0 &&
                     scan->attributes == NULL && index_scan_is_of_large_table(scan->scan);
     for (unsigned i = 0; is_known && i < bounds->equal_count; i++) {
@@ -447,6 +459,70 @@ advance_lists(struct index_scan_node *scan)
     return false;
 }
 
+/* ---- the arms of an OR ---- */
+
+/* scan->low has the equal columns. */
+static enum status
+add_arm(struct index_scan_node *scan, const struct index_arm *arm,
+        const struct index_range *frame)
+{
+    struct arena *arena = &scan->key_room.arena;
+    struct index_range range = {
+        .low_inclusive = true, .high_inclusive = true, .backward = frame->backward};
+    if (arm->list == NULL) {
+        bool is_empty = false;
+        TRY(encode_ends(scan, arm, &range, &is_empty));
+        if (!is_empty) {
+            key_ranges__add(&scan->arms, &range, frame, arena);
+        }
+        return STATUS_OK;
+    }
+    const size_t equal_size = scan->low.size;
+    const struct type *type;
+    struct value *values = NULL;
+    unsigned count;
+    TRY(scan__list_values(&scan->node, arm->list, &type, &values, &count));
+    for (unsigned i = 0; i < count; i++) {
+        scan->low.size = equal_size;
+        if (encode_exact(scan, scan->node.plan->scan.bounds->equal_count, type, &values[i])) {
+            range.low = range.high = buf_slice(&scan->low);
+            key_ranges__add(&scan->arms, &range, frame, arena);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+make_arms(struct index_scan_node *scan)
+{
+    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    struct index_range frame;
+    scratch__reset(&scan->key_room);
+    scan->arms = (struct key_ranges){0};
+    TRY(make_range(scan, &frame, &scan->ended));
+    frame = key_ranges__copy(frame, &scan->key_room.arena);
+    for (unsigned i = 0; i < bounds->arm_count && !scan->ended; i++) {
+        buf_clear(&scan->low);
+        TRY(encode_equal(scan, &scan->ended));
+        TRY(add_arm(scan, &bounds->arms[i], &frame));
+    }
+    key_ranges__merge(&scan->arms);
+    return STATUS_OK;
+}
+
+static enum status
+open_next_arm(struct index_scan_node *scan)
+{
+    struct key_ranges *arms = &scan->arms;
+    scan->ended = arms->at == arms->count;
+    if (scan->ended) {
+        return STATUS_OK;
+    }
+    const unsigned no = arms->at++;
+    return seek(
+        scan, &arms->list[scan->node.plan->scan.bounds->backward ? arms->count - 1 - no : no]);
+}
+
 /* ---- skipping ---- */
 
 /* Moves `prefix` to the first column of the first row behind those that have it. */
@@ -493,6 +569,9 @@ open_range(struct index_scan_node *scan)
 static enum status
 next_range(struct index_scan_node *scan)
 {
+    if (scan->node.plan->scan.bounds->arm_count > 0) {
+        return open_next_arm(scan);
+    }
     if (!advance_lists(scan)) {
         scan->ended = !scan->node.plan->scan.bounds->skips;
         TRY(scan->ended ? STATUS_OK : next_prefix(scan));
@@ -505,6 +584,10 @@ start_range(struct index_scan_node *scan)
 {
     const struct index_bounds *bounds = scan->node.plan->scan.bounds;
     scan->started = true;
+    if (bounds->arm_count > 0) {
+        TRY(make_arms(scan));
+        return open_next_arm(scan);
+    }
     buf_clear(&scan->prefix);
     TRY(bounds->lists != 0 ? make_lists(scan) : STATUS_OK);
     TRY(bounds->skips && !scan->ended ? next_prefix(scan) : STATUS_OK);
@@ -543,7 +626,7 @@ fill_sieve(struct index_scan_node *scan)
     TRY(start_range(other));
     while (!other->ended && !row_sieve_is_full(&scan->sieve)) {
         TRY(index_scan_fill_sieve(other->scan, &scan->sieve, ex->cx->diag));
-        other->ended = other->node.plan->scan.bounds->lists == 0;
+        other->ended = bounds_have_one_range(other->node.plan->scan.bounds);
         TRY(other->ended ? STATUS_OK : next_range(other));
     }
     index_scan_node_stop(&other->node);
@@ -591,8 +674,8 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     *any_out = scan->view_count > 0;
     if (*any_out) {
         scan->ended = bounds->is_single && !txn_may_see_key_twice(node->ex->cx->txn);
-        scan->has_last_views = bounds->lists == 0 && !bounds->skips &&
-                               scan->attributes == NULL && index_scan_is_drained(scan->scan);
+        scan->has_last_views = bounds_have_one_range(bounds) && scan->attributes == NULL &&
+                               index_scan_is_drained(scan->scan);
         if (UNLIKELY(scan->decoder.source.v < CATALOG_OBJECT_ID_END)) {
             scan->view_count = catalog_keep_own_rows(node->ex->cx, node->plan->scan.table,
                                                      scan->views, scan->view_count);
@@ -605,7 +688,7 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     if (*any_out) {
         return STATUS_OK;
     }
-    if (bounds->lists != 0 || bounds->skips) {
+    if (!bounds_have_one_range(bounds)) {
         return next_range(scan);
     }
     scan->ended = true;

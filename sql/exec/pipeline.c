@@ -101,6 +101,12 @@ is_safe_scalar(const struct px *px)
 }
 
 static bool
+are_safe_sides(const struct index_side *low, const struct index_side *high)
+{
+    return are_safe(low->values, low->count) && are_safe(high->values, high->count);
+}
+
+static bool
 is_safe_scan(const struct plan_node *plan)
 {
     const struct table_def *table = plan->scan.table;
@@ -111,9 +117,12 @@ is_safe_scan(const struct plan_node *plan)
     for (unsigned i = 0; is_safe && i < plan->column_count; i++) {
         is_safe = plan->scan.columns[i].column_no != COLUMN_NO_TUPLE; /* of a row to change */
     }
+    for (unsigned i = 0; is_safe && bounds != NULL && i < bounds->arm_count; i++) {
+        const struct index_arm *arm = &bounds->arms[i];
+        is_safe = is_safe_scalar(arm->list) && are_safe_sides(&arm->low, &arm->high);
+    }
     return is_safe && (bounds == NULL || (are_safe(bounds->equal, bounds->equal_count) &&
-                                          are_safe(bounds->low.values, bounds->low.count) &&
-                                          are_safe(bounds->high.values, bounds->high.count)));
+                                          are_safe_sides(&bounds->low, &bounds->high)));
 }
 
 static bool

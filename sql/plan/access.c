@@ -11,10 +11,9 @@
 #include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
-#define KEY_COST 2.0       /* of a row that is made from its key, in the place of FETCH_COST */
-#define TID_COST 1.5       /* of a row in a range of ctids */
-#define RANGE_OF_ROW 0.005 /* between two bounds that the outer row of a loop gives */
-#define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
+#define KEY_COST 2.0     /* of a row that is made from its key, in the place of FETCH_COST */
+#define TID_COST 1.5     /* of a row in a range of ctids */
+#define FLAG_UNKNOWN 0.5 /* IS NULL or a boolean, without statistics */
 
 /* One way to scan: conditions by their number in the list, -1 none. */
 struct scan_path {
@@ -26,7 +25,8 @@ struct scan_path {
     bool has_open_list; /* the length of one of them is not known */
     bool skips;         /* as of index_bounds; equal[0] is -1 */
     int low, high;
-    unsigned ordered; /* as of a rel */
+    const struct key_arms *arms; /* further bounds of the same column; or NULL */
+    unsigned ordered;            /* as of a rel */
     bool single, backward;
     const struct conjunct *either; /* an OR whose arms have an index each; it has none itself */
     bool is_gin;                   /* it searches for terms, and has no bounds */
@@ -95,12 +95,17 @@ serves_order(const struct scan_request *request, struct scan_path *path)
     return is_useful ? served : 0;
 }
 
-/* Of the rows, by a condition's number; -1: there is none. */
+/* By its number; NULL for -1. */
+static const struct expr *
+condition_of(const struct scan_request *request, int condition)
+{
+    return condition < 0 ? NULL : request->conjuncts[condition].expr;
+}
+
 static double
 share_of(const struct scan_request *request, int condition)
 {
-    return condition < 0 ? 1
-                         : plan__selectivity(request->pl, request->conjuncts[condition].expr);
+    return plan__selectivity(request->pl, request->conjuncts[condition].expr);
 }
 
 static double
@@ -114,23 +119,6 @@ static bool
 reads_outer(const struct scan_request *request, int condition)
 {
     return condition >= 0 && (request->conjuncts[condition].mask & request->outer_mask) != 0;
-}
-
-static double
-range_share(const struct scan_request *request, int low, int high)
-{
-    double above = share_of(request, low), below = share_of(request, high);
-    if (low < 0 || high < 0) {
-        return above * below;
-    }
-    if (low == high) { /* LIKE and "=" are both */
-        return above;
-    }
-    if (reads_outer(request, low) && reads_outer(request, high)) {
-        return RANGE_OF_ROW;
-    }
-    return plan__share_between(request->pl, request->conjuncts[low].expr,
-                               request->conjuncts[high].expr);
 }
 
 /* "deleted_at IS NULL" and "active" are as often true of all rows as of few. Without statistics
@@ -168,7 +156,15 @@ has_known_length(const struct planner *pl, const struct expr *list)
 }
 
 /* Each run of the scan looks all values of a list up, which does not pay in a loop whose
- * earlier columns leave fewer rows than that. Of several lists it looks up all combinations. */
+ * earlier columns leave fewer rows than that. */
+static bool
+look_ups_pay(const struct scan_request *request, const struct scan_path *path, double count)
+{
+    const bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
+    return path->equal_count == 0 || !is_repeated || count < path->rows;
+}
+
+/* Of several lists the scan looks up all combinations. */
 static bool
 list_pays(const struct scan_request *request, const struct scan_path *path,
           const struct expr *list)
@@ -178,8 +174,7 @@ list_pays(const struct scan_request *request, const struct scan_path *path,
         return !path->has_open_list && has_known_length(request->pl, list) &&
                path->look_ups * length * LOOP_LOOK_UP_COST < path->rows * FETCH_COST;
     }
-    const bool is_repeated = request->outer_mask != 0 || !request->pl->runs_once;
-    return path->equal_count == 0 || !is_repeated || length < path->rows;
+    return look_ups_pay(request, path, length);
 }
 
 /* The same as take_equal(), with a list of values. */
@@ -222,6 +217,24 @@ find_side(const struct scan_request *request, const struct scan_path *path, char
     return best;
 }
 
+/* Bounds the column behind the equal ones. */
+static void
+take_range(const struct scan_request *request, struct scan_path *path)
+{
+    path->low = find_side(request, path, '>');
+    path->high = find_side(request, path, '<');
+    path->rows *= key_match__range_share(request, condition_of(request, path->low),
+                                         condition_of(request, path->high));
+    const struct key_arms *arms = path->lists == 0 && !path->skips
+                                      ? key_arms__find(request, path->keys, path->equal_count)
+                                      : NULL;
+    if (arms != NULL && look_ups_pay(request, path, arms->look_ups)) {
+        path->arms = arms;
+        path->rows *= arms->share;
+        path->look_ups = arms->look_ups;
+    }
+}
+
 /* `skipped`: how many values the first column has, if the scan is to skip over them; else 0. */
 static struct scan_path
 bounded_path(const struct scan_request *request, const struct index_keys *keys, double skipped)
@@ -245,9 +258,7 @@ bounded_path(const struct scan_request *request, const struct index_keys *keys, 
     }
     while (path.equal_count < storage->column_count) {
         if (!take_equal(request, &path) && !take_list(request, &path)) {
-            path.low = find_side(request, &path, '>');
-            path.high = find_side(request, &path, '<');
-            path.rows *= range_share(request, path.low, path.high);
+            take_range(request, &path);
             break;
         }
     }
@@ -401,7 +412,9 @@ take_tid_range(const struct scan_request *request, struct scan_path path,
     path.high = find_side(request, &path, '<');
     const bool is_closed = path.low >= 0 && path.high >= 0;
     if (is_closed || (!is_repeated && (path.low >= 0 || path.high >= 0))) {
-        path.rows = MAX(request->table_rows * range_share(request, path.low, path.high), 1);
+        const double share = key_match__range_share(request, condition_of(request, path.low),
+                                                    condition_of(request, path.high));
+        path.rows = MAX(request->table_rows * share, 1);
         path.cost = LOOK_UP_COST + path.rows * TID_COST + sort_cost(request->pl, path.rows);
         path.is_binding = is_closed && !is_repeated;
         *path_io = path;
@@ -440,15 +453,16 @@ take_view_path(const struct scan_request *request, struct scan_path *path_io)
 static bool
 is_bounded(const struct scan_path *path)
 {
-    return path->equal_count > 0 || path->low >= 0 || path->high >= 0 || path->is_gin ||
+    return path->equal_count > 0 || path->low >= 0 || path->high >= 0 || path->arms != NULL ||
+           path->is_gin ||
            (path->keys->condition != NULL && !index_is_inverted(&path->index->storage));
 }
 
 static bool
 uses_outer_row(const struct scan_request *request, const struct scan_path *path)
 {
-    bool uses = path->is_gin || path->either != NULL || reads_outer(request, path->low) ||
-                reads_outer(request, path->high);
+    bool uses = path->is_gin || path->either != NULL || path->arms != NULL ||
+                reads_outer(request, path->low) || reads_outer(request, path->high);
     for (unsigned i = 0; i < path->equal_count; i++) {
         uses = uses || reads_outer(request, path->equal[i]);
     }
@@ -543,34 +557,8 @@ static enum status
 make_side(const struct scan_request *request, const struct scan_path *path, char side,
           struct index_side *out)
 {
-    int condition = side == '>' ? path->low : path->high;
-    struct key_side found;
-    if (condition < 0 || !key_match__side(request, request->conjuncts[condition].expr,
-                                          path->keys, path->equal_count, side, &found)) {
-        return STATUS_OK;
-    }
-    out->count = found.count;
-    out->inclusive = found.inclusive;
-    out->values = arena_array(request->pl->cx->arena, struct px *, found.count);
-    for (unsigned i = 0; i < found.count; i++) {
-        TRY(plan__scalar(request->pl, found.values[i], &no_columns, &out->values[i]));
-    }
-    return STATUS_OK;
-}
-
-enum status
-access__list_scalar(const struct scan_request *request, int condition,
-                    const struct index_key *key, struct px **px_out)
-{
-    /* the key itself is not looked at: give it a slot that nobody reads */
-    const struct expr *expr = request->conjuncts[condition].expr;
-    expr = expr->kind == EXPR_OR ? key_match__as_list(request, expr, key) : expr;
-    struct layout layout = {0};
-    layout__add(
-        request->pl, &layout,
-        (struct slot_ref){.range_no = RANGE_NO_EXPR,
-                          .expr = plan__find_key(expr->args[0], request->range_no, key)});
-    return plan__scalar(request->pl, expr, &layout, px_out);
+    const struct expr *bound = condition_of(request, side == '>' ? path->low : path->high);
+    return key_match__side_scalars(request, bound, path->keys, path->equal_count, side, out);
 }
 
 static enum status
@@ -586,12 +574,13 @@ make_bounds(const struct scan_request *request, const struct scan_path *path, bo
     for (unsigned i = path->skips ? 1 : 0; i < path->equal_count; i++) {
         const struct expr *expr = request->conjuncts[path->equal[i]].expr, *value;
         if (lists_have_column(path->lists, i)) {
-            TRY(access__list_scalar(request, path->equal[i], &keys[i], &bounds->equal[i]));
+            TRY(key_match__list_scalar(request, expr, &keys[i], &bounds->equal[i]));
         } else if (key_match__equal(request, expr, &keys[i], &value) && value != NULL) {
             TRY(plan__scalar(request->pl, value, &no_columns, &bounds->equal[i]));
         }
         taken[path->equal[i]] = true;
     }
+    TRY(path->arms != NULL ? key_arms__plan(request, path->arms, bounds) : STATUS_OK);
     TRY(make_side(request, path, '>', &bounds->low));
     return make_side(request, path, '<', &bounds->high);
 }
@@ -660,7 +649,11 @@ scan_filter(const struct scan_request *request, const struct scan_path *path, co
             bool is_counted = (int)i == path->low || (int)i == path->high ||
                               &request->conjuncts[i] == path->either ||
                               holds_in_index(request->pl, path, request->conjuncts[i].expr);
-            *rows = is_counted ? *rows : MAX(*rows * share_in_turn(request, i), 1);
+            const bool has_arms =
+                path->arms != NULL && path->arms->either == &request->conjuncts[i];
+            const double counted = has_arms ? path->arms->share : 1;
+            *rows = is_counted ? *rows
+                               : MAX(*rows * MIN(share_in_turn(request, i) / counted, 1), 1);
         }
     }
     struct outer_refs *loop = request->pl->loop;

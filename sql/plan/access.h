@@ -37,9 +37,6 @@ bool access__estimate_search(const struct scan_request *request, double *rows_ou
                              double *cost_out);
 MUST_CHECK enum status access__search(const struct scan_request *request, bool *taken,
                                       struct rel *rel_io);
-/* Compiles the condition "key IN (..)" or "key = ANY (..)" for the sake of its list. */
-MUST_CHECK enum status access__list_scalar(const struct scan_request *request, int condition,
-                                           const struct index_key *key, struct px **px_out);
 /* As plan__look_up_cost(). */
 bool access__look_up_cost(const struct scan_request *request, double *cost_out);
 
@@ -84,6 +81,33 @@ struct key_side {
 bool key_match__side(const struct scan_request *request, const struct expr *expr,
                      const struct index_keys *keys, unsigned first, char side,
                      struct key_side *out);
+/* Compiles the values of that side. It stays open if `expr` is NULL or no such bound. */
+MUST_CHECK enum status key_match__side_scalars(const struct scan_request *request,
+                                               const struct expr *expr,
+                                               const struct index_keys *keys, unsigned first,
+                                               char side, struct index_side *out);
+/* Compiles what key_match__as_list() accepts, for the sake of its list. */
+MUST_CHECK enum status key_match__list_scalar(const struct scan_request *request,
+                                              const struct expr *expr,
+                                              const struct index_key *key, struct px **px_out);
+/* The share of the rows between two bounds, of which either may be NULL. */
+double key_match__range_share(const struct scan_request *request, const struct expr *low,
+                              const struct expr *high);
+
+/* ---- key_arms.c ---- */
+struct key_arms {
+    const struct conjunct *either;
+    const struct index_keys *keys;
+    unsigned no; /* of the column that each arm bounds */
+    unsigned count;
+    struct arm_terms *terms;
+    double share, look_ups;
+};
+/* The OR that leaves the fewest rows, in a loop one on the outer row; NULL: there is none. */
+const struct key_arms *key_arms__find(const struct scan_request *request,
+                                      const struct index_keys *keys, unsigned no);
+MUST_CHECK enum status key_arms__plan(const struct scan_request *request,
+                                      const struct key_arms *arms, struct index_bounds *bounds);
 
 /* ---- attribute_rows.c: the rows of pg_attribute about system columns are not stored ---- */
 /* Is it a scan of pg_attribute whose conditions may admit such rows? */

@@ -114,6 +114,41 @@ add_index_side(struct explainer *e, struct text_list *list, const struct plan_no
     }
 }
 
+static const char *
+terms_text(struct explainer *e, const struct text_list *terms, const char *between)
+{
+    const char *text = explain__join(e, terms->items, terms->count, between);
+    return terms->count == 1 ? text : arena_printf(e->cx->arena, "(%s)", text);
+}
+
+static void
+add_index_range(struct explainer *e, struct text_list *list, const struct plan_node *node,
+                const struct index_side *low, const struct index_side *high)
+{
+    add_index_side(e, list, node, low, low->inclusive ? ">=" : ">");
+    add_index_side(e, list, node, high, high->inclusive ? "<=" : "<");
+}
+
+static void
+add_index_arms(struct explainer *e, struct text_list *list, const struct plan_node *node)
+{
+    const struct index_bounds *bounds = node->scan.bounds;
+    struct text_list arms = {0};
+    for (unsigned i = 0; i < bounds->arm_count; i++) {
+        const struct index_arm *arm = &bounds->arms[i];
+        const struct explain_row row = {.rest = index_key(e, node, bounds->equal_count)};
+        struct text_list terms = {0};
+        if (arm->list != NULL) {
+            add_text(e, &terms, explain__scalar(e, arm->list, &row));
+        }
+        add_index_range(e, &terms, node, &arm->low, &arm->high);
+        add_text(e, &arms, terms_text(e, &terms, " AND "));
+    }
+    if (arms.count > 0) {
+        add_text(e, list, terms_text(e, &arms, " OR "));
+    }
+}
+
 static void
 write_index_bounds(struct explainer *e, const struct plan_node *node, struct text_list *list)
 {
@@ -130,8 +165,8 @@ write_index_bounds(struct explainer *e, const struct plan_node *node, struct tex
             add_comparison(e, list, key, "=", explain__scalar(e, bounds->equal[i], &row));
         }
     }
-    add_index_side(e, list, node, &bounds->low, bounds->low.inclusive ? ">=" : ">");
-    add_index_side(e, list, node, &bounds->high, bounds->high.inclusive ? "<=" : "<");
+    add_index_range(e, list, node, &bounds->low, &bounds->high);
+    add_index_arms(e, list, node);
     write_conditions(e, is_tid ? "TID Cond" : "Index Cond", list);
 }
 

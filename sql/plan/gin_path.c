@@ -347,9 +347,9 @@ gin_path__plan(const struct scan_request *request, const struct index_keys *keys
         fetch->filter = plan__and(pl, fetch->filter, condition.recheck);
         taken[matches[i].conjunct] = true;
         if (condition.is_list) {
-            TRY(access__list_scalar(request, (int)matches[i].conjunct,
-                                    &keys->columns[condition.terms.column],
-                                    &condition.operand));
+            TRY(key_match__list_scalar(request, request->conjuncts[matches[i].conjunct].expr,
+                                       &keys->columns[condition.terms.column],
+                                       &condition.operand));
             search->conditions[search->count++] = condition;
         } else if (condition.recheck->kind == EXPR_FUNC) { /* else it was folded */
             condition.operand = condition.recheck->args[matches[i].operand_side];

@@ -5,6 +5,8 @@
 #include "sql/plan/rewrite.h"
 #include "sql/types/cross_type.h"
 
+#define RANGE_OF_ROW 0.005 /* between two bounds that the outer row of a loop gives */
+
 /* Equality and order of the two types are those of the index's keys. */
 static bool
 types_fit(const struct type *column, const struct type *value)
@@ -222,4 +224,51 @@ key_match__side(const struct scan_request *request, const struct expr *expr,
         expr = is_row ? expr->args[1] : NULL;
     }
     return out->count > 0;
+}
+
+double
+key_match__range_share(const struct scan_request *request, const struct expr *low,
+                       const struct expr *high)
+{
+    if (low == NULL || high == NULL || low == high) { /* LIKE and "=" are both */
+        const struct expr *only = low != NULL ? low : high;
+        return only != NULL ? plan__selectivity(request->pl, only) : 1;
+    }
+    return (expr__mask(low) & request->outer_mask) != 0 &&
+                   (expr__mask(high) & request->outer_mask) != 0
+               ? RANGE_OF_ROW
+               : plan__share_between(request->pl, low, high);
+}
+
+enum status
+key_match__side_scalars(const struct scan_request *request, const struct expr *expr,
+                        const struct index_keys *keys, unsigned first, char side,
+                        struct index_side *out)
+{
+    static const struct layout no_columns = {0};
+    struct key_side found;
+    if (!key_match__side(request, expr, keys, first, side, &found)) {
+        return STATUS_OK;
+    }
+    out->count = found.count;
+    out->inclusive = found.inclusive;
+    out->values = arena_array(request->pl->cx->arena, struct px *, found.count);
+    for (unsigned i = 0; i < found.count; i++) {
+        TRY(plan__scalar(request->pl, found.values[i], &no_columns, &out->values[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
+key_match__list_scalar(const struct scan_request *request, const struct expr *expr,
+                       const struct index_key *key, struct px **px_out)
+{
+    /* the key itself is not looked at: give it a slot that nobody reads */
+    expr = expr->kind == EXPR_OR ? key_match__as_list(request, expr, key) : expr;
+    struct layout layout = {0};
+    layout__add(
+        request->pl, &layout,
+        (struct slot_ref){.range_no = RANGE_NO_EXPR,
+                          .expr = plan__find_key(expr->args[0], request->range_no, key)});
+    return plan__scalar(request->pl, expr, &layout, px_out);
 }

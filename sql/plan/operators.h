@@ -117,6 +117,12 @@ struct index_side {
     bool inclusive;
 };
 
+/* What an arm of an OR says about the column behind the equal ones. */
+struct index_arm {
+    struct px *list; /* a whole IN or = ANY condition; NULL: the arm is a range */
+    struct index_side low, high;
+};
+
 /* The bounds of an index scan: equality on the first columns, then a range. The scan may give
  * rows beyond the range, so the conditions of the range are in its filter, too. */
 struct index_bounds {
@@ -125,6 +131,8 @@ struct index_bounds {
     uint32_t lists; /* a bit for each of them that is a whole IN or = ANY condition */
     bool skips; /* the first column has no condition, and takes each of its values in turn */
     struct index_side low, high;
+    unsigned arm_count; /* if not 0, it reads only their parts of the range, and has no lists */
+    struct index_arm *arms;
     bool backward;
     bool
         is_single; /* all columns of a unique index: one row, but see txn_may_see_key_twice() */
@@ -134,6 +142,12 @@ static inline bool
 lists_have_column(uint32_t lists, unsigned column_no)
 {
     return (lists >> column_no & 1) != 0;
+}
+
+static inline bool
+bounds_have_one_range(const struct index_bounds *bounds)
+{
+    return bounds->lists == 0 && !bounds->skips && bounds->arm_count == 0;
 }
 
 /* What a GIN index is asked. Further conditions are left to a filter. */

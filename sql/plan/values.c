@@ -411,8 +411,7 @@ repeats_side(const struct px *term, const struct index_side *side)
 static bool
 keeps_all_entries(const struct plan_node *node)
 {
-    if (node->kind != PLAN_INDEX_SCAN || node->scan.bounds->skips ||
-        node->scan.bounds->lists != 0) {
+    if (node->kind != PLAN_INDEX_SCAN || !bounds_have_one_range(node->scan.bounds)) {
         return false;
     }
     const struct index_bounds *bounds = node->scan.bounds;
@@ -458,7 +457,9 @@ unbounded_rows(struct planner *pl, const struct plan_node *node)
     }
     if (node->kind == PLAN_INDEX_SCAN) {
         const struct index_bounds *bounds = node->scan.bounds;
-        return bounds->equal_count + bounds->low.count + bounds->high.count == 0
+        return bounds->equal_count + bounds->low.count + bounds->high.count +
+                           bounds->arm_count ==
+                       0
                    ? access__table_rows(pl, node->scan.table)
                    : 0;
     }
