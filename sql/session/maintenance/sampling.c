@@ -49,8 +49,8 @@ struct condition_sample {        /* of an index that is partial or computes keys
 struct sample {
     struct arena arena;
     unsigned capacity, row_count;
-    double distance; /* between rows taken, on average */
-    double next;     /* the number of the next row to take */
+    double table_rows, wanted_rows; /* the first is an estimate */
+    double next;                    /* the number of the next row to take */
     uint64_t seen;
     struct column_sample *columns;       /* by column of the table; items NULL: not wanted */
     struct condition_sample *conditions; /* by index of the table; NULL: is_inherited */
@@ -155,6 +155,21 @@ add_row(struct sql_context *cx, struct sample *sample, const struct table_def *t
     return STATUS_OK;
 }
 
+/* Each row has the same chance, whether or not its neighbour was taken. More even distances
+ * would miss the repeats of a value whose rows lie together. The chance follows what is left of
+ * the sample and of the table, so that both end together. */
+static double
+rows_to_pass(struct sql_context *cx, const struct sample *sample)
+{
+    const double rows_left = sample->table_rows - (double)sample->seen - 1;
+    const double wanted = sample->wanted_rows - sample->row_count;
+    const double chance = rows_left > 0 && wanted > 0
+                              ? wanted / rows_left
+                              : sample->wanted_rows / MAX(sample->table_rows, 1);
+    return chance >= 1 ? 0
+                       : floor(log1p(-rng_double(&cx->session->sampling_rng)) / log1p(-chance));
+}
+
 static enum status
 take_rows(struct sql_context *cx, const struct table_def *whole, const struct table_def *table,
           struct sample *sample)
@@ -175,10 +190,7 @@ take_rows(struct sql_context *cx, const struct table_def *whole, const struct ta
             if ((double)sample->seen >= sample->next && sample->row_count < sample->capacity) {
                 table_decode_row(&table->storage, rows[i].tuple, table->column_count, values);
                 status = add_row(cx, sample, table, map, values);
-                sample->next += sample->distance <= 1
-                                    ? 1
-                                    : 1 + rng_double(&cx->session->sampling_rng) * 2 *
-                                              (sample->distance - 1);
+                sample->next += 1 + rows_to_pass(cx, sample);
             }
         }
         if (status == STATUS_OK) {
@@ -550,7 +562,8 @@ statistics_index_shares(struct sql_context *cx, const struct table_def *table,
 {
     const uint64_t live_rows = table_size(cx->txn, table->id).live_rows;
     struct sample sample = {.capacity = UINT_MAX,
-                            .distance = (double)live_rows / CONDITION_SAMPLE_ROWS};
+                            .table_rows = (double)live_rows,
+                            .wanted_rows = CONDITION_SAMPLE_ROWS};
     bool is_needed = false;
     for (unsigned i = 0; i < table->index_count; i++) {
         is_needed |= is_sampled_index(&table->indexes[i], only);
@@ -592,7 +605,8 @@ statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
         }
     }
     uint64_t rows = rows_to_take(cx, &sample, table);
-    sample.distance = (double)live_rows / (double)rows;
+    sample.table_rows = (double)live_rows;
+    sample.wanted_rows = (double)rows;
     sample.capacity = (unsigned)MIN(live_rows + 1024, rows);
     for (unsigned i = 0; i < table->column_count; i++) {
         if (sample.columns[i].target > 0) {
