@@ -38,6 +38,7 @@ struct nest_loop_node {
     struct scratch pair_scratch;
     uint16_t selected[BATCH_ROWS_MAX]; /* of the pair: joined, not given out yet */
     unsigned selected_count, selected_at;
+    uint64_t given_count;     /* rows, since the restart */
     unsigned unchecked_count; /* of pairs and outer rows */
 };
 
@@ -84,6 +85,7 @@ nest_loop_restart(struct node *node)
     loop->merge.is_started = false;
     loop->ended = loop->kept = loop->inner_open = loop->is_keeping = false;
     loop->selected_count = loop->selected_at = 0;
+    loop->given_count = 0;
     rows__reset(&loop->inner);
     loop_memo__restart(&loop->memo);
     if (loop->arms != NULL) {
@@ -552,17 +554,33 @@ start_batch(struct node *node)
     }
 }
 
+/* A batch may end early, and the next one then seeks only the rows that are still wanted: each
+ * further row may take many look-ups. Once the expected rows are given, the batches double. */
+static uint64_t
+size_batch(struct nest_loop_node *loop)
+{
+    struct node *node = &loop->node;
+    const uint64_t given = loop->given_count;
+    const uint64_t size = MIN(given < node->bound ? node->bound - given : node->bound,
+                              (uint64_t)batch_rows(node));
+    const unsigned expected = node->expected;
+    if (expected == 0 || expected == BATCH_ROWS_MAX) {
+        return size;
+    }
+    if (given < expected) {
+        return MIN(size, expected - given);
+    }
+    node->expected = MIN(expected * 2, BATCH_ROWS_MAX);
+    return MIN(size, expected);
+}
+
 /* A batch is given when it is full, and before the outer batch that it borrows from moves on.
  */
 static enum status
 nest_loop_next(struct node *node, struct batch **batch_out)
 {
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
-    uint64_t full = MIN(node->bound, (uint64_t)batch_rows(node));
-    if (node->expected > 0) {
-        full = MIN(full, node->expected);
-        node->expected = MIN(node->expected * 2, BATCH_ROWS_MAX);
-    }
+    const uint64_t full = size_batch(loop);
     start_batch(node);
     if (node->plan->join.waiting == JOIN_SIDE_LEFT && !loop->kept) {
         TRY(keep_inner(loop));
@@ -588,6 +606,7 @@ nest_loop_next(struct node *node, struct batch **batch_out)
             TRY(next_outer_batch(loop));
         }
     }
+    loop->given_count += node->out.row_count;
     *batch_out = node->out.row_count > 0 ? &node->out : NULL;
     return STATUS_OK;
 }
