@@ -267,6 +267,7 @@ next_inner(struct nest_loop_node *loop)
         unsigned *count = &loop->pair.row_count;
         TRY(plan_node_merges(node->plan) ? merge_cursor__next(&loop->merge, columns, count)
                                          : read_right(node, columns, count));
+        loop->memo.row_count += *count;
         return loop->is_keeping ? keep_for_next_row(loop, columns, *count) : STATUS_OK;
     }
     if (loop->goes_by_arms) {

@@ -3,7 +3,7 @@
 #include "sql/exec/loop_memo.h"
 #include "base/hash.h"
 
-#define RUNS_BEFORE_USE 32U
+#define WORK_BEFORE_USE 32U /* runs, and the rows that they gave */
 #define ENTRIES_MAX 8192U
 #define SLOT_COUNT (2 * ENTRIES_MAX)
 #define PAUSE_FACTOR 8U /* runs without the memo, for each entry that was made in vain */
@@ -47,7 +47,7 @@ void
 loop_memo__restart(struct loop_memo *memo)
 {
     forget(memo);
-    memo->run_count = memo->paused_until = 0;
+    memo->run_count = memo->paused_until = memo->row_count = 0;
 }
 
 static bool
@@ -69,7 +69,8 @@ loop_memo__serves(struct loop_memo *memo, struct rows *rows)
         }
         forget(memo);
     }
-    if (memo->run_count++ < memo->paused_until + RUNS_BEFORE_USE) {
+    const uint64_t run_no = memo->run_count++;
+    if (run_no < memo->paused_until || run_no + memo->row_count < WORK_BEFORE_USE) {
         return false;
     }
     if (memo->slots.size == 0) {

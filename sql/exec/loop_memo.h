@@ -25,6 +25,7 @@ struct loop_memo {
     unsigned free_slot; /* for `key` */
     uint64_t hit_count; /* since it was last empty */
     uint64_t run_count, paused_until;
+    uint64_t row_count; /* that the runs gave. The loop adds to it: dear runs start it early */
 };
 
 void loop_memo__deinit(struct loop_memo *memo);

@@ -58,8 +58,8 @@ value_of(const struct expr *expr, const struct expr *column)
     return NULL;
 }
 
-static const struct expr *
-known_value(const struct conjuncts *conds, const struct expr *column)
+const struct expr *
+plan__known_value(const struct conjuncts *conds, const struct expr *column)
 {
     const struct expr *value = NULL;
     for (unsigned i = 0; i < conds->count && value == NULL; i++) {
@@ -77,7 +77,7 @@ with_value(struct planner *pl, const struct expr *link, const struct conjuncts *
         return NULL;
     }
     for (unsigned i = 0; i < 2; i++) {
-        const struct expr *value = known_value(conds, link->args[i]);
+        const struct expr *value = plan__known_value(conds, link->args[i]);
         if (value != NULL) {
             struct expr *equal = arena_new(pl->cx->arena, struct expr);
             *equal = *link;
@@ -139,7 +139,7 @@ plan__limit_distinct_on(struct planner *pl)
     conjuncts__add(pl, &conds, query->where);
     for (unsigned i = 0; i < query->distinct_on_count; i++) {
         const struct expr *key = query->targets[query->distinct_on[i]].expr;
-        if (!is_own_column(key) || known_value(&conds, key) == NULL) {
+        if (!is_own_column(key) || plan__known_value(&conds, key) == NULL) {
             return;
         }
     }
@@ -167,7 +167,7 @@ plan__drop_fixed_keys(struct planner *pl)
     for (unsigned i = 0; i < query->sort_count; i++) {
         const struct expr *key = query->targets[query->sort_keys[i].target_no].expr;
         if (plan__as_constant(pl, key) == NULL &&
-            (!is_own_column(key) || known_value(&conds, key) == NULL)) {
+            (!is_own_column(key) || plan__known_value(&conds, key) == NULL)) {
             keys[count++] = query->sort_keys[i];
         }
     }

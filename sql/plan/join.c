@@ -26,6 +26,12 @@ join_layouts(struct planner *pl, const struct rel *left, const struct rel *right
     }
 }
 
+/* What bounds the values that the joins of a group repeat. */
+struct group_facts {
+    const struct conjuncts *conds;
+    double *rows_found; /* by range: its different rows that a loop looks up; 0: unknown */
+};
+
 struct join_request {
     struct planner *pl;
     const struct rel *left, *right;
@@ -33,6 +39,7 @@ struct join_request {
     const struct conjunct *conds;
     unsigned count;
     const struct path *left_path; /* that `left` was made from */
+    struct group_facts *facts;    /* NULL: nothing is known */
 };
 
 static struct rel
@@ -62,21 +69,32 @@ rows_of_ranges(const struct path *path, uint64_t ranges)
     return rows;
 }
 
-/* Do the rows of the left side have each combination of these columns twice, on average? */
-static bool
-has_few_values(const struct join_request *request, const struct outer_refs *refs)
+static double
+count_values(const struct join_request *request, const struct outer_ref *ref)
+{
+    const struct group_facts *facts = request->facts;
+    struct expr column = {.kind = EXPR_COLUMN, .type = ref->type, .typmod = ref->typmod};
+    column.column.range_no = ref->range_no;
+    column.column.column_no = ref->column_no;
+    if (facts != NULL && plan__known_value(facts->conds, &column) != NULL) {
+        return 1;
+    }
+    const double values = plan__distinct_values(request->pl, &column);
+    const double found = facts != NULL ? facts->rows_found[ref->range_no] : 0;
+    return found > 0 ? MIN(values, found) : values;
+}
+
+/* How many combinations of these columns the rows of the left side have; 0: that is unknown. */
+static double
+count_combinations(const struct join_request *request, const struct outer_refs *refs)
 {
     double count = 1;
     uint64_t ranges = 0;
     for (unsigned i = 0; i < refs->count; i++) {
-        struct expr column = {.kind = EXPR_COLUMN, .type = refs->refs[i].type, .typmod = -1};
-        column.column.range_no = refs->refs[i].range_no;
-        column.column.column_no = refs->refs[i].column_no;
-        count *= plan__distinct_values(request->pl, &column);
+        count *= count_values(request, &refs->refs[i]);
         ranges |= UINT64_C(1) << refs->refs[i].range_no;
     }
-    count = MIN(count, rows_of_ranges(request->left_path, ranges));
-    return count > 0 && 2 * count <= request->left->node->rows;
+    return MIN(count, rows_of_ranges(request->left_path, ranges));
 }
 
 /* A computed catalog makes its rows anew for each look-up, so a memo is always worth a try. */
@@ -106,8 +124,13 @@ set_loop_params(const struct join_request *request, const struct rel *right, str
     const bool has_effects = is_lateral && query_rows_have_effects(pl->query);
     rel->node->join.depends = here.count > 0 || has_effects;
     rel->node->join.repeats = here.count > 0 && !has_effects;
-    rel->node->join.memoizes = rel->node->join.repeats &&
-                               (looks_up_view(right->node) || has_few_values(request, &here));
+    const double runs = rel->node->join.repeats ? count_combinations(request, &here) : 0;
+    rel->node->join.memoizes =
+        rel->node->join.repeats &&
+        (looks_up_view(right->node) || (runs > 0 && 2 * runs <= request->left->node->rows));
+    for (uint64_t rest = right->mask; request->facts != NULL && rest != 0; rest &= rest - 1) {
+        request->facts->rows_found[__builtin_ctzll(rest)] = runs * right->node->rows;
+    }
     return plan__param_sets(pl, &here, &request->left->layout, &rel->node->join.set_count,
                             &rel->node->join.sets);
 }
@@ -295,11 +318,12 @@ make_join(struct join_request *request, const struct path *path, struct rel *rel
     return STATUS_OK;
 }
 
-/* The operators of a path; `conds` are those of its group. */
+/* The operators of a path. */
 static enum status
-make_path(struct planner *pl, const struct path *path, const struct conjuncts *conds,
+make_path(struct planner *pl, const struct path *path, struct group_facts *facts,
           struct rel *rel_out)
 {
+    const struct conjuncts *conds = facts->conds;
     if (path->left == NULL) {
         *rel_out = *path->right;
         return STATUS_OK;
@@ -307,8 +331,8 @@ make_path(struct planner *pl, const struct path *path, const struct conjuncts *c
     struct rel left, kept;
     struct conjunct *list = arena_array(pl->cx->arena, struct conjunct, MAX(conds->count, 1U));
     TRY(thread_check_stack(pl->cx->diag));
-    TRY(make_path(pl, path->left, conds, &left));
-    TRY(path->kept != NULL ? make_path(pl, path->kept, conds, &kept) : STATUS_OK);
+    TRY(make_path(pl, path->left, facts, &left));
+    TRY(path->kept != NULL ? make_path(pl, path->kept, facts, &kept) : STATUS_OK);
     unsigned later_count;
     const struct join_sides sides =
         path__sides(pl, conds, path->left, path->right, list, &later_count);
@@ -319,6 +343,7 @@ make_path(struct planner *pl, const struct path *path, const struct conjuncts *c
         .kind = sides.kind,
         .conds = sides.conds,
         .count = sides.count,
+        .facts = facts,
     };
     TRY(make_join(&request, path, rel_out));
     TRY(plan__filter(pl, list, later_count, rel_out));
@@ -659,7 +684,9 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
         TRY(ordered_part__find(&search));
     }
     TRY(path__search(&search, &path));
-    TRY(make_path(pl, path, conds, rel_out));
+    struct group_facts facts = {conds,
+                                arena_array(pl->cx->arena, double, pl->query->range_count)};
+    TRY(make_path(pl, path, &facts, rel_out));
     for (unsigned i = 0; i < conds->count; i++) {
         struct conjunct *cond = &conds->list[i];
         cond->placed = cond->placed || (cond->mask != 0 && (cond->mask & ~path->mask) == 0);

@@ -543,6 +543,8 @@ bool plan__types_hash(const struct type *a, const struct type *b);
 bool plan__equates_columns(const struct expr *condition);
 /* The other column, if the condition is such a one about `column`; else NULL. */
 struct expr *plan__equated_column(const struct expr *condition, const struct expr *column);
+/* The value that a condition gives the column in all rows of the result, or NULL. */
+const struct expr *plan__known_value(const struct conjuncts *conds, const struct expr *column);
 /* A column that equals one whose value is known gets a condition of its own, in the place of
  * the one that links the two. */
 void plan__spread_values(struct planner *pl, struct conjuncts *conds);
