@@ -501,6 +501,13 @@ enum partition_choice {
     PARTITIONS_NONE
 };
 
+/* A parameter that is the array of an ANY or ALL. */
+struct array_param {
+    unsigned param_no;
+    const struct type *type;
+    const struct array_param *next;
+};
+
 struct plan {
     const struct diag *refusal; /* of query_authorize(); then there are no operators */
     struct plan_node *root;
@@ -531,6 +538,7 @@ struct plan {
     bool has_values;   /* its conditions have the values of the parameters: values.c */
     bool guesses;      /* other values in those conditions may call for other scans or joins */
     double blind_cost; /* of the queries whose conditions have parameters instead */
+    const struct array_param *arrays; /* of those conditions */
     unsigned prunable_count; /* operators of partitions among which a parameter chooses one */
     enum partition_choice partitions;
     bool lacks_partitions; /* see plan_lacks_partitions() */

@@ -49,8 +49,8 @@ MUST_CHECK enum status plan_has_partitions_of(const struct sql_context *cx,
 /* Values that leave the same partitions get the same hash. `general` lacks partitions. */
 MUST_CHECK enum status plan_hash_partitions(const struct sql_context *cx,
                                             const struct plan *general, uint64_t *hash_out);
-/* The estimated cost of what values may improve, in multiples of that of planning. */
-double plan_worth_of_values(const struct plan *plan);
+/* The estimated cost of what cx->params may improve, in multiples of that of planning. */
+double plan_worth_of_values(const struct plan *plan, const struct sql_context *cx);
 /* False if its parameters are only stored, or are whole keys of unique indexes. */
 bool plan_needs_values(const struct plan *plan);
 /* Do they have as many operators, and scan the same indexes? */

@@ -448,6 +448,7 @@ double plan__share_before(const struct planner *pl, const struct expr *column,
 /* How many values an IN list or the array of an ANY has; a guess for an unknown array.
  * `pl` may be NULL if the array is no parameter. */
 double plan__list_length(const struct planner *pl, const struct expr *expr);
+#define ARRAY_LENGTH_UNKNOWN 5.0 /* what it says of a parameter or a computed array */
 double access__table_rows(struct planner *pl, const struct table_def *table);
 /* What a row that an index finds costs more because it is not on the page of the row before. */
 double plan__scatter_cost(const struct table_def *table, double table_rows,

@@ -18,7 +18,6 @@
 #define GROUP_ROWS_UNKNOWN 10
 #define QUERY_DEPTH_MAX 6 /* of the sub-queries through which statistics are looked for */
 #define ORIGINS_MAX 16
-#define ARRAY_LENGTH_UNKNOWN 5
 #define SMALLEST 1e-7
 #define SCATTER_COST 15.0   /* in rows of a sequential scan: measured, see ADR 0041 */
 #define CACHED_ROWS 50000.0 /* of a table fit into the processor's caches */

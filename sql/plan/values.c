@@ -11,6 +11,7 @@
 #include "sql/plan/premises.h"
 #include "sql/plan/prune.h"
 #include "sql/plan/rewrite.h"
+#include "sql/types/array.h"
 
 /* Of planning a statement and each of its operators, in rows of a sequential scan. */
 #define STATEMENT_PLANNING_COST 500.0
@@ -110,6 +111,14 @@ literal_choice(struct planner *pl, struct expr *coalesce)
                : coalesce;
 }
 
+static void
+note_array(struct planner *pl, const struct expr *param)
+{
+    struct array_param *noted = arena_new(pl->cx->arena, struct array_param);
+    *noted = (struct array_param){param->param_no, param->type, pl->plan->arrays};
+    pl->plan->arrays = noted;
+}
+
 /* Sub-queries get their values when they are planned. They also must stay the same nodes, by
  * which the recheck of a changed row finds their plans. The conditions of CASE x WHEN must keep
  * their form. */
@@ -131,6 +140,9 @@ give_values(struct planner *pl, struct expr **expr_io)
         return STATUS_OK;
     }
     pl->has_switch |= is_switch(expr);
+    if (expr->kind == EXPR_ANY_ARRAY && expr__is_client_param(expr->args[1])) {
+        note_array(pl, expr->args[1]);
+    }
     TRY(thread_check_stack(pl->cx->diag));
     for (unsigned i = 0; i < expr->arg_count; i++) {
         struct expr *arg = expr->args[i];
@@ -493,19 +505,34 @@ plan__note_blind_cost(struct planner *pl, const struct rel *rel)
     pl->plan->guesses |= pl->has_params && !finds_single_rows(rel->node);
 }
 
-double
-plan_worth_of_values(const struct plan *plan)
+/* `growth`: by which the blind cost is known to be too low. */
+static double
+worth_of_values(const struct plan *plan, double growth)
 {
     const double planning = STATEMENT_PLANNING_COST + plan->node_count * OPERATOR_PLANNING_COST;
     const double pruned_planning = planning - plan->prunable_count * OPERATOR_PLANNING_COST;
-    return MAX(plan->blind_cost / planning,
+    return MAX(plan->blind_cost * growth / planning,
                plan->prunable_count * PRUNABLE_COST / pruned_planning);
+}
+
+/* The cost rests on a guess of the length of arrays, which the run knows. */
+double
+plan_worth_of_values(const struct plan *plan, const struct sql_context *cx)
+{
+    double longest = ARRAY_LENGTH_UNKNOWN;
+    for (const struct array_param *one = plan->arrays; one != NULL; one = one->next) {
+        if (one->param_no <= cx->param_count && !cx->params[one->param_no - 1].is_null) {
+            longest =
+                MAX(longest, array_open(one->type, cx->params[one->param_no - 1].bytes).count);
+        }
+    }
+    return worth_of_values(plan, longest / ARRAY_LENGTH_UNKNOWN);
 }
 
 bool
 plan_needs_values(const struct plan *plan)
 {
-    return plan->guesses || plan_worth_of_values(plan) >= 1;
+    return plan->guesses || worth_of_values(plan, 1) >= 1;
 }
 
 bool

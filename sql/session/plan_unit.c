@@ -194,7 +194,7 @@ is_due(struct plan_unit *unit, const struct sql_context *cx)
     if (unit->lifted != NULL) {
         return plan_needs_values(unit->plan);
     }
-    const double worth = cx->param_count > 0 ? plan_worth_of_values(unit->plan) : 0;
+    const double worth = cx->param_count > 0 ? plan_worth_of_values(unit->plan, cx) : 0;
     const struct settings *settings = &cx->session->settings;
     if (worth < 1 || settings->plans_generic || settings->plans_custom) {
         return worth > 0 && settings->plans_custom;

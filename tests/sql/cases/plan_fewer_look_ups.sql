@@ -1,0 +1,46 @@
+-- A loop makes no look-up whose rows it has already, or that a LIMIT will not read.
+\pset format unaligned
+\pset tuples_only on
+CREATE TABLE sale (id int PRIMARY KEY, shop int, payer int, note text);
+INSERT INTO sale SELECT n, n / 10, n % 1000, repeat('x', 200) FROM generate_series(1, 10000) n;
+CREATE INDEX ON sale (shop);
+CREATE INDEX ON sale (payer);
+CREATE TABLE shop (id int PRIMARY KEY, town int);
+INSERT INTO shop SELECT n, n % 7 FROM generate_series(1, 5000) n;
+VACUUM ANALYZE sale, shop;
+-- Only the scans of RustyDB are judged, because PostgreSQL 15 lacks some of these plans.
+CREATE FUNCTION within(most int, query text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE answer text; one record; plan jsonb; found numeric;
+BEGIN
+    FOR one IN EXECUTE query LOOP answer := concat_ws(' ', answer, one); END LOOP;
+    EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || query INTO plan;
+    SELECT sum(((scan ->> 'Actual Rows')::numeric + coalesce((scan ->> 'Rows Removed by Filter')::numeric, 0)) * (scan ->> 'Actual Loops')::numeric)
+        INTO found FROM jsonb_path_query(plan, 'strict $.** ? (exists (@."Relation Name"))') scan;
+    RETURN concat(answer, CASE WHEN found > most AND current_setting('rustydb.statement_memory', true) IS NOT NULL THEN format(', from %s rows', found) END);
+END $$;
+
+\echo the rows that a fixed key finds return for each row that has it
+SELECT within(100, 'SELECT count(*), sum(b.id) FROM sale a JOIN shop ON shop.id IN (a.shop, a.shop + 1) JOIN sale b ON b.payer = shop.id WHERE a.shop = 59');
+\echo a page ends with its last row
+CREATE FUNCTION look_ups(query text) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE plan jsonb;
+BEGIN
+    EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || query INTO plan;
+    RETURN NOT jsonb_path_exists(plan, 'strict $.** ? (@."Actual Loops" > 70)') OR current_setting('rustydb.statement_memory', true) IS NULL;
+END $$;
+SELECT look_ups('SELECT sale.id FROM sale JOIN shop ON shop.id = sale.payer WHERE town IN (3, 4) ORDER BY sale.id LIMIT 20');
+\echo a long array gets a plan of its own
+PREPARE page(int[]) AS SELECT town FROM sale JOIN shop ON shop.id = sale.payer WHERE sale.id = ANY ($1);
+CREATE FUNCTION sees_values(length int) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE plan jsonb;
+BEGIN
+    EXECUTE format('EXPLAIN (FORMAT JSON) EXECUTE page(%L)', ARRAY(SELECT generate_series(1, length))) INTO plan;
+    RETURN plan::text NOT LIKE '%$1%';
+END $$;
+SELECT sees_values(500);
+\echo ANALYZE finds the repeats of values whose rows lie together
+CREATE TABLE line AS SELECT n / 3 AS sale FROM generate_series(1, 240000) n;
+ANALYZE line;
+SELECT -n_distinct BETWEEN 0.28 AND 0.4 FROM pg_stats WHERE tablename = 'line' AND schemaname = current_schema;
+DROP FUNCTION within, look_ups, sees_values;
+DROP TABLE sale, shop, line;
