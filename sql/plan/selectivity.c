@@ -18,6 +18,7 @@
 #define GROUP_ROWS_UNKNOWN 10
 #define QUERY_DEPTH_MAX 6 /* of the sub-queries through which statistics are looked for */
 #define ORIGINS_MAX 16
+#define TEXT_DIGITS 4
 #define SMALLEST 1e-7
 #define SCATTER_COST 15.0   /* in rows of a sequential scan: measured, see ADR 0041 */
 #define CACHED_ROWS 50000.0 /* of a table fit into the processor's caches */
@@ -258,7 +259,30 @@ equal_share(const struct planner *pl, const struct expr *column, const struct ex
     return clamp((1 - stats->null_share - common) / others);
 }
 
-/* Numbers lie evenly between two bounds; of other types half of the part counts. */
+/* The first bytes behind `skipped` ones, as the digits of a number. */
+static double
+text_as_number(struct slice text, size_t skipped)
+{
+    double number = 0;
+    for (size_t i = skipped; i < skipped + TEXT_DIGITS; i++) {
+        number = number * 256 + (i < text.size ? text.data[i] : 0);
+    }
+    return number;
+}
+
+static double
+place_of_text(struct slice low, struct slice high, struct slice text)
+{
+    size_t same = 0;
+    while (same < MIN(low.size, high.size) && low.data[same] == high.data[same]) {
+        same++;
+    }
+    const double from = text_as_number(low, same), to = text_as_number(high, same);
+    return to > from ? (text_as_number(text, same) - from) / (to - from) : 0.5;
+}
+
+/* Numbers, and texts in the order of bytes, lie evenly between two bounds. Of other types half
+ * of the part counts. */
 static double
 place_between(const struct type *type, const struct value *low, const struct value *high,
               const struct value *value)
@@ -271,7 +295,9 @@ place_between(const struct type *type, const struct value *low, const struct val
         double from = (double)value_integer(type, low), to = (double)value_integer(type, high);
         return to > from ? ((double)value_integer(type, value) - from) / (to - from) : 0.5;
     }
-    return 0.5;
+    return type_is_text(type) && type_compares_bytes(type)
+               ? place_of_text(low->bytes, high->bytes, value->bytes)
+               : 0.5;
 }
 
 /* The part of the values between the bounds that is below. */
@@ -541,7 +567,10 @@ plan__share_between(struct planner *pl, const struct expr *a, const struct expr 
         return share > 0 ? share : BETWEEN_SELECTIVITY;
     }
     share += plan__column_stats(pl, of_a.column)->null_share;
-    return share > SMALLEST ? clamp(share) : unseen_share(pl, &of_a, &of_b);
+    /* Few of all bytes occur in texts, so a narrow range of them may have many more rows. */
+    const double least =
+        type_is_text(column_type(pl, of_a.column)) ? EQUAL_SELECTIVITY : SMALLEST;
+    return share > least ? clamp(share) : unseen_share(pl, &of_a, &of_b);
 }
 
 double

@@ -42,5 +42,15 @@ SELECT sees_values(500);
 CREATE TABLE line AS SELECT n / 3 AS sale FROM generate_series(1, 240000) n;
 ANALYZE line;
 SELECT -n_distinct BETWEEN 0.28 AND 0.4 FROM pg_stats WHERE tablename = 'line' AND schemaname = current_schema;
-DROP FUNCTION within, look_ups, sees_values;
-DROP TABLE sale, shop, line;
+\echo a narrow range of texts does not count as a whole part of the histogram because it has a bound
+CREATE TABLE ticket AS SELECT (100000 + n)::text COLLATE "C" AS code FROM generate_series(1, 10000) n;
+ANALYZE ticket;
+CREATE FUNCTION expected_rows(query text) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE plan jsonb;
+BEGIN
+    EXECUTE 'EXPLAIN (FORMAT JSON) ' || query INTO plan;
+    RETURN plan #>> '{0,Plan,Plan Rows}';
+END $$;
+SELECT expected_rows('SELECT * FROM ticket WHERE code LIKE ''10520%''') < 70 OR current_setting('rustydb.statement_memory', true) IS NULL;
+DROP FUNCTION within, look_ups, sees_values, expected_rows;
+DROP TABLE sale, shop, line, ticket;
