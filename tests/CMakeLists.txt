@@ -33,7 +33,8 @@ test_release(0.6.2 rusty-db-server node/main.c)
 test_release(1.0.0 rusty-db-server node/main.c rusty-db-upgrade backup/upgrade_main.c
              rusty-db-restore backup/restore_main.c)
 fuzz_target(parse_fuzz LINK rustydb_tests_lib rustydb_sql)
-fuzz_target(bind_fuzz LINK rustydb_tests_lib rustydb_sql SOURCES ${CMAKE_SOURCE_DIR}/tests/unit/sql/bind/fake_catalog.c)
+fuzz_target(bind_fuzz LINK rustydb_tests_lib rustydb_sql SOURCES ${CMAKE_SOURCE_DIR}/tests/unit/sql/bind/fake_catalog.c
+            ${CMAKE_SOURCE_DIR}/tests/unit/sql/bind/fake_collations.c)
 fuzz_target(crash_key_fuzz LINK rustydb_sql)
 fuzz_decoder(entry_fuzz LINK rustydb_proto)
 fuzz_decoder(segment_fuzz LINK rustydb_tests_lib)

@@ -154,18 +154,14 @@ MUST_CHECK enum status bind_copy_condition(struct sql_context *cx, const struct 
                                            struct expr **expr_out);
 /* The present form of a parameter's type, which ALTER TYPE may have changed. */
 MUST_CHECK enum status bind_renew_type(struct sql_context *cx, const struct type **type_io);
-/* 42704 unless the collation has the order of C.UTF-8, the only one here, and suits the
- * encoding of the database. */
-MUST_CHECK enum status bind_check_collation(const struct sql_context *cx, const char *schema,
-                                            const char *name);
 /* The DEFAULT of a function's parameter; 42804 if it cannot be assigned to `type`. */
 MUST_CHECK enum status bind_parameter_default(struct sql_context *cx,
                                               const struct ast_expr *ast,
                                               const struct type *type, struct expr **expr_out);
-/* 42804 if the type has no collations, else as bind_check_collation(). `name` NULL: none. */
-MUST_CHECK enum status bind_check_collation_of(const struct sql_context *cx,
-                                               const struct type *type, const char *schema,
-                                               const char *name);
+/* The oid of the collation that COLLATE gives a column, a key, a domain or a variable of the
+ * type; 0 if `name` is empty. 42804 if the type has no collations. */
+MUST_CHECK enum status bind_collation_of(struct sql_context *cx, const struct type *type,
+                                         const struct ast_relation *name, uint32_t *oid_out);
 /* "FOR UPDATE", "FOR SHARE" .. */
 const char *bind_lock_name(enum row_lock_mode mode);
 /* Of two requests for one row: the stronger mode, and NOWAIT before SKIP LOCKED. */

@@ -344,7 +344,7 @@ bind__aggregate(struct binder *b, struct scope *scope, const struct ast_expr *as
     expr->arg_count = arg_count;
     expr->args = args;
     TRY(order_call(b, ast, keys, expr));
-    bind__collate_aggregate(b, expr);
+    TRY(bind__collate_aggregate(b, expr));
     if (ast->op.filter != NULL) {
         TRY(bind_filter(b, scope, ast, &expr->op.filter));
     }

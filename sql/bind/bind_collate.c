@@ -3,42 +3,39 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/text/ascii_calls.h"
-#include "sql/types/collation.h"
-#include "sql/types/encoding.h"
-#include "sql/types/postgres_names.h"
 
-enum status
-bind_check_collation(const struct sql_context *cx, const char *schema, const char *name)
+static enum status
+check_collatable(struct sql_context *cx, const struct type *type)
 {
-    const struct encoding *encoding = encoding_of_database(cx->encoding);
-    const struct collation *found =
-        schema == NULL || strcmp(schema, "pg_catalog") == 0 ? collation_by_name(name) : NULL;
-    if (found != NULL &&
-        (found->encoding < 0 || found->encoding == encoding_number(encoding))) {
-        return STATUS_OK;
-    }
-    if (found == NULL && postgres_has(POSTGRES_COLLATION, schema, name)) {
-        return postgres_refuse("collation", name, cx->diag);
-    }
-    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                     "collation \"%s\" for encoding \"%s\" does not exist", name,
-                     encoding->name);
+    return type_named(type)->category == 'S' || type_collation(type) != 0
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                           "collations are not supported by type %s", type->sql_name);
 }
 
+/* Release 0.6.0 ignores the schema before the collation of a column or a key. So in its
+ * database, a built-in collation is found under any schema that has none of that name. */
 enum status
-bind_check_collation_of(const struct sql_context *cx, const struct type *type,
-                        const char *schema, const char *name)
+bind_collation_of(struct sql_context *cx, const struct type *type,
+                  const struct ast_relation *name, uint32_t *oid_out)
 {
-    if (name == NULL) {
+    const struct collation *collation;
+    *oid_out = 0;
+    if (name->name == NULL) {
         return STATUS_OK;
     }
-    if (type_named(type)->category != 'S' && type_collation(type) == 0) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-                         "collations are not supported by type %s", type->sql_name);
+    TRY(check_collatable(cx, type));
+    TRY(catalog_find_collation(cx, name->schema, name->name, &collation));
+    if (collation == NULL && cx->database_id == DATABASE_POSTGRES_OID) {
+        TRY(catalog_collation_in(cx, SCHEMA_PG_CATALOG, name->name, &collation));
     }
-    return bind_check_collation(cx, schema, name);
+    TRY(collation == NULL ? catalog_get_collation(cx, name->schema, name->name, &collation)
+                          : STATUS_OK);
+    *oid_out = collation->oid;
+    return STATUS_OK;
 }
 
 bool
@@ -55,13 +52,20 @@ bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     /* A literal gets its type from where it stands, and takes the collation along. */
     TRY((*expr_out)->kind == EXPR_CONST ? STATUS_OK : bind__resolve_unknown(b, expr_out));
     const struct type *type = (*expr_out)->type == TYPE_UNKNOWN ? TYPE_TEXT : (*expr_out)->type;
+    const struct collation *collation = NULL;
+    enum status status = check_collatable(b->cx, type);
+    if (status == STATUS_OK) {
+        /* The mark of a stored text means a built-in collation, whatever the search path. */
+        const bool is_mark = bind__is_stored_text(b) && ast->op.schema == NULL;
+        status = catalog_get_collation(b->cx, is_mark ? "pg_catalog" : ast->op.schema,
+                                       ast->op.name, &collation);
+    }
     if (!bind__is_stored_text(b) || ast->op.schema == NULL) {
-        (*expr_out)->collation = ast->op.name;
+        (*expr_out)->collation = collation;
     }
     if (!bind__is_stored_text(b) || ast->op.schema != NULL) {
-        (*expr_out)->written_collation = ast->op.name;
+        (*expr_out)->written_collation = collation;
     }
-    enum status status = bind_check_collation_of(b->cx, type, ast->op.schema, ast->op.name);
     return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
 }
 
@@ -69,12 +73,22 @@ enum { LOWER_OID = 870, UPPER_OID = 871, TRANSLATE_OID = 878 };
 static const char *const letters[] = {"abcdefghijklmnopqrstuvwxyz",
                                       "ABCDEFGHIJKLMNOPQRSTUVWXYZ"};
 
-static bool
-knows_ascii_only(uint32_t oid)
+static enum status
+knows_ascii_only(struct sql_context *cx, uint32_t oid, bool *knows_out)
 {
-    const struct collation *collation = collation_by_oid(oid);
-    return collation != NULL && collation->locale != NULL &&
-           (strcmp(collation->locale, "C") == 0 || strcmp(collation->locale, "POSIX") == 0);
+    const struct collation *collation;
+    TRY(catalog_collation_by_oid(cx, oid, &collation));
+    *knows_out = collation_knows_ascii_only(collation);
+    return STATUS_OK;
+}
+
+/* Would `call` get the flag `is_ascii` from operands of this collation? A stored text loses no
+ * collation of a user, so for such a one the flag that the call has is the answer. */
+static bool
+implies_ascii(const struct expr *call, uint32_t oid)
+{
+    return collation_is_of_user(oid) ? call->op.is_ascii
+                                     : collation_knows_ascii_only(collation_builtin(oid));
 }
 
 /* A literal with COLLATE counts as text until it gets a type. */
@@ -134,9 +148,10 @@ expr_collation(const struct expr *expr)
         return 0;
     }
     const struct expr *call = call_in(expr);
-    const char *named = expr->collation != NULL ? expr->collation : expr->written_collation;
+    const struct collation *named =
+        expr->collation != NULL ? expr->collation : expr->written_collation;
     if (named != NULL) {
-        found = collation_by_name(named)->oid;
+        found = named->oid;
     } else if (expr->kind == EXPR_COLUMN) {
         found = expr->column.collation;
     } else if (expr->kind == EXPR_CAST && type_named(expr->type)->collation != 0 &&
@@ -150,7 +165,7 @@ expr_collation(const struct expr *expr)
         found = query_column_collation(expr->op.subquery, 0);
     } else {
         found = operands_collation(call);
-        if (follows_collation(call) && call->op.is_ascii && !knows_ascii_only(found)) {
+        if (follows_collation(call) && call->op.is_ascii && !implies_ascii(call, found)) {
             found = COLLATION_C; /* as its stored text said */
         }
     }
@@ -160,8 +175,8 @@ expr_collation(const struct expr *expr)
 bool
 expr_collated_alike(const struct expr *a, const struct expr *b)
 {
-    const char *one = a->written_collation, *other = b->written_collation;
-    return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;
+    const struct collation *one = a->written_collation, *other = b->written_collation;
+    return one == NULL || other == NULL ? one == other : one->oid == other->oid;
 }
 
 uint32_t
@@ -176,11 +191,17 @@ query_column_collation(const struct query *query, unsigned column_no)
     return column_no < count ? expr_collation(targets[column_no].expr) : 0;
 }
 
-bool
-query_column_is_ascii(const struct query *query, unsigned column_no)
+enum status
+query_has_ascii_column(struct sql_context *cx, const struct query *query, unsigned count,
+                       bool *has_out)
 {
-    uint32_t own = query_column_collation(query, column_no);
-    return knows_ascii_only(own != 0 ? own : usual_collation(query->targets[column_no].expr));
+    *has_out = false;
+    for (unsigned i = 0; !*has_out && i < count; i++) {
+        const uint32_t own = query_column_collation(query, i);
+        TRY(knows_ascii_only(cx, own != 0 ? own : usual_collation(query->targets[i].expr),
+                             has_out));
+    }
+    return STATUS_OK;
 }
 
 /* The body of a user's function is planned in the same database, and needs no flag. */
@@ -272,7 +293,7 @@ first_collatable(const struct expr *call)
     return no;
 }
 
-const char *
+const struct collation *
 call_written_collation(const struct expr *expr, bool is_stored, unsigned *arg_no_out)
 {
     *arg_no_out = 0;
@@ -280,7 +301,7 @@ call_written_collation(const struct expr *expr, bool is_stored, unsigned *arg_no
         return NULL;
     }
     *arg_no_out = first_collatable(expr);
-    bool is_implied = !is_stored && knows_ascii_only(operands_collation(expr));
+    bool is_implied = !is_stored && implies_ascii(expr, operands_collation(expr));
     /* The text leaves out a COLLATE that the statement had. */
     bool is_named = false;
     for (unsigned i = 0; i < operand_count(expr); i++) {
@@ -290,7 +311,7 @@ call_written_collation(const struct expr *expr, bool is_stored, unsigned *arg_no
         (expr->op.is_ascii == is_implied && (is_stored || !is_named))) {
         return NULL;
     }
-    return expr->op.is_ascii ? "C" : "default";
+    return collation_builtin(expr->op.is_ascii ? COLLATION_C : COLLATION_DEFAULT);
 }
 
 static bool
@@ -300,17 +321,20 @@ is_text_constant(const struct expr *expr, const char *text)
            slice_equal(expr->constant.bytes, slice_from_text(text));
 }
 
-const struct func *
-call_ascii_case_func(const struct expr *call)
+enum status
+call_ascii_case_func(struct sql_context *cx, const struct expr *call,
+                     const struct func **func_out)
 {
+    *func_out = NULL;
     for (unsigned from = 0; call->op.func->oid == TRANSLATE_OID && from < 2; from++) {
         if (is_text_constant(call->args[1], letters[from]) &&
-            is_text_constant(call->args[2], letters[1 - from]) &&
-            knows_ascii_only(operands_collation(call))) {
-            return func_by_oid(from == 0 ? UPPER_OID : LOWER_OID);
+            is_text_constant(call->args[2], letters[1 - from])) {
+            bool is_ascii;
+            TRY(knows_ascii_only(cx, operands_collation(call), &is_ascii));
+            *func_out = is_ascii ? func_by_oid(from == 0 ? UPPER_OID : LOWER_OID) : NULL;
         }
     }
-    return NULL;
+    return STATUS_OK;
 }
 
 /* translate(text, 'abc..', 'ABC..'), or the reverse. Stored texts need no COLLATE then. */
@@ -343,11 +367,12 @@ make_translate(struct binder *b, struct expr *call)
     call->args[1] = change_ascii_case(b, call->args[1], false);
 }
 
-/* Does a column that was declared with such a collation reach `expr`? */
+/* Does a column that was declared with such a built-in collation reach `expr`? */
 static bool
 has_ascii_column(const struct expr *expr)
 {
-    bool has = expr->kind == EXPR_COLUMN && knows_ascii_only(expr->column.collation);
+    bool has = expr->kind == EXPR_COLUMN &&
+               collation_knows_ascii_only(collation_builtin(expr->column.collation));
     for (unsigned i = 0; !has && i < expr->arg_count; i++) {
         has = type_collation(expr->args[i]->type) != 0 && has_ascii_column(expr->args[i]);
     }
@@ -356,19 +381,21 @@ has_ascii_column(const struct expr *expr)
 
 /* `named` is the collation that COLLATE gave an operand, or NULL. ILIKE becomes translate()
  * only where it did in release 0.6.0, so that queries match the indexes of that release. */
-static void
-apply_collation(struct binder *b, const char *named, struct expr *call)
+static enum status
+apply_collation(struct binder *b, const struct collation *named, struct expr *call)
 {
-    uint32_t oid = named != NULL             ? collation_by_name(named)->oid
+    uint32_t oid = named != NULL             ? named->oid
                    : bind__is_stored_text(b) ? 0
                                              : operands_collation(call);
-    if (!knows_ascii_only(oid)) {
-        return;
+    bool is_ascii;
+    TRY(knows_ascii_only(b->cx, oid, &is_ascii));
+    if (!is_ascii) {
+        return STATUS_OK;
     }
     bool is_of_0_6_0 = becomes_translate(call) && !bind__is_stored_text(b) &&
-                       (named != NULL || has_ascii_column(call));
+                       !collation_is_of_user(oid) && (named != NULL || has_ascii_column(call));
     if (b->seeks_0_6_0_index && !is_of_0_6_0) {
-        return;
+        return STATUS_OK;
     }
     if (is_of_0_6_0 || (becomes_translate(call) && call->arg_count == 1)) {
         make_translate(b, call);
@@ -378,36 +405,37 @@ apply_collation(struct binder *b, const char *named, struct expr *call)
     if (call->kind == EXPR_AGGREGATE || call->kind == EXPR_WINDOW) {
         call->op.aggregate = user_aggregate_under_ascii(b->arena, call->op.aggregate);
     }
+    return STATUS_OK;
 }
 
-void
+enum status
 bind__collate_aggregate(struct binder *b, struct expr *call)
 {
-    const char *named = NULL;
+    const struct collation *named = NULL;
     if (!follows_collation(call)) {
-        return;
+        return STATUS_OK;
     }
     for (unsigned i = 0; i < operand_count(call); i++) {
         named = named != NULL ? named : call->args[i]->collation;
         call->args[i]->collation = bind__is_stored_text(b) ? NULL : call->args[i]->collation;
     }
-    apply_collation(b, named, call);
+    return apply_collation(b, named, call);
 }
 
 /* The collation that COLLATE gave an operand of `call`; NULL: none. */
 static enum status
-find_named(struct binder *b, const struct expr *call, const char **named_out)
+find_named(struct binder *b, const struct expr *call, const struct collation **named_out)
 {
-    const char *found = *named_out = NULL;
+    const struct collation *found = *named_out = NULL;
     for (unsigned i = 0; i < call->arg_count; i++) {
         const struct expr *arg = call->args[i];
         if (arg->kind == EXPR_CAST && !arg->op.cast_explicit && arg->collation == NULL) {
             arg = arg->args[0];
         }
-        if (found != NULL && arg->collation != NULL && strcmp(found, arg->collation) != 0) {
+        if (found != NULL && arg->collation != NULL && found->oid != arg->collation->oid) {
             return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_COLLATION_MISMATCH,
                              "collation mismatch between explicit collations \"%s\" and \"%s\"",
-                             found, arg->collation);
+                             found->name, arg->collation->name);
         }
         found = found != NULL ? found : arg->collation;
     }
@@ -417,14 +445,16 @@ find_named(struct binder *b, const struct expr *call, const char **named_out)
 
 /* A call can be marked as knowing fewer letters than its database, but not more. */
 static enum status
-check_against_database(struct binder *b, const char *named, const struct expr *call)
+check_against_database(struct binder *b, const struct collation *named, const struct expr *call)
 {
     if (!b->cx->knows_ascii_only) {
         return STATUS_OK;
     }
-    const struct collation *collation =
-        named != NULL ? collation_by_name(named) : collation_by_oid(operands_collation(call));
-    if (collation == NULL || collation->locale == NULL || knows_ascii_only(collation->oid)) {
+    const struct collation *collation = named;
+    TRY(named == NULL ? catalog_collation_by_oid(b->cx, operands_collation(call), &collation)
+                      : STATUS_OK);
+    if (collation == NULL || collation->ctype == NULL ||
+        collation_knows_ascii_only(collation)) {
         return STATUS_OK;
     }
     return diag_fail(
@@ -436,7 +466,7 @@ check_against_database(struct binder *b, const char *named, const struct expr *c
 enum status
 bind__merge_collations(struct binder *b, struct expr *expr)
 {
-    const char *named;
+    const struct collation *named;
     if (expr->collation != NULL || expr->kind == EXPR_AGGREGATE || expr_makes_row(expr)) {
         return STATUS_OK;
     }
@@ -444,7 +474,7 @@ bind__merge_collations(struct binder *b, struct expr *expr)
     TRY(find_named(b, call, &named));
     if (follows_collation(call)) {
         TRY(check_against_database(b, named, call));
-        apply_collation(b, named, call);
+        TRY(apply_collation(b, named, call));
     }
     /* In a stored text, COLLATE is a mark of one call. */
     for (unsigned i = 0; named != NULL && bind__is_stored_text(b) && i < call->arg_count; i++) {

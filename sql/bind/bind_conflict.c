@@ -6,8 +6,8 @@
 #include "sql/bind/stored_index.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/written.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/operator_class.h"
-#include "sql/types/collation.h"
 
 #include <stdlib.h>
 
@@ -21,7 +21,7 @@ fail(struct binder *b, int position, const char *sqlstate, const char *message)
 /* What an item of the target names: a column, or an expression, over range 0. */
 static enum status
 target_key(struct binder *b, struct scope *scope, const struct ast_index_column *ast,
-           struct expr **expr_out)
+           struct expr **expr_out, uint32_t *collation_out)
 {
     if (ast->descending) {
         return fail(b, ast->position, SQLSTATE_INVALID_COLUMN_REFERENCE,
@@ -31,9 +31,13 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
         return fail(b, ast->position, SQLSTATE_INVALID_COLUMN_REFERENCE,
                     "NULLS FIRST/LAST is not allowed in ON CONFLICT clause");
     }
-    if (ast->collation != NULL) {
-        enum status status = bind_check_collation(b->cx, NULL, ast->collation);
-        TRY(status == STATUS_OK ? status : bind__fail_at(b, ast->position, status));
+    const enum status status =
+        bind_collation_of(b->cx, TYPE_TEXT, &ast->collation, collation_out);
+    TRY(status == STATUS_OK ? status : bind__fail_at(b, ast->position, status));
+    if (*collation_out != 0) { /* the text of a routine or rule shows what the name has meant */
+        struct written_note note = {.key = &ast->collation};
+        TRY(catalog_collation_by_oid(b->cx, *collation_out, &note.collation));
+        written__add(b, note);
     }
     if (ast->name == NULL) {
         scope->clause = CLAUSE_TABLE_EXPR;
@@ -63,6 +67,7 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
 struct conflict_target {
     unsigned count;
     struct expr **keys;
+    uint32_t *collations;                 /* of the keys; 0: none is named */
     const struct ast_index_column *items; /* that the keys were written as */
     const struct expr *condition;         /* WHERE; NULL: none */
 };
@@ -80,11 +85,12 @@ is_key(const struct index_def *index, const struct index_exprs *exprs, unsigned 
 /* A collation or an operator class in the target selects among indexes with the same keys. */
 static bool
 has_named_traits(const struct index_def *index, unsigned no,
-                 const struct ast_index_column *item)
+                 const struct conflict_target *target, unsigned key_no)
 {
+    const struct ast_index_column *item = &target->items[key_no];
+    const uint32_t collation = target->collations[key_no];
     const struct operator_class *class = index->classes[no];
-    return (item->collation == NULL ||
-            collation_by_name(item->collation)->oid == index->collations[no]) &&
+    return (collation == 0 || collation == index->collations[no]) &&
            (item->operator_class == NULL ||
             (class != NULL && strcmp(class->name, item->operator_class) == 0));
 }
@@ -110,7 +116,7 @@ covers(struct binder *b, const struct table_def *table, const struct index_def *
         bool found = false;
         for (unsigned i = 0; i < index->storage.column_count; i++) {
             if (is_key(index, &exprs, i, target->keys[t]) &&
-                has_named_traits(index, i, &target->items[t])) {
+                has_named_traits(index, i, target, t)) {
                 met |= 1U << i;
                 found = true;
             }
@@ -148,10 +154,11 @@ infer_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict 
     struct conflict_target target = {
         .count = ast->column_count,
         .keys = arena_array(b->arena, struct expr *, ast->column_count),
+        .collations = arena_array(b->arena, uint32_t, ast->column_count + 1),
         .items = ast->columns,
         .condition = expr_lower_nots(b->arena, condition)};
     for (unsigned i = 0; i < ast->column_count; i++) {
-        TRY(target_key(b, scope, &ast->columns[i], &target.keys[i]));
+        TRY(target_key(b, scope, &ast->columns[i], &target.keys[i], &target.collations[i]));
     }
     bool has_param = false;
     if (condition != NULL && !expr_has_query(condition) && !expr__has_query_inside(condition)) {

@@ -792,7 +792,7 @@ MUST_CHECK enum status bind__collate(struct binder *b, struct scope *scope,
 /* An operation takes the explicit collation of its operands; 42P21 if they differ. */
 MUST_CHECK enum status bind__merge_collations(struct binder *b, struct expr *expr);
 /* Passes the collation of the arguments to the steps of a user's aggregate. */
-void bind__collate_aggregate(struct binder *b, struct expr *call);
+MUST_CHECK enum status bind__collate_aggregate(struct binder *b, struct expr *call);
 
 /* ---- bind_partition.c ---- */
 /* Is `type` the row type of a partition or child, at any depth, of the table of row type

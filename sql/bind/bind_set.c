@@ -4,7 +4,6 @@
  *   ROWS FROM (f(x), g(y))          their rows side by side, as many as the longer one has
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
-#include "sql/types/collation.h"
 #include "sql/types/postgres_names.h"
 #include <stdlib.h>
 
@@ -222,9 +221,8 @@ define_row(struct binder *b, const struct ast_field_list *list, const struct typ
                              "column \"%s\" has pseudo-type %s", fields[i].name,
                              fields[i].type->sql_name);
         }
-        const char *collation = list->items[i].collation;
-        TRY(bind_check_collation_of(b->cx, fields[i].type, NULL, collation));
-        fields[i].collation = collation != NULL ? collation_by_name(collation)->oid : 0;
+        TRY(bind_collation_of(b->cx, fields[i].type, &list->items[i].collation,
+                              &fields[i].collation));
         for (unsigned k = 0; k < i; k++) {
             if (strcmp(fields[k].name, fields[i].name) == 0) {
                 return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,

@@ -289,7 +289,7 @@ is_clear(const struct expr *expr, const struct expr *parent)
 
 /* The COLLATE that is shown right behind `expr`; NULL: none. As in PostgreSQL, one below a cast
  * moves above it. A tree that no stored text has given gets its COLLATE from its calls. */
-static const char *
+static const struct collation *
 written_collation(const struct shower *s, const struct expr *expr)
 {
     if (s->form == EXPR_TEXT_STORED) {
@@ -513,9 +513,12 @@ show_call(struct shower *s, const struct expr *expr)
     }
     const char *sign = sign_of(expr);
     struct expr written;
-    if (s->form != EXPR_TEXT_STORED && call_ascii_case_func(expr) != NULL) {
+    const struct func *case_func = NULL;
+    TRY(s->form != EXPR_TEXT_STORED ? call_ascii_case_func(s->cx, expr, &case_func)
+                                    : STATUS_OK);
+    if (case_func != NULL) {
         written = *expr;
-        written.op.func = call_ascii_case_func(expr);
+        written.op.func = case_func;
         written.arg_count = 1;
         expr = &written;
     }
@@ -824,12 +827,24 @@ show_column(struct shower *s, const struct expr *expr)
 }
 
 enum status
-show__collated(struct shower *s, const struct expr *expr, const char *collation)
+show__collate_clause(struct shower *s, const struct collation *collation)
+{
+    buf_append_text(s->out, " COLLATE ");
+    return s->form == EXPR_TEXT_STORED ? catalog_store_collation_name(s->cx, collation, s->out)
+                                       : catalog_show_collation(s->cx, collation, s->out);
+}
+
+enum status
+show__collated(struct shower *s, const struct expr *expr, const struct collation *collation)
 {
     static const struct expr postfix = {.kind = EXPR_CAST};
     show__open(s);
     TRY(show__inside(s, expr, true, &postfix));
-    buf_printf(s->out, " COLLATE \"%s\"", collation);
+    if (s->form == EXPR_TEXT_STORED) { /* the mark of a call, which has no schema */
+        buf_printf(s->out, " COLLATE \"%s\"", collation->name);
+    } else {
+        TRY(show__collate_clause(s, collation));
+    }
     show__close(s);
     return STATUS_OK;
 }
@@ -853,8 +868,7 @@ show_written_collation(struct shower *s, const struct expr *expr, bool implicit_
     static const struct expr postfix = {.kind = EXPR_CAST};
     show__open(s);
     TRY(show__inside(s, without_collation(s, expr), implicit_too, &postfix));
-    buf_printf(s->out, " COLLATE %s\"%s\"", s->form == EXPR_TEXT_STORED ? "pg_catalog." : "",
-               written_collation(s, expr));
+    TRY(show__collate_clause(s, written_collation(s, expr)));
     show__close(s);
     return STATUS_OK;
 }
@@ -865,16 +879,17 @@ write_collation(struct shower *s, const struct expr **call_io)
 {
     const struct expr *call = *call_io;
     unsigned no = 0;
-    const char *name = s->form == EXPR_TEXT_LINE /* a plan has no collations of columns */
-                           ? NULL
-                           : call_written_collation(call, s->form == EXPR_TEXT_STORED, &no);
-    if (name == NULL) {
+    const struct collation *mark =
+        s->form == EXPR_TEXT_LINE /* a plan has none of columns */
+            ? NULL
+            : call_written_collation(call, s->form == EXPR_TEXT_STORED, &no);
+    if (mark == NULL) {
         return STATUS_OK;
     }
     struct arena *arena = s->cx->arena;
     struct buf text = BUF_EMPTY, *out = s->out;
     s->out = &text;
-    enum status status = show__collated(s, call->args[no], name);
+    enum status status = show__collated(s, call->args[no], mark);
     s->out = out;
     struct expr *copy = arena_new(arena, struct expr), *arg = arena_new(arena, struct expr);
     *arg = (struct expr){.kind = EXPR_CAST, .type = call->args[no]->type, .typmod = -1};

@@ -268,9 +268,8 @@ show_conflict_key(struct shower *s, const struct ast_index_column *key)
         TRY(show_unqualified(s, expr));
         buf_append_text(s->out, is_bare ? "" : ")");
     }
-    if (key->collation != NULL) {
-        buf_append_text(s->out, " COLLATE ");
-        show__name(s, key->collation);
+    if (key->collation.name != NULL) {
+        TRY(show__collate_clause(s, written__find(s->notes, &key->collation)->collation));
     }
     if (key->operator_class != NULL) {
         buf_append_text(s->out, " ");

@@ -63,7 +63,10 @@ MUST_CHECK enum status show__case_value(struct shower *s, const struct expr *con
 /* A comma between them. */
 MUST_CHECK enum status show__list(struct shower *s, struct expr *const *args, unsigned count);
 MUST_CHECK enum status show__collated(struct shower *s, const struct expr *expr,
-                                      const char *collation);
+                                      const struct collation *collation);
+/* " COLLATE " and the name. */
+MUST_CHECK enum status show__collate_clause(struct shower *s,
+                                            const struct collation *collation);
 /* Returns the column that a call of shown_column() stands for, or else the expression. */
 const struct expr *show__as_written(const struct shower *s, const struct expr *expr);
 /* An expression in ORDER BY, PARTITION BY and their like; then which way. */

@@ -7,19 +7,16 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/show.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/operator_class.h"
-#include "sql/types/collation.h"
 
 /* ---- keys and bounds ---- */
 /* Release 0.6.0 stores the collation of the type, also for a column that has another one. */
-static void
-show_collation(const struct table_def *table, const struct partition_key *key, struct buf *out)
+static bool
+names_collation(const struct table_def *table, const struct partition_key *key)
 {
-    const struct collation *collation = collation_by_oid(key->collation);
-    if (collation != NULL && key->collation != type_collation(key->type) &&
-        key->collation != index_usual_collation(table, key->column_no, key->type)) {
-        buf_printf(out, " COLLATE \"%s\"", collation->name);
-    }
+    return key->collation != type_collation(key->type) &&
+           key->collation != index_usual_collation(table, key->column_no, key->type);
 }
 
 enum status
@@ -36,8 +33,8 @@ partition_show_key(struct sql_context *cx, const struct table_def *table, bool p
         } else {
             catalog_show_identifier(cx, table->columns[p->keys[i].column_no].name, out);
         }
-        if (!pretty && p->keys[i].collation != implied) {
-            show_collation(table, &p->keys[i], out);
+        if (!pretty && p->keys[i].collation != implied && names_collation(table, &p->keys[i])) {
+            TRY(catalog_show_collate_clause(cx, p->keys[i].collation, out));
         }
     }
     return STATUS_OK;

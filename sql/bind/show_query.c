@@ -450,7 +450,8 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
                                       : target->expr;
         const char *own = name_by_itself(s, expr);
         own = own != NULL ? own : place->names_matter ? "" : "?column?";
-        const char *collation = s->form == EXPR_TEXT_STORED ? NULL : target->collation;
+        const struct collation *collation =
+            s->form == EXPR_TEXT_STORED ? NULL : target->collation;
         TRY(collation != NULL ? show__collated(s, expr, collation) : show__item(s, expr, true));
         if (collation != NULL || strcmp(name, own) != 0) {
             buf_append_text(s->out, " AS ");

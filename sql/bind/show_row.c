@@ -10,10 +10,10 @@
 #include "base/release.h"
 #include "sql/bind/show_internal.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
-#include "sql/types/collation.h"
 #include "storage/page/pages_versions.h"
 
 bool
@@ -303,13 +303,14 @@ show_definitions(struct shower *s, const struct type *row, const struct range_co
         show__name(s, columns != NULL ? columns[i].name : row->fields[i].name);
         buf_append_text(s->out, " ");
         TRY(show__type(s, row->fields[i].type, row->fields[i].typmod));
-        const struct collation *collation = collation_by_oid(row->fields[i].collation);
+        const struct collation *collation;
+        TRY(catalog_collation_by_oid(s->cx, row->fields[i].collation, &collation));
         if (collation != NULL && s->form == EXPR_TEXT_STORED && !show__is_finalized(s)) {
             return release_refuse_until(s->cx->diag, RELEASE_NUMBER(0, 6, 1),
                                         "COLLATE in a column definition list of a view");
         }
         if (collation != NULL) {
-            buf_printf(s->out, " COLLATE \"%s\"", collation->name);
+            TRY(show__collate_clause(s, collation));
         }
     }
     buf_append_text(s->out, ")");

@@ -11,7 +11,6 @@
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/func_session.h"
-#include "sql/types/collation.h"
 #include "storage/page/pages_versions.h"
 
 #define KEEPS_ONLY_MARK " /* keeps ONLY */" /* no other stored text ends with a comment */
@@ -409,8 +408,8 @@ stored_view_could_spare(struct sql_context *cx, const struct table_def *view,
 }
 
 /* Only the view's columns keep a COLLATE of its select list. */
-static void
-mark_collations(const struct table_def *view, struct query *query)
+static enum status
+mark_collations(struct sql_context *cx, const struct table_def *view, struct query *query)
 {
     struct query *first = query;
     while (first->left != NULL) {
@@ -419,9 +418,10 @@ mark_collations(const struct table_def *view, struct query *query)
     for (unsigned i = 0; i < MIN(view->column_count, first->target_count); i++) {
         uint32_t oid = view->columns[i].collation;
         if (oid != 0 && oid != query_column_collation(query, i)) {
-            first->targets[i].collation = collation_by_oid(oid)->name;
+            TRY(catalog_collation_by_oid(cx, oid, &first->targets[i].collation));
         }
     }
+    return STATUS_OK;
 }
 
 enum status
@@ -435,7 +435,7 @@ stored_show_view(struct sql_context *cx, const struct table_def *view, bool pret
     }
     bool shown;
     TRY(stored_bind_view(cx, view, &query));
-    mark_collations(view, query);
+    TRY(mark_collations(cx, view, query));
     TRY(query_show(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, names, NULL, out,
                    &shown));
     TRY(mark_lost_only(cx, view->view_query, query, 0, out));

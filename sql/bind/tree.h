@@ -67,9 +67,9 @@ struct expr {
     enum expr_kind kind;
     const struct type *type;
     int32_t typmod;
-    int position;                  /* in the text, 1-based; 0: none */
-    const char *collation;         /* named by COLLATE, here or in an operand; NULL: none */
-    const char *written_collation; /* of a COLLATE right here, for the text of a definition */
+    int position;                      /* in the text, 1-based; 0: none */
+    const struct collation *collation; /* named by COLLATE, here or in an operand; or NULL */
+    const struct collation *written_collation; /* of a COLLATE right here, to be shown */
     union {
         struct value constant;
         struct {
@@ -324,7 +324,7 @@ struct target {
     bool is_converted; /* to the type of the set operation that its query is an arm of */
     uint32_t table_id; /* of a plain column, for RowDescription; 0 */
     uint16_t attribute_no;
-    const char *collation; /* that the text of a view shows for this column; NULL: none */
+    const struct collation *collation; /* that the text of a view shows for it; NULL: none */
 };
 
 struct sort_key {

@@ -14,6 +14,7 @@ struct written_note {
     const struct written_note *next;
     const void *key;
     const struct expr *expr;               /* the key is a struct ast_expr */
+    const struct collation *collation;     /* the key is its name in a conflict target */
     struct ast_expr *const *items;         /* the key is a row of VALUES: see value_row.h */
     const struct ast_statement *statement; /* the key is a struct with_query that writes */
 };

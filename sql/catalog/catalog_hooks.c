@@ -8,6 +8,7 @@
 #include "sql/catalog/cache/outlines.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/database_share.h"
 #include "sql/catalog/objects/dictionary.h"
@@ -301,6 +302,19 @@ relation_is_visible(struct sql_context *cx, uint32_t oid, bool *visible_out, boo
     *found_out = name != NULL;
     *visible_out = false;
     return schema == NULL ? STATUS_OK : is_found_first(cx, schema, name, visible_out);
+}
+
+static enum status
+collation_is_visible(struct sql_context *cx, uint32_t oid, struct value *visible_out)
+{
+    const struct collation *collation;
+    bool is_visible = false;
+    TRY(catalog_collation_by_oid(cx, oid, &collation));
+    TRY(collation == NULL ? STATUS_OK
+                          : catalog_collation_is_visible(cx, collation, &is_visible));
+    visible_out->is_null = collation == NULL;
+    visible_out->b = is_visible;
+    return STATUS_OK;
 }
 
 static enum status
@@ -865,6 +879,7 @@ catalog_func_hooks(void)
         .role_by_name = role_by_name,
         .database_name = database_name,
         .relation_is_visible = relation_is_visible,
+        .collation_is_visible = collation_is_visible,
         .class_is_visible = class_is_visible,
         .creation_schema = creation_schema,
         .schemas_of_path = schemas_of_path,

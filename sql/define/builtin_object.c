@@ -1,16 +1,15 @@
-/* builtin_object.c: the kinds of objects that no user can create; see named_object.h.
+/* builtin_object.c: languages, collations and their like; see named_object.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/bind.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/text/object_identity.h"
+#include "sql/define/collation.h"
 #include "sql/define/common.h"
 #include "sql/define/named_object.h"
 #include "sql/extensions/extension.h"
 #include "sql/session/session.h"
-#include "sql/types/collation.h"
-#include "sql/types/encoding.h"
 
 /* *schema_out is 0 if the name has none. */
 static enum status
@@ -31,15 +30,9 @@ written_name(struct sql_context *cx, const struct ast_relation *name)
 static enum status
 find_collation(struct sql_context *cx, const struct ast_relation *name, uint32_t *id_out)
 {
-    uint32_t schema;
-    TRY(written_schema(cx, name, &schema));
-    if (schema != 0 && schema != SCHEMA_PG_CATALOG) {
-        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "collation \"%s\" for encoding \"%s\" does not exist",
-                         written_name(cx, name), encoding_of_database(cx->encoding)->name);
-    }
-    TRY(bind_check_collation(cx, NULL, name->name));
-    *id_out = collation_by_name(name->name)->oid;
+    const struct collation *collation;
+    TRY(catalog_get_collation(cx, name->schema, name->name, &collation));
+    *id_out = collation->oid;
     return STATUS_OK;
 }
 
@@ -158,6 +151,9 @@ ddl__require_builtin_owner(struct sql_context *cx, const struct comment_place *p
     if (place->class_id == CLASS_LANGUAGE) {
         return access_require(cx, ACL_LANGUAGE, place->object, RIGHT_OWNER);
     }
+    if (place->class_id == CLASS_COLLATION) {
+        return access_require(cx, ACL_COLLATION, place->object, RIGHT_OWNER);
+    }
     if (place->class_id == CLASS_ACCESS_METHOD) {
         return access_require_attribute(cx, ROLE_SUPERUSER, "must be superuser");
     }
@@ -175,6 +171,9 @@ ddl__change_builtin_owner(struct sql_session *session, const struct ast_comment 
     struct sql_context *cx = session_context(session);
     struct comment_place place;
     struct role owner;
+    if (name->kind == AST_COMMENT_COLLATION) {
+        return ddl__change_collation_owner(session, &name->relation, role);
+    }
     TRY(catalog_named_role(cx, role, &owner));
     TRY(ddl__find_builtin_object(session, name, &place));
     if (place.class_id == CLASS_LANGUAGE) {

@@ -29,7 +29,7 @@ MUST_CHECK enum status ddl__update_extension(struct sql_session *session,
                                              const char *version);
 
 /* ---- builtin_object.c: languages, collations, access methods, operator classes and families.
- * They are built in, or come with an extension, which is then locked. ---- */
+ * Users can create only collations. The extension that brings one is locked. ---- */
 MUST_CHECK enum status ddl__find_builtin_object(struct sql_session *session,
                                                 const struct ast_comment *name,
                                                 struct comment_place *place_out);
@@ -37,7 +37,7 @@ MUST_CHECK enum status ddl__find_builtin_object(struct sql_session *session,
 MUST_CHECK enum status ddl__require_builtin_owner(struct sql_context *cx,
                                                   const struct comment_place *place,
                                                   const char *name);
-/* OWNER TO. Only a language can get another owner; else 0A000. */
+/* OWNER TO. Only a language or the collation of a user can get another owner; else 0A000. */
 MUST_CHECK enum status ddl__change_builtin_owner(struct sql_session *session,
                                                  const struct ast_comment *name,
                                                  const char *role);

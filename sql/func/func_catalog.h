@@ -117,6 +117,8 @@ struct func_catalog_hooks {
                                  bool *found_out);
     enum status (*relation_is_visible)(struct sql_context *cx, uint32_t oid, bool *visible_out,
                                        bool *found_out);
+    enum status (*collation_is_visible)(struct sql_context *cx, uint32_t oid,
+                                        struct value *visible_out);
     /* Of an operator class, or an operator family. */
     enum status (*class_is_visible)(struct sql_context *cx, uint32_t oid, bool is_family,
                                     struct value *visible_out);

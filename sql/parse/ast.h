@@ -347,9 +347,10 @@ struct ast_select {
 };
 
 struct ast_index_column {
-    const char *name;      /* NULL: an expression */
-    struct ast_expr *expr; /* NULL: a column */
-    const char *collation, *operator_class, *class_schema;
+    const char *name;              /* NULL: an expression */
+    struct ast_expr *expr;         /* NULL: a column */
+    struct ast_relation collation; /* no name: none given */
+    const char *operator_class, *class_schema;
     bool has_class_options;
     bool order_given, descending;
     bool nulls_given, nulls_first; /* nulls_first holds PostgreSQL's default when not given */
@@ -424,7 +425,7 @@ struct ast_column_def {
     const struct ast_create_sequence *identity_options;
     struct ast_expr *default_expr; /* NULL: none */
     struct ast_expr *generated;    /* GENERATED ALWAYS AS (..) STORED; NULL: it is not */
-    const char *collation;         /* NULL: none given */
+    struct ast_relation collation; /* no name: none given */
     const char *compression;       /* NULL: none given */
     struct ast_foreign_options foreign_options;
     int position;
@@ -528,6 +529,7 @@ enum ast_drop_form {
     AST_DROP_LANGUAGE,
     AST_DROP_METHOD,
     AST_DROP_IN_SCHEMA,
+    AST_DROP_COLLATION,
     AST_DROP_TYPE,
     AST_DROP_FUNCTION, /* `details`: "(pg_catalog.int4)" */
     AST_DROP_OF_TABLE, /* of the relation named; `details`: the name of the rule */
@@ -713,6 +715,7 @@ struct ast_set_schema {
     bool if_exists;
 };
 
+#include "sql/parse/ast_collation.h"
 #include "sql/parse/ast_comment.h"
 #include "sql/parse/ast_event_trigger.h"
 #include "sql/parse/ast_extension.h"
@@ -960,6 +963,7 @@ struct ast_statement {
         struct ast_foreign foreign;
         struct ast_extension extension;
         struct ast_event_trigger event_trigger;
+        struct ast_collation collation;
         struct ast_tablespace tablespace;
         struct ast_database database;
         struct ast_owned_by owned_by;

@@ -260,7 +260,8 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
                                           struct ast_statement *) = {
         parse__session,           parse__database_statement,  parse__role_statement,
         parse__policy_statement,  parse__trigger_statement,   parse__rule_statement,
-        parse__routine_statement, parse__extension_statement, parse__definition};
+        parse__routine_statement, parse__extension_statement, parse__collation_statement,
+        parse__definition};
     status = STATUS_NOT_FOUND;
     for (size_t i = 0; status == STATUS_NOT_FOUND && i < ARRAY_SIZE(readers); i++) {
         status = readers[i](reader, node, statement);

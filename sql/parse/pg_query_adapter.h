@@ -119,6 +119,10 @@ MUST_CHECK enum status parse__trigger_statement(struct reader *reader,
 MUST_CHECK enum status parse__event_trigger_statement(struct reader *reader,
                                                       const PgQuery__Node *node,
                                                       struct ast_statement *statement);
+/* pg_query_collation.c; STATUS_NOT_FOUND: it is no CREATE or ALTER COLLATION. */
+MUST_CHECK enum status parse__collation_statement(struct reader *reader,
+                                                  const PgQuery__Node *node,
+                                                  struct ast_statement *statement);
 /* pg_query_extension.c; STATUS_NOT_FOUND: the statement is not about an extension. */
 MUST_CHECK enum status parse__extension_statement(struct reader *reader,
                                                   const PgQuery__Node *node,

@@ -22,9 +22,8 @@ read_column_type(struct reader *reader, const PgQuery__ColumnDef *node,
                  struct ast_alter_command *command)
 {
     if (node->coll_clause != NULL) {
-        size_t count = node->coll_clause->n_collname;
-        command->column.collation =
-            parse__string(reader, node->coll_clause->collname[count - 1]);
+        parse__last_names(reader, node->coll_clause->n_collname, node->coll_clause->collname,
+                          &command->column.collation);
     }
     TRY(parse__expr(reader, node->raw_default, &command->expr));
     return parse__type(reader, node->type_name, &command->column.type);

@@ -297,8 +297,8 @@ parse__column_def(struct column_reader *cr, const PgQuery__ColumnDef *node)
     }
     column->compression = parse__text(reader, node->compression);
     if (node->coll_clause != NULL) {
-        size_t count = node->coll_clause->n_collname;
-        column->collation = parse__string(reader, node->coll_clause->collname[count - 1]);
+        parse__last_names(reader, node->coll_clause->n_collname, node->coll_clause->collname,
+                          &column->collation);
     }
     TRY(parse__foreign_options(reader, node->n_fdwoptions, node->fdwoptions,
                                &column->foreign_options));

@@ -229,7 +229,7 @@ parse__index_column(struct reader *reader, const PgQuery__IndexElem *node,
     column->name = parse__text(reader, node->name);
     TRY(parse__expr(reader, node->expr, &column->expr));
     if (node->n_collation > 0) {
-        column->collation = parse__string(reader, node->collation[node->n_collation - 1]);
+        parse__last_names(reader, node->n_collation, node->collation, &column->collation);
     }
     if (node->n_opclass > 0) {
         column->operator_class = parse__string(reader, node->opclass[node->n_opclass - 1]);
@@ -253,7 +253,7 @@ read_included(struct reader *reader, const PgQuery__IndexElem *node, struct ast_
     struct ast_index_column column = {0};
     TRY(parse__index_column(reader, node, &column));
     name->name = column.name;
-    const char *what = column.collation != NULL        ? "a collation"
+    const char *what = column.collation.name != NULL   ? "a collation"
                        : column.operator_class != NULL ? "an operator class"
                        : column.order_given            ? "ASC/DESC options"
                        : column.nulls_given            ? "NULLS FIRST/LAST options"
@@ -340,7 +340,7 @@ other_kind(PgQuery__ObjectType type)
         KIND(TRANSFORM, "transform", TRANSFORM),
         TAGGED(OPCLASS, "OPERATOR CLASS", "operator class", CLASS),
         TAGGED(OPFAMILY, "OPERATOR FAMILY", "operator family", FAMILY),
-        KIND(COLLATION, "collation", IN_SCHEMA),
+        KIND(COLLATION, "collation", COLLATION),
         KIND(PUBLICATION, "publication", NAME),
         KIND(SUBSCRIPTION, "subscription", NAME),
         KIND(CONVERSION, "conversion", IN_SCHEMA),
@@ -472,8 +472,8 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
     bool is_type = kind != NULL && kind->form == AST_DROP_TYPE;
     bool is_function =
         kind != NULL && (kind->form == AST_DROP_FUNCTION || kind->form == AST_DROP_OPERATOR);
-    if (kind == NULL ||
-        (!node->missing_ok && !is_type && !is_function && kind->form != AST_DROP_CAST)) {
+    if (kind == NULL || (!node->missing_ok && !is_type && !is_function &&
+                         kind->form != AST_DROP_CAST && kind->form != AST_DROP_COLLATION)) {
         return parse__refuse_object(reader, "DROP", node->remove_type, "");
     }
     drop->object = AST_OBJECT_OTHER;

@@ -16,8 +16,8 @@ read_key(struct reader *reader, const PgQuery__PartitionSpec *node,
                                       element->location);
         }
         if (element->n_collation > 0) {
-            key->columns[i].collation =
-                parse__string(reader, element->collation[element->n_collation - 1]);
+            parse__last_names(reader, element->n_collation, element->collation,
+                              &key->columns[i].collation);
         }
         key->columns[i].name = parse__text(reader, element->name);
         key->columns[i].position = parse__position(reader, element->location);

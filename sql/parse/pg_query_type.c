@@ -15,8 +15,8 @@ parse__fields(struct reader *reader, size_t count, PgQuery__Node **nodes,
         const PgQuery__ColumnDef *node = nodes[i]->column_def;
         if (node->coll_clause != NULL) {
             const PgQuery__CollateClause *clause = node->coll_clause;
-            list_out->items[i].collation =
-                parse__string(reader, clause->collname[clause->n_collname - 1]);
+            parse__last_names(reader, clause->n_collname, clause->collname,
+                              &list_out->items[i].collation);
         }
         list_out->items[i].name = parse__text(reader, node->colname);
         list_out->items[i].position = parse__position(reader, node->location);

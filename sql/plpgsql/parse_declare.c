@@ -7,7 +7,6 @@
 #include "sql/func/polymorphic.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/plpgsql/parser.h"
-#include "sql/types/collation.h"
 
 #define VARIABLE_COLLATION_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -298,14 +297,15 @@ read_collation(struct pl_parser *p, struct type_field *variable)
     TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
     struct sql_context cx = *p->cx;
     cx.diag = p->diag;
-    const enum status status = bind_check_collation_of(
-        &cx, variable->type, count > 1 ? names[0] : NULL, names[count - 1]);
+    const struct ast_relation name = {.schema = count > 1 ? names[0] : NULL,
+                                      .name = names[count - 1]};
+    const enum status status =
+        bind_collation_of(&cx, variable->type, &name, &variable->collation);
     if (status != STATUS_OK) { /* as in PostgreSQL, an unknown name has no position */
         return strcmp(p->diag->sqlstate, SQLSTATE_DATATYPE_MISMATCH) == 0
                    ? pl__point_at(p, collate, status)
                    : status;
     }
-    variable->collation = collation_by_name(names[count - 1])->oid;
     return p->routine->is_checked ? catalog_require_release(p->cx, VARIABLE_COLLATION_SINCE,
                                                             "COLLATE of a variable")
                                   : STATUS_OK;

@@ -2,6 +2,7 @@
  * being dropped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/large_object.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/define/drop/dependents.h"
@@ -257,6 +258,10 @@ reassign(struct sql_context *cx, const struct securable *object, const char *own
         const struct type *type;
         TRY(catalog_type_by_oid(cx, id, &type));
         TRY(catalog_type_schema(cx, type, &schema));
+    } else if (object->ref.kind == ACL_COLLATION) {
+        const struct collation *collation;
+        TRY(catalog_collation_by_oid(cx, id, &collation));
+        schema = collation != NULL ? collation->schema : 0;
     }
     return object->ref.kind == ACL_DEFAULTS ? STATUS_OK
                                             : ddl_change_owner(cx, object->ref, schema, owner);

@@ -435,6 +435,7 @@ static const enum ast_statement_kind repeatable_kinds[] = {
     AST_ALTER_TRIGGER,
     AST_DROP_TRIGGER,
     AST_EVENT_TRIGGER,
+    AST_COLLATION,
     AST_CREATE_FOREIGN,
     AST_ALTER_FOREIGN,
     AST_DROP_FOREIGN,

@@ -15,6 +15,7 @@ WAITING=(
     "CREATE TABLE hashed (a text); CREATE INDEX ON hashed USING hash (a)"
     "CREATE TABLE tried (a text); CREATE INDEX ON tried USING spgist (a)"
     "CREATE DOMAIN bytewise AS text COLLATE \"C\""
+    "CREATE COLLATION by_bytes (locale = 'C')"
     "CREATE VIEW v2 AS SELECT (r).f1 FROM (SELECT (SELECT ROW(1, 2)) AS r) x"
     "CREATE VIEW v7 AS WITH unused AS (SELECT timeofday()) SELECT 1"
     "CREATE POLICY p2 ON t USING (EXISTS (WITH unused AS (TABLE pg_available_extensions) SELECT 1))"

@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/event_trigger.h"
 #include "sql/catalog/objects/extension.h"
@@ -12,6 +13,7 @@
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/text/object_identity.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
 
@@ -127,6 +129,7 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
     const struct tablespace_def *tablespace;
     struct installed_extension *extension;
     struct event_trigger *trigger;
+    const struct collation *collation;
     struct database database;
     *name_out = NULL;
     switch (ref.kind) {
@@ -157,6 +160,10 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
         TRY(catalog_find_event_trigger(cx, NULL, ref.id, &trigger));
         *name_out = trigger != NULL ? trigger->name : NULL;
         return STATUS_OK;
+    case ACL_COLLATION:
+        TRY(catalog_collation_by_oid(cx, ref.id, &collation));
+        *name_out = collation != NULL ? collation->name : NULL;
+        return STATUS_OK;
     case ACL_LANGUAGE:
         for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
             *name_out = one->kind == ref.kind && one->id == ref.id ? one->name : *name_out;
@@ -181,6 +188,13 @@ securable_describe(struct sql_context *cx, const struct securable *object,
 {
     struct object_ref ref = object->ref;
     const char *name;
+    if (ref.kind == ACL_COLLATION) {
+        struct object_identity identity;
+        TRY(catalog_identify(cx, (struct object_address){CLASS_COLLATION, ref.id, 0},
+                             &identity));
+        *text_out = identity.description != NULL ? identity.description : "collation ?";
+        return STATUS_OK;
+    }
     TRY(object->relation_kind != 0 ? show_id(cx, TYPE_REGCLASS, ref.id, &name)
         : ref.kind == ACL_FUNCTION ? show_id(cx, TYPE_REGPROCEDURE, ref.id, &name)
                                    : securable_name(cx, ref, &name));

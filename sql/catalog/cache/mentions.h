@@ -2,8 +2,9 @@
  *
  * Promises: a search gives every definition that names the object in the rows which the caller
  *           sees. It may give more, such as one that was rolled back, so the caller looks at
- *           each. It knows types, functions, schemas, roles, defaults, reg* constants and what
- *           keys and triggers derive from; rustydb_depend has what needs a relation.
+ *           each. It knows types, functions, collations, schemas, roles, defaults, reg*
+ *           constants and what keys and triggers derive from; rustydb_depend has what needs
+ *           a relation.
  * Owns:     an index in the memory of the engine.
  * Thread:   any session's.
  * See:      docs/adr/0120-mentions.md.

@@ -36,6 +36,8 @@ static const struct object_kind policy_kind = {"policy", SQLSTATE_UNDEFINED_OBJE
                                                POLICY_OID_INDEX};
 static const struct object_kind trigger_kind = {"trigger", SQLSTATE_UNDEFINED_OBJECT,
                                                 TRIGGER_OID_INDEX};
+static const struct object_kind collation_kind = {"collation", SQLSTATE_UNDEFINED_OBJECT,
+                                                  COLLATION_OID_INDEX};
 
 /* The columns of catalog tables that name an object which another transaction may drop. */
 static const struct reference_column {
@@ -162,89 +164,6 @@ is_of_temporary_user(uint32_t table, const struct value *values)
 }
 
 static bool
-takes_type_name(uint32_t table, const struct value *values)
-{
-    return table == RUSTYDB_TYPE_OID ||
-           (table == PG_CLASS_OID && catalog__kind_of(values) != RELATION_INDEX &&
-            values[COL_PG_CLASS_RELKIND].b != RELATION_SEQUENCE);
-}
-
-/* Row types and other types share their names, but lie in two catalog tables, which no unique
- * index spans. So a new name is looked for in the other table. */
-struct type_name {
-    uint32_t other_index; /* 0: the row takes no new name of a type */
-    struct value keys[2]; /* name and schema */
-};
-
-static struct type_name
-new_type_name(uint32_t table, const struct value *values, const struct value *before)
-{
-    bool of_relation = table == PG_CLASS_OID;
-    int name = of_relation ? (int)COL_PG_CLASS_RELNAME : (int)COL_RUSTYDB_TYPE_TYPNAME;
-    int schema =
-        of_relation ? (int)COL_PG_CLASS_RELNAMESPACE : (int)COL_RUSTYDB_TYPE_TYPNAMESPACE;
-    if (!takes_type_name(table, values) || values[0].u32 < CATALOG_OBJECT_ID_END ||
-        (before != NULL && before[schema].u32 == values[schema].u32 &&
-         slice_equal(before[name].bytes, values[name].bytes))) {
-        return (struct type_name){0};
-    }
-    return (struct type_name){of_relation ? TYPE_NAME_INDEX : CLASS_NAME_INDEX,
-                              {values[name], values[schema]}};
-}
-
-/* In the newest committed rows. */
-static enum status
-find_type_name(struct sql_context *cx, const struct type_name *name, bool *found_out)
-{
-    struct snapshot own = txn_snapshot(cx->txn);
-    struct catalog_scan scan;
-    bool found = false;
-    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
-    enum status status = catalog__scan(cx, name->other_index, name->keys, 2, &scan);
-    if (status == STATUS_OK) {
-        status = catalog__scan_next(cx, &scan, &found);
-        found = status == STATUS_OK && found && takes_type_name(scan.table->id.v, scan.values);
-        catalog__scan_close(&scan);
-    }
-    txn_look_through(cx->txn, own);
-    *found_out = found;
-    return status;
-}
-
-static enum status
-check_type_name(struct sql_context *cx, struct type_name name)
-{
-    bool found = false;
-    TRY(name.other_index == 0 ? STATUS_OK : find_type_name(cx, &name, &found));
-    return !found ? STATUS_OK
-                  : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
-                              "type \"%.*s\" already exists", (int)name.keys[0].bytes.size,
-                              (const char *)name.keys[0].bytes.data);
-}
-
-enum status
-references_claim_name(struct sql_context *cx, uint32_t table, const struct value *values,
-                      const struct value *before)
-{
-    const struct type_name name = new_type_name(table, values, before);
-    bool found = false;
-    if (name.other_index == 0 || schema_is_temporary(name.keys[1].u32)) {
-        return STATUS_OK;
-    }
-    TRY(catalog__await_key(cx, name.other_index, name.keys));
-    TRY(find_type_name(cx, &name, &found));
-    if (!found) {
-        return STATUS_OK;
-    }
-    diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_UNIQUE_VIOLATION,
-              "duplicate key value violates unique constraint \"pg_type_typname_nsp_index\"");
-    diag_detail(cx->diag, "Key (typname, typnamespace)=(%.*s, %u) already exists.",
-                (int)name.keys[0].bytes.size, (const char *)name.keys[0].bytes.data,
-                name.keys[1].u32);
-    return STATUS_CONFLICT;
-}
-
-static bool
 names_role(uint32_t table, const struct value *values)
 {
     return table == PG_CLASS_OID
@@ -284,7 +203,7 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
     if (temporary_used(cx) && names_role(table, values)) {
         cx->temporary->may_refer = true;
     }
-    TRY(check_type_name(cx, new_type_name(table, values, before)));
+    TRY(catalog__check_type_name(cx, table, values, before));
     /* Waiting before the row is written keeps it out of the other transaction's way. */
     return references_claim_name(cx, table, values, before);
 }
@@ -313,6 +232,7 @@ references_hold_securable(struct sql_context *cx, struct object_ref ref)
     const struct object_kind *kind = ref.kind == ACL_FUNCTION     ? &function_kind
                                      : ref.kind == ACL_TYPE       ? &type_kind
                                      : ref.kind == ACL_TABLESPACE ? &tablespace_kind
+                                     : ref.kind == ACL_COLLATION  ? &collation_kind
                                      : ref.kind == ACL_COLUMN     ? &relation_kind
                                                                   : NULL;
     if (kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
@@ -336,6 +256,7 @@ references_hold_commented(struct sql_context *cx, uint32_t class_id, uint32_t ob
                                      : class_id == COMMENT_ON_FUNCTION   ? &function_kind
                                      : class_id == COMMENT_ON_OPERATOR   ? &function_kind
                                      : class_id == COMMENT_ON_CAST       ? &function_kind
+                                     : class_id == COMMENT_ON_COLLATION  ? &collation_kind
                                      : class_id == COMMENT_ON_TRIGGER    ? &trigger_kind
                                                                          : NULL;
     struct reference reference = reference_to(cx, object, kind == &type_kind);
@@ -389,9 +310,10 @@ mentions(const struct type *type, const struct value *value, uint32_t id)
                memmem(value->bytes.data, value->bytes.size, quoted, size) != NULL;
     }
     bool found = false;
-    struct array list = type == TYPE_TEXT_ARRAY || type == TYPE_OID->array_type
-                            ? array_open(type, value->bytes)
-                            : (struct array){0};
+    struct array list =
+        type == TYPE_TEXT_ARRAY || type == TYPE_OID->array_type || type == TYPE_OIDVECTOR
+            ? array_open(type, value->bytes)
+            : (struct array){0};
     for (struct value one; !found && array_next(&list, &one);) {
         found = !one.is_null &&
                 (type == TYPE_TEXT_ARRAY ? mentions(TYPE_TEXT, &one, id) : one.u32 == id);
@@ -539,7 +461,7 @@ collect_constants(struct sql_context *cx, struct slice stored, struct buf *out)
     }
 }
 
-/* Both, for a stored text or a list of them; and the types in a list of oids. */
+/* Both, for a stored text or a list of them; and the objects in a list of oids. */
 static void
 collect_of_value(struct sql_context *cx, const struct type *type, const struct value *value,
                  struct buf *out)
@@ -551,7 +473,7 @@ collect_of_value(struct sql_context *cx, const struct type *type, const struct v
         collect_of_text(cx, value->bytes, out);
         collect_constants(cx, value->bytes, out);
     }
-    bool of_ids = type == TYPE_OID->array_type;
+    bool of_ids = type == TYPE_OID->array_type || type == TYPE_OIDVECTOR;
     struct array list =
         of_ids || type == TYPE_TEXT_ARRAY ? array_open(type, value->bytes) : (struct array){0};
     for (struct value one; array_next(&list, &one);) {

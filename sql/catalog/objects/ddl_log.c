@@ -108,6 +108,8 @@ class_of_row(uint32_t table_id, const struct value *v)
         return CLASS_EXTENSION;
     case RUSTYDB_EVENT_TRIGGER_OID:
         return CLASS_EVENT_TRIGGER;
+    case RUSTYDB_COLLATION_OID:
+        return CLASS_COLLATION;
     case DEFAULT_ACL_OID:
         return CLASS_DEFAULT_ACL;
     case RUSTYDB_FOREIGN_OID: /* a foreign table is known by its row of pg_class */
@@ -176,11 +178,12 @@ add_need(struct ddl_log *log, struct object_need need)
     buf_append(&log->needs, &need, sizeof(need));
 }
 
-/* The types and functions of users in a stored text. */
+/* The types, functions and collations of users in a stored text. */
 static void
 add_mentions(struct ddl_log *log, struct object_need need, struct slice stored)
 {
-    static const char *const prefixes[] = {"::" STORED_TYPE_PREFIX, STORED_FUNCTION_PREFIX};
+    static const char *const prefixes[] = {"::" STORED_TYPE_PREFIX, STORED_FUNCTION_PREFIX,
+                                           "COLLATE " STORED_TYPE_PREFIX};
     const char *text = arena_strndup(&log->arena, stored.data, stored.size);
     for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++) {
         for (const char *at = text; (at = strstr(at, prefixes[i])) != NULL;) {

@@ -6,7 +6,6 @@
 #include "sql/extensions/extension.h"
 #include "sql/func/func.h"
 #include "sql/func/spgist_classes.h"
-#include "sql/types/collation.h"
 
 static const struct operator_class classes[] = {
 #define CLASS(oid, method, name, family, family_name, input, is_default, key, terms)           \
@@ -389,17 +388,14 @@ index_usual_collation(const struct table_def *table, uint16_t column_no,
     return declared != 0 ? declared : type_collation(type);
 }
 
-const char *
-index_collation_name(const struct table_def *table, const struct index_def *index, unsigned no)
+bool
+index_names_collation(const struct table_def *table, const struct index_def *index, unsigned no)
 {
     uint16_t column_no = index->storage.columns[no].column_no;
     const struct type *type =
         column_no == COLUMN_COMPUTED ? index->computed[no] : table->columns[column_no].type;
-    const struct collation *collation = collation_by_oid(index->collations[no]);
-    return collation == NULL || type == NULL ||
-                   collation->oid == index_usual_collation(table, column_no, type)
-               ? NULL
-               : collation->name;
+    return index->collations[no] != 0 && type != NULL &&
+           index->collations[no] != index_usual_collation(table, column_no, type);
 }
 
 const struct type *

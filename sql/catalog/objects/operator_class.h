@@ -65,9 +65,9 @@ const char *index_class_name(const struct index_def *index, unsigned no);
 /* The oid of the collation that a key of that column and type has without COLLATE. */
 uint32_t index_usual_collation(const struct table_def *table, uint16_t column_no,
                                const struct type *type);
-/* The collation of key `no` if it is not the usual one; else NULL. */
-const char *index_collation_name(const struct table_def *table, const struct index_def *index,
-                                 unsigned no);
+/* Has key `no` another collation than the usual one? */
+bool index_names_collation(const struct table_def *table, const struct index_def *index,
+                           unsigned no);
 
 /* The type that pg_attribute has for an index column over values of `type`, and the reverse.
  * If the key `is_computed`, the catalog has no other record of the type of its values. */

@@ -489,6 +489,7 @@ enum comment_class { /* the catalog that the object is in, as pg_description.cla
                      COMMENT_ON_TRIGGER = 2620,
                      COMMENT_ON_EXTENSION = 3079,
                      COMMENT_ON_POLICY = 3256,
+                     COMMENT_ON_COLLATION = 3456,
                      COMMENT_ON_EVENT_TRIGGER = 3466,
 };
 /* Do all databases show the comments of that class? */

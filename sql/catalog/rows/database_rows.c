@@ -15,16 +15,20 @@ _Static_assert(CATALOG_COLUMNS_MAX <= MARK_NO, "the mark follows all columns");
 
 /* Those that also describe built-in relations and schemas come first. */
 #define DESCRIBING_COUNT 5U
-static const uint32_t tables[] = {
-    PG_CLASS_OID,          PG_ATTRIBUTE_OID,         PG_INDEX_OID,
-    PG_CONSTRAINT_OID,     PG_NAMESPACE_OID,         RUSTYDB_ACL_OID,
-    RUSTYDB_COMMENT_OID,   PG_ATTRDEF_OID,           PG_DEPEND_OID,
-    PG_SEQUENCE_OID,       PG_STATISTIC_OID,         PG_REWRITE_OID,
-    PG_ENUM_OID,           RUSTYDB_FUNCTION_OID,     RUSTYDB_TYPE_OID,
-    DEFAULT_ACL_OID,       RUSTYDB_POLICY_OID,       INHERIT_OID,
-    PARTITION_KEY_OID,     RUSTYDB_FOREIGN_OID,      LARGE_OBJECT_OID,
-    PG_LARGEOBJECT_OID,    RUSTYDB_TRIGGER_OID,      FUNCTION_CONFIG_OID,
-    RUSTYDB_EXTENSION_OID, RUSTYDB_EVENT_TRIGGER_OID};
+static const uint32_t tables[] = {PG_CLASS_OID,          PG_ATTRIBUTE_OID,
+                                  PG_INDEX_OID,          PG_CONSTRAINT_OID,
+                                  PG_NAMESPACE_OID,      RUSTYDB_ACL_OID,
+                                  RUSTYDB_COMMENT_OID,   PG_ATTRDEF_OID,
+                                  PG_DEPEND_OID,         PG_SEQUENCE_OID,
+                                  PG_STATISTIC_OID,      PG_REWRITE_OID,
+                                  PG_ENUM_OID,           RUSTYDB_FUNCTION_OID,
+                                  RUSTYDB_TYPE_OID,      DEFAULT_ACL_OID,
+                                  RUSTYDB_POLICY_OID,    INHERIT_OID,
+                                  PARTITION_KEY_OID,     RUSTYDB_FOREIGN_OID,
+                                  LARGE_OBJECT_OID,      PG_LARGEOBJECT_OID,
+                                  RUSTYDB_TRIGGER_OID,   FUNCTION_CONFIG_OID,
+                                  RUSTYDB_EXTENSION_OID, RUSTYDB_EVENT_TRIGGER_OID,
+                                  RUSTYDB_COLLATION_OID};
 
 const uint32_t *
 catalog_database_tables(unsigned *count_out)
@@ -158,6 +162,7 @@ ends_with_mark(struct object_id index)
 {
     static const uint32_t indexes[] = {ACL_INDEX,
                                        CLASS_NAME_INDEX,
+                                       COLLATION_NAME_INDEX,
                                        COMMENT_INDEX,
                                        DEFAULT_ACL_KEY_INDEX,
                                        EVENT_TRIGGER_NAME_INDEX,

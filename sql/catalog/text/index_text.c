@@ -1,6 +1,7 @@
 /* index_text.c: the definitions of indexes and keys as SQL.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/text/constraint_text.h"
 #include "sql/func/value_text.h"
@@ -123,10 +124,8 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
         buf_append_text(out, i == 0 ? "" : ", ");
         uint32_t implied;
         TRY(append_key(cx, table, index, i, pretty, out, &implied));
-        const char *collation = index_collation_name(table, index, i);
-        if (collation != NULL && index->collations[i] != implied) {
-            buf_append_text(out, " COLLATE ");
-            catalog_show_identifier(cx, collation, out);
+        if (index_names_collation(table, index, i) && index->collations[i] != implied) {
+            TRY(catalog_show_collate_clause(cx, index->collations[i], out));
         }
         TRY(index_class_name(index, i) == NULL ? STATUS_OK
                                                : append_class(cx, index->classes[i], out));

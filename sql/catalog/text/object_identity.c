@@ -3,6 +3,7 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
@@ -15,7 +16,6 @@
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/value_text.h"
-#include "sql/types/collation.h"
 
 /* ---- pieces of names ---- */
 
@@ -459,13 +459,18 @@ static enum status
 identify_collation(struct sql_context *cx, struct object_address at,
                    struct object_identity *out)
 {
-    const struct collation *collation = collation_by_oid(at.id);
-    if (collation != NULL) {
-        TRY(set_schema(cx, SCHEMA_PG_CATALOG, out));
-        out->name = collation->name;
-        qualify(cx, collation->name, out);
-        out->description = arena_printf(cx->arena, "collation %s", quoted(cx, collation->name));
+    const struct collation *collation;
+    bool is_visible;
+    TRY(catalog_collation_by_oid(cx, at.id, &collation));
+    if (collation == NULL) {
+        return STATUS_OK;
     }
+    TRY(catalog_collation_is_visible(cx, collation, &is_visible));
+    TRY(set_schema(cx, collation->schema, out));
+    out->name = collation->name;
+    qualify(cx, collation->name, out);
+    out->description = arena_printf(cx->arena, "collation %s",
+                                    is_visible ? quoted(cx, collation->name) : out->identity);
     return STATUS_OK;
 }
 
@@ -579,7 +584,7 @@ static const struct object_class_entry {
     {CLASS_OPERATOR_CLASS, 0, "operator class", identify_operator_class},
     {CLASS_OPERATOR_FAMILY, 0, "operator family", identify_operator_class},
     {CLASS_ACCESS_METHOD, 0, "access method", identify_method},
-    {CLASS_COLLATION, 0, "collation", identify_collation},
+    {CLASS_COLLATION, ACL_COLLATION, "collation", identify_collation},
     {CLASS_CONSTRAINT, 0, "constraint", identify_constraint},
     {CLASS_DEFAULT, 0, "default value", identify_default},
     {CLASS_RULE, 0, "rule", identify_rule},

@@ -169,7 +169,7 @@ static const struct computed_catalog {
     {3079 /* pg_extension */, .index = EXTENSION_OID_INDEX},
     {3118 /* pg_foreign_table */, .index = FOREIGN_OID_INDEX},
     {3256 /* pg_policy */, .index = POLICY_OID_INDEX},
-    {3456 /* pg_collation */, .find = NULL},
+    {3456 /* pg_collation */, .index = COLLATION_OID_INDEX},
     {3466 /* pg_event_trigger */, .index = EVENT_TRIGGER_OID_INDEX},
     {3541 /* pg_range */, .index = TYPE_OID_INDEX},
 };
@@ -223,8 +223,8 @@ catalog_xmin_advance(struct sql_context *cx, uint32_t object)
 {
     /* Where the objects are defined whose owner and privileges lie in rustydb_acl. */
     static const uint32_t indexes[] = {
-        FUNCTION_OID_INDEX, TYPE_OID_INDEX,      CLASS_OID_INDEX,        TABLESPACE_OID_INDEX,
-        FOREIGN_OID_INDEX,  EXTENSION_OID_INDEX, EVENT_TRIGGER_OID_INDEX};
+        FUNCTION_OID_INDEX, TYPE_OID_INDEX,      CLASS_OID_INDEX,         TABLESPACE_OID_INDEX,
+        FOREIGN_OID_INDEX,  EXTENSION_OID_INDEX, EVENT_TRIGGER_OID_INDEX, COLLATION_OID_INDEX};
     if (object < CATALOG_OBJECT_ID_END ||
         pages_versions(store_pages(cx->store)).cluster < WRITERS_SINCE) {
         return STATUS_OK;

@@ -20,7 +20,6 @@
 #include "sql/func/func_session.h"
 #include "sql/types/array.h"
 #include "sql/types/by_value.h"
-#include "sql/types/collation.h"
 #include "sql/types/span.h"
 
 void
@@ -483,29 +482,6 @@ view_languages(const struct table_def *table, struct sql_context *cx, struct val
             v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(language_is_trusted(one->id));
             show_handlers(one->id, v);
         }
-    }
-    return view_rows_give(&rows, values_out, row_count_out);
-}
-
-enum status
-view_collations(const struct table_def *table, struct sql_context *cx,
-                struct value **values_out, unsigned *row_count_out)
-{
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
-    unsigned count;
-    const struct collation *collations = collation_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        struct value *v = view_rows_add(&rows);
-        v[COL_PG_COLLATION_OID] = value_oid(collations[i].oid);
-        v[COL_PG_COLLATION_COLLNAME] = value_text(collations[i].name);
-        v[COL_PG_COLLATION_COLLNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
-        v[COL_PG_COLLATION_COLLOWNER] = value_oid(OWNER_OID);
-        v[COL_PG_COLLATION_COLLPROVIDER] = value_char(collations[i].locale == NULL ? 'd' : 'c');
-        v[COL_PG_COLLATION_COLLISDETERMINISTIC] = value_bool(true);
-        v[COL_PG_COLLATION_COLLENCODING] = value_i32(collations[i].encoding);
-        v[COL_PG_COLLATION_COLLCOLLATE] = v[COL_PG_COLLATION_COLLCTYPE] =
-            value_text(collations[i].locale);
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -7,6 +7,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/mentions.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/key_triggers.h"
 #include "sql/catalog/objects/object_rows.h"
@@ -96,6 +97,23 @@ number_between(struct slice text, size_t at, const char *before, const char *aft
     return number <= UINT32_MAX && skip_word(text, &at, after) ? (uint32_t)number : 0;
 }
 
+static void
+add_collation(const struct lister *l, struct object_address object, uint32_t oid)
+{
+    if (collation_is_of_user(oid)) {
+        add_once(l, object, whole(CLASS_COLLATION, oid));
+    }
+}
+
+static void
+add_collations(const struct lister *l, struct object_address object, const struct value *oids)
+{
+    struct array list = array_open(TYPE_OIDVECTOR, oids->bytes);
+    for (struct value one; array_next(&list, &one);) {
+        add_collation(l, object, one.u32);
+    }
+}
+
 static enum status
 add_type_or_routine(const struct lister *l, struct object_address object, uint32_t id)
 {
@@ -119,7 +137,7 @@ add_type_or_routine(const struct lister *l, struct object_address object, uint32
     return STATUS_OK;
 }
 
-/* The types and routines of users that a stored text names. */
+/* The types, routines and collations of users that a stored text names. */
 static enum status
 add_named(const struct lister *l, struct object_address object, const struct value *text)
 {
@@ -127,6 +145,8 @@ add_named(const struct lister *l, struct object_address object, const struct val
         uint32_t id = number_between(text->bytes, at, "::\"$\".\"", "\"");
         id = id != 0 ? id : number_between(text->bytes, at, "\"$f\".\"", "\"");
         TRY(id >= CATALOG_OBJECT_ID_END ? add_type_or_routine(l, object, id) : STATUS_OK);
+        add_collation(l, object,
+                      number_between(text->bytes, at, "COLLATE " STORED_TYPE_PREFIX, "\""));
     }
     return STATUS_OK;
 }
@@ -198,14 +218,20 @@ of_column(const struct lister *l, const struct value *v)
     const struct object_address self = {PG_CLASS_OID, v[COL_PG_ATTRIBUTE_ATTRELID].u32,
                                         v[COL_PG_ATTRIBUTE_ATTNUM].i16};
     const uint32_t type = v[COL_PG_ATTRIBUTE_ATTTYPID].u32;
+    const uint32_t collation = v[COL_PG_ATTRIBUTE_ATTCOLLATION].u32;
     struct relation_brief relation;
-    if (self.column <= 0 || type < CATALOG_OBJECT_ID_END) {
+    if (self.column <= 0 || v[COL_PG_ATTRIBUTE_ATTISDROPPED].b ||
+        (type < CATALOG_OBJECT_ID_END && !collation_is_of_user(collation))) {
         return STATUS_OK;
     }
     TRY(catalog__relation_brief(l->cx, self.id, &relation));
-    if (relation.kind != RELATION_INDEX) {
+    if (relation.kind == RELATION_INDEX) {
+        return STATUS_OK;
+    }
+    if (type >= CATALOG_OBJECT_ID_END) {
         add(l, self, 'n', whole(PG_TYPE_OID, type));
     }
+    add_collation(l, self, collation);
     return STATUS_OK;
 }
 
@@ -281,6 +307,7 @@ of_index(const struct lister *l, const struct value *v)
             add_once(l, self, whole(CLASS_OPERATOR_CLASS, class.u32));
         }
     }
+    add_collations(l, self, &v[COL_PG_INDEX_INDCOLLATION]);
     TRY(add_all_named(l, self, &v[COL_PG_INDEX_INDEXPRS]));
     return add_all_named(l, self, &v[COL_PG_INDEX_INDPRED]);
 }
@@ -296,8 +323,10 @@ of_rule(const struct lister *l, const struct value *v)
 static enum status
 of_partition_key(const struct lister *l, const struct value *v)
 {
-    return add_named(l, whole(PG_CLASS_OID, v[COL_RUSTYDB_PARTITION_KEY_PARTRELID].u32),
-                     &v[COL_RUSTYDB_PARTITION_KEY_PARTEXPRS]);
+    const struct object_address self =
+        whole(PG_CLASS_OID, v[COL_RUSTYDB_PARTITION_KEY_PARTRELID].u32);
+    add_collations(l, self, &v[COL_RUSTYDB_PARTITION_KEY_PARTCOLLATION]);
+    return add_named(l, self, &v[COL_RUSTYDB_PARTITION_KEY_PARTEXPRS]);
 }
 
 static enum status
@@ -337,8 +366,9 @@ of_trigger(const struct lister *l, const struct value *v)
 static enum status
 of_type(const struct lister *l, const struct value *v)
 {
-    return add_all_named(l, whole(PG_TYPE_OID, v[COL_RUSTYDB_TYPE_OID].u32),
-                         &v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN]);
+    const struct object_address self = whole(PG_TYPE_OID, v[COL_RUSTYDB_TYPE_OID].u32);
+    add_collation(l, self, id_in(&v[COL_RUSTYDB_TYPE_RNGCOLLATION]));
+    return add_all_named(l, self, &v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN]);
 }
 
 static enum status
@@ -501,7 +531,8 @@ view_derived_by_class(struct sql_context *cx, const struct value *key, struct vi
     return STATUS_OK;
 }
 
-/* Texts may name relations, types and routines. Each other class comes from one catalog. */
+/* Texts may name relations, types, routines and collations. Each other class comes from one
+ * catalog. */
 enum status
 view_derived_by_needed_class(struct sql_context *cx, const struct value *key,
                              struct view_rows *rows)
@@ -524,12 +555,14 @@ view_derived_by_needed_class(struct sql_context *cx, const struct value *key,
     case PG_PROC_OID:
     case CLASS_OPERATOR:
     case CLASS_CAST:
+    case CLASS_COLLATION:
         break;
     default:
         return STATUS_OK;
     }
     for (const struct source *one = sources; one < sources + ARRAY_SIZE(sources); one++) {
-        const bool gives = one->table != PG_ATTRIBUTE_OID || key->u32 == PG_TYPE_OID;
+        const bool gives = one->table != PG_ATTRIBUTE_OID || key->u32 == PG_TYPE_OID ||
+                           key->u32 == CLASS_COLLATION;
         TRY(gives ? list_source(&l, one, NULL, 0) : STATUS_OK);
     }
     return STATUS_OK;

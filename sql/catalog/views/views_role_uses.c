@@ -95,6 +95,7 @@ add_other(struct listing *l, const struct value *v)
         [ACL_LANGUAGE] = "pg_language",
         [ACL_EXTENSION] = "pg_extension",
         [ACL_EVENT_TRIGGER] = "pg_event_trigger",
+        [ACL_COLLATION] = "pg_collation",
         [ACL_TABLESPACE] = "pg_tablespace",
         [ACL_USER_MAPPING] = "pg_user_mapping",
         [ACL_WRAPPER] = "pg_foreign_data_wrapper",

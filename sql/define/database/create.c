@@ -1,6 +1,7 @@
 /* create.c: CREATE DATABASE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/roles.h"
 #include "sql/define/database/database.h"
+#include "sql/define/database/locales.h"
 #include "sql/session/database_sessions.h"
 #include "sql/session/statements.h"
 #include "sql/types/encoding.h"
@@ -37,32 +38,6 @@ read_encoding(struct sql_context *cx, const struct ast_database_option *option,
     return encoding_as_database(encoding, encoding_io)
                ? STATUS_OK
                : refuse(cx, "encoding", option->text, "Use UTF8, LATIN1 or SQL_ASCII.");
-}
-
-static bool
-is_utf8_suffix(const char *text)
-{
-    return strcasecmp(text, ".UTF-8") == 0 || strcasecmp(text, ".UTF8") == 0;
-}
-
-static bool
-is_utf8_locale(const char *name)
-{
-    return name[0] == 'C' && is_utf8_suffix(name + 1);
-}
-
-/* A locale such as en_US.UTF-8 has the cases and classes of C.UTF-8, unless its language has a
- * dotless i. */
-static bool
-has_usual_letters(const char *name)
-{
-    static const char *const turkic[] = {"az_", "ku_", "tr_", "tt_"};
-    bool has = strspn(name, "abcdefghijklmnopqrstuvwxyz") == 2 && name[2] == '_' &&
-               strspn(name + 3, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 2 && is_utf8_suffix(name + 5);
-    for (size_t i = 0; i < ARRAY_SIZE(turkic); i++) {
-        has = has && strncmp(name, turkic[i], strlen(turkic[i])) != 0;
-    }
-    return has || is_utf8_locale(name);
 }
 
 static enum status
@@ -116,22 +91,13 @@ locale_of(const struct ast_database *ast, const char *category, const char *of_t
     return name == NULL ? of_template : strcmp(name, "POSIX") == 0 ? "C" : name;
 }
 
-/* Each locale that is accepted is C or one of UTF-8. */
 static enum status
-check_locale_fits(struct sql_context *cx, enum database_encoding encoding, const char *category,
-                  const char *locale)
+check_locale_name(struct sql_context *cx, const char *name)
 {
-    struct role role;
-    TRY(catalog_role_by_id(cx, sql_role(cx), &role));
-    if (encoding == DATABASE_UTF8 || strcmp(locale, "C") == 0 ||
-        (encoding == DATABASE_SQL_ASCII && role.flags[ROLE_SUPERUSER])) {
-        return STATUS_OK;
-    }
-    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-              "encoding \"%s\" does not match locale \"%s\"",
-              encoding_of_database(encoding)->name, locale);
-    diag_detail(cx->diag, "The chosen %s setting requires encoding \"UTF8\".", category);
-    return STATUS_INVALID;
+    return locale_is_known(name)
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                           "invalid locale name: \"%s\"", name);
 }
 
 /* Text is sorted by code points. */
@@ -141,16 +107,16 @@ choose_locale(struct sql_context *cx, const struct ast_database *ast,
 {
     database->collate = locale_of(ast, "lc_collate", template->collate);
     database->ctype = locale_of(ast, "lc_ctype", template->ctype);
-    TRY(database__check_locale_name(cx, database->collate));
-    TRY(database__check_locale_name(cx, database->ctype));
-    if (!is_utf8_locale(database->collate) && strcmp(database->collate, "C") != 0) {
+    TRY(check_locale_name(cx, database->collate));
+    TRY(check_locale_name(cx, database->ctype));
+    if (!locale_is_c_utf8(database->collate) && strcmp(database->collate, "C") != 0) {
         return refuse(cx, "lc_collate", database->collate, "Use C or " DATABASE_LOCALE ".");
     }
-    if (!has_usual_letters(database->ctype) && strcmp(database->ctype, "C") != 0) {
+    if (!locale_has_usual_letters(database->ctype) && strcmp(database->ctype, "C") != 0) {
         return refuse(cx, "lc_ctype", database->ctype, "Use C or " DATABASE_LOCALE ".");
     }
-    TRY(check_locale_fits(cx, database->encoding, "LC_CTYPE", database->ctype));
-    TRY(check_locale_fits(cx, database->encoding, "LC_COLLATE", database->collate));
+    TRY(locale_check_encoding(cx, database->encoding, "LC_CTYPE", database->ctype));
+    TRY(locale_check_encoding(cx, database->encoding, "LC_COLLATE", database->collate));
     if (template->id == DATABASE_TEMPLATE0_OID) {
         return STATUS_OK;
     }

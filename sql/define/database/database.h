@@ -39,7 +39,3 @@ MUST_CHECK enum status database__check_free_name(struct sql_context *cx, const c
 /* Fills the new database `to` with copies of the objects and rows of `from`. */
 MUST_CHECK enum status database__copy(struct sql_context *cx, uint32_t from,
                                       const struct database *to);
-
-/* ---- locales.c ---- */
-/* 42809 unless language and territory are those of a locale. */
-MUST_CHECK enum status database__check_locale_name(struct sql_context *cx, const char *name);

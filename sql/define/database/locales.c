@@ -1,7 +1,11 @@
 /* locales.c: the names of locales. They are listed here and not asked of the system, so that
  * all nodes agree whatever they have installed.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/database/database.h"
+#include "sql/define/database/locales.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/types/encoding.h"
+
+#include <strings.h>
 
 /* Those of glibc 2.36, each with a space behind it. */
 static const char known[] =
@@ -29,15 +33,56 @@ static const char known[] =
     "to_TO tpi_PG tr_CY tr_TR ts_ZA tt_RU ug_CN uk_UA unm_US ur_IN ur_PK uz_UZ ve_ZA vi_VN "
     "wa_BE wae_CH wal_ET wo_SN xh_ZA yi_US yo_NG yue_HK yuw_PG zh_CN zh_HK zh_SG zh_TW zu_ZA ";
 
-enum status
-database__check_locale_name(struct sql_context *cx, const char *name)
+bool
+locale_is_known(const char *name)
 {
     const size_t size = strcspn(name, ".@");
     bool is_known = name[0] == '\0'; /* that of the server's environment */
     for (const char *at = known; *at != '\0' && !is_known; at += strcspn(at, " ") + 1) {
         is_known = strcspn(at, " ") == size && strncmp(at, name, size) == 0;
     }
-    return is_known ? STATUS_OK
-                    : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                                "invalid locale name: \"%s\"", name);
+    return is_known;
+}
+
+static bool
+is_utf8_suffix(const char *text)
+{
+    return strcasecmp(text, ".UTF-8") == 0 || strcasecmp(text, ".UTF8") == 0;
+}
+
+bool
+locale_is_c_utf8(const char *name)
+{
+    return name[0] == 'C' && is_utf8_suffix(name + 1);
+}
+
+/* A locale such as en_US.UTF-8 has the cases and classes of C.UTF-8, unless its language has a
+ * dotless i. */
+bool
+locale_has_usual_letters(const char *name)
+{
+    static const char *const turkic[] = {"az_", "ku_", "tr_", "tt_"};
+    bool has = strspn(name, "abcdefghijklmnopqrstuvwxyz") == 2 && name[2] == '_' &&
+               strspn(name + 3, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 2 && is_utf8_suffix(name + 5);
+    for (size_t i = 0; i < ARRAY_SIZE(turkic); i++) {
+        has = has && strncmp(name, turkic[i], strlen(turkic[i])) != 0;
+    }
+    return has || locale_is_c_utf8(name);
+}
+
+enum status
+locale_check_encoding(struct sql_context *cx, enum database_encoding encoding,
+                      const char *category, const char *locale)
+{
+    struct role role;
+    TRY(catalog_role_by_id(cx, sql_role(cx), &role));
+    if (encoding == DATABASE_UTF8 || strcmp(locale, "C") == 0 ||
+        (encoding == DATABASE_SQL_ASCII && role.flags[ROLE_SUPERUSER])) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+              "encoding \"%s\" does not match locale \"%s\"",
+              encoding_of_database(encoding)->name, locale);
+    diag_detail(cx->diag, "The chosen %s setting requires encoding \"UTF8\".", category);
+    return STATUS_INVALID;
 }

@@ -9,16 +9,13 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/define/common.h"
+#include "sql/define/drop/dependents_walk.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
 #include "sql/func/base_type.h"
 #include "sql/func/value_text.h"
 #include "sql/session/session.h"
 #include "sql/session/transaction.h"
-
-#include <limits.h>
-
-#define ANY_COLUMN UINT_MAX
 
 const char *
 dependents__name(struct sql_context *cx, const struct table_def *table)
@@ -37,8 +34,8 @@ dependents__name(struct sql_context *cx, const struct table_def *table)
 }
 
 /* To be called before anything is listed, and before a lock takes a newer snapshot. */
-static void
-note_start(struct dependents *d)
+void
+dependents__note_start(struct dependents *d)
 {
     struct sql_session *session = d->session;
     if (d->cascade && d->since.v == 0) {
@@ -50,7 +47,7 @@ note_start(struct dependents *d)
 void
 dependents__push(struct dependents *d, const struct dependent *dependent)
 {
-    note_start(d);
+    dependents__note_start(d);
     if (d->count == d->capacity) {
         d->capacity = MAX(2 * d->capacity, 8U);
         struct dependent *grown =
@@ -65,8 +62,8 @@ struct going_tree {
     struct partition_tree tree;
 };
 
-static bool
-is_going(const struct dependents *d, struct object_id table)
+bool
+dependents__is_going(const struct dependents *d, struct object_id table)
 {
     bool goes = false;
     for (const struct going_tree *at = d->trees; at != NULL; at = at->next) {
@@ -80,7 +77,7 @@ is_going(const struct dependents *d, struct object_id table)
 void
 dependents__add(struct dependents *d, const struct dependent *dependent)
 {
-    if (!is_going(d, dependent->table)) {
+    if (!dependents__is_going(d, dependent->table)) {
         dependents__push(d, dependent);
     }
 }
@@ -100,8 +97,8 @@ is_needed_by_column(struct dependents *d, const struct table_def *table, unsigne
 }
 
 /* "view v" */
-static const char *
-with_kind(struct sql_context *cx, const struct table_def *table)
+const char *
+dependents__with_kind(struct sql_context *cx, const struct table_def *table)
 {
     return arena_printf(cx->arena, "%s %s", relation_words_of(table->kind)->name,
                         dependents__name(cx, table));
@@ -136,7 +133,7 @@ add_defaults(struct dependents *d, const struct table_def *table, unsigned colum
         const char *column = owner->columns[user.attribute_no - 1].name;
         struct dependent one = {
             .text = arena_printf(cx->arena, "default value for column %s of %s", column,
-                                 with_kind(cx, owner)),
+                                 dependents__with_kind(cx, owner)),
             .needs = arena_printf(cx->arena, "%s %s",
                                   relation->kind == RELATION_SEQUENCE ? "sequence" : "table",
                                   dependents__name(cx, relation)),
@@ -172,15 +169,12 @@ add_reference(struct dependents *d, const struct constraint_def *key, const char
     return STATUS_OK;
 }
 
-static enum status add_row_users(struct dependents *d, const struct table_def *table,
-                                 unsigned column_no, const char *needs);
-
 const char *
 dependents__column_name(struct sql_context *cx, const struct table_def *table, unsigned no)
 {
     return arena_printf(cx->arena, "column %s of %s%s", table->columns[no].name,
                         table->kind == RELATION_COMPOSITE ? "composite " : "",
-                        with_kind(cx, table));
+                        dependents__with_kind(cx, table));
 }
 
 void
@@ -212,12 +206,13 @@ dependents__policy_name(struct sql_context *cx, const struct policy_def *policy,
 {
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, policy->table, &table));
-    *name_out = arena_printf(cx->arena, "policy %s on %s", policy->name, with_kind(cx, table));
+    *name_out = arena_printf(cx->arena, "policy %s on %s", policy->name,
+                             dependents__with_kind(cx, table));
     return STATUS_OK;
 }
 
-static enum status
-add_policy(struct dependents *d, const struct policy_def *policy, const char *needs)
+enum status
+dependents__add_policy(struct dependents *d, const struct policy_def *policy, const char *needs)
 {
     struct dependent one = {.needs = needs, .table = policy->table, .policy = policy->id};
     for (unsigned i = 0; i < d->count; i++) {
@@ -238,7 +233,7 @@ lock_view(struct dependents *d, struct object_id view, struct object_id relation
 {
     struct sql_context *cx = session_context(d->session);
     struct buf views = BUF_EMPTY;
-    note_start(d);
+    dependents__note_start(d);
     TRY(ddl_lock(d->session, view, TABLE_LOCK_ACCESS_EXCLUSIVE));
     *still_reads_out = store_catalog_csn(cx->store) <= d->since.v;
     enum status status =
@@ -252,9 +247,9 @@ lock_view(struct dependents *d, struct object_id view, struct object_id relation
 
 /* Policies and views that read a relation or need an index, each after those that read it in
  * turn, the newest first: PostgreSQL's walk, which is shown backwards. */
-static enum status
-walk_views(struct dependents *d, struct object_id relation, unsigned attribute_no,
-           const char *needs)
+enum status
+dependents__walk_views(struct dependents *d, struct object_id relation, unsigned attribute_no,
+                       const char *needs)
 {
     struct sql_context *cx = session_context(d->session);
     struct buf views = BUF_EMPTY;
@@ -264,7 +259,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     unsigned first = d->count;
     TRY(catalog_policies_over(cx, relation, attribute_no, &policy));
     for (; policy != NULL; policy = policy->next) {
-        TRY(add_policy(d, policy, needs));
+        TRY(dependents__add_policy(d, policy, needs));
     }
     TRY(dependents__add_triggers_over(d, relation, attribute_no, needs));
     TRY(dependents__add_rules_over(d, relation, attribute_no, needs));
@@ -287,10 +282,10 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
             status = catalog_table_by_id(cx, id, &view);
         }
         if (status == STATUS_OK) {
-            const char *text = with_kind(cx, view);
-            status = walk_views(d, id, 0, text);
+            const char *text = dependents__with_kind(cx, view);
+            status = dependents__walk_views(d, id, 0, text);
             if (status == STATUS_OK) {
-                status = add_row_users(d, view, ANY_COLUMN, NULL);
+                status = dependents__add_row_users(d, view, ANY_COLUMN, NULL);
             }
             dependents__push(
                 d, &(struct dependent){
@@ -313,7 +308,7 @@ add_sequence_users(struct dependents *d, struct object_id id, unsigned column_no
     if (column_no != ANY_COLUMN && attribute_no != column_no + 1) {
         return STATUS_OK;
     }
-    note_start(d);
+    dependents__note_start(d);
     TRY(ddl_lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, id, &sequence));
     return dependents__add_views(d, &sequence, 1);
@@ -340,15 +335,17 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
 {
     unsigned first = d->count;
     for (unsigned i = 0; i < count; i++) {
-        TRY(walk_views(d, relations[i]->id, 0,
-                       with_kind(session_context(d->session), relations[i])));
+        TRY(dependents__walk_views(
+            d, relations[i]->id, 0,
+            dependents__with_kind(session_context(d->session), relations[i])));
     }
     dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(dependents__add_extension_with_part(d, relations[i]));
-        TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
+        TRY(dependents__add_row_users(d, relations[i], ANY_COLUMN, NULL));
         TRY(dependents__add_constant_users(
-            d, relations[i]->id.v, with_kind(session_context(d->session), relations[i])));
+            d, relations[i]->id.v,
+            dependents__with_kind(session_context(d->session), relations[i])));
         TRY(add_users_of_owned(d, relations[i], ANY_COLUMN));
         for (unsigned k = 0; k < relations[i]->index_count; k++) {
             TRY(dependents__add_index(d, relations[i], &relations[i]->indexes[k]));
@@ -361,7 +358,7 @@ static enum status
 add_holders(struct dependents *d, const struct table_def *table)
 {
     struct sql_context *cx = session_context(d->session);
-    const char *needs = with_kind(cx, table);
+    const char *needs = dependents__with_kind(cx, table);
     TRY(add_defaults(d, table, ANY_COLUMN));
     for (unsigned i = 0; i < table->reference_count; i++) {
         TRY(add_reference(d, &table->references[i], needs));
@@ -468,8 +465,8 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
         }
     }
     unsigned first = d->count;
-    TRY(walk_views(d, index->id, 0,
-                   dependents__index_name(session_context(d->session), table, index)));
+    TRY(dependents__walk_views(
+        d, index->id, 0, dependents__index_name(session_context(d->session), table, index)));
     dependents__turn_around(d->items + first, d->count - first);
     TRY(dependents__add_constant_users(d, index->id.v, needs));
     return each_attached(d, table, index, dependents__add_index);
@@ -480,7 +477,7 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
 {
     struct sql_context *cx = session_context(d->session);
     const char *needs = dependents__column_name(cx, table, no);
-    TRY(add_row_users(d, table, no, needs));
+    TRY(dependents__add_row_users(d, table, no, needs));
     TRY(add_defaults(d, table, no));
     unsigned reader = 0;
     for (unsigned from = 0; from < table->column_count; from = reader + 1) {
@@ -496,7 +493,7 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
                                             .column = name});
     }
     unsigned first = d->count;
-    TRY(walk_views(d, table->id, no + 1, needs));
+    TRY(dependents__walk_views(d, table->id, no + 1, needs));
     dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < table->reference_count; i++) {
         const struct constraint_def *key = &table->references[i];
@@ -508,467 +505,6 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
         }
     }
     return add_users_of_owned(d, table, no);
-}
-
-/* ---- types ---- */
-
-/* Definitions name the type by its number (EXPR_TEXT_STORED): so their texts tell. */
-struct type_mentions {
-    struct dependents *d;
-    const struct type *type; /* NULL: only a field is looked for */
-    const char *needs;       /* "type mood" */
-    const char *numbers[2];  /* of the type and of arrays of it, as they stand in texts */
-};
-
-static bool
-names_type(const struct type_mentions *names, const char *text)
-{
-    return text != NULL &&
-           (strstr(text, names->numbers[0]) != NULL || strstr(text, names->numbers[1]) != NULL);
-}
-
-static bool
-routine_names(const struct type_mentions *names, const struct user_function *routine)
-{
-    struct arena *arena = session_context(names->d->session)->arena;
-    return names_type(names, function_stored_body(routine)) ||
-           names_type(names, catalog_default_list(arena, routine));
-}
-
-static enum status
-add_columns_of_type(const struct type_mentions *names, const struct table_def *table)
-{
-    struct arena *arena = session_context(names->d->session)->arena;
-    for (unsigned n = 0; n < 2 * table->column_count; n++) { /* arrays first, as PostgreSQL */
-        unsigned i = n % table->column_count;
-        const struct column_def *column = &table->columns[i];
-        bool is_array = type_named(column->type) != column->type;
-        if (is_array != (n < table->column_count)) {
-            continue;
-        }
-        struct dependent one = {.needs = names->needs, .table = table->id};
-        if (column->dropped) {
-            continue;
-        }
-        if (type_named(column->type) == names->type ||
-            (column->generated && names_type(names, column->default_sql))) {
-            one.column = column->name;
-            one.needs = is_array && type_named(column->type) == names->type
-                            ? arena_printf(arena, "%s[]", names->needs)
-                            : names->needs;
-            one.text = dependents__column_name(session_context(names->d->session), table, i);
-            dependents__add(names->d, &one);
-            TRY(type_named(column->type) == names->type
-                    ? STATUS_OK
-                    : dependents__add_column(names->d, table, i));
-        } else if (names_type(names, column->default_sql)) {
-            one.attribute_no = i + 1;
-            one.text = arena_printf(
-                arena, "default value for %s",
-                dependents__column_name(session_context(names->d->session), table, i));
-            dependents__add(names->d, &one);
-        }
-    }
-    return STATUS_OK;
-}
-
-static enum status
-add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
-{
-    const struct type_mentions *names = arg;
-    struct dependent one = {.needs = names->needs, .table = table->id};
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        if (names_type(names, table->constraints[i].condition)) {
-            one.constraint = table->constraints[i].name;
-            one.text = arena_printf(cx->arena, "constraint %s on %s", one.constraint,
-                                    with_kind(cx, table));
-            dependents__add(names->d, &one);
-        }
-    }
-    return STATUS_OK;
-}
-
-static enum status
-add_indexes(void *arg, struct sql_context *cx, const struct table_def *table)
-{
-    const struct type_mentions *names = arg;
-    for (unsigned i = 0; i < table->index_count; i++) {
-        const struct index_def *index = &table->indexes[i];
-        if (index->parent.v == 0 && /* else it goes with its parent */
-            (names_type(names, index->expressions) || names_type(names, index->condition))) {
-            dependents__add(
-                names->d,
-                &(struct dependent){.text = arena_printf(cx->arena, "index %s", index->name),
-                                    .needs = names->needs,
-                                    .table = table->id,
-                                    .index = index->id});
-        }
-    }
-    return STATUS_OK;
-}
-
-/* A partitioned table cannot lose its key: it goes as a whole. */
-static enum status
-key_needs_type(const struct type_mentions *names, const struct table_def *table,
-               bool *needs_out)
-{
-    const struct partitioning *p = table->partitioning;
-    struct index_exprs key;
-    TRY(partition__bind_key(session_context(names->d->session), table, &key));
-    *needs_out = p != NULL && names_type(names, p->expressions);
-    for (unsigned i = 0; p != NULL && i < p->key_count; i++) {
-        *needs_out |= type_named(p->keys[i].type) == names->type;
-    }
-    for (unsigned i = 0; i < key.read_count; i++) {
-        *needs_out |= type_named(table->columns[key.reads[i]].type) == names->type;
-    }
-    return STATUS_OK;
-}
-
-/* Locks a relation that goes as a whole, before the search for what depends on it in turn.
- * *table_io becomes its newest definition, or NULL if it was dropped during the wait. */
-static enum status
-lock_going(struct dependents *d, const struct table_def **table_io)
-{
-    struct sql_context *cx = session_context(d->session);
-    const struct object_id id = (*table_io)->id;
-    const char *schema, *name;
-    if (!d->cascade) {
-        return STATUS_OK;
-    }
-    note_start(d);
-    TRY(ddl_lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(catalog_relation_name(cx, id.v, &schema, &name));
-    *table_io = NULL;
-    if (name == NULL) {
-        return STATUS_OK;
-    }
-    TRY(catalog_refuse_changed(cx, id.v, d->since));
-    return catalog_table_by_id(cx, id, table_io);
-}
-
-static enum status
-add_going_relation(const struct type_mentions *names, const struct table_def *table)
-{
-    struct dependents *d = names->d;
-    TRY(lock_going(d, &table));
-    if (table == NULL) {
-        return STATUS_OK;
-    }
-    const struct dependent one = {.text = with_kind(session_context(d->session), table),
-                                  .needs = names->needs,
-                                  .table = table->id,
-                                  .is_relation = true};
-    if (table->view_query != NULL) {
-        TRY(walk_views(d, table->id, 0, one.text));
-        dependents__push(d, &one);
-        return add_row_users(d, table, ANY_COLUMN, NULL);
-    }
-    dependents__push(d, &one);
-    TRY(dependents__add_relation(d, table));
-    return dependents__add_views(d, &table, 1);
-}
-
-static enum status
-add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *table)
-{
-    const struct type_mentions *names = arg;
-    TRY(dependents__add_rules_naming(names->d, table, names->numbers, names->needs));
-    if (table->view_query != NULL) {
-        bool uses = names_type(names, table->view_query);
-        for (unsigned i = 0; i < table->column_count; i++) {
-            uses |= type_named(table->columns[i].type) == names->type;
-        }
-        if (dependents__has_relation(names->d, table->id)) {
-            return STATUS_OK;
-        }
-        if (uses) {
-            return add_going_relation(names, table);
-        }
-        TRY(add_columns_of_type(names, table)); /* their defaults */
-        return dependents__add_triggers_naming(names->d, table, names->numbers, names->needs);
-    }
-    bool is_in_key;
-    TRY(key_needs_type(names, table, &is_in_key));
-    const bool is_typed = names->type != NULL && table->of_type.v == names->type->oid;
-    if ((is_in_key || is_typed) && !dependents__has_relation(names->d, table->id)) {
-        return add_going_relation(names, table);
-    }
-    TRY(add_columns_of_type(names, table));
-    for (const struct policy_def *policy = table->policies; policy != NULL;
-         policy = policy->next) {
-        if (names_type(names, policy->conditions[POLICY_USING]) ||
-            names_type(names, policy->conditions[POLICY_WITH_CHECK])) {
-            TRY(add_policy(names->d, policy, names->needs));
-        }
-    }
-    TRY(dependents__add_triggers_naming(names->d, table, names->numbers, names->needs));
-    TRY(add_checks(arg, cx, table));
-    return add_indexes(arg, cx, table);
-}
-
-/* A type that goes, too, and what depends on it in turn. */
-static enum status
-add_going_type(struct dependents *d, const struct type *type, const char *needs)
-{
-    struct sql_context *cx = session_context(d->session);
-    struct installed_extension *extension;
-    TRY(catalog_extension_of_member(cx, type->oid, &extension));
-    if (extension != NULL) {
-        return dependents__add_extension_with(d, type->oid, needs);
-    }
-    if (type->oid == d->dropped) {
-        return STATUS_OK;
-    }
-    for (unsigned i = 0; i < d->count; i++) {
-        if (d->items[i].type == type->oid) {
-            return STATUS_OK;
-        }
-    }
-    TRY(thread_check_stack(cx->diag));
-    note_start(d);
-    TRY(ddl_lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    dependents__push(d, &(struct dependent){.text = dependents__type_name(cx, type),
-                                            .needs = needs,
-                                            .type = type->oid});
-    return dependents__add_type(d, type);
-}
-
-/* A CHECK that names the type or field goes alone; a default takes its domain with it. */
-static enum status
-add_domain_expressions(const struct type_mentions *names, const struct type *type)
-{
-    struct sql_context *cx = session_context(names->d->session);
-    const struct table_def *domain;
-    TRY(catalog_domain(cx, type, &domain));
-    if (names_type(names, domain->columns[0].default_sql)) {
-        return add_going_type(names->d, type, names->needs);
-    }
-    for (unsigned i = 0; i < domain->constraint_count; i++) {
-        const char *name = domain->constraints[i].name;
-        bool is_going = false;
-        if (!names_type(names, domain->constraints[i].condition)) {
-            continue;
-        }
-        TRY(dependents__has_member(names->d, type->oid, &is_going));
-        if (!is_going) {
-            dependents__add(names->d, &(struct dependent){.text = arena_printf(
-                                                              cx->arena, "constraint %s", name),
-                                                          .needs = names->needs,
-                                                          .table = domain->id,
-                                                          .constraint = name,
-                                                          .is_of_domain = true});
-        }
-    }
-    return STATUS_OK;
-}
-
-static enum status
-add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
-{
-    const struct type_mentions *names = arg;
-    UNUSED(schema);
-    TRY(txn_check(session_context(names->d->session)->txn,
-                  session_context(names->d->session)->diag));
-    const struct type *inner =
-        type->base == NULL && type->multirange != NULL ? type->element_type : type->base;
-    if (inner != NULL && type_named(inner) == names->type) {
-        return add_going_type(names->d, type, names->needs);
-    }
-    return type->base == NULL || type == names->type ? STATUS_OK
-                                                     : add_domain_expressions(names, type);
-}
-
-/* catalog_each_fn */
-static enum status
-add_partitioned(void *arg, struct sql_context *cx, const struct table_def *table)
-{
-    const struct type_mentions *names = arg;
-    UNUSED(cx);
-    const bool is_in_key =
-        table->partitioning != NULL && names_type(names, table->partitioning->expressions);
-    return is_in_key && !is_going(names->d, table->id) ? add_going_relation(names, table)
-                                                       : STATUS_OK;
-}
-
-static enum status
-add_constant_users(struct type_mentions *names, const struct buf *ids)
-{
-    struct sql_context *cx = session_context(names->d->session);
-    TRY(catalog_each_table_of(cx, ids, add_partitioned, names));
-    TRY(catalog_each_table_of(cx, ids, add_checks, names));
-    TRY(catalog_each_table_of(cx, ids, add_indexes, names));
-    for (size_t at = 0; at < ids->size; at += sizeof(uint32_t)) {
-        const struct type *type;
-        uint32_t id;
-        memcpy(&id, ids->data + at, sizeof(id));
-        TRY(catalog_type_by_oid(cx, id, &type));
-        TRY(type != NULL && type->base != NULL ? add_domain_expressions(names, type)
-                                               : STATUS_OK);
-    }
-    return STATUS_OK;
-}
-
-enum status
-dependents__add_constant_users(struct dependents *d, uint32_t id, const char *needs)
-{
-    struct sql_context *cx = session_context(d->session);
-    const char *text = arena_printf(cx->arena, "'%u'::regclass", id);
-    struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
-    TRY(d->cascade ? STATUS_OK : references_check_constants(cx, id, needs));
-    struct buf ids = BUF_EMPTY;
-    enum status status =
-        mentions_find(cx, (struct sought){.ids = {id}, .as_constant = true}, &ids);
-    status = status == STATUS_OK ? add_constant_users(&names, &ids) : status;
-    buf_deinit(&ids);
-    return status;
-}
-
-enum status
-dependents__function_name(struct sql_context *cx, const struct user_function *function,
-                          const char **name_out)
-{
-    if (function->kind == ROUTINE_CAST) {
-        *name_out = dependents__cast_name(cx, function);
-        return STATUS_OK;
-    }
-    struct buf text = BUF_EMPTY;
-    buf_append_text(&text, function->kind == ROUTINE_OPERATOR ? "operator " : "function ");
-    enum status status = user_function_show(cx, function, true, &text);
-    *name_out = arena_strndup(cx->arena, text.data, text.size);
-    buf_deinit(&text);
-    return status;
-}
-
-enum status
-dependents__add_callers(struct dependents *d, uint32_t function, const char *needs)
-{
-    struct sql_context *cx = session_context(d->session);
-    const char *call = arena_printf(cx->arena, STORED_FUNCTION_FORMAT, function);
-    struct type_mentions names = {.d = d, .needs = needs, .numbers = {call, call}};
-    TRY(ddl_lock_object(d->session, function, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    struct mention_users users;
-    struct user_function *one;
-    TRY(mentions_users(cx, (struct sought){.ids = {function}}, &users));
-    TRY(mention_users_functions(cx, &users, &one));
-    for (; one != NULL; one = one->next) {
-        bool calls = user_function_has_part(one, function) ||
-                     (one->func.oid != function && routine_names(&names, one));
-        TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
-    }
-    TRY(catalog_find_functions(cx, &(struct function_search){.oid = function}, &one));
-    if (one != NULL && user_function_is_internal(one)) {
-        const struct type *served =
-            one->func.result->oid == CSTRING_OID ? one->func.args[0] : one->func.result;
-        uint32_t used[BASE_FUNCTION_COUNT];
-        TRY(catalog_type_functions(cx, served, used));
-        TRY(used[BASE_INPUT] == function || used[BASE_OUTPUT] == function
-                ? add_going_type(d, served, needs)
-                : STATUS_OK);
-    }
-    TRY(dependents__add_event_triggers(d, function, needs));
-    TRY(mention_users_each_type(cx, &users, add_domain_of_type, &names));
-    return mention_users_each_table(cx, &users, add_users_of_type, &names);
-}
-
-/* The functions that lie in `schema`, or have the type in a parameter, a default or the
- * result. */
-static enum status
-add_functions(const struct type_mentions *names, const struct mention_users *users,
-              uint32_t schema)
-{
-    struct dependents *d = names->d;
-    const struct type *type = names->type;
-    struct user_function *one;
-    TRY(mention_users_functions(session_context(d->session), users, &one));
-    for (; one != NULL; one = one->next) {
-        bool goes =
-            one->schema == schema || routine_names(names, one) ||
-            type_named(one->func.result) == type ||
-            (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type) ||
-            (one->hints.inverse != 0 && type_named(one->hints.moving.state_type) == type);
-        for (unsigned i = 0; i < one->parameter_count; i++) {
-            goes |= type_named(one->parameters[i].type) == type;
-        }
-        TRY(goes ? dependents__add_routine(d, one, names->needs) : STATUS_OK);
-    }
-    return STATUS_OK;
-}
-
-struct schema_types {
-    struct dependents *d;
-    uint32_t schema;
-    const char *needs;
-};
-
-static enum status
-add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
-{
-    const struct schema_types *of = arg;
-    return schema == of->schema && type_owner(type) == type
-               ? add_going_type(of->d, type, of->needs)
-               : STATUS_OK;
-}
-
-enum status
-dependents__add_types_of(struct dependents *d, uint32_t schema, const char *needs)
-{
-    struct sql_context *cx = session_context(d->session);
-    const char *text = arena_printf(cx->arena, "'%u'::regnamespace", schema);
-    struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
-    TRY(d->cascade ? STATUS_OK : references_check_constants(cx, schema, needs));
-    TRY(dependents__add_extensions_of(d, schema, needs));
-    TRY(add_functions(&names, &(struct mention_users){.are_all = true}, schema));
-    TRY(catalog_each_type(cx, add_type_of_schema, &(struct schema_types){d, schema, needs}));
-    TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return mentions_each_table(cx, (struct sought){.ids = {schema}, .as_constant = true},
-                               add_users_of_type, &names);
-}
-
-static enum status
-add_all_users(struct type_mentions *names, struct sought sought)
-{
-    struct sql_context *cx = session_context(names->d->session);
-    struct mention_users users;
-    TRY(mentions_users(cx, sought, &users));
-    TRY(add_functions(names, &users, 0));
-    TRY(mention_users_each_type(cx, &users, add_domain_of_type, names));
-    return mention_users_each_table(cx, &users, add_users_of_type, names);
-}
-
-enum status
-dependents__add_type(struct dependents *d, const struct type *type)
-{
-    struct sql_context *cx = session_context(d->session);
-    struct type_mentions names = {
-        .d = d,
-        .type = type,
-        .needs = dependents__type_name(cx, type),
-        .numbers = {arena_printf(cx->arena, STORED_TYPE_FORMAT, type->oid),
-                    arena_printf(cx->arena, STORED_TYPE_FORMAT, type->array_type->oid)},
-    };
-    if (type->base == NULL && type->multirange != NULL) {
-        TRY(dependents__add_type(d, type->multirange));
-    }
-    return add_all_users(&names, (struct sought){.ids = {type->oid, type->array_type->oid}});
-}
-
-/* What uses the row type of a relation, or selects one field of it. */
-static enum status
-add_row_users(struct dependents *d, const struct table_def *table, unsigned column_no,
-              const char *needs)
-{
-    struct sql_context *cx = session_context(d->session);
-    const struct type *type;
-    TRY(thread_check_stack(cx->diag));
-    TRY(txn_check(cx->txn, cx->diag));
-    TRY(catalog_used_row_type(cx, table, &type));
-    if (type == NULL || column_no == ANY_COLUMN) {
-        return type == NULL ? STATUS_OK : dependents__add_type(d, type);
-    }
-    const char *field = arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, column_no + 1);
-    struct type_mentions names = {.d = d, .needs = needs, .numbers = {field, field}};
-    return add_all_users(&names, (struct sought){.ids = {type->oid}});
 }
 
 enum status
@@ -989,7 +525,7 @@ dependents__add_member(struct dependents *d, const struct table_def *table, cons
         return dependents__add_extension_with(d, table->id.v, needs);
     }
     struct dependent one = {
-        .text = with_kind(session_context(d->session), table),
+        .text = dependents__with_kind(session_context(d->session), table),
         .needs = needs,
         .table = table->id,
         .is_relation = true,

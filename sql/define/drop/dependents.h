@@ -26,6 +26,7 @@ struct dependent {
     uint32_t foreign;         /* a wrapper, server or user mapping; else 0 */
     uint32_t extension;       /* else 0 */
     uint32_t event_trigger;   /* else 0 */
+    uint32_t collation;       /* else 0 */
     uint32_t schema;          /* else 0 */
     struct object_id policy;  /* else 0 */
     struct object_id trigger; /* else 0 */
@@ -170,7 +171,10 @@ MUST_CHECK enum status dependents__function_name(struct sql_context *cx,
 /* What names the relation in a constant. */
 MUST_CHECK enum status dependents__add_constant_users(struct dependents *d, uint32_t id,
                                                       const char *needs);
-/* The types and functions of a schema that is dropped; `needs`: "schema s". */
+/* Columns, keys and types that have the collation, and the definitions that name it. */
+MUST_CHECK enum status dependents__add_collation_users(struct dependents *d, uint32_t collation,
+                                                       const char *needs);
+/* The types, functions and collations of a schema that is dropped; `needs`: "schema s". */
 MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t schema,
                                                 const char *needs);
 /* A list of those that a message names, in its order. */

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/event_trigger.h"
 #include "sql/catalog/objects/extension.h"
@@ -105,7 +106,7 @@ static bool
 stands_alone(const struct dependent *one)
 {
     return one->function != 0 || one->foreign != 0 || one->extension != 0 ||
-           one->event_trigger != 0 || one->schema != 0;
+           one->event_trigger != 0 || one->collation != 0 || one->schema != 0;
 }
 
 static enum status
@@ -220,6 +221,10 @@ drop_all(const struct dependents *d)
         TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
     }
     for (unsigned i = 0; i < d->count; i++) {
+        const uint32_t collation = d->items[i].collation;
+        TRY(collation == 0 ? STATUS_OK : catalog_drop_collation(cx, collation));
+    }
+    for (unsigned i = 0; i < d->count; i++) {
         TRY(d->items[i].schema == 0 ? STATUS_OK : catalog_drop_schema(cx, d->items[i].schema));
     }
     return STATUS_OK;
@@ -263,6 +268,9 @@ dependents__add_users(struct dependents *d, struct dependent one)
     const struct type *type;
     if (one.event_trigger != 0) {
         return STATUS_OK;
+    }
+    if (one.collation != 0) {
+        return dependents__add_collation_users(d, one.collation, one.text);
     }
     if (one.foreign != 0) {
         return dependents__add_foreign_children(d, one.foreign, one.text);
@@ -323,6 +331,7 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
             .foreign = acl_kind_is_foreign(ref.kind) ? ref.id : 0,
             .extension = ref.kind == ACL_EXTENSION ? ref.id : 0,
             .event_trigger = ref.kind == ACL_EVENT_TRIGGER ? ref.id : 0,
+            .collation = ref.kind == ACL_COLLATION ? ref.id : 0,
             .type = ref.kind == ACL_TYPE || object->relation_kind == RELATION_COMPOSITE ? ref.id
                                                                                         : 0,
             .is_relation = object->relation_kind != 0};

@@ -235,6 +235,9 @@ list_added(struct dependents *d, struct object_address member, const char *needs
     case CLASS_EVENT_TRIGGER:
         one.event_trigger = member.id;
         break;
+    case CLASS_COLLATION:
+        one.collation = member.id;
+        break;
     case CLASS_WRAPPER:
     case CLASS_SERVER:
         one.foreign = member.id;

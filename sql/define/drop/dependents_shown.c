@@ -14,6 +14,7 @@ dependents__id(const struct dependent *one)
            : one->extension != 0     ? one->extension
            : one->foreign != 0       ? one->foreign
            : one->event_trigger != 0 ? one->event_trigger
+           : one->collation != 0     ? one->collation
            : one->schema != 0        ? one->schema
            : one->is_relation        ? one->table.v
                                      : 0;

@@ -4,6 +4,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/define/collation.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/drop/drop_absent.h"
@@ -321,6 +322,8 @@ drop_others(struct sql_session *session, const struct ast_drop *statement,
             TRY(ddl__drop_type(session, statement, i, sink, &exists));
         } else if (statement->other->form == AST_DROP_CAST) {
             TRY(ddl__drop_cast(session, statement, sink, &exists));
+        } else if (statement->other->form == AST_DROP_COLLATION) {
+            TRY(ddl__drop_collation(session, statement, i, sink, &exists));
         } else if (statement->signatures != NULL) {
             TRY(ddl__drop_function(session, statement, i, sink, &exists));
         }

@@ -20,7 +20,6 @@
 #include "sql/session/statements.h"
 #include "sql/session/transaction.h"
 #include "sql/settings/options.h"
-#include "sql/types/collation.h"
 
 struct index_maker {
     struct sql_session *session;
@@ -152,9 +151,8 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
                          SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "an index key of its own table's row type is not supported");
     }
-    m->index.collations[no] = expr->written_collation == NULL
-                                  ? expr_collation(expr)
-                                  : collation_by_name(expr->written_collation)->oid;
+    m->index.collations[no] =
+        expr->written_collation == NULL ? expr_collation(expr) : expr->written_collation->oid;
     expr->written_collation = NULL; /* it is that of the key, also below a bare cast */
     for (struct expr *at = key.written; at != NULL;
          at = expr_is_bare_cast(at) ? at->args[0] : NULL) {
@@ -222,9 +220,8 @@ add_column(struct index_maker *m, unsigned no)
         type = m->table->columns[column->column_no].type;
         (void)add_name(m, ast->name);
     }
-    TRY(bind_check_collation_of(cx, type, NULL, ast->collation));
-    if (ast->collation != NULL) {
-        m->index.collations[no] = collation_by_name(ast->collation)->oid;
+    if (ast->collation.name != NULL) {
+        TRY(bind_collation_of(cx, type, &ast->collation, &m->index.collations[no]));
     }
     column->descending = ast->descending;
     column->nulls_first = ast->nulls_first;

@@ -2,13 +2,13 @@
  * are merged by name, and the table is then made as if the statement had listed them all.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/partition/partition.h"
 #include "sql/func/value_text.h"
 #include "sql/session/notice.h"
 #include "sql/session/session.h"
-#include "sql/types/collation.h"
 
 /* A column that the table inherits. */
 struct merged_column {
@@ -50,12 +50,15 @@ type_text(struct sql_context *cx, const struct column_def *column)
     return kept;
 }
 
-static const char *
-collation_name(const struct column_def *column)
+static enum status
+collation_name(struct sql_context *cx, const struct column_def *column, const char **name_out)
 {
-    const struct collation *collation = collation_by_oid(
-        column->collation != 0 ? column->collation : type_collation(column->type));
-    return collation != NULL ? collation->name : "default";
+    const struct collation *collation;
+    TRY(catalog_collation_by_oid(
+        cx, column->collation != 0 ? column->collation : type_collation(column->type),
+        &collation));
+    *name_out = collation != NULL ? collation->name : "default";
+    return STATUS_OK;
 }
 
 /* `what` is "column" or "inherited column". */
@@ -71,10 +74,12 @@ compare_types(struct sql_context *cx, const char *what, const struct column_def 
         return STATUS_INVALID;
     }
     if (first->collation != other->collation) {
+        const char *one, *two;
+        TRY(collation_name(cx, first, &one));
+        TRY(collation_name(cx, other, &two));
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_COLLATION_MISMATCH,
                   "%s \"%s\" has a collation conflict", what, first->name);
-        diag_detail(cx->diag, "\"%s\" versus \"%s\"", collation_name(first),
-                    collation_name(other));
+        diag_detail(cx->diag, "\"%s\" versus \"%s\"", one, two);
         return STATUS_INVALID;
     }
     return STATUS_OK;

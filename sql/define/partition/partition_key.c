@@ -3,9 +3,9 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/define/partition/partition.h"
-#include "sql/types/collation.h"
 
 #include <strings.h>
 
@@ -96,16 +96,18 @@ static enum status
 take_collation(struct sql_context *cx, const struct table_def *table,
                const struct ast_index_column *ast, struct expr *expr, struct partition_key *key)
 {
-    const char *name = ast->collation != NULL ? ast->collation : expr->written_collation;
-    TRY(bind_check_collation_of(cx, expr->type, NULL, ast->collation));
+    uint32_t named;
+    TRY(bind_collation_of(cx, expr->type, &ast->collation, &named));
+    named =
+        named == 0 && expr->written_collation != NULL ? expr->written_collation->oid : named;
     const uint32_t implied = expr_collation(expr);
-    key->collation = name != NULL   ? collation_by_name(name)->oid
+    key->collation = named != 0     ? named
                      : implied != 0 ? implied
                                     : index_usual_collation(table, key->column_no, key->type);
     for (; expr != NULL; expr = expr_is_bare_cast(expr) ? expr->args[0] : NULL) {
         expr->written_collation = NULL;
     }
-    return STATUS_OK;
+    return references_hold_securable(cx, (struct object_ref){ACL_COLLATION, key->collation, 0});
 }
 
 enum status

@@ -494,7 +494,7 @@ names_collation(const struct table_def *table, const struct index_def *index)
 {
     bool names = false;
     for (unsigned i = 0; i < index->storage.column_count; i++) {
-        names |= index_collation_name(table, index, i) != NULL;
+        names |= index_names_collation(table, index, i);
     }
     return names;
 }

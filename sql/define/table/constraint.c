@@ -290,7 +290,7 @@ index_fault(struct arena *arena, const struct table_def *table, const struct ind
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         const struct index_column *column = &index->storage.columns[i];
         if (column->descending || column->nulls_first || index_class_name(index, i) != NULL ||
-            index_collation_name(table, index, i) != NULL) {
+            index_names_collation(table, index, i)) {
             return arena_printf(
                 arena, "index \"%s\" column number %u does not have default sorting behavior",
                 index->name, i + 1);

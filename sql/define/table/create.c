@@ -22,7 +22,6 @@
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 #include "sql/settings/options.h"
-#include "sql/types/collation.h"
 
 #include <stdio.h>
 
@@ -128,7 +127,8 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     TRY(access_require_type(cx, type, RIGHT_USAGE));
     TRY(added_check_type(cx, type));
     TRY(catalog_hold_domains(cx, type));
-    TRY(bind_check_collation_of(cx, type, NULL, column->collation));
+    uint32_t collation;
+    TRY(bind_collation_of(cx, type, &column->collation, &collation));
     const struct type *info = type;
     if (type_named(info)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
@@ -144,10 +144,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
                                .dimensions = column->type.dimensions,
                                .generated = column->generated != NULL,
                                .not_null = column->not_null || column->serial_bytes != 0};
-    if (column->collation != NULL) {
-        uint32_t oid = collation_by_name(column->collation)->oid;
-        out->collation = oid == type_collation(type) ? 0 : oid;
-    }
+    out->collation = collation == type_collation(type) ? 0 : collation;
     if (column->default_expr != NULL && column->serial_bytes != 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "multiple default values specified for column \"%s\"", column->name);

@@ -4,6 +4,7 @@
  * in the statement: so a copy is made, checked and named as anything else is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/define/index/index.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
@@ -11,7 +12,6 @@
 #include "sql/func/value_text.h"
 #include "sql/parse/parse.h"
 #include "sql/session/session.h"
-#include "sql/types/collation.h"
 
 struct copier {
     struct sql_session *session;
@@ -60,10 +60,11 @@ write_column(struct copier *copier, unsigned no)
     catalog_quote_identifier(column->name, text);
     buf_append_text(text, " ");
     TRY(type_show(&copier->full, column->type, column->typmod, text));
-    const struct collation *collation = collation_by_oid(column->collation);
+    const struct collation *collation;
+    TRY(catalog_collation_by_oid(&copier->full, column->collation, &collation));
     if (collation != NULL) {
         buf_append_text(text, " COLLATE ");
-        catalog_quote_identifier(collation->name, text);
+        TRY(catalog_store_collation_name(&copier->full, collation, text));
     }
     if (column->default_sql != NULL && computed && column->identity == 0) {
         buf_append_text(text, column->generated ? " GENERATED ALWAYS AS (" : " DEFAULT (");

@@ -18,7 +18,6 @@
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 #include "sql/session/transaction.h"
-#include "sql/types/collation.h"
 
 #define DOMAIN_COLLATION_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 would ignore it */
 
@@ -208,8 +207,8 @@ static enum status
 choose_collation(struct sql_context *cx, const struct ast_relation *name,
                  struct new_column *domain)
 {
-    TRY(bind_check_collation_of(cx, domain->type, name->schema, name->name));
-    uint32_t oid = name->name == NULL ? 0 : collation_by_name(name->name)->oid;
+    uint32_t oid;
+    TRY(bind_collation_of(cx, domain->type, name, &oid));
     domain->collation = oid == type_collation(domain->type) ? 0 : oid;
     return domain->collation == 0
                ? STATUS_OK

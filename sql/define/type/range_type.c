@@ -4,6 +4,7 @@
 
 #include "sql/bind/added.h"
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
@@ -12,7 +13,6 @@
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 #include "sql/types/byte_text.h"
-#include "sql/types/collation.h"
 #include "sql/types/name_list.h"
 #include "sql/types/utf8.h"
 
@@ -91,8 +91,9 @@ read_options(struct sql_context *cx, const struct ast_create_range *ast,
                          "range collation specified but subtype does not support collation");
     }
     if (ast->collation.name != NULL) {
-        TRY(bind_check_collation(cx, ast->collation.schema, ast->collation.name));
-        range->options.collation = collation_by_name(ast->collation.name)->oid;
+        const struct collation *collation;
+        TRY(catalog_get_collation(cx, ast->collation.schema, ast->collation.name, &collation));
+        range->options.collation = collation->oid;
     }
     return ast->difference.name == NULL
                ? STATUS_OK

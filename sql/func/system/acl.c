@@ -41,6 +41,7 @@ acl_class_of(int kind)
         {ACL_USER_MAPPING, "user mapping", 0, 0},
         {ACL_EXTENSION, "extension", 0, 0},
         {ACL_EVENT_TRIGGER, "event trigger", 0, 0},
+        {ACL_COLLATION, "collation", 0, 0},
         {ACL_LARGE_OBJECT, "large object", RIGHT_SELECT | RIGHT_UPDATE, 0},
         {'p', "parameter", RIGHT_SET | RIGHT_ALTER_SYSTEM, 0},
     };

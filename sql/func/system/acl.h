@@ -50,6 +50,7 @@ enum acl_kind {
     ACL_USER_MAPPING = 'U',  /* has an owner, but no privileges */
     ACL_EXTENSION = 'E',     /* the same */
     ACL_EVENT_TRIGGER = 'V', /* the same */
+    ACL_COLLATION = 'C',     /* the same */
     ACL_DEFAULTS = 'D',      /* an entry of ALTER DEFAULT PRIVILEGES */
     ACL_ROLE = 'R',          /* has members instead of an ACL */
 };

@@ -175,6 +175,13 @@ DEFINE_ROWS(table_is_visible, 1)
     out->b = visible;
     return STATUS_OK;
 }
+DEFINE_ROWS(collation_is_visible, 1)
+{
+    const struct func_catalog_hooks *hooks = hooks_of(call);
+    return hooks->collation_is_visible == NULL
+               ? func__unsupported(call, "pg_collation_is_visible()")
+               : hooks->collation_is_visible(call->cx, v[0].u32, out);
+}
 DEFINE_ROWS(opclass_is_visible, 1)
 {
     const struct func_catalog_hooks *hooks = hooks_of(call);
@@ -209,7 +216,7 @@ DEFINE_ROWS(type_is_visible, 1)
     out->b = found == type;
     return STATUS_OK;
 }
-/* Collations lie in pg_catalog. */
+/* For the kinds of objects that only pg_catalog has. */
 DEFINE_ROWS(always_true, 1)
 {
     UNUSED(call);

@@ -850,9 +850,8 @@ statement_call(struct sql_session *session, struct run *run, struct sql_sink *si
     TRY(read_arguments(session, run, result, values));
     struct func_call call = {
         .cx = &session->cx, .arena = run->cx.arena, .callee = run->unit->query->procedure};
-    for (unsigned i = 0; i < run->unit->column_count; i++) {
-        call.is_ascii |= query_column_is_ascii(run->unit->query, i);
-    }
+    TRY(query_has_ascii_column(&session->cx, run->unit->query, run->unit->column_count,
+                               &call.is_ascii));
     TRY(call_by_oid(&call, values[0].u32, values + 1, run, NULL, &row));
     return run->unit->outputs != NULL ? send_outputs(run, &row, sink) : STATUS_OK;
 }

@@ -485,6 +485,10 @@ statements__not_built__are_named(void **state)
          "ERROR 0A000: ALTER CONVERSION .. OWNER TO is not supported\n"},
         {"ALTER COLLATION \"C\" OWNER TO pg_monitor",
          "ERROR 0A000: another owner for a built-in object is not supported\n"},
+        {"ALTER COLLATION \"C\" RENAME TO c",
+         "ERROR 0A000: another name or schema for a built-in collation is not supported\n"},
+        {"CREATE COLLATION pg_temp.c FROM \"C\"",
+         "ERROR 0A000: a collation in a temporary schema is not supported\n"},
         {"COMMENT ON STATISTICS s IS NULL",
          "ERROR 0A000: COMMENT ON STATISTICS is not supported\n"},
     };
