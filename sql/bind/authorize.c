@@ -61,7 +61,6 @@ check_need(struct authorizer *a, const struct relation_need *need)
 {
     bool is_met;
     TRY(bind__need_is_met(a->cx, need, &is_met));
-    a->refusal_count += !is_met;
     if (is_met) {
         bind__note_need(a->cx, need);
     } else if (a->refused.id == 0) {
@@ -311,9 +310,7 @@ authorize(struct authorizer *a, struct query *query, bool is_locked)
     for (unsigned i = 0; i < count; i++) {
         const struct range *range = &query->ranges[i];
         bool locks = is_locked || (query->lock.mode != 0 && !range->is_unlocked);
-        const unsigned refused_before = a->refusal_count;
         TRY(authorize_range(a, query, i, locks));
-        query->lacks_privilege |= a->refusal_count > refused_before;
         TRY(range->kind == RANGE_SUBQUERY ? authorize(a, range->subquery, locks) : STATUS_OK);
     }
     query_each_child(query, bind__authorize_child, a);
@@ -351,8 +348,6 @@ query_authorize(struct sql_context *cx, struct query *query)
     }
     query->is_authorized = true;
     if (status == STATUS_OK && a.refused.id != 0) {
-        /* Changes and rules have queries that query_each_child() leaves out. */
-        query->refusal_is_of_children = steps == NULL && query->reads_only;
         status = access_refuse(cx, a.refused, ALL_PRIVILEGES);
     }
     if (query->reads_only && a.binder.effect_count > 0) {

@@ -21,7 +21,6 @@ struct authorizer {
     struct sql_context *cx;
     enum status status;        /* the first failure */
     struct object_ref refused; /* the first relation with a missing privilege; id 0: none */
-    unsigned refusal_count;
     struct binder
         binder; /* of all policies of the statement, so that its limits hold for the sum */
     const struct open_view *tables; /* whose policies are being expanded */

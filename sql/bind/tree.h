@@ -460,9 +460,6 @@ struct query {
     bool is_authorized;  /* query_authorize() has seen it */
     const struct diag
         *refusal; /* of the whole statement: why the role may not run it; or NULL */
-    /* The role may not read one of its ranges. If all such queries can be reached through
-     * query_each_child(), the statement has `refusal_is_of_children`. */
-    bool lacks_privilege, refusal_is_of_children;
     unsigned range_count;
     struct range *ranges;
     unsigned from_count; /* comma list: cross joined */

@@ -1,8 +1,7 @@
 /* dead_arms.c: operands that a constant rules out, and that would count even if no row reached
- * them. PostgreSQL drops them before it looks for aggregates, windows and tables.
+ * them. PostgreSQL drops them before it looks for aggregates and windows.
  *
  *   CASE WHEN 1 = 2 THEN sum(1 / k) END       divides nothing
- *   coalesce(1, (SELECT k FROM secret))       needs no privilege
  *
  * Such an operand becomes NULL. All places of a query are changed alike, because the keys of
  * groups are found again by their expressions.
@@ -13,8 +12,6 @@
 
 struct search {
     struct planner *pl;
-    bool (*is_wanted)(struct expr *operand);
-    bool skips_and; /* PostgreSQL may have made joins of its sub-queries by then */
     bool is_found;
 };
 
@@ -31,7 +28,7 @@ rules_out(const struct search *search, const struct expr *expr, unsigned by, uns
     case EXPR_COALESCE:
         return by < no && plan__always_passes(pl, operand, EXPR_IS_NOT_NULL);
     case EXPR_AND:
-        return !search->skips_and && plan__always_passes(pl, operand, EXPR_IS_FALSE);
+        return plan__always_passes(pl, operand, EXPR_IS_FALSE);
     case EXPR_OR:
         return plan__always_passes(pl, operand, EXPR_IS_TRUE);
     default:
@@ -40,12 +37,23 @@ rules_out(const struct search *search, const struct expr *expr, unsigned by, uns
     }
 }
 
+/* Those of sub-queries do not count. */
+static bool
+has_aggregate(struct expr *expr)
+{
+    bool has = expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW;
+    for (unsigned i = 0; !has && i < expr->arg_count; i++) {
+        has = has_aggregate(expr->args[i]);
+    }
+    return has;
+}
+
 static bool
 is_dead(const struct search *search, const struct expr *expr, unsigned no)
 {
     enum { OPERANDS_MAX = 256 }; /* each is compared with each */
     bool is = false;
-    if (expr->arg_count > 1 && search->is_wanted(expr->args[no])) {
+    if (expr->arg_count > 1 && has_aggregate(expr->args[no])) {
         for (unsigned by = 0; !is && by < MIN(expr->arg_count, OPERANDS_MAX); by++) {
             is = by != no && rules_out(search, expr, by, no);
         }
@@ -90,49 +98,10 @@ without_dead(struct search *search, const struct query *query)
     return search->is_found ? query_copy(&copy, query, 0) : query;
 }
 
-/* Those of sub-queries do not count. */
-static bool
-has_aggregate(struct expr *expr)
-{
-    bool has = expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW;
-    for (unsigned i = 0; !has && i < expr->arg_count; i++) {
-        has = has_aggregate(expr->args[i]);
-    }
-    return has;
-}
-
 void
 plan__drop_dead_aggregates(struct planner *pl)
 {
     if (pl->query->has_aggregates || pl->query->window_count > 0) {
-        pl->query = without_dead(&(struct search){pl, has_aggregate, false, false}, pl->query);
+        pl->query = without_dead(&(struct search){.pl = pl}, pl->query);
     }
-}
-
-/* query_visit_fn */
-static void
-note_refused(void *found, struct query *query)
-{
-    *(bool *)found |= query->lacks_privilege;
-    query_each_child(query, note_refused, found);
-}
-
-static bool
-has_refused_query(struct expr *expr)
-{
-    bool found = false;
-    expr_each_query(expr, note_refused, &found);
-    return found;
-}
-
-bool
-plan__drop_refused_arms(struct planner *pl)
-{
-    if (!pl->query->refusal_is_of_children) {
-        return false;
-    }
-    bool found = false;
-    pl->query = without_dead(&(struct search){pl, has_refused_query, true, false}, pl->query);
-    note_refused(&found, (struct query *)pl->query);
-    return !found;
 }

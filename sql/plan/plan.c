@@ -860,7 +860,7 @@ plan_statement(struct sql_context *cx, const struct query *query, const struct p
     struct plan *plan = memcpy(arena_new(cx->arena, struct plan), start, sizeof(*start));
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     ASSERT(query->is_authorized || cx->roles == NULL);
-    if (query->refusal != NULL && !plan__drop_refused_arms(&pl)) {
+    if (query->refusal != NULL) {
         plan->refusal = query->refusal;
         *plan_out = plan;
         return STATUS_OK;
@@ -924,7 +924,7 @@ enum status
 plan_query_for_values(struct sql_context *cx, const struct query *query,
                       const struct plan *general, struct plan **plan_out)
 {
-    const bool has_call_locks = !general->lacks_partitions && general->refusal == NULL;
+    const bool has_call_locks = !general->lacks_partitions;
     const struct plan start = {.has_values = true,
                                .has_literals = general->partitions == PARTITIONS_NONE,
                                .bound_indexes = general->bound_indexes,

@@ -196,8 +196,6 @@ const struct expr *plan__measure_in_row(struct planner *pl, const struct expr *c
 
 /* ---- dead_arms.c ---- */
 void plan__drop_dead_aggregates(struct planner *pl);
-/* Drops the sub-queries for which privileges are missing. Returns false if one is needed. */
-bool plan__drop_refused_arms(struct planner *pl);
 
 /* ---- dead_operands.c ---- */
 MUST_CHECK enum status plan__drop_dead_operands(struct planner *pl);
