@@ -54,7 +54,8 @@ layout__find_expr(const struct layout *layout, const struct expr *expr)
             return (int)i;
         }
     }
-    for (unsigned i = 0; i < layout->count; i++) {
+    /* The slot of an equal constant is NULL in the grouping sets that lack it. */
+    for (unsigned i = 0; expr->kind != EXPR_CONST && i < layout->count; i++) {
         if (layout->slots[i].range_no == RANGE_NO_EXPR &&
             expr_equal(layout->slots[i].expr, expr) &&
             (expr->kind != EXPR_AGGREGATE || !expr__is_volatile(expr))) {
