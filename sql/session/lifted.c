@@ -71,30 +71,6 @@ read_param(struct sql_context *cx, const struct lifted_param *param, const char 
            value_apply_typmod(type, typmod, false, value_out, cx->arena, &ignored) == STATUS_OK;
 }
 
-/* A type never gets the same object for its labels twice. */
-static uint64_t
-labels_mark_of(const struct type *type)
-{
-    type = type_without_domain(type);
-    uint64_t mark = type->labels != NULL         ? hash_word((uintptr_t)type_labels(type))
-                    : type->element_type != NULL ? labels_mark_of(type->element_type)
-                                                 : 0;
-    for (unsigned i = 0; i < type->field_count; i++) {
-        mark += labels_mark_of(type->fields[i].type);
-    }
-    return mark;
-}
-
-static uint64_t
-labels_mark(const struct lifted *lifted)
-{
-    uint64_t mark = 0;
-    for (unsigned i = 0; i < lifted->count; i++) {
-        mark += labels_mark_of(lifted->params[i].expr->type);
-    }
-    return mark;
-}
-
 /* ---- lifting ---- */
 
 struct lifter {
@@ -357,7 +333,6 @@ lifted_make(struct sql_context *cx, const struct lift_request *request)
         memcpy(lifted->params, l.params.data, l.params.size);
         memcpy(lifted->values, l.values.data, l.values.size);
     }
-    lifted->labels_mark = labels_mark(lifted);
     buf_deinit(&l.params);
     buf_deinit(&l.values);
     shape_deinit(&l.shape);
@@ -392,12 +367,6 @@ static enum literal_use
 use_of(const struct lifted *lifted, unsigned no)
 {
     return lifted->literals[lifted->literals[no].leader_no].use;
-}
-
-bool
-lifted_has_same_labels(const struct lifted *lifted)
-{
-    return lifted->labels_mark == 0 || lifted->labels_mark == labels_mark(lifted);
 }
 
 static bool
@@ -471,5 +440,5 @@ lifted_read(struct sql_context *cx, const struct lifted *lifted, const char *tex
             return NULL;
         }
     }
-    return lifted_has_same_labels(lifted) ? values : NULL;
+    return values;
 }

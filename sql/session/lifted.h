@@ -19,7 +19,6 @@ struct lifted {
     struct lifted_literal *literals;  /* one for each of those */
     struct lifted_node *nodes;        /* the constants that have become parameters */
     struct lifted_key *keys;          /* values that parameters must not take */
-    uint64_t labels_mark;             /* of the enums in their types; 0: there is none */
 };
 
 struct lift_request {
@@ -36,9 +35,6 @@ struct lifted *lifted_make(struct sql_context *cx, const struct lift_request *re
 /* Makes constants of them again. */
 void lifted_undo(const struct lifted *lifted);
 
-/* False if an enum has other labels by now. A transaction that adds one changes the type in
- * place, so a plan's definitions do not tell that. */
-bool lifted_has_same_labels(const struct lifted *lifted);
 /* Returns the highest use of a literal that `text` spells in a way that the plan cannot take,
  * or LITERAL_UNUSED if it fits. `shape` is that of `text`, with the key of the bound text. */
 enum literal_use lifted_misfit(const struct sql_context *cx, const struct lifted *lifted,

@@ -343,7 +343,7 @@ is_usable(const struct sql_session *session, const struct sql_prepared *model)
     for (unsigned i = 0; i < model->count; i++) {
         const struct plan_unit *unit = model->statements[i].unit;
         if (has_shared_plan(model->statements[i].ast) &&
-            !(unit != NULL && unit->lifted != NULL && lifted_has_same_labels(unit->lifted) &&
+            !(unit != NULL && unit->lifted != NULL &&
               (is_current || (prepared__suits_settings(session, unit) &&
                               plan_unit_may_outlive(unit, session))))) {
             return false;

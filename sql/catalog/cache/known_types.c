@@ -2,10 +2,11 @@
  *
  * Types are compared as pointers, also by statements that were planned under different
  * generations of definitions. So an engine has one object for each form that a type has had,
- * made when it is first met and kept until the engine ends. Only added labels change an enum in
- * place, behind an atomic pointer; older sets of labels are kept for those who still read them.
- * Temporary types are kept by their session instead, until that ends.
- * A renamed label gives another form, because others must not see it before its commit.
+ * made when it is first met and kept until the engine ends. Only committed new labels change an
+ * enum in place, behind an atomic pointer; older sets of labels are kept for those who still
+ * read them. Temporary types are kept by their session instead, until that ends.
+ * A renamed label gives another form, because others must not see it before its commit. So does
+ * a new label for the transaction that may have added it.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 
@@ -20,6 +21,7 @@ struct known_type {
     uint32_t database;
     struct type type, array;
     _Atomic(const struct enum_labels *) labels;
+    bool may_be_uncommitted; /* its labels: only transactions with changes have read them */
 };
 
 /* The type or one that was made with it; NULL: none has the oid. */
@@ -121,30 +123,16 @@ catalog__passing_type(struct arena *arena, const struct type_description *of)
     return &make_known(arena, of)->type;
 }
 
+/* Has `a` each label of `b`, with the same value? */
 static bool
-same_labels(const struct enum_labels *a, const struct enum_labels *b)
+labels_cover(const struct enum_labels *a, const struct enum_labels *b)
 {
-    bool same = a != NULL && a->count == b->count;
-    for (unsigned i = 0; same && i < a->count; i++) {
-        same = a->items[i].value == b->items[i].value &&
-               strcmp(a->items[i].name, b->items[i].name) == 0;
+    unsigned k = 0;
+    for (unsigned i = 0; i < a->count && k < b->count; i++) {
+        k += a->items[i].value == b->items[k].value &&
+             strcmp(a->items[i].name, b->items[k].name) == 0;
     }
-    return same;
-}
-
-/* Does no value have another label in `b`? Both are in the order of their values. */
-static bool
-labels_agree(const struct enum_labels *a, const struct enum_labels *b)
-{
-    bool agree = true;
-    for (unsigned i = 0, k = 0; agree && a != NULL && b != NULL && i < a->count; i++) {
-        while (k < b->count && b->items[k].value < a->items[i].value) {
-            k++;
-        }
-        agree = k == b->count || b->items[k].value != a->items[i].value ||
-                strcmp(b->items[k].name, a->items[i].name) == 0;
-    }
-    return agree;
+    return k == b->count;
 }
 
 /* Under catalogs->mu. */
@@ -186,6 +174,41 @@ is_as_described(const struct type *type, const struct type_description *of)
     return same;
 }
 
+/* May a reader of these labels use the form? Committed labels never go, so a form that has
+ * only such labels may have more than the reader knows, and may get more from it. */
+static bool
+suits_labels(const struct known_type *known, const struct enum_labels *labels,
+             bool are_committed)
+{
+    const struct enum_labels *has = atomic_load(&known->labels);
+    if (labels == NULL || has == NULL) {
+        return labels == has;
+    }
+    if (known->may_be_uncommitted) {
+        return has->count == labels->count && labels_cover(has, labels);
+    }
+    return labels_cover(has, labels) || (are_committed && labels_cover(labels, has));
+}
+
+/* Returns the link to the form that suits, or the end of the list. A committed form comes
+ * before any other, because plans and values of other sessions have it. */
+static struct known_type **
+find_form(struct known_type **at, const struct type_description *of,
+          const struct enum_labels *labels, bool are_committed)
+{
+    struct known_type **uncommitted = NULL;
+    for (; *at != NULL; at = &(*at)->next) {
+        if (!is_as_described(&(*at)->type, of) || !suits_labels(*at, labels, are_committed)) {
+            continue;
+        }
+        if (!(*at)->may_be_uncommitted) {
+            return at;
+        }
+        uncommitted = uncommitted != NULL ? uncommitted : at;
+    }
+    return uncommitted != NULL ? uncommitted : at;
+}
+
 /* What a named snapshot says of a type changes nothing for those who read the present. */
 const struct type *
 catalog__know_type(const struct sql_context *cx, const struct type_description *of,
@@ -195,26 +218,22 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
     struct catalogs *catalogs = catalog->catalogs;
     mutex_lock(&catalogs->mu);
     struct known_types *keeper = keeper_of(catalogs, cx, of->oid);
-    struct known_type **first = &keeper->buckets[of->oid % CATALOG_BUCKETS], **at = first;
-    while (*at != NULL && !(is_as_described(&(*at)->type, of) &&
-                            labels_agree(atomic_load(&(*at)->labels), labels))) {
-        at = &(*at)->next;
-    }
+    const bool are_committed = !catalog->has_changes && !catalog->has_own_present;
+    struct known_type **first = &keeper->buckets[of->oid % CATALOG_BUCKETS];
+    struct known_type **at = find_form(first, of, labels, are_committed);
     struct known_type *known = *at != NULL ? *at : make_known(&keeper->arena, of);
     const struct enum_labels *before = atomic_load(&known->labels);
     known->database = cx->database_id; /* a rollback frees an oid for any database */
     if (catalog->is_past) {
         *at = known;
-        labels = before == NULL ? labels : NULL;
     } else {
         *at = known->next;
         known->next = *first; /* catalog_known_type() finds the form that was met last */
         *first = known;
     }
-    if (before != NULL && cx->present != NULL) { /* its labels are outdated */
-        labels = NULL;
-    }
-    if (labels != NULL && !same_labels(before, labels)) {
+    known->may_be_uncommitted =
+        labels != NULL && !are_committed && (before == NULL || known->may_be_uncommitted);
+    if (labels != NULL && (before == NULL || before->count < labels->count)) {
         set_labels(&keeper->arena, known, labels);
     }
     mutex_unlock(&catalogs->mu);
