@@ -41,7 +41,7 @@ bind_collation_of(struct sql_context *cx, const struct type *type,
 bool
 bind__is_stored_text(const struct binder *b)
 {
-    return b->stored_query || b->stored_over != NULL;
+    return b->stored_query || b->stored_over != NULL || b->shows_stored;
 }
 
 enum status
@@ -67,6 +67,14 @@ bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         (*expr_out)->written_collation = collation;
     }
     return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
+}
+
+void
+bind__hide_collation(struct expr *expr)
+{
+    expr->collation = NULL;
+    expr->written_collation =
+        type_collation(expr->type) != 0 ? collation_builtin(COLLATION_DEFAULT) : NULL;
 }
 
 enum { LOWER_OID = 870, UPPER_OID = 871, TRANSLATE_OID = 878 };

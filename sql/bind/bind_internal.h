@@ -161,6 +161,7 @@ struct binder {
     const char *effect;                  /* the first: "nextval()", "SELECT FOR UPDATE" */
     bool no_positions;                   /* the text is not the client's: a column's default */
     const struct table_def *stored_over; /* $n is this table's column n: stored.h */
+    bool shows_stored; /* it binds a stored expression, with or without a table, to show it */
     bool stored_query; /* of a view: names are numbers, as query_show() writes */
     const struct open_view *views;
     bool allows_view_cycles;              /* the query will not run */
@@ -789,6 +790,8 @@ MUST_CHECK enum status bind__locks(struct binder *b, const struct ast_select *as
 /* ---- bind_collate.c ---- */
 MUST_CHECK enum status bind__collate(struct binder *b, struct scope *scope,
                                      const struct ast_expr *ast, struct expr **expr_out);
+/* The operation that gets it as an operand takes no collation from it. */
+void bind__hide_collation(struct expr *expr);
 /* An operation takes the explicit collation of its operands; 42P21 if they differ. */
 MUST_CHECK enum status bind__merge_collations(struct binder *b, struct expr *expr);
 /* Passes the collation of the arguments to the steps of a user's aggregate. */

@@ -284,8 +284,10 @@ pass_argument(struct binder *b, const struct candidate *chosen, const struct ast
         }
     }
     TRY(bind_default(b, parameter, expr_out));
-    return bind__coerce(b, *expr_out, parameter->type, -1, CAST_ASSIGNMENT, ast->position,
-                        expr_out);
+    TRY(bind__coerce(b, *expr_out, parameter->type, -1, CAST_ASSIGNMENT, ast->position,
+                     expr_out));
+    bind__hide_collation(*expr_out); /* only written arguments give the call its collation */
+    return STATUS_OK;
 }
 
 static enum status

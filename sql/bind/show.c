@@ -287,6 +287,13 @@ is_clear(const struct expr *expr, const struct expr *parent)
     }
 }
 
+/* A plan has no collations. The other text in one line is the RETURN of a routine. */
+static bool
+is_of_plan(const struct shower *s)
+{
+    return s->form == EXPR_TEXT_LINE && s->routine == NULL;
+}
+
 /* The COLLATE that is shown right behind `expr`; NULL: none. As in PostgreSQL, one below a cast
  * moves above it. A tree that no stored text has given gets its COLLATE from its calls. */
 static const struct collation *
@@ -297,7 +304,7 @@ written_collation(const struct shower *s, const struct expr *expr)
                    ? expr->written_collation
                    : NULL;
     }
-    if (s->form == EXPR_TEXT_LINE || expr->collation != NULL) {
+    if (is_of_plan(s) || expr->collation != NULL) {
         return NULL;
     }
     return expr->written_collation == NULL && expr->kind == EXPR_CAST && expr->arg_count > 0 &&
@@ -672,8 +679,13 @@ show_in_list(struct shower *s, const struct expr *expr)
     bool negated = expr->op.negated;
     const struct type *type = expr->op.list_type, *wanted = expr->op.func->args[1];
     bool converts = is_array && wanted != type && wanted->category != 'P';
+    /* PostgreSQL has an operator for each pair of integer types, and needs no cast. */
+    const struct expr *left = expr->args[0];
+    const bool widens = left->kind == EXPR_CAST && type_is_integer(type) &&
+                        left->arg_count == 1 && left->args[0]->type->base == NULL &&
+                        type_is_integer(left->args[0]->type);
     show__open(s);
-    TRY(show__inside(s, expr->args[0], is_array, expr));
+    TRY(show__inside(s, left, is_array && !widens, expr));
     const char *sign = negated ? "<>" : "=";
     TRY(expr->op.func->origin != NULL ? show__qualify_sign(s, expr, &sign) : STATUS_OK);
     buf_printf(s->out, " %s %s(",
@@ -880,9 +892,7 @@ write_collation(struct shower *s, const struct expr **call_io)
     const struct expr *call = *call_io;
     unsigned no = 0;
     const struct collation *mark =
-        s->form == EXPR_TEXT_LINE /* a plan has none of columns */
-            ? NULL
-            : call_written_collation(call, s->form == EXPR_TEXT_STORED, &no);
+        is_of_plan(s) ? NULL : call_written_collation(call, s->form == EXPR_TEXT_STORED, &no);
     if (mark == NULL) {
         return STATUS_OK;
     }

@@ -82,6 +82,7 @@ bind_list(struct sql_context *cx, const char *text, const struct table_def *tabl
                        .arena = cx->arena,
                        .no_positions = true,
                        .stored_over = table,
+                       .shows_stored = use != STORED_TO_RUN,
                        .reading =
                            use == STORED_AS_0_6_0 ? READING_AS_0_6_0 : READING_NOT_CHOSEN,
                        .keeps_bare_casts = use == STORED_TO_SHOW};
