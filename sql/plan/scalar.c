@@ -54,8 +54,7 @@ layout__find_expr(const struct layout *layout, const struct expr *expr)
             return (int)i;
         }
     }
-    /* The slot of an equal constant is NULL in the grouping sets that lack it. */
-    for (unsigned i = 0; expr->kind != EXPR_CONST && i < layout->count; i++) {
+    for (unsigned i = 0; i < layout->count; i++) {
         if (layout->slots[i].range_no == RANGE_NO_EXPR &&
             expr_equal(layout->slots[i].expr, expr) &&
             (expr->kind != EXPR_AGGREGATE || !expr__is_volatile(expr))) {
@@ -488,7 +487,10 @@ compile_arguments(struct planner *pl, const struct expr *expr, const struct layo
         return plan__assignment_parts(pl, expr, layout, px);
     }
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        TRY(plan__scalar(pl, expr->args[i], layout, &px->args[i]));
+        /* The slot of an equal constant is NULL in the grouping sets that lack that key. */
+        static const struct layout none = {0};
+        const bool is_constant = expr->args[i]->kind == EXPR_CONST;
+        TRY(plan__scalar(pl, expr->args[i], is_constant ? &none : layout, &px->args[i]));
     }
     return STATUS_OK;
 }

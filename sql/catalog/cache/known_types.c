@@ -2,11 +2,11 @@
  *
  * Types are compared as pointers, also by statements that were planned under different
  * generations of definitions. So an engine has one object for each form that a type has had,
- * made when it is first met and kept until the engine ends. Only committed new labels change an
- * enum in place, behind an atomic pointer; older sets of labels are kept for those who still
- * read them. Temporary types are kept by their session instead, until that ends.
- * A renamed label gives another form, because others must not see it before its commit. So does
- * a new label for the transaction that may have added it.
+ * made when it is first met and kept until the engine ends. Temporary types are kept by their
+ * session instead, until that ends.
+ * Each set of labels gives an enum another form, so nobody sees a label before its commit. An
+ * earlier form also learns the labels that were committed later, behind an atomic pointer,
+ * because its holders may meet their values. Older sets are kept for those who still read them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 
@@ -21,7 +21,7 @@ struct known_type {
     uint32_t database;
     struct type type, array;
     _Atomic(const struct enum_labels *) labels;
-    bool may_be_uncommitted; /* its labels: only transactions with changes have read them */
+    const struct enum_labels *own_labels; /* those that it was made with; NULL: no enum */
 };
 
 /* The type or one that was made with it; NULL: none has the oid. */
@@ -135,9 +135,14 @@ labels_cover(const struct enum_labels *a, const struct enum_labels *b)
     return k == b->count;
 }
 
-/* Under catalogs->mu. */
-static void
-set_labels(struct arena *arena, struct known_type *known, const struct enum_labels *labels)
+static bool
+same_labels(const struct enum_labels *a, const struct enum_labels *b)
+{
+    return a == NULL || b == NULL ? a == b : a->count == b->count && labels_cover(a, b);
+}
+
+static const struct enum_labels *
+copy_labels(struct arena *arena, const struct enum_labels *labels)
 {
     struct enum_labels *copy = arena_new(arena, struct enum_labels);
     struct enum_label *items = arena_array(arena, struct enum_label, labels->count + 1);
@@ -146,7 +151,7 @@ set_labels(struct arena *arena, struct known_type *known, const struct enum_labe
         items[i].name = arena_strdup(arena, labels->items[i].name);
     }
     *copy = (struct enum_labels){labels->count, items};
-    atomic_store(&known->labels, copy); /* pairs with type_labels() */
+    return copy;
 }
 
 /* The oid alone does not tell: ALTER changes a type, and a rollback frees an oid. */
@@ -174,39 +179,16 @@ is_as_described(const struct type *type, const struct type_description *of)
     return same;
 }
 
-/* May a reader of these labels use the form? Committed labels never go, so a form that has
- * only such labels may have more than the reader knows, and may get more from it. */
-static bool
-suits_labels(const struct known_type *known, const struct enum_labels *labels,
-             bool are_committed)
+/* Under catalogs->mu. Gives the labels of a committed form to the earlier forms in a bucket. */
+static void
+pass_labels_on(struct known_type *at, const struct type_description *of, const struct enum_labels *labels)
 {
-    const struct enum_labels *has = atomic_load(&known->labels);
-    if (labels == NULL || has == NULL) {
-        return labels == has;
-    }
-    if (known->may_be_uncommitted) {
-        return has->count == labels->count && labels_cover(has, labels);
-    }
-    return labels_cover(has, labels) || (are_committed && labels_cover(labels, has));
-}
-
-/* Returns the link to the form that suits, or the end of the list. A committed form comes
- * before any other, because plans and values of other sessions have it. */
-static struct known_type **
-find_form(struct known_type **at, const struct type_description *of,
-          const struct enum_labels *labels, bool are_committed)
-{
-    struct known_type **uncommitted = NULL;
-    for (; *at != NULL; at = &(*at)->next) {
-        if (!is_as_described(&(*at)->type, of) || !suits_labels(*at, labels, are_committed)) {
-            continue;
+    for (; at != NULL; at = at->next) {
+        const struct enum_labels *has = atomic_load(&at->labels);
+        if (has != NULL && has->count < labels->count && is_as_described(&at->type, of) && labels_cover(labels, has)) {
+            atomic_store(&at->labels, labels); /* pairs with type_labels() */
         }
-        if (!(*at)->may_be_uncommitted) {
-            return at;
-        }
-        uncommitted = uncommitted != NULL ? uncommitted : at;
     }
-    return uncommitted != NULL ? uncommitted : at;
 }
 
 /* What a named snapshot says of a type changes nothing for those who read the present. */
@@ -218,11 +200,15 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
     struct catalogs *catalogs = catalog->catalogs;
     mutex_lock(&catalogs->mu);
     struct known_types *keeper = keeper_of(catalogs, cx, of->oid);
-    const bool are_committed = !catalog->has_changes && !catalog->has_own_present;
-    struct known_type **first = &keeper->buckets[of->oid % CATALOG_BUCKETS];
-    struct known_type **at = find_form(first, of, labels, are_committed);
+    struct known_type **first = &keeper->buckets[of->oid % CATALOG_BUCKETS], **at = first;
+    while (*at != NULL && !(is_as_described(&(*at)->type, of) && same_labels((*at)->own_labels, labels))) {
+        at = &(*at)->next;
+    }
     struct known_type *known = *at != NULL ? *at : make_known(&keeper->arena, of);
-    const struct enum_labels *before = atomic_load(&known->labels);
+    if (*at == NULL && labels != NULL) {
+        known->own_labels = copy_labels(&keeper->arena, labels);
+        atomic_store(&known->labels, known->own_labels);
+    }
     known->database = cx->database_id; /* a rollback frees an oid for any database */
     if (catalog->is_past) {
         *at = known;
@@ -231,10 +217,8 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
         known->next = *first; /* catalog_known_type() finds the form that was met last */
         *first = known;
     }
-    known->may_be_uncommitted =
-        labels != NULL && !are_committed && (before == NULL || known->may_be_uncommitted);
-    if (labels != NULL && (before == NULL || before->count < labels->count)) {
-        set_labels(&keeper->arena, known, labels);
+    if (labels != NULL && !catalog->has_changes && !catalog->has_own_present) {
+        pass_labels_on(*first, of, known->own_labels);
     }
     mutex_unlock(&catalogs->mu);
     return &known->type;

@@ -1,0 +1,23 @@
+-- A routine that first runs in a transaction with DDL goes on working when an enum has a new label.
+CREATE TYPE m AS ENUM ('a', 'b');
+CREATE DOMAIN d AS m CHECK (VALUE <> 'b');
+CREATE FUNCTION f() RETURNS text LANGUAGE plpgsql AS $$ DECLARE x d := 'a'; BEGIN RETURN x; END $$;
+BEGIN;
+ALTER TYPE m ADD VALUE 'n';
+SELECT f();
+COMMIT;
+SELECT f();
+ALTER TYPE m ADD VALUE 'o';
+BEGIN;
+CREATE TABLE z ();
+SELECT f();
+COMMIT;
+SELECT f();
+BEGIN;
+ALTER TYPE m ADD VALUE 'p';
+SELECT f();
+ROLLBACK;
+SELECT f();
+DROP TABLE z;
+DROP TYPE m CASCADE;
+DROP FUNCTION f;
