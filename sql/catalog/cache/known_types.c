@@ -181,11 +181,13 @@ is_as_described(const struct type *type, const struct type_description *of)
 
 /* Under catalogs->mu. Gives the labels of a committed form to the earlier forms in a bucket. */
 static void
-pass_labels_on(struct known_type *at, const struct type_description *of, const struct enum_labels *labels)
+pass_labels_on(struct known_type *at, const struct type_description *of,
+               const struct enum_labels *labels)
 {
     for (; at != NULL; at = at->next) {
         const struct enum_labels *has = atomic_load(&at->labels);
-        if (has != NULL && has->count < labels->count && is_as_described(&at->type, of) && labels_cover(labels, has)) {
+        if (has != NULL && has->count < labels->count && is_as_described(&at->type, of) &&
+            labels_cover(labels, has)) {
             atomic_store(&at->labels, labels); /* pairs with type_labels() */
         }
     }
@@ -201,7 +203,8 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
     mutex_lock(&catalogs->mu);
     struct known_types *keeper = keeper_of(catalogs, cx, of->oid);
     struct known_type **first = &keeper->buckets[of->oid % CATALOG_BUCKETS], **at = first;
-    while (*at != NULL && !(is_as_described(&(*at)->type, of) && same_labels((*at)->own_labels, labels))) {
+    while (*at != NULL &&
+           !(is_as_described(&(*at)->type, of) && same_labels((*at)->own_labels, labels))) {
         at = &(*at)->next;
     }
     struct known_type *known = *at != NULL ? *at : make_known(&keeper->arena, of);
