@@ -474,6 +474,19 @@ has_hashable_list(const struct px *px)
     return fits;
 }
 
+/* Would PostgreSQL fold it before it looks for the keys of groups? */
+static bool
+is_made_of_constants(const struct expr *expr)
+{
+    bool is =
+        expr->kind == EXPR_CONST || ((expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) &&
+                                     expr__operation_is_immutable(expr));
+    for (unsigned i = 0; is && i < expr->arg_count; i++) {
+        is = is_made_of_constants(expr->args[i]);
+    }
+    return is;
+}
+
 static enum status
 compile_arguments(struct planner *pl, const struct expr *expr, const struct layout *layout,
                   struct px *px)
@@ -489,7 +502,8 @@ compile_arguments(struct planner *pl, const struct expr *expr, const struct layo
     for (unsigned i = 0; i < expr->arg_count; i++) {
         /* The slot of an equal constant is NULL in the grouping sets that lack that key. */
         static const struct layout none = {0};
-        const bool is_constant = expr->args[i]->kind == EXPR_CONST;
+        const bool is_constant = pl->query != NULL && pl->query->grouping_set_count > 0 &&
+                                 is_made_of_constants(expr->args[i]);
         TRY(plan__scalar(pl, expr->args[i], is_constant ? &none : layout, &px->args[i]));
     }
     return STATUS_OK;
