@@ -29,7 +29,7 @@ reads_right(const struct table_def *old, const struct table_def *now,
     for (unsigned i = 0; fits && i < old->column_count; i++) {
         const struct column_def *a = &old->columns[i], *b = &now->columns[i];
         fits = b->dropped ? a->dropped || !plan_needs_column(needs, old->id, i)
-                          : a->type == b->type && a->typmod == b->typmod &&
+                          : type_is_relabeled(a->type, b->type) && a->typmod == b->typmod &&
                                 a->collation == b->collation &&
                                 (column_is_never_null(b) || !column_is_never_null(a));
     }

@@ -282,6 +282,22 @@ open_catalog(struct sql_session *session, struct portal *portal, struct diag *di
     return STATUS_OK;
 }
 
+static enum status
+decode_param(struct sql_session *session, struct portal *portal, const struct type *type,
+             const struct sql_param *param, struct value *value_out, struct diag *diag)
+{
+    /* The bytes are the client's buffer: values keep a copy. */
+    TRY(memory_check_room(param->bytes.size, diag));
+    struct value_source source = {type, -1, arena_copy(&portal->arena, param->bytes)};
+    const struct encoding_map *map = sql_client_map(session);
+    if (param->binary) {
+        return value_receive(&(struct binary_source){type, -1, source.text, map},
+                             &portal->arena, value_out, diag);
+    }
+    TRY(map == NULL ? STATUS_OK : encoding_decode(map, &source.text, &portal->arena, diag));
+    return value_read(&session->cx, &source, &portal->arena, value_out, diag);
+}
+
 /* A name (regclass) and the fields of a row are looked up in the catalog. */
 static enum status
 read_param(struct sql_session *session, struct portal *portal, const struct type *type,
@@ -297,16 +313,15 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
         TRY(open_catalog(session, portal, diag));
         TRY(bind_renew_type(&session->cx, &type));
     }
-    /* The bytes are the client's buffer: values keep a copy. */
-    TRY(memory_check_room(param->bytes.size, diag));
-    struct value_source source = {type, -1, arena_copy(&portal->arena, param->bytes)};
-    const struct encoding_map *map = sql_client_map(session);
-    if (param->binary) {
-        return value_receive(&(struct binary_source){type, -1, source.text, map},
-                             &portal->arena, value_out, diag);
+    const enum status status = decode_param(session, portal, type, param, value_out, diag);
+    if (status != STATUS_INVALID || needs_catalog || !type_can_be_altered(type) ||
+        session->transaction.block == BLOCK_FAILED) {
+        return status;
     }
-    TRY(map == NULL ? STATUS_OK : encoding_decode(map, &source.text, &portal->arena, diag));
-    return value_read(&session->cx, &source, &portal->arena, value_out, diag);
+    diag_clear(diag); /* an enum may have got the label since the statement was prepared */
+    TRY(open_catalog(session, portal, diag));
+    TRY(bind_renew_type(&session->cx, &type));
+    return decode_param(session, portal, type, param, value_out, diag);
 }
 
 /* The binary form of an array names the type of its elements. A client that was told an array

@@ -236,6 +236,8 @@ void type_make_enum(const struct type_description *of, struct type *type, struct
 /* A domain's values are its base type's. What they have to fulfil is the binder's affair. */
 void type_make_domain(const struct type_description *of, struct type *type, struct type *array);
 const struct enum_labels *type_labels(const struct type *type);
+/* Are they one type, or forms of it that differ only in the labels of enums? NULL is fine. */
+bool type_is_relabeled(const struct type *old, const struct type *now);
 /* What a domain, or an array of one, is made of in the end; any other type itself. */
 const struct type *type_without_domain(const struct type *type);
 /* The length or precision that a domain, or an array of one, gives its values; else

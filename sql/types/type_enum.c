@@ -97,3 +97,24 @@ type_make_enum(const struct type_description *of, struct type *type, struct type
                           .labels = of->labels};
     type__make_array(of, type, array);
 }
+
+bool
+type_is_relabeled(const struct type *old, const struct type *now)
+{
+    if (old == now || old == NULL || now == NULL) {
+        return old == now;
+    }
+    bool is = old->oid == now->oid && strcmp(old->name, now->name) == 0 &&
+              old->ops == now->ops && old->collation == now->collation &&
+              old->field_count == now->field_count && type_is_relabeled(old->base, now->base);
+    if (!is || old->base != NULL) {
+        return is;
+    }
+    for (unsigned i = 0; is && i < old->field_count; i++) {
+        const struct type_field *a = &old->fields[i], *b = &now->fields[i];
+        is = a->attribute_no == b->attribute_no && a->typmod == b->typmod &&
+             a->collation == b->collation && strcmp(a->name, b->name) == 0 &&
+             type_is_relabeled(a->type, b->type);
+    }
+    return is && type_is_relabeled(old->element_type, now->element_type);
+}

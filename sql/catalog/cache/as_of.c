@@ -270,28 +270,6 @@ plainer_type(const struct type *type)
     return plainer != type ? plainer : NULL;
 }
 
-/* Are they forms of one type that differ at most in the names of labels? */
-static bool
-is_relabeled(const struct type *old, const struct type *now)
-{
-    if (old == now || old == NULL || now == NULL) {
-        return old == now;
-    }
-    bool is = old->oid == now->oid && strcmp(old->name, now->name) == 0 &&
-              old->ops == now->ops && old->collation == now->collation &&
-              old->field_count == now->field_count && is_relabeled(old->base, now->base);
-    if (!is || old->base != NULL) {
-        return is;
-    }
-    for (unsigned i = 0; is && i < old->field_count; i++) {
-        const struct type_field *a = &old->fields[i], *b = &now->fields[i];
-        is = a->attribute_no == b->attribute_no && a->typmod == b->typmod &&
-             a->collation == b->collation && strcmp(a->name, b->name) == 0 &&
-             is_relabeled(a->type, b->type);
-    }
-    return is && is_relabeled(old->element_type, now->element_type);
-}
-
 /* The rest of the statement knows only present types. A domain that is gone or has become
  * stricter is read as its base type, so that an INSERT checks the old values. */
 static enum status
@@ -303,7 +281,7 @@ keep_type(struct sql_context *now, struct sql_context *then, const struct table_
         if (type->oid >= CATALOG_OBJECT_ID_END) {
             TRY(catalog_type_by_oid(now, type->oid, &present));
         }
-        bool stand = is_relabeled(type, present);
+        bool stand = type_is_relabeled(type, present);
         TRY(stand ? values_stand(now, then, type, &stand) : STATUS_OK);
         if (stand) {
             column->type = present;

@@ -532,7 +532,7 @@ has_columns_of(const struct table_def *old, const struct table_def *newest)
     bool has = old->column_count == newest->column_count;
     for (unsigned i = 0; has && i < newest->column_count; i++) {
         const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
-        has = b->dropped || (a->type == b->type && a->typmod == b->typmod);
+        has = b->dropped || (type_is_relabeled(a->type, b->type) && a->typmod == b->typmod);
     }
     return has;
 }

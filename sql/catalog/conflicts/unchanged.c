@@ -105,9 +105,10 @@ rules_stand(const struct table_def *seen, const struct table_def *now)
     }
     for (unsigned i = 0; i < now->column_count; i++) {
         const struct column_def *a = &seen->columns[i], *b = &now->columns[i];
-        if (a->not_null != b->not_null || a->dropped != b->dropped || a->type != b->type ||
-            a->typmod != b->typmod || a->collation != b->collation ||
-            !same_text(a->name, b->name) || !same_text(a->default_sql, b->default_sql)) {
+        if (a->not_null != b->not_null || a->dropped != b->dropped ||
+            !type_is_relabeled(a->type, b->type) || a->typmod != b->typmod ||
+            a->collation != b->collation || !same_text(a->name, b->name) ||
+            !same_text(a->default_sql, b->default_sql)) {
             return false;
         }
     }
