@@ -609,8 +609,8 @@ static const char *const formats[] = {
     "SELECT id FROM t WHERE m = #s OR tableoid = #s::regclass",
     "UPDATE t SET m = #s WHERE id = #k AND (m IS NULL OR m < #s) RETURNING m, '(#k,a)'::pair",
     "SET a.b = #n; SET a.c = #s; SELECT current_setting('a.b'), current_setting('a.c')",
-    "SET a.b = - #n; SET search_path = #s, #s; SELECT current_setting('a.b'), "
-    "current_schemas(false)",
+    ("SET a.b = - #n; SET search_path = #s, #s; SELECT current_setting('a.b'), "
+     "current_schemas(false)"),
     "SET work_mem = #n",
     "SET TIME ZONE INTERVAL '#o' HOUR; SELECT current_setting('TimeZone')",
     "SELECT set_config('a.b#o', #s, false); SELECT current_setting('a.b#o', true)",
@@ -822,8 +822,7 @@ limit_or_offset__vary__answer_as_with_own_plans(void **state)
         "SELECT id FROM t WHERE id = #o LIMIT #n OFFSET -#o + 2",
         "SELECT k FROM t ORDER BY k OFFSET #k FETCH FIRST #s ROWS WITH TIES",
         "SELECT max(id) FROM t UNION SELECT id FROM p ORDER BY 1 LIMIT #k",
-        "SELECT * FROM (SELECT id FROM p ORDER BY id LIMIT #k OFFSET #n) s ORDER BY id LIMIT "
-        "#o",
+        "SELECT * FROM (SELECT id FROM p ORDER BY 1 LIMIT #k OFFSET #n) s ORDER BY 1 LIMIT #o",
         "SELECT (SELECT id FROM t ORDER BY id OFFSET #k LIMIT #o), EXISTS (TABLE p LIMIT #n)",
         "SELECT * FROM h WHERE id = #o ORDER BY k, v LIMIT #k FOR UPDATE",
     };
