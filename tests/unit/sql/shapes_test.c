@@ -614,8 +614,8 @@ static const char *const formats[] = {
     "SET work_mem = #n",
     "SET TIME ZONE INTERVAL '#o' HOUR; SELECT current_setting('TimeZone')",
     "SELECT set_config('a.b#o', #s, false); SELECT current_setting('a.b#o', true)",
-    "SELECT sum(k) OVER (ORDER BY id ROWS #o PRECEDING), max(k) OVER (ORDER BY id ROWS #o "
-    "PRECEDING) FROM t",
+    ("SELECT sum(k) OVER (ORDER BY id ROWS #o PRECEDING), max(k) OVER (ORDER BY id ROWS #o "
+     "PRECEDING) FROM t"),
     "SELECT id, sum(k) OVER (ORDER BY n RANGE #n PRECEDING) FROM t",
     "SELECT k + #o, k * #o, sum(id + #o) FROM t GROUP BY CUBE (k, k + #o) ORDER BY 1, 2, 3",
     "SELECT count(*) FROM t TABLESAMPLE BERNOULLI (#n) REPEATABLE (#o)",
