@@ -2,8 +2,9 @@
 # cut_answers_test.sh: a statement whose primary is lost in the middle of a long answer runs again, and its client gets each row
 # once. It does not run again if it has crashed that primary, or if the answer is beyond rustydb.replay_limit. A preloaded library
 # is the fault point. After its cbrt(2) long answers are slow, and after cbrt(3) they stop, both in the middle of a message.
-# Its cbrt(1) crashes during such a write, and its cbrt(4) at once. After cbrt(5) no write succeeds from that moment on,
-# and the crash takes longer than an election.
+# Its cbrt(1) crashes during such a write, and its cbrt(4) at once. cbrt(5) is like cbrt(3), but no write succeeds once cbrt(1)
+# has been called, and the crash takes longer than an election. Until that call the peers stay in reach, because a statement
+# asks a majority before it runs.
 source "$(dirname "$0")/replay_lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
 ulimit -c 0
@@ -16,7 +17,7 @@ cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "bu
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
-static atomic_int mode, calls;
+static atomic_int mode, calls, is_cut_off;
 /* Other threads send long messages to peers, such as the counts for a node that has just returned. */
 static int is_lane(void) {
     char name[16] = "";
@@ -24,19 +25,19 @@ static int is_lane(void) {
     return strncmp(name, "lane", 4) == 0;
 }
 ssize_t send(int fd, const void *data, size_t size, int flags) {
-    if (mode == 5 && calls > 1) return usleep(2000), errno = EAGAIN, -1;
-    if (mode != 0 && size > 2001 && is_lane() && (mode == 3 || calls < 20)) {
+    if (is_cut_off) return usleep(2000), errno = EAGAIN, -1;
+    if (mode != 0 && size > 2001 && is_lane() && (mode >= 3 || calls < 20)) {
         const int call = calls++;
         usleep(2000);
         if (call == 1) close(creat(WORK "/half", 0600));
-        if (call % 2 == 1 || (mode == 3 && call > 0)) return errno = EAGAIN, -1;
+        if (call % 2 == 1 || (mode >= 3 && call > 0)) return errno = EAGAIN, -1;
         size = 2001;
     }
     return sendto(fd, data, size, flags, NULL, 0);
 }
 double cbrt(double x) {
     while (x == 1 && calls < 2) usleep(1000);
-    if (x == 1 && mode == 5) usleep(1500000);
+    if (x == 1 && mode == 5) is_cut_off = 1, usleep(1500000);
     if (x == 1 || x == 4) *(volatile int *)8 = 0;
     if (access(WORK "/half", F_OK) != 0) mode = x;
     return x;
