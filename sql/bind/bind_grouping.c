@@ -200,6 +200,57 @@ bind__group_by(struct binder *b, struct scope *scope, const struct ast_select *a
     return STATUS_OK;
 }
 
+/* Would PostgreSQL fold it before it looks for the keys of groups? */
+static bool
+is_made_of_constants(const struct expr *expr)
+{
+    bool is =
+        expr->kind == EXPR_PARAM || (expr->kind != EXPR_COLUMN && expr->kind != EXPR_SET_CALL &&
+                                     expr__operation_is_immutable(expr));
+    for (unsigned i = 0; is && i < expr->arg_count; i++) {
+        is = is_made_of_constants(expr->args[i]);
+    }
+    return is;
+}
+
+static struct expr *
+bare(struct expr *expr)
+{
+    return (struct expr *)expr_without_bare_casts(expr);
+}
+
+/* A key of a window stands for the first target that equals it. */
+static void
+mark_window_keys(struct binder *b, const struct query *query, struct expr **keys,
+                 unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        unsigned t = 0;
+        while (t < query->target_count &&
+               !bind__are_equal(b, query->targets[t].expr, keys[i])) {
+            t++;
+        }
+        bare(keys[i])->is_constant_key =
+            t < query->target_count && bare(query->targets[t].expr)->is_constant_key;
+    }
+}
+
+void
+bind__mark_constant_keys(struct binder *b, const struct query *query)
+{
+    bool has_any = false;
+    for (unsigned i = 0; query->grouping_set_count > 0 && i < query->group_count; i++) {
+        struct expr *key = bare(query->targets[query->group_targets[i]].expr);
+        key->is_constant_key = is_made_of_constants(key);
+        has_any |= key->is_constant_key;
+    }
+    for (unsigned i = 0; has_any && i < query->window_count; i++) {
+        const struct window *window = query->windows[i];
+        mark_window_keys(b, query, window->partition, window->partition_count);
+        mark_window_keys(b, query, window->order_by, window->order_count);
+    }
+}
+
 /* Whether its arguments are groups is known once all is bound: bind__check_groups(). */
 enum status
 bind__grouping(struct binder *b, struct scope *scope, const struct ast_expr *ast,

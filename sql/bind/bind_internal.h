@@ -831,6 +831,9 @@ struct query *bind__wrap(struct binder *b, struct query *query);
 /* ---- bind_grouping.c: GROUP BY ---- */
 MUST_CHECK enum status bind__group_by(struct binder *b, struct scope *scope,
                                       const struct ast_select *ast);
+/* A key is NULL in the grouping sets that lack it. A constant or a parameter that only equals a
+ * key is not, so this marks the places that mean the key. Windows must have been bound. */
+void bind__mark_constant_keys(struct binder *b, const struct query *query);
 MUST_CHECK enum status bind__grouping(struct binder *b, struct scope *scope,
                                       const struct ast_expr *ast, struct expr **expr_out);
 

@@ -451,6 +451,7 @@ bind_core(struct binder *b, struct scope *scope, const struct ast_select *ast,
     TRY(bind__order_by(b, scope, ast));
     TRY(bind__group_by(b, scope, ast));
     bind__window_set_keys(b, query);
+    bind__mark_constant_keys(b, query);
     TRY(bind__limit(b, scope, ast));
     TRY(bind__check_round(b, query));
     return bind__check_groups(b, query);

@@ -65,6 +65,7 @@ struct changed_view;
 
 struct expr {
     enum expr_kind kind;
+    bool is_constant_key; /* of a grouping set: see bind__mark_constant_keys() */
     const struct type *type;
     int32_t typmod;
     int position;                      /* in the text, 1-based; 0: none */

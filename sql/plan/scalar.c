@@ -44,6 +44,12 @@ layout__find(const struct layout *layout, unsigned range_no, unsigned column_no)
     return find_slot(layout, 0, range_no, column_no);
 }
 
+static bool
+is_constant_key(const struct expr *expr)
+{
+    return expr_without_bare_casts(expr)->is_constant_key;
+}
+
 /* Of equal slots its own one comes first. Each aggregate over a volatile call is computed by
  * itself. */
 int
@@ -57,6 +63,7 @@ layout__find_expr(const struct layout *layout, const struct expr *expr)
     for (unsigned i = 0; i < layout->count; i++) {
         if (layout->slots[i].range_no == RANGE_NO_EXPR &&
             expr_equal(layout->slots[i].expr, expr) &&
+            is_constant_key(layout->slots[i].expr) == is_constant_key(expr) &&
             (expr->kind != EXPR_AGGREGATE || !expr__is_volatile(expr))) {
             return (int)i;
         }
@@ -474,19 +481,6 @@ has_hashable_list(const struct px *px)
     return fits;
 }
 
-/* Would PostgreSQL fold it before it looks for the keys of groups? */
-static bool
-is_made_of_constants(const struct expr *expr)
-{
-    bool is =
-        expr->kind == EXPR_CONST || ((expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) &&
-                                     expr__operation_is_immutable(expr));
-    for (unsigned i = 0; is && i < expr->arg_count; i++) {
-        is = is_made_of_constants(expr->args[i]);
-    }
-    return is;
-}
-
 static enum status
 compile_arguments(struct planner *pl, const struct expr *expr, const struct layout *layout,
                   struct px *px)
@@ -500,11 +494,7 @@ compile_arguments(struct planner *pl, const struct expr *expr, const struct layo
         return plan__assignment_parts(pl, expr, layout, px);
     }
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        /* The slot of an equal constant is NULL in the grouping sets that lack that key. */
-        static const struct layout none = {0};
-        const bool is_constant = pl->query != NULL && pl->query->grouping_set_count > 0 &&
-                                 is_made_of_constants(expr->args[i]);
-        TRY(plan__scalar(pl, expr->args[i], is_constant ? &none : layout, &px->args[i]));
+        TRY(plan__scalar(pl, expr->args[i], layout, &px->args[i]));
     }
     return STATUS_OK;
 }

@@ -1,4 +1,4 @@
--- A constant that is a key of a grouping set is not NULL as an operand.
+-- A constant or a parameter that only equals a key of a grouping set is not NULL.
 CREATE TABLE g (k int);
 INSERT INTO g VALUES (1), (2);
 SELECT 0, 3 + 0, 1, k + 0, count(*) FROM g GROUP BY ROLLUP (1, k) ORDER BY 5, 4, grouping(0);
@@ -8,6 +8,23 @@ SELECT 1 AS one, k, count(*) OVER (PARTITION BY 1) FROM g GROUP BY ROLLUP (1, k)
 SELECT 1 + 1, (1 + 1) * 2, upper('x') || k, upper('x') FROM g GROUP BY ROLLUP (1 + 1, k), upper('x') ORDER BY k, grouping(1 + 1);
 SELECT c, c + 1 FROM (SELECT 0 AS c FROM g) s GROUP BY ROLLUP (c) ORDER BY 1;
 SELECT * FROM (SELECT 0 AS c, 2 + 0 AS d FROM g GROUP BY ROLLUP (1)) s WHERE c IS NULL;
+SELECT 1, k, sum(1) OVER (), nth_value(k, 1) OVER (ORDER BY k), ntile(1) OVER () FROM g GROUP BY ROLLUP (1, k) ORDER BY k, grouping(1);
+SELECT true, count(*) FILTER (WHERE true) OVER () FROM g GROUP BY ROLLUP (1) HAVING true ORDER BY 1;
+SELECT 1, generate_series(1, 2) FROM g GROUP BY ROLLUP (1) ORDER BY grouping(1), 2;
+SELECT 1, 1 FROM g GROUP BY ROLLUP (1) ORDER BY 1;
+SELECT 1, 1 FROM g GROUP BY ROLLUP (2) ORDER BY 2;
+SELECT coalesce(1, 2), coalesce(1, 2) + 1, ARRAY[1], ARRAY[1] || 2 FROM g GROUP BY ROLLUP (1, 3) ORDER BY 1, 3;
+SELECT k, grouping(1 + 1), (1 + 1) * 2 FROM g GROUP BY ROLLUP (1 + 1, k) ORDER BY 1, 2;
+PREPARE tagged (int) AS SELECT $1, $1 + 1, sum($1) OVER (), count(*) OVER (PARTITION BY $1) FROM g GROUP BY ROLLUP (1, k) ORDER BY 4;
+EXECUTE tagged (4);
+DEALLOCATE tagged;
+CREATE VIEW tags AS SELECT 1 AS one, sum(1) OVER () AS total FROM g GROUP BY ROLLUP (1);
+SELECT one + 1, total FROM tags ORDER BY 1;
+DROP VIEW tags;
+CREATE TABLE wide (n numeric, t varchar(5));
+INSERT INTO wide SELECT 3, 'x' FROM g GROUP BY ROLLUP (1, 2) RETURNING 0;
+SELECT * FROM wide ORDER BY 1, 2;
+DROP TABLE wide;
 INSERT INTO g SELECT 9 FROM g GROUP BY ROLLUP (1);
 SELECT k FROM g ORDER BY k;
 DROP TABLE g;
