@@ -95,9 +95,10 @@ struct sql_context {
     struct txn *txn;     /* NULL while binding outside one */
     struct arena *arena; /* of the statement */
     struct diag *diag;
-    struct rng *rng;      /* of the session: random() */
-    bool *rng_is_seeded;  /* by setseed(); NULL: nobody asks */
-    int64_t txn_start_us; /* now(): microseconds since 2000-01-01 UTC */
+    struct rng *rng;       /* of the session: random() */
+    bool *rng_is_seeded;   /* by setseed(); NULL: nobody asks */
+    bool *has_added_label; /* to an enum, in the client's present statement; NULL: no client */
+    int64_t txn_start_us;  /* now(): microseconds since 2000-01-01 UTC */
     int64_t statement_start_us;
     bool now_was_read;          /* by a text such as 'today' */
     bool style_was_read;        /* by the text of a date, a time or an interval */

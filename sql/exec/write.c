@@ -548,6 +548,41 @@ encode_with_composites(struct row_writer *writer, const struct sql_context *cx)
     return STATUS_OK;
 }
 
+/* A value without a label has no binary form, however deep it lies in arrays and rows. Other
+ * reasons against that form do not matter here. */
+static enum status
+check_labels_of(struct row_writer *writer, struct sql_context *cx, unsigned column_no)
+{
+    const struct type *type = writer->table->columns[column_no].type;
+    struct value value;
+    TRY(catalog_renew_type(cx, &type));
+    TRY(row_writer__value(writer, cx, column_no, &writer->fitted.arena, &value));
+    struct diag diag = {0};
+    const enum status status = value_send(type, &value, NULL, &writer->tuple, &diag);
+    if (status != STATUS_OK &&
+        strcmp(diag.sqlstate, SQLSTATE_UNSAFE_NEW_ENUM_VALUE_USAGE) == 0) {
+        *cx->diag = diag;
+        return status;
+    }
+    return STATUS_OK;
+}
+
+/* A new label of an enum may be used at once, so a variable of a routine can keep its value
+ * beyond the rollback of the label. */
+static enum status
+check_labels(struct row_writer *writer, struct sql_context *cx)
+{
+    scratch__reset(&writer->fitted);
+    for (unsigned i = 0; i < writer->table->column_count; i++) {
+        const struct column_def *column = &writer->table->columns[i];
+        if (!writer->values[i].is_null && !column->dropped &&
+            type_can_be_altered(column->type)) {
+            TRY(check_labels_of(writer, cx, i));
+        }
+    }
+    return STATUS_OK;
+}
+
 /* NOT NULL, the CHECKs from `first_check` on, and the tuple. */
 static inline enum status
 check_and_encode(struct row_writer *writer, struct sql_context *cx, unsigned first_check,
@@ -559,6 +594,9 @@ check_and_encode(struct row_writer *writer, struct sql_context *cx, unsigned fir
                      !table->columns[i].dropped)) {
             return null_violation(writer, cx, i);
         }
+    }
+    if (UNLIKELY(cx->has_added_label != NULL && *cx->has_added_label)) {
+        TRY(check_labels(writer, cx));
     }
     TRY(run_checks(writer, cx, first_check));
     TRY(writer->router != NULL && !writer->updates ? check_bounds(writer, cx) : STATUS_OK);

@@ -282,10 +282,23 @@ open_catalog(struct sql_session *session, struct portal *portal, struct diag *di
     return STATUS_OK;
 }
 
+/* A name (regclass), the fields of a row and the labels of an enum are looked up in the
+ * catalog. */
 static enum status
-decode_param(struct sql_session *session, struct portal *portal, const struct type *type,
-             const struct sql_param *param, struct value *value_out, struct diag *diag)
+read_param(struct sql_session *session, struct portal *portal, const struct type *type,
+           const struct sql_param *param, struct value *value_out, struct diag *diag)
 {
+    if (session->transaction.block == BLOCK_NONE &&
+        strchr("ADR", type->category) != NULL) { /* 'now', before its transaction */
+        session->cx.txn_start_us = session->cx.session_hooks->now_us(&session->cx);
+    }
+    bool needs_catalog = (!param->binary && type_is_named(type_named(type))) ||
+                         type_named(type) == TYPE_ACLITEM || type_is_row(type_named(type)) ||
+                         type_can_be_altered(type);
+    if (needs_catalog && session->transaction.block != BLOCK_FAILED) {
+        TRY(open_catalog(session, portal, diag));
+        TRY(present_types_renew(&session->present_types, &session->cx, &type));
+    }
     /* The bytes are the client's buffer: values keep a copy. */
     TRY(memory_check_room(param->bytes.size, diag));
     struct value_source source = {type, -1, arena_copy(&portal->arena, param->bytes)};
@@ -296,32 +309,6 @@ decode_param(struct sql_session *session, struct portal *portal, const struct ty
     }
     TRY(map == NULL ? STATUS_OK : encoding_decode(map, &source.text, &portal->arena, diag));
     return value_read(&session->cx, &source, &portal->arena, value_out, diag);
-}
-
-/* A name (regclass) and the fields of a row are looked up in the catalog. */
-static enum status
-read_param(struct sql_session *session, struct portal *portal, const struct type *type,
-           const struct sql_param *param, struct value *value_out, struct diag *diag)
-{
-    if (session->transaction.block == BLOCK_NONE &&
-        strchr("ADR", type->category) != NULL) { /* 'now', before its transaction */
-        session->cx.txn_start_us = session->cx.session_hooks->now_us(&session->cx);
-    }
-    bool needs_catalog = (!param->binary && type_is_named(type_named(type))) ||
-                         type_named(type) == TYPE_ACLITEM || type_is_row(type_named(type));
-    if (needs_catalog && session->transaction.block != BLOCK_FAILED) {
-        TRY(open_catalog(session, portal, diag));
-        TRY(bind_renew_type(&session->cx, &type));
-    }
-    const enum status status = decode_param(session, portal, type, param, value_out, diag);
-    if (status != STATUS_INVALID || needs_catalog || !type_can_be_altered(type) ||
-        session->transaction.block == BLOCK_FAILED) {
-        return status;
-    }
-    diag_clear(diag); /* an enum may have got the label since the statement was prepared */
-    TRY(open_catalog(session, portal, diag));
-    TRY(bind_renew_type(&session->cx, &type));
-    return decode_param(session, portal, type, param, value_out, diag);
 }
 
 /* The binary form of an array names the type of its elements. A client that was told an array

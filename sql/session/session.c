@@ -183,6 +183,7 @@ fill_context(struct sql_session *session)
         .arena = &session->statement,
         .rng = &session->rng,
         .rng_is_seeded = &session->rng_is_seeded,
+        .has_added_label = &session->has_added_label,
         .key_events = &session->foreign_keys.events,
         .temporary = &session->temporary,
         .changed = &session->changes.ids,

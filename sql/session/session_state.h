@@ -17,6 +17,7 @@
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/kept_statistics.h"
 #include "sql/session/notify/notify.h"
+#include "sql/session/present_types.h"
 #include "sql/session/routine/routine_effects.h"
 #include "sql/session/run.h"
 #include "sql/session/trace.h"
@@ -259,8 +260,10 @@ struct sql_session {
     struct sql_end client, server;
     struct rng rng, sampling_rng; /* of random(), and of ANALYZE */
     bool rng_is_seeded;           /* by setseed() */
+    bool has_added_label;         /* see sql_context */
     struct trace trace;
     struct activity activity;
+    struct present_types present_types;
 
     bool is_of_node;    /* as in its options */
     bool has_caught_up; /* or has tried to, before its first read on a replica */

@@ -147,6 +147,7 @@ statement_alter_enum(struct sql_session *session, struct run *run, struct sql_si
         }
         place += statement->is_after;
     }
+    *cx->has_added_label = true;
     return catalog_add_enum_label(cx, type, place, statement->label);
 }
 

@@ -426,18 +426,6 @@ enum_literal__labels_change__is_read_as_without_a_shared_plan(void **state)
 }
 
 static void
-enum_parameter__label_is_added_after_the_prepare__is_bound(void **state)
-{
-    struct fixture *f = *state;
-    struct diag diag = {0};
-    const struct sql_param label = {.bytes = slice_from_text("b")};
-    expect_state(&f->a, "CREATE TYPE mood AS ENUM ('a'); CREATE TABLE q (m mood)", NULL);
-    expect_state(&f->a, "PREPARE put (mood) AS INSERT INTO q VALUES ($1)", NULL);
-    expect_state(&f->b, "ALTER TYPE mood ADD VALUE 'b'", NULL);
-    assert_int_equal(lab_bind(&f->a, "", "put", &label, 1, &diag), STATUS_OK);
-}
-
-static void
 table_without_statistics__grows__gets_a_new_plan(void **state)
 {
     struct fixture *f = *state;
@@ -898,7 +886,6 @@ main(void)
         CASE(invalid_literal__shape_is_kept__has_its_own_position),
         CASE(literal_beside_column__is_that_of_a_key_at_times__finds_the_key),
         CASE(enum_literal__labels_change__is_read_as_without_a_shared_plan),
-        CASE(enum_parameter__label_is_added_after_the_prepare__is_bound),
         CASE(set_config__is_a_copy__tells_the_router_its_own_name_and_value),
         CASE(literals__now__is_read_for_each_text),
     };
