@@ -37,6 +37,14 @@ rules_out(const struct search *search, const struct expr *expr, unsigned by, uns
     }
 }
 
+/* Of two operands that rule each other out, the first one stays. */
+static bool
+prevails(const struct search *search, const struct expr *expr, unsigned one, unsigned other)
+{
+    return rules_out(search, expr, one, other) &&
+           (one < other || !rules_out(search, expr, other, one));
+}
+
 /* Those of sub-queries do not count. */
 static bool
 has_aggregate(struct expr *expr)
@@ -55,7 +63,7 @@ is_dead(const struct search *search, const struct expr *expr, unsigned no)
     bool is = false;
     if (expr->arg_count > 1 && has_aggregate(expr->args[no])) {
         for (unsigned by = 0; !is && by < MIN(expr->arg_count, OPERANDS_MAX); by++) {
-            is = by != no && rules_out(search, expr, by, no);
+            is = by != no && prevails(search, expr, by, no);
         }
     }
     return is;
