@@ -492,6 +492,21 @@ add_arm(struct index_scan_node *scan, const struct index_arm *arm,
     return STATUS_OK;
 }
 
+/* An arm whose bound fails may have any row of the frame. The filter raises the error again if
+ * a row gets as far as that term. */
+static enum status
+add_arm_or_frame(struct index_scan_node *scan, const struct index_arm *arm,
+                 const struct index_range *frame)
+{
+    const enum status status = add_arm(scan, arm, frame);
+    if (status == STATUS_OK || !exec__may_repeat(scan->node.ex, NULL, 0)) {
+        return status;
+    }
+    diag_clear(scan->node.ex->cx->diag);
+    key_ranges__add(&scan->arms, frame, frame, &scan->key_room.arena);
+    return STATUS_OK;
+}
+
 static enum status
 make_arms(struct index_scan_node *scan)
 {
@@ -504,7 +519,7 @@ make_arms(struct index_scan_node *scan)
     for (unsigned i = 0; i < bounds->arm_count && !scan->ended; i++) {
         buf_clear(&scan->low);
         TRY(encode_equal(scan, &scan->ended));
-        TRY(add_arm(scan, &bounds->arms[i], &frame));
+        TRY(add_arm_or_frame(scan, &bounds->arms[i], &frame));
     }
     key_ranges__merge(&scan->arms);
     return STATUS_OK;

@@ -16,6 +16,39 @@ struct arm_terms {
     const struct expr *list, *low, *high;
 };
 
+/* expr_visit_fn */
+static void
+note_variable(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_COLUMN || expr->kind == EXPR_PARAM;
+}
+
+/* expr_visit_fn: a call of a routine, or a domain, which may call one, on a varying value. */
+static void
+note_routine(void *found, struct expr *expr, unsigned depth)
+{
+    if ((expr->kind == EXPR_FUNC && expr->op.user_call != NULL) ||
+        (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN)) {
+        expr_walk(expr, depth, note_variable, found);
+    }
+}
+
+/* The scan computes all bounds ahead, and cannot take back the error of a routine. */
+static bool
+may_compute_ahead(const struct scan_request *request, const struct key_arms *arms,
+                  const struct expr *term)
+{
+    const struct index_key *key = &arms->keys->columns[arms->no];
+    bool calls = false;
+    for (unsigned i = 0; i < term->arg_count; i++) {
+        if (plan__find_key(term->args[i], request->range_no, key) == NULL) {
+            expr_walk(term->args[i], 0, note_routine, &calls);
+        }
+    }
+    return !calls;
+}
+
 static bool
 find_terms(const struct scan_request *request, const struct key_arms *arms,
            const struct expr *arm, struct arm_terms *terms)
@@ -23,6 +56,9 @@ find_terms(const struct scan_request *request, const struct key_arms *arms,
     const struct expr *all = expr__flatten(request->pl->cx->arena, arm, EXPR_AND);
     for (unsigned i = 0; i < all->arg_count; i++) {
         const struct expr *term = all->args[i];
+        if (!may_compute_ahead(request, arms, term)) {
+            continue;
+        }
         struct key_side side;
         const bool is_low = key_match__side(request, term, arms->keys, arms->no, '>', &side);
         const bool is_high = key_match__side(request, term, arms->keys, arms->no, '<', &side);

@@ -50,9 +50,16 @@ SET plan_cache_mode = force_generic_plan;
 EXECUTE some_ids(5, '{7,5,3}', 6);
 EXECUTE some_ids(NULL, NULL, NULL);
 EXECUTE some_ids(NULL, '{9}', 9999);
+\echo a bound fails only if a row gets to it
+CREATE FUNCTION tenth(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN 10 / n; END';
+SELECT (SELECT min(id) FROM sale WHERE id > v OR v <> 0 AND id = 10 / v), (SELECT min(id) FROM sale WHERE id > v OR v <> 0 AND id IN (tenth(v), 3)) FROM (VALUES (0), (5)) o (v);
+SELECT (SELECT id FROM sale WHERE id < v OR id > v + 1 ORDER BY id DESC LIMIT 1) FROM (VALUES (2147483647), (5)) o (v);
+SELECT (SELECT min(id) FROM sale WHERE id < v OR id = 10 / v) FROM (VALUES (0), (5)) o (v);
+PREPARE first_id(int) AS SELECT id FROM sale WHERE id > $1 OR $1 <> 0 AND id = 10 / $1 ORDER BY id LIMIT 1;
+EXECUTE first_id(0);
 \echo without ORDER BY, the rows come in the order of the table
 CREATE TABLE tag (id int, name text UNIQUE);
 INSERT INTO tag VALUES (1, 'c'), (2, 'a'), (3, 'b');
 SELECT id FROM tag WHERE name = 'c' OR name IN ('a', 'b');
-DROP FUNCTION both_ways, within;
+DROP FUNCTION both_ways, tenth, within;
 DROP TABLE sale, tag;
