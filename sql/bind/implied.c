@@ -240,7 +240,9 @@ implied_by_array(const struct expr *wanted, const struct expr *any)
     struct elements all;
     bool is_implied = open_elements(any, &all);
     while (is_implied && next_element(&all)) {
-        is_implied = is_constant(&all.element) && implied_by_one(wanted, &all.test);
+        /* A NULL of a constant array lets no row pass. */
+        is_implied =
+            is_constant(&all.element) ? implied_by_one(wanted, &all.test) : all.list == NULL;
     }
     return is_implied;
 }

@@ -824,6 +824,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
+    pl->query = query__keep_compared_rows(pl->cx->arena, pl->query);
     pl->query = without_bare_casts(pl->cx->arena, pl->query);
     pl->query = plan__find_ends(pl);
     pl->query = query__measure_below(pl->cx->arena, pl->query);

@@ -1,6 +1,7 @@
 /* premises.c: see premises.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/premises.h"
 #include "sql/bind/implied.h"
+#include "sql/plan/rewrite.h"
 #include "sql/types/array.h"
 
 #define PREMISES_MAX 256U /* more of them take longer to check than a plan takes to make */
@@ -418,13 +419,42 @@ premises__list_elements(const struct planner *pl, struct expr *array)
 
 /* ---- implications ---- */
 
+/* The constant of `price > 490` lies below a cast to numeric. Returns `expr` itself if it has
+ * no such cast. */
+static const struct expr *
+with_cast_constants(const struct planner *pl, const struct expr *expr)
+{
+    if (expr->kind == EXPR_CAST && expr->op.cast.method != CAST_RELABEL &&
+        expr_constant(expr->args[0]) != NULL && expr__operation_is_immutable(expr)) {
+        struct planner folder = *pl;
+        const struct expr *constant = plan__as_constant(&folder, expr);
+        return constant != NULL ? constant : expr;
+    }
+    struct expr *changed = (struct expr *)expr;
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        changed = expr__with_arg(pl->cx->arena, expr, changed, i,
+                                 (struct expr *)with_cast_constants(pl, expr->args[i]));
+    }
+    return changed;
+}
+
+static bool
+is_implied(const struct planner *pl, const struct expr *wanted, const struct expr *const *given,
+           unsigned count)
+{
+    const struct expr **folded = arena_array(pl->cx->arena, const struct expr *, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        folded[i] = with_cast_constants(pl, given[i]);
+    }
+    return expr_is_implied(with_cast_constants(pl, wanted), folded, count);
+}
+
 /* inquiry_fn. The first expression is the wanted one. */
 static struct finding
 find_implication(struct planner *pl, const struct inquiry *inquiry)
 {
-    UNUSED(pl);
     const bool holds =
-        expr_is_implied(inquiry->exprs[0], inquiry->exprs + 1, inquiry->count - 1);
+        is_implied(pl, inquiry->exprs[0], inquiry->exprs + 1, inquiry->count - 1);
     return (struct finding){.is_known = true, .value.b = holds};
 }
 
@@ -445,5 +475,5 @@ plan__is_implied(const struct planner *pl, const struct expr *wanted,
                                                       .exprs = exprs});
     }
     return premise != NULL ? premise->finding.value.b != 0
-                           : expr_is_implied(wanted, given, count);
+                           : is_implied(pl, wanted, given, count);
 }

@@ -78,6 +78,10 @@ struct planner;
  * and with no NOT over an AND, an OR or a test that has an opposite. */
 const struct expr *expr__factor(const struct planner *pl, const struct expr *expr);
 
+/* ---- compared_row.c ---- */
+/* In WHERE and ON, (a, b) < (SELECT x, y ..) reads the fields from a new WITH query. */
+const struct query *query__keep_compared_rows(struct arena *arena, const struct query *query);
+
 /* ---- having.c ---- */
 const struct query *query__move_having(struct arena *arena, const struct query *query);
 
