@@ -97,16 +97,24 @@ literal_matches_add_repeats(struct literal_matches *matches, const struct query 
 
 /* ---- questions ---- */
 
-/* Its input function needs no catalog, and gives no notice as that of tsquery does. */
-static bool
-is_plain_type(const struct type *type)
+bool
+literal_has_names(const struct type *type)
 {
     type = type_without_domain(type);
-    bool is = !type_is_named(type) && type != TYPE_ACLITEM && type != TYPE_TSQUERY &&
-              type != TYPE_UNKNOWN && type->category != 'P' &&
-              (type->element_type == NULL || is_plain_type(type->element_type));
+    return type_is_named(type_is_array(type) ? type->element_type : type);
+}
+
+/* Its input function needs no catalog. value_gives_notice() sees no tsquery inside a value. */
+static bool
+is_plain_type(const struct type *type, bool is_inside)
+{
+    type = type_without_domain(type);
+    bool is = !type_is_named(type) && type != TYPE_ACLITEM &&
+              !(is_inside && type == TYPE_TSQUERY) && type != TYPE_UNKNOWN &&
+              type->category != 'P' &&
+              (type->element_type == NULL || is_plain_type(type->element_type, true));
     for (unsigned i = 0; is && i < type->field_count; i++) {
-        is = is_plain_type(type->fields[i].type);
+        is = is_plain_type(type->fields[i].type, true);
     }
     return is;
 }
@@ -134,6 +142,7 @@ has_effects(const struct expr *expr)
 struct search {
     literal_visit_fn visit;
     void *arg;
+    struct buf *compared;
     struct query *statement;
     bool is_volatile;
 };
@@ -151,7 +160,8 @@ mark_constant(void *arg, struct expr *expr, unsigned depth)
     const struct marking *marking = arg;
     if (expr->kind == EXPR_CONST && expr->position > 0) {
         const bool may_vary =
-            expr->is_written && !expr->constant.is_null && is_plain_type(expr->type);
+            expr->is_written && !expr->constant.is_null &&
+            (is_plain_type(expr->type, false) || literal_has_names(expr->type));
         marking->search->visit(marking->search->arg, expr,
                                may_vary ? marking->use : LITERAL_FIXED);
     }
@@ -161,6 +171,14 @@ static void
 mark_all(const struct search *s, const struct expr *expr, enum literal_use use)
 {
     expr_walk(expr, 0, mark_constant, &(struct marking){s, use});
+}
+
+/* For an expression that is computed once if it is equal to another one, and else twice. */
+static void
+mark_compared(const struct search *s, const struct expr *expr)
+{
+    mark_all(s, expr, LITERAL_STEERS);
+    expr_walk(expr, 0, list_constant, s->compared);
 }
 
 /* For an expression whose form the planner looks at. Sub-queries have their own turn. */
@@ -220,20 +238,21 @@ static void
 mark_operation(void *search, struct expr *expr, unsigned depth)
 {
     const struct search *s = search;
-    bool is_fixed = false;
+    bool is_compared = false;
     mark_constant(&(struct marking){s, LITERAL_FREE}, expr, depth);
     if (expr->kind == EXPR_AGGREGATE || expr->kind == EXPR_WINDOW) {
         mark_form(s, expr);
         mark_condition(s, expr->op.filter);
-        is_fixed = expr->op.order_count > 0 && has_effects(expr);
+        is_compared = expr->op.order_count > 0 && has_effects(expr);
     } else if (expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) {
-        is_fixed =
-            expr->op.words != NULL || (expr->kind == EXPR_FUNC && expr->op.place_no != 0);
+        if (expr->op.words != NULL || (expr->kind == EXPR_FUNC && expr->op.place_no != 0)) {
+            mark_all(s, expr, LITERAL_FIXED);
+        }
     } else if (expr_has_query(expr)) {
-        is_fixed = expr->op.subquery_text != NULL && has_effects(expr);
+        is_compared = expr->op.subquery_text != NULL && has_effects(expr);
     }
-    if (is_fixed) {
-        mark_all(s, expr, LITERAL_FIXED);
+    if (is_compared) {
+        mark_compared(s, expr);
     }
     if (s->is_volatile && depth > 0) {
         fix_deciding(search, expr, depth);
@@ -258,7 +277,7 @@ struct place {
     const struct query *query;
 };
 
-/* Could other values of the literals make `expr` the same as this key of a grouping set? */
+/* Could other values of the literals make `expr` the same as this key? */
 static bool
 may_become(const struct expr *expr, const struct expr *key)
 {
@@ -268,36 +287,40 @@ may_become(const struct expr *expr, const struct expr *key)
             (expr->kind != EXPR_FUNC || func_is_same(expr->op.func, key->op.func)));
 }
 
-/* expr_visit_fn. A key is NULL in the rows of the grouping sets that lack it. */
+/* expr_visit_fn. A key is NULL in the rows of the grouping sets that lack it. A condition
+ * passes a window if it is about a key of the PARTITION BY. */
 static void
-fix_like_set_keys(void *arg, struct expr *expr, unsigned depth)
+mark_like_keys(void *arg, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
     const struct place *place = arg;
     const struct query *query = place->query;
+    bool is_like = false;
     for (unsigned i = 0; query->grouping_set_count > 0 && i < query->group_count; i++) {
-        if (may_become(expr, query->targets[query->group_targets[i]].expr)) {
-            mark_all(place->search, expr, LITERAL_FIXED);
-            return;
-        }
+        is_like |= may_become(expr, query->targets[query->group_targets[i]].expr);
+    }
+    for (unsigned i = 0; query->window_count > 0 && i < query->windows[0]->partition_count;
+         i++) {
+        is_like |= may_become(expr, query->windows[0]->partition[i]);
+    }
+    if (is_like) {
+        mark_compared(place->search, expr);
     }
 }
 
-/* Equal windows see one order of peers, so only a query's single window may change. A condition
- * passes a window by the form of its PARTITION BY. */
+/* Windows with equal keys see one order of peers. */
 static void
 mark_window(const struct search *s, const struct query *query, const struct window *window)
 {
-    bool may_vary = query->window_count == 1;
-    for (unsigned i = 0; may_vary && i < window->order_count; i++) {
-        may_vary = !has_effects(window->order_by[i]);
+    bool is_compared = query->window_count > 1;
+    for (unsigned i = 0; !is_compared && i < window->order_count; i++) {
+        is_compared = has_effects(window->order_by[i]);
     }
-    for (unsigned i = 0; i < window->partition_count; i++) {
-        mark_all(s, window->partition[i], LITERAL_FIXED);
+    if (is_compared) {
+        window_walk(window, 0, list_constant, s->compared);
     }
-    window_walk(window, 0, mark_constant,
-                &(struct marking){s, may_vary ? LITERAL_STEERS : LITERAL_FIXED});
-    window_walk(window, 0, fix_like_set_keys, &(struct place){s, query});
+    window_walk(window, 0, mark_constant, &(struct marking){s, LITERAL_STEERS});
+    window_walk(window, 0, mark_like_keys, &(struct place){s, query});
 }
 
 /* Other values may make two expressions equal that are not equal now. The binder would then
@@ -311,9 +334,9 @@ mark_results(const struct search *s, const struct query *query, bool is_shown)
          (query->target_count > 1 || query->targets[0].expr->kind != EXPR_SET_CALL));
     for (unsigned i = 0; i <= query->target_count; i++) {
         struct expr *expr = i < query->target_count ? query->targets[i].expr : query->having;
-        expr_walk(expr, 0, fix_like_set_keys, &(struct place){s, query});
+        expr_walk(expr, 0, mark_like_keys, &(struct place){s, query});
         if (expr != NULL && compares && has_effects(expr)) {
-            mark_all(s, expr, LITERAL_FIXED);
+            mark_compared(s, expr);
         } else if (i < query->target_count && (!is_shown || is_key(query, i))) {
             mark_form(s, expr);
         }
@@ -364,10 +387,11 @@ mark_query(void *search, struct query *query)
 }
 
 void
-query_each_literal(struct query *query, literal_visit_fn visit, void *arg)
+query_each_literal(struct query *query, literal_visit_fn visit, void *arg, struct buf *compared)
 {
     struct search search = {.visit = visit,
                             .arg = arg,
+                            .compared = compared,
                             .statement = query,
                             .is_volatile = query__is_volatile(query)};
     query_walk(query, 0, mark_operation, &search);

@@ -1,8 +1,8 @@
 /* free_literals.h: how far a bound query has relied on the values of its literals.
  *
  * Promises: give other values of their types to the constants that are not FIXED, and equal
- *           values to those that are matched. Then the query answers as the one that the binder
- *           makes of a text with these values.
+ *           values to those that are matched. Keep the equalities among the compared ones as
+ *           they are. Then the query answers as if it had been bound with these values.
  * Does not: know of a literal that has become no constant, as in ORDER BY 1 or varchar(5).
  * Thread:   the session's.
  * See:      docs/adr/0102-plans-by-shape.md
@@ -38,7 +38,13 @@ bool literal_matches_compare(struct literal_matches *matches, const struct expr 
 /* Adds the matches of equal sub-queries and calls, which the planner computes once. */
 void literal_matches_add_repeats(struct literal_matches *matches, const struct query *query);
 
+/* Does a literal of this type name objects, as one of regclass or regtype[] does? */
+bool literal_has_names(const struct type *type);
+
 typedef void (*literal_visit_fn)(void *arg, struct expr *constant, enum literal_use use);
 /* Visits each constant that has a position: as FREE or FIXED, and then for its other uses. The
- * query was bound with bind_params.matches. */
-void query_each_literal(struct query *query, literal_visit_fn visit, void *arg);
+ * query was bound with bind_params.matches.
+ * Adds to `compared` a pointer to each constant, written or not, whose equality with another of
+ * that list may change the answer. In SELECT k + 1 .. GROUP BY ROLLUP (k, k + 2) both are. */
+void query_each_literal(struct query *query, literal_visit_fn visit, void *arg,
+                        struct buf *compared);

@@ -327,14 +327,19 @@ read_field(void *arg, const struct styled_text *field, struct arena *arena, stru
     return value_read(arg, &source, arena, out, diag);
 }
 
+bool
+value_gives_notice(const struct value_source *source)
+{
+    return type_without_domain(source->type) == TYPE_TSQUERY &&
+           number_text_trim(source->text).size == 0;
+}
+
 /* Stored texts are read without a style, and were noted when they were written. */
 static void
 note_empty_query(struct sql_context *cx, const struct value_source *source, struct arena *arena)
 {
     if (cx != NULL && cx->style != NULL && cx->session_hooks != NULL &&
-        cx->session_hooks->notice != NULL &&
-        type_without_domain(source->type) == TYPE_TSQUERY &&
-        number_text_trim(source->text).size == 0) {
+        cx->session_hooks->notice != NULL && value_gives_notice(source)) {
         struct diag *message = arena_new(arena, struct diag);
         diag_fail(message, STATUS_INVALID, SQLSTATE_SUCCESS,
                   "text-search query doesn't contain lexemes: \"%.*s\"", (int)source->text.size,

@@ -31,6 +31,8 @@ struct value_source {
     int32_t typmod;
     struct slice text;
 };
+/* Would value_read() send a notice? It does not look into arrays and rows. */
+bool value_gives_notice(const struct value_source *source);
 /* Memory comes from `arena`, errors go to `diag`. */
 MUST_CHECK enum status value_read(struct sql_context *cx, const struct value_source *source,
                                   struct arena *arena, struct value *value_out,

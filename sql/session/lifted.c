@@ -26,6 +26,12 @@ struct lifted_key {
     struct expr constant;
 };
 
+/* A compared constant (free_literals.h). */
+struct lifted_apart {
+    struct expr *expr; /* a parameter, if it is lifted */
+    struct value value;
+};
+
 /* Matched literals have one leader, whose `use` and `fixed` count for all of them. */
 struct lifted_literal {
     unsigned leader_no; /* the first of them */
@@ -67,8 +73,23 @@ read_param(struct sql_context *cx, const struct lifted_param *param, const char 
     }
     const struct value_source source = {type, type == TYPE_INTERVAL ? typmod : -1,
                                         shape_string(text, literal, cx->arena)};
-    return value_read(cx, &source, cx->arena, value_out, &ignored) == STATUS_OK &&
+    return !value_gives_notice(&source) &&
+           value_read(cx, &source, cx->arena, value_out, &ignored) == STATUS_OK &&
            value_apply_typmod(type, typmod, false, value_out, cx->arena, &ignored) == STATUS_OK;
+}
+
+/* It ignores the types, because expr_equal() looks through a cast from varchar to text. */
+static int
+compare_apart(const void *one, const void *other)
+{
+    const struct lifted_apart *a = one, *b = other;
+    const enum physical physical = a->expr->type->physical;
+    if (physical != b->expr->type->physical) {
+        return (int)physical - (int)b->expr->type->physical;
+    }
+    return physical == PHYSICAL_BYTES
+               ? slice_compare(a->value.bytes, b->value.bytes)
+               : memcmp(a->value.wide, b->value.wide, physical_size(physical));
 }
 
 /* ---- lifting ---- */
@@ -80,6 +101,7 @@ struct lifter {
     int *positions;          /* of each literal, in characters from 1 */
     unsigned *last_param_no; /* of each leader; 0: it has none yet */
     struct buf params, values;
+    struct buf compared; /* struct lifted_apart, in the order of their values */
     struct lifted *lifted;
 };
 
@@ -130,21 +152,36 @@ add_use(struct lifter *l, unsigned literal_no, enum literal_use use)
     leader->use = MAX(leader->use, use);
 }
 
-/* Equal values stay equal in other texts if they are spelled alike. */
+static enum literal_use
+use_so_far(const struct lifter *l, unsigned literal_no)
+{
+    return l->lifted->literals[find_leader(l->lifted, literal_no)].use;
+}
+
+/* Returns false unless they are spelled alike. Only then do they stay equal in other texts. */
+static bool
+unite(struct lifter *l, const struct lifted_param *a, const struct lifted_param *b)
+{
+    if (a->is_negated != b->is_negated ||
+        !slice_equal(spelling(l->text, literal_at(l->lifted, &l->shape, a->literal_no)),
+                     spelling(l->text, literal_at(l->lifted, &l->shape, b->literal_no)))) {
+        return false;
+    }
+    const unsigned of_a = find_leader(l->lifted, a->literal_no);
+    const unsigned of_b = find_leader(l->lifted, b->literal_no);
+    struct lifted_literal *follower = &l->lifted->literals[MAX(of_a, of_b)];
+    follower->leader_no = MIN(of_a, of_b);
+    add_use(l, follower->leader_no, follower->use);
+    return true;
+}
+
 static void
 follow_match(struct lifter *l, const struct literal_match *match)
 {
     struct lifted_param a, b;
     const bool has_a = find_literal(l, match->positions[0], &a);
     const bool has_b = find_literal(l, match->positions[1], &b);
-    if (has_a && has_b && a.is_negated == b.is_negated &&
-        slice_equal(spelling(l->text, literal_at(l->lifted, &l->shape, a.literal_no)),
-                    spelling(l->text, literal_at(l->lifted, &l->shape, b.literal_no)))) {
-        const unsigned of_a = find_leader(l->lifted, a.literal_no);
-        const unsigned of_b = find_leader(l->lifted, b.literal_no);
-        struct lifted_literal *follower = &l->lifted->literals[MAX(of_a, of_b)];
-        follower->leader_no = MIN(of_a, of_b);
-        add_use(l, follower->leader_no, follower->use);
+    if (has_a && has_b && unite(l, &a, &b)) {
         return;
     }
     if (has_a) {
@@ -172,6 +209,9 @@ note_use(void *arg, struct expr *constant, enum literal_use use)
                      &read.constant) &&
           expr_equal(&read, constant));
     add_use(l, param.literal_no, differs ? LITERAL_FIXED : use);
+    if (literal_has_names(constant->type)) { /* a parameter costs a look-up for each text */
+        add_use(l, param.literal_no, LITERAL_STEERS);
+    }
 }
 
 static void
@@ -230,7 +270,7 @@ note_key(void *arg, struct expr *constant, const struct expr *of_key)
     if (!find_param(l, constant, &param) || (of_key != NULL && of_key->constant.is_null)) {
         return;
     }
-    if (of_key == NULL || of_key->type != constant->type ||
+    if (of_key == NULL || of_key->type != constant->type || literal_has_names(constant->type) ||
         expr_same_values(constant, of_key)) {
         keep_constant(l, param.literal_no);
         return;
@@ -249,6 +289,13 @@ note_key(void *arg, struct expr *constant, const struct expr *of_key)
     l->lifted->keys = key;
 }
 
+static bool
+is_same_param(const struct lifted_param *a, const struct lifted_param *b)
+{
+    return a->literal_no == b->literal_no && a->is_negated == b->is_negated &&
+           a->expr->type == b->expr->type && a->expr->typmod == b->expr->typmod;
+}
+
 /* Constants that were equal get one parameter, so the planner still finds them equal. */
 static unsigned
 param_no_for(struct lifter *l, const struct lifted_param *wanted)
@@ -256,10 +303,7 @@ param_no_for(struct lifter *l, const struct lifted_param *wanted)
     const struct lifted_param *params = (const void *)l->params.data;
     unsigned *last_no = &l->last_param_no[wanted->literal_no];
     for (unsigned no = *last_no; no > 0; no = params[no - 1].earlier_no) {
-        const struct lifted_param *param = &params[no - 1];
-        if (param->is_negated == wanted->is_negated &&
-            param->expr->type == wanted->expr->type &&
-            param->expr->typmod == wanted->expr->typmod) {
+        if (is_same_param(&params[no - 1], wanted)) {
             return no;
         }
     }
@@ -284,10 +328,86 @@ lift(void *arg, struct expr *expr, unsigned depth)
     struct lifted_node *node = arena_new(l->cx->arena, struct lifted_node);
     *node = (struct lifted_node){l->lifted->nodes, expr};
     l->lifted->nodes = node;
+    l->lifted->has_names |= literal_has_names(expr->type);
     expr->kind = EXPR_PARAM;
     expr->constant = (struct value){0};
     expr->param_no = param_no;
 }
+
+/* ---- compared constants: equal ones stay equal, and the others stay apart ---- */
+
+static size_t
+compared_count(const struct lifter *l)
+{
+    return l->compared.size / sizeof(struct lifted_apart);
+}
+
+/* `constants` has pointers. A literal is not united with one that is less free. */
+static void
+unite_compared(struct lifter *l, const struct buf *constants)
+{
+    struct expr *const *exprs = (const void *)constants->data;
+    for (size_t i = 0; i < constants->size / sizeof(struct expr *); i++) {
+        const struct lifted_apart one = {exprs[i], exprs[i]->constant};
+        if (!one.value.is_null) {
+            buf_append(&l->compared, &one, sizeof(one));
+        }
+    }
+    struct lifted_apart *all = (void *)l->compared.data;
+    if (compared_count(l) > 1) {
+        qsort(all, compared_count(l), sizeof(*all), compare_apart);
+    }
+    for (size_t i = 1; i < compared_count(l); i++) {
+        struct lifted_param a, b;
+        if (compare_apart(&all[i - 1], &all[i]) == 0 &&
+            find_literal(l, all[i - 1].expr->position, &a) &&
+            find_literal(l, all[i].expr->position, &b) &&
+            use_so_far(l, a.literal_no) == use_so_far(l, b.literal_no)) {
+            (void)unite(l, &a, &b);
+        }
+    }
+}
+
+/* Equal constants that would not be one parameter stay constants. Returns whether any did. */
+static bool
+keep_equal_constants(struct lifter *l, const struct lifted_apart *equal, size_t count)
+{
+    struct lifted_param first, other;
+    bool are_one = find_param(l, equal[0].expr, &first), keeps = false;
+    for (size_t i = 1; are_one && i < count; i++) {
+        are_one = find_param(l, equal[i].expr, &other) && is_same_param(&first, &other);
+    }
+    for (size_t i = 0; !are_one && i < count; i++) {
+        if (find_param(l, equal[i].expr, &other)) {
+            keep_constant(l, other.literal_no);
+            keeps = true;
+        }
+    }
+    return keeps;
+}
+
+/* Lists one constant for each value. Returns false if that has to be done again, because a
+ * literal has ceased to be a parameter, and may be a constant of another type, too. */
+static bool
+list_apart(struct lifter *l)
+{
+    const struct lifted_apart *all = (const void *)l->compared.data;
+    struct lifted_param ignored;
+    unsigned count = 0;
+    bool is_final = true, has_param = false;
+    for (size_t first = 0, end = 0; first < compared_count(l); first = end) {
+        while (end < compared_count(l) && compare_apart(&all[first], &all[end]) == 0) {
+            end++;
+        }
+        is_final &= !keep_equal_constants(l, &all[first], end - first);
+        has_param |= find_param(l, all[first].expr, &ignored);
+        l->lifted->apart[count++] = all[first];
+    }
+    l->lifted->apart_count = has_param && count > 1 ? count : 0;
+    return is_final;
+}
+
+/* ---- a statement ---- */
 
 static void
 place_literals(struct lifter *l, const struct lift_request *request)
@@ -322,10 +442,17 @@ lifted_make(struct sql_context *cx, const struct lift_request *request)
          one = one->next) {
         follow_match(&l, one);
     }
-    query_each_literal(request->query, note_use, &l);
+    struct buf constants = BUF_EMPTY;
+    query_each_literal(request->query, note_use, &l, &constants);
+    unite_compared(&l, &constants);
+    buf_deinit(&constants);
     choose_params(&l, request);
     query_each_key_literal(cx, request->query,
                            &(struct key_literal_search){is_steering_param, note_key, &l});
+    lifted->apart = arena_array(cx->arena, struct lifted_apart, compared_count(&l));
+    while (!list_apart(&l)) {
+    }
+    buf_deinit(&l.compared);
     query_walk(request->query, 0, lift, &l);
     lifted->params = arena_array(cx->arena, struct lifted_param, lifted->count);
     lifted->values = arena_array(cx->arena, struct value, lifted->count);
@@ -384,6 +511,43 @@ has_value_of_key(const struct sql_context *cx, const struct lifted_key *key, con
     return has;
 }
 
+static bool
+all_differ(struct lifted_apart *all, unsigned count)
+{
+    qsort(all, count, sizeof(*all), compare_apart);
+    bool differ = true;
+    for (unsigned i = 1; differ && i < count; i++) {
+        differ = compare_apart(&all[i - 1], &all[i]) != 0;
+    }
+    return differ;
+}
+
+/* A value that cannot be read is left to lifted_read(), and a name to lifted_find_names(). */
+static bool
+stay_apart(const struct sql_context *cx, const struct lifted *lifted, const char *text,
+           const struct shape *shape)
+{
+    struct arena arena;
+    struct sql_context reader = *cx;
+    arena_init(&arena);
+    reader.arena = &arena;
+    struct lifted_apart *all = arena_array(&arena, struct lifted_apart, lifted->apart_count);
+    unsigned count = 0;
+    for (unsigned i = 0; i < lifted->apart_count; i++) {
+        const struct expr *expr = lifted->apart[i].expr;
+        const struct lifted_param *param =
+            expr->kind == EXPR_PARAM ? &lifted->params[expr->param_no - 1] : NULL;
+        all[count] = lifted->apart[i];
+        count += param == NULL ||
+                 (!literal_has_names(expr->type) &&
+                  read_param(&reader, param, text, literal_at(lifted, shape, param->literal_no),
+                             &all[count].value));
+    }
+    const bool stay = all_differ(all, count);
+    arena_deinit(&arena);
+    return stay;
+}
+
 enum literal_use
 lifted_misfit(const struct sql_context *cx, const struct lifted *lifted, const char *text,
               const struct shape *shape)
@@ -402,7 +566,10 @@ lifted_misfit(const struct sql_context *cx, const struct lifted *lifted, const c
             worst = use_of(lifted, no);
         }
     }
-    return worst;
+    return worst == LITERAL_UNUSED && lifted->apart_count > 0 &&
+                   !stay_apart(cx, lifted, text, shape)
+               ? LITERAL_STEERS
+               : worst;
 }
 
 uint64_t
@@ -435,10 +602,55 @@ lifted_read(struct sql_context *cx, const struct lifted *lifted, const char *tex
     struct value *values = arena_alloc(cx->arena, lifted->count * sizeof(struct value));
     for (unsigned i = 0; i < lifted->count; i++) {
         const struct lifted_param *param = &lifted->params[i];
-        if (!read_param(cx, param, text, literal_at(lifted, shape, param->literal_no),
-                        &values[i])) {
+        if (literal_has_names(param->expr->type)) {
+            values[i] = (struct value){.is_null = true};
+        } else if (!read_param(cx, param, text, literal_at(lifted, shape, param->literal_no),
+                               &values[i])) {
             return NULL;
         }
     }
     return values;
+}
+
+static bool
+are_apart(const struct lifted *lifted, const struct value *values, struct arena *arena)
+{
+    struct lifted_apart *all = arena_array(arena, struct lifted_apart, lifted->apart_count);
+    for (unsigned i = 0; i < lifted->apart_count; i++) {
+        all[i] = lifted->apart[i];
+        if (all[i].expr->kind == EXPR_PARAM) {
+            all[i].value = values[all[i].expr->param_no - 1];
+        }
+    }
+    return all_differ(all, lifted->apart_count);
+}
+
+/* An open portal may still read the values that were there. */
+bool
+lifted_find_names(struct sql_context *cx, const struct lifted *lifted, const char *text,
+                  const struct shape_literal *literals, const struct value **values_io)
+{
+    const struct arena_mark start = arena_mark(cx->arena);
+    struct value *values = arena_array(cx->arena, struct value, lifted->count);
+    bool are_valid = true, are_new = false;
+    for (unsigned i = 0; are_valid && i < lifted->count; i++) {
+        const struct lifted_param *param = &lifted->params[i];
+        const struct lifted_apart old = {param->expr, (*values_io)[i]};
+        values[i] = old.value;
+        if (literal_has_names(param->expr->type)) {
+            are_valid = read_param(cx, param, text,
+                                   &literals[lifted->first_no + param->literal_no], &values[i]);
+            are_new |=
+                are_valid &&
+                (old.value.is_null ||
+                 compare_apart(&old, &(struct lifted_apart){param->expr, values[i]}) != 0);
+        }
+    }
+    are_valid = are_valid && (lifted->apart_count == 0 || are_apart(lifted, values, cx->arena));
+    if (are_valid && are_new) {
+        *values_io = values;
+    } else {
+        arena_rewind(cx->arena, start);
+    }
+    return are_valid;
 }

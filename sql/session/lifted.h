@@ -19,6 +19,9 @@ struct lifted {
     struct lifted_literal *literals;  /* one for each of those */
     struct lifted_node *nodes;        /* the constants that have become parameters */
     struct lifted_key *keys;          /* values that parameters must not take */
+    bool has_names;                   /* some parameters need lifted_find_names() */
+    unsigned apart_count;             /* 0: no parameter is among them */
+    struct lifted_apart *apart;       /* parameters and constants that must all differ */
 };
 
 struct lift_request {
@@ -46,6 +49,10 @@ uint64_t lifted_hash_fixed(const struct lifted *lifted, const char *text,
 void lifted_note_varied(const struct lifted *lifted, const char *text,
                         const struct shape *shape, bool *varied_io);
 /* Returns the values of the parameters in cx->arena, or NULL if one is not valid. As in the
- * binder, cx->now_was_read and cx->style_was_read may be set. */
+ * binder, cx->now_was_read and cx->style_was_read may be set. Those with names are NULL. */
 struct value *lifted_read(struct sql_context *cx, const struct lifted *lifted, const char *text,
                           const struct shape *shape);
+/* Looks up the names in cx->catalog. Changed values are given as a copy in cx->arena.
+ * Returns false if the text has to be bound itself. `literals` are all those of `text`. */
+bool lifted_find_names(struct sql_context *cx, const struct lifted *lifted, const char *text,
+                       const struct shape_literal *literals, const struct value **values_io);

@@ -525,7 +525,8 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
         plan_unit_outlive(old, session);
     }
     if (old != NULL && plan_unit_stands(session, old) &&
-        (!prepared->is_named || old->routine_path == routine_path(session))) {
+        (!prepared->is_named || old->routine_path == routine_path(session)) &&
+        shapes_find_names(session, prepared, compiled)) {
         return STATUS_OK;
     }
     struct plan_unit *unit = NULL;

@@ -180,7 +180,7 @@ struct sql_prepared {
     bool is_model;              /* other texts get its plan: shapes.h */
     bool is_detached;           /* it is a copy of a model, and has its own tree by now */
     struct sql_prepared *model; /* of a copy: a reference; else NULL */
-    const struct shape_literal *literals;       /* of a model: those of its text */
+    const struct shape_literal *literals;       /* of a model, or a copy with names */
     const struct literal_basis *first_literals; /* lent for its next plan, or NULL */
     struct repetition *repetition; /* in `arena`, or NULL; such a text is not in the cache */
 };

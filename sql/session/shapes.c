@@ -255,6 +255,13 @@ copy_statements(struct sql_session *session, const struct sql_prepared *model, c
     return copies;
 }
 
+static const struct shape_literal *
+copy_literals(const struct shape *shape, struct arena *arena)
+{
+    return memcpy(arena_alloc(arena, shape->literals.size), shape->literals.data,
+                  shape->literals.size);
+}
+
 static struct sql_prepared *
 copy_of(struct sql_session *session, struct sql_prepared *model, struct slice text)
 {
@@ -278,8 +285,30 @@ copy_of(struct sql_session *session, struct sql_prepared *model, struct slice te
     copy->commits_midway = model->commits_midway;
     copy->calls = model->calls;
     copy->model = prepared_ref(model);
+    for (unsigned i = 0; copy->literals == NULL && i < copy->count; i++) {
+        if (statements[i].unit != NULL && statements[i].unit->lifted->has_names) {
+            copy->literals = copy_literals(&session->cache.shapes->last, &arena);
+        }
+    }
     copy->arena = arena;
     return copy;
+}
+
+bool
+shapes_find_names(struct sql_session *session, struct sql_prepared *prepared,
+                  struct compiled *compiled)
+{
+    const struct lifted *lifted = compiled->unit->lifted;
+    if (prepared->model == NULL || lifted == NULL || !lifted->has_names) {
+        return true;
+    }
+    struct sql_context cx = session->cx;
+    struct diag ignored;
+    diag_clear(&ignored);
+    cx.arena = &prepared->arena;
+    cx.diag = &ignored;
+    return lifted_find_names(&cx, lifted, prepared->text, prepared->literals,
+                             &compiled->lifted_values);
 }
 
 enum status
@@ -545,8 +574,7 @@ shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
                                                      .is_open = shapes->wants_open,
                                                      .varied = (const bool *)varied.data};
     prepared->is_model = true;
-    prepared->literals = memcpy(arena_alloc(&prepared->arena, shapes->last.literals.size),
-                                shapes->last.literals.data, shapes->last.literals.size);
+    prepared->literals = copy_literals(&shapes->last, &prepared->arena);
     return true;
 }
 

@@ -28,6 +28,10 @@ MUST_CHECK enum status shapes_plan_model(struct sql_context *cx, struct sql_prep
                                          const struct ast_statement *ast,
                                          struct literal_matches *matches,
                                          struct plan_unit *unit);
+/* Looks up the objects that the literals of a copy name, for a statement whose plan stands.
+ * Returns false if it has to be bound itself. Any other text stays as it is. */
+bool shapes_find_names(struct sql_session *session, struct sql_prepared *prepared,
+                       struct compiled *compiled);
 /* Gives a copy its own trees, and forgets its model. Any other text stays as it is. */
 MUST_CHECK enum status shapes_detach(struct sql_session *session, struct sql_prepared *prepared,
                                      struct diag *diag);

@@ -9,6 +9,8 @@ import re
 SETUP = """
 DROP TABLE IF EXISTS lt, lp, lh CASCADE;
 DROP TYPE IF EXISTS lpair, lstate;
+DROP SEQUENCE IF EXISTS ls_a, ls_b;
+CREATE SEQUENCE ls_a; CREATE SEQUENCE ls_b;
 CREATE TYPE lstate AS ENUM ('sc', 'sa', 'sb');
 CREATE TYPE lpair AS (s lstate, n int);
 CREATE TABLE lt (id int PRIMARY KEY, k int, s lstate, j jsonb, r int4range, p lpair, net cidr, bits bit(2));
@@ -38,6 +40,7 @@ TESTS = [
     "j ->> '{c}' = '{n}'", "id % {n} = {n}", "id % 1{n} = {n}", "COALESCE(k, {n}) > {n}", "(s = 's{c}') IS TRUE",
     "r && '[0,{n}]'", "p = '(sa,{n})'::lpair", "net <<= '10.0.0.0/2{n}'", "bits = '0{n}'", "j @? '$.{c} ? (@ > {n})'",
 ]
+RESTART = "SELECT setval('ls_a', 1), setval('ls_b', 9); "
 FORMS = [
     "SELECT id FROM {t} WHERE {test}",
     "SELECT id FROM {t} WHERE {test} AND {test}",
@@ -53,6 +56,20 @@ FORMS = [
     "SELECT sum(k) OVER (ORDER BY id ROWS {n} PRECEDING), max(k) OVER (ORDER BY id ROWS {n} PRECEDING) FROM lt",
     "SELECT id % {n}, count(*) + {n} FROM {t} GROUP BY ROLLUP (id % {n}, k) HAVING count(*) > {n}",
     "SELECT k + {n}, k * {n}, sum(id / {n}) FROM {t} GROUP BY CUBE (k, k + {n})",
+    "SELECT k * {n}, k * 0{n}, k * '{n}', count(*) FROM {t} GROUP BY ROLLUP (k, k * {n})",
+    "SELECT k * {n}.0, k * {n}.00, k * 0{n}.0, count(*) FROM {t} GROUP BY CUBE (k, k * {n}.0)",
+    "SELECT j ->> '{c}', j ->> '{c}'::varchar, count(*) FROM {t} GROUP BY CUBE (j, j ->> '{c}')",
+    "SELECT id, count(*) OVER (PARTITION BY id % 1{n}), sum(k) OVER (PARTITION BY id % 1{n} ORDER BY k % 1{n}) FROM lt",
+    "SELECT * FROM (SELECT id, k + {n} AS g, rank() OVER (PARTITION BY k + {n} ORDER BY id) FROM {t}) s WHERE g = {n}",
+    RESTART + "SELECT nextval('ls_a') + {n} FROM lt WHERE id < 4 ORDER BY nextval('ls_a') + {n}",
+    RESTART + "SELECT array_agg(nextval('ls_a') * {n} ORDER BY nextval('ls_a') * {n}) FROM lt WHERE id < 4",
+    "SELECT {n} AS a, {n}, k + {n}, sum({n}) OVER () FROM {t} GROUP BY CUBE (a, k)",
+    "SELECT '{c}' AS a, '{c}' || k, {n} + {n}, generate_series(0, {n}) FROM lt GROUP BY ROLLUP (k, a, {n} + {n})",
+    "SELECT 'x & {c}'::tsquery",
+    RESTART + "SELECT nextval('ls_{c}') FROM lt WHERE id < 4 ORDER BY nextval('ls_{c}')",
+    RESTART + "SELECT nextval('ls_{c}'), currval('ls_{c}') FROM lt WHERE id < 4",
+    "SELECT count(*), 'int{n}'::regtype FROM lp WHERE tableoid = 'lp_{n}'::regclass",
+    "SELECT relname, relkind FROM pg_class WHERE oid = ANY ('{lt,lp_{n}}'::regclass[]) OR oid = 'ls_{c}'::regclass",
     "SET app.one = '{c}'; SET app.two = 0{n}; SELECT current_setting('app.one'), current_setting('app.two')",
     "SET app.one = -{n} \\; SET app.two = {n}.5{n} \\; SELECT current_setting('app.one'), current_setting('app.two')",
     "SELECT set_config('app.{c}', '{c}', false); SELECT current_setting('app.{c}', true)",

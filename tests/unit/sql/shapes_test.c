@@ -48,6 +48,7 @@ static const char *const schema =
     "CREATE VIEW v AS SELECT * FROM t WHERE k <> 3 WITH CHECK OPTION;"
     "CREATE TABLE heir (id int); CREATE TABLE low (CHECK (id < 20)) INHERITS (heir);"
     "INSERT INTO low VALUES (5), (19); INSERT INTO heir VALUES (30);"
+    "CREATE SEQUENCE seq; CREATE SEQUENCE seq1; CREATE SEQUENCE seq2;"
     "CREATE SCHEMA other; CREATE TABLE other.t AS SELECT id::text, k FROM t;"
     "CREATE ROLE guest; GRANT SELECT, UPDATE ON t TO guest;"
     "CREATE POLICY few ON t USING (k < 4); ALTER TABLE t ENABLE ROW LEVEL SECURITY";
@@ -161,7 +162,7 @@ static const struct {
     {"SELECT * FROM rows_of(#)", {0, 0}},
     {"SELECT rows_of(#)", {0, 0}},
     {"CALL put(#, 'x')", {0, 0}},
-    {"SELECT f(#, 'x') ORDER BY 1", {RUN_COUNT, RUN_COUNT}},
+    {"SELECT 'a#'::tsquery", {0, 0}},
     {"SELECT * FROM post WHERE topic = 3 AND id < # ORDER BY id DESC LIMIT 5", {0, 0}},
     {PAGE "WHERE topic = # ORDER BY post.id LIMIT 5", {0, 0}},
     {PAGE "WHERE post.id > # ORDER BY post.id LIMIT 20", {0, 0}},
@@ -220,6 +221,18 @@ steering_literals__have_varied__are_not_parsed(void **state)
         "SELECT sum(id) OVER (ORDER BY id / # ROWS # PRECEDING) FROM t",
         "SELECT sum(k) OVER (ROWS # PRECEDING), max(k) OVER (ROWS # PRECEDING) FROM t",
         "SELECT * FROM t TABLESAMPLE BERNOULLI (0.#) REPEATABLE (#)",
+        "SELECT rank() OVER (PARTITION BY id % # ORDER BY id) FROM t",
+        "SELECT rank() OVER (PARTITION BY id % #), count(*) OVER (PARTITION BY id % 1#) FROM t",
+        "SELECT sum(k) OVER (ROWS # PRECEDING), sum(k) OVER (ROWS 2 PRECEDING) FROM t",
+        ("SELECT rank() OVER (PARTITION BY id / # ORDER BY k), sum(k) OVER (ORDER BY id / #) "
+         "FROM t"),
+        "SELECT * FROM (SELECT k % # p, rank() OVER (PARTITION BY k % #) FROM t) s WHERE p = 1",
+        "SELECT k * #, k * 1# FROM t GROUP BY ROLLUP (k, k * #)",
+        "SELECT #, k + #, count(*) FROM t GROUP BY ROLLUP (1, k)",
+        "SELECT f(#, 'x') ORDER BY 1",
+        "SELECT id FROM t ORDER BY random() * #",
+        "SELECT random() * #, rank() OVER (ORDER BY id) FROM t",
+        "SELECT array_agg(id ORDER BY random() * #) FROM t",
     };
     struct fixture *f = *state;
     begin_counting(f);
@@ -230,6 +243,30 @@ steering_literals__have_varied__are_not_parsed(void **state)
             fail_msg("%s: %u parses, %u plans", cases[i], counts.parses, counts.plans);
         }
     }
+}
+
+static void
+names_of_objects__have_varied__are_looked_up_for_each_text(void **state)
+{
+    static const char *const cases[] = {
+        "SELECT nextval('s#')",
+        "SELECT nextval('s#') FROM t ORDER BY id",
+        "SELECT 1; SELECT '{t,s#}'::regclass[], 'char(#)'::regtype",
+        "SELECT attname FROM pg_attribute WHERE attrelid = 's#'::regclass",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "DO $$BEGIN FOR i IN 100..143 LOOP"
+                 " EXECUTE format('CREATE SEQUENCE s%s START %s', i, i); END LOOP; END$$",
+                 NULL);
+    begin_counting(f);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        (void)count_runs_from(&f->a, cases[i], 100);
+        assert_int_equal(count_runs_from(&f->a, cases[i], 122).parses, 0);
+    }
+    expect_state(&f->a, "SELECT setval('s143', 7)", NULL);
+    assert_non_null(strstr(lab_run(&f->a, "SELECT nextval('s143')"), "\n8\n"));
+    expect_state(&f->a, "SELECT nextval('s144')", "42P01");
 }
 
 static void
@@ -574,7 +611,8 @@ set_config__is_a_copy__tells_the_router_its_own_name_and_value(void **state)
 
 /* ---- the same answers ---- */
 
-/* #k is a key, #n any number, #s a string, #d a date, #o an ordinal and #a an array. */
+/* #k is a key, #n any number, #s a string, #d a date, #o an ordinal, #a an array and #r the
+ * name of a relation. */
 static const char *const formats[] = {
     "SELECT * FROM t WHERE id = #k",
     "SELECT id, #n, #s FROM t WHERE id = #n",
@@ -651,6 +689,26 @@ static const char *const formats[] = {
     "SELECT #o AS a, #o AS a FROM t ORDER BY a",
     "SELECT k * #o, sum(-#o) FROM t GROUP BY k * #o HAVING k * #o > sum(-#o) ORDER BY 1",
     "SELECT k * #o FROM t GROUP BY ROLLUP (k, k * #o, k * #o) ORDER BY 1",
+    ("SELECT k * #o, k * 0#o, k * '#o', k * '0#o' FROM t GROUP BY CUBE (k, k * #o) ORDER BY 1, "
+     "2, 3, 4"),
+    "SELECT k * #o.0, k * #o.00, k * 0#o.0 FROM t GROUP BY CUBE (k, k * #o.0) ORDER BY 1, 2, 3",
+    "SELECT s || '#o'::varchar, s || '#o' FROM t GROUP BY CUBE (s, s || '#o') ORDER BY 1, 2",
+    "SELECT #o, k + #o, 1 + #o FROM t GROUP BY CUBE (k, 1 + #o) ORDER BY 1, 2, 3",
+    ("SELECT id, count(*) OVER (PARTITION BY id % #o), rank() OVER (PARTITION BY id % #o) FROM "
+     "t"),
+    ("SELECT row_number() OVER (ORDER BY k / #o), lag(id) OVER (ORDER BY k / #o, id DESC) FROM "
+     "t"),
+    ("SELECT * FROM (SELECT k / #o p, sum(6 / k) OVER (PARTITION BY k / #o) FROM t) s "
+     "WHERE p = #o"),
+    "SELECT nextval('seq') + #o FROM t WHERE id < 4 ORDER BY nextval('seq') + #o",
+    "SELECT array_agg(nextval('seq') + #o ORDER BY nextval('seq') + #o) FROM t WHERE id < 4",
+    "SELECT #o, #o, k + #o, sum(#o) OVER (ORDER BY #o) FROM t GROUP BY CUBE (1, k)",
+    "SELECT #s::tsquery",
+    "SELECT #r::regclass, #r::regclass::oid = 't'::regclass, ARRAY[#r]::regclass[]",
+    ("SELECT #k; SELECT #r::regtype; SELECT attname FROM pg_attribute WHERE attrelid = "
+     "#r::regclass"),
+    "SELECT nextval(#r) FROM t WHERE id < 4 ORDER BY nextval(#r)",
+    "SELECT nextval(#r), currval(#r)",
     "SELECT k * -#o, k * 0#o FROM t GROUP BY k * - #o, k * #o ORDER BY 1",
     "SELECT DISTINCT ON (k / #o) id FROM t ORDER BY k / #o, id",
     "SELECT array_agg(DISTINCT k / #o ORDER BY k / #o), count(*) FILTER (WHERE k > #o) FROM t",
@@ -740,12 +798,15 @@ append_literal(struct rng *rng, char kind, struct buf *text)
                                         "'2020-01-02 05:00'", "'infinity'",
                                         "'2020-13-01'",       "'2020-01-02 00:00+03'"};
     static const char *const arrays[] = {"'{1,2}'", "'{}'", "'{7,NULL}'", "'{x}'"};
+    static const char *const relations[] = {"'seq'",  "'public.seq'", "'seq1'",
+                                            "'seq2'", "'t'",          "'more'"};
     if (kind == 'k' || kind == 'o') {
         buf_printf(text, "%u", 1 + (unsigned)rng_below(rng, kind == 'k' ? 50 : 3));
         return;
     }
     buf_append_text(text, kind == 'n'   ? PICK(rng, numbers)
                           : kind == 's' ? PICK(rng, strings)
+                          : kind == 'r' ? PICK(rng, relations)
                           : kind == 'd' ? PICK(rng, dates)
                                         : PICK(rng, arrays));
 }
@@ -876,6 +937,7 @@ main(void)
         CASE(literals__vary__are_parsed_and_planned_as_needed),
         CASE(several_statements__literals_change_length__have_their_own_texts),
         CASE(equal_sub_queries__literals_part__have_their_own_values),
+        CASE(names_of_objects__have_varied__are_looked_up_for_each_text),
         CASE(steering_literals__have_varied__are_not_parsed),
         CASE(partitioned_table__plan_is_shared__locks_only_the_chosen_partition),
         CASE(values__need_other_plans__get_them_and_share_them),
