@@ -791,6 +791,7 @@ enum ast_set_kind {
 struct ast_set_value {
     const char *text;
     bool is_number;
+    struct ast_type_name *interval; /* of SET TIME ZONE INTERVAL text HOUR; else NULL */
 };
 struct ast_set {
     enum ast_set_kind kind;
@@ -805,8 +806,7 @@ struct ast_set_constraints {
     bool deferred;
 };
 struct ast_notify {
-    const char *channel; /* NULL for UNLISTEN * */
-    const char *payload; /* NULL: none */
+    const char *channel, *payload; /* NULL: UNLISTEN *; no payload */
 };
 struct ast_show {
     const char *name; /* "all" for SHOW ALL */

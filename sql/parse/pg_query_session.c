@@ -119,9 +119,10 @@ read_set_values(struct reader *reader, const PgQuery__VariableSetStmt *node,
     for (size_t i = 0; i < node->n_args; i++) {
         struct ast_set_value *value = &set->values[set->value_count++];
         if (node->args[i]->node_case == PG_QUERY__NODE__NODE_TYPE_CAST) { /* SET TIME ZONE */
-            const PgQuery__Node *arg = node->args[i]->type_cast->arg;
-            value->text =
-                arena_printf(reader->arena, "INTERVAL '%s'", arg->a_const->sval->sval);
+            const PgQuery__TypeCast *cast = node->args[i]->type_cast;
+            value->text = arena_strdup(reader->arena, cast->arg->a_const->sval->sval);
+            value->interval = arena_new(reader->arena, struct ast_type_name);
+            TRY(parse__type(reader, cast->type_name, value->interval));
             continue;
         }
         const PgQuery__AConst *constant = node->args[i]->a_const;

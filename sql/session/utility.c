@@ -9,6 +9,7 @@
 #include "sql/define/locked_names.h"
 #include "sql/define/tablespace.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/value_text.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/portal.h"
 #include "sql/session/prepared_undo.h"
@@ -23,6 +24,7 @@
 #include "sql/settings/extension_list.h"
 #include "sql/settings/options.h"
 #include "sql/sql_move.h"
+#include "sql/types/datetime.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"
 
@@ -63,7 +65,7 @@ set_statement_text(struct arena *arena, const struct ast_set *set)
     struct buf text = BUF_EMPTY;
     for (unsigned i = 0; i < set->value_count; i++) {
         buf_append_text(&text, i == 0 ? "" : ", ");
-        if (quotes) {
+        if (quotes && !set->values[i].is_number) {
             catalog_quote_identifier(set->values[i].text, &text);
         } else {
             buf_append_text(&text, set->values[i].text);
@@ -194,10 +196,34 @@ check_one_value(struct sql_context *cx, const struct ast_set *set)
                      "SET %s takes only one argument", name != NULL ? name : set->name);
 }
 
+/* The fields of INTERVAL '1' HOUR tell what its text means. The setting takes no fields. */
+static enum status
+zone_interval_text(struct sql_context *cx, const struct ast_set_value *given,
+                   const char **text_out)
+{
+    struct value_source source = {TYPE_INTERVAL, -1, slice_from_text(given->text)};
+    struct value value;
+    if (given->interval->modifier_count > 0) {
+        TRY(type_read_typmod(TYPE_INTERVAL, given->interval->modifiers,
+                             given->interval->modifier_count, &source.typmod, cx->diag));
+    }
+    TRY(value_read(cx, &source, cx->arena, &value, cx->diag));
+    TRY(value_apply_typmod(TYPE_INTERVAL, source.typmod, true, &value, cx->arena, cx->diag));
+    struct buf text = BUF_EMPTY;
+    interval_to_text(&value.interval, NULL, &text);
+    *text_out =
+        arena_printf(cx->arena, "INTERVAL '%.*s'", (int)text.size, (const char *)text.data);
+    buf_deinit(&text);
+    return STATUS_OK;
+}
+
 enum status
 set_statement_value(struct sql_context *cx, const struct ast_set *set, const char **value_out)
 {
     const char *current;
+    if (set->kind == AST_SET_VALUE && set->values[0].interval != NULL) {
+        return zone_interval_text(cx, &set->values[0], value_out);
+    }
     *value_out = set->kind == AST_SET_VALUE ? set_statement_text(cx->arena, set) : NULL;
     if (set->kind != AST_SET_CURRENT) {
         return STATUS_OK;
@@ -208,6 +234,15 @@ set_statement_value(struct sql_context *cx, const struct ast_set *set, const cha
     }
     *value_out = arena_strdup(cx->arena, current);
     return STATUS_OK;
+}
+
+static enum status
+set_to_value(struct sql_session *session, const struct ast_set *set)
+{
+    const char *value;
+    TRY(check_one_value(&session->cx, set));
+    TRY(set_statement_value(&session->cx, set, &value));
+    return apply_setting(session, set->name, value, set->local);
 }
 
 static enum status
@@ -268,9 +303,7 @@ statement_set(struct sql_session *session, struct run *run, struct sql_sink *sin
     }
     switch (set->kind) {
     case AST_SET_VALUE:
-        TRY(check_one_value(&session->cx, set));
-        return apply_setting(session, set->name, set_statement_text(session->cx.arena, set),
-                             set->local);
+        return set_to_value(session, set);
     case AST_SET_DEFAULT:
     case AST_SET_RESET:
         return apply_setting(session, set->name, NULL, set->local);
