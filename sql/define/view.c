@@ -5,6 +5,7 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/cache/mentions.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
@@ -75,6 +76,25 @@ other_type(struct sql_context *cx, const struct column_def *old, const struct ne
     return STATUS_INVALID;
 }
 
+/* Release 0.6.0 accepted another collation, so the database "postgres" still does. */
+static enum status
+check_same_collation(struct sql_context *cx, const struct column_def *old,
+                     const struct new_column *new)
+{
+    const uint32_t usual = type_collation(old->type);
+    const uint32_t old_oid = old->collation != 0 ? old->collation : usual;
+    const uint32_t new_oid = new->collation != 0 ? new->collation : usual;
+    if (old_oid == new_oid || !catalog_is_beside_postgres(cx)) {
+        return STATUS_OK;
+    }
+    const struct collation *from, *to;
+    TRY(catalog_collation_by_oid(cx, old_oid, &from));
+    TRY(catalog_collation_by_oid(cx, new_oid, &to));
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                     "cannot change collation of view column \"%s\" from \"%s\" to \"%s\"",
+                     old->name, from != NULL ? from->name : "", to != NULL ? to->name : "");
+}
+
 /* Who reads the view goes on to find its columns where they were. */
 static enum status
 check_replacement(struct sql_context *cx, const struct table_def *old,
@@ -98,6 +118,7 @@ check_replacement(struct sql_context *cx, const struct table_def *old,
         if (column->type != new->type || column->typmod != new->typmod) {
             return other_type(cx, column, new);
         }
+        TRY(check_same_collation(cx, column, new));
     }
     return STATUS_OK;
 }
