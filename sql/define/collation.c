@@ -314,25 +314,31 @@ ddl__change_collation_owner(struct sql_session *session, const struct ast_relati
 }
 
 enum status
-ddl__drop_collation(struct sql_session *session, const struct ast_drop *statement, unsigned no,
-                    struct sql_sink *sink, bool *found_out)
+ddl__claim_collation(struct sql_session *session, const struct ast_drop *statement, unsigned no,
+                     uint32_t *oid_out)
+{
+    const struct collation *collation;
+    TRY(lock_own(session, &statement->names.items[no], true, statement->if_exists, &collation));
+    *oid_out = collation != NULL ? collation->oid : 0;
+    return STATUS_OK;
+}
+
+enum status
+ddl__drop_collation(struct sql_session *session, uint32_t oid, bool cascade,
+                    struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
-    const struct collation *collation;
     struct object_identity identity;
-    TRY(lock_own(session, &statement->names.items[no], true, statement->if_exists, &collation));
-    *found_out = collation != NULL;
-    if (collation == NULL) {
+    TRY(catalog_identify(cx, (struct object_address){CLASS_COLLATION, oid, 0}, &identity));
+    if (identity.identity == NULL) {
         return STATUS_OK;
     }
-    const uint32_t oid = collation->oid;
-    TRY(catalog_identify(cx, (struct object_address){CLASS_COLLATION, oid, 0}, &identity));
     if (!collation_is_of_user(oid)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                          "cannot drop %s because it is required by the database system",
                          identity.description);
     }
-    struct dependents dependents = {.session = session, .cascade = statement->cascade};
+    struct dependents dependents = {.session = session, .cascade = cascade};
     TRY(dependents__refuse_member(&dependents, oid, identity.description));
     TRY(dependents__add_collation_users(&dependents, oid, identity.description));
     TRY(dependents__release(&dependents, identity.description, sink));

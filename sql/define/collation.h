@@ -5,10 +5,13 @@
 
 #include "sql/define/define.h"
 
-/* Drops name `no` of the statement. *found_out is false if IF EXISTS finds none. */
-MUST_CHECK enum status ddl__drop_collation(struct sql_session *session,
-                                           const struct ast_drop *statement, unsigned no,
-                                           struct sql_sink *sink, bool *found_out);
+/* Finds and locks name `no` of the statement. *oid_out is 0 if there is none. */
+MUST_CHECK enum status ddl__claim_collation(struct sql_session *session,
+                                            const struct ast_drop *statement, unsigned no,
+                                            uint32_t *oid_out);
+/* Drops what was claimed, unless it is gone already. */
+MUST_CHECK enum status ddl__drop_collation(struct sql_session *session, uint32_t oid,
+                                           bool cascade, struct sql_sink *sink);
 MUST_CHECK enum status ddl__change_collation_owner(struct sql_session *session,
                                                    const struct ast_relation *name,
                                                    const char *role);

@@ -311,23 +311,36 @@ ddl__drop_relations(struct sql_session *session, const struct ast_drop *statemen
     return STATUS_OK;
 }
 
+/* All names are looked up first: an object may be named twice, or go with another. */
 static enum status
 drop_others(struct sql_session *session, const struct ast_drop *statement,
             struct sql_sink *sink)
 {
+    const bool is_type = statement->other->form == AST_DROP_TYPE;
+    const bool is_collation = statement->other->form == AST_DROP_COLLATION;
+    uint32_t *oids =
+        arena_array(session_context(session)->arena, uint32_t, statement->names.count);
     for (unsigned i = 0; i < statement->names.count; i++) {
-        bool exists = false;
-        bool is_type = statement->other->form == AST_DROP_TYPE;
+        bool was_cast = false;
         if (is_type) {
-            TRY(ddl__drop_type(session, statement, i, sink, &exists));
+            TRY(ddl__claim_type(session, statement, i, &oids[i]));
         } else if (statement->other->form == AST_DROP_CAST) {
-            TRY(ddl__drop_cast(session, statement, sink, &exists));
-        } else if (statement->other->form == AST_DROP_COLLATION) {
-            TRY(ddl__drop_collation(session, statement, i, sink, &exists));
+            TRY(ddl__drop_cast(session, statement, sink, &was_cast));
+        } else if (is_collation) {
+            TRY(ddl__claim_collation(session, statement, i, &oids[i]));
         } else if (statement->signatures != NULL) {
-            TRY(ddl__drop_function(session, statement, i, sink, &exists));
+            TRY(ddl__claim_function(session, statement, i, &oids[i]));
         }
-        TRY(exists ? STATUS_OK : ddl__drop_absent(session, statement, i, sink));
+        TRY(was_cast || oids[i] != 0 ? STATUS_OK
+                                     : ddl__drop_absent(session, statement, i, sink));
+    }
+    for (unsigned i = 0; i < statement->names.count; i++) {
+        if (oids[i] != 0) {
+            TRY((is_type ? ddl__drop_type
+                 : is_collation
+                     ? ddl__drop_collation
+                     : ddl__drop_function)(session, oids[i], statement->cascade, sink));
+        }
     }
     return STATUS_OK;
 }

@@ -626,16 +626,15 @@ ddl__lock_routine(struct sql_session *session, const struct ast_signature *ast,
 }
 
 enum status
-ddl__drop_function(struct sql_session *session, const struct ast_drop *statement, unsigned no,
-                   struct sql_sink *sink, bool *found_out)
+ddl__claim_function(struct sql_session *session, const struct ast_drop *statement, unsigned no,
+                    uint32_t *oid_out)
 {
     struct sql_context *cx = session_context(session);
     struct user_function *function;
-    const char *name;
     TRY(ddl__lock_routine(session, &statement->signatures[no],
                           statement->if_exists ? ROUTINE_DROP_IF_EXISTS : ROUTINE_DROP,
                           &function));
-    *found_out = function != NULL;
+    *oid_out = function != NULL ? function->func.oid : 0;
     if (function == NULL) {
         return STATUS_OK;
     }
@@ -646,11 +645,24 @@ ddl__drop_function(struct sql_session *session, const struct ast_drop *statement
         diag_hint(cx->diag, "Use DROP AGGREGATE to drop aggregate functions.");
         return STATUS_INVALID;
     }
-    struct dependents dependents = {
-        .session = session, .cascade = statement->cascade, .dropped = function->func.oid};
+    return STATUS_OK;
+}
+
+enum status
+ddl__drop_function(struct sql_session *session, uint32_t oid, bool cascade,
+                   struct sql_sink *sink)
+{
+    struct sql_context *cx = session_context(session);
+    struct user_function *function;
+    const char *name;
+    TRY(catalog_find_functions(cx, &(struct function_search){.oid = oid}, &function));
+    if (function == NULL) {
+        return STATUS_OK;
+    }
+    struct dependents dependents = {.session = session, .cascade = cascade, .dropped = oid};
     TRY(dependents__function_name(cx, function, &name));
-    TRY(dependents__refuse_member(&dependents, function->func.oid, name));
-    TRY(dependents__add_callers(&dependents, function->func.oid, name));
+    TRY(dependents__refuse_member(&dependents, oid, name));
+    TRY(dependents__add_callers(&dependents, oid, name));
     TRY(dependents__release(&dependents, name, sink));
-    return catalog_drop_function(cx, function->func.oid);
+    return catalog_drop_function(cx, oid);
 }

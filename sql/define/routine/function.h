@@ -12,10 +12,13 @@
 MUST_CHECK enum status ddl__find_function(struct sql_context *cx,
                                           const struct ast_signature *ast, bool missing_ok,
                                           struct user_function **function_out);
-/* Drops name `no` of the statement. */
-MUST_CHECK enum status ddl__drop_function(struct sql_session *session,
-                                          const struct ast_drop *statement, unsigned no,
-                                          struct sql_sink *sink, bool *found_out);
+/* Finds and locks name `no` of the statement. *oid_out is 0 if there is none. */
+MUST_CHECK enum status ddl__claim_function(struct sql_session *session,
+                                           const struct ast_drop *statement, unsigned no,
+                                           uint32_t *oid_out);
+/* Drops what was claimed, unless it is gone already. */
+MUST_CHECK enum status ddl__drop_function(struct sql_session *session, uint32_t oid,
+                                          bool cascade, struct sql_sink *sink);
 /* Finds and locks the cast from names[0] to names[1], one of which the current role owns. */
 MUST_CHECK enum status ddl__lock_commented_cast(struct sql_session *session,
                                                 const struct ast_type_name *names,

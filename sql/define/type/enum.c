@@ -185,15 +185,15 @@ find_relation(struct sql_context *cx, const struct type *type,
 }
 
 enum status
-ddl__drop_type(struct sql_session *session, const struct ast_drop *statement, unsigned no,
-               struct sql_sink *sink, bool *found_out)
+ddl__claim_type(struct sql_session *session, const struct ast_drop *statement, unsigned no,
+                uint32_t *oid_out)
 {
     struct sql_context *cx = session_context(session);
     const struct type *type = NULL;
     TRY(ddl__lock_type(session, &statement->names.items[no], TABLE_LOCK_ACCESS_EXCLUSIVE,
                        &type));
     type = type != NULL && statement->types[no][0].is_array ? type->array_type : type;
-    *found_out = type != NULL;
+    *oid_out = type != NULL ? type->oid : 0;
     if (type == NULL) {
         return STATUS_OK;
     }
@@ -215,9 +215,20 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement, un
             cx, type, relation == NULL ? "type" : relation_words_of(relation->kind)->name,
             whole);
     }
-    struct dependents dependents = {
-        .session = session, .cascade = statement->cascade, .dropped = type->oid};
-    TRY(dependents__refuse_member(&dependents, type->oid, dependents__type_name(cx, type)));
+    return STATUS_OK;
+}
+
+enum status
+ddl__drop_type(struct sql_session *session, uint32_t oid, bool cascade, struct sql_sink *sink)
+{
+    struct sql_context *cx = session_context(session);
+    const struct type *type;
+    TRY(catalog_type_by_oid(cx, oid, &type));
+    if (type == NULL) {
+        return STATUS_OK;
+    }
+    struct dependents dependents = {.session = session, .cascade = cascade, .dropped = oid};
+    TRY(dependents__refuse_member(&dependents, oid, dependents__type_name(cx, type)));
     TRY(dependents__add_type(&dependents, type));
     TRY(dependents__release(&dependents, dependents__type_name(cx, type), sink));
     return catalog_drop_type(cx, type);

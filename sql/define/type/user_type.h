@@ -31,10 +31,13 @@ MUST_CHECK enum status ddl__move_type(struct sql_session *session, const struct 
                                       uint32_t schema, const char *name);
 /* Fails with 42809 for an array type, which changes only with its element type. */
 MUST_CHECK enum status ddl__check_no_array(struct sql_context *cx, const struct type *type);
-/* Drops type `no` of the statement. *found_out is false if there is no such type. */
-MUST_CHECK enum status ddl__drop_type(struct sql_session *session,
-                                      const struct ast_drop *statement, unsigned no,
-                                      struct sql_sink *sink, bool *found_out);
+/* Finds and locks name `no` of the statement. *oid_out is 0 if there is none. */
+MUST_CHECK enum status ddl__claim_type(struct sql_session *session,
+                                       const struct ast_drop *statement, unsigned no,
+                                       uint32_t *oid_out);
+/* Drops what was claimed, unless it is gone already. */
+MUST_CHECK enum status ddl__drop_type(struct sql_session *session, uint32_t oid, bool cascade,
+                                      struct sql_sink *sink);
 
 /* ---- domain.c ---- */
 /* Gives a new domain the CHECK constraints of the statement. */
