@@ -97,7 +97,7 @@ struct sql_context {
     struct diag *diag;
     struct rng *rng;       /* of the session: random() */
     bool *rng_is_seeded;   /* by setseed(); NULL: nobody asks */
-    bool *has_added_label; /* to an enum, in the client's present statement; NULL: no client */
+    bool *has_added_label; /* to an enum, ever in this session; NULL: no session */
     int64_t txn_start_us;  /* now(): microseconds since 2000-01-01 UTC */
     int64_t statement_start_us;
     bool now_was_read;          /* by a text such as 'today' */

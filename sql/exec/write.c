@@ -548,36 +548,39 @@ encode_with_composites(struct row_writer *writer, const struct sql_context *cx)
     return STATUS_OK;
 }
 
-/* A value without a label has no binary form, however deep it lies in arrays and rows. Other
- * reasons against that form do not matter here. */
-static enum status
-check_labels_of(struct row_writer *writer, struct sql_context *cx, unsigned column_no)
+/* Its text has every value of an enum, however deep that lies in arrays, rows and ranges. */
+static bool
+lacks_label(const struct type *type, const struct column_value *column, struct buf *scratch)
 {
-    const struct type *type = writer->table->columns[column_no].type;
+    bool lacks = false;
     struct value value;
-    TRY(catalog_renew_type(cx, &type));
-    TRY(row_writer__value(writer, cx, column_no, &writer->fitted.arena, &value));
-    struct diag diag = {0};
-    const enum status status = value_send(type, &value, NULL, &writer->tuple, &diag);
-    if (status != STATUS_OK &&
-        strcmp(diag.sqlstate, SQLSTATE_UNSAFE_NEW_ENUM_VALUE_USAGE) == 0) {
-        *cx->diag = diag;
-        return status;
-    }
-    return STATUS_OK;
+    value_from_column(type, column, &value);
+    buf_clear(scratch);
+    value_to_styled_text(type, &value, &(struct text_style){.lacks_label = &lacks}, scratch);
+    return lacks;
 }
 
-/* A new label of an enum may be used at once, so a variable of a routine can keep its value
- * beyond the rollback of the label. */
+/* A new label of an enum may be used at once, so a variable or a cursor of the session that
+ * added it can keep its value beyond a rollback. No later label gets that value. */
 static enum status
 check_labels(struct row_writer *writer, struct sql_context *cx)
 {
-    scratch__reset(&writer->fitted);
     for (unsigned i = 0; i < writer->table->column_count; i++) {
-        const struct column_def *column = &writer->table->columns[i];
-        if (!writer->values[i].is_null && !column->dropped &&
-            type_can_be_altered(column->type)) {
-            TRY(check_labels_of(writer, cx, i));
+        const struct column_value *value = &writer->values[i];
+        const struct type *type = writer->table->columns[i].type;
+        if (value->is_null || value->form != COLUMN_PLAIN ||
+            writer->table->columns[i].dropped || !type_can_be_altered(type) ||
+            !lacks_label(type, value, &writer->tuple)) {
+            continue;
+        }
+        TRY(catalog_renew_type(cx, &type)); /* a function of this statement may have added it */
+        if (lacks_label(type, value, &writer->tuple)) {
+            diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNSAFE_NEW_ENUM_VALUE_USAGE,
+                      "unsafe use of a new enum value in column \"%s\"",
+                      writer->table->columns[i].name);
+            diag_hint(cx->diag,
+                      "Its label was rolled back. Commit a new label before you use it.");
+            return STATUS_INVALID;
         }
     }
     return STATUS_OK;

@@ -664,7 +664,6 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
       struct sql_result *result)
 {
     session->cx.statement_start_us = start_us != 0 ? start_us : session__now_us(session);
-    session->has_added_label &= session->routines.call != NULL;
     if (session->transaction.block != BLOCK_NONE) {
         maintenance_close_way_back(session);
     }

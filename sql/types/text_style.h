@@ -37,6 +37,7 @@ struct text_style {
     int float_digits_cut;    /* 1 - extra_float_digits; 0 or less: the shortest exact text */
     bool *now_was_read;      /* set when a text reads `now_us`; NULL: such texts are 0A000 */
     bool *was_read;          /* set when a date, a time or an interval is read; or NULL */
+    bool *lacks_label;       /* set when a value of an enum has no label to show; or NULL */
     int64_t now_us;          /* what 'now' and 'today' mean */
     const struct zone *zone; /* NULL: UTC; borrowed from `zones` */
     struct zones *zones;     /* for zones that a text names; NULL: they are 0A000 */

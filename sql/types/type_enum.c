@@ -1,6 +1,7 @@
 /* type_enum.c: enums of users: a value is the place of its label in the order.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "sql/types/text_style.h"
 #include "sql/types/type_internal.h"
 
 const struct enum_labels *
@@ -26,26 +27,20 @@ enum_read(const struct styled_text *source, struct arena *arena, struct value *o
                      (int)source->text.size, (const char *)source->text.data);
 }
 
-/* NULL: no label has this value. */
-static const char *
-label_of(const struct type *type, const struct value *value)
-{
-    const struct enum_labels *labels = type_labels(type);
-    for (unsigned i = 0; i < labels->count; i++) {
-        if (labels->items[i].value == value->i64) {
-            return labels->items[i].name;
-        }
-    }
-    return NULL;
-}
-
 static void
 enum_show(const struct type *type, const struct value *value, const struct text_style *style,
           struct buf *out)
 {
-    UNUSED(style);
-    const char *label = label_of(type, value);
-    buf_append_text(out, label != NULL ? label : "");
+    const struct enum_labels *labels = type_labels(type);
+    for (unsigned i = 0; i < labels->count; i++) {
+        if (labels->items[i].value == value->i64) {
+            buf_append_text(out, labels->items[i].name);
+            return;
+        }
+    }
+    if (style != NULL && style->lacks_label != NULL) {
+        *style->lacks_label = true;
+    }
 }
 
 static enum status
@@ -60,16 +55,8 @@ static enum status
 enum_send(const struct type *type, const struct value *value, struct buf *out,
           struct diag *diag)
 {
-    const char *label = label_of(type, value);
-    if (label == NULL) {
-        diag_fail(diag, STATUS_INVALID, SQLSTATE_UNSAFE_NEW_ENUM_VALUE_USAGE,
-                  "unsafe use of a new value of enum type %s", type->sql_name);
-        diag_hint(
-            diag,
-            "The label of this value was rolled back. Commit a new label before you use it.");
-        return STATUS_INVALID;
-    }
-    buf_append_text(out, label);
+    UNUSED(diag);
+    enum_show(type, value, NULL, out);
     return STATUS_OK;
 }
 

@@ -227,6 +227,33 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
     return &known->type;
 }
 
+static int
+compare_values(const void *a, const void *b)
+{
+    const struct enum_label *x = a, *y = b;
+    return (x->value > y->value) - (x->value < y->value);
+}
+
+bool
+catalog__has_known_other(const struct sql_context *cx, uint32_t type, struct enum_label label)
+{
+    struct catalogs *catalogs = cx->catalog->catalogs;
+    bool found = false;
+    mutex_lock(&catalogs->mu);
+    const struct known_type *at =
+        keeper_of(catalogs, cx, type)->buckets[type % CATALOG_BUCKETS];
+    for (; at != NULL && !found; at = at->next) {
+        const struct enum_labels *labels = at->type.oid == type ? at->own_labels : NULL;
+        const struct enum_label *known =
+            labels == NULL
+                ? NULL
+                : bsearch(&label, labels->items, labels->count, sizeof(label), compare_values);
+        found = known != NULL && strcmp(known->name, label.name) != 0;
+    }
+    mutex_unlock(&catalogs->mu);
+    return found;
+}
+
 /* ---- under an open query ---- */
 
 /* PostgreSQL learns of another session's change only at some later lock, and a query keeps its

@@ -1,9 +1,9 @@
 /* type.c: all types of users but composite ones: rows of rustydb_type and pg_enum.
  *
  * Rows, indexes and definitions hold the value of an enum's label, so that never changes. It is
- * the label's sort order times ORDER_SCALE, until a new value is too fine for a float4. From
- * then on the type lists its values, "{v1,v2,..}", in place of a default, and the sort orders
- * are 1, 2 and so on.
+ * the label's sort order times ORDER_SCALE, until a new value is too fine for a float4 or has
+ * to avoid that of a lost label. From then on the type lists its values, "{v1,v2,..}", in place
+ * of a default.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "base/thread.h"
@@ -664,6 +664,19 @@ list_values(struct sql_context *cx, uint32_t type, const struct label_rows *rows
                               listed);
 }
 
+/* A variable may still hold the value of a label that was rolled back, and must not find another
+ * label there. Only a type that lists its values can step aside. */
+static int64_t
+unused_value(const struct sql_context *cx, uint32_t type, const struct label_rows *rows,
+             unsigned place, struct enum_label label)
+{
+    const int64_t above = place < rows->count ? rows->items[place].label.value : INT64_MAX;
+    while (label.value + 1 < above && catalog__has_known_other(cx, type, label)) {
+        label.value++;
+    }
+    return label.value;
+}
+
 enum status
 catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned place,
                        const char *label)
@@ -691,10 +704,13 @@ catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned
                 ? STATUS_OK
                 : catalog_require_release(cx, LISTED_VALUES_SINCE,
                                           "a further enum label at this place"));
-    } else if (!order_at(&rows, place, &added.order)) {
-        TRY(renumber(cx, type->oid, &rows));
-        rows.is_listed = true;
-        (void)order_at(&rows, place, &added.order);
+    } else {
+        value = added.label.value = unused_value(cx, type->oid, &rows, place, added.label);
+        if (!order_at(&rows, place, &added.order)) {
+            TRY(renumber(cx, type->oid, &rows));
+            rows.is_listed = true;
+            (void)order_at(&rows, place, &added.order);
+        }
     }
     TRY(insert_label(cx, type->oid, &added));
     if (!rows.is_listed && value_of_order(added.order) == value) {

@@ -73,6 +73,34 @@ variable__label_is_rolled_back__is_not_stored(void **state)
            "[t]\n(a,,)\n(n,{n},\"(n)\")\nSELECT 2\n");
 }
 
+static void
+value__outlives_its_statement_or_gets_a_successor__is_not_stored(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->a, MAKE_TABLE "; CREATE TYPE g AS (a aclitem, v e); CREATE TABLE u (g g)",
+                 NULL);
+    expect_state(&f->a, KEEP_LABEL("INSERT INTO u VALUES (ROW('postgres=r/postgres', x))"),
+                 "55P04");
+    expect_state(&f->a, KEEP_LABEL("ALTER TYPE e ADD VALUE 'm'; INSERT INTO t VALUES (x)"),
+                 "55P04");
+    expect_state(
+        &f->a,
+        "BEGIN;" KEEP_LABEL("DECLARE c refcursor := 'c'; BEGIN OPEN c FOR SELECT x; END"),
+        NULL);
+    expect_state(&f->a,
+                 "DO $$DECLARE x e; c refcursor := 'c'; BEGIN FETCH c INTO x; INSERT INTO t "
+                 "VALUES (x); END$$",
+                 "55P04");
+    expect_state(&f->a,
+                 "ROLLBACK; ALTER TYPE e ADD VALUE 'z'; ALTER TYPE e ADD VALUE 'y' BEFORE 'z'",
+                 NULL);
+    expect(&f->b,
+           "SELECT enum_range(NULL::e) AS labels, array_agg(enumsortorder ORDER BY "
+           "enumsortorder) AS orders FROM pg_enum",
+           "[labels|orders]\n{a,y,z}|{1,1.5,2}\nSELECT 1\n");
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
 
 int
@@ -82,6 +110,7 @@ main(void)
         CASE(parameter__labels_change_after_the_prepare__has_the_present_label),
         CASE(parameter__label_is_rolled_back__is_refused),
         CASE(variable__label_is_rolled_back__is_not_stored),
+        CASE(value__outlives_its_statement_or_gets_a_successor__is_not_stored),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
