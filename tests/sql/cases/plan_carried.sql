@@ -11,16 +11,9 @@ CREATE INDEX ON sale (shop);
 CREATE INDEX ON sale (day);
 CREATE VIEW total AS SELECT shop, sum(cents) AS cents FROM sale GROUP BY shop;
 VACUUM ANALYZE shop, sale;
--- Only the scans of RustyDB are judged, because PostgreSQL 15 lacks some of these plans.
-CREATE FUNCTION within(most int, query text) RETURNS text LANGUAGE plpgsql AS $$
-DECLARE answer text; one record; plan jsonb; found numeric;
-BEGIN
-    FOR one IN EXECUTE query LOOP answer := concat_ws(' ', answer, one); END LOOP;
-    EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || query INTO plan;
-    SELECT sum(((scan ->> 'Actual Rows')::numeric + coalesce((scan ->> 'Rows Removed by Filter')::numeric, 0)) * (scan ->> 'Actual Loops')::numeric)
-        INTO found FROM jsonb_path_query(plan, 'strict $.** ? (exists (@."Relation Name"))') scan;
-    RETURN concat(answer, CASE WHEN found > most AND current_setting('rustydb.statement_memory', true) IS NOT NULL THEN format(', from %s rows', found) END);
-END $$;
+\set ECHO errors
+\i cases/within.psql
+\set ECHO all
 
 \echo a list or a range also bounds the columns that a join makes equal
 SELECT within(100, 'SELECT shop.id, town FROM sale JOIN shop ON shop.id = sale.shop WHERE sale.shop > 1000 ORDER BY 1, 2 LIMIT 3');

@@ -8,16 +8,9 @@ CREATE INDEX ON sale (payer);
 CREATE TABLE shop (id int PRIMARY KEY, town int);
 INSERT INTO shop SELECT n, n % 7 FROM generate_series(1, 5000) n;
 VACUUM ANALYZE sale, shop;
--- Only the scans of RustyDB are judged, because PostgreSQL 15 lacks some of these plans.
-CREATE FUNCTION within(most int, query text) RETURNS text LANGUAGE plpgsql AS $$
-DECLARE answer text; one record; plan jsonb; found numeric;
-BEGIN
-    FOR one IN EXECUTE query LOOP answer := concat_ws(' ', answer, one); END LOOP;
-    EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || query INTO plan;
-    SELECT sum(((scan ->> 'Actual Rows')::numeric + coalesce((scan ->> 'Rows Removed by Filter')::numeric, 0)) * (scan ->> 'Actual Loops')::numeric)
-        INTO found FROM jsonb_path_query(plan, 'strict $.** ? (exists (@."Relation Name"))') scan;
-    RETURN concat(answer, CASE WHEN found > most AND current_setting('rustydb.statement_memory', true) IS NOT NULL THEN format(', from %s rows', found) END);
-END $$;
+\set ECHO errors
+\i cases/within.psql
+\set ECHO all
 
 \echo the rows that a fixed key finds return for each row that has it
 SELECT within(100, 'SELECT count(*), sum(b.id) FROM sale a JOIN shop ON shop.id IN (a.shop, a.shop + 1) JOIN sale b ON b.payer = shop.id WHERE a.shop = 59');

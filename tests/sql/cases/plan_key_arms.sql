@@ -8,16 +8,9 @@ CREATE INDEX ON sale (day DESC NULLS LAST);
 CREATE INDEX ON sale (code text_pattern_ops);
 CREATE INDEX ON sale (cents);
 VACUUM ANALYZE sale;
--- Only the scans of RustyDB are judged, because PostgreSQL 15 lacks some of these plans.
-CREATE FUNCTION within(most int, query text) RETURNS text LANGUAGE plpgsql AS $$
-DECLARE answer text; one record; plan jsonb; found numeric;
-BEGIN
-    FOR one IN EXECUTE query LOOP answer := concat_ws(' ', answer, one); END LOOP;
-    EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || query INTO plan;
-    SELECT sum(((scan ->> 'Actual Rows')::numeric + coalesce((scan ->> 'Rows Removed by Filter')::numeric, 0)) * (scan ->> 'Actual Loops')::numeric)
-        INTO found FROM jsonb_path_query(plan, 'strict $.** ? (exists (@."Relation Name"))') scan;
-    RETURN concat(answer, CASE WHEN found > most AND current_setting('rustydb.statement_memory', true) IS NOT NULL THEN format(', from %s rows', found) END);
-END $$;
+\set ECHO errors
+\i cases/within.psql
+\set ECHO all
 
 \echo a page, min() and max() end at the first rows
 SELECT within(10, 'SELECT min(shop) FROM sale WHERE shop = ANY (''{300,250,260}'') OR shop = 364 AND shop = 6 OR shop = 270');
