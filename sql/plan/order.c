@@ -5,7 +5,10 @@
 #include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
 
-#define LIMIT_UNKNOWN 0.1  /* the share of the rows that a LIMIT $1 or a cursor reads */
+#define LIMIT_UNKNOWN 0.1 /* the share of the rows that a LIMIT $1 reads */
+/* That of a cursor. It is below PostgreSQL's 0.1, because a sort and a hash join have lower
+ * costs here, which would keep a cursor from streaming where it does there. */
+#define CURSOR_SHARE 0.03
 #define VALUES_UNKNOWN 200 /* of a key without statistics */
 #define LEADERS_LEAST 4.0  /* a lower estimate is often too low */
 #define FIRST_ROWS_MAX 1e9 /* a double holds this exactly */
@@ -214,8 +217,10 @@ plan__share_read(const struct planner *pl, double rows, double leaders, unsigned
     if (pl->rows_wanted == 0 || (ordered == 0 && !plan__is_final_order(pl, 0))) {
         return 1;
     }
+    const double unknown =
+        query->is_cursor && query->limit == NULL ? CURSOR_SHARE : LIMIT_UNKNOWN;
     if (plan__is_final_order(pl, ordered)) {
-        return pl->rows_wanted < 0 ? LIMIT_UNKNOWN : MIN(pl->rows_wanted / rows, 1);
+        return pl->rows_wanted < 0 ? unknown : MIN(pl->rows_wanted / rows, 1);
     }
     leaders = MIN(MAX(leaders, LEADERS_LEAST), rows);
     const double values = count_values(pl, ordered, leaders);
@@ -225,7 +230,7 @@ plan__share_read(const struct planner *pl, double rows, double leaders, unsigned
     }
     results *= query->having != NULL ? HAVING_SHARE : 1;
     /* One leader must be found, and the rows of the last value are read to their end. */
-    const double wanted = pl->rows_wanted < 0 ? LIMIT_UNKNOWN : pl->rows_wanted / results;
+    const double wanted = pl->rows_wanted < 0 ? unknown : pl->rows_wanted / results;
     return MIN(MAX(wanted, 1 / leaders) + 1 / values, 1);
 }
 

@@ -333,6 +333,8 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     }
     if (compiled->ast->kind == AST_DECLARE || compiled->is_cursor) {
         bind_as_cursor(cx, unit->query);
+    } else if (compiled->ast->kind == AST_EXPLAIN) {
+        unit->query->is_cursor = compiled->ast->explain.statement->kind == AST_DECLARE;
     }
     TRY(query_authorize(cx, unit->query));
     if (params->variables != NULL && params->variables->assigned_param != 0) {
