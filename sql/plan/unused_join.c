@@ -72,13 +72,44 @@ is_plain_table(const struct range *range)
            range->table->as_of == NULL && range->table->id.v >= CATALOG_OBJECT_ID_END;
 }
 
-/* Does ON give a value to each target by which the sub-query is grouped or DISTINCT? */
+static bool
+reads_plain_tables(const struct query *query)
+{
+    bool reads = query->set_operation == SET_NONE ||
+                 (reads_plain_tables(query->left) && reads_plain_tables(query->right));
+    for (unsigned i = 0; reads && i < query->range_count; i++) {
+        reads = is_plain_table(&query->ranges[i]) && !query->ranges[i].table->is_unpopulated;
+    }
+    return reads;
+}
+
+static void
+lock_tables(struct planner *pl, const struct query *query)
+{
+    if (query->set_operation != SET_NONE) {
+        lock_tables(pl, query->left);
+        lock_tables(pl, query->right);
+    }
+    for (unsigned i = 0; i < query->range_count; i++) {
+        plan__lock_table(pl, query->ranges[i].table, TABLE_LOCK_ACCESS_SHARE);
+    }
+}
+
+static bool
+has_distinct_rows(const struct query *query)
+{
+    return (query->distinct && query->distinct_on_count == 0) ||
+           query->set_operation == SET_UNION || query->set_operation == SET_INTERSECT ||
+           query->set_operation == SET_EXCEPT;
+}
+
+/* Does ON give a value to each target by which the sub-query is grouped or distinct? */
 static bool
 finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
 {
     const struct query *query = pl->query->ranges[range_no].subquery;
     const bool is_grouped = query->group_count > 0 && query->grouping_set_count == 0;
-    const bool by_all = !is_grouped && query->distinct && query->distinct_on_count == 0;
+    const bool by_all = !is_grouped && has_distinct_rows(query);
     const unsigned count = is_grouped ? query->group_count
                            : by_all   ? query->target_count
                                       : query->distinct_on_count;
@@ -86,7 +117,7 @@ finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
     const struct scan_request request = {
         .pl = pl, .range_no = range_no, .outer_mask = ~(UINT64_C(1) << range_no)};
     const struct expr *terms = expr__flatten(pl->cx->arena, on, EXPR_AND);
-    bool finds = count > 0 && query->set_operation == SET_NONE && !query->has_set_calls;
+    bool finds = count > 0 && !query->has_set_calls;
     for (unsigned i = 0; finds && i < count; i++) {
         const unsigned no = by_all ? i : targets[i];
         const struct index_key key = {.column_no = (uint16_t)no,
@@ -96,11 +127,9 @@ finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
         }
         finds = finds && has_value(&request, terms, &key);
     }
-    for (unsigned i = 0; finds && i < query->range_count; i++) {
-        finds = is_plain_table(&query->ranges[i]) && !query->ranges[i].table->is_unpopulated;
-    }
-    for (unsigned i = 0; finds && i < query->range_count; i++) {
-        plan__lock_table(pl, query->ranges[i].table, TABLE_LOCK_ACCESS_SHARE);
+    finds = finds && reads_plain_tables(query);
+    if (finds) {
+        lock_tables(pl, query);
     }
     return finds;
 }

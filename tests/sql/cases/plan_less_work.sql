@@ -66,6 +66,9 @@ SELECT within(200, 'SELECT max(n) FROM (SELECT shop, rank() OVER (PARTITION BY s
 
 \echo a LEFT JOIN to groups that nobody reads
 SELECT within(50, 'SELECT count(name) FROM shop LEFT JOIN takings t ON t.shop = shop.id');
+SELECT within(50, 'SELECT count(name) FROM shop LEFT JOIN (SELECT shop FROM sale UNION SELECT cents FROM sale) t ON t.shop = shop.id');
+SELECT count(*) FROM shop LEFT JOIN (SELECT shop FROM sale UNION ALL SELECT 1) t ON t.shop = shop.id;
+SELECT count(*) FROM shop LEFT JOIN (SELECT shop, cents FROM sale EXCEPT SELECT 1, 1) t ON t.shop = shop.id;
 SELECT count(*) FROM shop LEFT JOIN (SELECT shop, cents FROM sale GROUP BY 1, 2) t ON t.shop = shop.id;
 SELECT count(*) FROM shop LEFT JOIN (SELECT shop FROM sale GROUP BY shop, cents) t ON t.shop = shop.id;
 SELECT count(*) FROM shop LEFT JOIN (SELECT shop, generate_series(1, 2) FROM sale GROUP BY 1) t ON t.shop = shop.id;
