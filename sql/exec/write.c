@@ -548,39 +548,16 @@ encode_with_composites(struct row_writer *writer, const struct sql_context *cx)
     return STATUS_OK;
 }
 
-/* Its text has every value of an enum, however deep that lies in arrays, rows and ranges. */
-static bool
-lacks_label(const struct type *type, const struct column_value *column, struct buf *scratch)
-{
-    bool lacks = false;
-    struct value value;
-    value_from_column(type, column, &value);
-    buf_clear(scratch);
-    value_to_styled_text(type, &value, &(struct text_style){.lacks_label = &lacks}, scratch);
-    return lacks;
-}
-
-/* A new label of an enum may be used at once, so a variable or a cursor of the session that
- * added it can keep its value beyond a rollback. No later label gets that value. */
 static enum status
-check_labels(struct row_writer *writer, struct sql_context *cx)
+check_labels(const struct row_writer *writer, struct sql_context *cx)
 {
     for (unsigned i = 0; i < writer->table->column_count; i++) {
-        const struct column_value *value = &writer->values[i];
-        const struct type *type = writer->table->columns[i].type;
-        if (value->is_null || value->form != COLUMN_PLAIN ||
-            writer->table->columns[i].dropped || !type_can_be_altered(type) ||
-            !lacks_label(type, value, &writer->tuple)) {
-            continue;
-        }
-        TRY(catalog_renew_type(cx, &type)); /* a function of this statement may have added it */
-        if (lacks_label(type, value, &writer->tuple)) {
-            diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNSAFE_NEW_ENUM_VALUE_USAGE,
-                      "unsafe use of a new enum value in column \"%s\"",
-                      writer->table->columns[i].name);
-            diag_hint(cx->diag,
-                      "Its label was rolled back. Commit a new label before you use it.");
-            return STATUS_INVALID;
+        const struct column_def *column = &writer->table->columns[i];
+        if (!writer->values[i].is_null && writer->values[i].form == COLUMN_PLAIN &&
+            !column->dropped) {
+            struct value value;
+            value_from_column(column->type, &writer->values[i], &value);
+            TRY(stored_value_check_labels(cx, column->type, &value));
         }
     }
     return STATUS_OK;
@@ -598,7 +575,7 @@ check_and_encode(struct row_writer *writer, struct sql_context *cx, unsigned fir
             return null_violation(writer, cx, i);
         }
     }
-    if (UNLIKELY(cx->has_added_label != NULL && *cx->has_added_label)) {
+    if (UNLIKELY(stored_value_may_lack_labels(cx))) {
         TRY(check_labels(writer, cx));
     }
     TRY(run_checks(writer, cx, first_check));

@@ -159,9 +159,8 @@ MUST_CHECK enum status catalog__usable_schema(struct sql_context *cx, const char
 const struct type *catalog__know_type(const struct sql_context *cx,
                                       const struct type_description *of,
                                       const struct enum_labels *labels);
-/* Has a form of the enum had this value under another name, on this node since its start? */
-bool catalog__has_known_other(const struct sql_context *cx, uint32_t type,
-                              struct enum_label label);
+/* Has a form of the enum had this value, on this node since its start? */
+bool catalog__has_known_value(const struct sql_context *cx, uint32_t type, int64_t value);
 /* An object in `arena`, to be listed and not compared. */
 const struct type *catalog__passing_type(struct arena *arena,
                                          const struct type_description *of);

@@ -228,14 +228,14 @@ catalog__know_type(const struct sql_context *cx, const struct type_description *
 }
 
 static int
-compare_values(const void *a, const void *b)
+compare_with_label(const void *value, const void *label)
 {
-    const struct enum_label *x = a, *y = b;
-    return (x->value > y->value) - (x->value < y->value);
+    const int64_t x = *(const int64_t *)value, y = ((const struct enum_label *)label)->value;
+    return (x > y) - (x < y);
 }
 
 bool
-catalog__has_known_other(const struct sql_context *cx, uint32_t type, struct enum_label label)
+catalog__has_known_value(const struct sql_context *cx, uint32_t type, int64_t value)
 {
     struct catalogs *catalogs = cx->catalog->catalogs;
     bool found = false;
@@ -244,11 +244,8 @@ catalog__has_known_other(const struct sql_context *cx, uint32_t type, struct enu
         keeper_of(catalogs, cx, type)->buckets[type % CATALOG_BUCKETS];
     for (; at != NULL && !found; at = at->next) {
         const struct enum_labels *labels = at->type.oid == type ? at->own_labels : NULL;
-        const struct enum_label *known =
-            labels == NULL
-                ? NULL
-                : bsearch(&label, labels->items, labels->count, sizeof(label), compare_values);
-        found = known != NULL && strcmp(known->name, label.name) != 0;
+        found = labels != NULL && bsearch(&value, labels->items, labels->count,
+                                          sizeof(*labels->items), compare_with_label) != NULL;
     }
     mutex_unlock(&catalogs->mu);
     return found;

@@ -664,17 +664,17 @@ list_values(struct sql_context *cx, uint32_t type, const struct label_rows *rows
                               listed);
 }
 
-/* A variable may still hold the value of a label that was rolled back, and must not find another
+/* A variable may still hold the value of a label that was rolled back, and must not find a new
  * label there. Only a type that lists its values can step aside. */
 static int64_t
 unused_value(const struct sql_context *cx, uint32_t type, const struct label_rows *rows,
-             unsigned place, struct enum_label label)
+             unsigned place, int64_t value)
 {
     const int64_t above = place < rows->count ? rows->items[place].label.value : INT64_MAX;
-    while (label.value + 1 < above && catalog__has_known_other(cx, type, label)) {
-        label.value++;
+    while (value + 1 < above && catalog__has_known_value(cx, type, value)) {
+        value++;
     }
-    return label.value;
+    return value;
 }
 
 enum status
@@ -705,7 +705,7 @@ catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned
                 : catalog_require_release(cx, LISTED_VALUES_SINCE,
                                           "a further enum label at this place"));
     } else {
-        value = added.label.value = unused_value(cx, type->oid, &rows, place, added.label);
+        value = added.label.value = unused_value(cx, type->oid, &rows, place, value);
         if (!order_at(&rows, place, &added.order)) {
             TRY(renumber(cx, type->oid, &rows));
             rows.is_listed = true;

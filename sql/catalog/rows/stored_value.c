@@ -3,6 +3,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/types/record.h"
+#include "sql/types/text_style.h"
 
 enum status
 stored_value_load(struct sql_context *cx, struct object_id table, struct column_value *value,
@@ -67,4 +68,32 @@ stored_value_fit(const struct sql_context *cx, const struct type *type,
         record_remove_strays(type, value, arena);
     }
     return strays == STRAY_UNKNOWN ? remove_unknown_fields(cx, type, value, arena) : STATUS_OK;
+}
+
+static bool
+lacks_label(const struct type *type, const struct value *value)
+{
+    bool lacks = false;
+    struct buf text = BUF_EMPTY;
+    value_to_styled_text(type, value, &(struct text_style){.lacks_label = &lacks}, &text);
+    buf_deinit(&text);
+    return lacks;
+}
+
+enum status
+stored_value_check_labels(struct sql_context *cx, const struct type *type,
+                          const struct value *value)
+{
+    if (!stored_value_may_lack_labels(cx) || value->is_null || !type_can_be_altered(type) ||
+        !lacks_label(type, value)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_renew_type(cx, &type)); /* a function of this statement may have added it */
+    if (!lacks_label(type, value)) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNSAFE_NEW_ENUM_VALUE_USAGE,
+              "unsafe use of a new enum value in type %s", type->sql_name);
+    diag_hint(cx->diag, "Its label was rolled back. Commit a new label before you use it.");
+    return STATUS_INVALID;
 }

@@ -19,3 +19,15 @@ MUST_CHECK enum status stored_values_load(struct sql_context *cx, struct object_
  * not plain comes from a table, and stays as it is. */
 MUST_CHECK enum status stored_value_fit(const struct sql_context *cx, const struct type *type,
                                         struct column_value *value, struct arena *arena);
+
+/* A new label of an enum may be used at once. So a variable or a cursor of the session that has
+ * added it can keep its value beyond a rollback. */
+static inline bool
+stored_value_may_lack_labels(const struct sql_context *cx)
+{
+    return cx->has_added_label != NULL && *cx->has_added_label;
+}
+/* Refuses such a value, however deep it lies in arrays, rows and ranges (55P04). */
+MUST_CHECK enum status stored_value_check_labels(struct sql_context *cx,
+                                                 const struct type *type,
+                                                 const struct value *value);

@@ -2,6 +2,7 @@
  * it overlaps those of the others.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/define/partition/partition.h"
 #include "sql/exec/exec.h"
 
@@ -54,7 +55,8 @@ compute_value(const struct bound_maker *m, const struct ast_expr *ast, unsigned 
     const char *name = no == COLUMN_COMPUTED ? "?column?" : m->parent->columns[no].name;
     struct expr *expr;
     TRY(bind_partition_value(m->cx, ast, m->keys[key_no], name, &expr));
-    return expr_evaluate(m->cx, expr, value_out);
+    TRY(expr_evaluate(m->cx, expr, value_out));
+    return stored_value_check_labels(m->cx, expr->type, value_out);
 }
 
 /* ---- RANGE ---- */

@@ -12,6 +12,7 @@
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/copied_ids.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
 #include "sql/define/foreign.h"
@@ -101,6 +102,7 @@ compute_missing(struct sql_context *cx, const struct table_def *table,
         return STATUS_OK;
     }
     TRY(expr_evaluate(cx, expr, &value));
+    TRY(stored_value_check_labels(cx, column->type, &value));
     if (value.is_null) {
         return STATUS_OK;
     }

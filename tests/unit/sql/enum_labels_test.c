@@ -82,7 +82,7 @@ value__outlives_its_statement_or_gets_a_successor__is_not_stored(void **state)
                  NULL);
     expect_state(&f->a, KEEP_LABEL("INSERT INTO u VALUES (ROW('postgres=r/postgres', x))"),
                  "55P04");
-    expect_state(&f->a, KEEP_LABEL("ALTER TYPE e ADD VALUE 'm'; INSERT INTO t VALUES (x)"),
+    expect_state(&f->a, KEEP_LABEL("ALTER TYPE e ADD VALUE 'n'; INSERT INTO t VALUES (x)"),
                  "55P04");
     expect_state(
         &f->a,
@@ -101,6 +101,31 @@ value__outlives_its_statement_or_gets_a_successor__is_not_stored(void **state)
            "[labels|orders]\n{a,y,z}|{1,1.5,2}\nSELECT 1\n");
 }
 
+/* Leaves a cursor with the lost value, which kept() fetches. */
+#define KEEP_IN_CURSOR                                                                         \
+    "BEGIN;" KEEP_LABEL("DECLARE c refcursor := 'c'; BEGIN OPEN c FOR SELECT x; END")
+
+static void
+definition__label_is_rolled_back__does_not_take_it(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->a,
+                 MAKE_TABLE
+                 "; CREATE TABLE parts (v e) PARTITION BY LIST (v);"
+                 "CREATE FUNCTION kept() RETURNS e STABLE LANGUAGE plpgsql AS $$DECLARE x e; c "
+                 "refcursor := 'c'; BEGIN FETCH c INTO x; RETURN x; END$$",
+                 NULL);
+    expect_state(&f->a,
+                 KEEP_IN_CURSOR
+                 "; INSERT INTO t VALUES (NULL); ALTER TABLE t ADD w e DEFAULT kept()",
+                 "55P04");
+    expect_state(&f->a, "ROLLBACK", NULL);
+    expect_state(&f->a,
+                 KEEP_IN_CURSOR "; CREATE TABLE part PARTITION OF parts FOR VALUES IN (kept())",
+                 "55P04");
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
 
 int
@@ -110,6 +135,7 @@ main(void)
         CASE(parameter__labels_change_after_the_prepare__has_the_present_label),
         CASE(parameter__label_is_rolled_back__is_refused),
         CASE(variable__label_is_rolled_back__is_not_stored),
+        CASE(definition__label_is_rolled_back__does_not_take_it),
         CASE(value__outlives_its_statement_or_gets_a_successor__is_not_stored),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
