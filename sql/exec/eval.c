@@ -178,6 +178,30 @@ is_attribute_gone(struct execution *ex, const struct px *px, bool *is_out)
     return STATUS_OK;
 }
 
+/* The two arguments of a call that `compares_sizes`. */
+static enum status
+eval_compared(struct execution *ex, const struct px *px, const struct batch *in,
+              struct arena *arena, struct vector *args)
+{
+    struct object_id tables[2];
+    for (unsigned i = 0; i < ARRAY_SIZE(tables); i++) {
+        const struct px *arg = px_without_relabels(px->args[i]);
+        tables[i] = arg->late_table;
+        if (tables[i].v == 0) {
+            TRY(px__eval(ex, px->args[i], in, arena, &args[i]));
+        } else {
+            args[i] = in->columns[arg->no];
+            args[i].type = px->args[i]->type;
+        }
+    }
+    for (unsigned i = 0; i < ARRAY_SIZE(tables); i++) {
+        TRY(tables[i].v == 0 ? STATUS_OK
+                             : late__load_equally_long(ex, tables[i], &args[1 - i],
+                                                       in->row_count, arena, &args[i]));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 eval_func(struct execution *ex, const struct px *px, const struct batch *in,
           struct arena *arena, struct vector *out)
@@ -186,7 +210,8 @@ eval_func(struct execution *ex, const struct px *px, const struct batch *in,
     struct vector *args = px->arg_count <= ARRAY_SIZE(few)
                               ? few
                               : arena_array(arena, struct vector, px->arg_count);
-    for (unsigned i = 0; i < px->arg_count; i++) {
+    TRY(px->compares_sizes ? eval_compared(ex, px, in, arena, args) : STATUS_OK);
+    for (unsigned i = 0; !px->compares_sizes && i < px->arg_count; i++) {
         const unsigned no = func_nth_argument(px->func, px->arg_count, i);
         TRY(px__eval(ex, px->args[no], in, arena, &args[no]));
     }

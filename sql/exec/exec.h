@@ -79,6 +79,12 @@ void row_inserter_close(struct row_inserter *inserter);
 MUST_CHECK enum status triggers_fire_truncate(struct sql_context *cx,
                                               const struct table_def *table, bool is_before);
 
+struct triggers;
+/* For trigger_call.loader: completes these fields of both rows. The list ends with NULL. If it
+ * is NULL itself, or has a name that is no column, the rows are completed as a whole. */
+MUST_CHECK enum status triggers_load_fields(struct triggers *triggers, struct sql_context *cx,
+                                            const char *const *names);
+
 /* Do all rows that a partition stores, the newest ones too, lie within its bounds and those of
  * its ancestors? The caller keeps writers out. */
 MUST_CHECK enum status partition_rows_fit(struct sql_context *cx,

@@ -233,6 +233,11 @@ MUST_CHECK enum status late__load(struct execution *ex, struct object_id table,
                                   unsigned row_count, struct arena *arena,
                                   struct vector *column);
 void late__keep_sizes(unsigned row_count, struct arena *arena, struct vector *column);
+/* For a test of equality: loads the values that are as long as those of `other` in their rows.
+ * The rest keep only their sizes. */
+MUST_CHECK enum status late__load_equally_long(struct execution *ex, struct object_id table,
+                                               const struct vector *other, unsigned row_count,
+                                               struct arena *arena, struct vector *column);
 
 /* ---- vectors.c ---- */
 void vector__gather(struct vector *out, const struct vector *from, const uint16_t *rows,
@@ -574,6 +579,10 @@ struct upsert {
 };
 MUST_CHECK enum status upsert__init(struct upsert *upsert, struct node *node);
 void upsert__deinit(struct upsert *upsert);
+/* `row` begins with the columns that the writer has lent. It gets the long values that `px`
+ * reads, which may be NULL. The writer keeps their references, so they are not stored again. */
+MUST_CHECK enum status upsert__load_read(const struct row_writer *writer, struct node *node,
+                                         const struct px *px, struct batch *row);
 /* Inserts the row that `writer` holds, or updates the one in its way. *row_out: what holds the
  * row as it is now, for RETURNING; NULL: nothing was changed. */
 MUST_CHECK enum status upsert__row(struct upsert *upsert, struct node *node,

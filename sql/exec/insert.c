@@ -176,6 +176,9 @@ return_row(struct insert_node *insert, const struct row_writer *writer)
     }
     struct batch row;
     row_writer__lend(writer, &node->scratch.arena, &row);
+    for (unsigned i = 0; writer->is_upsert && i < node->plan->column_count; i++) {
+        TRY(upsert__load_read(writer, node, node->plan->modify.returning[i], &row));
+    }
     if (node->plan->modify.system_columns != 0) {
         add_system_columns(node, writer, &row);
     }

@@ -192,6 +192,53 @@ late__keep_sizes(unsigned row_count, struct arena *arena, struct vector *column)
     }
 }
 
+static size_t
+size_of_value(const struct vector *column, unsigned row)
+{
+    const struct slice bytes = VECTOR_AT(column, struct slice, row);
+    if (!is_reference(column, row)) {
+        return bytes.size;
+    }
+    const struct column_value value = reference_of(bytes);
+    return column_value_size(&value);
+}
+
+/* Has one of the rows [first, end) a value of that size? */
+static bool
+has_size(const struct vector *column, unsigned first, unsigned end, size_t size)
+{
+    for (unsigned row = first; row < end; row++) {
+        if (!vector_is_null(column, row) && size_of_value(column, row) == size) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum status
+late__load_equally_long(struct execution *ex, struct object_id table,
+                        const struct vector *other, unsigned row_count, struct arena *arena,
+                        struct vector *column)
+{
+    const unsigned count =
+        has_references(column, row_count) ? own_slices(column, row_count, arena) : 0;
+    struct slice *values = column->data;
+    for (unsigned i = 0; i < count; i++) {
+        if (!is_reference(column, i)) {
+            continue;
+        }
+        struct column_value value = reference_of(values[i]);
+        const size_t size = column_value_size(&value);
+        if (has_size(other, i, column->is_constant ? row_count : i + 1, size)) {
+            TRY(stored_value_load(ex->cx, table_of(values[i], table), &value, arena));
+            values[i] = value.bytes;
+        } else {
+            values[i] = (struct slice){.size = size};
+        }
+    }
+    return STATUS_OK;
+}
+
 static void
 name_table(struct object_id table, unsigned row_count, struct arena *arena,
            struct vector *column)

@@ -2,6 +2,7 @@
 #include "sql/exec/triggers.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/partition_route.h"
 #include "sql/exec/record_log.h"
@@ -113,6 +114,54 @@ triggers__close(struct triggers *t)
     free(t);
 }
 
+/* ---- long values ---- */
+
+static bool
+is_unloaded(const struct triggers *t, unsigned no)
+{
+    return t->unloaded != NULL && t->unloaded[no].form != COLUMN_PLAIN;
+}
+
+static enum status
+load_column(struct triggers *t, struct sql_context *cx, unsigned no)
+{
+    if (!is_unloaded(t, no)) {
+        return STATUS_OK;
+    }
+    const struct column_def *column = &t->table->columns[no];
+    TRY(stored_value_load(cx, t->table->id, &t->unloaded[no], &t->scratch.arena));
+    value_from_column(column->type, &t->unloaded[no], &t->old[no]);
+    if (t->new != NULL && !column->generated) {
+        t->new[no] = t->old[no];
+    }
+    return STATUS_OK;
+}
+
+static enum status
+load_all(struct triggers *t, struct sql_context *cx)
+{
+    for (unsigned i = 0; t->unloaded != NULL && i < t->table->column_count; i++) {
+        TRY(load_column(t, cx, i));
+    }
+    t->unloaded = NULL;
+    return STATUS_OK;
+}
+
+enum status
+triggers_load_fields(struct triggers *t, struct sql_context *cx, const char *const *names)
+{
+    const struct column_def *columns = t->table->columns;
+    for (; names != NULL && *names != NULL; names++) {
+        unsigned no = 0;
+        while (no < t->table->column_count &&
+               (columns[no].dropped || strcmp(columns[no].name, *names) != 0)) {
+            no++;
+        }
+        TRY(no < t->table->column_count ? load_column(t, cx, no) : load_all(t, cx));
+    }
+    return names == NULL ? load_all(t, cx) : STATUS_OK;
+}
+
 /* ---- which fire ---- */
 
 static bool
@@ -185,6 +234,7 @@ test_condition(struct triggers *t, struct sql_context *cx, struct armed_trigger 
                          .columns = arena_array(arena, struct vector, slot_count)};
     for (unsigned i = 0; i < armed->condition->slot_count; i++) {
         unsigned slot = armed->condition->slots[i], no = slot < count ? slot : slot - count;
+        TRY(slot < 2 * count ? load_column(t, cx, no) : STATUS_OK);
         both.columns[slot] = slot >= 2 * count
                                  ? system_column(t, slot - 2 * count, arena)
                                  : vector__borrow(t->table->columns[no].type,
@@ -206,6 +256,7 @@ prepare_call(struct triggers *t, struct sql_context *cx, struct armed_trigger *a
                                       .event = type & EVENTS,
                                       .old = t->old,
                                       .new = t->new,
+                                      .loader = t->unloaded != NULL ? t : NULL,
                                       .old_identity = t->old_identity,
                                       .new_identity = t->new_identity,
                                       .is_of_older_form = t->is_of_older_form,
@@ -221,6 +272,7 @@ fire_for_statement(struct triggers *t, struct sql_context *cx, unsigned type)
 {
     scratch__reset(&t->scratch);
     t->old = t->new = NULL;
+    t->unloaded = NULL;
     for (unsigned i = 0; i < t->count; i++) {
         struct trigger_call call;
         TRY(prepare_call(t, cx, &t->armed[i], type, &call));
@@ -296,14 +348,23 @@ is_own_column(const struct triggers *t, unsigned no)
     return column_in_writer(t, no) == COLUMN_ABSENT;
 }
 
+static const struct column_value *
+stored_column(const struct triggers *t, const struct row_writer *writer, unsigned no)
+{
+    return is_own_column(t, no) ? &t->own->values[no]
+                                : &writer->values[column_in_writer(t, no)];
+}
+
+/* The columns that are long in `left_out` become NULL. It may be NULL itself. */
 static enum status
 read_values(const struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
-            struct arena *arena, struct value **row_out)
+            const struct column_value *left_out, struct arena *arena, struct value **row_out)
 {
     struct value *row = *row_out = arena_array(arena, struct value, t->table->column_count + 1);
     for (unsigned i = 0; i < t->table->column_count; i++) {
         row[i].is_null = true;
-        TRY(t->table->columns[i].dropped ? STATUS_OK
+        const bool is_left_out = left_out != NULL && left_out[i].form != COLUMN_PLAIN;
+        TRY(t->table->columns[i].dropped || is_left_out ? STATUS_OK
             : is_own_column(t, i)
                 ? row_writer__value(t->own, cx, i, arena, &row[i])
                 : row_writer__value(writer, cx, column_in_writer(t, i), arena, &row[i]));
@@ -315,7 +376,38 @@ static enum status
 read_row(struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
          struct value **row_out)
 {
-    return read_values(t, cx, writer, &t->scratch.arena, row_out);
+    return read_values(t, cx, writer, t->unloaded, &t->scratch.arena, row_out);
+}
+
+/* A domain might refuse the NULL that stands for a value, so its values are always loaded. */
+static enum status
+read_old(struct triggers *t, struct sql_context *cx, const struct row_writer *old)
+{
+    const unsigned count = t->table->column_count;
+    for (unsigned i = 0; i < count; i++) {
+        const struct column_def *column = &t->table->columns[i];
+        if (column->dropped || stored_column(t, old, i)->form == COLUMN_PLAIN ||
+            type_without_domain(column->type) != column->type) {
+            continue;
+        }
+        if (t->unloaded == NULL) {
+            t->unloaded = arena_array(&t->scratch.arena, struct column_value, count);
+        }
+        t->unloaded[i] = *stored_column(t, old, i);
+    }
+    return read_row(t, cx, old, &t->old);
+}
+
+/* Where the statement has set a column, the rows share no value. */
+static enum status
+read_new(struct triggers *t, struct sql_context *cx, const struct row_writer *new)
+{
+    for (unsigned i = 0; t->unloaded != NULL && i < t->table->column_count; i++) {
+        if (is_unloaded(t, i) && stored_column(t, new, i)->form == COLUMN_PLAIN) {
+            TRY(load_column(t, cx, i));
+        }
+    }
+    return read_row(t, cx, new, &t->new);
 }
 
 enum status
@@ -324,6 +416,7 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
 {
     scratch__reset(&t->scratch);
     t->old = t->new = NULL;
+    t->unloaded = NULL;
     t->old_identity = t->new_identity = (struct row_identity){0};
     t->is_of_older_form = old != NULL && old->is_of_older_form;
     t->keys_size = key_events_end(cx->key_events);
@@ -331,7 +424,7 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
     bool is_read =
         old != NULL && (t->columns != NULL || triggers__fire(t, cx, TRIGGER_ROW | event) ||
                         triggers__fire(t, cx, early_type(t, event)));
-    return is_read ? read_row(t, cx, old, &t->old) : STATUS_OK;
+    return is_read ? read_old(t, cx, old) : STATUS_OK;
 }
 
 void
@@ -349,7 +442,7 @@ take_result(struct triggers *t, enum trigger_type event, struct value *row,
 {
     for (unsigned i = 0; i < t->table->column_count; i++) {
         const struct column_def *column = &t->table->columns[i];
-        if (column->dropped || column->generated) {
+        if (column->dropped || column->generated || is_unloaded(t, i)) {
             row[i].is_null |= column->dropped || event != TRIGGER_INSERT;
         } else if (column->type->physical != PHYSICAL_BYTES || row[i].is_null ||
                    t->new[i].is_null || !slice_equal(row[i].bytes, t->new[i].bytes)) {
@@ -402,7 +495,7 @@ triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_ty
     *goes_on_out = true;
     t->new = NULL;
     if (new != NULL && triggers__fire(t, cx, type)) {
-        TRY(read_row(t, cx, new, &t->new));
+        TRY(read_new(t, cx, new));
         /* Generated columns are computed later, unless the row comes from another partition. */
         const bool has_moved = event == TRIGGER_INSERT && new->updates;
         for (unsigned i = 0; !has_moved && i < t->table->column_count; i++) {
@@ -436,6 +529,7 @@ triggers__after_row(struct triggers *t, struct sql_context *cx, enum trigger_typ
         return STATUS_OK;
     }
     t->new = NULL;
+    TRY(load_all(t, cx));
     if (new != NULL) {
         TRY(read_row(t, cx, new, &t->new));
         t->new_identity =
@@ -461,7 +555,7 @@ hold_row(const struct row_writer *writer, struct sql_context *cx, enum transitio
     struct triggers *t = writer->triggers;
     struct value *row;
     scratch__reset(&t->held_scratch);
-    TRY(read_values(t, cx, writer, &t->held_scratch.arena, &row));
+    TRY(read_values(t, cx, writer, NULL, &t->held_scratch.arena, &row));
     buf_clear(&t->held[side]);
     record_encode_row(t->table, row, &t->held_scratch.arena, &t->held[side]);
     return STATUS_OK;

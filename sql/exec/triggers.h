@@ -22,6 +22,9 @@ struct triggers {
     struct armed_trigger *armed;
     struct scratch scratch;
     struct value *old, *new; /* by column_no, with plain values; NULL: there is no such row */
+    /* By column_no: the long values that `old` and `new` share, and that nobody has needed yet.
+     * Both rows have NULL in their place. Other columns are plain here. NULL: there is none. */
+    struct column_value *unloaded;
     struct row_identity old_identity, new_identity;
     bool is_of_older_form;               /* of `old`, as in struct row_writer */
     size_t keys_size;                    /* of key_events.pending before the row was changed */

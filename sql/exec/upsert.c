@@ -114,6 +114,25 @@ join_rows(const struct row_writer *existing, const struct row_writer *new, struc
     memcpy(both->columns + count, right.columns, count * sizeof(*right.columns));
 }
 
+enum status
+upsert__load_read(const struct row_writer *writer, struct node *node, const struct px *px,
+                  struct batch *row)
+{
+    struct arena *arena = &node->scratch.arena;
+    for (unsigned i = 0; px != NULL && i < px->slot_count; i++) {
+        const unsigned no = px->slots[i];
+        if (no < writer->table->column_count && writer->values[no].form != COLUMN_PLAIN &&
+            VECTOR_AT(&row->columns[no], struct slice, 0).data ==
+                writer->values[no].bytes.data) {
+            struct value *value = arena_new(arena, struct value);
+            TRY(row_writer__value(writer, node->ex->cx, no, arena, value));
+            row->columns[no] = vector__borrow(writer->table->columns[no].type, value);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Long values stay references, unless the statement's snapshot might not find them later. */
 static enum status
 load_existing(struct upsert *upsert, struct node *node, struct object_id table,
               struct slice existing, struct csn rows_csn)
@@ -121,6 +140,9 @@ load_existing(struct upsert *upsert, struct node *node, struct object_id table,
     struct sql_context *cx = node->ex->cx;
     struct row_writer *writer = &upsert->writer;
     TRY(row_writer__load_from(writer, table, existing));
+    if (rows_csn.v == txn_snapshot_csn(cx->txn).v) {
+        return STATUS_OK;
+    }
     const struct csn own = look_at(cx->txn, rows_csn);
     enum status status = stored_values_load(cx, table, writer->values,
                                             writer->table->column_count, &node->scratch.arena);
@@ -130,7 +152,7 @@ load_existing(struct upsert *upsert, struct node *node, struct object_id table,
 
 /* Makes the new version in the writer; *changed_out false: a trigger did not want it. */
 static enum status
-assign(struct upsert *upsert, struct node *node, const struct batch *both,
+assign(struct upsert *upsert, struct node *node, struct batch *both,
        const struct change_result *locked, bool *changed_out)
 {
     const struct plan_conflict *plan = upsert->plan;
@@ -139,6 +161,7 @@ assign(struct upsert *upsert, struct node *node, const struct batch *both,
     struct arena *arena = &node->scratch.arena;
     struct vector *values = arena_array(arena, struct vector, MAX(plan->value_count, 1U));
     for (unsigned i = 0; i < plan->value_count; i++) {
+        TRY(upsert__load_read(&upsert->writer, node, plan->values[i], both));
         TRY(px__eval(node->ex, plan->values[i], both, arena, &values[i]));
     }
     TRY(triggers__hold_old(&upsert->writer, cx, TRIGGER_UPDATE));
@@ -169,6 +192,7 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     const struct table_def *table = new->target->table;
     TRY(load_existing(upsert, node, table->id, existing, rows_csn));
     join_rows(&upsert->writer, new, arena, &both);
+    TRY(upsert__load_read(&upsert->writer, node, plan->where, &both));
     TRY(px__holds(ex, plan->where, &both, arena, changed_out));
     TRY(*changed_out ? assign(upsert, node, &both, locked, changed_out) : STATUS_OK);
     if (!*changed_out) {

@@ -20,17 +20,16 @@ does_without_bytes(const struct px *px)
     if (px->kind != EXPR_IS_NULL && px->kind != EXPR_IS_NOT_NULL && !px->counts_bytes) {
         return false;
     }
-    const struct px *arg = px->args[0];
-    while (arg->kind == EXPR_CAST && arg->cast.method == CAST_RELABEL && arg->typmod < 0) {
-        arg = arg->args[0];
-    }
-    return arg->kind == EXPR_COLUMN;
+    return px_without_relabels(px->args[0])->kind == EXPR_COLUMN;
 }
 
-/* Is that argument evaluated only for the rows that earlier ones have left? */
+/* Is that argument evaluated only for the rows that earlier ones, or its size, have left? */
 static bool
 is_conditional(const struct px *px, unsigned arg_no)
 {
+    if (px->compares_sizes) {
+        return px_without_relabels(px->args[arg_no])->kind == EXPR_COLUMN;
+    }
     const bool is_operand = px->has_operand && arg_no == px->arg_count - 1;
     return arg_no > 0 && (px->kind == EXPR_AND || px->kind == EXPR_OR ||
                           px->kind == EXPR_COALESCE || (px->kind == EXPR_CASE && !is_operand));

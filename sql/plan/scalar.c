@@ -370,6 +370,14 @@ counts_bytes(const struct sql_context *cx, const struct expr *expr)
            ((oid == OF_TEXT || oid == OF_BPCHAR) && cx->encoding == DATABASE_UTF8);
 }
 
+static bool
+compares_sizes(const struct expr *expr)
+{
+    enum { TEXT_EQ = 67, TEXT_NE = 157, BYTEA_EQ = 1948, BYTEA_NE = 1953 }; /* oids */
+    const uint32_t oid = expr->kind == EXPR_FUNC ? expr->op.func->oid : 0;
+    return oid == TEXT_EQ || oid == TEXT_NE || oid == BYTEA_EQ || oid == BYTEA_NE;
+}
+
 static void
 take_operation(struct planner *pl, const struct expr *expr, struct px *px)
 {
@@ -379,6 +387,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
         px->aggregate = expr->op.aggregate;
         px->is_ascii = call_is_ascii(pl->cx, expr);
         px->counts_bytes = counts_bytes(pl->cx, expr);
+        px->compares_sizes = compares_sizes(expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
             px->user_function = expr->op.user_call->function;
         }

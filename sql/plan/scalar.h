@@ -40,6 +40,7 @@ struct px {
     bool cast_explicit, negated;
     bool is_ascii;         /* for struct func_call */
     bool counts_bytes;     /* a call that looks only at the size of its argument */
+    bool compares_sizes;   /* = or <> that looks at bytes only if both sides are equally long */
     bool has_operand;      /* CASE: the last argument is what the conditions read as a slot */
     unsigned operand_slot; /* the first behind those of the input */
     unsigned no;           /* slot or parameter, from 0 */
@@ -155,7 +156,7 @@ void px_note_slots(struct arena *arena, struct px *px);
 /* For which rows a scalar needs the bytes of a slot's values. */
 enum bytes_need {
     BYTES_OF_NO_ROW,    /* IS NULL and octet_length() do without them */
-    BYTES_OF_SOME_ROWS, /* a CASE, AND, OR or COALESCE decides */
+    BYTES_OF_SOME_ROWS, /* a CASE, AND, OR or COALESCE decides, or the size of the value */
     BYTES_OF_ALL_ROWS,
     BYTES_BEFOREHAND, /* it cannot load them itself */
 };
@@ -164,6 +165,15 @@ bool px_reads_slot(const struct px *px, unsigned slot);
 /* The scalar or a copy, which loads the slot's long values for the rows that need them. */
 struct px *px_with_loads(struct arena *arena, struct px *px, unsigned slot,
                          struct object_id table);
+/* What lies under the casts that change only the name of the type. */
+static inline const struct px *
+px_without_relabels(const struct px *px)
+{
+    while (px->kind == EXPR_CAST && px->cast.method == CAST_RELABEL && px->typmod < 0) {
+        px = px->args[0];
+    }
+    return px;
+}
 /* Are its values long often enough to be worth a look at each? */
 static inline bool
 type_is_often_long(const struct type *type)

@@ -1,7 +1,10 @@
 /* parse.c: the body, blocks, and the statements that direct the flow.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/parse/parse_limits.h"
 #include "sql/plpgsql/parser.h"
+
+#include <strings.h>
 
 #define VARIABLE_USE_BYTES 24U /* each variable is a parameter of every statement */
 
@@ -386,6 +389,43 @@ read_directive(struct pl_parser *p)
     return pl__expect(p, "error use_variable use_column");
 }
 
+/* May the token lead to more of NEW or OLD than a field that is named behind it? A name with
+ * Unicode escapes might be theirs. */
+static bool
+may_use_whole_row(const struct pl_token *token)
+{
+    const char *text = (const char *)token->text.data;
+    if (pl__is(token, "return")) {
+        return !pl__is(token + 1, "new old null") || !pl__is(token + 2, ";");
+    }
+    return (text[0] == '$' && pl__is_name(token)) || strncasecmp(text, "u&", 2) == 0;
+}
+
+/* It goes by tokens, so a column or a variable that is called "new" only adds to the loads. */
+static const char **
+find_row_fields(struct pl_parser *p, const struct pl_token *first)
+{
+    unsigned count = 0;
+    for (const struct pl_token *token = first; token < p->at; token++) {
+        count += pl__is(token, ".");
+    }
+    const char **fields = arena_array(p->arena, const char *, count + 1), **next = fields;
+    for (const struct pl_token *token = first; token < p->at; token++) {
+        if (may_use_whole_row(token)) {
+            return NULL;
+        }
+        if (!pl__is(token, "new old \"new\" \"old\"") ||
+            (token > first && pl__is(token - 1, "return"))) {
+            continue;
+        }
+        if (!pl__is(token + 1, ".") || !parse_is_name(token[2].text)) {
+            return NULL;
+        }
+        *next++ = parse_name_of(token[2].text, p->arena);
+    }
+    return fields;
+}
+
 static enum status
 read_program(struct pl_parser *p)
 {
@@ -412,6 +452,9 @@ read_program(struct pl_parser *p)
     TRY(read_scope(p, p->program->block));
     pl__take(p, ";");
     pl__add_system_columns(p, first);
+    if (function->func.result == TYPE_TRIGGER && !p->program->prints_strict_params) {
+        p->program->row_fields = find_row_fields(p, first);
+    }
     return p->at->text.size == 0 ? STATUS_OK : pl__syntax_error(p, "syntax error");
 }
 
@@ -452,4 +495,10 @@ bool
 plpgsql_has_dynamic_sql(const struct pl_program *program)
 {
     return program->has_dynamic_sql;
+}
+
+const char *const *
+plpgsql_row_fields(const struct pl_program *program)
+{
+    return program->row_fields;
 }

@@ -16,3 +16,6 @@ MUST_CHECK enum status plpgsql_read(struct sql_session *session, struct routine 
 MUST_CHECK enum status plpgsql_run(struct routine_call *call);
 /* Has the program an EXECUTE, whose statement is not among the routine's texts? */
 bool plpgsql_has_dynamic_sql(const struct pl_program *program);
+/* The fields of NEW and OLD that a trigger function names, up to a NULL. It neither reads nor
+ * changes any other. Returns NULL if it may use a whole row, or return another one. */
+const char *const *plpgsql_row_fields(const struct pl_program *program);

@@ -180,6 +180,7 @@ struct pl_program {
     struct row_shape *shapes;    /* all that its records have had, each once */
     const struct type *row_type; /* of NEW and OLD, from the first call on */
     uint64_t stretch_no;         /* see pl__end_stretch(); all its calls count it up */
+    const char **row_fields;     /* plpgsql_row_fields() */
     bool has_dynamic_sql;
     bool prints_strict_params;
     struct variable_field *fields; /* if so: those that it names, each once, in that order */

@@ -62,12 +62,16 @@ struct row_identity {
     uint32_t xmin;
 };
 
+struct triggers;
+
 /* One call of a trigger's function. Rows are by column_no, and NULL if the event has none. */
 struct trigger_call {
     const struct trigger_def *trigger;
     const struct table_def *table;
     enum trigger_type event;
     const struct value *old, *new;
+    /* If not NULL, both rows have NULL for some long values, until triggers_load_fields(). */
+    struct triggers *loader;
     struct row_identity old_identity, new_identity;
     bool is_of_older_form;  /* `old` was stored before a column was added or dropped */
     const uint8_t *sources; /* enum update_source, before an UPDATE of a row; else NULL */

@@ -10,6 +10,7 @@
 #include "sql/catalog/objects/trigger.h"
 #include "sql/copy/copy.h"
 #include "sql/exec/builtin_trigger.h"
+#include "sql/exec/exec.h"
 #include "sql/func/func_session.h"
 #include "sql/func/instance.h"
 #include "sql/func/text/ascii_calls.h"
@@ -677,10 +678,22 @@ detach_cursors(struct sql_session *session, const struct trigger_call *call)
     }
 }
 
+/* Loads the long values that the function may read. `program` NULL: it is written in C. */
+static enum status
+complete_rows(struct sql_context *cx, const struct trigger_call *call,
+              const struct pl_program *program)
+{
+    return call->loader == NULL
+               ? STATUS_OK
+               : triggers_load_fields(call->loader, cx,
+                                      program != NULL ? plpgsql_row_fields(program) : NULL);
+}
+
 static enum status
 call_trigger(struct sql_context *cx, struct trigger_call *call)
 {
     if (call->trigger->function == SUPPRESS_REDUNDANT_OID) {
+        TRY(complete_rows(cx, call, NULL));
         return trigger_suppress_redundant(cx, call);
     }
     struct routine_call inner = {.trigger = call, .result_arena = call->arena};
@@ -689,10 +702,13 @@ call_trigger(struct sql_context *cx, struct trigger_call *call)
     const struct routine_key key = {
         .oid = call->trigger->function, .table = user, .relation = call->table->id};
     TRY(get_routine(cx, &key, &inner.routine));
-    enum status status =
-        inner.routine->function->library != NULL
-            ? trigger_call_compiled(cx, inner.routine->function, call)
-            : visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+    enum status status = complete_rows(cx, call, inner.routine->program);
+    if (status == STATUS_OK) {
+        status = inner.routine->function->library != NULL
+                     ? trigger_call_compiled(cx, inner.routine->function, call)
+                     : visit(cx, &inner,
+                             cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+    }
     if (trigger_has_transitions(call->trigger)) {
         detach_cursors(cx->session, call);
     }

@@ -28,6 +28,9 @@ query__discards_most_rows__loads_few_values(void **state)
         "SELECT max(CASE id WHEN 3 THEN s END), min(s) FILTER (WHERE id = 9) FROM t",
         "SELECT id FROM t WHERE id % 100 = 0 AND s LIKE '%z%'",
         "SELECT id FROM t WHERE id > 2 OR s = 'z'",
+        "SELECT count(*) FROM t WHERE s = 'abc' OR 'abc' = v OR b = 'abc'",
+        "SELECT count(*) FROM t WHERE s <> 'abc' AND b <> 'abc'",
+        "SELECT s = id::text FROM parted",
         "DELETE FROM t WHERE id % 100 = 0 AND s LIKE '%z%'",
         "SELECT md5(s) FROM (SELECT * FROM t ORDER BY -id LIMIT 3) few",
         "SELECT max(s) FROM (SELECT * FROM t OFFSET 197) few",
@@ -63,6 +66,37 @@ query__discards_most_rows__loads_few_values(void **state)
     }
 }
 
+/* Method: each statement changes all rows, and is held against a query that reads them. */
+static void
+change__keeps_long_values__loads_none(void **state)
+{
+    static const char *const texts[] = {
+        "INSERT INTO t SELECT generate_series(1, 20) ON CONFLICT (id) DO UPDATE SET n = t.n + "
+        "1",
+        "UPDATE stamped SET n = n + 1",
+        "INSERT INTO stamped SELECT generate_series(1, 20) ON CONFLICT (id) DO UPDATE SET n = "
+        "1",
+    };
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE TABLE t (id int PRIMARY KEY, n int, at timestamptz, s text);"
+                 "ALTER TABLE t ALTER s SET STORAGE EXTERNAL;"
+                 "INSERT INTO t SELECT generate_series(1, 20), 0, now(), repeat('x', 400000);"
+                 "CREATE TABLE stamped (LIKE t INCLUDING ALL); INSERT INTO stamped TABLE t;"
+                 "CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS "
+                 "'BEGIN NEW.at = now(); RETURN NEW; END';"
+                 "CREATE TRIGGER stamp BEFORE UPDATE ON stamped FOR EACH ROW "
+                 "EXECUTE FUNCTION stamp()",
+                 NULL);
+    const uint64_t all = pages_touched(&f->a, "SELECT md5(s) FROM t");
+    for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+        const uint64_t pages = pages_touched(&f->a, texts[i]);
+        if (pages * 4 > all) {
+            fail_msg("%s: %u of %u pages", texts[i], (unsigned)pages, (unsigned)all);
+        }
+    }
+}
+
 static void
 octet_length__database_in_latin1__counts_its_bytes(void **state)
 {
@@ -84,6 +118,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(query__discards_most_rows__loads_few_values,
                                         fixture_open, fixture_close),
+        cmocka_unit_test_setup_teardown(change__keeps_long_values__loads_none, fixture_open,
+                                        fixture_close),
         cmocka_unit_test_setup_teardown(octet_length__database_in_latin1__counts_its_bytes,
                                         fixture_open, fixture_close),
     };
