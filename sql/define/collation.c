@@ -324,7 +324,7 @@ ddl__claim_collation(struct sql_session *session, const struct ast_drop *stateme
 }
 
 enum status
-ddl__drop_collation(struct sql_session *session, uint32_t oid, bool cascade,
+ddl__drop_collation(struct sql_session *session, uint32_t oid, const struct drop_list *list,
                     struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
@@ -338,7 +338,8 @@ ddl__drop_collation(struct sql_session *session, uint32_t oid, bool cascade,
                          "cannot drop %s because it is required by the database system",
                          identity.description);
     }
-    struct dependents dependents = {.session = session, .cascade = cascade};
+    struct dependents dependents = {
+        .session = session, .cascade = list->cascade, .named = list};
     TRY(dependents__refuse_member(&dependents, oid, identity.description));
     TRY(dependents__add_collation_users(&dependents, oid, identity.description));
     TRY(dependents__release(&dependents, identity.description, sink));

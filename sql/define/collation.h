@@ -11,7 +11,7 @@ MUST_CHECK enum status ddl__claim_collation(struct sql_session *session,
                                             uint32_t *oid_out);
 /* Drops what was claimed, unless it is gone already. */
 MUST_CHECK enum status ddl__drop_collation(struct sql_session *session, uint32_t oid,
-                                           bool cascade, struct sql_sink *sink);
+                                           const struct drop_list *list, struct sql_sink *sink);
 MUST_CHECK enum status ddl__change_collation_owner(struct sql_session *session,
                                                    const struct ast_relation *name,
                                                    const char *role);

@@ -12,6 +12,13 @@
 #include "sql/parse/parse.h"
 #include "sql/sql.h"
 
+/* The types, routines or collations that one DROP names. Each may need another one. */
+struct drop_list {
+    bool cascade;
+    unsigned count;
+    const uint32_t *oids; /* 0: IF EXISTS has found none */
+};
+
 /* ---- finding ---- */
 /* Finds a table that the current role owns. `verb` names the statement in errors. */
 MUST_CHECK enum status ddl_find_table(struct sql_session *session,

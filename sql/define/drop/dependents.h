@@ -37,7 +37,8 @@ struct dependent {
 struct dependents {
     struct sql_session *session;
     bool cascade;
-    const char *hint;     /* of the refusal; NULL: it names CASCADE */
+    const struct drop_list *named; /* these need no CASCADE and no message; or NULL */
+    const char *hint;              /* of the refusal; NULL: it names CASCADE */
     struct csn since;     /* of the snapshot with which the search began; 0: it has not */
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;

@@ -241,6 +241,29 @@ drop_as_dependents(const struct dependents *d)
     return status;
 }
 
+static void
+forget(struct dependents *d, unsigned no)
+{
+    d->count--;
+    memmove(d->items + no, d->items + no + 1, (d->count - no) * sizeof(*d->items));
+}
+
+static void
+forget_named(struct dependents *d, const struct drop_list *named)
+{
+    for (unsigned i = d->count; i-- > 0;) {
+        const uint32_t own = dependents__id(&d->items[i]);
+        const uint32_t id = own != 0 ? own : d->items[i].table.v; /* a part of a type */
+        bool is_named = false;
+        for (unsigned k = 0; id != 0 && named != NULL && k < named->count; k++) {
+            is_named |= named->oids[k] == id;
+        }
+        if (is_named) {
+            forget(d, i);
+        }
+    }
+}
+
 enum status
 dependents__release(struct dependents *d, const char *what, struct sql_sink *sink)
 {
@@ -251,6 +274,11 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     TRY(dependents__add_extensions(d));
     TRY(lock_all(d));
     TRY(dependents__shown(d, &shown));
+    const unsigned count = shown.count;
+    forget_named(&shown, d->named);
+    if (count > 0 && shown.count == 0) {
+        return drop_as_dependents(d);
+    }
     if (!d->cascade) {
         return refuse(&shown, what);
     }
@@ -371,13 +399,6 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
         dependents__turn_around(d->items, d->count); /* the others go first */
     }
     return drop_as_dependents(d);
-}
-
-static void
-forget(struct dependents *d, unsigned no)
-{
-    d->count--;
-    memmove(d->items + no, d->items + no + 1, (d->count - no) * sizeof(*d->items));
 }
 
 void

@@ -334,12 +334,12 @@ drop_others(struct sql_session *session, const struct ast_drop *statement,
         TRY(was_cast || oids[i] != 0 ? STATUS_OK
                                      : ddl__drop_absent(session, statement, i, sink));
     }
+    const struct drop_list list = {statement->cascade, statement->names.count, oids};
     for (unsigned i = 0; i < statement->names.count; i++) {
         if (oids[i] != 0) {
-            TRY((is_type ? ddl__drop_type
-                 : is_collation
-                     ? ddl__drop_collation
-                     : ddl__drop_function)(session, oids[i], statement->cascade, sink));
+            TRY((is_type        ? ddl__drop_type
+                 : is_collation ? ddl__drop_collation
+                                : ddl__drop_function)(session, oids[i], &list, sink));
         }
     }
     return STATUS_OK;

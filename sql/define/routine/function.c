@@ -649,7 +649,7 @@ ddl__claim_function(struct sql_session *session, const struct ast_drop *statemen
 }
 
 enum status
-ddl__drop_function(struct sql_session *session, uint32_t oid, bool cascade,
+ddl__drop_function(struct sql_session *session, uint32_t oid, const struct drop_list *list,
                    struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
@@ -659,7 +659,8 @@ ddl__drop_function(struct sql_session *session, uint32_t oid, bool cascade,
     if (function == NULL) {
         return STATUS_OK;
     }
-    struct dependents dependents = {.session = session, .cascade = cascade, .dropped = oid};
+    struct dependents dependents = {
+        .session = session, .cascade = list->cascade, .named = list, .dropped = oid};
     TRY(dependents__function_name(cx, function, &name));
     TRY(dependents__refuse_member(&dependents, oid, name));
     TRY(dependents__add_callers(&dependents, oid, name));

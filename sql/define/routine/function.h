@@ -18,7 +18,7 @@ MUST_CHECK enum status ddl__claim_function(struct sql_session *session,
                                            uint32_t *oid_out);
 /* Drops what was claimed, unless it is gone already. */
 MUST_CHECK enum status ddl__drop_function(struct sql_session *session, uint32_t oid,
-                                          bool cascade, struct sql_sink *sink);
+                                          const struct drop_list *list, struct sql_sink *sink);
 /* Finds and locks the cast from names[0] to names[1], one of which the current role owns. */
 MUST_CHECK enum status ddl__lock_commented_cast(struct sql_session *session,
                                                 const struct ast_type_name *names,

@@ -219,7 +219,8 @@ ddl__claim_type(struct sql_session *session, const struct ast_drop *statement, u
 }
 
 enum status
-ddl__drop_type(struct sql_session *session, uint32_t oid, bool cascade, struct sql_sink *sink)
+ddl__drop_type(struct sql_session *session, uint32_t oid, const struct drop_list *list,
+               struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
     const struct type *type;
@@ -227,7 +228,8 @@ ddl__drop_type(struct sql_session *session, uint32_t oid, bool cascade, struct s
     if (type == NULL) {
         return STATUS_OK;
     }
-    struct dependents dependents = {.session = session, .cascade = cascade, .dropped = oid};
+    struct dependents dependents = {
+        .session = session, .cascade = list->cascade, .named = list, .dropped = oid};
     TRY(dependents__refuse_member(&dependents, oid, dependents__type_name(cx, type)));
     TRY(dependents__add_type(&dependents, type));
     TRY(dependents__release(&dependents, dependents__type_name(cx, type), sink));

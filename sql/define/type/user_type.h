@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/define/define.h"
 #include "storage/txn/locks/locks.h"
 
 struct ast_create_domain;
@@ -36,8 +37,8 @@ MUST_CHECK enum status ddl__claim_type(struct sql_session *session,
                                        const struct ast_drop *statement, unsigned no,
                                        uint32_t *oid_out);
 /* Drops what was claimed, unless it is gone already. */
-MUST_CHECK enum status ddl__drop_type(struct sql_session *session, uint32_t oid, bool cascade,
-                                      struct sql_sink *sink);
+MUST_CHECK enum status ddl__drop_type(struct sql_session *session, uint32_t oid,
+                                      const struct drop_list *list, struct sql_sink *sink);
 
 /* ---- domain.c ---- */
 /* Gives a new domain the CHECK constraints of the statement. */
