@@ -306,13 +306,16 @@ bind__text_over(struct binder *b, struct query *query, const char *text, struct 
                       expr_out);
 }
 
-/* With GROUP BY or DISTINCT, a sub-query that is written twice has to be recognised. */
+/* With GROUP BY or DISTINCT, a sub-query that is written twice has to be recognised. With
+ * ORDER BY that shows only in its effects. */
 static bool
-may_be_repeated(const struct scope *scope)
+may_be_repeated(const struct scope *scope, const struct query *query)
 {
-    return scope->select != NULL &&
-           (scope->select->group_by.count > 0 || scope->select->distinct) &&
-           (bind__may_aggregate(scope->clause) || scope->clause == CLAUSE_GROUP_BY);
+    const struct ast_select *select = scope->select;
+    return select != NULL &&
+           (bind__may_aggregate(scope->clause) || scope->clause == CLAUSE_GROUP_BY) &&
+           (select->group_by.count > 0 || select->distinct ||
+            (select->order_by.count > 0 && query_has_effects(query)));
 }
 
 enum status
@@ -337,7 +340,7 @@ bind__sublink(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     /* Effects that all arms of an OR share happen once: sql/plan/common_terms.c. */
     bool may_be_shared =
         scope->clause == CLAUSE_WHERE && scope->query != NULL && query_has_effects(query);
-    return expr_has_query(expr) && (may_be_repeated(scope) || may_be_shared)
+    return expr_has_query(expr) && (may_be_repeated(scope, query) || may_be_shared)
                ? bind__subquery_text(b, scope, expr->op.subquery, &expr->op.subquery_text)
                : STATUS_OK;
 }

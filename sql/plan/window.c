@@ -428,7 +428,7 @@ ends_with_windows(const struct query *query)
            (query->sort_count == query->implied_sort_count || query->distinct);
 }
 
-/* ---- keys with set-returning calls ---- */
+/* ---- keys with set-returning or volatile calls ---- */
 
 static bool
 is_key_of(const struct window *window, const struct expr *expr)
@@ -452,23 +452,24 @@ note_used(void *is_used, struct expr *expr, unsigned depth)
     }
 }
 
-/* By target: whether it has a set-returning call and is a key of a window that is used. */
+/* By target: whether it has such a call and is a key of a window that is used. NULL: none. */
 static const bool *
 set_keys(struct arena *arena, const struct query *query)
 {
     bool *is_used = arena_array(arena, bool, query->window_count);
-    bool *is_key = arena_array(arena, bool, query->target_count + 1);
+    bool *is_key = arena_array(arena, bool, query->target_count + 1), has_any = false;
     for (unsigned t = 0; t < query->target_count; t++) {
         expr_walk(query->targets[t].expr, 0, note_used, is_used);
     }
     for (unsigned t = 0; t < query->target_count; t++) {
         const struct expr *target = query->targets[t].expr;
-        const bool has_call = expr__has_set_call(target);
+        const bool has_call = expr__has_set_call(target) || expr__is_volatile(target);
         for (unsigned w = 0; has_call && !is_key[t] && w < query->window_count; w++) {
             is_key[t] = is_used[w] && is_key_of(query->windows[w], target);
         }
+        has_any |= is_key[t];
     }
-    return is_key;
+    return has_any ? is_key : NULL;
 }
 
 /* These calls are made below all windows, and only the whole keys become columns. So a call
@@ -478,11 +479,15 @@ expand_set_keys(struct planner *pl, struct rel *rel)
 {
     const struct query *query = pl->query;
     const bool *is_key = set_keys(pl->cx->arena, query);
-    struct rel expanded = *rel;
-    TRY(plan__set_calls(pl, is_key, &expanded));
-    if (expanded.node == rel->node) {
+    bool is_open = false;
+    for (unsigned t = 0; is_key != NULL && t < query->target_count; t++) {
+        is_open |= is_key[t] && layout__find_expr(&rel->layout, query->targets[t].expr) < 0;
+    }
+    if (!is_open) {
         return STATUS_OK;
     }
+    struct rel expanded = *rel;
+    TRY(plan__set_calls(pl, is_key, &expanded));
     struct plan_node *node = plan__node(pl, PLAN_PROJECT);
     struct layout layout = {0};
     node->left = expanded.node;
@@ -546,7 +551,7 @@ plan__windows(struct planner *pl, struct rel *rel)
     if (query->window_count == 0) {
         return STATUS_OK;
     }
-    TRY(query->has_set_keys ? expand_set_keys(pl, rel) : STATUS_OK);
+    TRY(expand_set_keys(pl, rel));
     struct key_list list = list_query_keys(pl->cx->arena, query);
     struct window_order *all;
     TRY(sort_windows(pl, &list, &all));
