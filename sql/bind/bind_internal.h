@@ -588,13 +588,16 @@ MUST_CHECK enum status bind__window_call(struct binder *b, struct scope *scope,
 /* Those of the WINDOW clause are right, also when no call names them. */
 MUST_CHECK enum status bind__named_windows(struct binder *b, struct scope *scope);
 /* A key with a set-returning call becomes a hidden target, because targets decide the number of
- * rows. As in PostgreSQL, that also holds for a window that no call uses. */
+ * rows. So does a volatile one, which is computed once. As in PostgreSQL, that also holds for a
+ * window that no call uses. */
 void bind__window_set_keys(struct binder *b, struct query *query);
 /* 42803 where no aggregate may stand. */
 MUST_CHECK enum status bind__check_aggregate_place(struct binder *b, const struct scope *scope,
                                                    const struct ast_expr *ast);
 MUST_CHECK enum status bind__value_function(struct binder *b, const struct ast_expr *ast,
                                             struct expr **expr_out);
+/* Once ORDER BY has found its targets, equal sub-queries among them run each by itself. */
+void bind__keep_subqueries_apart(const struct ast_select *ast, const struct query *query);
 MUST_CHECK enum status bind__sublink(struct binder *b, struct scope *scope,
                                      const struct ast_expr *ast, struct expr **expr_out);
 /* (a, b) < (SELECT ..): `ast` is the operator. */

@@ -318,6 +318,26 @@ may_be_repeated(const struct scope *scope, const struct query *query)
             (select->order_by.count > 0 && query_has_effects(query)));
 }
 
+/* expr_visit_fn */
+static void
+forget_text(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(arg);
+    if (depth == 0 && expr_has_query(expr)) {
+        expr->op.subquery_text = NULL;
+    }
+}
+
+void
+bind__keep_subqueries_apart(const struct ast_select *ast, const struct query *query)
+{
+    const bool was_for_order =
+        ast->order_by.count > 0 && ast->group_by.count == 0 && !ast->distinct;
+    for (unsigned i = 0; was_for_order && i < query->target_count; i++) {
+        expr_walk(query->targets[i].expr, 0, forget_text, NULL);
+    }
+}
+
 enum status
 bind__sublink(struct binder *b, struct scope *scope, const struct ast_expr *ast,
               struct expr **expr_out)

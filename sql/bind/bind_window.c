@@ -384,8 +384,8 @@ add_set_keys(struct binder *b, struct query *query, struct expr *const *keys, un
     for (unsigned i = 0; i < count; i++) {
         bool has_call = false;
         expr_walk(keys[i], 0, note_set_call, &has_call);
-        if (has_call) {
-            query->has_set_keys = true;
+        query->has_set_keys |= has_call;
+        if (has_call || expr__is_volatile(keys[i])) {
             (void)bind__add_target(
                 b, query, (struct target){.expr = keys[i], .name = "?column?", .junk = true});
         }
@@ -395,7 +395,7 @@ add_set_keys(struct binder *b, struct query *query, struct expr *const *keys, un
 void
 bind__window_set_keys(struct binder *b, struct query *query)
 {
-    for (unsigned i = 0; query->has_set_calls && i < query->window_count; i++) {
+    for (unsigned i = 0; i < query->window_count; i++) {
         const struct window *window = query->windows[i];
         add_set_keys(b, query, window->partition, window->partition_count);
         add_set_keys(b, query, window->order_by, window->order_count);

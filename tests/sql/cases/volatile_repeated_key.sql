@@ -11,6 +11,18 @@ SELECT nextval('s'), generate_series(1, 2), rank() OVER (ORDER BY nextval('s')) 
 SELECT nextval('s') AS n, sum(k), rank() OVER (ORDER BY nextval('s')) FROM g GROUP BY 1;
 SELECT (SELECT nextval('s')) FROM g WHERE k < 3 ORDER BY (SELECT nextval('s'));
 SELECT (SELECT nextval('s')) + (SELECT nextval('s')), (SELECT nextval('s') + k) - (SELECT nextval('s') + k) FROM g WHERE k < 3 ORDER BY k;
+SELECT (SELECT nextval('s')), (SELECT nextval('s')) FROM g WHERE k < 3 ORDER BY (SELECT nextval('s'));
+SELECT nextval('s') + 1, rank() OVER (ORDER BY nextval('s')) FROM g;
+SELECT rank() OVER (ORDER BY nextval('s')), count(*) OVER (PARTITION BY nextval('s')) FROM g UNION ALL SELECT 0, 0;
+CREATE VIEW ranked AS SELECT k, rank() OVER (ORDER BY nextval('s') DESC) FROM g;
+SELECT pg_get_viewdef('ranked');
+SELECT * FROM ranked WHERE k IN (SELECT rank() OVER (ORDER BY random()) FROM g);
+DROP VIEW ranked;
+SELECT DISTINCT count(*) OVER (PARTITION BY nextval('s')) FROM g;
+SELECT (SELECT row_number() OVER (ORDER BY random()) FROM g ORDER BY 1 LIMIT 1), ARRAY(SELECT row_number() OVER (ORDER BY random()) FROM g ORDER BY 1);
+INSERT INTO g SELECT 5 + row_number() OVER (ORDER BY random()) FROM g;
+SELECT k % 2, count(*), count(*) OVER (PARTITION BY k % 2 + nextval('s') * 0) FROM g GROUP BY 1 ORDER BY 1;
+SELECT count(*), max(n) FROM (SELECT k, row_number() OVER (ORDER BY random()) n FROM g) r WHERE n <= 3;
 SELECT currval('s');
 DROP TABLE g;
 DROP SEQUENCE s;
