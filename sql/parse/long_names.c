@@ -14,10 +14,29 @@ has_unicode_escapes(struct slice text, struct slice token)
            strncasecmp((const char *)token.data - 2, "u&", 2) == 0;
 }
 
+/* A name without quotes has no space, comma or parenthesis. This spares the tokens of a long
+ * list of values. */
+static bool
+may_have_long_name(struct slice text)
+{
+    size_t run = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        run = byte == ' ' || byte == ',' || byte == '(' || byte == ')' ? 0 : run + 1;
+        if (run > NAME_BYTES_MAX || byte == '"') {
+            return true;
+        }
+    }
+    return false;
+}
+
 const struct long_name *
 parse_long_names(struct slice text, struct arena *arena)
 {
     const struct long_name *first = NULL, **last = &first;
+    if (!may_have_long_name(text)) {
+        return NULL;
+    }
     for (struct slice rest = text; rest.size > NAME_BYTES_MAX;) {
         struct slice token = parse_next_token(&rest);
         if (token.size <= NAME_BYTES_MAX || !parse_is_name(token) ||

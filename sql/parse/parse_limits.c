@@ -599,10 +599,9 @@ struct slice
 parse_next_token(struct slice *text_io)
 {
     struct limits_scan scan;
-    struct diag unused = {0};
     const uint8_t *token;
     bool is_blank;
-    scan_init(&scan, *text_io, &unused);
+    scan_init(&scan, *text_io, NULL);
     do {
         token = scan.at;
         is_blank = token < scan.end && is_at_blank(&scan);
