@@ -12,12 +12,15 @@ import sys
 from typing import NamedTuple
 
 import cliffs
+import wire
 
 
 class Row(NamedTuple):
     name: str
     text: str
     values: list[bytes]
+    before: list[list[str]]  # pairs of a session's name and a text
+    is_made: bool  # `text` is a query that gives the text to measure
 
 
 def read_file() -> tuple[list[str], list[Row]]:
@@ -28,7 +31,7 @@ def read_file() -> tuple[list[str], list[Row]]:
         text = re.sub(r"^--.*\n", "", paragraph, flags=re.MULTILINE).strip()
         if notes:
             values = [value.encode() for value in json.loads(notes.get("values", "[]"))]
-            rows.append(Row(notes["row"], text, values))
+            rows.append(Row(notes["row"], text, values, json.loads(notes.get("before", "[]")), "made" in notes))
         else:
             setup.append(text)
     return setup, rows
@@ -36,9 +39,16 @@ def read_file() -> tuple[list[str], list[Row]]:
 
 def run_once(server: cliffs.Server, row: Row) -> tuple[float, object]:
     """The milliseconds of processor time, and the answer."""
+    others = {name: wire.Connection(server.connection.port, {}) for name in {name for name, _ in row.before}}
+    for name, step in row.before:
+        others[name].run(step)
+    text = str(server.connection.run(row.text)[0][0]) if row.is_made else row.text
     begun = server.nanoseconds()
-    answer = server.ask(row.text, row.values) if row.values else server.connection.run(row.text)
-    return max(server.nanoseconds() - begun, 1) / 1e6, answer
+    answer = server.ask(text, row.values) if row.values else server.connection.run(text)
+    milliseconds = max(server.nanoseconds() - begun, 1) / 1e6
+    for other in others.values():
+        other.close()
+    return milliseconds, answer
 
 
 def main() -> int:

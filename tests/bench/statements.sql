@@ -1,5 +1,6 @@
 -- statements.sql: the input of statements.sh. A paragraph that begins with "row:" is measured, and any other makes tables.
--- "values:" gives the parameters of a row.
+-- "values:" gives the parameters of a row. "before:" has steps of other sessions, which end after each round. With "made:", the
+-- paragraph is a query that gives the text to measure.
 
 CREATE TABLE u (id int PRIMARY KEY, e text UNIQUE);
 INSERT INTO u SELECT g, 'e' || g FROM generate_series(1, 20000) g;
@@ -142,3 +143,33 @@ VACUUM ANALYZE priced
 
 -- row: a sum over an index of numerics
 SELECT sum(price) FROM priced WHERE price < 5000
+
+-- row: a count of 15,000 rows by an index of a large table
+SELECT count(*) FROM priced WHERE price < 3750
+
+CREATE TABLE versions (id int PRIMARY KEY, v int);
+CREATE INDEX ON versions (v);
+INSERT INTO versions VALUES (1, 0);
+CREATE PROCEDURE add_versions() LANGUAGE plpgsql AS $$ BEGIN FOR n IN 1..1000 LOOP UPDATE versions SET v = v + 1; COMMIT; END LOOP; END $$;
+CREATE PROCEDURE hold() LANGUAGE sql AS 'SELECT count(*) FROM versions';
+CREATE TABLE loaded (id int, s text, n numeric);
+CREATE SEQUENCE round;
+DO $$ BEGIN
+    FOR n IN 1..40 LOOP
+        EXECUTE format('PREPARE join%s(int) AS SELECT o.id, d.v + %s FROM o JOIN u ON u.id = a JOIN d%s d ON d.id = b WHERE o.id = $1', n, n, 1 + n % 14);
+    END LOOP;
+END $$
+
+-- row: VACUUM of one row with 2,000 versions
+-- before: [["a", "BEGIN ISOLATION LEVEL REPEATABLE READ; CALL hold()"], ["w", "CALL add_versions()"], ["b", "BEGIN ISOLATION LEVEL REPEATABLE READ; CALL hold()"], ["w", "CALL add_versions()"], ["a", "COMMIT"]]
+VACUUM versions
+
+-- row: a DDL, and 40 prepared joins of other tables
+-- made: one text
+SELECT 'BEGIN; ALTER TABLE sink ALTER n SET DEFAULT ' || nextval('round') || '; COMMIT;' ||
+    (SELECT string_agg(format('EXECUTE join%s(7)', n), '; ') FROM generate_series(1, 40) n)
+
+-- row: an INSERT of 1,000 literal rows
+-- made: with new values each time
+SELECT 'INSERT INTO loaded VALUES ' || string_agg(format('(%s, %L, %s.5)', id, md5(id::text), id), ', ')
+    FROM (SELECT nextval('round') AS id FROM generate_series(1, 1000)) new

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# sysbench.sh [--seconds S (5)] [--runs R (3)] [--tpcc FOLDER]: sysbench's oltp_insert and oltp_read_only with literals and four
+# sysbench.sh [--seconds S (5)] [--runs R (3)] [--tpcc FOLDER]: four of sysbench's oltp loads with literals and four
 # clients, on one RustyDB node and on PostgreSQL in turn. FOLDER is a copy of Percona's sysbench-tpcc, which then runs too, with one
 # warehouse, foreign keys and two clients. Prints medians. PG_BIN names another PostgreSQL. Needs root.
 source "$(dirname "$0")/../cluster/lib.sh"
@@ -47,11 +47,11 @@ for port in "$PG_PORT" "$P"; do
     for load in oltp_read_only ${tpcc:+tpcc}; do drive "$load" "$port" prepare; done
     psql -Xq -p "$port" -c ANALYZE -c CHECKPOINT
 done
-for load in oltp_read_only oltp_insert ${tpcc:+tpcc}; do
+for load in oltp_read_only oltp_update_index oltp_read_write oltp_insert ${tpcc:+tpcc}; do
     for ((run = 0; run < runs; run++)); do
         for system in postgresql one; do measure "$system" "$load"; done
     done
     ours=$WORK/figures.$load.one theirs=$WORK/figures.$load.postgresql
     awk -v load="$load" -v tps="$(median "$ours" 1)" -v us="$(median "$ours" 2)" -v their_tps="$(median "$theirs" 1)" -v their_us="$(median "$theirs" 2)" \
-        'BEGIN { printf "%-15s %6d a second, %.2f of PostgreSQL; %7.1f us, its processor time by ours %.2f\n", load, tps, tps / their_tps, us, their_us / us }'
+        'BEGIN { printf "%-17s %6d a second, %.2f of PostgreSQL; %7.1f us, its processor time by ours %.2f\n", load, tps, tps / their_tps, us, their_us / us }'
 done

@@ -12,6 +12,7 @@ import time
 
 import cliffs
 
+SETTLING_SECONDS = 75  # PostgreSQL's autovacuum comes once a minute
 KEYS = {"region": "r_regionkey", "nation": "n_nationkey", "part": "p_partkey", "supplier": "s_suppkey",
         "partsupp": "ps_partkey, ps_suppkey", "customer": "c_custkey", "orders": "o_orderkey",
         "lineitem": "l_orderkey, l_linenumber"}
@@ -42,8 +43,11 @@ def load(options: argparse.Namespace, servers: tuple[cliffs.Server, ...]) -> Non
             server.connection.run(f"ALTER TABLE {table} ADD PRIMARY KEY ({key})")
         for index in FOREIGN_KEYS:
             server.connection.run(f"CREATE INDEX ON {index}")
-        server.connection.run("VACUUM ANALYZE")
+        if not options.no_analyze:
+            server.connection.run("VACUUM ANALYZE")
         server.connection.run("CHECKPOINT")
+    if options.no_analyze:
+        time.sleep(SETTLING_SECONDS)
     if options.duckdb:
         duckdb(options, tables + "".join(f"COPY {t} FROM '{options.work}/{t}.tbl' (DELIMITER '|');" for t in KEYS))
 
@@ -78,6 +82,7 @@ def main() -> int:
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--only", default=" ".join(str(number) for number in range(1, 23)))
     parser.add_argument("--duckdb")
+    parser.add_argument("--no-analyze", action="store_true", help="leave the statistics to the servers")
     options = parser.parse_args()
     ours, theirs = cliffs.Server(int(options.ours), True), cliffs.Server(int(options.theirs), False)
     load(options, (ours, theirs))
