@@ -15,6 +15,7 @@
  * A group's states lie behind one another in one block; an aggregate is fed a batch at a time
  * with the states of each row's group.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/aggregate.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/scan.h"
 #include "sql/exec/spill.h"
@@ -157,6 +158,19 @@ aggregate_restart(struct node *node)
     forget_groups(agg);
 }
 
+uint8_t *
+aggregate__new_states(const struct plan_node *plan, struct arena *arena)
+{
+    uint8_t *states = arena_zalloc(arena, MAX(plan->aggregate.states_size, 1U));
+    for (unsigned i = 0; i < plan->aggregate.aggregate_count; i++) {
+        const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
+        if (one->aggregate != NULL) {
+            one->aggregate->init(states + one->state_offset);
+        }
+    }
+    return states;
+}
+
 static enum status
 add_group(struct aggregate_node *agg)
 {
@@ -170,14 +184,7 @@ add_group(struct aggregate_node *agg)
         agg->states = states;
         agg->state_capacity = capacity;
     }
-    uint8_t *states = arena_zalloc(&agg->arena, MAX(plan->aggregate.states_size, 1U));
-    for (unsigned i = 0; i < plan->aggregate.aggregate_count; i++) {
-        const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
-        if (one->aggregate != NULL) {
-            one->aggregate->init(states + one->state_offset);
-        }
-    }
-    agg->states[agg->state_count++] = states;
+    agg->states[agg->state_count++] = aggregate__new_states(plan, &agg->arena);
     return STATUS_OK;
 }
 
@@ -278,6 +285,21 @@ states_of(struct aggregate_node *agg, const struct plan_aggregate *one, const ui
     return agg->batch_states;
 }
 
+struct func_call
+aggregate__call(struct execution *ex, const struct plan_aggregate *one, struct arena *arena,
+                struct arena *state_arena)
+{
+    return (struct func_call){.cx = ex->cx,
+                              .arena = arena,
+                              .diag = ex->cx->diag,
+                              .result_type = one->type,
+                              .arg_count = one->arg_count - one->order_only_count,
+                              .typmod = -1,
+                              .state_arena = state_arena,
+                              .order = one->order,
+                              .aggregate = one->aggregate};
+}
+
 static enum status
 update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
               const struct vector *args, unsigned count, struct arena *arena)
@@ -285,16 +307,9 @@ update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
     const struct plan_aggregate *one = &agg->node.plan->aggregate.aggregates[no];
     struct execution *ex = agg->node.ex;
     bool is_late = agg->kept[no].by_group && agg->kept[no].is_finished;
-    struct func_call call = {.cx = ex->cx,
-                             .arena = arena,
-                             .diag = ex->cx->diag,
-                             .result_type = one->type,
-                             .arg_count = one->arg_count - one->order_only_count,
-                             .typmod = -1,
-                             .state = ex->func_states[one->state_no],
-                             .state_arena = is_late ? &agg->late.arena : &agg->arena,
-                             .order = one->order,
-                             .aggregate = one->aggregate};
+    struct func_call call =
+        aggregate__call(ex, one, arena, is_late ? &agg->late.arena : &agg->arena);
+    call.state = ex->func_states[one->state_no];
     enum status status =
         one->aggregate->update(&call, states_of(agg, one, groups, count), args, count);
     ex->func_states[one->state_no] = is_late ? NULL : call.state;
@@ -302,16 +317,9 @@ update_states(struct aggregate_node *agg, unsigned no, const uint32_t *groups,
     return status;
 }
 
-/* What one aggregate takes from a batch. */
-struct operands {
-    struct vector *args;
-    uint16_t *rows; /* those that its FILTER leaves */
-    unsigned count;
-};
-
-static enum status
-compute_operands(struct execution *ex, const struct plan_aggregate *one, const struct batch *in,
-                 struct arena *arena, struct operands *out)
+enum status
+aggregate__operands(struct execution *ex, const struct plan_aggregate *one,
+                    const struct batch *in, struct arena *arena, struct operands *out)
 {
     out->args = arena_array(arena, struct vector, MAX(one->arg_count, 1U));
     out->count = in->row_count;
@@ -407,16 +415,19 @@ feed(struct aggregate_node *agg, unsigned no, const struct operands *operands)
                : update_states(agg, no, groups, args, count, arena);
 }
 
+enum status
+aggregate__check_memory(struct execution *ex, size_t state_bytes)
+{
+    const uint64_t limit = ex->cx->memory_limit_bytes;
+    return limit == 0 || ex->memory_used + state_bytes <= limit ? STATUS_OK
+                                                                : sql_out_of_memory(ex->cx);
+}
+
 static enum status
 check_memory(struct aggregate_node *agg)
 {
-    struct execution *ex = agg->node.ex;
-    uint64_t limit = ex->cx->memory_limit_bytes;
-    if (limit == 0 ||
-        ex->memory_used + agg->arena.used_bytes + agg->late.arena.used_bytes <= limit) {
-        return STATUS_OK;
-    }
-    return sql_out_of_memory(ex->cx);
+    return aggregate__check_memory(agg->node.ex,
+                                   agg->arena.used_bytes + agg->late.arena.used_bytes);
 }
 
 static enum status
@@ -456,7 +467,7 @@ take_rows(struct aggregate_node *agg, const struct batch *in, const struct vecto
             read_operands(one, &in->columns[no], in->row_count, arena, &operands);
             no += operand_count(one);
         } else {
-            TRY(compute_operands(agg->node.ex, one, in, arena, &operands));
+            TRY(aggregate__operands(agg->node.ex, one, in, arena, &operands));
         }
         TRY(feed(agg, i, &operands));
     }
@@ -474,7 +485,7 @@ compute_shared(struct aggregate_node *agg, const struct batch *in, struct batch 
     for (unsigned i = 0; i < plan->aggregate.aggregate_count; i++) {
         const struct plan_aggregate *one = &plan->aggregate.aggregates[i];
         struct operands operands = {0};
-        TRY(compute_operands(agg->node.ex, one, in, arena, &operands));
+        TRY(aggregate__operands(agg->node.ex, one, in, arena, &operands));
         spread_operands(one, &operands, in->row_count, arena, &out->columns[out->column_count]);
         out->column_count += operand_count(one);
     }
@@ -524,13 +535,8 @@ take_states(struct aggregate_node *agg, const struct batch *in)
     }
     for (unsigned no = 0; no < plan->aggregate.aggregate_count; no++) {
         const struct plan_aggregate *one = &plan->aggregate.aggregates[no];
-        struct func_call call = {.cx = agg->node.ex->cx,
-                                 .arena = &agg->input.arena,
-                                 .diag = agg->node.ex->cx->diag,
-                                 .result_type = one->type,
-                                 .typmod = -1,
-                                 .state_arena = &agg->arena,
-                                 .aggregate = one->aggregate};
+        struct func_call call =
+            aggregate__call(agg->node.ex, one, &agg->input.arena, &agg->arena);
         void **states = states_of(agg, one, agg->batch_groups, in->row_count);
         for (unsigned i = 0; i < in->row_count; i++) {
             TRY(one->aggregate->combine(&call, states[i], parts[i] + one->state_offset));
@@ -658,7 +664,16 @@ build_from_part(struct aggregate_node *agg)
     return status;
 }
 
-/* GROUPING(a, b): a bit for each that the row's set does not have; the last argument's is 1. */
+int32_t
+aggregate__grouping(const struct plan_aggregate *one, uint64_t set)
+{
+    uint32_t bits = 0;
+    for (unsigned g = 0; g < one->grouping_count; g++) {
+        bits = bits << 1 | (uint32_t)(~set >> one->groupings[g] & 1);
+    }
+    return (int32_t)bits;
+}
+
 static void
 finish_grouping(const struct aggregate_node *agg, const struct plan_aggregate *one,
                 unsigned count, struct vector *out)
@@ -672,11 +687,7 @@ finish_grouping(const struct aggregate_node *agg, const struct plan_aggregate *o
                         &set_no);
             set = plan->aggregate.sets[set_no.i64];
         }
-        uint32_t bits = 0;
-        for (unsigned g = 0; g < one->grouping_count; g++) {
-            bits = bits << 1 | (uint32_t)(~set >> one->groupings[g] & 1);
-        }
-        ((int32_t *)out->data)[i] = (int32_t)bits;
+        ((int32_t *)out->data)[i] = aggregate__grouping(one, set);
     }
 }
 
@@ -686,13 +697,7 @@ finish(struct aggregate_node *agg, unsigned no, unsigned count, struct vector *o
     struct node *node = &agg->node;
     const struct plan_aggregate *one = &node->plan->aggregate.aggregates[no];
     struct arena *arena = &node->scratch.arena;
-    struct func_call call = {.cx = node->ex->cx,
-                             .arena = arena,
-                             .diag = node->ex->cx->diag,
-                             .result_type = one->type,
-                             .typmod = -1,
-                             .state_arena = &agg->arena,
-                             .aggregate = one->aggregate};
+    struct func_call call = aggregate__call(node->ex, one, arena, &agg->arena);
     vector_init(out, one->type, count, arena);
     if (one->aggregate == NULL) {
         finish_grouping(agg, one, count, out);

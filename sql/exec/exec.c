@@ -6,6 +6,7 @@
  *           allocating.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/inheritance.h"
+#include "sql/exec/aggregate.h"
 #include "sql/exec/gather.h"
 #include "sql/exec/pipeline.h"
 #include "sql/exec/row_feed.h"
@@ -104,8 +105,9 @@ open_operator(struct execution *ex, const struct plan_node *plan,
             ? &exec__transition_scan_ops
         : plan->kind == PLAN_FUNCTION_SCAN && plan->sets.of_view != NULL
             ? &exec__view_look_up_ops
-        : plan_node_is_foreign(plan) ? &exec__foreign_scan_ops
-                                     : exec__ops_of(plan->kind);
+        : plan->kind == PLAN_AGGREGATE && plan->aggregate.is_ordered ? &exec__rollup_ops
+        : plan_node_is_foreign(plan)                                 ? &exec__foreign_scan_ops
+                                                                     : exec__ops_of(plan->kind);
     struct node *node = exec__make_node(ex, plan, ops);
     *node_out = node;
     if (plan->left != NULL) {

@@ -388,6 +388,8 @@ struct plan_node {
             unsigned states_size;
             unsigned set_count; /* GROUPING SETS; 0: one set, of all groups */
             const uint64_t *sets;
+            /* Each set is within the one before, and the rows of its groups lie together. */
+            bool is_ordered;
         } aggregate;
         const struct plan_window *window;
         struct { /* SORT, SEGMENT, MERGE_APPEND */

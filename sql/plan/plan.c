@@ -180,6 +180,10 @@ plan_input(struct planner *pl, struct rel *rel_out)
     bool reads_rows = query->having == NULL || query->has_aggregates || query->group_count > 0;
     if (query->from_count > 0 && reads_rows) {
         bool is_planned;
+        TRY(plan__from_for_rollup(pl, rel_out, &is_planned));
+        if (is_planned) {
+            return STATUS_OK;
+        }
         pl->query = plan__order_by_groups(pl);
         plan__want_order(pl);
         TRY(plan__from_for_window(pl, rel_out, &is_planned));

@@ -146,6 +146,7 @@ struct planner {
     unsigned order_keys;    /* the leading keys of ORDER BY that a scan may serve */
     bool may_segment;       /* an order by some of them is of use, too: segments.c */
     bool has_segments;      /* a SEGMENT waits for its INCREMENTAL */
+    bool streams_sets;      /* FROM gives its rows in the order of the grouping sets */
     bool has_params;        /* of the client, in its conditions or its LIMIT */
     bool has_switch;        /* a condition asks whether one of them is NULL */
     bool runs_once;         /* in an execution; else it may be started again */
@@ -245,6 +246,9 @@ MUST_CHECK enum status plan__aggregate(struct planner *pl, const struct expr *ex
 void plan__grouping(struct planner *pl, const struct expr *expr, const struct layout *layout,
                     struct plan_aggregate *out);
 void plan__grouping_sets(struct planner *pl, unsigned group_count, struct plan_node *node);
+/* Plans FROM if only the first groups of nested grouping sets may be read. */
+MUST_CHECK enum status plan__from_for_rollup(struct planner *pl, struct rel *rel_out,
+                                             bool *is_planned_out);
 
 /* ---- window.c ---- */
 /* The expressions of a window, which may be NULL. */
