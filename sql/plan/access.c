@@ -633,8 +633,24 @@ holds_in_index(const struct planner *pl, const struct scan_path *path,
            plan__is_implied(pl, condition, &path->keys->condition, 1);
 }
 
-/* Conditions on this range alone that no bound takes. The range of `path` is counted in
- * *rows already. */
+/* The share of the path's rows that a condition keeps which no bound takes. The bounds of the
+ * path are counted already, but the arms of an OR may have further terms. */
+static double
+share_in_path(const struct scan_request *request, const struct scan_path *path, unsigned no)
+{
+    const struct conjunct *cond = &request->conjuncts[no];
+    if ((int)no == path->low || (int)no == path->high ||
+        holds_in_index(request->pl, path, cond->expr)) {
+        return 1;
+    }
+    const double counted = cond == path->either ? path->rows / request->table_rows
+                           : path->arms != NULL && path->arms->either == cond
+                               ? path->arms->share
+                               : 1;
+    return MIN(share_in_turn(request, no) / counted, 1);
+}
+
+/* Conditions on this range alone that no bound takes. */
 static enum status
 scan_filter(const struct scan_request *request, const struct scan_path *path, const bool *taken,
             const struct layout *layout, double *rows, struct px **filter_out)
@@ -646,14 +662,7 @@ scan_filter(const struct scan_request *request, const struct scan_path *path, co
         uint64_t own = UINT64_C(1) << request->range_no;
         if (!taken[i] && (request->conjuncts[i].mask & ~own) == 0) {
             exprs[count++] = request->conjuncts[i].expr;
-            bool is_counted = (int)i == path->low || (int)i == path->high ||
-                              &request->conjuncts[i] == path->either ||
-                              holds_in_index(request->pl, path, request->conjuncts[i].expr);
-            const bool has_arms =
-                path->arms != NULL && path->arms->either == &request->conjuncts[i];
-            const double counted = has_arms ? path->arms->share : 1;
-            *rows = is_counted ? *rows
-                               : MAX(*rows * MIN(share_in_turn(request, i) / counted, 1), 1);
+            *rows = MAX(*rows * share_in_path(request, path, i), 1);
         }
     }
     struct outer_refs *loop = request->pl->loop;

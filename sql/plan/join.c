@@ -501,25 +501,13 @@ add_condition(struct planner *pl, struct conjuncts *conds, const struct expr *wr
     return STATUS_OK;
 }
 
-static struct from_item *
-kept_side(const struct from_item *outer)
-{
-    return outer->join == JOIN_RIGHT ? outer->right : outer->left;
-}
-
-static struct from_item *
-optional_side(const struct from_item *outer)
-{
-    return outer->join == JOIN_RIGHT ? outer->left : outer->right;
-}
-
 /* Plans that side of an outer join and gives it its option. `known` is true of all rows of the
  * other side that matter, and `above` of those of the join itself. */
 static enum status
 plan_optional(struct planner *pl, const struct from_item *outer, const struct conjuncts *known,
               const struct conjuncts *above, struct rel *rel_out)
 {
-    struct from_item *side = optional_side(outer);
+    struct from_item *side = from__optional_side(outer);
     struct conjuncts on = {0}, own = {0};
     struct part_option *option = arena_new(pl->cx->arena, struct part_option);
     bool never_fits;
@@ -553,7 +541,7 @@ static enum status
 plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *conds,
            struct rel *rel_out)
 {
-    struct from_item *left = kept_side(item);
+    struct from_item *left = from__kept_side(item);
     bool full = item->join == JOIN_FULL;
     struct conjuncts left_conds = {0};
     if (!full) {
@@ -600,19 +588,13 @@ add_part(struct parts *parts, struct from_item *item, const struct from_item *te
     parts->tests[parts->count++] = test;
 }
 
-static bool
-is_one_sided(const struct from_item *item)
-{
-    return item->is_join && (item->join == JOIN_LEFT || item->join == JOIN_RIGHT);
-}
-
 /* If its outer joins are taken apart. */
 static unsigned
 count_parts(const struct from_item *item)
 {
     return !item->is_join || item->join == JOIN_FULL ? 1
-           : is_one_sided(item) || item->asked != NULL
-               ? count_parts(kept_side(item)) + 1
+           : from__is_one_sided(item) || item->asked != NULL
+               ? count_parts(from__kept_side(item)) + 1
                : count_parts(item->left) + count_parts(item->right);
 }
 
@@ -645,9 +627,9 @@ flatten(struct planner *pl, struct from_item *item, struct parts *parts,
         return add_condition(pl, conds, item->on,
                              item->join == JOIN_ANTI ? from__mask(item->right) : 0);
     }
-    if (is_one_sided(item) && parts->opens_outer_joins) {
-        TRY(flatten(pl, kept_side(item), parts, conds));
-        add_part(parts, optional_side(item), NULL, item);
+    if (from__is_one_sided(item) && parts->opens_outer_joins) {
+        TRY(flatten(pl, from__kept_side(item), parts, conds));
+        add_part(parts, from__optional_side(item), NULL, item);
         return STATUS_OK;
     }
     add_part(parts, item, NULL, NULL);
@@ -767,11 +749,47 @@ plan__group(struct planner *pl, struct from_item *const *items, unsigned item_co
     return plan__filter(pl, rest, rest_count, rel_out);
 }
 
+static enum status
+plan_items(struct planner *pl, struct from_item *const *items, unsigned count,
+           struct rel *rel_out)
+{
+    struct conjuncts conds = {0};
+    TRY(add_condition(pl, &conds, pl->query->where, 0));
+    return plan__group(pl, items, count, &conds, rel_out);
+}
+
+static double
+price_of_rel(const struct planner *pl, const struct rel *rel)
+{
+    struct path path = path__of_rel(rel);
+    path.start = rel->start;
+    return path__price(pl, &path);
+}
+
+/* Replaces *rel_io if it is cheaper to make nested outer joins one after the other. */
+static enum status
+try_lifted_joins(struct planner *pl, struct from_item **items, unsigned count,
+                 struct rel *rel_io)
+{
+    bool is_lifted = false;
+    for (unsigned i = 0; pl->query->where != NULL && i < count; i++) {
+        const struct from_item *written = items[i];
+        items[i] = from__lift_joins(pl->cx->arena, items[i], pl->query->where);
+        is_lifted |= items[i] != written;
+    }
+    if (is_lifted && pl->plan->node_count <= NODES_BEFORE_TRIAL_MAX &&
+        !query_has_effects(pl->query) && loop_part__may_plan_again(pl, rel_io->mask)) {
+        struct rel lifted;
+        TRY(plan_items(pl, items, count, &lifted));
+        *rel_io = price_of_rel(pl, &lifted) < price_of_rel(pl, rel_io) ? lifted : *rel_io;
+    }
+    return STATUS_OK;
+}
+
 enum status
 plan__from(struct planner *pl, struct rel *rel_out)
 {
     const struct query *query = pl->query;
-    struct conjuncts conds = {0};
     struct from_item **items =
         arena_array(pl->cx->arena, struct from_item *, query->from_count + 1);
     unsigned count = query->from_count;
@@ -783,8 +801,8 @@ plan__from(struct planner *pl, struct rel *rel_out)
     if (query->table != NULL && (mask & 1) == 0) { /* the table changed need not be in FROM */
         items[count++] = arena_new(pl->cx->arena, struct from_item);
     }
-    TRY(add_condition(pl, &conds, query->where, 0));
-    TRY(plan__group(pl, items, count, &conds, rel_out));
+    TRY(plan_items(pl, items, count, rel_out));
+    TRY(try_lifted_joins(pl, items, count, rel_out));
     plan__note_blind_cost(pl, rel_out);
     return STATUS_OK;
 }

@@ -135,31 +135,16 @@ key_match__as_list(const struct scan_request *request, const struct expr *expr,
     return key_match__list(request, list, key) ? list : NULL;
 }
 
-/* expr_visit_fn */
-static void
-note_row_value(void *found, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    *(bool *)found |= expr->kind == EXPR_COLUMN ||
-                      (expr->kind == EXPR_PARAM && expr->param_no >= LOOP_PARAM_FIRST);
-}
-
-/* Returns the only key for which "key + 1 = value" can hold, or NULL. That is for the value of
- * another row. With a constant the client can solve it, and gets the overflow of any row. */
+/* Returns the only key for which "key + 1 = value" can hold, or NULL. */
 static const struct expr *
 solve_for_key(const struct scan_request *request, const struct expr *expr,
               const struct index_key *key)
 {
     for (unsigned i = 0; type_is_integer(key->type) && plan__is_hashable(expr) && i < 2; i++) {
-        const struct shifted sum = expr__as_shifted(expr->args[i]);
-        const struct expr *value = expr->args[1 - i];
-        bool is_of_row = false;
-        if (sum.operand != NULL && is_key(request, sum.operand, key) &&
-            is_known_before(request, value) && !expr__has_query_inside(value)) {
-            expr_walk(value, 0, note_row_value, &is_of_row);
-        }
-        if (is_of_row) {
-            return expr__shift_back(request->pl->cx->arena, value, sum.offset);
+        const struct expr *operand = expr__as_shifted(expr->args[i]).operand;
+        if (operand != NULL && is_key(request, operand, key) &&
+            is_known_before(request, expr->args[1 - i])) {
+            return expr__solve(request->pl->cx->arena, expr, i);
         }
     }
     return NULL;

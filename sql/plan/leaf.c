@@ -72,6 +72,27 @@ joins_as_ranges(const struct planner *pl, const struct range *range, const struc
     return joins;
 }
 
+/* Returns whether the sub-query has taken the whole condition. If it refuses one that may
+ * overflow, it gets the solutions, which cannot. */
+static bool
+push_condition(struct planner *pl, unsigned range_no, const struct expr *condition,
+               const struct query **query_io)
+{
+    const struct query *with =
+        !range_is_barrier(&pl->query->ranges[range_no]) || expr_is_leakproof(condition)
+            ? query__push_down(pl->cx->arena, *query_io, range_no, condition)
+            : NULL;
+    if (with != NULL) {
+        *query_io = with;
+        return true;
+    }
+    const struct expr *solved = expr__with_solutions(pl->cx->arena, condition);
+    if (solved != condition) {
+        (void)push_condition(pl, range_no, solved, query_io);
+    }
+    return false;
+}
+
 /* Conditions that can be asked inside are taken out of `conjuncts`. */
 static enum status
 subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
@@ -86,14 +107,11 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     struct conjuncts outside = {0};
     for (unsigned i = 0; i < conjuncts->count; i++) {
         const struct expr *expr = conjuncts->list[i].expr;
-        const struct query *with =
-            i < PUSHED_CONDITIONS_MAX &&
-                    (!range_is_barrier(range) || expr_is_leakproof(expr)) &&
-                    !(runs_apart && expr__outer_mask(expr) != 0)
-                ? query__push_down(pl->cx->arena, query, range_no, expr)
-                : NULL;
-        query = with != NULL ? with : query;
-        conjuncts__add(pl, &outside, with != NULL ? NULL : expr);
+        const bool may_push =
+            i < PUSHED_CONDITIONS_MAX && !(runs_apart && expr__outer_mask(expr) != 0);
+        if (!may_push || !push_condition(pl, range_no, expr, &query)) {
+            conjuncts__add(pl, &outside, expr);
+        }
     }
     *conjuncts = outside;
     query = plan__limit_numbered(pl, query, conjuncts);

@@ -29,25 +29,25 @@ struct part_source {
     struct trial *trials;
 };
 
-static bool
-may_run_again(const struct range *range)
+bool
+loop_part__may_plan_again(const struct planner *pl, uint64_t ranges)
 {
-    return range->kind == RANGE_SUBQUERY
-               ? !query_has_effects(range->subquery) && range__depends(range) == 0
-               : range->kind == RANGE_TABLE && range->table->view_rows == NULL;
+    bool may = true;
+    for (; may && ranges != 0; ranges &= ranges - 1) {
+        const struct range *range = &pl->query->ranges[__builtin_ctzll(ranges)];
+        may = range->kind == RANGE_SUBQUERY
+                  ? !query_has_effects(range->subquery) && range__depends(range) == 0
+                  : range->kind == RANGE_TABLE && range->table->view_rows == NULL;
+    }
+    return may;
 }
 
 struct part_source *
 loop_part__source(struct planner *pl, struct from_item *item, const struct conjuncts *conds)
 {
-    const struct range *ranges = pl->query->ranges;
-    if (!item->is_join && ranges[item->range_no].kind != RANGE_SUBQUERY) {
+    if ((!item->is_join && pl->query->ranges[item->range_no].kind != RANGE_SUBQUERY) ||
+        !loop_part__may_plan_again(pl, from__mask(item))) {
         return NULL;
-    }
-    for (uint64_t rest = from__mask(item); rest != 0; rest &= rest - 1) {
-        if (!may_run_again(&ranges[__builtin_ctzll(rest)])) {
-            return NULL;
-        }
     }
     struct part_source *source = arena_new(pl->cx->arena, struct part_source);
     source->item = item;

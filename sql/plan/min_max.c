@@ -21,6 +21,19 @@ struct ends {
     const struct planner *pl;
 };
 
+/* The number of the only range of FROM. The query may have others, whose joins were dropped. */
+static unsigned
+read_no(const struct query *query)
+{
+    return query->from[0]->range_no;
+}
+
+static const struct range *
+read_range(const struct query *query)
+{
+    return &query->ranges[read_no(query)];
+}
+
 static bool
 has_column(const struct index_definition *index, unsigned column_no)
 {
@@ -102,24 +115,24 @@ ends_soon(const struct ends *ends, const struct index_definition *index)
         return index_answers(index, ends->query->where);
     }
     struct planner estimator = *ends->pl;
-    double rows = access__table_rows(&estimator, ends->table);
-    estimator.total_rows = &rows;
+    estimator.total_rows = arena_array(ends->arena, double, ends->query->range_count);
+    estimator.total_rows[read_no(ends->query)] = access__table_rows(&estimator, ends->table);
     return share_beside(&estimator, ends->query->where, index) >= COMMON_SHARE_LEAST;
 }
 
 /* Does a term of the condition give the column one value? */
 static bool
-is_fixed(const struct expr *condition, unsigned column_no)
+is_fixed(const struct expr *condition, unsigned range_no, unsigned column_no)
 {
     bool found = false;
     for (unsigned i = 0; condition != NULL && !found && i < condition->arg_count; i++) {
         const struct expr *arg = condition->args[i];
         found = condition->kind == EXPR_AND
-                    ? is_fixed(arg, column_no)
+                    ? is_fixed(arg, range_no, column_no)
                     : plan__is_hashable(condition) && expr__mask(condition->args[1 - i]) == 0 &&
                           plan__find_key(
-                              arg, 0, &(struct index_key){.column_no = (uint16_t)column_no}) !=
-                              NULL;
+                              arg, range_no,
+                              &(struct index_key){.column_no = (uint16_t)column_no}) != NULL;
     }
     return found;
 }
@@ -132,7 +145,8 @@ has_index(const struct ends *ends, unsigned column_no)
         unsigned first = 0;
         while (first + 1 < index->column_count &&
                index->columns[first].column_no != column_no &&
-               is_fixed(ends->query->where, index->columns[first].column_no)) {
+               is_fixed(ends->query->where, read_no(ends->query),
+                        index->columns[first].column_no)) {
             first++;
         }
         if (index->columns[first].column_no == column_no && !index_is_inverted(index) &&
@@ -151,9 +165,10 @@ has_computed_index(const struct ends *ends, const struct expr *expr)
         return false;
     }
     struct planner reader = *ends->pl;
-    reader.index_keys = arena_new(ends->arena, struct index_keys **);
+    reader.index_keys =
+        arena_array(ends->arena, struct index_keys **, ends->query->range_count);
     for (unsigned i = 0; i < ends->table->index_count; i++) {
-        const struct index_keys *keys = plan__index_keys(&reader, 0, i);
+        const struct index_keys *keys = plan__index_keys(&reader, read_no(ends->query), i);
         if (keys->is_known && keys->condition == NULL && keys->columns[0].expr != NULL &&
             !index_is_inverted(&keys->index->storage) &&
             expr_same_values(keys->columns[0].expr, expr)) {
@@ -163,14 +178,26 @@ has_computed_index(const struct ends *ends, const struct expr *expr)
     return false;
 }
 
+/* Such a range holds the aggregates that sub-queries name. */
+static bool
+has_lifted_aggregates(const struct query *query)
+{
+    bool has = false;
+    for (unsigned i = 0; !has && i < query->range_count; i++) {
+        has = query->ranges[i].kind == RANGE_AGGREGATES;
+    }
+    return has;
+}
+
 /* Does it give the rows of one range that fit its WHERE, or aggregate them? */
 static bool
 reads_one_range(const struct query *query)
 {
     return query->kind == QUERY_SELECT && query->set_operation == SET_NONE &&
            query->group_count == 0 && query->having == NULL && query->grouping_set_count == 0 &&
-           query->window_count == 0 && query->lock.mode == 0 && query->range_count == 1 &&
-           query->from_count == 1 && !expr__is_volatile(query->where);
+           query->window_count == 0 && query->lock.mode == 0 && query->from_count == 1 &&
+           !query->from[0]->is_join && query->range_count <= RANGES_MAX &&
+           !has_lifted_aggregates(query) && !expr__is_volatile(query->where);
 }
 
 /* Does each arm of a UNION ALL have an index for this column? The arms are then merged. */
@@ -188,29 +215,35 @@ arms_have_index(const struct query *query, unsigned column_no)
     }
     if (!reads_one_range(query) || query->has_aggregates || query->has_set_calls ||
         query->distinct || query->distinct_on_count > 0 ||
-        !range__is_stored_table(&query->ranges[0])) {
+        !range__is_stored_table(read_range(query))) {
         return false;
     }
     const struct expr *column =
         expr_without_bare_casts(query->targets[query__target_of_column(query, column_no)].expr);
     return column->kind == EXPR_COLUMN && column->column.level == 0 &&
-           has_index(&(struct ends){.query = query, .table = query->ranges[0].table},
+           has_index(&(struct ends){.query = query, .table = read_range(query)->table},
                      column->column.column_no);
+}
+
+bool
+expr__is_min_or_max(const struct expr *call)
+{
+    const char *name = call->op.aggregate->name;
+    return (strcmp(name, "min") == 0 || strcmp(name, "max") == 0) &&
+           aggregate_is_as_named(call->op.aggregate);
 }
 
 static bool
 is_end(const struct ends *ends, const struct expr *call)
 {
-    const char *name = call->op.aggregate->name;
     const struct expr *arg =
         call->arg_count == 1 ? expr_without_bare_casts(call->args[0]) : NULL;
-    return (strcmp(name, "min") == 0 || strcmp(name, "max") == 0) &&
-           aggregate_is_as_named(call->op.aggregate) && call->op.filter == NULL &&
-           arg != NULL && arg->type == call->type &&
+    return expr__is_min_or_max(call) && call->op.filter == NULL && arg != NULL &&
+           arg->type == call->type &&
            (arg->kind != EXPR_COLUMN || arg->column.level != 0 ? has_computed_index(ends, arg)
             : ends->table != NULL
                 ? has_index(ends, arg->column.column_no) || has_computed_index(ends, arg)
-                : arms_have_index(ends->query->ranges[0].subquery, arg->column.column_no));
+                : arms_have_index(read_range(ends->query)->subquery, arg->column.column_no));
 }
 
 static void
@@ -261,11 +294,11 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
     struct query *query = arena_new(arena, struct query);
     *query = (struct query){
         .kind = QUERY_SELECT,
-        .range_count = 1,
+        .range_count = ends->query->range_count,
         .ranges = ends->query->ranges,
         .from_count = 1,
         .from = ends->query->from,
-        .where = expr_copy(&copy, ends->query->where, 0),
+        .where = ends->query->where,
         .target_count = 1,
         .targets = arena_new(arena, struct target),
         .sort_count = 1,
@@ -273,11 +306,6 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
         .limit = new_expr(arena, EXPR_CONST, TYPE_INT8),
         .reads_only = true,
     };
-    if (ends->table == NULL) {
-        query->ranges = arena_new(arena, struct range);
-        *query->ranges = *ends->query->ranges;
-        query->ranges->subquery = query_copy(&copy, query->ranges->subquery, 1);
-    }
     query->targets[0] = (struct target){.expr = column, .name = "end"};
     query->sort_keys[0] =
         (struct sort_key){.descending = descending, .nulls_first = descending};
@@ -287,7 +315,7 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
         ends->table->child_count > 0) { /* a child may have dropped NOT NULL */
         query->where = expr__both(arena, query->where, is_not_null(arena, column));
     }
-    return query;
+    return query_copy(&copy, query, 0);
 }
 
 static struct expr *
@@ -306,7 +334,7 @@ replace_aggregate(void *arg, const struct expr *expr, unsigned depth)
 static bool
 reads_whole_union(const struct query *query)
 {
-    const struct range *range = &query->ranges[0];
+    const struct range *range = read_range(query);
     return range->kind == RANGE_SUBQUERY && range->subquery->set_operation == SET_UNION_ALL &&
            query->where == NULL;
 }
@@ -317,10 +345,10 @@ plan__find_ends(const struct planner *pl)
     struct arena *arena = pl->cx->arena;
     const struct query *query = pl->query;
     if (!query->has_aggregates || !reads_one_range(query) ||
-        !(range__is_stored_table(&query->ranges[0]) || reads_whole_union(query))) {
+        !(range__is_stored_table(read_range(query)) || reads_whole_union(query))) {
         return query;
     }
-    const struct range *range = &query->ranges[0];
+    const struct range *range = read_range(query);
     const struct table_def *table = range->kind == RANGE_TABLE ? range->table : NULL;
     struct ends ends = {arena, query, table, true, pl};
     for (unsigned i = 0; i < query->target_count; i++) {

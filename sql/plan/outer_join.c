@@ -2,7 +2,11 @@
  *
  * The rows that an outer join adds have NULL in all columns of one side. A condition that is
  * never true for such a row drops them all: "t LEFT JOIN u ON .. WHERE u.c = 5".
+ *
+ * If the ON of an outer join is such a condition for its kept side, the join adds nothing to
+ * the rows that lack that side. So it may also be made after an outer join around it.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
 /* What all arguments have in common. */
@@ -122,4 +126,63 @@ query__reduce_outer_joins(struct query *query)
     for (unsigned i = 0; i < query->from_count; i++) {
         reduce(query->from[i], refused);
     }
+}
+
+/* Does a term read one of the ranges `some`, and none of `none`? */
+static bool
+has_term_on(const struct expr *condition, uint64_t some, uint64_t none)
+{
+    if (condition->kind != EXPR_AND) {
+        const uint64_t mask = expr__mask(condition);
+        return (mask & some) != 0 && (mask & none) == 0;
+    }
+    bool has = false;
+    for (unsigned i = 0; !has && i < condition->arg_count; i++) {
+        has = has_term_on(condition->args[i], some, none);
+    }
+    return has;
+}
+
+static bool
+may_lift(const struct from_item *outer, const struct expr *where)
+{
+    const struct from_item *inner = from__optional_side(outer);
+    if (!from__is_one_sided(outer) || !from__is_one_sided(inner) || outer->on == NULL) {
+        return false;
+    }
+    const uint64_t kept = from__mask(from__kept_side(inner));
+    const uint64_t last = from__mask(from__optional_side(inner));
+    return (refuses(inner->on) & kept) != 0 && (expr__mask(outer->on) & last) == 0 &&
+           has_term_on(where, kept, last);
+}
+
+static struct from_item *
+join_like(struct arena *arena, const struct from_item *like, struct from_item *kept,
+          struct from_item *optional)
+{
+    struct from_item *join = memcpy(arena_new(arena, struct from_item), like, sizeof(*like));
+    join->left = like->join == JOIN_RIGHT ? optional : kept;
+    join->right = like->join == JOIN_RIGHT ? kept : optional;
+    return join;
+}
+
+struct from_item *
+from__lift_joins(struct arena *arena, struct from_item *item, const struct expr *where)
+{
+    if (!item->is_join || item->join == JOIN_FULL) {
+        return item;
+    }
+    struct from_item *first = from__kept_side(item), *second = from__optional_side(item);
+    if (may_lift(item, where)) {
+        struct from_item *below = join_like(arena, item, first, from__kept_side(second));
+        return from__lift_joins(
+            arena, join_like(arena, second, below, from__optional_side(second)), where);
+    }
+    struct from_item *new_first = from__lift_joins(arena, first, where);
+    struct from_item *new_second = item->join == JOIN_INNER || item->join == JOIN_CROSS
+                                       ? from__lift_joins(arena, second, where)
+                                       : second;
+    return new_first == first && new_second == second
+               ? item
+               : join_like(arena, item, new_first, new_second);
 }

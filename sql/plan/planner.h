@@ -387,6 +387,7 @@ MUST_CHECK enum status plan__ordered_subquery(struct planner *pl, const struct q
 MUST_CHECK enum status plan__merge_arms(struct planner *pl, struct plan_node **node_out);
 
 /* ---- min_max.c ---- */
+bool expr__is_min_or_max(const struct expr *call); /* of an aggregate */
 /* Returns pl->query with min() and max() by an index, if all of its aggregates are such. */
 const struct query *plan__find_ends(const struct planner *pl);
 
@@ -424,6 +425,8 @@ void plan__drop_unused_joins(struct planner *pl);
 /* Plans a part that has a source again, in the order of ORDER BY if it can be had early. */
 MUST_CHECK enum status loop_part__in_order(struct planner *pl, const struct rel *part,
                                            struct rel *rel_out);
+/* Are they all tables, or sub-queries that have no effects and read no other range? */
+bool loop_part__may_plan_again(const struct planner *pl, uint64_t ranges);
 /* Call it before `item` is planned with `conds`. NULL: the part must run only once. */
 struct part_source *loop_part__source(struct planner *pl, struct from_item *item,
                                       const struct conjuncts *conds);

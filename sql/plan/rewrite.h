@@ -86,6 +86,26 @@ const struct query *query__keep_compared_rows(struct arena *arena, const struct 
 const struct query *query__move_having(struct arena *arena, const struct query *query);
 
 /* ---- outer_join.c ---- */
+static inline bool
+from__is_one_sided(const struct from_item *item)
+{
+    return item->is_join && (item->join == JOIN_LEFT || item->join == JOIN_RIGHT);
+}
+static inline struct from_item *
+from__kept_side(const struct from_item *outer)
+{
+    return outer->join == JOIN_RIGHT ? outer->right : outer->left;
+}
+static inline struct from_item *
+from__optional_side(const struct from_item *outer)
+{
+    return outer->join == JOIN_RIGHT ? outer->left : outer->right;
+}
+/* Returns "(a LEFT JOIN b) LEFT JOIN c" for each "a LEFT JOIN (b LEFT JOIN c)" that gives the
+ * same rows, if a term of `where` can then drop rows before c is joined. It is the same node if
+ * there is none. */
+struct from_item *from__lift_joins(struct arena *arena, struct from_item *item,
+                                   const struct expr *where);
 /* Outer joins whose additional rows WHERE drops become inner ones. Changes FROM. */
 void query__reduce_outer_joins(struct query *query);
 /* Ranges of this query: if all columns of one of them are NULL, so is `expr`. */
@@ -160,7 +180,11 @@ struct shifted {
     int64_t offset;
 };
 struct shifted expr__as_shifted(const struct expr *expr);
-/* Returns "sum - offset" as an int8, or NULL if `sum` is no integer. It never overflows: where
- * there is no such number, its value is arbitrary, so the equation must still be tested. */
-const struct expr *expr__shift_back(struct arena *arena, const struct expr *sum,
-                                    int64_t offset);
+/* Argument `no` of the "=" is shifted. Returns the value of its operand as an int8, or NULL.
+ * That never overflows: where there is no such number, it is arbitrary, so the equation must
+ * still be tested. Only the value of another row is solved for. With a constant the client can
+ * do it, and gets the overflow of any row. */
+struct expr *expr__solve(struct arena *arena, const struct expr *equation, unsigned no);
+/* Returns a condition that follows from this one, in which the equations with an outer row are
+ * solved. It is the same node if there are none. */
+struct expr *expr__with_solutions(struct arena *arena, const struct expr *condition);

@@ -53,10 +53,24 @@ with_number(struct arena *arena, enum expr_kind kind, const struct expr *value, 
     return both;
 }
 
-const struct expr *
-expr__shift_back(struct arena *arena, const struct expr *sum, int64_t offset)
+/* expr_visit_fn */
+static void
+note_row_value(void *found, struct expr *expr, unsigned depth)
 {
-    if (!is_plain_integer(sum->type)) {
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_COLUMN ||
+                      (expr->kind == EXPR_PARAM && expr->param_no >= LOOP_PARAM_FIRST);
+}
+
+struct expr *
+expr__solve(struct arena *arena, const struct expr *equation, unsigned no)
+{
+    const int64_t offset = expr__as_shifted(equation->args[no]).offset;
+    const struct expr *sum = equation->args[1 - no];
+    bool is_of_row = false;
+    expr_walk(sum, 0, note_row_value, &is_of_row);
+    if (offset == 0 || !is_of_row || !is_plain_integer(sum->type) ||
+        expr__has_query_inside(sum)) {
         return NULL;
     }
     if (sum->type == TYPE_INT8) {
@@ -67,4 +81,31 @@ expr__shift_back(struct arena *arena, const struct expr *sum, int64_t offset)
     back->op.func = operator_func(offset > 0 ? "-" : "+", sum->type, TYPE_INT8);
     ASSERT(back->op.func != NULL);
     return back;
+}
+
+struct expr *
+expr__with_solutions(struct arena *arena, const struct expr *condition)
+{
+    struct expr *copy = (struct expr *)condition;
+    if (condition->kind == EXPR_AND || condition->kind == EXPR_OR) {
+        for (unsigned i = 0; i < condition->arg_count; i++) {
+            copy = expr__with_arg(arena, condition, copy, i,
+                                  expr__with_solutions(arena, condition->args[i]));
+        }
+        return copy;
+    }
+    for (unsigned i = 0; plan__is_hashable(condition) && i < 2; i++) {
+        const bool has_outer_value =
+            expr__mask(condition->args[i]) != 0 && expr__mask(condition->args[1 - i]) == 0;
+        struct expr *solution = has_outer_value ? expr__solve(arena, condition, i) : NULL;
+        if (solution != NULL) {
+            const struct expr *operand = expr__as_shifted(condition->args[i]).operand;
+            copy = expr__with_arg(arena, condition, copy, 0, (struct expr *)operand);
+            copy = expr__with_arg(arena, condition, copy, 1, solution);
+            copy->op.func = operator_func("=", operand->type, solution->type);
+            ASSERT(copy->op.func != NULL);
+            break;
+        }
+    }
+    return copy;
 }

@@ -1,6 +1,6 @@
 /* unused_join.c: a LEFT JOIN to at most one row or group whose columns nobody reads gives
  * each row of its other side once. Views and ORMs have many. The tables are still locked.
- * A query that drops repeated rows needs no such join to a table, however many rows it finds.
+ * A query that drops repeated rows needs no such join, however many rows it finds.
  * As in PostgreSQL, the volatile functions of such a join are not called.
  *
  *   SELECT sale.id FROM sale LEFT JOIN product ON product.id = sale.product
@@ -14,7 +14,7 @@ struct uses {
     int step;
     int counts[RANGES_MAX];
     bool reads_outer_row;
-    bool counts_repeats; /* an aggregate does, having no DISTINCT */
+    bool counts_repeats; /* an aggregate does, but for min(), max() and those with DISTINCT */
 };
 
 /* expr_visit_fn */
@@ -25,7 +25,8 @@ count_use(void *arg, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
         uses->counts[expr->column.range_no] += uses->step;
     }
-    uses->counts_repeats |= expr->kind == EXPR_AGGREGATE && !expr->op.distinct;
+    uses->counts_repeats |=
+        expr->kind == EXPR_AGGREGATE && !expr->op.distinct && !expr__is_min_or_max(expr);
     uses->reads_outer_row |= expr->kind == EXPR_COLUMN && expr->column.level > depth;
 }
 
@@ -83,16 +84,16 @@ reads_plain_tables(const struct query *query)
     return reads;
 }
 
+/* query_visit_fn */
 static void
-lock_tables(struct planner *pl, const struct query *query)
+lock_tables(void *pl, struct query *query)
 {
-    if (query->set_operation != SET_NONE) {
-        lock_tables(pl, query->left);
-        lock_tables(pl, query->right);
-    }
     for (unsigned i = 0; i < query->range_count; i++) {
-        plan__lock_table(pl, query->ranges[i].table, TABLE_LOCK_ACCESS_SHARE);
+        if (is_plain_table(&query->ranges[i])) {
+            plan__lock_table(pl, query->ranges[i].table, TABLE_LOCK_ACCESS_SHARE);
+        }
     }
+    query_each_child(query, lock_tables, pl);
 }
 
 static bool
@@ -127,10 +128,6 @@ finds_one_group(struct planner *pl, unsigned range_no, const struct expr *on)
         }
         finds = finds && has_value(&request, terms, &key);
     }
-    finds = finds && reads_plain_tables(query);
-    if (finds) {
-        lock_tables(pl, query);
-    }
     return finds;
 }
 
@@ -149,18 +146,22 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
 {
     const struct range *range =
         optional->is_join ? NULL : &pl->query->ranges[optional->range_no];
-    if (range == NULL || (!is_plain_table(range) && range->kind != RANGE_SUBQUERY) ||
-        join->on == NULL || expr__has_query_inside(join->on)) {
+    if (range == NULL || join->on == NULL || expr__has_query_inside(join->on) ||
+        !(range->kind == RANGE_SUBQUERY ? reads_plain_tables(range->subquery)
+                                        : is_plain_table(range))) {
         return false;
     }
     struct uses rest = *uses;
     rest.step = -1;
     expr_walk(join->on, 0, count_use, &rest);
     if (rest.counts[optional->range_no] > 0 ||
-        !(range->kind == RANGE_TABLE ? drops_repeats(pl->query, uses) ||
-                                           finds_one_row(pl, optional->range_no, join->on)
-                                     : finds_one_group(pl, optional->range_no, join->on))) {
+        !(drops_repeats(pl->query, uses) ||
+          (range->kind == RANGE_TABLE ? finds_one_row(pl, optional->range_no, join->on)
+                                      : finds_one_group(pl, optional->range_no, join->on)))) {
         return false;
+    }
+    if (range->kind == RANGE_SUBQUERY) {
+        lock_tables(pl, range->subquery);
     }
     *uses = rest;
     return true;
