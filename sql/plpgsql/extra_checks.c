@@ -94,6 +94,7 @@ static enum status
 list_variables(struct pl_frame *f, const struct bind_variables *variables, struct buf *out)
 {
     const struct variable_field *field = f->program->fields;
+    pl__flatten_all(f);
     for (const struct pl_variable *one = f->program->variables; one != NULL; one = one->next) {
         const struct typed_value value = {f->types[one->no], f->values[one->no], NULL};
         TRY(variables->used_whole[one->no] ? list_parameter(f, one->declared.name, value, out)

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "sql/plpgsql/program.h"
+#include "sql/types/array_expanded.h"
 #include "sql/types/variable_bytes.h"
 
 struct typed_value {
@@ -33,9 +34,11 @@ struct pl_frame {
     const struct type **types;
     const struct row_shape **shapes;
     struct buf *bytes;
-    struct variable_bytes searched; /* the same bytes, with offsets into them */
-    size_t byte_count;              /* of all variables */
-    uint64_t catalog_no;            /* when the call began */
+    struct expanded_array **expanded; /* NULL: the value is not a handle */
+    bool has_expanded;                /* at any time so far */
+    struct variable_bytes searched;   /* the same bytes, with offsets into them */
+    size_t byte_count;                /* of all variables */
+    uint64_t catalog_no;              /* when the call began */
     /* The EXIT, CONTINUE or RETURN that statements are being left for; NULL: none. */
     const struct pl_statement *leaving;
     uint64_t row_count;
@@ -105,6 +108,24 @@ MUST_CHECK enum status pl__change_in_place(struct pl_frame *f,
                                            const struct query *query,
                                            const struct value *operands,
                                            struct typed_value *value_out);
+/* The same for the result of `query`, an assignment, if that is a proposal. */
+MUST_CHECK enum status pl__take_proposal(struct pl_frame *f, const struct pl_variable *variable,
+                                         const struct query *query,
+                                         struct typed_value *value_io);
+
+/* ---- expanded.c ---- */
+/* After an edit of an array that is not expanded. */
+void pl__expand_if_due(struct pl_frame *f, unsigned no);
+/* After an assignment that has replaced the whole variable. */
+void pl__note_assignment(struct pl_frame *f, const struct pl_statement *s);
+/* The call by which an assignment can make a proposal for its variable, or NULL. */
+const struct expr *pl__proposing_call(const struct pl_frame *f, const struct query *query,
+                                      unsigned no);
+size_t pl__expanded_memory_max(const struct pl_frame *f, unsigned no);
+/* One of these is due before a value is read other than by a plan. */
+void pl__flatten(const struct pl_frame *f, unsigned no);
+void pl__flatten_all(const struct pl_frame *f);
+void pl__forget_expanded(const struct pl_frame *f, unsigned no); /* the value is lost */
 
 /* ---- run_sql.c ---- */
 /* The value lies in `scratch`. */

@@ -55,9 +55,23 @@ edit_array(struct pl_frame *f, const struct pl_variable *variable, enum variable
                               .value = operands[call->arg_count - 2],
                               .subscripts = operands,
                               .subscript_count = call->arg_count - 2};
-    return apply_typmod(f, &variable->declared, &edit) &&
-           array_edit_in_place(&edit, &f->bytes[variable->no],
-                               variable_array_offsets(&f->searched, variable->no, 0), room(f));
+    const unsigned no = variable->no;
+    if (!apply_typmod(f, &variable->declared, &edit)) {
+        return false;
+    }
+    if (f->expanded[no] != NULL) {
+        if (expanded_array_edit(f->expanded[no], &edit, &f->bytes[no], room(f),
+                                pl__expanded_memory_max(f, no))) {
+            return true;
+        }
+        pl__flatten(f, no);
+    }
+    struct array_offsets *offsets = variable_array_offsets(&f->searched, no, 0);
+    const bool is_done = array_edit_in_place(&edit, &f->bytes[no], offsets, room(f));
+    if (offsets->moved_bytes > 0) {
+        pl__expand_if_due(f, no);
+    }
+    return is_done;
 }
 
 static bool
@@ -68,7 +82,9 @@ change_bytes(struct pl_frame *f, const struct pl_variable *variable,
     struct buf *bytes = &f->bytes[variable->no];
     const struct type *type = variable->declared.type;
     const size_t size_before = bytes->size;
-    if (value->is_null || value->bytes.data != bytes->data || f->types[variable->no] != type ||
+    if (value->is_null ||
+        (value->bytes.data != bytes->data && f->expanded[variable->no] == NULL) ||
+        f->types[variable->no] != type ||
         (type != call->type && type_without_domain(type) != call->type)) {
         return false;
     }
@@ -77,7 +93,9 @@ change_bytes(struct pl_frame *f, const struct pl_variable *variable,
                              ? append_text(f, bytes, &operands[0])
                              : edit_array(f, variable, change, call, operands);
     f->byte_count = f->byte_count - size_before + bytes->size;
-    value->bytes = buf_slice(bytes);
+    value->bytes = f->expanded[variable->no] == NULL
+                       ? buf_slice(bytes)
+                       : expanded_array_handle(f->expanded[variable->no]);
     return is_done;
 }
 
@@ -86,6 +104,7 @@ compute_whole(struct pl_frame *f, unsigned no, enum variable_change change,
               const struct expr *call, const struct value *operands, struct value *value_out)
 {
     struct expr constants[PL_OPERANDS_MAX + 1], *args[PL_OPERANDS_MAX + 1], whole = *call;
+    pl__flatten(f, no);
     for (unsigned n = 0; n < call->arg_count; n++) {
         const unsigned i = variable_change_argument(change, call, n);
         constants[i] = (struct expr){.kind = EXPR_CONST,
@@ -95,6 +114,7 @@ compute_whole(struct pl_frame *f, unsigned no, enum variable_change change,
         args[i] = &constants[i];
     }
     whole.args = args;
+    whole.op.place_no = 0;
     struct sql_context cx = *f->cx;
     cx.arena = &f->scratch;
     return expr_evaluate(&cx, &whole, value_out);
@@ -113,4 +133,23 @@ pl__change_in_place(struct pl_frame *f, const struct pl_variable *variable,
     }
     value_out->type = call->type;
     return compute_whole(f, variable->no, change, call, operands, &value_out->value);
+}
+
+enum status
+pl__take_proposal(struct pl_frame *f, const struct pl_variable *variable,
+                  const struct query *query, struct typed_value *value_io)
+{
+    if (value_io->value.is_null || !type_is_array(value_io->type) ||
+        !array_is_handle(value_io->value.bytes)) {
+        return STATUS_OK;
+    }
+    const struct expr *call = pl__proposing_call(f, query, variable->no);
+    struct value operands[PL_OPERANDS_MAX];
+    array_handle_operands(value_io->value.bytes, operands);
+    if (change_bytes(f, variable, CHANGE_SETS_ELEMENT, call, operands)) {
+        value_io->type = NULL;
+        return STATUS_OK;
+    }
+    return compute_whole(f, variable->no, CHANGE_SETS_ELEMENT, call, operands,
+                         &value_io->value);
 }

@@ -14,6 +14,10 @@
  * syntax of all SQL in the body. */
 MUST_CHECK enum status plpgsql_read(struct sql_session *session, struct routine *routine);
 MUST_CHECK enum status plpgsql_run(struct routine_call *call);
+/* It is due before the bound query of `compiled` is planned for `params` or run with them. If
+ * those are the variables of the frame, it gives them a form that the query can read. */
+void plpgsql_ready_variables(const struct pl_frame *f, const struct compiled *compiled,
+                             const struct value *params);
 /* Has the program an EXECUTE, whose statement is not among the routine's texts? */
 bool plpgsql_has_dynamic_sql(const struct pl_program *program);
 /* The fields of NEW and OLD that a trigger function names, up to a NULL. It neither reads nor

@@ -154,6 +154,7 @@ give_outputs(struct pl_frame *f)
     struct value *values = arena_array(&f->scratch, struct value, function->output_count + 1);
     for (unsigned i = 0, count = 0; i < function->parameter_count; i++) {
         if (parameter_is_output(function->parameters[i].mode)) {
+            pl__flatten(f, i);
             struct typed_value value = {f->types[i], f->values[i], NULL};
             const struct type_field to = {.type = function->parameters[i].type, .typmod = -1};
             TRY(value.type->oid == to.type->oid || to.type == TYPE_RECORD

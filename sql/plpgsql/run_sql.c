@@ -5,6 +5,7 @@
 #include "sql/bind/inline_calls.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/plpgsql/frame.h"
+#include "sql/plpgsql/plpgsql.h"
 #include "sql/session/session.h"
 #include "sql/types/record.h"
 #include "sql/types/utf8.h"
@@ -75,6 +76,9 @@ copy_variables(struct pl_frame *f, const struct pl_sql *sql)
     struct value *params = arena_array(&f->scratch, struct value, f->program->variable_count);
     for (unsigned i = 0; i < f->program->variable_count; i++) {
         bool may_use = sql->prepared->statements[0].unit == NULL || sql->variables.used[i];
+        if (may_use) {
+            pl__flatten(f, i);
+        }
         params[i] = may_use ? f->values[i] : (struct value){.is_null = true};
         own_bytes(f, f->types[i], &params[i]);
     }
@@ -96,10 +100,12 @@ find_retyped(const struct pl_frame *f, const struct pl_sql *sql, unsigned *no_ou
     return false;
 }
 
-/* Those that cannot be converted stay as they are: the statement may not use them. */
+/* For a statement whose plan is not known. Those that cannot be converted stay as they are: the
+ * statement may not use them. */
 static enum status
 renew_variables(struct pl_frame *f)
 {
+    pl__flatten_all(f);
     for (unsigned no = 0; no < f->program->variable_count; no++) {
         enum status status = pl__renew_variable(f, no);
         if (status == STATUS_INVALID) {
@@ -220,7 +226,10 @@ take_result(struct pl_frame *f, const struct pl_sql *sql, const struct plan_unit
     if (value_out->type == TYPE_RECORD) {
         value_out->collated = collations_of_record(f, unit->query);
     }
-    return STATUS_OK;
+    const unsigned assigned = sql->variables.assigned_param;
+    return assigned != 0 && f->expanded[assigned - 1] != NULL
+               ? pl__take_proposal(f, f->running->targets->variable, unit->query, value_out)
+               : STATUS_OK;
 }
 
 /* The position counts in the parsed text, which has another beginning than the shown one. */
@@ -324,6 +333,7 @@ is_direct(struct pl_frame *f, struct pl_sql *sql)
     if (sql->gives_value && compiled->unit->column_count != 1) {
         return false;
     }
+    plpgsql_ready_variables(f, compiled, f->values);
     sql->direct_in = f->program->stretch_no;
     return true;
 }
@@ -890,7 +900,11 @@ pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
         const enum status status = s->targets->field == NULL
                                        ? pl__assign(f, s->targets->variable, s->sql, value)
                                        : pl__store(f, s->targets, value);
-        return status == STATUS_OK ? STATUS_OK : name_conversion(f, s, value, status);
+        if (status != STATUS_OK) {
+            return name_conversion(f, s, value, status);
+        }
+        pl__note_assignment(f, s);
+        return STATUS_OK;
     }
     /* In PostgreSQL, the cast to the target's type is a part of the query. */
     f->asked = (struct pl_asked){s->sql->noun, s->sql->text, NULL};

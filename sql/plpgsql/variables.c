@@ -25,6 +25,7 @@ pl__open_variables(struct pl_frame *f)
     f->types = arena_array(&f->scratch, const struct type *, count);
     f->shapes = arena_array(&f->scratch, const struct row_shape *, count);
     f->bytes = arena_array(&f->scratch, struct buf, count);
+    f->expanded = arena_array(&f->scratch, struct expanded_array *, count);
     f->searched.documents.items = f->bytes;
     f->searched.documents.count = count;
     f->searched.arrays = arena_array(&f->scratch, struct variable_array, count);
@@ -41,6 +42,7 @@ pl__close_variables(struct pl_frame *f)
     json_offsets_deinit(&f->searched.documents.offsets);
     for (unsigned i = 0; i < f->program->variable_count; i++) {
         array_offsets_forget(&f->searched.arrays[i].offsets);
+        pl__forget_expanded(f, i);
         buf_deinit(&f->bytes[i]);
     }
 }
@@ -312,6 +314,7 @@ keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
         return sql_out_of_memory(f->cx);
     }
     f->byte_count = total;
+    pl__forget_expanded(f, no);
     buf_clear(bytes);
     buf_trim(bytes, 2 * size + SPARE_BYTES_MAX);
     if (has_bytes) {
@@ -326,6 +329,7 @@ keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
 enum status
 pl__convert_variable(struct pl_frame *f, unsigned no, const struct type *type)
 {
+    pl__flatten(f, no);
     struct typed_value value = {f->types[no], f->values[no], NULL};
     if (value.value.is_null) {
         set_type(f, no, type);

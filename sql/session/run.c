@@ -8,6 +8,7 @@
 #include "sql/define/define.h"
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/plpgsql/plpgsql.h"
 #include "sql/session/acl_rows.h"
 #include "sql/session/failure.h"
 #include "sql/session/lifted.h"
@@ -174,6 +175,9 @@ run_plan(struct sql_session *session, struct run *run, struct sql_result *result
         run->cx.params =
             run->prepared->is_model ? lifted->values : run->compiled->lifted_values;
         run->cx.param_count = lifted->count;
+    }
+    if (session->routines.call != NULL && session->routines.call->frame != NULL) {
+        plpgsql_ready_variables(session->routines.call->frame, run->compiled, run->cx.params);
     }
     TRY(plan_unit_for_run(run->compiled->unit, &run->cx, &run->unit));
     if (run->counted_name != NULL && lifted == NULL && run->cx.param_count > 0 &&

@@ -4,22 +4,19 @@
 #include "base/wait.h"
 #include "storage/value/tuple_sized.h"
 
-#define FLAG_NULLS 1
-#define HEADER_BYTES 3
-
 struct array
 array_open(const struct type *type, struct slice bytes)
 {
     struct array array = {.element = type->element_type};
-    const uint8_t *at = bytes.data + HEADER_BYTES;
+    const uint8_t *at = bytes.data + ARRAY_EMPTY_BYTES;
     array.shape.dimensions = bytes.data[0];
     array.count = array.shape.dimensions > 0;
-    for (unsigned i = 0; i < array.shape.dimensions; i++, at += 8) {
+    for (unsigned i = 0; i < array.shape.dimensions; i++, at += ARRAY_DIMENSION_BYTES) {
         array.shape.sizes[i] = (int32_t)get_u32(at);
         array.shape.lower[i] = (int32_t)get_u32(at + 4);
         array.count *= (uint32_t)array.shape.sizes[i];
     }
-    if ((bytes.data[1] & FLAG_NULLS) != 0) {
+    if ((bytes.data[ARRAY_FLAGS_AT] & ARRAY_FLAG_NULLS) != 0) {
         array.nulls = at;
         at += (array.count + 7U) / 8U;
     }
@@ -133,25 +130,25 @@ array_abandon(struct array_builder *builder)
 struct slice
 array_empty(const struct type *element, struct arena *arena)
 {
-    const uint8_t bytes[HEADER_BYTES] = {0, 0, (uint8_t)element->column_kind};
-    return arena_copy(arena, slice_make(bytes, HEADER_BYTES));
+    const uint8_t bytes[ARRAY_EMPTY_BYTES] = {0, 0, (uint8_t)element->column_kind};
+    return arena_copy(arena, slice_make(bytes, ARRAY_EMPTY_BYTES));
 }
 
 size_t
 array_header_size(const struct array_shape *shape)
 {
-    return HEADER_BYTES + 8 * (size_t)shape->dimensions;
+    return ARRAY_EMPTY_BYTES + ARRAY_DIMENSION_BYTES * (size_t)shape->dimensions;
 }
 
 void
 array_put_header(uint8_t *bytes, const struct type *element, const struct array_shape *shape,
                  bool has_null)
 {
-    uint8_t *at = bytes + HEADER_BYTES;
+    uint8_t *at = bytes + ARRAY_EMPTY_BYTES;
     bytes[0] = (uint8_t)shape->dimensions;
-    bytes[1] = has_null ? FLAG_NULLS : 0;
+    bytes[ARRAY_FLAGS_AT] = has_null ? ARRAY_FLAG_NULLS : 0;
     bytes[2] = (uint8_t)element->column_kind;
-    for (unsigned i = 0; i < shape->dimensions; i++, at += 8) {
+    for (unsigned i = 0; i < shape->dimensions; i++, at += ARRAY_DIMENSION_BYTES) {
         put_u32(at, (uint32_t)shape->sizes[i]);
         put_u32(at + 4, (uint32_t)shape->lower[i]);
     }

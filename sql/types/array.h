@@ -13,6 +13,13 @@
 
 #define ARRAY_DIMENSIONS_MAX 6
 #define ARRAY_ELEMENTS_MAX 134217727U
+#define ARRAY_FLAGS_AT 1
+#define ARRAY_FLAG_NULLS 1U
+#define ARRAY_FLAG_HANDLE 2U /* it is never stored: see array_expanded.h */
+#define ARRAY_EMPTY_BYTES 3U
+#define ARRAY_DIMENSION_BYTES 8U
+#define ARRAY_HEADER_BYTES_MAX                                                                 \
+    (ARRAY_EMPTY_BYTES + ARRAY_DIMENSION_BYTES * ARRAY_DIMENSIONS_MAX)
 
 struct array_shape {
     unsigned dimensions; /* 0: empty */
@@ -27,6 +34,12 @@ struct array {
     const uint8_t *nulls; /* bitmap; NULL: no element is */
     const uint8_t *at;    /* the next element that is not NULL */
 };
+
+static inline bool
+array_is_handle(struct slice bytes)
+{
+    return (bytes.data[ARRAY_FLAGS_AT] & ARRAY_FLAG_HANDLE) != 0;
+}
 
 /* `type`: of the array. Bytes are borrowed, by the values too. */
 struct array array_open(const struct type *type, struct slice bytes);

@@ -1,11 +1,11 @@
 /* array_edit.c: see array_edit.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/types/array_edit.h"
 #include "base/codec.h"
+#include "sql/types/array_run.h"
 #include "storage/value/tuple.h"
 
 #define MARK_STEP 16U /* elements from one mark to the next */
 #define MARK_BYTES sizeof(uint32_t)
-#define VARINT_BYTES_MAX 10U
 #define GAP_MAX 65536 /* NULLs that an edit adds; it does not look for a cancel */
 
 /* ---- offsets ---- */
@@ -44,14 +44,15 @@ array_offsets_seek(struct array_offsets *offsets, struct array *array, uint32_t 
     array_seek(array, position);
 }
 
-/* `distance` wraps around where the element has become smaller. */
-static void
+/* `distance` wraps around where the element has become smaller. Returns the bytes changed. */
+static size_t
 move_marks_behind(struct buf *marks, uint32_t position, uint32_t distance)
 {
-    for (size_t at = position / MARK_STEP * MARK_BYTES; distance != 0 && at < marks->size;
-         at += MARK_BYTES) {
+    const size_t first = MIN(position / MARK_STEP * MARK_BYTES, marks->size);
+    for (size_t at = first; at < marks->size; at += MARK_BYTES) {
         put_u32(marks->data + at, get_u32(marks->data + at) + distance);
     }
+    return marks->size - first;
 }
 
 /* ---- bitmaps of NULLs, whose spare bits are zero ---- */
@@ -85,19 +86,8 @@ shift_bits_up(uint8_t *bits, size_t size, uint32_t distance)
 
 /* ---- edits ---- */
 
-/* Every edit puts a run of elements at an end of the array, or in the place of one element. */
-struct run {
-    struct array_shape shape; /* of the array afterwards */
-    uint32_t position;
-    bool replaces;
-    uint32_t gap_before, count, gap_after; /* a gap is of NULLs */
-    const uint8_t *nulls;                  /* of those `count`; NULL: none is */
-    struct slice prefix, bytes;            /* the stored form of the others, in two parts */
-    uint8_t prefix_room[VARINT_BYTES_MAX], bytes_room[16];
-};
-
 static void
-take_element(const struct type *type, const struct value *value, struct run *run)
+take_element(const struct type *type, const struct value *value, struct array_run *run)
 {
     static const uint8_t one_null = 1;
     struct column_value column;
@@ -116,7 +106,7 @@ take_element(const struct type *type, const struct value *value, struct run *run
 }
 
 static bool
-place_by_subscripts(const struct array_edit *edit, struct run *run)
+place_by_subscripts(const struct array_edit *edit, struct array_run *run)
 {
     int32_t subscripts[ARRAY_DIMENSIONS_MAX];
     struct array_shape *shape = &run->shape;
@@ -147,7 +137,7 @@ place_by_subscripts(const struct array_edit *edit, struct run *run)
 
 /* The other array has as many dimensions, or is one item of the first dimension. */
 static bool
-take_array(const struct array_edit *edit, struct run *run)
+take_array(const struct array_edit *edit, struct array_run *run)
 {
     if (edit->value.is_null) {
         return true;
@@ -172,10 +162,11 @@ take_array(const struct array_edit *edit, struct run *run)
 }
 
 static bool
-make_run(const struct array_edit *edit, const struct array *array, struct run *run)
+make_run(const struct array_edit *edit, const struct array *array, struct array_run *run)
 {
-    *run = (struct run){.shape = array->shape,
-                        .position = edit->kind == ARRAY_PREPEND_ELEMENT ? 0 : array->count};
+    *run =
+        (struct array_run){.shape = array->shape,
+                           .position = edit->kind == ARRAY_PREPEND_ELEMENT ? 0 : array->count};
     if (array->count == 0) {
         return false;
     }
@@ -190,10 +181,25 @@ make_run(const struct array_edit *edit, const struct array *array, struct run *r
     return run->shape.dimensions == 1;
 }
 
-static uint32_t
-run_length(const struct run *run)
+bool
+array_run_make(const struct array_edit *edit, const struct array *array, struct array_run *run)
 {
-    return run->gap_before + run->count + run->gap_after;
+    return make_run(edit, array, run) &&
+           array->count - run->replaces + array_run_length(run) <= ARRAY_ELEMENTS_MAX &&
+           (int64_t)run->shape.lower[0] + run->shape.sizes[0] <= INT32_MAX;
+}
+
+bool
+array_run_is_null(const struct array_run *run, uint32_t no)
+{
+    const uint32_t own = no - run->gap_before;
+    return no < run->gap_before || own >= run->count || has_bit(run->nulls, own);
+}
+
+uint32_t
+array_run_null_count(const struct array_run *run)
+{
+    return run->gap_before + count_bits(run->nulls, run->count) + run->gap_after;
 }
 
 /* Gives the `size` bytes at `at` another size, and returns them. The room is reserved. */
@@ -207,8 +213,8 @@ resize(struct buf *bytes, size_t at, size_t size, size_t new_size)
     return bytes->data + at;
 }
 
-static void
-put_elements(const struct run *run, uint8_t *to)
+void
+array_run_put(const struct array_run *run, uint8_t *to)
 {
     if (run->prefix.size > 0) {
         memcpy(to, run->prefix.data, run->prefix.size);
@@ -219,29 +225,28 @@ put_elements(const struct run *run, uint8_t *to)
 }
 
 static void
-put_nulls(const struct run *run, uint8_t *bits, size_t old_size, size_t size)
+put_nulls(const struct array_run *run, uint8_t *bits, size_t old_size, size_t size)
 {
     memset(bits + old_size, 0, size - old_size);
     if (!run->replaces && run->position == 0) {
-        shift_bits_up(bits, size, run_length(run));
+        shift_bits_up(bits, size, array_run_length(run));
     }
-    for (uint32_t i = 0; i < run_length(run); i++) {
-        const uint32_t no = run->position + i, own = i - run->gap_before;
-        const unsigned is_null =
-            i < run->gap_before || own >= run->count || has_bit(run->nulls, own);
+    for (uint32_t i = 0; i < array_run_length(run); i++) {
+        const uint32_t no = run->position + i;
+        const unsigned is_null = array_run_is_null(run, i);
         bits[no / 8] = (uint8_t)((bits[no / 8] & ~(1U << no % 8)) | is_null << no % 8);
     }
 }
 
 static uint32_t
 nulls_afterwards(const struct array *array, const struct array_offsets *offsets,
-                 const struct run *run)
+                 const struct array_run *run)
 {
     const uint32_t before = offsets != NULL && offsets->has_null_count
                                 ? offsets->null_count
                                 : count_bits(array->nulls, array->count);
-    return before - (run->replaces && has_bit(array->nulls, run->position)) + run->gap_before +
-           count_bits(run->nulls, run->count) + run->gap_after;
+    return before - (run->replaces && has_bit(array->nulls, run->position)) +
+           array_run_null_count(run);
 }
 
 bool
@@ -249,11 +254,11 @@ array_edit_in_place(const struct array_edit *edit, struct buf *bytes,
                     struct array_offsets *offsets, size_t room)
 {
     struct array array = array_open(edit->type, buf_slice(bytes));
-    struct run run;
-    if (!make_run(edit, &array, &run)) {
+    struct array_run run;
+    if (!array_run_make(edit, &array, &run)) {
         return false;
     }
-    const uint32_t count = array.count - run.replaces + run_length(&run);
+    const uint32_t count = array.count - run.replaces + array_run_length(&run);
     const uint32_t null_count = nulls_afterwards(&array, offsets, &run);
     const size_t bitmap_at = array_header_size(&array.shape);
     const size_t first = (size_t)(array.at - bytes->data), old_bitmap_size = first - bitmap_at;
@@ -268,12 +273,11 @@ array_edit_in_place(const struct array_edit *edit, struct buf *bytes,
     }
     const size_t growth =
         size - MIN(size, old_size) + bitmap_size - MIN(bitmap_size, old_bitmap_size);
-    if (count > ARRAY_ELEMENTS_MAX ||
-        (int64_t)run.shape.lower[0] + run.shape.sizes[0] > INT32_MAX || growth > room ||
-        bytes->size + growth > TUPLE_VALUE_MAX || !buf_try_reserve(bytes, growth)) {
+    if (growth > room || bytes->size + growth > TUPLE_VALUE_MAX ||
+        !buf_try_reserve(bytes, growth)) {
         return false;
     }
-    put_elements(&run, resize(bytes, start, old_size, size));
+    array_run_put(&run, resize(bytes, start, old_size, size));
     uint8_t *bits = resize(bytes, bitmap_at, old_bitmap_size, bitmap_size);
     if (bitmap_size > 0) {
         put_nulls(&run, bits, old_bitmap_size, bitmap_size);
@@ -282,11 +286,15 @@ array_edit_in_place(const struct array_edit *edit, struct buf *bytes,
     if (offsets == NULL) {
         return true;
     }
-    if (run.replaces) {
-        move_marks_behind(&offsets->marks, run.position, (uint32_t)(size - old_size));
-    } else if (run.position == 0) {
+    size_t moved = bitmap_size != old_bitmap_size ? bytes->size : 0;
+    if (run.replaces && size != old_size) {
+        moved += bytes->size - MIN(start, bytes->size) +
+                 move_marks_behind(&offsets->marks, run.position, (uint32_t)(size - old_size));
+    } else if (!run.replaces && run.position == 0) {
         buf_clear(&offsets->marks);
+        moved = 0;
     }
+    offsets->moved_bytes += moved > ARRAY_FREE_MOVE_BYTES ? moved : 0;
     offsets->null_count = null_count;
     offsets->has_null_count = true;
     return true;

@@ -11,12 +11,16 @@
 
 #include "sql/types/array.h"
 
+#define ARRAY_FREE_MOVE_BYTES 1024U /* moving them costs no more than the rest of an edit */
+
 /* What walks have learned about one array. Zeros mean nothing yet. An edit keeps it true, and
  * array_offsets_forget() is due with any other change. */
 struct array_offsets {
     struct buf marks; /* u32: where elements 16, 32 .. begin, counted from the first one */
     uint32_t null_count;
     bool has_null_count;
+    size_t
+        moved_bytes; /* by edits that an expanded array would be spared; it is not forgotten */
 };
 void array_offsets_forget(struct array_offsets *offsets); /* frees, too */
 /* May offsets save time on the way to this element? */

@@ -6,7 +6,7 @@
 #include "sql/func/implement.h"
 #include "sql/func/set_func.h"
 #include "sql/func/value_text.h"
-#include "sql/types/array.h"
+#include "sql/types/array_expanded.h"
 #include "sql/types/utf8.h"
 #include "sql/types/variable_bytes.h"
 
@@ -115,6 +115,10 @@ DEFINE_ROWS_OF(array_subscript, call->arg_count)
     }
     if (!array_offset(&array.shape, subscripts, count, &offset)) {
         out->is_null = true;
+        return STATUS_OK;
+    }
+    if (array_is_handle(v[0].bytes)) {
+        array_handle_element(types[0], v[0].bytes, offset, out);
         return STATUS_OK;
     }
     const bool may_be_kept = call->cx != NULL && array_is_worth_offsets(&array, offset);

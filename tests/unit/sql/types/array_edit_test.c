@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "sql/types/array_edit.h"
+#include "sql/types/array_expanded.h"
 
 enum {
     EDIT_COUNT = 300,
@@ -24,6 +24,8 @@ struct model {
     uint64_t seed;
     struct buf bytes;
     struct array_offsets offsets;
+    struct expanded_array *expanded;
+    struct buf room; /* for the stored form of `expanded` */
 };
 
 static int
@@ -57,6 +59,27 @@ build(const struct model *m, struct arena *arena)
 }
 
 static void
+expand(struct model *m)
+{
+    expanded_array_delete(m->expanded);
+    m->expanded = expanded_array_new(m->type, buf_slice(&m->bytes), SIZE_MAX);
+    buf_clear(&m->room);
+    (void)buf_extend(&m->room, m->bytes.size);
+}
+
+/* Repeats an edit that m->bytes has had. */
+static void
+check_expanded(struct model *m, const struct array_edit *edit)
+{
+    if (m->expanded == NULL ||
+        !expanded_array_edit(m->expanded, edit, &m->room, SIZE_MAX, SIZE_MAX)) {
+        expand(m);
+    }
+    expanded_array_store(m->expanded, m->room.data);
+    assert_true(slice_equal(buf_slice(&m->room), buf_slice(&m->bytes)));
+}
+
+static void
 set_and_check(struct model *m, int subscript, int number)
 {
     const struct array_edit edit = {ARRAY_SET_ELEMENT, m->type, element(m, number),
@@ -69,6 +92,7 @@ set_and_check(struct model *m, int subscript, int number)
     m->end = MAX(m->end, subscript + 1);
     assert_true(slice_equal(buf_slice(&m->bytes), build(m, &arena)));
     arena_deinit(&arena);
+    check_expanded(m, &edit);
 
     struct array walked = array_open(m->type, buf_slice(&m->bytes)), found = walked;
     const uint32_t position = (uint32_t)draw(m, m->end - m->low);
@@ -108,6 +132,8 @@ edit_at_random(const struct type *type)
     set_and_check(&m, m.low, 0);
     array_offsets_forget(&m.offsets);
     buf_deinit(&m.bytes);
+    buf_deinit(&m.room);
+    expanded_array_delete(m.expanded);
 }
 
 static void
@@ -118,10 +144,55 @@ edits_keep_the_stored_form_and_the_offsets(void **state)
     edit_at_random(TYPE_INT4_ARRAY);
 }
 
+/* The test owns the array as a variable does. It counts the bytes that edits of the stored form
+ * and changes of the form touch, and watches the memory. */
+static void
+changing_sizes_cost_a_constant_each(void **state)
+{
+    enum { COUNT = 10000, ROUNDS = 20 * COUNT, BYTES_EACH = 2000 };
+    struct model m = {.type = TYPE_TEXT_ARRAY, .end = COUNT, .seed = 1};
+    struct arena arena;
+    size_t touched = 0;
+    UNUSED(state);
+    arena_init(&arena);
+    const struct slice first = build(&m, &arena);
+    buf_append(&m.bytes, first.data, first.size);
+    arena_deinit(&arena);
+    for (int round = 0; round < ROUNDS; round++) {
+        const struct value subscript = {.i32 = draw(&m, COUNT)};
+        const struct array_edit edit = {ARRAY_SET_ELEMENT, m.type, element(&m, draw(&m, 40)),
+                                        &subscript, 1};
+        if (m.expanded != NULL &&
+            expanded_array_edit(m.expanded, &edit, &m.bytes, SIZE_MAX, SIZE_MAX)) {
+            assert_in_range(expanded_array_memory(m.expanded), 0,
+                            3 * m.bytes.size + (size_t)8 * COUNT);
+            continue;
+        }
+        if (m.expanded != NULL) {
+            expanded_array_store(m.expanded, m.bytes.data);
+            expanded_array_delete(m.expanded);
+            m.expanded = NULL;
+        }
+        assert_true(array_edit_in_place(&edit, &m.bytes, &m.offsets, SIZE_MAX));
+        touched += m.bytes.size;
+        if (array_is_worth_expanding(m.type, buf_slice(&m.bytes), &m.offsets)) {
+            m.offsets.moved_bytes = 0;
+            array_offsets_forget(&m.offsets);
+            assert_null(expanded_array_new(m.type, buf_slice(&m.bytes), m.bytes.size));
+            m.expanded = expanded_array_new(m.type, buf_slice(&m.bytes), SIZE_MAX);
+        }
+    }
+    assert_in_range(touched / ROUNDS, 0, BYTES_EACH);
+    expanded_array_delete(m.expanded);
+    array_offsets_forget(&m.offsets);
+    buf_deinit(&m.bytes);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(edits_keep_the_stored_form_and_the_offsets)};
+        cmocka_unit_test(edits_keep_the_stored_form_and_the_offsets),
+        cmocka_unit_test(changing_sizes_cost_a_constant_each)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
