@@ -27,6 +27,8 @@ const char *diag_context(const struct diag *diag);
 /* As diag_while(), with another text between the entries of the chain. */
 void diag_add_context(struct diag *diag, const char *separator, const char *format,
                       va_list args) PRINTF_LIKE(3, 0);
+/* The same in a line of its own, as PostgreSQL's CONTEXT has it. */
+void diag_add_line(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Gives the error a 1-based character position in `query`, in place of one in the client's
  * statement. The text is copied. Position 0: the error has neither. */
 void diag_set_internal_query(struct diag *diag, const char *query, int position);

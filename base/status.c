@@ -219,6 +219,15 @@ diag_add_context(struct diag *diag, const char *separator, const char *format, v
 }
 
 void
+diag_add_line(struct diag *diag, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    diag_add_context(diag, "\n", format, args);
+    va_end(args);
+}
+
+void
 diag_while(struct diag *diag, const char *format, ...)
 {
     if (diag == NULL) {

@@ -1,10 +1,13 @@
 /* key_events.c: see key_events.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_events.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/trigger_queue.h"
 #include "storage/btree/same_value.h"
+#include "storage/txn/outcomes.h"
+#include "storage/txn/txn_id.h"
 
 /* The key's columns; returns how many are NULL. `columns` are attribute numbers. */
 static unsigned
@@ -326,9 +329,28 @@ key_events__moved(struct sql_context *cx, const struct row_move *move)
     return key_events__inserted(cx, move->target, move->row, move->tuple);
 }
 
+/* PostgreSQL checks a key that stays the same if the transaction has written the row before.
+ * That finds a row which a BEFORE trigger has kept from following an action. Tables without
+ * such a trigger are spared, because the lock on the parent fails programs of release 0.6.0. */
+static enum status
+checks_same_key(struct sql_context *cx, const struct table_def *table, uint32_t old_writer,
+                bool *checks_out)
+{
+    const uint64_t own = txn_id(cx->txn), writer = (own & ~(uint64_t)UINT32_MAX) | old_writer;
+    *checks_out =
+        own != 0 && writer >= own && table_has_trigger(table, TRIGGER_ROW | TRIGGER_BEFORE);
+    if (*checks_out && writer != own) { /* if it is still running, it is an own savepoint */
+        enum txn_outcome outcome = OUTCOME_UNKNOWN;
+        const bool is_later = txn_id_age(cx->txn, old_writer) < 0; /* not of an earlier epoch */
+        TRY(is_later ? store_id_outcome(cx->store, writer, &outcome, cx->diag) : STATUS_OK);
+        *checks_out = outcome == OUTCOME_IN_PROGRESS;
+    }
+    return STATUS_OK;
+}
+
 enum status
 key_events__updated(struct sql_context *cx, const struct table_def *table, struct row_id row,
-                    struct slice old, struct slice tuple)
+                    struct slice old, struct slice tuple, const struct change_result *result)
 {
     struct column_value before[INDEX_COLUMNS_MAX], after[INDEX_COLUMNS_MAX];
     /* Actions come first: in a table that refers to itself they may repair this very row. */
@@ -355,9 +377,11 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
         }
         (void)take_key(table, constraint->columns, count, old, before);
         (void)take_key(table, constraint->columns, count, tuple, after);
-        if (!same_key(table, constraint->columns, count, before, after)) {
-            TRY(note_added(cx, constraint, row));
+        bool is_due = !same_key(table, constraint->columns, count, before, after);
+        if (!is_due && result->outcome == ROW_DONE) {
+            TRY(checks_same_key(cx, table, result->old_writer, &is_due));
         }
+        TRY(is_due ? note_added(cx, constraint, row) : STATUS_OK);
     }
     return note_repeated(cx, table, row, &old, tuple);
 }

@@ -70,7 +70,8 @@ MUST_CHECK enum status key_events__inserted(struct sql_context *cx,
                                             struct slice tuple);
 MUST_CHECK enum status key_events__updated(struct sql_context *cx,
                                            const struct table_def *table, struct row_id row,
-                                           struct slice old, struct slice tuple);
+                                           struct slice old, struct slice tuple,
+                                           const struct change_result *result);
 MUST_CHECK enum status key_events__deleted(struct sql_context *cx,
                                            const struct table_def *table, struct slice old);
 /* An UPDATE has moved a row to another partition. That is a change for the keys that refer to

@@ -87,7 +87,7 @@ note_keys(struct change_node *change, const struct batch *in, unsigned row,
         return key_events__deleted(cx, source, old);
     }
     if (target->table == source) {
-        return key_events__updated(cx, source, id, old, buf_slice(&target->tuple));
+        return key_events__updated(cx, source, id, old, buf_slice(&target->tuple), result);
     }
     return key_events__moved(cx, &(struct row_move){.table = change->writer.table,
                                                     .source = source,

@@ -204,7 +204,7 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     enum status status =
         table_update(cx->txn, table->id, read, tuple, &upsert->existing, &result, cx->diag);
     if (status == STATUS_OK) {
-        status = key_events__updated(cx, table, read.row, existing, tuple);
+        status = key_events__updated(cx, table, read.row, existing, tuple, &result);
     }
     look_at(cx->txn, own);
     *changed_out = result.outcome == ROW_DONE;

@@ -7,6 +7,7 @@
  *
  * Deferred calls of constraint triggers are events, too (deferred_events.h).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/long_texts.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/trigger_queue.h"
@@ -149,7 +150,7 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
         txn_next_command(session_txn(session)); /* the next look sees what it did */
     }
     if (status != STATUS_OK) {
-        diag_while(session_context(session)->diag, "SQL statement \"%s\"", prepared->text);
+        diag_add_line(session_context(session)->diag, "SQL statement \"%s\"", prepared->text);
     }
     prepared_unref(prepared);
     TRY(status);

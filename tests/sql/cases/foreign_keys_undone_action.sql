@@ -1,0 +1,38 @@
+-- A BEFORE trigger undoes a key's action. That fails for a row which the transaction has written.
+CREATE TABLE p (id int PRIMARY KEY);
+CREATE TABLE c (k int PRIMARY KEY, p int REFERENCES p ON UPDATE CASCADE ON DELETE SET NULL, v int);
+CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN OLD; END';
+CREATE TRIGGER keep BEFORE UPDATE ON c FOR EACH ROW EXECUTE FUNCTION keep();
+INSERT INTO p VALUES (1);
+BEGIN;
+INSERT INTO c VALUES (1, 1);
+UPDATE p SET id = 2;
+ROLLBACK;
+BEGIN;
+SELECT txid_current() > 0;
+SAVEPOINT s;
+INSERT INTO c VALUES (1, 1);
+RELEASE s;
+DELETE FROM p;
+ROLLBACK;
+-- An older row becomes an orphan, which only its second change finds.
+INSERT INTO c VALUES (1, 1);
+BEGIN;
+SAVEPOINT s;
+UPDATE c SET v = 1;
+ROLLBACK TO s;
+UPDATE p SET id = 2;
+SELECT * FROM c;
+INSERT INTO c VALUES (1, 2) ON CONFLICT (k) DO UPDATE SET v = 2;
+ROLLBACK;
+ALTER TABLE c ALTER CONSTRAINT c_p_fkey DEFERRABLE INITIALLY DEFERRED;
+BEGIN;
+UPDATE c SET v = 1;
+DELETE FROM p;
+COMMIT;
+SELECT * FROM p, c;
+-- The context of a trigger's error names the action.
+CREATE OR REPLACE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'no'; END $$;
+DELETE FROM p;
+DROP TABLE c, p;
+DROP FUNCTION keep;
