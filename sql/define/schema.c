@@ -181,15 +181,17 @@ lock_schema(struct sql_session *session, const char *name, uint32_t *id_out)
     }
 }
 
+/* All names are looked up first: a schema may be named twice, or go with another. */
 enum status
 ddl_drop_schemas(struct sql_session *session, const struct ast_drop *statement,
                  struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
+    uint32_t *ids = arena_array(cx->arena, uint32_t, statement->names.count);
     for (unsigned i = 0; i < statement->names.count; i++) {
         const char *name = statement->names.items[i].name;
-        uint32_t id = 0;
-        TRY(lock_schema(session, name, &id));
+        TRY(lock_schema(session, name, &ids[i]));
+        const uint32_t id = ids[i];
         if (id == 0 && statement->if_exists) {
             session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                            "schema \"%s\" does not exist, skipping", name);
@@ -204,6 +206,14 @@ ddl_drop_schemas(struct sql_session *session, const struct ast_drop *statement,
                              "cannot drop schema %s because it is required by the database "
                              "system",
                              name);
+        }
+    }
+    for (unsigned i = 0; i < statement->names.count; i++) {
+        const char *name = statement->names.items[i].name;
+        uint32_t id;
+        TRY(catalog_schema_id(cx, name, &id));
+        if (id == 0 || id != ids[i]) {
+            continue;
         }
         TRY(drop_members(session, id, arena_printf(cx->arena, "schema %s", name),
                          statement->cascade, sink));

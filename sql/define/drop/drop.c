@@ -162,6 +162,67 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
     return catalog_drop_index(cx, table, index);
 }
 
+struct named_index {
+    const struct table_def *table;
+    const struct index_def *index; /* NULL: there is none */
+    bool goes_with_other;
+};
+
+/* Makes it the index to which it is attached. */
+static enum status
+find_parent_index(struct sql_context *cx, struct named_index *one)
+{
+    const struct object_id parent = one->index->parent;
+    one->index = NULL;
+    if (parent.v != 0) {
+        TRY(catalog_table_by_id(cx, one->table->parent, &one->table));
+        for (unsigned i = 0; i < one->table->index_count; i++) {
+            if (one->table->indexes[i].id.v == parent.v) {
+                one->index = &one->table->indexes[i];
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
+static bool
+has_index(const struct named_index *list, unsigned count, const struct index_def *index)
+{
+    for (unsigned i = 0; index != NULL && i < count; i++) {
+        if (list[i].index != NULL && list[i].index->id.v == index->id.v) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* All names are looked up first: an index may be named twice, or go with its parent. */
+static enum status
+drop_indexes(struct sql_session *session, const struct ast_drop *statement)
+{
+    struct sql_context *cx = session_context(session);
+    const struct ast_relation *names = statement->names.items;
+    const unsigned count = statement->names.count;
+    struct named_index *all = arena_array(cx->arena, struct named_index, count);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(catalog_find_index(cx, names[i].schema, names[i].name, &all[i].table,
+                               &all[i].index));
+    }
+    for (unsigned i = 0; i < count; i++) {
+        all[i].goes_with_other = has_index(all, i, all[i].index);
+        for (struct named_index above = all[i]; above.index != NULL;) {
+            TRY(find_parent_index(cx, &above));
+            all[i].goes_with_other |= has_index(all, count, above.index);
+        }
+    }
+    for (unsigned i = 0; i < count; i++) {
+        TRY(all[i].goes_with_other
+                ? STATUS_OK
+                : drop_index(session, statement, &names[i], &(struct object_id){0}));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 drop_concurrently(struct maintenance *job, const struct ast_drop *statement)
 {
@@ -365,8 +426,5 @@ statement_drop(struct sql_session *session, struct run *run, struct sql_sink *si
         struct maintenance job = {.session = session};
         return maintenance_end(&job, drop_concurrently(&job, statement));
     }
-    for (unsigned i = 0; i < statement->names.count; i++) {
-        TRY(drop_index(session, statement, &statement->names.items[i], &(struct object_id){0}));
-    }
-    return STATUS_OK;
+    return drop_indexes(session, statement);
 }

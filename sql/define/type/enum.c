@@ -207,15 +207,27 @@ ddl__claim_type(struct sql_session *session, const struct ast_drop *statement, u
                          "\"%s\" is not a domain",
                          statement->types[no][0].is_array ? type->sql_name : type->name);
     }
-    const struct type *whole = type_named(type) != type ? type_named(type) : type_owner(type);
-    const struct table_def *relation;
-    TRY(find_relation(cx, type, &relation));
-    if (whole != type || (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
-        return dependents__refuse_part(
-            cx, type, relation == NULL ? "type" : relation_words_of(relation->kind)->name,
-            whole);
-    }
     return STATUS_OK;
+}
+
+/* An array type and a multirange are parts of another type. Others stand for themselves. */
+static const struct type *
+whole_of(const struct type *type)
+{
+    return type_named(type) != type ? type_named(type) : type_owner(type);
+}
+
+static bool
+goes_with_whole(const struct type *type, const struct drop_list *list)
+{
+    for (; whole_of(type) != type; type = whole_of(type)) {
+        for (unsigned i = 0; i < list->count; i++) {
+            if (list->oids[i] == whole_of(type)->oid) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 enum status
@@ -225,8 +237,16 @@ ddl__drop_type(struct sql_session *session, uint32_t oid, const struct drop_list
     struct sql_context *cx = session_context(session);
     const struct type *type;
     TRY(catalog_type_by_oid(cx, oid, &type));
-    if (type == NULL) {
+    if (type == NULL || goes_with_whole(type, list)) {
         return STATUS_OK;
+    }
+    const struct type *whole = whole_of(type);
+    const struct table_def *relation;
+    TRY(find_relation(cx, type, &relation));
+    if (whole != type || (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
+        return dependents__refuse_part(
+            cx, type, relation == NULL ? "type" : relation_words_of(relation->kind)->name,
+            whole);
     }
     struct dependents dependents = {
         .session = session, .cascade = list->cascade, .named = list, .dropped = oid};
