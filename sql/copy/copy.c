@@ -353,9 +353,8 @@ open_query(struct sql_session *session, const struct ast_statement *ast,
         }
         if (!query->reads_only) {
             const char *command = query->table != NULL ? ast->tag : query->effect;
-            TRY(session_writes_only_temporary(session, plan)
-                    ? STATUS_OK
-                    : session_forbid_read_only(session, command));
+            TRY(plan_claims_permanent(plan) ? session_forbid_read_only(session, command)
+                                            : STATUS_OK);
             TRY(session_forbid_maintenance(session, command));
         }
         *query_out = query;

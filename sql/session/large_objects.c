@@ -358,7 +358,9 @@ large_objects__call(struct func_call *call, const struct large_request *request,
     if (request->verb == LARGE_CREATE || request->verb == LARGE_UNLINK ||
         request->verb == LARGE_PUT || request->verb == LARGE_WRITE ||
         request->verb == LARGE_TRUNCATE) { /* the binder does not see a domain's CHECK */
-        TRY(session_forbid_maintenance(cx.session, "a change of a large object"));
+        const char *what = "a change of a large object";
+        TRY(session_forbid_read_only(cx.session, what));
+        TRY(session_forbid_maintenance(cx.session, what));
     }
     TRY(txn_check(cx.txn, call->diag)); /* each call takes a command number */
     const struct snapshot own = txn_snapshot(cx.txn);

@@ -222,9 +222,10 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         struct compiled *compiled = run->compiled;
         TRY(prepared_compile(session, run->prepared, compiled, &result->diag));
         refresh_context(session, run, result); /* it may have waited */
+        /* A function with an effect fails only when it is called. */
         if (session->transaction.block != BLOCK_NONE && !compiled->unit->query->reads_only &&
             txn_read_only(session->transaction.txn) &&
-            !session_writes_only_temporary(session, compiled->unit->plan)) {
+            plan_claims_permanent(compiled->unit->plan)) {
             return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                              "cannot execute %s in a read-only transaction",
                              write_name(compiled));

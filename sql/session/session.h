@@ -36,9 +36,6 @@ struct foreign_keys *session_foreign_keys(struct sql_session *session);
 struct buf *session_on_commit(struct sql_session *session);
 
 /* ---- what the session may do ---- */
-/* May a read-only transaction start this plan, which does not only read? It may change
- * temporary objects. A function with an effect on any other object fails when it is called. */
-bool session_writes_only_temporary(const struct sql_session *session, const struct plan *plan);
 /* Fails with 25006 in a read-only transaction. `command` is the name in the message. */
 MUST_CHECK enum status session_forbid_read_only(struct sql_session *session,
                                                 const char *command);

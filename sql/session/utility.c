@@ -674,12 +674,6 @@ statement_end_prepared(struct sql_session *session, struct run *run, struct sql_
 }
 
 /* ---- all of them ---- */
-bool
-session_writes_only_temporary(const struct sql_session *session, const struct plan *plan)
-{
-    return temporary_used(&session->cx) && !plan_claims_permanent(plan);
-}
-
 enum status
 session_forbid_read_only(struct sql_session *session, const char *command)
 {

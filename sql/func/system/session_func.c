@@ -590,6 +590,10 @@ current_gtid(FUNC_PARAMETERS)
 {
     UNUSED(args);
     TRY(sequence_ready(call, "rustydb_current_gtid() outside a transaction"));
+    if (txn_read_only(call->cx->txn)) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
+                         "cannot execute rustydb_current_gtid() in a read-only transaction");
+    }
     char text[GTID_TEXT_MAX];
     gtid_format(txn_gtid(call->cx->txn), text);
     fill_text(call, text, count, result);
