@@ -111,7 +111,7 @@ read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *
     struct diag *diag = copy->cx->diag;
     TRY(memory_check_room(bytes.size, diag));
     const struct binary_source source = {
-        type_without_domain(column->type), type_base_typmod(column->type, column->typmod),
+        copy->types[no], type_base_typmod(column->type, column->typmod),
         arena_copy(&copy->line_arena, bytes), copy->options.map};
     TRY(value_receive(&source, &copy->line_arena, value_out, diag));
     return column->typmod < 0 ? STATUS_OK

@@ -130,6 +130,10 @@ copy__init(struct copy_in *copy, struct sql_context *cx, const struct table_def 
     mark_columns(copy, &options->force_not_null, copy->not_null);
     mark_columns(copy, &options->force_null, copy->null_if_quoted);
     copy->values = arena_array(cx->arena, struct value, table->column_count + 1);
+    copy->types = arena_array(cx->arena, const struct type *, table->column_count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        copy->types[columns[i]] = type_without_domain(table->columns[columns[i]].type);
+    }
 }
 
 /* With no columns, INSERT on any column will do. */
@@ -201,6 +205,7 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     copy->activity = session_activity(session);
     copy->progress = (struct copy_report){.direction = COPIES_IN, .table = table->id.v};
     activity_note_copy(copy->activity, &copy->progress);
+    copy->types_csn = txn_snapshot_csn(cx->txn).v;
     run->copy_in = copy; /* freed with the run from here on */
     run->cx.catalog = copy->catalog = catalog_ref(cx->catalog);
     copy_in_enter(copy);
@@ -222,26 +227,17 @@ shown_input(struct copy_in *copy, struct slice data)
                         cut ? "..." : "");
 }
 
-/* Adds a line to the context, behind those of a function that has failed. */
-__attribute__((format(printf, 2, 3))) static void
-say(struct diag *diag, const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    diag_add_context(diag, "\n", format, args);
-    va_end(args);
-}
-
 static void
 say_line(struct copy_in *copy, struct slice line)
 {
     struct diag *diag = copy->cx->diag;
     if (line.size <= SHOWN_BYTES_MAX && utf8_valid_prefix(line) < line.size) {
-        say(diag, "COPY %s, line %llu", copy->table->name, (unsigned long long)copy->line_no);
+        diag_add_line(diag, "COPY %s, line %llu", copy->table->name,
+                      (unsigned long long)copy->line_no);
         return;
     }
-    say(diag, "COPY %s, line %llu: \"%s\"", copy->table->name,
-        (unsigned long long)copy->line_no, shown_input(copy, line));
+    diag_add_line(diag, "COPY %s, line %llu: \"%s\"", copy->table->name,
+                  (unsigned long long)copy->line_no, shown_input(copy, line));
 }
 
 enum status
@@ -341,7 +337,7 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
         TRY(memory_check_room(text.size, diag));
         text = arena_copy(&copy->line_arena, text); /* the field's buffer is used again */
     }
-    struct value_source source = {type_without_domain(column->type),
+    struct value_source source = {copy->types[no],
                                   type_base_typmod(column->type, column->typmod), text};
     enum status status = value_read(copy->cx, &source, &copy->line_arena, value_out, diag);
     if (status == STATUS_OK && column->typmod >= 0) {
@@ -355,8 +351,8 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
     if (status != STATUS_OK && !is_text) { /* what a client may show is the line as it came */
         say_line(copy, line);
     } else if (status != STATUS_OK) {
-        say(diag, "COPY %s, line %llu, column %s: \"%s\"", copy->table->name,
-            (unsigned long long)copy->line_no, column->name, shown_input(copy, text));
+        diag_add_line(diag, "COPY %s, line %llu, column %s: \"%s\"", copy->table->name,
+                      (unsigned long long)copy->line_no, column->name, shown_input(copy, text));
     }
     return status;
 }
@@ -367,8 +363,9 @@ check_null(struct copy_in *copy, unsigned no)
 {
     const enum status status = copy->taker->check(copy->taker, no, &copy->values[no]);
     if (status != STATUS_OK) {
-        say(copy->cx->diag, "COPY %s, line %llu, column %s: null input", copy->table->name,
-            (unsigned long long)copy->line_no, copy->table->columns[no].name);
+        diag_add_line(copy->cx->diag, "COPY %s, line %llu, column %s: null input",
+                      copy->table->name, (unsigned long long)copy->line_no,
+                      copy->table->columns[no].name);
     }
     return status;
 }
@@ -557,7 +554,8 @@ say_refused(struct copy_in *copy, struct slice line, enum status status)
         say_line(copy, line);
     } else {
         uint64_t line_no = copy->first_line + row_inserter_refused(copy->inserter);
-        say(diag, "COPY %s, line %llu", copy->table->name, (unsigned long long)line_no);
+        diag_add_line(diag, "COPY %s, line %llu", copy->table->name,
+                      (unsigned long long)line_no);
     }
     return status;
 }
@@ -801,12 +799,33 @@ copy__parse(struct copy_in *copy, struct slice data)
     return copy->options.map != NULL ? take_characters(copy, data) : take_text(copy, data);
 }
 
+/* The client may send a label of an enum that was committed while it was silent. */
+static enum status
+renew_types(struct copy_in *copy)
+{
+    struct sql_context cx = *copy->cx;
+    const uint64_t csn = store_catalog_csn(cx.store);
+    if (csn <= copy->types_csn) {
+        return STATUS_OK;
+    }
+    copy->types_csn = csn;
+    cx.present = runs_present_catalog(cx.session);
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < copy->column_count; i++) {
+        const struct type **type = &copy->types[copy->columns[i]];
+        status = type_can_be_altered(*type) ? catalog_renew_type(&cx, type) : STATUS_OK;
+    }
+    catalog_unref(cx.present);
+    return status;
+}
+
 enum status
 copy_in_take(struct copy_in *copy, struct slice data)
 {
     copy->progress.bytes += data.size;
     activity_note_copy(copy->activity, &copy->progress);
     TRY(check_clock(copy, session_waiter(copy->cx->session)));
+    TRY(renew_types(copy));
     return copy__parse(copy, data);
 }
 

@@ -40,6 +40,8 @@ struct copy_in {
     struct copy_options options;
     unsigned column_count;
     const unsigned *columns;
+    const struct type **types; /* by column_no: how values are read, with the newest labels */
+    uint64_t types_csn;        /* those have the definitions up to this CSN */
     bool *not_null, *null_if_quoted; /* by place: FORCE_NOT_NULL, FORCE_NULL */
     struct row_inserter *inserter;
     struct foreign_taker *taker; /* takes the rows in place of `inserter`; or NULL */

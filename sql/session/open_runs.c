@@ -10,11 +10,24 @@ run_next_open(const struct sql_session *session, const struct run *run)
     return next == &session->transaction.open_runs ? NULL : LIST_ITEM(next, struct run, link);
 }
 
+static const struct catalog *
+own_catalog(const struct sql_session *session)
+{
+    return session->routines.looks_back ? session->routines.set_aside : session->cx.catalog;
+}
+
+struct catalog *
+runs_present_catalog(const struct sql_session *session)
+{
+    return catalogs_present(session->engine->catalogs, session->transaction.txn,
+                            catalog_has_changes(own_catalog(session)),
+                            session->transaction.long_defaults);
+}
+
 void
 run__renew_present(struct sql_session *session, struct run *run)
 {
-    const struct catalog *own =
-        session->routines.looks_back ? session->routines.set_aside : session->cx.catalog;
+    const struct catalog *own = own_catalog(session);
     struct catalog *present = run->cx.present;
     const struct catalog *used = present != NULL ? present : run->unit->catalog;
     const uint64_t seen_csn = MAX(run->snapshot.csn.v, catalog_ahead_csn(used).v),
@@ -24,9 +37,7 @@ run__renew_present(struct sql_session *session, struct run *run)
     if (store_catalog_csn(session->cx.store) > seen_csn ||
         ((had_changes || catalog_has_changes(own)) && catalog_number(own) != seen_number)) {
         catalog_unref(present);
-        run->cx.present =
-            catalogs_present(session->engine->catalogs, session->transaction.txn,
-                             catalog_has_changes(own), session->transaction.long_defaults);
+        run->cx.present = runs_present_catalog(session);
         run->present_for = catalog_number(own);
     }
     /* PostgreSQL hears of another session's ALTER TYPE when it takes a new lock. It takes one

@@ -73,6 +73,8 @@ MUST_CHECK enum status run_pace(struct run *run);
  * has the newest ones. */
 void run_enter(struct sql_session *session, struct run *run, struct sql_result *result);
 void run_leave(struct sql_session *session);
+/* Returns a reference to the newest definitions, as sql_context.present has them. */
+struct catalog *runs_present_catalog(const struct sql_session *session);
 /* For run_enter(), and for the loop of a routine. */
 void run__renew_present(struct sql_session *session, struct run *run);
 /* The same for the open run whose context is `cx`, if there is one. */
