@@ -56,6 +56,7 @@ struct acting {
     uint32_t exempt[2];
     bool finds_keys; /* that query looks for the keys that rows refer to */
     bool is_definer; /* only SECURITY DEFINER routines have overridden the role */
+    bool is_copying; /* it binds a part of another table's definition: ast_expr.is_copied */
     /* In the query of a cursor: the role that opened it, which needs EXECUTE; else 0. */
     uint32_t opener;
 };

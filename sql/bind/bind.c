@@ -271,6 +271,19 @@ bind_key_of_0_6_0(struct binder *b, const struct definition *key)
     return status;
 }
 
+/* The session's own context stays as it is, because routines may run with it meanwhile. */
+enum status
+bind__copied_expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                  struct expr **expr_out)
+{
+    struct sql_context *own = b->cx, copying = *own;
+    copying.acting.is_copying = true;
+    b->cx = &copying;
+    const enum status status = bind__expr(b, scope, ast, expr_out);
+    b->cx = own;
+    return status;
+}
+
 enum status
 bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
                const struct table_def *table, enum clause clause, struct bound_key *key_out)
@@ -396,7 +409,9 @@ enum status
 bind_type_name(struct sql_context *cx, const struct ast_type_name *name,
                const struct type **type_out, int32_t *typmod_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct sql_context reading = *cx;
+    reading.acting.is_copying = name->is_copied;
+    struct binder b = {.cx = &reading, .arena = cx->arena};
     return bind__type_name(&b, name, type_out, typmod_out);
 }
 

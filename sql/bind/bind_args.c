@@ -147,6 +147,20 @@ bind__rearranges_args(struct binder *b, const struct ast_expr *ast)
     return rearrange(b, ast, &(struct ast_expr_list){0});
 }
 
+struct written_args
+bind__written_args(struct binder *b, const struct ast_expr *ast)
+{
+    struct written_args written = {.are_rearranged = bind__rearranges_args(b, ast)};
+    for (; written.are_rearranged && written.count < ast->args.count; written.count++) {
+        const struct ast_expr *arg = ast->args.items[written.count];
+        written.places[written.count] =
+            arg->kind == AST_NAMED
+                ? (uint8_t)find_parameter(func_parameters(ast->op.name), arg->text)
+                : written.positional_count++;
+    }
+    return written;
+}
+
 struct described_builtins {
     struct arena *arena;
     const char *name;

@@ -948,6 +948,9 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     *expr_out = NULL;
     TRY(bind__proceed(b, EXPR_STEPS));
+    if (ast->is_copied && !b->cx->acting.is_copying) {
+        return bind__copied_expr(b, scope, ast, expr_out);
+    }
     switch (ast->kind) {
     case AST_NULL:
     case AST_BOOLEAN:

@@ -409,6 +409,42 @@ means_builtin_aggregate(const struct user_function *of_users, const struct ast_e
            (of_users == NULL || aggregate_takes(ast->op.name, ast->args.count));
 }
 
+/* `ast` and `args` have all arguments, in the order of the parameters. */
+static enum status
+bind_builtin(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+             struct expr **args, struct written_args written, struct expr **expr_out)
+{
+    struct expr *first = ast->args.count > 0 ? args[0] : NULL;
+    struct expr *cast = NULL; /* or any other call that is complete */
+    struct func_match match;
+    if (ast->op.variadic) {
+        TRY(bind__variadic_call(b, ast, args, &cast));
+    }
+    if (cast == NULL) {
+        TRY(bind__resolve_call(b, ast, args, ast->args.count, &match, &cast));
+    }
+    if (cast != NULL) {
+        TRY(refuse_aggregate_syntax(b, ast));
+        *expr_out = cast;
+        return STATUS_OK;
+    }
+    TRY(refuse_aggregate_syntax(b, ast));
+    if (match.kind == FUNC_KIND_SET) {
+        TRY(bind__set_call(b, scope, ast, &match, args, expr_out));
+        if ((*expr_out)->kind == EXPR_SET_CALL) {
+            (*expr_out)->op.written = written;
+        }
+    } else {
+        TRY(ast->args.count == 0 ? STATUS_OK
+                                 : bind__check_inner_comparison(b, match.func->name, args[0]));
+        struct expr *call = new_call(b, ast, &match, args);
+        call->op.written = written;
+        *expr_out = bind__acl_call(b, bind__name_row_type(b, scope, call));
+    }
+    bool reads_fields = first != NULL && strstr(ast->op.name, "_populate_record") != NULL;
+    return reads_fields ? bind__check_filled_row(b, first, expr_out) : STATUS_OK;
+}
+
 enum status
 bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
@@ -429,7 +465,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         TRY(bind__procedure_call(b, scope, ast, expr_out));
         return refuse_aggregate_syntax(b, ast);
     }
-    ast = without_void_params(b, ast);
+    const struct ast_expr *written = ast = without_void_params(b, ast);
     struct user_function *of_users;
     struct expr *cast = NULL; /* or any other call that is complete */
     TRY(bind__user_functions(b, ast, &of_users));
@@ -458,30 +494,11 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
                          : bind__args(b, scope, ast, args));
     TRY(of_users != NULL && cast == NULL ? bind__order_bound_args(b, scope, &ast, &args)
                                          : STATUS_OK);
-    struct expr *first = ast->args.count > 0 ? args[0] : NULL;
-    struct func_match match;
-    if (ast->op.variadic && cast == NULL) {
-        TRY(bind__variadic_call(b, ast, args, &cast));
-    }
-    if (cast == NULL) {
-        TRY(bind__resolve_call(b, ast, args, ast->args.count, &match, &cast));
-    }
     if (cast != NULL) {
-        TRY(refuse_aggregate_syntax(b, ast));
         *expr_out = cast;
-        return STATUS_OK;
+        return refuse_aggregate_syntax(b, ast);
     }
-    TRY(refuse_aggregate_syntax(b, ast));
-    if (match.kind == FUNC_KIND_SET) {
-        TRY(bind__set_call(b, scope, ast, &match, args, expr_out));
-    } else {
-        TRY(ast->args.count == 0 ? STATUS_OK
-                                 : bind__check_inner_comparison(b, match.func->name, args[0]));
-        *expr_out = bind__name_row_type(b, scope, new_call(b, ast, &match, args));
-        *expr_out = bind__acl_call(b, *expr_out);
-    }
-    bool reads_fields = first != NULL && strstr(ast->op.name, "_populate_record") != NULL;
-    return reads_fields ? bind__check_filled_row(b, first, expr_out) : STATUS_OK;
+    return bind_builtin(b, scope, ast, args, bind__written_args(b, written), expr_out);
 }
 
 /* ---- CURRENT_TIMESTAMP and its like ---- */

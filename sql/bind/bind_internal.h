@@ -497,6 +497,8 @@ struct name_space *bind__join_names(struct binder *b, const struct name_space *l
 MUST_CHECK enum status bind__over_row(struct sql_context *cx, const struct ast_expr *ast,
                                       const struct table_def *table, enum clause clause,
                                       struct bound_key *key_out);
+MUST_CHECK enum status bind__copied_expr(struct binder *b, struct scope *scope,
+                                         const struct ast_expr *ast, struct expr **expr_out);
 MUST_CHECK enum status bind__expr(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast, struct expr **expr_out);
 /* And to boolean: `what` is "WHERE", "AND", ... */
@@ -567,6 +569,7 @@ MUST_CHECK enum status bind__order_bound_args(struct binder *b, struct scope *sc
                                               struct expr ***args_io);
 /* Would a built-in function take the call by its names or defaults? */
 bool bind__rearranges_args(struct binder *b, const struct ast_expr *ast);
+struct written_args bind__written_args(struct binder *b, const struct ast_expr *ast);
 /* Adds the built-in functions of that name to `rest`, where the search path has them. */
 const struct user_function *bind__described_builtins(struct binder *b, const char *name,
                                                      const struct user_function *rest);

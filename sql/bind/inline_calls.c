@@ -468,6 +468,7 @@ inline_calls(struct sql_context *cx, const struct table_def *table, struct expr 
         *expr_out = bind__null(&(struct binder){.cx = cx, .arena = cx->arena}, expr->type);
     }
     struct sql_context stored = sql_context_of_stored_text(cx);
+    stored.shows_as_0_6_0 = true; /* the text is compared with that of an earlier build */
     bool shown = false;
     TRY(expr_show(&stored, *expr_out, EXPR_TEXT_STORED, table, text, &shown));
     buf_append_text(text, ";");

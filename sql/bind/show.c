@@ -288,8 +288,8 @@ is_clear(const struct expr *expr, const struct expr *parent)
 }
 
 /* A plan has no collations. The other text in one line is the RETURN of a routine. */
-static bool
-is_of_plan(const struct shower *s)
+bool
+show__is_of_plan(const struct shower *s)
 {
     return s->form == EXPR_TEXT_LINE && s->routine == NULL;
 }
@@ -304,7 +304,7 @@ written_collation(const struct shower *s, const struct expr *expr)
                    ? expr->written_collation
                    : NULL;
     }
-    if (is_of_plan(s) || expr->collation != NULL) {
+    if (show__is_of_plan(s) || expr->collation != NULL) {
         return NULL;
     }
     return expr->written_collation == NULL && expr->kind == EXPR_CAST && expr->arg_count > 0 &&
@@ -349,44 +349,6 @@ show__list(struct shower *s, struct expr *const *args, unsigned count)
 
 /* ---- operators and calls ---- */
 
-/* Could the search path lead to a user's function or operator in place of a built-in one?
- * Definitions are copied by reading their text again, and any role that may create a function
- * could take the call. Only arguments of exactly the declared types rule out a better match.
- * `args` NULL: unknown. */
-enum status
-show__find_rival(struct shower *s, struct function_search search, const struct func *func,
-                 struct expr *const *args, bool *has_rival_out)
-{
-    struct user_function *rivals = NULL;
-    TRY(s->form == EXPR_TEXT_STORED ? STATUS_OK : user_functions_find(s->cx, &search, &rivals));
-    bool is_exact = args != NULL && func->oid != 0;
-    for (unsigned i = 0; is_exact && i < func->arg_count; i++) {
-        is_exact = args[i]->type == func->args[i];
-    }
-    const struct user_function *twin = user_function_like(rivals, func);
-    for (const struct user_function *one = rivals; one != NULL; one = one->next) {
-        is_exact &= !(one->hides_builtin && user_function_varies_in_count(one));
-    }
-    while (search.of_operators && rivals != NULL && rivals->library != NULL) {
-        rivals = rivals->next; /* no role chooses what the operator of an extension does */
-    }
-    *has_rival_out = is_exact ? twin != NULL && twin->hides_builtin : rivals != NULL;
-    return STATUS_OK;
-}
-
-/* With its schema if it has a rival. */
-static enum status
-show_builtin_name(struct shower *s, const struct func *func, struct expr *const *args,
-                  unsigned count)
-{
-    bool is_hidden;
-    TRY(show__find_rival(s, (struct function_search){.name = func->name}, func,
-                         count == func->arg_count ? args : NULL, &is_hidden));
-    buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
-    show__name(s, func->name);
-    return STATUS_OK;
-}
-
 /* (f(x)).a: a column of the rows, which in FROM are whole. */
 static enum status
 show_set_call(struct shower *s, const struct expr *expr)
@@ -397,10 +359,7 @@ show_set_call(struct shower *s, const struct expr *expr)
     }
     bool is_column = function->column_count > 1 && expr->type != TYPE_RECORD;
     buf_append_text(s->out, is_column ? "(" : "");
-    TRY(show_builtin_name(s, &function->func, expr->args, expr->arg_count));
-    buf_append_text(s->out, "(");
-    TRY(show__list(s, expr->args, expr->arg_count));
-    buf_append_text(s->out, ")");
+    TRY(show__builtin_call(s, &function->func, expr));
     if (is_column) {
         buf_append_text(s->out, ").");
         show__name(s, function->columns[expr->op.set_column].name);
@@ -412,7 +371,7 @@ static enum status
 show_variadic(struct shower *s, const struct expr *expr)
 {
     unsigned last = expr->arg_count - 1;
-    TRY(show_builtin_name(s, func_by_oid(expr->args[0]->constant.u32), NULL, 0));
+    TRY(show__builtin_name(s, func_by_oid(expr->args[0]->constant.u32), NULL, 0));
     buf_append_text(s->out, "(");
     TRY(show__list(s, expr->args + 1, last - 1));
     buf_append_text(s->out, last > 1 ? ", VARIADIC " : "VARIADIC ");
@@ -432,7 +391,7 @@ without_path(const struct sql_context *cx)
 }
 
 /* With its schema if a built-in function or one of another schema could take the call: by
- * defaults, by named arguments, or by types that fit better. See show_builtin_name(). */
+ * defaults, by named arguments, or by types that fit better. See show__builtin_name(). */
 static enum status
 show_user_name(struct shower *s, const struct user_function *function,
                const struct user_call *call)
@@ -576,10 +535,9 @@ show_call(struct shower *s, const struct expr *expr)
     }
     if (expr_calls(expr, "range_of_user") || expr_calls(expr, "multirange_of_user")) {
         TRY(show_constructor_name(s, expr->type));
-    } else {
-        TRY(show_builtin_name(s, expr->op.func, expr->args, expr->arg_count));
+        return show__arguments(s, expr);
     }
-    return show__arguments(s, expr);
+    return show__builtin_call(s, expr->op.func, expr);
 }
 
 static enum status
@@ -892,7 +850,8 @@ write_collation(struct shower *s, const struct expr **call_io)
     const struct expr *call = *call_io;
     unsigned no = 0;
     const struct collation *mark =
-        is_of_plan(s) ? NULL : call_written_collation(call, s->form == EXPR_TEXT_STORED, &no);
+        show__is_of_plan(s) ? NULL
+                            : call_written_collation(call, s->form == EXPR_TEXT_STORED, &no);
     if (mark == NULL) {
         return STATUS_OK;
     }

@@ -40,6 +40,7 @@ struct shower {
 
 /* May a stored text have what release 0.6.0 would not read in the same way? */
 bool show__is_finalized(const struct shower *s);
+bool show__is_of_plan(const struct shower *s); /* for EXPLAIN */
 /* An identifier. */
 void show__name(const struct shower *s, const char *name);
 /* `implicit_too`: also conversions that nobody wrote. */
@@ -180,5 +181,11 @@ void show__parameter(struct shower *s, const struct expr *expr);
 MUST_CHECK enum status show__user_cast(struct shower *s, const struct expr *expr,
                                        bool implicit_too);
 MUST_CHECK enum status show__arguments(struct shower *s, const struct expr *call);
+/* With its schema if it has a rival. */
+MUST_CHECK enum status show__builtin_name(struct shower *s, const struct func *func,
+                                          struct expr *const *args, unsigned count);
+/* The name, and the arguments as they were written. */
+MUST_CHECK enum status show__builtin_call(struct shower *s, const struct func *func,
+                                          const struct expr *call);
 MUST_CHECK enum status show__subscript(struct shower *s, const struct expr *expr,
                                        bool is_slice);

@@ -13,6 +13,67 @@ show__arguments(struct shower *s, const struct expr *call)
     return STATUS_OK;
 }
 
+/* Could the search path lead to a user's function or operator in place of a built-in one?
+ * Definitions are copied by reading their text again, and any role that may create a function
+ * could take the call. Only arguments of exactly the declared types rule out a better match.
+ * `args` NULL: unknown. */
+enum status
+show__find_rival(struct shower *s, struct function_search search, const struct func *func,
+                 struct expr *const *args, bool *has_rival_out)
+{
+    struct user_function *rivals = NULL;
+    TRY(s->form == EXPR_TEXT_STORED ? STATUS_OK : user_functions_find(s->cx, &search, &rivals));
+    bool is_exact = args != NULL && func->oid != 0;
+    for (unsigned i = 0; is_exact && i < func->arg_count; i++) {
+        is_exact = args[i]->type == func->args[i];
+    }
+    const struct user_function *twin = user_function_like(rivals, func);
+    for (const struct user_function *one = rivals; one != NULL; one = one->next) {
+        is_exact &= !(one->hides_builtin && user_function_varies_in_count(one));
+    }
+    while (search.of_operators && rivals != NULL && rivals->library != NULL) {
+        rivals = rivals->next; /* no role chooses what the operator of an extension does */
+    }
+    *has_rival_out = is_exact ? twin != NULL && twin->hides_builtin : rivals != NULL;
+    return STATUS_OK;
+}
+
+enum status
+show__builtin_name(struct shower *s, const struct func *func, struct expr *const *args,
+                   unsigned count)
+{
+    bool is_hidden;
+    TRY(show__find_rival(s, (struct function_search){.name = func->name}, func,
+                         count == func->arg_count ? args : NULL, &is_hidden));
+    buf_append_text(s->out, is_hidden ? "pg_catalog." : "");
+    show__name(s, func->name);
+    return STATUS_OK;
+}
+
+/* Plans and texts that are compared have all arguments. */
+enum status
+show__builtin_call(struct shower *s, const struct func *func, const struct expr *call)
+{
+    const struct written_args *written = &call->op.written;
+    if (!written->are_rearranged || show__is_of_plan(s) || s->cx->shows_as_0_6_0 ||
+        !show__is_as_written(s)) {
+        TRY(show__builtin_name(s, func, call->args, call->arg_count));
+        return show__arguments(s, call);
+    }
+    TRY(show__builtin_name(s, func, NULL, 0));
+    buf_append_text(s->out, "(");
+    for (unsigned i = 0; i < written->count; i++) {
+        buf_append_text(s->out, i == 0 ? "" : ", ");
+        if (i >= written->positional_count) {
+            show__name(s, func_parameters(func->name)->items[written->places[i]].name);
+            buf_append_text(s->out, " => ");
+        }
+        TRY(show__expr(s, call->args[written->places[i]], true));
+    }
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
 enum status
 show__subscript(struct shower *s, const struct expr *expr, bool is_slice)
 {

@@ -63,6 +63,13 @@ enum expr_kind {
 struct query;
 struct changed_view;
 
+/* How a call of a built-in function with parameters.def was written, so that it is shown so. */
+struct written_args {
+    bool are_rearranged; /* some have names or are left out; else the rest is not set */
+    uint8_t count, positional_count;
+    uint8_t places[FUNC_ARGS_DECLARED_MAX]; /* of each one among the parameters */
+};
+
 struct expr {
     enum expr_kind kind;
     bool is_constant_key; /* of a grouping set: see bind__mark_constant_keys() */
@@ -116,6 +123,7 @@ struct expr {
             const struct window_func *window_func; /* WINDOW; or `aggregate` */
             unsigned window_no;                    /* in the query's list */
             const struct user_call *user_call;     /* FUNC, SET_CALL; NULL: it is built in */
+            struct written_args written;           /* FUNC, SET_CALL */
             const struct user_function *user_cast; /* FUNC, CAST: that it carries out */
             /* FUNC, ANY_ARRAY, DISTINCT, NULLIF: that stood for the built-in `func` */
             const struct user_function *user_operator;

@@ -62,7 +62,7 @@ struct ast_type_name {
     const char *column; /* of `name.column%TYPE`, where `name` is a relation; else NULL */
     unsigned modifier_count;
     int32_t modifiers[2]; /* varchar(20), numeric(10, 2) */
-    bool is_array, is_setof;
+    bool is_array, is_setof, is_copied;
     uint16_t dimensions; /* pairs of brackets, which only the catalog shows */
     int position;
 };
@@ -195,8 +195,7 @@ struct ast_expr {
             const char *names[4];
             bool star;
         } column;
-        struct { /* FUNC, OPERATOR, *_ARRAY, *_SUBQUERY, IN_LIST, BETWEEN, VALUE_FUNC, COLLATE
-                  */
+        struct { /* FUNC, VALUE_FUNC, OPERATOR, *_ARRAY, *_SUBQUERY, IN_LIST, BETWEEN .. */
             const char *schema, *name;
             bool star, distinct, variadic, negated;
             bool sql_syntax;         /* FUNC: EXTRACT(a FROM b) and its like */
@@ -215,6 +214,7 @@ struct ast_expr {
         } case_of;
         struct ast_type_name type; /* CAST */
     };
+    bool is_copied; /* see parse_copied_statement() */
     struct ast_expr_list args;
 };
 

@@ -30,3 +30,9 @@ MUST_CHECK enum status parse_expressions(const char *text, struct arena *arena,
 /* Just one. */
 MUST_CHECK enum status parse_expression(const char *text, struct arena *arena,
                                         struct ast_expr **expr_out, struct diag *diag);
+/* A CREATE TABLE, CREATE INDEX or ALTER TABLE .. ADD CONSTRAINT that was written from another
+ * table's definition. Its expressions and the types of its columns get `is_copied`: the user
+ * has not named their objects, and so needs no USAGE on the schemas of those. */
+MUST_CHECK enum status parse_copied_statement(const char *text, struct arena *arena,
+                                              struct ast_statement **statement_out,
+                                              struct diag *diag);

@@ -105,7 +105,7 @@ enum status
 catalog__usable_schema(struct sql_context *cx, const char *name, uint32_t *id_out)
 {
     TRY(catalog_schema_id(cx, name, id_out));
-    return *id_out == 0 || cx->acting.exempt[0] != 0
+    return *id_out == 0 || cx->acting.exempt[0] != 0 || cx->acting.is_copying
                ? STATUS_OK
                : access_require(cx, ACL_SCHEMA, *id_out, RIGHT_USAGE);
 }

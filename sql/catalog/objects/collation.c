@@ -104,7 +104,9 @@ catalog_find_collation(struct sql_context *cx, const char *schema, const char *n
     if (id == 0) {
         return STATUS_OK;
     }
-    TRY(id == SCHEMA_PG_CATALOG ? STATUS_OK : access_require(cx, ACL_SCHEMA, id, RIGHT_USAGE));
+    TRY(id == SCHEMA_PG_CATALOG || cx->acting.is_copying
+            ? STATUS_OK
+            : access_require(cx, ACL_SCHEMA, id, RIGHT_USAGE));
     return catalog_collation_in(cx, id, name, collation_out);
 }
 

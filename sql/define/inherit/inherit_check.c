@@ -96,6 +96,7 @@ inherit__copy_check(struct sql_session *session, const struct table_def *parent,
     const char *text;
     TRY(expr_text(cx, parent, check->condition, &text));
     TRY(parse_expression(text, cx->arena, &ast.check, cx->diag));
+    ast.check->is_copied = true;
     enum status status = ddl__add_check(session, child, &ast, ORIGIN_OF_PARENT);
     cx->diag->position = 0; /* it is in no text of the client's */
     return status;

@@ -84,22 +84,13 @@ index_text(struct sql_context *cx, const struct table_def *table, const struct i
 }
 
 static enum status
-read_statement(struct sql_context *cx, const char *text, struct ast_statement **statement_out)
-{
-    struct parsed_script script;
-    TRY(parse_script(text, cx->arena, &script, cx->diag));
-    *statement_out = script.statements[0];
-    return STATUS_OK;
-}
-
-static enum status
 add_constraint(struct heir *h, const char *name, const char *definition, bool is_valid,
                const char *tablespace)
 {
     struct sql_context *cx = session_context(h->session);
     struct ast_statement *statement;
-    TRY(read_statement(cx, arena_printf(cx->arena, "ALTER TABLE x ADD %s", definition),
-                       &statement));
+    TRY(parse_copied_statement(arena_printf(cx->arena, "ALTER TABLE x ADD %s", definition),
+                               cx->arena, &statement, cx->diag));
     struct ast_constraint *constraint = &statement->alter_table.commands->constraint;
     constraint->name = name;
     constraint->not_valid = !is_valid;
@@ -337,7 +328,7 @@ add_index(struct heir *h, const struct index_def *wanted)
         return add_constraint(h, NULL, take_text(cx, &key), true, tablespace);
     }
     TRY(index_text(cx, h->parent, wanted, true, &text));
-    TRY(read_statement(cx, text, &statement));
+    TRY(parse_copied_statement(text, cx->arena, &statement, cx->diag));
     statement->create_index.name = NULL;
     statement->create_index.partition = h->id.v;
     statement->create_index.tablespace = tablespace;

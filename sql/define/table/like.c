@@ -112,14 +112,11 @@ write_elements(struct copier *copier)
 }
 
 static enum status
-read_text(struct copier *copier, const struct ast_statement **statement_out)
+read_text(struct copier *copier, struct ast_statement **statement_out)
 {
     struct sql_context *cx = session_context(copier->session);
-    struct parsed_script script;
     const char *text = arena_strndup(cx->arena, copier->text.data, copier->text.size);
-    TRY(parse_script(text, cx->arena, &script, cx->diag));
-    *statement_out = script.statements[0];
-    return STATUS_OK;
+    return parse_copied_statement(text, cx->arena, statement_out, cx->diag);
 }
 
 static enum status
@@ -175,7 +172,7 @@ copy_elements(struct sql_session *session, const struct ast_like *like,
                             .full = sql_context_of_reread_text(cx),
                             .like = like,
                             .text = BUF_EMPTY};
-    const struct ast_statement *statement = NULL;
+    struct ast_statement *statement = NULL;
     enum status status = find_source(session, like, &copier.from);
     status = status == STATUS_OK ? write_elements(&copier) : status;
     status = status == STATUS_OK ? read_text(&copier, &statement) : status;
@@ -234,7 +231,7 @@ copy_index(struct sql_session *session, const struct table_def *from,
     struct sql_context *cx = session_context(session);
     struct copier copier = {
         .session = session, .full = sql_context_of_reread_text(cx), .text = BUF_EMPTY};
-    const struct ast_statement *statement = NULL;
+    struct ast_statement *statement = NULL;
     enum status status =
         catalog_index_definition(&copier.full, from, index, false, &copier.text);
     status = status == STATUS_OK ? read_text(&copier, &statement) : status;
