@@ -40,6 +40,7 @@ struct join_request {
     unsigned count;
     const struct path *left_path; /* that `left` was made from */
     struct group_facts *facts;    /* NULL: nothing is known */
+    double partners; /* of a left row; 0: all that one run of the right side gives */
 };
 
 static struct rel
@@ -128,8 +129,9 @@ set_loop_params(const struct join_request *request, const struct rel *right, str
     rel->node->join.memoizes =
         rel->node->join.repeats &&
         (looks_up_view(right->node) || (runs > 0 && 2 * runs <= request->left->node->rows));
+    const double partners = request->partners > 0 ? request->partners : right->node->rows;
     for (uint64_t rest = right->mask; request->facts != NULL && rest != 0; rest &= rest - 1) {
-        request->facts->rows_found[__builtin_ctzll(rest)] = runs * right->node->rows;
+        request->facts->rows_found[__builtin_ctzll(rest)] = runs * partners;
     }
     return plan__param_sets(pl, &here, &request->left->layout, &rel->node->join.set_count,
                             &rel->node->join.sets);
@@ -278,6 +280,7 @@ make_join(struct join_request *request, const struct path *path, struct rel *rel
     swapped.kind = request->kind == JOIN_LEFT ? JOIN_RIGHT : request->kind;
     const struct merge_way merge =
         merge_join__plan(request->pl, path, request->conds, request->count);
+    request->partners = merge.inner != NULL ? MAX(path->rows / MAX(path->left->rows, 1), 1) : 0;
     enum status status = STATUS_OK;
     switch (path->method) {
     case JOIN_BY_HASH:

@@ -263,16 +263,6 @@ new_expr(struct arena *arena, enum expr_kind kind, const struct type *type)
     return expr;
 }
 
-static struct expr *
-is_not_null(struct arena *arena, struct expr *column)
-{
-    struct expr *test = new_expr(arena, EXPR_IS_NOT_NULL, TYPE_BOOL);
-    test->arg_count = 1;
-    test->args = arena_array(arena, struct expr *, 1);
-    test->args[0] = column;
-    return test;
-}
-
 /* Columns of outer queries are one level further away. */
 static struct expr *
 raise_level(void *arg, const struct expr *expr, unsigned depth)
@@ -313,7 +303,7 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
     if (ends->table == NULL || column->kind != EXPR_COLUMN ||
         !column_is_never_null(&ends->table->columns[column->column.column_no]) ||
         ends->table->child_count > 0) { /* a child may have dropped NOT NULL */
-        query->where = expr__both(arena, query->where, is_not_null(arena, column));
+        query->where = expr__both(arena, query->where, expr__is_not_null(arena, column));
     }
     return query_copy(&copy, query, 0);
 }

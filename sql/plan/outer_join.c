@@ -156,9 +156,9 @@ may_lift(const struct from_item *outer, const struct expr *where)
            has_term_on(where, kept, last);
 }
 
-static struct from_item *
-join_like(struct arena *arena, const struct from_item *like, struct from_item *kept,
-          struct from_item *optional)
+struct from_item *
+from__join_like(struct arena *arena, const struct from_item *like, struct from_item *kept,
+                struct from_item *optional)
 {
     struct from_item *join = memcpy(arena_new(arena, struct from_item), like, sizeof(*like));
     join->left = like->join == JOIN_RIGHT ? optional : kept;
@@ -174,9 +174,9 @@ from__lift_joins(struct arena *arena, struct from_item *item, const struct expr 
     }
     struct from_item *first = from__kept_side(item), *second = from__optional_side(item);
     if (may_lift(item, where)) {
-        struct from_item *below = join_like(arena, item, first, from__kept_side(second));
+        struct from_item *below = from__join_like(arena, item, first, from__kept_side(second));
         return from__lift_joins(
-            arena, join_like(arena, second, below, from__optional_side(second)), where);
+            arena, from__join_like(arena, second, below, from__optional_side(second)), where);
     }
     struct from_item *new_first = from__lift_joins(arena, first, where);
     struct from_item *new_second = item->join == JOIN_INNER || item->join == JOIN_CROSS
@@ -184,5 +184,5 @@ from__lift_joins(struct arena *arena, struct from_item *item, const struct expr 
                                        : second;
     return new_first == first && new_second == second
                ? item
-               : join_like(arena, item, new_first, new_second);
+               : from__join_like(arena, item, new_first, new_second);
 }

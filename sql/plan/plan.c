@@ -831,6 +831,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     pl->query = query__keep_compared_rows(pl->cx->arena, pl->query);
     pl->query = without_bare_casts(pl->cx->arena, pl->query);
     plan__drop_unused_joins(pl);
+    plan__merge_self_joins(pl);
     pl->query = plan__find_ends(pl);
     pl->query = query__measure_below(pl->cx->arena, pl->query);
     plan__limit_distinct_on(pl);

@@ -420,6 +420,12 @@ void plan__add_call_lock(struct planner *pl, struct object_id table);
 /* ---- unused_join.c ---- */
 /* Replaces pl->query by one without the outer joins that change nothing in its result. */
 void plan__drop_unused_joins(struct planner *pl);
+/* Does `on` give a value to each column of a unique key of the table? */
+bool plan__finds_one_row(struct planner *pl, unsigned range_no, const struct expr *on);
+
+/* ---- self_join.c ---- */
+/* Replaces pl->query by one that reads a table once where it is joined to itself by a key. */
+void plan__merge_self_joins(struct planner *pl);
 
 /* ---- loop_part.c ---- */
 /* Plans a part that has a source again, in the order of ORDER BY if it can be had early. */

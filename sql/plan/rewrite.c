@@ -54,6 +54,17 @@ expr__null_like(struct arena *arena, const struct expr *expr)
     return null;
 }
 
+struct expr *
+expr__is_not_null(struct arena *arena, struct expr *value)
+{
+    struct expr *test = arena_new(arena, struct expr);
+    *test = (struct expr){
+        .kind = EXPR_IS_NOT_NULL, .type = TYPE_BOOL, .typmod = -1, .arg_count = 1};
+    test->args = arena_array(arena, struct expr *, 1);
+    test->args[0] = value;
+    return test;
+}
+
 bool
 query__is_flat(const struct query *query)
 {
@@ -77,6 +88,13 @@ range__is_stored_table(const struct range *range)
 {
     return range->kind == RANGE_TABLE && range->table->view_rows == NULL &&
            range->policy == NULL && range->sample == NULL;
+}
+
+bool
+range__is_plain_table(const struct range *range)
+{
+    return range->kind == RANGE_TABLE && !range_has_partitions(range) &&
+           range->table->as_of == NULL && range->table->id.v >= CATALOG_OBJECT_ID_END;
 }
 
 uint64_t

@@ -101,6 +101,9 @@ from__optional_side(const struct from_item *outer)
 {
     return outer->join == JOIN_RIGHT ? outer->left : outer->right;
 }
+/* Returns a copy of a join with other sides. */
+struct from_item *from__join_like(struct arena *arena, const struct from_item *like,
+                                  struct from_item *kept, struct from_item *optional);
 /* Returns "(a LEFT JOIN b) LEFT JOIN c" for each "a LEFT JOIN (b LEFT JOIN c)" that gives the
  * same rows, if a term of `where` can then drop rows before c is joined. It is the same node if
  * there is none. */
@@ -150,6 +153,7 @@ struct expr *expr__with_arg(struct arena *arena, const struct expr *original,
 struct expr *expr__duplicate(struct arena *arena, const struct expr *expr);
 struct expr *expr__null_like(struct arena *arena, const struct expr *expr);   /* of its type */
 struct expr *expr__both(struct arena *arena, struct expr *a, struct expr *b); /* a AND b */
+struct expr *expr__is_not_null(struct arena *arena, struct expr *value);
 /* A new AND or OR (`kind`) of one or more operands, none of which is of that kind. */
 struct expr *expr__flatten(struct arena *arena, const struct expr *expr, enum expr_kind kind);
 /* Is a row of FROM that passes WHERE a row of the result, and the other way round? */
@@ -159,6 +163,8 @@ bool query__is_flat(const struct query *query);
 bool query__reads_outer_in_from(const struct query *query);
 /* Does the range give all rows of a stored table? */
 bool range__is_stored_table(const struct range *range);
+/* Is it a user's table as it is now, without partitions or children? */
+bool range__is_plain_table(const struct range *range);
 uint64_t from__mask(const struct from_item *item);
 bool from__has_outer_join(const struct from_item *item);
 /* What every row of the result fits: WHERE, and ON of inner joins. */

@@ -44,8 +44,8 @@ has_value(const struct scan_request *request, const struct expr *terms,
     return false;
 }
 
-static bool
-finds_one_row(struct planner *pl, unsigned range_no, const struct expr *on)
+bool
+plan__finds_one_row(struct planner *pl, unsigned range_no, const struct expr *on)
 {
     const struct table_def *table = pl->query->ranges[range_no].table;
     const struct scan_request request = {.pl = pl,
@@ -67,19 +67,13 @@ finds_one_row(struct planner *pl, unsigned range_no, const struct expr *on)
 }
 
 static bool
-is_plain_table(const struct range *range)
-{
-    return range->kind == RANGE_TABLE && !range_has_partitions(range) &&
-           range->table->as_of == NULL && range->table->id.v >= CATALOG_OBJECT_ID_END;
-}
-
-static bool
 reads_plain_tables(const struct query *query)
 {
     bool reads = query->set_operation == SET_NONE ||
                  (reads_plain_tables(query->left) && reads_plain_tables(query->right));
     for (unsigned i = 0; reads && i < query->range_count; i++) {
-        reads = is_plain_table(&query->ranges[i]) && !query->ranges[i].table->is_unpopulated;
+        reads =
+            range__is_plain_table(&query->ranges[i]) && !query->ranges[i].table->is_unpopulated;
     }
     return reads;
 }
@@ -89,7 +83,7 @@ static void
 lock_tables(void *pl, struct query *query)
 {
     for (unsigned i = 0; i < query->range_count; i++) {
-        if (is_plain_table(&query->ranges[i])) {
+        if (range__is_plain_table(&query->ranges[i])) {
             plan__lock_table(pl, query->ranges[i].table, TABLE_LOCK_ACCESS_SHARE);
         }
     }
@@ -148,7 +142,7 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
         optional->is_join ? NULL : &pl->query->ranges[optional->range_no];
     if (range == NULL || join->on == NULL || expr__has_query_inside(join->on) ||
         !(range->kind == RANGE_SUBQUERY ? reads_plain_tables(range->subquery)
-                                        : is_plain_table(range))) {
+                                        : range__is_plain_table(range))) {
         return false;
     }
     struct uses rest = *uses;
@@ -156,7 +150,7 @@ is_unused(struct planner *pl, const struct from_item *join, const struct from_it
     expr_walk(join->on, 0, count_use, &rest);
     if (rest.counts[optional->range_no] > 0 ||
         !(drops_repeats(pl->query, uses) ||
-          (range->kind == RANGE_TABLE ? finds_one_row(pl, optional->range_no, join->on)
+          (range->kind == RANGE_TABLE ? plan__finds_one_row(pl, optional->range_no, join->on)
                                       : finds_one_group(pl, optional->range_no, join->on)))) {
         return false;
     }

@@ -17,7 +17,7 @@ COMMIT;
 EXPLAIN (COSTS OFF) SELECT * FROM items WHERE id > 0;
 SET enable_indexscan = off;
 EXPLAIN (COSTS OFF) SELECT * FROM items WHERE id = 7;
-EXPLAIN (COSTS OFF) SELECT * FROM items a JOIN items b USING (id) ORDER BY a.id LIMIT 1 \g | grep -c 'Seq Scan'
+EXPLAIN (COSTS OFF) SELECT * FROM items a JOIN items b ON b.id = a.id + 1 ORDER BY a.id LIMIT 1 \g | grep -c 'Seq Scan'
 RESET enable_indexscan;
 -- The same text does not keep its plan.
 BEGIN;

@@ -47,6 +47,12 @@ SELECT within(8000, 'SELECT count(*), count(b.id) FROM (sale b RIGHT JOIN shop O
 \echo unless the inner one finds partners for NULL, or the outer one reads them
 SELECT count(*), count(b.id) FROM shop a LEFT JOIN (shop LEFT JOIN sale b ON b.shop = coalesce(shop.town, 4)) ON shop.id = a.id + 5 WHERE shop.town IS NULL;
 SELECT count(*), count(b.id) FROM shop a LEFT JOIN (shop LEFT JOIN sale b ON b.shop = shop.id) ON shop.id = a.id + 5 AND coalesce(cents, 0) < 80 WHERE shop.town IS NULL;
+
+\echo a loop behind a merge join remembers the keys that this repeats
+CREATE TABLE branch AS SELECT n AS id, n / 8 AS shop FROM generate_series(1, 4000) n;
+CREATE INDEX ON branch (shop);
+VACUUM ANALYZE branch;
+SELECT within(250, 'SELECT branch.shop, sum(b.cents) FROM branch JOIN sale a USING (shop) LEFT JOIN sale b ON b.id = a.id + 1 AND b.day <> branch.id WHERE branch.id % 4 > 0 GROUP BY 1 ORDER BY 1 LIMIT 5');
 DROP FUNCTION within;
 DROP VIEW ranked, placed;
-DROP TABLE shop, sale;
+DROP TABLE shop, sale, branch;
