@@ -5,13 +5,15 @@
  * cannot fail. It is flattened before a plan runs that reads more than its shape or elements.
  *
  * bind_as_change() leaves an assignment alone if a domain may refuse the result. It then runs
- * as written: array_set_element() turns the handle into a proposal, the constraints check that,
- * and only then does the variable change.
+ * as written: array_set_element() or array_append() turns the handle into a proposal, the
+ * constraints check that, and only then does the variable change.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/inline_calls.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/plpgsql/plpgsql.h"
 
+#define ARRAY_APPEND_OID 378U
 #define ARRAY_DIMS_OID 747U
 #define ARRAY_NDIMS_OID 748U
 #define ARRAY_LOWER_OID 2091U
@@ -82,6 +84,7 @@ count_whole_uses(void *arg, struct expr *expr, unsigned depth)
                          is_the_array(without_relabeling(expr->args[0]), uses->param_no);
 }
 
+/* A routine could call this one, and replace the plan that the assignment runs by. */
 static bool
 checks_only_parts(const struct expr *cast)
 {
@@ -90,27 +93,49 @@ checks_only_parts(const struct expr *cast)
         return false;
     }
     struct array_uses uses = {0};
+    bool calls_routine = false;
     for (unsigned i = 0; i < cast->op.domain->check_count; i++) {
-        expr_walk(cast->op.domain->checks[i].condition, 0, count_whole_uses, &uses);
+        const struct expr *condition = cast->op.domain->checks[i].condition;
+        expr_walk(condition, 0, count_whole_uses, &uses);
+        calls_routine |= expr_calls_user_function(condition);
     }
-    return uses.whole_count == 0;
+    return uses.whole_count == 0 && !calls_routine;
 }
 
 const struct expr *
 pl__proposing_call(const struct pl_frame *f, const struct query *query, unsigned no)
 {
     const struct type *type = f->types[no];
-    if (query->target_count != 1 || query->targets[0].expr->type != type ||
+    if (query->target_count != 1 ||
+        type_without_domain(query->targets[0].expr->type) != type_without_domain(type) ||
         type_base_typmod(type_named(type), -1) >= 0) {
         return NULL;
     }
     const struct expr *call = without_relabeling(query->targets[0].expr);
     call = checks_only_parts(call) ? without_relabeling(call->args[0]) : call;
-    return expr_calls(call, "array_set_element") &&
+    const bool appends = call->kind == EXPR_FUNC && call->op.user_call == NULL &&
+                         call->op.func != NULL && call->op.func->oid == ARRAY_APPEND_OID;
+    return (appends || expr_calls(call, "array_set_element")) &&
                    is_the_array(without_relabeling(call->args[0]), no + 1) &&
                    query_is_simple(query)
                ? call
                : NULL;
+}
+
+enum status
+pl__check_proposal(struct pl_frame *f, const struct pl_variable *variable,
+                   struct typed_value proposal, bool *is_checked_out)
+{
+    *is_checked_out = proposal.type == variable->declared.type;
+    if (*is_checked_out || proposal.type != type_without_domain(variable->declared.type)) {
+        return STATUS_OK;
+    }
+    struct sql_context cx = *f->cx;
+    struct expr *cast;
+    cx.arena = &f->scratch;
+    TRY(bind_variable_cast(&cx, proposal.type, &proposal.value, &variable->declared, &cast));
+    *is_checked_out = checks_only_parts(cast);
+    return *is_checked_out ? expr_evaluate(&cx, cast, &proposal.value) : STATUS_OK;
 }
 
 static bool

@@ -144,12 +144,15 @@ pl__take_proposal(struct pl_frame *f, const struct pl_variable *variable,
         return STATUS_OK;
     }
     const struct expr *call = pl__proposing_call(f, query, variable->no);
+    const enum variable_change change =
+        call->arg_count > 2 ? CHANGE_SETS_ELEMENT : CHANGE_APPENDS_ELEMENT;
     struct value operands[PL_OPERANDS_MAX];
+    bool is_checked;
     array_handle_operands(value_io->value.bytes, operands);
-    if (change_bytes(f, variable, CHANGE_SETS_ELEMENT, call, operands)) {
+    TRY(pl__check_proposal(f, variable, *value_io, &is_checked));
+    if (is_checked && change_bytes(f, variable, change, call, operands)) {
         value_io->type = NULL;
         return STATUS_OK;
     }
-    return compute_whole(f, variable->no, CHANGE_SETS_ELEMENT, call, operands,
-                         &value_io->value);
+    return compute_whole(f, variable->no, change, call, operands, &value_io->value);
 }

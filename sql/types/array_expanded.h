@@ -36,7 +36,7 @@ void expanded_array_store(const struct expanded_array *array, uint8_t *to);
 /* The element at a position from 0, which is within the array. It is borrowed. */
 void array_handle_element(const struct type *type, struct slice handle, uint32_t position,
                           struct value *value_out);
-/* A handle for the array as ARRAY_SET_ELEMENT would leave it, without a change of the array.
+/* A handle for the array as an edit of one element would leave it. The array does not change.
  * Returns false where expanded_array_edit() would, whatever the memory. */
 bool array_handle_propose(const struct array_edit *edit, struct slice handle,
                           struct arena *arena, struct slice *proposal_out);

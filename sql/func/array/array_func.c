@@ -182,14 +182,15 @@ add_element(struct func_call *call, const struct type *type, const struct value 
                                     .type = type,
                                     .value = *element};
     bool is_done;
-    TRY(func__edit_array(call, &edit, whole, out, &is_done));
+    struct value stored = *whole;
+    TRY(func__edit_array(call, &edit, &stored, out, &is_done));
     if (is_done) {
         return STATUS_OK;
     }
     struct array array = {.element = type->element_type};
     struct array_shape shape = {.dimensions = 1, .sizes = {1}, .lower = {1}};
     if (!whole->is_null) {
-        array = array_open(type, whole->bytes);
+        array = array_open(type, stored.bytes);
     }
     if (array.shape.dimensions > 1) {
         return func__data_exception(call, "argument must be empty or one-dimensional array");
@@ -277,7 +278,7 @@ DEFINE_ROWS_OF(array_concat, 2)
         .kind = ARRAY_APPEND_ARRAY, .type = types[0], .value = v[1]};
     bool is_done;
     TRY(func__check_room(call, call->arena, v[0].bytes.size + v[1].bytes.size));
-    TRY(func__edit_array(call, &edit, &v[0], out, &is_done));
+    TRY(func__edit_array(call, &edit, &(struct value){.bytes = v[0].bytes}, out, &is_done));
     if (is_done) {
         return STATUS_OK;
     }

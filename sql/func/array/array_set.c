@@ -5,7 +5,7 @@
 #include "sql/func/array/array_copy.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
-#include "sql/types/array_expanded.h"
+#include "sql/types/array.h"
 
 /* A box of elements: of each dimension the first subscript and the last. */
 struct box {
@@ -148,12 +148,6 @@ DEFINE_ROWS_OF(array_set_element, call->arg_count)
     const struct array_edit edit = {ARRAY_SET_ELEMENT, types[0], v[1], &v[2],
                                     call->arg_count - 2};
     struct value whole = v[0];
-    if (!whole.is_null && array_is_handle(whole.bytes)) {
-        if (array_handle_propose(&edit, whole.bytes, call->arena, &out->bytes)) {
-            return STATUS_OK;
-        }
-        whole.bytes = array_handle_store(whole.bytes, call->arena);
-    }
     bool is_done;
     TRY(func__edit_array(call, &edit, &whole, out, &is_done));
     if (is_done) {

@@ -67,6 +67,16 @@ BEGIN
         RAISE NOTICE '% % %', array_dims(a), md5(a::text), md5(b::text);
     END LOOP;
 END $$;
+DO $$
+DECLARE a words := array_fill(repeat('x', 30), ARRAY[250]); b clean := a; word text;
+BEGIN
+    FOR k IN 1..161 LOOP
+        word := CASE WHEN k IN (100, 154) THEN 'bad' WHEN k % 9 <> 0 THEN 'w' || k END;
+        BEGIN a := a || word; EXCEPTION WHEN check_violation THEN RAISE NOTICE '% %', k, SQLERRM; END;
+        BEGIN b := array_append(b, word); EXCEPTION WHEN check_violation THEN RAISE NOTICE '%', k; END;
+    END LOOP;
+    RAISE NOTICE '% % %', array_dims(a), md5(a::text), md5(b::text);
+END $$;
 -- Each call has its own array.
 CREATE FUNCTION nested(depth int, a text[]) RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
