@@ -19,6 +19,9 @@
 struct key_question {
     struct living living;
     struct slice key;
+    /* Under the latch that is still held, the notes had all versions of this row. A writer that
+     * gives it a key of this leaf makes its entry after us. */
+    struct row_id noted_row;
 };
 
 static enum status
@@ -61,19 +64,6 @@ question_init(struct key_question *question, struct vacuum *vacuum,
                                                  .arg = question}};
 }
 
-/* Goes on from the last call if that was about the same entry. */
-static enum status
-ask(struct key_question *question, struct btree_entry entry, bool in_gate, struct diag *diag)
-{
-    struct living *living = &question->living;
-    if (entry.row.v != living->row.v || !slice_equal(entry.key, question->key)) {
-        vacuum__forget_living(living);
-        living->row = entry.row;
-        question->key = entry.key;
-    }
-    return living->answered ? STATUS_OK : vacuum__visit_living(living, in_gate, diag);
-}
-
 /* ---- collecting ---- */
 
 /* A living version may share some full pieces: the second question keeps those. */
@@ -105,7 +95,9 @@ collect_entry(struct vacuum *vacuum, unsigned index, const struct dead *dead, st
     struct btree_entry entry = {.key = key_pieces_last(&pieces), .row = dead->version.row};
     struct key_question question;
     question_init(&question, vacuum, vacuum->indexes[index]);
-    enum status status = ask(&question, entry, false, diag);
+    question.living.row = entry.row;
+    question.key = entry.key;
+    enum status status = vacuum__guess_living(&question.living, diag);
     if (status == STATUS_OK && !question.living.answered) {
         collect_pieces(vacuum, index, entry.row);
     }
@@ -127,12 +119,26 @@ remove_terms(struct vacuum *vacuum, const struct generation *index, const struct
     return status;
 }
 
+/* Has the dead version before this one on the page had the same entries in the index? */
+static bool
+repeats_dead(const struct vacuum *vacuum, const struct generation *index,
+             const struct dead *dead)
+{
+    if (dead == vacuum->dead) {
+        return false;
+    }
+    const struct version *before = &dead[-1].version;
+    return before->row.v == dead->version.row.v && vacuum__knows_keys(vacuum, index, before) &&
+           keys_equal(&vacuum->heap, index->index_def, before->tuple, dead->version.tuple);
+}
+
 enum status
 vacuum__collect_entries(struct vacuum *vacuum, const struct dead *dead, struct diag *diag)
 {
     for (unsigned i = 0; i < vacuum->index_count; i++) {
         const struct generation *index = vacuum->indexes[i];
-        if (vacuum__knows_keys(vacuum, index, &dead->version)) { /* else it has been swept */
+        if (vacuum__knows_keys(vacuum, index, &dead->version) && /* else it has been swept */
+            !repeats_dead(vacuum, index, dead)) {
             TRY(index_is_inverted(index->index_def) ? remove_terms(vacuum, index, dead, diag)
                                                     : collect_entry(vacuum, i, dead, diag));
         }
@@ -142,13 +148,28 @@ vacuum__collect_entries(struct vacuum *vacuum, const struct dead *dead, struct d
 
 /* ---- removing ---- */
 
-/* Under the leaf's latch, inside the gate. */
+/* Under the leaf's latch, inside the gate. Goes on from the last call if that was about the
+ * same entry. */
 static enum status
 keep_entry(void *arg, struct btree_entry entry, bool *keep_out, struct diag *diag)
 {
     struct key_question *question = arg;
-    TRY(ask(question, entry, true, diag));
-    *keep_out = question->living.answered;
+    struct living *living = &question->living;
+    if (entry.row.v == question->noted_row.v) {
+        const struct indexed_row of = {entry.row, living->definition->index.v};
+        *keep_out = long_chains_has_key(&living->vacuum->chains, of, entry.key);
+        return STATUS_OK;
+    }
+    if (entry.row.v != living->row.v || !slice_equal(entry.key, question->key)) {
+        vacuum__forget_living(living);
+        living->row = entry.row;
+        question->key = entry.key;
+    }
+    TRY(living->answered ? STATUS_OK : vacuum__visit_living(living, true, diag));
+    *keep_out = living->answered;
+    if (!living->answered && living->versions_walked == 0 && living->mark_page == NULL) {
+        question->noted_row = entry.row;
+    }
     return STATUS_OK;
 }
 
@@ -162,6 +183,7 @@ vacuum__remove_keys(struct vacuum *vacuum, const struct generation *index,
     question_init(&question, vacuum, index);
     for (size_t at = 0; status == STATUS_OK && at < list->count;) {
         size_t removed = 0;
+        question.noted_row.v = 0;
         status = btree_remove_run(&tree, list, &at, &vacuum->warm, keep_entry, &question,
                                   &removed, diag);
         vacuum->result->index_entries_removed += removed;

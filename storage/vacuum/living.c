@@ -56,6 +56,7 @@ visit_chain(struct living *living, struct walk *walk, struct diag *diag)
     struct version last = {0};
     struct page *last_page = NULL;
     bool there = true, in_gate = walk->warm != NULL;
+    unsigned pages_checked = walk->pages_visited;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && there && version->tuple.data != living->mark.tuple.data &&
            !vacuum__has_ended(living->vacuum, version) && !is_covered(living, version)) {
@@ -69,7 +70,10 @@ visit_chain(struct living *living, struct walk *walk, struct diag *diag)
             }
             hold(&last, &last_page, walk);
         }
-        status = in_gate ? STATUS_OK : vacuum__check_cancel(living->vacuum, diag);
+        if (!in_gate && walk->pages_visited != pages_checked) {
+            pages_checked = walk->pages_visited;
+            status = vacuum__check_cancel(living->vacuum, diag);
+        }
         if (status == STATUS_OK) {
             status = walk_is_too_long(walk) ? VISIT_OUTSIDE : walk_step(walk, &there, diag);
         }
@@ -184,6 +188,18 @@ vacuum__visit_living(struct living *living, bool in_gate, struct diag *diag)
         !vacuum->heap.body->is_temporary) {
         long_chains_note_covered(&vacuum->chains, of, (struct csn){0});
     }
+    return STATUS_OK;
+}
+
+enum status
+vacuum__guess_living(struct living *living, struct diag *diag)
+{
+    struct indexed_row of = indexed_row_of(living);
+    if (!long_chains_covered(&living->vacuum->chains, of, &living->covered)) {
+        return vacuum__visit_living(living, false, diag);
+    }
+    TRY(update_notes(living, diag));
+    living->recall(living->arg, of, false);
     return STATUS_OK;
 }
 

@@ -125,6 +125,9 @@ struct living {
 /* Visits the versions that no earlier call outside the gate has covered. */
 MUST_CHECK enum status vacuum__visit_living(struct living *living, bool in_gate,
                                             struct diag *diag);
+/* The same outside the gate, but a long chain is not walked: a version that has not committed
+ * may be overlooked. */
+MUST_CHECK enum status vacuum__guess_living(struct living *living, struct diag *diag);
 /* Is due before the next question, and at the end. */
 void vacuum__forget_living(struct living *living);
 
@@ -142,7 +145,8 @@ MUST_CHECK enum status vacuum__sweep(struct vacuum *vacuum, struct diag *diag);
 MUST_CHECK enum status vacuum__remove_keys(struct vacuum *vacuum,
                                            const struct generation *index,
                                            const struct key_list *list, struct diag *diag);
-/* Notes the index entries that only this dead version of its row needs. */
+/* Notes the index entries that only this dead version of its row needs. `dead` is one of
+ * vacuum->dead, and those before it have had their turn. */
 MUST_CHECK enum status vacuum__collect_entries(struct vacuum *vacuum, const struct dead *dead,
                                                struct diag *diag);
 /* Removes all that were noted, each index in the order of its keys. */

@@ -87,7 +87,7 @@ vacuum__many_dead_and_living_versions__cost_their_sum(void **state)
     struct page_counts after = pages_counts_of_thread();
     assert_int_equal(result.versions_removed, 5000);
     assert_int_equal(result.index_entries_removed, 4500);
-    assert_in_range(after.hits + after.reads - before.hits - before.reads, 1, 20 * 5000);
+    assert_in_range(after.hits + after.reads - before.hits - before.reads, 1, 2 * 5000);
 }
 
 static void
