@@ -39,7 +39,7 @@ has_statistics(const struct table_def *table)
     return has;
 }
 
-/* inquiry_fn */
+/* inquiry_fn. A table that ANALYZE has not yet found empty may be about to be filled. */
 static struct finding
 find_live_rows(struct planner *pl, const struct inquiry *inquiry)
 {
@@ -47,9 +47,31 @@ find_live_rows(struct planner *pl, const struct inquiry *inquiry)
     struct object_size size = {0};
     const bool is_counted = table->view_rows == NULL && pl->cx->store != NULL &&
                             object_size(pl->cx->store, table->id, &size, NULL) == STATUS_OK;
+    const double rows = is_counted ? (double)size.live_rows + (double)MAX(size.pending_rows, 0) : 0;
     const double least = is_counted && table->row_count == 0 ? 1.0 : ROWS_UNKNOWN;
-    return (struct finding){.is_known = true,
-                            .count = is_counted ? MAX((double)size.live_rows, least) : least};
+    return (struct finding){.is_known = true, .count = rows > 0 ? rows : least};
+}
+
+/* inquiry_fn */
+static struct finding
+find_assumed_rows(struct planner *pl, const struct inquiry *inquiry)
+{
+    struct finding finding = find_live_rows(pl, inquiry);
+    finding.count = MAX(finding.count, inquiry->table->row_count == 0 ? 1.0 : ROWS_UNKNOWN);
+    return finding;
+}
+
+/* A table of a few rows is never analyzed by itself. An assumed size would give its key more
+ * values than the statistics of the tables that refer to it know, and make each join with them
+ * seem to drop most rows. */
+static bool
+reads_analyzed_table(const struct query *query)
+{
+    bool reads = false;
+    for (unsigned i = 0; query != NULL && !reads && i < query->range_count; i++) {
+        reads = query->ranges[i].kind == RANGE_TABLE && has_statistics(query->ranges[i].table);
+    }
+    return reads;
 }
 
 /* A count without statistics is from VACUUM or CREATE INDEX, or of a table that was empty. Such
@@ -61,9 +83,11 @@ access__table_rows(struct planner *pl, const struct table_def *table)
         (table->partitioning != NULL || table->as_of != NULL || has_statistics(table))) {
         return MAX(table->row_count, 1.0);
     }
-    const struct inquiry inquiry = {.find = find_live_rows, .table = table};
+    const struct inquiry inquiry = {
+        .find = reads_analyzed_table(pl->query) ? find_live_rows : find_assumed_rows,
+        .table = table};
     const struct premise *premise = premises__ask(pl, &inquiry);
-    return premise != NULL ? premise->finding.count : find_live_rows(pl, &inquiry).count;
+    return premise != NULL ? premise->finding.count : inquiry.find(pl, &inquiry).count;
 }
 
 static const struct expr *
