@@ -62,12 +62,12 @@ encode(struct buf *out, const enum column_kind *kinds, const struct column_value
     ASSERT(count <= TUPLE_COLUMNS_MAX);
     size_t start = out->size;
     bool plain = true;
-    buf_u8(out, TUPLE_VERSION_PLAIN);
-    buf_u8(out, 0);
-    buf_u16(out, (uint16_t)count);
     size_t bitmap_size = (count + 7U) / 8U;
-    size_t bitmap_at = out->size;
-    memset(buf_extend(out, bitmap_size), 0, bitmap_size);
+    size_t bitmap_at = start + TUPLE_HEADER_BYTES;
+    uint8_t *header = buf_extend(out, TUPLE_HEADER_BYTES + bitmap_size);
+    memset(header, 0, TUPLE_HEADER_BYTES + bitmap_size);
+    header[0] = TUPLE_VERSION_PLAIN;
+    put_u16(header + 2, (uint16_t)count);
     for (unsigned i = 0; i < count; i++) {
         const struct column_value *value = &values[i];
         if (value->is_null) {

@@ -42,6 +42,14 @@ confirmer_holds(const struct confirmer *confirmer, unsigned no)
 }
 
 void
+confirmer_prefetch(const struct confirmer *confirmer, unsigned first, unsigned end)
+{
+    for (unsigned no = first; confirmer->stamps != NULL && no < end; no++) {
+        __builtin_prefetch(stamp_of_row(confirmer->stamps, confirmer->cursor->entries[no].row));
+    }
+}
+
+void
 confirmer_add(struct confirmer *confirmer, unsigned no, const struct version *version)
 {
     struct store *store = confirmer->heap->store;

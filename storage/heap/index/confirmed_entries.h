@@ -35,6 +35,8 @@ void confirmer_begin(struct confirmer *confirmer, const struct heap *heap,
                      const struct btree_cursor *cursor, struct csn snapshot);
 /* `no` counts the entries that the cursor has in hand. */
 bool confirmer_holds(const struct confirmer *confirmer, unsigned no);
+/* Fetches what confirmer_holds() will read for these entries into the processor's cache. */
+void confirmer_prefetch(const struct confirmer *confirmer, unsigned first, unsigned end);
 /* The snapshot sees this version of the entry's row, and it has the entry's key. */
 void confirmer_add(struct confirmer *confirmer, unsigned no, const struct version *version);
 /* Puts what was added into the leaf's note, unless the leaf is busy. It is due before the

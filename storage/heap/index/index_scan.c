@@ -589,6 +589,9 @@ fetch_together(struct index_scan *scan, unsigned wanted)
 {
     const unsigned first = scan->next_entry;
     const unsigned end = MIN(scan->cursor.count, first + MIN(wanted, ROW_CACHE_MAX));
+    if (may_confirm(scan)) {
+        confirmer_prefetch(&scan->confirmer, first, end);
+    }
     if (end - first < TOGETHER_ROWS_MIN || scan->cursor.depth != 0 || scan->spares_heap ||
         !index_scan_is_of_large_table(scan)) {
         return end;

@@ -30,8 +30,14 @@ const struct loss_stamps *key_losses_watch(const struct heap *heap);
 /* Call it after the row's xmax is set, and before the change can be seen. */
 void key_losses_note(const struct heap *heap, struct row_id row);
 
+static inline const _Atomic(uint64_t) *
+stamp_of_row(const struct loss_stamps *stamps, struct row_id row)
+{
+    return &stamps->csns[row.v / LOSS_GROUP_ROWS & stamps->mask];
+}
+
 static inline struct csn
 last_key_loss(const struct loss_stamps *stamps, struct row_id row)
 {
-    return (struct csn){atomic_load(&stamps->csns[row.v / LOSS_GROUP_ROWS & stamps->mask])};
+    return (struct csn){atomic_load(stamp_of_row(stamps, row))};
 }
