@@ -47,7 +47,8 @@ find_live_rows(struct planner *pl, const struct inquiry *inquiry)
     struct object_size size = {0};
     const bool is_counted = table->view_rows == NULL && pl->cx->store != NULL &&
                             object_size(pl->cx->store, table->id, &size, NULL) == STATUS_OK;
-    const double rows = is_counted ? (double)size.live_rows + (double)MAX(size.pending_rows, 0) : 0;
+    const double rows =
+        is_counted ? (double)size.live_rows + (double)MAX(size.pending_rows, 0) : 0;
     const double least = is_counted && table->row_count == 0 ? 1.0 : ROWS_UNKNOWN;
     return (struct finding){.is_known = true, .count = rows > 0 ? rows : least};
 }
@@ -83,9 +84,9 @@ access__table_rows(struct planner *pl, const struct table_def *table)
         (table->partitioning != NULL || table->as_of != NULL || has_statistics(table))) {
         return MAX(table->row_count, 1.0);
     }
-    const struct inquiry inquiry = {
-        .find = reads_analyzed_table(pl->query) ? find_live_rows : find_assumed_rows,
-        .table = table};
+    const struct inquiry inquiry = {.find = reads_analyzed_table(pl->query) ? find_live_rows
+                                                                            : find_assumed_rows,
+                                    .table = table};
     const struct premise *premise = premises__ask(pl, &inquiry);
     return premise != NULL ? premise->finding.count : inquiry.find(pl, &inquiry).count;
 }
