@@ -207,6 +207,9 @@ drop_indexes(struct sql_session *session, const struct ast_drop *statement)
     for (unsigned i = 0; i < count; i++) {
         TRY(catalog_find_index(cx, names[i].schema, names[i].name, &all[i].table,
                                &all[i].index));
+        TRY(all[i].index == NULL ? STATUS_OK
+                                 : access_require_drop(cx, ACL_RELATION, all[i].index->id.v,
+                                                       all[i].table->schema));
     }
     for (unsigned i = 0; i < count; i++) {
         all[i].goes_with_other = has_index(all, i, all[i].index);

@@ -220,11 +220,9 @@ whole_of(const struct type *type)
 static bool
 goes_with_whole(const struct type *type, const struct drop_list *list)
 {
-    for (; whole_of(type) != type; type = whole_of(type)) {
-        for (unsigned i = 0; i < list->count; i++) {
-            if (list->oids[i] == whole_of(type)->oid) {
-                return true;
-            }
+    for (unsigned i = 0; whole_of(type) != type && i < list->count; i++) {
+        if (list->oids[i] == whole_of(type)->oid) {
+            return true;
         }
     }
     return false;
