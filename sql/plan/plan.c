@@ -162,7 +162,6 @@ plan__note_ranges(struct planner *pl)
         if (changed) {
             lock_domains(pl, range->table);
         }
-        pl->plan->claims_permanent |= locked && !object_is_temporary(range->table->id);
         plan__lock_table(pl, range->table, plan__lock_mode(pl, i));
     }
     pl->plan->range_count += query->range_count;
@@ -827,6 +826,7 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     plan__drop_dead_aggregates(pl);
     TRY(plan__drop_dead_operands(pl));
     TRY(plan__give_values(pl));
+    pl->plan->claims_permanent |= query__locks_permanent(pl->query);
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
     pl->query = query__keep_compared_rows(pl->cx->arena, pl->query);
     pl->query = without_bare_casts(pl->cx->arena, pl->query);

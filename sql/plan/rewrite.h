@@ -117,6 +117,9 @@ uint64_t expr__null_with(const struct expr *expr);
 /* ---- row_locks.c ---- */
 /* Does the query's FOR UPDATE apply to this range? */
 bool query__locks_range(const struct query *query, const struct range *range);
+/* Does a locking clause reach a relation of FROM that is not temporary? Views count, so ask
+ * before they are pulled up. */
+bool query__locks_permanent(const struct query *query);
 /* Sub-queries of FROM that were not pulled up lock their rows themselves. */
 void query__pass_locks(struct query *query);
 

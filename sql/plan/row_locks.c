@@ -13,6 +13,28 @@ query__locks_range(const struct query *query, const struct range *range)
                                        : range->kind == RANGE_SUBQUERY);
 }
 
+static bool
+locks_permanent(const struct query *query, bool is_locked_from_above)
+{
+    bool locks = false;
+    for (unsigned i = 0; !locks && i < query->range_count; i++) {
+        const struct range *range = &query->ranges[i];
+        const bool is_table = range->kind == RANGE_TABLE && !range->table->is_transition;
+        const bool is_query = range->kind == RANGE_SUBQUERY;
+        const bool is_locked = (is_locked_from_above && (is_table || is_query)) ||
+                               query__locks_range(query, range);
+        locks = (is_locked && range->table != NULL && !object_is_temporary(range->table->id)) ||
+                (is_query && locks_permanent(range->subquery, is_locked));
+    }
+    return locks;
+}
+
+bool
+query__locks_permanent(const struct query *query)
+{
+    return !query->reads_only && locks_permanent(query, false);
+}
+
 void
 query__pass_locks(struct query *query)
 {
