@@ -211,10 +211,16 @@ read_assignment_to_part(struct pl_parser *p, const struct pl_token *first,
 {
     const struct pl_token *part = p->at;
     p->at = pl__find(part, ":= =");
-    const char *place = pl__is(part, ".")
-                            ? arena_printf(p->arena, "(%s)%s", pl__text(p, first, part),
-                                           pl__text(p, part, p->at))
-                            : pl__text(p, first, p->at);
+    const char *whole = pl__text(p, first, part);
+    const bool is_numbered = *whole == '$'; /* in quotes, $1 is a name of its variable */
+    if (is_numbered) {
+        const char *number = pl__text(p, first, first + 1);
+        whole = arena_printf(p->arena, "\"%s\"%s", number, whole + strlen(number));
+    }
+    const char *place =
+        pl__is(part, ".") ? arena_printf(p->arena, "(%s)%s", whole, pl__text(p, part, p->at))
+        : is_numbered     ? arena_printf(p->arena, "%s%s", whole, pl__text(p, part, p->at))
+                          : pl__text(p, first, p->at);
     const struct slice last = p->at[-1].text;
     TRY(pl__expect(p, ":= ="));
     const int gap_size = (int)(p->at->text.data - (last.data + last.size));

@@ -195,6 +195,11 @@ DEFINE_ROWS_OF(array_set_slice, call->arg_count)
                    : v[0];
         return STATUS_OK;
     }
+    for (; box.dimensions < array.shape.dimensions; box.dimensions++) { /* these are whole */
+        const unsigned i = box.dimensions;
+        box.low[i] = array.shape.lower[i];
+        box.high[i] = box.low[i] + array.shape.sizes[i] - 1;
+    }
     struct array elements = array_open(types[1], v[1].bytes);
     return fill(call, &array, &box, &elements, NULL, out);
 }
