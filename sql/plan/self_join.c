@@ -158,8 +158,10 @@ void
 plan__merge_self_joins(struct planner *pl)
 {
     const struct query *query = pl->query;
+    /* A grouping set may have a column of one twin and lack that of the other. */
     bool may_merge = query->kind == QUERY_SELECT && query->lock.mode == 0 &&
-                     query->range_count > 1 && query->range_count <= RANGES_MAX;
+                     query->grouping_set_count == 0 && query->range_count > 1 &&
+                     query->range_count <= RANGES_MAX;
     while (may_merge) {
         may_merge = merge_any(pl);
     }

@@ -35,6 +35,8 @@ SET CONSTRAINTS ALL DEFERRED;
 UPDATE shop SET late = 1 WHERE id = 2;
 SELECT count(*) FROM shop x JOIN shop y USING (late);
 ROLLBACK;
+\echo grouping sets tell the columns of both apart
+SELECT x.a, y.a, grouping(x.a, y.a) FROM shop x JOIN shop y USING (id) WHERE id < 3 GROUP BY ROLLUP (x.a, y.a) ORDER BY 1, 2;
 \echo a plan does not outlive the key
 PREPARE pairs AS SELECT count(*) FROM shop x JOIN shop y USING (code);
 EXECUTE pairs;
