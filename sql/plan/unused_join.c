@@ -180,6 +180,21 @@ without_unused(struct planner *pl, struct from_item *item, struct uses *uses)
     return is_dropped ? *kept : join;
 }
 
+/* The query may be rewritten again, which expects each of its sub-queries in FROM. */
+static void
+forget_subqueries(struct arena *arena, struct query *query, uint64_t dropped)
+{
+    if (dropped == 0) {
+        return;
+    }
+    query->ranges = memcpy(arena_array(arena, struct range, query->range_count), query->ranges,
+                           query->range_count * sizeof(struct range));
+    for (; dropped != 0; dropped &= dropped - 1) {
+        struct range *range = &query->ranges[__builtin_ctzll(dropped)];
+        *range = range->kind == RANGE_SUBQUERY ? (struct range){.kind = RANGE_VALUES} : *range;
+    }
+}
+
 void
 plan__drop_unused_joins(struct planner *pl)
 {
@@ -200,8 +215,11 @@ plan__drop_unused_joins(struct planner *pl)
     struct query *less = arena_new(pl->cx->arena, struct query);
     *less = *query;
     less->from = arena_array(pl->cx->arena, struct from_item *, query->from_count);
+    uint64_t dropped = 0;
     for (unsigned i = query->from_count; i-- > 0;) {
         less->from[i] = without_unused(pl, query->from[i], &uses);
+        dropped |= from__mask(query->from[i]) & ~from__mask(less->from[i]);
     }
+    forget_subqueries(pl->cx->arena, less, dropped);
     pl->query = less;
 }

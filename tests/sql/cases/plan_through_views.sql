@@ -53,6 +53,8 @@ CREATE TABLE branch AS SELECT n AS id, n / 8 AS shop FROM generate_series(1, 400
 CREATE INDEX ON branch (shop);
 VACUUM ANALYZE branch;
 SELECT within(250, 'SELECT branch.shop, sum(b.cents) FROM branch JOIN sale a USING (shop) LEFT JOIN sale b ON b.id = a.id + 1 AND b.day <> branch.id WHERE branch.id % 4 > 0 GROUP BY 1 ORDER BY 1 LIMIT 5');
+\echo min() plans its table again, without the sub-query that was dropped
+SELECT min(shop.id) FROM shop LEFT JOIN (SELECT id, coalesce(id, 1) AS known FROM shop) z ON z.id = shop.id;
 DROP FUNCTION within;
 DROP VIEW ranked, placed;
 DROP TABLE shop, sale, branch;
