@@ -852,6 +852,9 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     TRY(index_sieve__plan(request, taken, rel_out));
     struct px *filter = NULL;
     TRY(scan_filter(request, &path, taken, &rel_out->layout, &node->rows, &filter));
+    if (request->outer_mask == 0 && !path.single && request->table == node->range->table) {
+        node->rows = MAX(node->rows, access__least_rows(pl, request->range_no));
+    }
     if (kind != PLAN_GIN_FETCH && !path.is_of_view) {
         node->filter = filter;
     } else if (filter != NULL) { /* it must follow the recheck, or a function */

@@ -461,6 +461,8 @@ double plan__share_before(const struct planner *pl, const struct expr *column,
 double plan__list_length(const struct planner *pl, const struct expr *expr);
 #define ARRAY_LENGTH_UNKNOWN 5.0 /* what it says of a parameter or a computed array */
 double access__table_rows(struct planner *pl, const struct table_def *table);
+/* How many of those stand for one row that the range's table really has; 0: no bound. */
+double access__least_rows(const struct planner *pl, unsigned range_no);
 /* What a row that an index finds costs more because it is not on the page of the row before. */
 double plan__scatter_cost(const struct table_def *table, double table_rows,
                           const struct index_key *first);

@@ -39,40 +39,23 @@ has_statistics(const struct table_def *table)
     return has;
 }
 
-/* inquiry_fn. A table that ANALYZE has not yet found empty may be about to be filled. */
-static struct finding
-find_live_rows(struct planner *pl, const struct inquiry *inquiry)
+/* With those of open transactions; negative if storage does not know. */
+static double
+live_rows(const struct planner *pl, const struct table_def *table)
 {
-    const struct table_def *table = inquiry->table;
     struct object_size size = {0};
     const bool is_counted = table->view_rows == NULL && pl->cx->store != NULL &&
                             object_size(pl->cx->store, table->id, &size, NULL) == STATUS_OK;
-    const double rows =
-        is_counted ? (double)size.live_rows + (double)MAX(size.pending_rows, 0) : 0;
-    const double least = is_counted && table->row_count == 0 ? 1.0 : ROWS_UNKNOWN;
-    return (struct finding){.is_known = true, .count = rows > 0 ? rows : least};
+    return is_counted ? (double)size.live_rows + (double)MAX(size.pending_rows, 0) : -1;
 }
 
 /* inquiry_fn */
 static struct finding
-find_assumed_rows(struct planner *pl, const struct inquiry *inquiry)
+find_live_rows(struct planner *pl, const struct inquiry *inquiry)
 {
-    struct finding finding = find_live_rows(pl, inquiry);
-    finding.count = MAX(finding.count, inquiry->table->row_count == 0 ? 1.0 : ROWS_UNKNOWN);
-    return finding;
-}
-
-/* A table of a few rows is never analyzed by itself. An assumed size would give its key more
- * values than the statistics of the tables that refer to it know, and make each join with them
- * seem to drop most rows. */
-static bool
-reads_analyzed_table(const struct query *query)
-{
-    bool reads = false;
-    for (unsigned i = 0; query != NULL && !reads && i < query->range_count; i++) {
-        reads = query->ranges[i].kind == RANGE_TABLE && has_statistics(query->ranges[i].table);
-    }
-    return reads;
+    const double rows = live_rows(pl, inquiry->table);
+    const double least = rows >= 0 && inquiry->table->row_count == 0 ? 1.0 : ROWS_UNKNOWN;
+    return (struct finding){.is_known = true, .count = MAX(rows, least)};
 }
 
 /* A count without statistics is from VACUUM or CREATE INDEX, or of a table that was empty. Such
@@ -84,11 +67,29 @@ access__table_rows(struct planner *pl, const struct table_def *table)
         (table->partitioning != NULL || table->as_of != NULL || has_statistics(table))) {
         return MAX(table->row_count, 1.0);
     }
-    const struct inquiry inquiry = {.find = reads_analyzed_table(pl->query) ? find_live_rows
-                                                                            : find_assumed_rows,
-                                    .table = table};
+    const struct inquiry inquiry = {.find = find_live_rows, .table = table};
     const struct premise *premise = premises__ask(pl, &inquiry);
-    return premise != NULL ? premise->finding.count : inquiry.find(pl, &inquiry).count;
+    return premise != NULL ? premise->finding.count : find_live_rows(pl, &inquiry).count;
+}
+
+/* A table of a few rows is never analyzed by itself. It keeps its assumed size, because a plan
+ * must still serve when it has grown. Without this bound, a condition on it would seem to drop
+ * nearly all rows of the analyzed tables that refer to it. */
+double
+access__least_rows(const struct planner *pl, unsigned range_no)
+{
+    const struct query *query = pl->query;
+    const struct table_def *table = query->ranges[range_no].table;
+    if (has_statistics(table)) {
+        return 0;
+    }
+    bool is_beside_statistics = false;
+    for (unsigned i = 0; !is_beside_statistics && i < query->range_count; i++) {
+        const struct range *range = &query->ranges[i];
+        is_beside_statistics = range->kind == RANGE_TABLE && has_statistics(range->table);
+    }
+    const double rows = is_beside_statistics ? live_rows(pl, table) : 0;
+    return rows >= 1 ? pl->total_rows[range_no] / rows : 0;
 }
 
 static const struct expr *
