@@ -4,23 +4,30 @@
 #include "base/wait.h"
 #include "storage/value/tuple_sized.h"
 
+void
+array_open_at(const struct type *type, struct slice bytes, struct array *array)
+{
+    const uint8_t *at = bytes.data + ARRAY_EMPTY_BYTES;
+    *array = (struct array){.element = type->element_type};
+    array->shape.dimensions = bytes.data[0];
+    array->count = array->shape.dimensions > 0;
+    for (unsigned i = 0; i < array->shape.dimensions; i++, at += ARRAY_DIMENSION_BYTES) {
+        array->shape.sizes[i] = (int32_t)get_u32(at);
+        array->shape.lower[i] = (int32_t)get_u32(at + 4);
+        array->count *= (uint32_t)array->shape.sizes[i];
+    }
+    if ((bytes.data[ARRAY_FLAGS_AT] & ARRAY_FLAG_NULLS) != 0) {
+        array->nulls = at;
+        at += (array->count + 7U) / 8U;
+    }
+    array->at = at;
+}
+
 struct array
 array_open(const struct type *type, struct slice bytes)
 {
-    struct array array = {.element = type->element_type};
-    const uint8_t *at = bytes.data + ARRAY_EMPTY_BYTES;
-    array.shape.dimensions = bytes.data[0];
-    array.count = array.shape.dimensions > 0;
-    for (unsigned i = 0; i < array.shape.dimensions; i++, at += ARRAY_DIMENSION_BYTES) {
-        array.shape.sizes[i] = (int32_t)get_u32(at);
-        array.shape.lower[i] = (int32_t)get_u32(at + 4);
-        array.count *= (uint32_t)array.shape.sizes[i];
-    }
-    if ((bytes.data[ARRAY_FLAGS_AT] & ARRAY_FLAG_NULLS) != 0) {
-        array.nulls = at;
-        at += (array.count + 7U) / 8U;
-    }
-    array.at = at;
+    struct array array;
+    array_open_at(type, bytes, &array);
     return array;
 }
 

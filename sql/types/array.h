@@ -43,6 +43,8 @@ array_is_handle(struct slice bytes)
 
 /* `type`: of the array. Bytes are borrowed, by the values too. */
 struct array array_open(const struct type *type, struct slice bytes);
+/* The same for inner loops. A copy of fields that were just written stalls the processor. */
+void array_open_at(const struct type *type, struct slice bytes, struct array *array);
 /* The next element; false at the end. */
 bool array_next(struct array *array, struct value *value_out);
 /* Goes to an element from 0. */

@@ -164,9 +164,17 @@ take_array(const struct array_edit *edit, struct array_run *run)
 static bool
 make_run(const struct array_edit *edit, const struct array *array, struct array_run *run)
 {
-    *run =
-        (struct array_run){.shape = array->shape,
-                           .position = edit->kind == ARRAY_PREPEND_ELEMENT ? 0 : array->count};
+    /* To clear the whole run would take as long as the rest of an edit. */
+    run->shape = (struct array_shape){.dimensions = array->shape.dimensions};
+    run->position = edit->kind == ARRAY_PREPEND_ELEMENT ? 0 : array->count;
+    run->replaces = false;
+    run->gap_before = run->count = run->gap_after = 0;
+    run->nulls = NULL;
+    run->prefix = run->bytes = (struct slice){0};
+    for (unsigned i = 0; i < array->shape.dimensions; i++) { /* see array_open_at() */
+        run->shape.sizes[i] = array->shape.sizes[i];
+        run->shape.lower[i] = array->shape.lower[i];
+    }
     if (array->count == 0) {
         return false;
     }
@@ -253,8 +261,9 @@ bool
 array_edit_in_place(const struct array_edit *edit, struct buf *bytes,
                     struct array_offsets *offsets, size_t room)
 {
-    struct array array = array_open(edit->type, buf_slice(bytes));
+    struct array array;
     struct array_run run;
+    array_open_at(edit->type, buf_slice(bytes), &array);
     if (!array_run_make(edit, &array, &run)) {
         return false;
     }
