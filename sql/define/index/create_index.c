@@ -2,6 +2,7 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/objects/collation.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/views/system_attributes.h"
 #include "sql/define/common.h"
@@ -192,6 +193,7 @@ use_member_class(struct index_maker *m, const struct ast_index_column *ast,
     if (ast->class_schema != NULL) {
         uint32_t schema;
         TRY(securable_find(cx, ACL_SCHEMA, ast->class_schema, &schema));
+        TRY(access_require(cx, ACL_SCHEMA, schema, RIGHT_USAGE));
         is_found = schema == installed->schema;
     } else if (ast->operator_class != NULL) {
         TRY(operator_class_is_visible(cx, class, &is_found));
@@ -237,6 +239,25 @@ add_column(struct index_maker *m, unsigned no)
                          "column \"%s\" has pseudo-type %s", m->names[no], type->sql_name);
     }
     m->index.class_names[no] = ast->operator_class;
+    return STATUS_OK;
+}
+
+enum status
+ddl__check_index_copy(struct sql_context *cx, const struct table_def *table,
+                      const struct index_def *index)
+{
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        const uint16_t column_no = index->storage.columns[i].column_no;
+        const struct type *type =
+            column_no == COLUMN_COMPUTED ? index->computed[i] : table->columns[column_no].type;
+        const struct collation *collation = NULL;
+        if (collation_is_of_user(index->collations[i]) && type != NULL &&
+            index->collations[i] != type_collation(type)) {
+            TRY(catalog_collation_by_oid(cx, index->collations[i], &collation));
+        }
+        TRY(collation != NULL ? access_require(cx, ACL_SCHEMA, collation->schema, RIGHT_USAGE)
+                              : STATUS_OK);
+    }
     return STATUS_OK;
 }
 

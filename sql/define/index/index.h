@@ -10,6 +10,7 @@
 struct arena;
 struct ast_create_index;
 struct index_column;
+struct index_def;
 struct index_exprs;
 struct sql_context;
 struct sql_session;
@@ -20,6 +21,11 @@ struct table_def;
 const char *ddl__column_names(struct arena *arena, const struct table_def *table,
                               const struct index_column *columns, unsigned count);
 MUST_CHECK enum status ddl__check_key_size(struct sql_context *cx, unsigned count);
+/* For LIKE and new partitions. As in PostgreSQL, the copy of an index needs USAGE on the schema
+ * of each key's collation, unless the type of the key has that collation. */
+MUST_CHECK enum status ddl__check_index_copy(struct sql_context *cx,
+                                             const struct table_def *table,
+                                             const struct index_def *index);
 MUST_CHECK enum status ddl__create_index(struct sql_session *session,
                                          const struct ast_create_index *statement,
                                          struct sql_sink *sink);

@@ -318,6 +318,7 @@ add_index(struct heir *h, const struct index_def *wanted)
     struct sql_context *cx = session_context(h->session);
     struct ast_statement *statement;
     const char *text, *tablespace = NULL;
+    TRY(h->is_new ? ddl__check_index_copy(cx, h->parent, wanted) : STATUS_OK);
     TRY(ddl__inherit_tablespace(cx, wanted->storage.tablespace, &tablespace));
     if (tablespace == NULL && !h->is_new) { /* default_tablespace is for new partitions */
         TRY(ddl__name_tablespace(cx, wanted->storage.tablespace, &tablespace));

@@ -350,6 +350,7 @@ ddl__finish_likes(struct sql_session *session, const struct ast_create_table *st
         TRY(catalog_table_by_id(cx, table, &made));
         const struct ast_relation to = {.schema = made->schema_name, .name = made->name};
         for (unsigned k = 0; like->indexes && k < from->index_count; k++) {
+            TRY(ddl__check_index_copy(cx, from, &from->indexes[k]));
             if (from->indexes[k].constraint == CONSTRAINT_NONE) {
                 TRY(copy_index(session, from, &from->indexes[k], &to, sink));
             }
