@@ -130,7 +130,7 @@ find_arm(struct planner *pl, const struct expr *choice, struct value *value_out)
 {
     unsigned no = 0;
     for (struct value holds; no + 1 < choice->arg_count; no += 2) {
-        if (choice->op.has_operand || !find_value(pl, choice->args[no], &holds)) {
+        if (!find_value(pl, choice->args[no], &holds)) {
             return false;
         }
         if (!holds.is_null && holds.b) {

@@ -23,7 +23,7 @@ rules_out(const struct search *search, const struct expr *expr, unsigned by, uns
     const struct expr *operand = expr->args[by];
     switch (expr->kind) {
     case EXPR_CASE:
-        return !expr->op.has_operand && by % 2 == 0 && by < no &&
+        return by % 2 == 0 && by < no &&
                plan__always_passes(pl, operand, no == by + 1 ? EXPR_IS_NOT_TRUE : EXPR_IS_TRUE);
     case EXPR_COALESCE:
         return by < no && plan__always_passes(pl, operand, EXPR_IS_NOT_NULL);
@@ -92,6 +92,9 @@ drop_dead(void *arg, const struct expr *expr, unsigned depth)
             result =
                 expr__with_arg(arena, expr, result, i, expr__null_like(arena, expr->args[i]));
         }
+    }
+    if (result != expr && expr->kind == EXPR_CASE) {
+        result->op.has_operand = false; /* it was a constant, and a NULL does not compare it */
     }
     return result == expr
                ? NULL
