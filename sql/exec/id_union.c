@@ -45,6 +45,27 @@ id_union_restart(struct node *node)
     ids->last_id = 0;
 }
 
+/* A guard that fails lets its scan run. The filter raises the error again if a row gets as far
+ * as that term. */
+static enum status
+check_guard(struct node *node, const struct px *guard, bool *passes_out)
+{
+    struct value holds;
+    *passes_out = true;
+    if (guard == NULL) {
+        return STATUS_OK;
+    }
+    scratch__reset(&node->scratch);
+    const enum status status = px__value(node->ex, guard, &node->scratch.arena, &holds);
+    if (status == STATUS_OK) {
+        *passes_out = !holds.is_null && holds.b;
+    } else if (exec__may_repeat(node->ex, NULL, 0)) {
+        diag_clear(node->ex->cx->diag);
+        return STATUS_OK;
+    }
+    return status;
+}
+
 static enum status
 add_member(struct id_union_node *ids, const struct plan_node *plan)
 {
@@ -81,7 +102,9 @@ id_union_next(struct node *node, struct batch **batch_out)
     if (!ids->is_sorted) {
         const struct plan_append *members = node->plan->scan.append;
         for (unsigned i = 0; i < members->count; i++) {
-            TRY(add_member(ids, members->scans[i]));
+            bool passes;
+            TRY(check_guard(node, members->guards[i], &passes));
+            TRY(passes ? add_member(ids, members->scans[i]) : STATUS_OK);
         }
         TRY(row_sorter__finish(&ids->sorter));
         ids->is_sorted = true;

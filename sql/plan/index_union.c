@@ -4,7 +4,12 @@
  *   WHERE sender = 77 OR receiver = 77
  *   WHERE (basket, place) IN ((77, 0), (84, 1))
  *   WHERE name LIKE ANY (ARRAY['%oak%', '%elm%'])
+ *
+ * The terms of an arm that read no row of the table guard its scan, and so its bounds:
+ *
+ *   WHERE a = 1 OR ($1 <> 0 AND b = 10 / $1)
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/inline_calls.h"
 #include "sql/plan/access.h"
 #include "sql/plan/prune.h"
 #include "sql/plan/rewrite.h"
@@ -91,6 +96,32 @@ take_arm(struct arm *arm, const struct scan_request *request, const struct expr 
     arm->request.count = arm->conds.count;
 }
 
+/* The executor computes a guard ahead, and cannot take back the error of a routine. */
+static bool
+is_guard(const struct scan_request *request, const struct conjunct *term)
+{
+    return (term->mask & ~request->outer_mask) == 0 && !expr__has_query_inside(term->expr) &&
+           !expr_calls_user_function(term->expr);
+}
+
+/* *guard_out is NULL if the arm has none. */
+static enum status
+plan_guard(const struct arm *arm, struct px **guard_out)
+{
+    struct planner *pl = arm->request.pl;
+    const struct expr **terms =
+        arena_array(pl->cx->arena, const struct expr *, arm->term_count);
+    unsigned count = 0;
+    for (unsigned i = 0; i < arm->term_count; i++) {
+        if (is_guard(&arm->request, &arm->conds.list[i])) {
+            terms[count++] = arm->conds.list[i].expr;
+        }
+    }
+    TRY(plan__conjunction(pl, terms, count, &(struct layout){0}, guard_out));
+    *guard_out = *guard_out != NULL && px_needs_pacing(*guard_out) ? NULL : *guard_out;
+    return STATUS_OK;
+}
+
 /* Conditions with an index each, one of which is true wherever the OR is. */
 struct searches {
     unsigned count, capacity;
@@ -116,6 +147,24 @@ add_search(struct arena *arena, struct searches *found, const struct expr *terms
 static bool find_searches(const struct scan_request *request, const struct expr *either,
                           struct searches *found);
 
+/* Puts the guards among the first `count` terms in front of `search`. */
+static const struct expr *
+with_guards(const struct scan_request *request, const struct conjuncts *terms, unsigned count,
+            const struct expr *search)
+{
+    struct arena *arena = request->pl->cx->arena;
+    struct expr *all = arena_new(arena, struct expr);
+    *all = (struct expr){.kind = EXPR_AND, .type = TYPE_BOOL, .typmod = -1};
+    all->args = arena_array(arena, struct expr *, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        if (is_guard(request, &terms->list[i])) {
+            all->args[all->arg_count++] = (struct expr *)terms->list[i].expr;
+        }
+    }
+    all->args[all->arg_count++] = (struct expr *)search;
+    return all;
+}
+
 /* An arm without an index may have a term that is an OR again. Its rows are among those. */
 static bool
 find_inner_searches(const struct scan_request *request, const struct conjuncts *terms,
@@ -125,6 +174,9 @@ find_inner_searches(const struct scan_request *request, const struct conjuncts *
     for (unsigned i = 0; i < count; i++) {
         if (has_arms(terms->list[i].expr) &&
             find_searches(request, terms->list[i].expr, found)) {
+            for (unsigned k = before.count; k < found->count; k++) {
+                found->list[k] = with_guards(request, terms, count, found->list[k]);
+            }
             found->is_exact = false;
             return true;
         }
@@ -200,6 +252,7 @@ index_union__plan(const struct scan_request *request, const struct conjunct *eit
     struct plan_append *members = ids->scan.append = arena_new(arena, struct plan_append);
     struct arm arm = {0};
     members->scans = arena_array(arena, struct plan_node *, found.count);
+    members->guards = arena_array(arena, struct px *, found.count);
     ids->rows = rel->node->rows;
     give_ids_only(pl, ids);
     *is_exact_out = found.is_exact;
@@ -209,6 +262,7 @@ index_union__plan(const struct scan_request *request, const struct conjunct *eit
         struct rel scan = {.loop = rel->loop}; /* all scans share the parameters of a loop */
         TRY(access__search(&arm.request, taken, &scan));
         rel->loop = scan.loop;
+        TRY(plan_guard(&arm, &members->guards[i]));
         const bool is_gin = scan.node->kind == PLAN_GIN_FETCH;
         for (unsigned k = 0; k < arm.term_count; k++) {
             *is_exact_out &= taken[k] && !is_gin;

@@ -36,6 +36,7 @@ struct plan_append {
     struct plan_node **scans; /* each gives the columns of the APPEND */
     bool backward;            /* the last scan runs first */
     const struct prune_level *levels;
+    struct px **guards; /* ID_UNION: a scan is left out unless its guard is true; NULL: none */
 };
 
 struct pruner {
