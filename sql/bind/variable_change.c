@@ -72,42 +72,48 @@ without_relabeling(struct expr *expr)
     return expr;
 }
 
-/* A constraint may refuse the new value, and then the old one must still be there. */
-static enum status
-takes_any_result(struct sql_context *cx, const struct type *type, struct expr *call,
-                 bool *takes_out)
-{
-    struct expr *converted = NULL;
-    TRY(type != call->type && type_without_domain(type) == call->type
-            ? bind_variable_conversion(cx, call, type, -1, &converted)
-            : STATUS_OK);
-    *takes_out =
-        type == call->type || (converted != NULL && without_relabeling(converted) == call);
-    return STATUS_OK;
-}
-
-enum status
-bind_as_change(struct sql_context *cx, struct query *query, unsigned param_no)
+/* Returns the use of parameter `param_no` that the value of `query` is a change of, or NULL. */
+static const struct expr *
+changed_variable(const struct query *query, unsigned param_no)
 {
     if (!is_expression(query) || query->target_count != 1) {
-        return STATUS_OK;
+        return NULL;
     }
-    const struct target whole = query->targets[0];
-    struct expr *call = without_relabeling(whole.expr);
+    const struct expr *call = without_relabeling(query->targets[0].expr);
     const enum variable_change change = change_of(call);
     const struct expr *variable =
         change == CHANGE_NONE
             ? NULL
             : without_relabeling(call->args[variable_change_argument(change, call, 0)]);
-    if (variable == NULL || variable->kind != EXPR_PARAM || variable->param_no != param_no ||
-        (call != whole.expr && whole.expr->type != variable->type)) {
+    return variable != NULL && variable->kind == EXPR_PARAM && variable->param_no == param_no
+               ? variable
+               : NULL;
+}
+
+enum status
+bind_domain_of_change(struct sql_context *cx, struct query *query, unsigned param_no)
+{
+    const struct expr *variable = changed_variable(query, param_no);
+    if (variable == NULL) {
         return STATUS_OK;
     }
-    bool takes;
-    TRY(takes_any_result(cx, variable->type, call, &takes));
-    if (!takes) {
-        return STATUS_OK;
+    struct expr **value = &query->targets[0].expr;
+    return (*value)->type != variable->type &&
+                   (*value)->type == type_without_domain(variable->type)
+               ? bind_variable_conversion(cx, *value, variable->type, -1, value)
+               : STATUS_OK;
+}
+
+void
+bind_as_change(struct sql_context *cx, struct query *query, unsigned param_no)
+{
+    const struct expr *variable = changed_variable(query, param_no);
+    if (variable == NULL || query->targets[0].expr->type != variable->type) {
+        return;
     }
+    const struct target whole = query->targets[0];
+    struct expr *call = without_relabeling(whole.expr);
+    const enum variable_change change = change_of(call);
     query->target_count = call->arg_count;
     query->targets = arena_array(cx->arena, struct target, call->arg_count);
     for (unsigned i = 1; i < call->arg_count; i++) {
@@ -116,7 +122,6 @@ bind_as_change(struct sql_context *cx, struct query *query, unsigned param_no)
     }
     query->targets[call->arg_count - 1] =
         (struct target){.expr = call, .name = whole.name, .junk = true};
-    return STATUS_OK;
 }
 
 enum variable_change

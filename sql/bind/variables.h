@@ -97,11 +97,14 @@ enum variable_change {
     CHANGE_APPENDS_ARRAY,    /* a := a || array, or array_cat() */
     CHANGE_SETS_ELEMENT,     /* a[subscript].. := element */
 };
+/* If `query` computes such a value for parameter `param_no`, it gets the cast to the domain of
+ * that parameter. The constraints are thus bound once, and again whenever the plan is. */
+MUST_CHECK enum status bind_domain_of_change(struct sql_context *cx, struct query *query,
+                                             unsigned param_no);
 /* If `query` computes such a value for parameter `param_no`, which is of no domain with a
  * constraint, its columns become the other arguments, and the call becomes a last target that
  * is not computed. Its value may still need the cast to the variable's type. */
-MUST_CHECK enum status bind_as_change(struct sql_context *cx, struct query *query,
-                                      unsigned param_no);
+void bind_as_change(struct sql_context *cx, struct query *query, unsigned param_no);
 /* The place in the call of the variable (`n` 0), or of column `n` - 1. */
 unsigned variable_change_argument(enum variable_change change, const struct expr *call,
                                   unsigned n);

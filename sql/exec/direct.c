@@ -16,6 +16,18 @@ has_fixed_text(const struct type *type)
     return type_is_integer(type) || type == TYPE_TEXT || type == TYPE_NUMERIC;
 }
 
+static bool is_pure(const struct px *px);
+
+static bool
+is_pure_domain(const struct px_domain *domain)
+{
+    bool is = true;
+    for (unsigned i = 0; is && i < domain->count; i++) {
+        is = is_pure(domain->conditions[i]);
+    }
+    return is;
+}
+
 static bool
 is_pure_cast(const struct px *px)
 {
@@ -24,6 +36,8 @@ is_pure_cast(const struct px *px)
         return true;
     case CAST_FUNC:
         return is_pure_function(px->cast.func);
+    case CAST_DOMAIN:
+        return is_pure_domain(px->domain);
     case CAST_TEXT:
         return has_fixed_text(px->type) && has_fixed_text(px->args[0]->type);
     default:

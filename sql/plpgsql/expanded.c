@@ -122,22 +122,6 @@ pl__proposing_call(const struct pl_frame *f, const struct query *query, unsigned
                : NULL;
 }
 
-enum status
-pl__check_proposal(struct pl_frame *f, const struct pl_variable *variable,
-                   struct typed_value proposal, bool *is_checked_out)
-{
-    *is_checked_out = proposal.type == variable->declared.type;
-    if (*is_checked_out || proposal.type != type_without_domain(variable->declared.type)) {
-        return STATUS_OK;
-    }
-    struct sql_context cx = *f->cx;
-    struct expr *cast;
-    cx.arena = &f->scratch;
-    TRY(bind_variable_cast(&cx, proposal.type, &proposal.value, &variable->declared, &cast));
-    *is_checked_out = checks_only_parts(cast);
-    return *is_checked_out ? expr_evaluate(&cx, cast, &proposal.value) : STATUS_OK;
-}
-
 static bool
 reads_whole(const struct pl_frame *f, const struct compiled *compiled, unsigned no)
 {

@@ -121,10 +121,6 @@ void pl__note_assignment(struct pl_frame *f, const struct pl_statement *s);
 /* The call by which an assignment can make a proposal for its variable, or NULL. */
 const struct expr *pl__proposing_call(const struct pl_frame *f, const struct query *query,
                                       unsigned no);
-/* Checks the constraints that are left to the assignment, if they can read a handle. */
-MUST_CHECK enum status pl__check_proposal(struct pl_frame *f,
-                                          const struct pl_variable *variable,
-                                          struct typed_value proposal, bool *is_checked_out);
 size_t pl__expanded_memory_max(const struct pl_frame *f, unsigned no);
 /* One of these is due before a value is read other than by a plan. */
 void pl__flatten(const struct pl_frame *f, unsigned no);

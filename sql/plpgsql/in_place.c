@@ -147,9 +147,8 @@ pl__take_proposal(struct pl_frame *f, const struct pl_variable *variable,
     const enum variable_change change =
         call->arg_count > 2 ? CHANGE_SETS_ELEMENT : CHANGE_APPENDS_ELEMENT;
     struct value operands[PL_OPERANDS_MAX];
-    bool is_checked;
+    const bool is_checked = value_io->type == variable->declared.type;
     array_handle_operands(value_io->value.bytes, operands);
-    TRY(pl__check_proposal(f, variable, *value_io, &is_checked));
     if (is_checked && change_bytes(f, variable, change, call, operands)) {
         value_io->type = NULL;
         return STATUS_OK;

@@ -336,9 +336,11 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     } else if (compiled->ast->kind == AST_EXPLAIN) {
         unit->query->is_cursor = compiled->ast->explain.statement->kind == AST_DECLARE;
     }
+    const unsigned assigned = params->variables != NULL ? params->variables->assigned_param : 0;
+    TRY(assigned != 0 ? bind_domain_of_change(cx, unit->query, assigned) : STATUS_OK);
     TRY(query_authorize(cx, unit->query));
-    if (params->variables != NULL && params->variables->assigned_param != 0) {
-        TRY(bind_as_change(cx, unit->query, params->variables->assigned_param));
+    if (assigned != 0) {
+        bind_as_change(cx, unit->query, assigned);
     }
     return STATUS_OK;
 }
