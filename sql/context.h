@@ -106,13 +106,14 @@ struct sql_context {
     const struct value *params; /* $1 .. ; values of a bound portal */
     const struct type *const *param_types;
     unsigned param_count;
-    struct variable_bytes *variables;  /* of the routine that runs the statement; or NULL */
-    const char *database;              /* the name of the session's */
-    uint32_t database_id;              /* whose definitions it reads and writes */
-    enum database_encoding encoding;   /* of that database */
-    bool knows_ascii_only;             /* only ASCII has letters there, as in LC_CTYPE "C" */
-    bool shows_for_parser;             /* see sql_context_of_reread_text() */
-    bool shows_as_0_6_0;               /* see sql_context_of_compared_text() */
+    struct variable_bytes *variables; /* of the routine that runs the statement; or NULL */
+    const char *database;             /* the name of the session's */
+    uint32_t database_id;             /* whose definitions it reads and writes */
+    enum database_encoding encoding;  /* of that database */
+    bool knows_ascii_only;            /* only ASCII has letters there, as in LC_CTYPE "C" */
+    bool shows_for_parser;            /* see sql_context_of_reread_text() */
+    bool shows_all_args; /* calls are shown as a plan has them: by position, with defaults */
+    bool shows_as_0_6_0; /* see sql_context_of_compared_text() */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */

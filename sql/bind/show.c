@@ -134,10 +134,8 @@ mention_named(struct shower *s, const struct expr *constant)
     }
 }
 
-/* `label`: the type that it is marked with, where its text does not tell; TYPE_INVALID:
- * none. */
-static enum status
-show_constant(struct shower *s, const struct expr *expr, const struct type *label)
+enum status
+show__constant(struct shower *s, const struct expr *expr, const struct type *label)
 {
     if (expr->is_own_tableoid) {
         buf_append_text(s->out, "tableoid");
@@ -183,7 +181,7 @@ label_of(const struct shower *s, const struct expr *constant)
 enum status
 show__typed_constant(struct shower *s, const struct expr *expr)
 {
-    TRY(show_constant(s, expr, TYPE_INVALID));
+    TRY(show__constant(s, expr, TYPE_INVALID));
     TRY(append_type(s, expr->type, expr->typmod));
     return STATUS_OK;
 }
@@ -192,7 +190,7 @@ enum status
 constant_show_bare(struct sql_context *cx, const struct expr *constant, struct buf *out)
 {
     struct shower s = {.cx = cx, .form = EXPR_TEXT_PLAIN, .out = out};
-    return show_constant(&s, constant, TYPE_INVALID);
+    return show__constant(&s, constant, TYPE_INVALID);
 }
 
 /* ---- parentheses ---- */
@@ -448,7 +446,7 @@ show_user_call(struct shower *s, const struct expr *expr)
     TRY(show__routine(s, own != NULL ? own->func.oid : expr->args[0]->constant.u32,
                       expr->op.user_call));
     buf_append_text(s->out, "(");
-    const struct user_call *call = expr->op.user_call;
+    const struct user_call *call = s->cx->shows_all_args ? NULL : expr->op.user_call;
     if (call == NULL) { /* EXPLAIN shows all arguments by position */
         TRY(show__list(s, expr->args + 1, expr->arg_count - 1));
     }
@@ -556,7 +554,7 @@ show_cast(struct shower *s, const struct expr *expr, bool implicit_too)
         return show__inside(s, arg, false, expr);
     }
     if (arg->kind == EXPR_CONST && arg->type == expr->type && arg->typmod < 0) {
-        TRY(show_constant(s, arg, TYPE_INVALID));
+        TRY(show__constant(s, arg, TYPE_INVALID));
     } else {
         show__open(s);
         TRY(show__inside(s, arg, false, expr));
@@ -617,7 +615,7 @@ show_element(struct shower *s, const struct expr *element, const struct type *ty
         element = element->args[0];
     }
     if (element->kind == EXPR_CONST) {
-        return show_constant(s, element, type);
+        return show__constant(s, element, type);
     }
     if (element->type == type) {
         return show__expr(s, element, true);
@@ -889,7 +887,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     }
     switch (expr->kind) {
     case EXPR_CONST:
-        return show_constant(s, expr, label_of(s, expr));
+        return show__constant(s, expr, label_of(s, expr));
     case EXPR_COLUMN:
         return show_column(s, expr);
     case EXPR_FUNC:

@@ -180,6 +180,10 @@ void show__parameter(struct shower *s, const struct expr *expr);
 /* ---- show_operands.c ---- */
 MUST_CHECK enum status show__user_cast(struct shower *s, const struct expr *expr,
                                        bool implicit_too);
+/* `label`: the type that it is marked with, where its text does not tell; TYPE_INVALID:
+ * none. */
+MUST_CHECK enum status show__constant(struct shower *s, const struct expr *expr,
+                                      const struct type *label);
 MUST_CHECK enum status show__arguments(struct shower *s, const struct expr *call);
 /* With its schema if it has a rival. */
 MUST_CHECK enum status show__builtin_name(struct shower *s, const struct func *func,

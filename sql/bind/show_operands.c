@@ -2,7 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/show_internal.h"
+#include "sql/catalog/views/shown_columns.h"
 #include "sql/func/user_function.h"
+
+#define ACLEXPLODE_OID 1689U
 
 enum status
 show__arguments(struct shower *s, const struct expr *call)
@@ -50,13 +53,51 @@ show__builtin_name(struct shower *s, const struct func *func, struct expr *const
     return STATUS_OK;
 }
 
+static bool
+is_cast_from(const struct expr *expr, const struct type *type)
+{
+    return expr->kind == EXPR_CAST && type_without_domain(expr->args[0]->type) == type;
+}
+
+/* Shows the argument of aclexplode(), which takes text[] here, as the aclitem[] that it is in
+ * PostgreSQL. Texts that never were such items stay as they are. */
+static enum status
+show_acl(struct shower *s, const struct expr *texts)
+{
+    if (texts->kind == EXPR_CONST) {
+        return show__constant(s, texts, TYPE_ACLITEM_ARRAY);
+    }
+    if (texts->kind != EXPR_ARRAY) {
+        return show__expr(s, is_cast_from(texts, TYPE_ACLITEM_ARRAY) ? texts->args[0] : texts,
+                          true);
+    }
+    struct expr items = *texts;
+    items.type = TYPE_ACLITEM_ARRAY;
+    items.args = arena_array(s->cx->arena, struct expr *, texts->arg_count + 1);
+    for (unsigned i = 0; i < texts->arg_count; i++) {
+        if (!is_cast_from(texts->args[i], TYPE_ACLITEM)) {
+            return show__expr(s, texts, true);
+        }
+        items.args[i] = texts->args[i]->args[0];
+    }
+    return show__expr(s, &items, true);
+}
+
 /* Plans and texts that are compared have all arguments. */
 enum status
 show__builtin_call(struct shower *s, const struct func *func, const struct expr *call)
 {
     const struct written_args *written = &call->op.written;
-    if (!written->are_rearranged || show__is_of_plan(s) || s->cx->shows_as_0_6_0 ||
-        !show__is_as_written(s)) {
+    if (func->oid == ACLEXPLODE_OID && s->form != EXPR_TEXT_STORED &&
+        shown_acls_are_typed(s->cx)) {
+        TRY(show__builtin_name(s, func, NULL, 0));
+        buf_append_text(s->out, written->are_rearranged ? "(acl => " : "(");
+        TRY(show_acl(s, call->args[0]));
+        buf_append_text(s->out, ")");
+        return STATUS_OK;
+    }
+    if (!written->are_rearranged || show__is_of_plan(s) || s->cx->shows_all_args ||
+        s->cx->shows_as_0_6_0 || !show__is_as_written(s)) {
         TRY(show__builtin_name(s, func, call->args, call->arg_count));
         return show__arguments(s, call);
     }

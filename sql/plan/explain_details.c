@@ -81,9 +81,11 @@ index_key(struct explainer *e, const struct plan_node *node, unsigned no)
                                node->scan.table->columns[column_no].name, e->options->verbose);
     }
     struct buf text = BUF_EMPTY;
+    struct sql_context cx = *e->cx;
+    cx.shows_all_args = true;
     if (e->status == STATUS_OK) {
         e->status =
-            catalog_index_column(e->cx, node->scan.table, node->scan.index, no, false, &text);
+            catalog_index_column(&cx, node->scan.table, node->scan.index, no, false, &text);
     }
     /* A definition has one more pair of parentheses around all but calls. */
     size_t cut = text.size > 2 && text.data[0] == '(';
