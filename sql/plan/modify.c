@@ -410,6 +410,17 @@ given_columns(struct arena *arena, const struct query *query, bool by_updates)
     return is_given;
 }
 
+/* All changes do, but for a MERGE that has only DO NOTHING. */
+static bool
+may_write(const struct query *query)
+{
+    bool may = query->kind != QUERY_MERGE;
+    for (unsigned i = 0; !may && i < query->action_count; i++) {
+        may = query->actions[i].kind != QUERY_SELECT;
+    }
+    return may;
+}
+
 enum status
 plan__modify(struct planner *pl, struct plan_node **node_out)
 {
@@ -432,7 +443,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {
         plan__lock_table(pl, view->def, TABLE_LOCK_ROW_EXCLUSIVE);
     }
-    pl->plan->claims_permanent |= !object_is_temporary(query->table->id);
+    pl->plan->claims_permanent |= !object_is_temporary(query->table->id) && may_write(query);
     TRY(lock_target(pl, query->table, query->kind != QUERY_DELETE));
     TRY(plan_checks(pl, node));
     TRY(query->kind == QUERY_INSERT ? plan_insert(pl, node) : plan_over_found_rows(pl, node));
