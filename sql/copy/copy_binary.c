@@ -110,10 +110,15 @@ read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *
     const struct column_def *column = &copy->table->columns[no];
     struct diag *diag = copy->cx->diag;
     TRY(memory_check_room(bytes.size, diag));
-    const struct binary_source source = {
-        copy->types[no], type_base_typmod(column->type, column->typmod),
-        arena_copy(&copy->line_arena, bytes), copy->options.map};
-    TRY(value_receive(&source, &copy->line_arena, value_out, diag));
+    struct binary_source source = {copy->types[no],
+                                   type_base_typmod(column->type, column->typmod),
+                                   arena_copy(&copy->line_arena, bytes), copy->options.map};
+    enum status status = value_receive(&source, &copy->line_arena, value_out, diag);
+    if (copy__retry_with_newest(copy, no, status)) {
+        source.type = copy->newest_types[no];
+        status = value_receive(&source, &copy->line_arena, value_out, diag);
+    }
+    TRY(status);
     return column->typmod < 0 ? STATUS_OK
                               : value_apply_typmod(column->type, column->typmod, false,
                                                    value_out, &copy->line_arena, diag);

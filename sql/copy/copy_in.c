@@ -131,8 +131,10 @@ copy__init(struct copy_in *copy, struct sql_context *cx, const struct table_def 
     mark_columns(copy, &options->force_null, copy->null_if_quoted);
     copy->values = arena_array(cx->arena, struct value, table->column_count + 1);
     copy->types = arena_array(cx->arena, const struct type *, table->column_count + 1);
+    copy->newest_types = arena_array(cx->arena, const struct type *, table->column_count + 1);
     for (unsigned i = 0; i < count; i++) {
-        copy->types[columns[i]] = type_without_domain(table->columns[columns[i]].type);
+        copy->types[columns[i]] = copy->newest_types[columns[i]] =
+            type_without_domain(table->columns[columns[i]].type);
     }
 }
 
@@ -327,6 +329,17 @@ read_field(struct copy_in *copy, const uint8_t **at, const uint8_t *end, bool *i
                                             : read_text_field(copy, at, end, is_null_out);
 }
 
+bool
+copy__retry_with_newest(struct copy_in *copy, unsigned no, enum status status)
+{
+    if (status == STATUS_OK || copy->newest_types[no] == copy->types[no] ||
+        strcmp(copy->cx->diag->sqlstate, SQLSTATE_INVALID_TEXT_REPRESENTATION) != 0) {
+        return false;
+    }
+    diag_clear(copy->cx->diag);
+    return true;
+}
+
 static enum status
 read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice text,
            struct value *value_out)
@@ -340,6 +353,10 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
     struct value_source source = {copy->types[no],
                                   type_base_typmod(column->type, column->typmod), text};
     enum status status = value_read(copy->cx, &source, &copy->line_arena, value_out, diag);
+    if (copy__retry_with_newest(copy, no, status)) {
+        source.type = copy->newest_types[no];
+        status = value_read(copy->cx, &source, &copy->line_arena, value_out, diag);
+    }
     if (status == STATUS_OK && column->typmod >= 0) {
         status = value_apply_typmod(column->type, column->typmod, false, value_out,
                                     &copy->line_arena, diag);
@@ -799,7 +816,7 @@ copy__parse(struct copy_in *copy, struct slice data)
     return copy->options.map != NULL ? take_characters(copy, data) : take_text(copy, data);
 }
 
-/* The client may send a label of an enum that was committed while it was silent. */
+/* The client may send a label of an enum that was added or renamed while it was silent. */
 static enum status
 renew_types(struct copy_in *copy)
 {
@@ -810,10 +827,16 @@ renew_types(struct copy_in *copy)
     }
     copy->types_csn = csn;
     cx.present = runs_present_catalog(cx.session);
+    catalog_show_types(cx.present);
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < copy->column_count; i++) {
-        const struct type **type = &copy->types[copy->columns[i]];
-        status = type_can_be_altered(*type) ? catalog_renew_type(&cx, type) : STATUS_OK;
+        const unsigned no = copy->columns[i];
+        const struct type *now = copy->types[no];
+        status = type_can_be_altered(now) ? catalog_renew_type(&cx, &now) : STATUS_OK;
+        if (type_is_relabeled(copy->types[no], now)) {
+            copy->newest_types[no] = now;
+            copy->types[no] = copy->line_no == 0 ? now : copy->types[no];
+        }
     }
     catalog_unref(cx.present);
     return status;
