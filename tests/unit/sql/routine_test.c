@@ -1,6 +1,9 @@
 /* routine_test.c: what routines refuse, and their limits. tests/sql has what they answer.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "sql/plpgsql/program.h"
+#include "sql/session/routine/routine.h"
+#include "sql/session/session_state.h"
 #include "tests/unit/sql/cases.h"
 
 #include <stdio.h>
@@ -99,6 +102,25 @@ loop__many_rounds__memory_stays_small(void **state)
     UNUSED(memory_swap_account(NULL));
     memory_account_close(account);
     assert_string_equal(answer, "DO\n");
+}
+
+/* Goal: the constraint is bound with the plan, and so not for each element. */
+static void
+append__domain_with_constraint__is_one_direct_plan(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(
+        &f->a,
+        "CREATE DOMAIN few AS int[] CHECK (cardinality(VALUE) < 9);"
+        "CREATE FUNCTION add(INOUT a few) LANGUAGE plpgsql AS 'BEGIN a := a || 1; END'",
+        NULL);
+    expect_state(&f->a, "SELECT add('{}')", NULL);
+    const struct routine *routine =
+        LIST_ITEM(f->a.session->routines.cached.next, struct routine, link);
+    const struct plan_unit *unit =
+        routine->program->block->body->sql->prepared->statements[0].unit;
+    assert_true(unit->is_direct);
+    assert_string_equal(unit->columns[0].type->name, "few");
 }
 
 /* Goal: the plans that a body keeps do not keep the large values of their last runs. */
@@ -404,6 +426,7 @@ main(void)
         CASE(body__not_built__0a000),
         CASE(body__damaged_anywhere__is_an_error_or_runs),
         CASE(loop__many_rounds__memory_stays_small),
+        CASE(append__domain_with_constraint__is_one_direct_plan),
         CASE(body__many_large_values__none_is_kept),
         CASE(routine__too_large__is_refused),
         CASE(function__defines_within_a_scan__others_do_not_see_it),
