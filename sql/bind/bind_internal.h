@@ -599,8 +599,8 @@ MUST_CHECK enum status bind__check_aggregate_place(struct binder *b, const struc
                                                    const struct ast_expr *ast);
 MUST_CHECK enum status bind__value_function(struct binder *b, const struct ast_expr *ast,
                                             struct expr **expr_out);
-/* Once ORDER BY has found its targets, equal sub-queries among them run each by itself. */
-void bind__keep_subqueries_apart(const struct ast_select *ast, const struct query *query);
+/* Once all keys have found their targets, equal sub-queries with effects run each by itself. */
+void bind__keep_subqueries_apart(struct binder *b, const struct query *query);
 MUST_CHECK enum status bind__sublink(struct binder *b, struct scope *scope,
                                      const struct ast_expr *ast, struct expr **expr_out);
 /* (a, b) < (SELECT ..): `ast` is the operator. */

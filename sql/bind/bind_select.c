@@ -449,8 +449,8 @@ bind_core(struct binder *b, struct scope *scope, const struct ast_select *ast,
     }
     query->distinct = ast->distinct;
     TRY(bind__order_by(b, scope, ast));
-    bind__keep_subqueries_apart(ast, query);
     TRY(bind__group_by(b, scope, ast));
+    bind__keep_subqueries_apart(b, query);
     bind__window_set_keys(b, query);
     bind__mark_constant_keys(b, query);
     TRY(bind__limit(b, scope, ast));

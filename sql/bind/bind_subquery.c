@@ -307,34 +307,51 @@ bind__text_over(struct binder *b, struct query *query, const char *text, struct 
 }
 
 /* With GROUP BY or DISTINCT, a sub-query that is written twice has to be recognised. With
- * ORDER BY that shows only in its effects. */
+ * ORDER BY or a window that shows only in its effects. */
 static bool
 may_be_repeated(const struct scope *scope, const struct query *query)
 {
     const struct ast_select *select = scope->select;
     return select != NULL &&
            (bind__may_aggregate(scope->clause) || scope->clause == CLAUSE_GROUP_BY) &&
-           (select->group_by.count > 0 || select->distinct ||
-            (select->order_by.count > 0 && query_has_effects(query)));
+           (select->group_by.count > 0 || select->distinct || query_has_effects(query));
 }
 
-/* expr_visit_fn */
+struct numbering {
+    struct arena *arena; /* NULL: the query compares no expressions, so the texts go */
+    unsigned count;
+};
+
+/* expr_visit_fn. A text that stays tells free_literals.c that the sub-query was compared. */
 static void
-forget_text(void *arg, struct expr *expr, unsigned depth)
+number_text(void *arg, struct expr *expr, unsigned depth)
 {
-    UNUSED(arg);
-    if (depth == 0 && expr_has_query(expr)) {
-        expr->op.subquery_text = NULL;
+    struct numbering *numbering = arg;
+    if (depth == 0 && expr_has_query(expr) && expr->op.subquery_text != NULL &&
+        query_has_effects(expr->op.subquery)) {
+        expr->op.subquery_text = numbering->arena == NULL
+                                     ? NULL
+                                     : arena_printf(numbering->arena, "%u%s",
+                                                    numbering->count++, expr->op.subquery_text);
     }
 }
 
 void
-bind__keep_subqueries_apart(const struct ast_select *ast, const struct query *query)
+bind__keep_subqueries_apart(struct binder *b, const struct query *query)
 {
-    const bool was_for_order =
-        ast->order_by.count > 0 && ast->group_by.count == 0 && !ast->distinct;
-    for (unsigned i = 0; was_for_order && i < query->target_count; i++) {
-        expr_walk(query->targets[i].expr, 0, forget_text, NULL);
+    for (unsigned i = 0; i < query->group_count; i++) {
+        const struct expr *key = query->targets[query->group_targets[i]].expr;
+        if (expr__locks_rows(key) || (expr__has_query_inside(key) && expr__is_volatile(key))) {
+            return; /* a part of a target may read columns that only such a key makes valid */
+        }
+    }
+    const bool compares = query->sort_count > 0 || query->window_count > 0 || query->distinct ||
+                          query->group_count > 0;
+    struct numbering numbering = {.arena = compares ? b->arena : NULL};
+    for (unsigned i = 0; i < query->target_count; i++) {
+        if (!query_is_volatile_window_key(query, i)) {
+            expr_walk(query->targets[i].expr, 0, number_text, &numbering);
+        }
     }
 }
 

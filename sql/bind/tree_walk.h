@@ -26,6 +26,10 @@ bool expr_has_query(const struct expr *expr); /* itself: EXISTS (..), IN (SELECT
 bool expr__has_query_inside(const struct expr *expr);
 /* Is a volatile function called anywhere inside? */
 bool expr__is_volatile(const struct expr *expr);
+/* The same question, without its sub-queries. */
+bool expr__calls_volatile(const struct expr *expr);
+/* Is it volatile only in sub-queries, and free of tables and of functions of users? */
+bool expr__hides_cheap_calls(const struct expr *expr);
 bool expr__operation_is_immutable(const struct expr *expr); /* whatever its arguments are */
 /* Is it a call such as concat() that is STABLE only for the sake of other argument types? */
 bool expr__writes_fixed_texts(const struct expr *expr);
@@ -33,6 +37,9 @@ bool expr__writes_fixed_texts(const struct expr *expr);
  * values that these settings take give the same results. */
 bool expr__is_stable_for_locale(const struct expr *expr);
 bool query__is_volatile(const struct query *query);
+bool window_has_key(const struct window *window, const struct expr *expr);
+/* Is the target volatile, and the first that equals a key of a window, used or not? */
+bool query_is_volatile_window_key(const struct query *query, unsigned target_no);
 /* Does a sub-query inside lock or change rows? */
 bool expr__locks_rows(const struct expr *expr);
 /* Does it run a sub-query, or a function of a user? */

@@ -143,6 +143,67 @@ expr__is_volatile(const struct expr *expr)
     return found;
 }
 
+/* expr_visit_fn */
+static void
+visit_own_volatile(void *found, struct expr *expr, unsigned depth)
+{
+    if (depth == 0) {
+        visit_volatile(found, expr, depth);
+    }
+}
+
+bool
+expr__calls_volatile(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, visit_own_volatile, &found);
+    return found;
+}
+
+/* expr_visit_fn */
+static void
+visit_table_or_routine(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= (expr_has_query(expr) && expr->op.subquery->range_count > 0) ||
+                      (expr->kind == EXPR_FUNC && expr->op.user_call != NULL);
+}
+
+bool
+expr__hides_cheap_calls(const struct expr *expr)
+{
+    bool is_costly = false;
+    expr_walk(expr, 0, visit_table_or_routine, &is_costly);
+    return !is_costly && expr__is_volatile(expr) && !expr__calls_volatile(expr);
+}
+
+bool
+window_has_key(const struct window *window, const struct expr *expr)
+{
+    bool is = false;
+    for (unsigned i = 0; !is && i < window->partition_count; i++) {
+        is = expr_equal(window->partition[i], expr);
+    }
+    for (unsigned i = 0; !is && i < window->order_count; i++) {
+        is = expr_equal(window->order_by[i], expr);
+    }
+    return is;
+}
+
+bool
+query_is_volatile_window_key(const struct query *query, unsigned target_no)
+{
+    const struct expr *target = query->targets[target_no].expr;
+    bool is = false;
+    for (unsigned w = 0; !is && w < query->window_count; w++) {
+        is = window_has_key(query->windows[w], target) && expr__is_volatile(target);
+    }
+    for (unsigned t = 0; is && t < target_no; t++) {
+        is = !expr_equal(query->targets[t].expr, target);
+    }
+    return is;
+}
+
 bool
 query__is_volatile(const struct query *query)
 {

@@ -4,6 +4,7 @@
  * While all orders can be compared, a LEFT JOIN is taken apart: its left side belongs to the
  * group, and its right side is a part with an option.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/bare_calls.h"
 #include "sql/plan/path.h"
 #include "sql/plan/rewrite.h"
 
@@ -679,27 +680,20 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
     return STATUS_OK;
 }
 
-/* expr_visit_fn */
-static void
-note_counted_call(void *found, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    *(bool *)found |= expr->kind == EXPR_FUNC &&
-                      (expr->op.user_call != NULL || plan__uses_sequence(expr->op.func));
-}
-
-/* PostgreSQL tests a volatile term without columns among the terms of the last operator, not
- * behind them. That matters if its calls leave traces. Those must not tell of hidden rows. */
+/* The terms of bare_calls.h are tested among those of the last operator, not behind them. Their
+ * calls must not tell of hidden rows. */
 static void
 place_volatile_terms(const struct planner *pl, const struct parts *parts,
                      struct conjuncts *conds)
 {
     uint64_t all = 0;
     for (unsigned i = 0; i < parts->count; i++) {
-        if (parts->tests[i] != NULL) {
+        all |= parts->tests[i] == NULL ? from__mask(parts->items[i]) : 0;
+    }
+    for (unsigned i = 0; i < parts->count; i++) {
+        if (parts->tests[i] != NULL && expr__test_precedes_calls(parts->tests[i]->asked, all)) {
             return;
         }
-        all |= from__mask(parts->items[i]);
     }
     for (unsigned i = 0; i < pl->query->range_count; i++) {
         if (pl->query->ranges[i].policy != NULL) {
@@ -708,10 +702,8 @@ place_volatile_terms(const struct planner *pl, const struct parts *parts,
     }
     for (unsigned i = 0; i < conds->count; i++) {
         struct conjunct *cond = &conds->list[i];
-        bool is_counted = false;
-        if (cond->mask == 0 && expr__is_volatile(cond->expr)) {
-            expr_walk(cond->expr, 0, note_counted_call, &is_counted);
-            cond->mask = is_counted ? all : 0;
+        if (cond->mask == 0 && expr__is_bare_call(cond->expr)) {
+            cond->mask = all;
         }
     }
 }

@@ -63,13 +63,8 @@ function_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
 static bool
 joins_as_ranges(const struct planner *pl, const struct range *range, const struct query *query)
 {
-    bool joins = (pl->is_joined || (pl->runs_once && range__depends(range) != 0)) &&
-                 query__is_flat(query) && query->sort_count == 0 && query->with_count == 0 &&
-                 !range_is_barrier(range);
-    for (unsigned i = 0; joins && i < query->target_count; i++) {
-        joins = !expr__is_volatile(query->targets[i].expr);
-    }
-    return joins;
+    return (pl->is_joined || (pl->runs_once && range__depends(range) != 0)) &&
+           !range_is_barrier(range) && query__is_merged_in_postgres(query);
 }
 
 /* Returns whether the sub-query has taken the whole condition. If it refuses one that may
@@ -87,7 +82,7 @@ push_condition(struct planner *pl, unsigned range_no, const struct expr *conditi
         return true;
     }
     const struct expr *solved = expr__with_solutions(pl->cx->arena, condition);
-    if (solved != condition) {
+    if (solved != condition && !expr__is_volatile(condition)) {
         (void)push_condition(pl, range_no, solved, query_io);
     }
     return false;

@@ -428,16 +428,19 @@ plan__sort_rows(struct planner *pl, struct rel *rel)
     return STATUS_OK;
 }
 
-/* By target: whether the sort needs it. All set-returning targets advance in step, so a sort
- * by one of them needs all. */
+/* By target: whether the sort needs it, or PostgreSQL never postpones its volatile calls. All
+ * set-returning targets advance in step, so a sort by one of them needs all. */
 static bool *
 targets_before_sort(struct planner *pl)
 {
     const struct query *query = pl->query;
     bool *is_before = arena_array(pl->cx->arena, bool, query->target_count + 1);
     bool needs_sets = query__sorts_by_sets(query);
-    for (unsigned i = 0; needs_sets && i < query->target_count; i++) {
-        is_before[i] = expr__has_set_call(query->targets[i].expr);
+    for (unsigned i = 0; i < query->target_count; i++) {
+        const struct expr *target = query->targets[i].expr;
+        is_before[i] = expr__has_set_call(target) ? needs_sets
+                                                  : query_is_volatile_window_key(query, i) ||
+                                                        expr__hides_cheap_calls(target);
     }
     for (unsigned i = 0; i < query->sort_count; i++) {
         is_before[query->sort_keys[i].target_no] = true;
@@ -450,7 +453,7 @@ targets_before_sort(struct planner *pl)
  * So is one that locks rows, if some rows may never be read. A set-returning target is expanded
  * after both, and a costly one is computed after a LIMIT has chosen the rows. None of
  * this holds for a target that the sort needs. If that is volatile, it is computed once for all
- * rows of a set. */
+ * rows of a set. A volatile sub-query counts only as costly. */
 static bool
 sorts_first(struct planner *pl)
 {
@@ -467,7 +470,8 @@ sorts_first(struct planner *pl)
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
         if (!is_before[i] &&
-            (expr__is_volatile(target) || (may_stop && expr__locks_rows(target)) ||
+            ((query->is_cursor ? expr__is_volatile(target) : expr__calls_volatile(target)) ||
+             (may_stop && expr__locks_rows(target)) ||
              (query->limit != NULL && expr__is_costly(target)))) {
             return true;
         }
@@ -591,7 +595,15 @@ plan_targets(struct planner *pl, const struct rel *rel, struct plan_node **node_
             emit[count++] = target_no;
         }
     }
-    TRY(project_targets(pl, rel, emit, count, node_out));
+    unsigned computed = count; /* also the keys of unused windows, as in PostgreSQL */
+    for (unsigned i = 0; i < query->target_count; i++) {
+        if (place[i] == UINT32_MAX && query_is_volatile_window_key(query, i) &&
+            layout__find_expr(&rel->layout, query->targets[i].expr) < 0) {
+            emit[computed++] = i;
+        }
+    }
+    TRY(project_targets(pl, rel, emit, computed, node_out));
+    *node_out = computed > count ? strip(pl, *node_out, count) : *node_out;
     if (query->distinct && query->distinct_on_count == 0) {
         *node_out = above(pl, PLAN_DISTINCT, *node_out);
         (*node_out)->rows = MAX((*node_out)->rows / 2, 1);

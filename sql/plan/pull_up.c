@@ -10,6 +10,7 @@
  * holds for what is computed only if it is NULL together with the columns below.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
+#include "sql/plan/bare_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -22,6 +23,16 @@ struct move {
 };
 
 /* ---- may it? ---- */
+
+bool
+query__is_merged_in_postgres(const struct query *query)
+{
+    bool is = query__is_flat(query) && query->sort_count == 0 && query->with_count == 0;
+    for (unsigned i = 0; is && i < query->target_count; i++) {
+        is = !expr__is_volatile(query->targets[i].expr);
+    }
+    return is;
+}
 
 /* A sub-query among the targets is computed wherever its column is read, which may be more
  * often than once a row. That is accepted where the rows are locked, or where the target locks
@@ -57,10 +68,13 @@ is_movable(const struct query *outer, const struct range *range)
             return false;
         }
     }
+    const bool is_locked = query__locks_range(outer, range);
+    if (!is_locked && !range->is_tested && query__tests_before_calls(inner, outer->where)) {
+        return false;
+    }
     return query__is_flat(inner) && inner->sort_count == 0 && inner->from_count > 0 &&
            outer->range_count + inner->range_count <= RANGES_MAX + 1 &&
-           computes_only(inner, query__locks_range(outer, range)) &&
-           !query__reads_outer_in_from(inner);
+           computes_only(inner, is_locked) && !query__reads_outer_in_from(inner);
 }
 
 struct size {

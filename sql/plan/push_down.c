@@ -5,6 +5,7 @@
  *   SELECT n FROM (SELECT g, count(*) AS n, NULL FROM t WHERE g = 5 GROUP BY g) s
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
+#include "sql/plan/bare_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -117,8 +118,10 @@ ask(void *arg, struct expr *expr, unsigned depth)
         question->refused |= expr->kind == EXPR_COLUMN && expr->column.level >= depth;
     } else if (expr_has_query(expr)) {
         /* As in PostgreSQL, only a sub-query that gives one value for all rows goes along.
-         * In the arms of a set operation, a WITH query would get further readers. */
-        question->refused = expr->kind == EXPR_IN_SUBQUERY;
+         * In the arms of a set operation, a WITH query would get further readers, and a
+         * volatile sub-query further runs. */
+        question->refused =
+            expr->kind == EXPR_IN_SUBQUERY || query__is_volatile(expr->op.subquery);
         if (into->set_operation != SET_NONE) {
             find_with(&question->refused, expr->op.subquery);
         }
@@ -158,11 +161,19 @@ takes(const struct query *query, unsigned range_no, const struct expr *condition
 {
     bool is_one_group =
         (query->has_aggregates || query->having != NULL) && query->group_count == 0;
+    const bool is_volatile = expr__is_volatile(condition);
     struct question question = {
-        .into = query, .range_no = range_no, .needs_groups = is_one_group};
+        .into = query,
+        .range_no = range_no,
+        .needs_groups = is_one_group || (is_volatile && query->group_count > 0),
+    };
     if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
         query->grouping_set_count > 0 || query->recursion != NULL ||
         query->set_operation == SET_EXCEPT || query->set_operation == SET_EXCEPT_ALL) {
+        return false;
+    }
+    /* As in PostgreSQL, only these steps keep a volatile condition out. UNION does not. */
+    if (is_volatile && (query->distinct || query->window_count > 0 || query->has_set_calls)) {
         return false;
     }
     /* Below a window the condition meets rows that another one on its result would drop. */
@@ -203,8 +214,8 @@ const struct query *
 query__push_down(struct arena *arena, const struct query *query, unsigned range_no,
                  const struct expr *condition)
 {
-    if (expr__is_volatile(condition)) {
-        return NULL;
+    if (query__tests_before_calls(query, condition)) {
+        return query__call_for_pairs(arena, query, condition);
     }
     return push((struct descent){.arena = arena, .range_no = range_no, .levels = 1}, query,
                 condition);
@@ -223,12 +234,23 @@ serves_order_or_groups(const struct query *query, unsigned target_no)
     return query->targets[target_no].junk || query__is_grouped_by(query, target_no);
 }
 
-/* Then EXISTS needs neither targets, nor groups, nor an order. */
+/* expr_visit_fn */
+static void
+note_window_call(void *found, struct expr *expr, unsigned depth)
+{
+    *(bool *)found |= expr->kind == EXPR_WINDOW && depth == 0;
+}
+
+/* Then EXISTS needs neither targets, nor groups, nor windows, nor an order. */
 static bool
 has_row_if_from_has(const struct query *query)
 {
+    bool uses_window = false;
+    for (unsigned i = 0; query->window_count > 0 && i < query->target_count; i++) {
+        expr_walk(query->targets[i].expr, 0, note_window_call, &uses_window);
+    }
     return !query->has_aggregates && query->having == NULL && query->grouping_set_count == 0 &&
-           query->window_count == 0 && query->offset == NULL && query->lock.mode == 0 &&
+           !uses_window && query->offset == NULL && query->lock.mode == 0 &&
            !query->has_set_calls;
 }
 
@@ -249,6 +271,7 @@ query__drop_targets(struct arena *arena, const struct query *query, const bool *
     if (wanted == NULL && has_row_if_from_has(query)) {
         less->distinct = less->with_ties = false;
         less->target_count = less->group_count = less->sort_count = less->distinct_on_count = 0;
+        less->window_count = 0;
         return less;
     }
     if (query->distinct && query->distinct_on_count == 0) {

@@ -31,6 +31,8 @@ void query__place_with(struct arena *arena, struct query *query);
 void query__pull_up(struct arena *arena, struct query *query);
 /* One of them; false: it stays what it is. */
 bool query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no);
+/* Would PostgreSQL make the sub-query a part of the join around it? */
+bool query__is_merged_in_postgres(const struct query *query);
 
 /* ---- one_row.c ---- */
 /* Conditions get the values of sub-queries that have one row. Changes WHERE and FROM.
@@ -56,6 +58,8 @@ struct expr *row_test__compare(struct arena *arena, const struct row_test *test,
 /* Are the query's rows just those of its FROM that pass its WHERE, in whatever order and
  * number? */
 bool row_test__is_plain(const struct row_test *test);
+/* Has the WHERE of a test an "=" between the two sides, by which a hash join can be made? */
+bool row_test__has_link(const struct expr *expr);
 bool query__has_row_tests(const struct query *query); /* in WHERE, or an inner join's ON */
 /* EXISTS (.. WHERE x = outer.y) as (outer.y IN (SELECT x ..)) IS TRUE, whose query runs once.
  * NULL if it reads the outer row in another way, or has sub-queries. */
@@ -128,7 +132,8 @@ unsigned query__target_of_column(const struct query *query, unsigned column_no);
 bool query__is_grouped_by(const struct query *query, unsigned target_no);
 bool query__partitions_all_windows(const struct query *query, const struct expr *expr);
 /* `query`, a range of FROM, with `condition` of the query around it inside: NULL if it has to
- * stay outside. Columns of other ranges become those of an outer row. */
+ * stay outside. Columns of other ranges become those of an outer row. A volatile condition goes
+ * where PostgreSQL tests it, so the caller must not test it again. */
 const struct query *query__push_down(struct arena *arena, const struct query *query,
                                      unsigned range_no, const struct expr *condition);
 /* `query` without the values that nobody reads: their targets are NULL. `wanted` is by the

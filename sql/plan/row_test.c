@@ -91,14 +91,13 @@ is_of_one_side(const struct expr *expr, bool outer)
     return (expr__mask(expr) == 0) == outer && (expr__outer_mask(expr) != 0) == outer;
 }
 
-/* An "=" between the two sides, by which a hash join can be made. */
-static bool
-has_link(const struct expr *expr)
+bool
+row_test__has_link(const struct expr *expr)
 {
     bool found = false;
     if (expr != NULL && expr->kind == EXPR_AND) {
         for (unsigned i = 0; i < expr->arg_count && !found; i++) {
-            found = has_link(expr->args[i]);
+            found = row_test__has_link(expr->args[i]);
         }
         return found;
     }
@@ -132,7 +131,7 @@ may_join(const struct site *site, const struct row_test *test, const struct expr
         return in_is_link(test);
     }
     return row_test__is_plain(test) && !query__reads_outer_in_from(test->query) &&
-           (has_link(test->query->where) || in_is_link(test));
+           (row_test__has_link(test->query->where) || in_is_link(test));
 }
 
 /* ---- the join ---- */
@@ -376,7 +375,7 @@ take_link(struct arena *arena, struct expr **condition)
         return expr;
     }
     unsigned i = 0;
-    while (!has_link(expr->args[i])) {
+    while (!row_test__has_link(expr->args[i])) {
         i++;
     }
     return take_link(arena, &expr->args[i]);
@@ -394,7 +393,7 @@ expr__exists_as_in(struct arena *arena, const struct expr *exists)
 {
     struct row_test test = expr__row_test(exists);
     if (!row_test__is_plain(&test) || test.query->range_count > RANGES_MAX ||
-        !has_link(test.query->where) || expr__is_volatile(exists)) {
+        !row_test__has_link(test.query->where) || expr__is_volatile(exists)) {
         return NULL;
     }
     struct expr *in = expr__duplicate(arena, exists);

@@ -84,9 +84,12 @@ add_function(struct costing *costing, const struct user_function *function)
     }
 }
 
-/* Several constants become an array, of which half is searched. */
-static double
-cost_of_list(const struct costing *costing, const struct px *list)
+static void add_scalar(struct costing *costing, const struct px *px);
+
+/* Several constants become an array, of which half is searched. The operand is computed for
+ * that array and for each other member. */
+static void
+add_list(struct costing *costing, const struct px *list)
 {
     unsigned constants = 0;
     for (unsigned i = 1; i < list->arg_count; i++) {
@@ -94,7 +97,13 @@ cost_of_list(const struct costing *costing, const struct px *list)
         constants += item->kind == EXPR_CONST ||
                      (costing->sees_params && item->kind == EXPR_PARAM && !item->of_executor);
     }
-    return list->arg_count - 1 - (constants > 1 ? constants / 2.0 : 0);
+    const unsigned in_array = constants > 1 ? constants : 0;
+    const unsigned alone = list->arg_count - 1 - in_array;
+    const double before = costing->cost;
+    add_scalar(costing, list->args[0]);
+    const double operand_cost = costing->cost - before;
+    costing->cost = before + alone * (1 + operand_cost);
+    costing->cost += in_array > 0 ? in_array / 2.0 + operand_cost : 0;
 }
 
 static void
@@ -103,7 +112,7 @@ add_scalar(struct costing *costing, const struct px *px)
     if (px->kind == EXPR_FUNC && px->user_function != NULL) {
         add_function(costing, px->user_function);
     } else if (px->kind == EXPR_IN_LIST) {
-        costing->cost += cost_of_list(costing, px);
+        add_list(costing, px);
     } else if (px->kind == EXPR_CAST) {
         costing->cost += px->cast.method != CAST_RELABEL;
     } else {
@@ -112,7 +121,7 @@ add_scalar(struct costing *costing, const struct px *px)
     if (px->subplan != NULL && !px->subplan->is_constant) {
         costing->cost += px->is_ordered ? COST_OF_ORDERED_SUBQUERY : COST_OF_SUBQUERY;
     }
-    for (unsigned i = 0; i < px->arg_count; i++) {
+    for (unsigned i = px->kind == EXPR_IN_LIST ? 1 : 0; i < px->arg_count; i++) {
         add_scalar(costing, px->args[i]);
     }
 }

@@ -430,19 +430,6 @@ ends_with_windows(const struct query *query)
 
 /* ---- keys with set-returning or volatile calls ---- */
 
-static bool
-is_key_of(const struct window *window, const struct expr *expr)
-{
-    bool is = false;
-    for (unsigned i = 0; !is && i < window->partition_count; i++) {
-        is = expr_equal(window->partition[i], expr);
-    }
-    for (unsigned i = 0; !is && i < window->order_count; i++) {
-        is = expr_equal(window->order_by[i], expr);
-    }
-    return is;
-}
-
 /* expr_visit_fn */
 static void
 note_used(void *is_used, struct expr *expr, unsigned depth)
@@ -465,7 +452,7 @@ set_keys(struct arena *arena, const struct query *query)
         const struct expr *target = query->targets[t].expr;
         const bool has_call = expr__has_set_call(target) || expr__is_volatile(target);
         for (unsigned w = 0; has_call && !is_key[t] && w < query->window_count; w++) {
-            is_key[t] = is_used[w] && is_key_of(query->windows[w], target);
+            is_key[t] = is_used[w] && window_has_key(query->windows[w], target);
         }
         has_any |= is_key[t];
     }
