@@ -1,6 +1,7 @@
 """accepted.py: recognises the differences from PostgreSQL that README.md lists as accepted.
 SPDX-License-Identifier: Apache-2.0
 """
+import itertools
 import re
 
 # Of single calls: a pattern of the query, of our SQLSTATE and of PostgreSQL's ("": rows), and the name.
@@ -21,6 +22,9 @@ FORMATS = [
     (r"(?i)to_char\(.*th", "", "22P02", "TH without a number"),
     (r"(?i)to_char\(.*rn", "", "22003|0A000", "RN of a number that is no integer"),
 ]
+# The methods that PostgreSQL's planner can be told to avoid, by the names of their enable_ settings.
+METHODS = [["hashjoin"], ["mergejoin"], ["nestloop"], ["hashagg"], ["sort"], ["material", "memoize"], ["seqscan"],
+           ["indexscan", "indexonlyscan"], ["bitmapscan"]]
 
 
 def sqlstate(rows):
@@ -28,8 +32,24 @@ def sqlstate(rows):
     return next((row[-5:] for row in rows if row.startswith("ERROR:")), "")
 
 
-def reason(kind, query, ours, theirs, ask_ours, ask_postgres):
-    """The name of the accepted difference, or None. Different values are never accepted."""
+def comes_from_another_plan(query, ours, ask_postgres_all):
+    """Does PostgreSQL give exactly our answer when it avoids some methods?"""
+    for count in range(1, len(METHODS)):
+        texts = ["".join(f"SET enable_{name} = {method not in avoided}; " for method in METHODS for name in method) + query
+                 for avoided in itertools.combinations(METHODS, count)]
+        if ours in ask_postgres_all(texts):
+            return True
+    return False
+
+
+def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
+    """The name of the accepted difference, or None. Values are accepted only if PostgreSQL gives them, too."""
+    def ask_ours(text):
+        return ask_ours_all([text])[0]
+
+    def ask_postgres(text):
+        return ask_postgres_all([text])[0]
+
     our_error, their_error = sqlstate(ours), sqlstate(theirs)
     for pattern, our_pattern, their_pattern, name in {"calls": CALLS, "formats": FORMATS}.get(kind, []):
         if re.search(pattern, query) and re.fullmatch(our_pattern, our_error) and re.fullmatch(their_pattern, their_error):
@@ -47,6 +67,11 @@ def reason(kind, query, ours, theirs, ask_ours, ask_postgres):
     if kind == "volatile" and our_error and our_error == their_error:
         if all(row.startswith("next|") for row in set(ours) ^ set(theirs)):
             return "calls before an error"
+    if their_error == "21000" and not our_error and "WITH TIES" in query:
+        if ask_postgres(f"BEGIN; UPDATE pg_aggregate SET aggsortop = 0; {query}; ROLLBACK") == ours:
+            return "a minimum that inherits WITH TIES"
+    if kind == "volatile" and not our_error and not their_error and comes_from_another_plan(query, ours, ask_postgres_all):
+        return "the answer of another plan of PostgreSQL"
     if kind == "types" and our_error.startswith("22") and not their_error and " IN (" in query:
         return "a failing member of an IN list"
     if kind == "types" and their_error.startswith("22"):

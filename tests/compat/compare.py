@@ -55,8 +55,8 @@ def answers(port, texts, settings):
 
 
 def asker(port, settings):
-    """A function that gives the sorted rows of one query."""
-    return lambda query: answers(port, [query], settings)[0]
+    """A function that gives the sorted rows of each of some queries."""
+    return lambda texts: answers(port, texts, settings)
 
 
 def show(name, rows, others):
@@ -80,6 +80,9 @@ def compare(args, seeds, outcomes):
     for seed, kind, pair, a, b in zip(seeds, kinds, pairs, ours, theirs):
         if a == b and accepted.sqlstate(a) != "57014":
             outcomes["the same error" if accepted.sqlstate(a) else "the same rows" if a else "no rows in both"] += 1
+        elif not args.rewrite and accepted.sqlstate(a) == accepted.sqlstate(b) == "57014":
+            outcomes["too slow on both servers"] += 1
+            print(f"too slow on both servers: {seed}")
         elif reason := accepted.reason(kind, pair[0], a, b, asker(args.ours, args.set), asker(args.theirs, args.set)):
             outcomes[f"accepted: {reason}"] += 1
         else:
