@@ -35,9 +35,8 @@ has_bare_call(const struct expr *condition)
     return found;
 }
 
-/* Does PostgreSQL make a semi or anti join of this term? */
-static bool
-is_joined_test(const struct expr *term)
+bool
+expr__is_joined_in_postgres(const struct expr *term)
 {
     const struct row_test test = expr__row_test(term);
     if (test.query == NULL || expr__mask(term) == 0) {
@@ -50,16 +49,7 @@ is_joined_test(const struct expr *term)
            !query_has_effects(test.query);
 }
 
-/* PostgreSQL keeps the other tests as terms. It looks a NOT IN up in a hash table, which costs
- * less than a call. */
-bool
-expr__test_precedes_calls(const struct expr *term, uint64_t from)
-{
-    const struct row_test test = expr__row_test(term);
-    return !is_joined_test(term) && (expr__mask(term) != from || query__mask(test.query) == 0);
-}
-
-/* The terms of a query that is_joined_test() holds for, whether or not they are joins here. */
+/* The terms of a query that are joins in PostgreSQL, whether or not they are here. */
 struct tests {
     unsigned count;
     const struct expr *last;
@@ -72,7 +62,7 @@ find_in_condition(const struct expr *condition, struct tests *tests)
         for (unsigned i = 0; i < condition->arg_count; i++) {
             find_in_condition(condition->args[i], tests);
         }
-    } else if (condition != NULL && is_joined_test(condition)) {
+    } else if (condition != NULL && expr__is_joined_in_postgres(condition)) {
         tests->count++;
         tests->last = condition;
     }

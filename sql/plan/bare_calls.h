@@ -9,8 +9,8 @@
 
 /* Is it such a term, with calls that leave traces? The place of the others does not show. */
 bool expr__is_bare_call(const struct expr *term);
-/* Does this EXISTS or IN precede such a term of its own WHERE? `from` is all of FROM. */
-bool expr__test_precedes_calls(const struct expr *term, uint64_t from);
+/* Does PostgreSQL make a semi or anti join of this term? It tests the others by their cost. */
+bool expr__is_joined_in_postgres(const struct expr *term);
 /* Has the condition such a term, and this sub-query of FROM an EXISTS or IN before it? */
 bool query__tests_before_calls(const struct query *query, const struct expr *condition);
 /* For such a sub-query. If it ends with a semi join, that join tests the term for each pair of

@@ -576,6 +576,7 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
 
 struct parts {
     bool opens_outer_joins;
+    bool has_bare_call; /* so only those tests are parts that PostgreSQL joins */
     unsigned count;
     struct from_item *items[RANGES_MAX];
     const struct from_item *tests[RANGES_MAX];  /* the join that asks it; NULL: none */
@@ -627,6 +628,9 @@ flatten(struct planner *pl, struct from_item *item, struct parts *parts,
     }
     if (item->is_join && item->asked != NULL) {
         TRY(flatten(pl, item->left, parts, conds));
+        if (parts->has_bare_call && !expr__is_joined_in_postgres(item->asked)) {
+            return add_condition(pl, conds, item->asked, 0);
+        }
         add_part(parts, item->right, item, NULL);
         return add_condition(pl, conds, item->on,
                              item->join == JOIN_ANTI ? from__mask(item->right) : 0);
@@ -690,11 +694,6 @@ place_volatile_terms(const struct planner *pl, const struct parts *parts,
     for (unsigned i = 0; i < parts->count; i++) {
         all |= parts->tests[i] == NULL ? from__mask(parts->items[i]) : 0;
     }
-    for (unsigned i = 0; i < parts->count; i++) {
-        if (parts->tests[i] != NULL && expr__test_precedes_calls(parts->tests[i]->asked, all)) {
-            return;
-        }
-    }
     for (unsigned i = 0; i < pl->query->range_count; i++) {
         if (pl->query->ranges[i].policy != NULL) {
             return;
@@ -713,6 +712,9 @@ plan__group(struct planner *pl, struct from_item *const *items, unsigned item_co
             struct conjuncts *conds, struct rel *rel_out)
 {
     struct parts parts = {.opens_outer_joins = may_open_outer_joins(pl, items, item_count)};
+    for (unsigned i = 0; i < conds->count; i++) {
+        parts.has_bare_call |= expr__is_bare_call(conds->list[i].expr);
+    }
     for (unsigned i = 0; i < item_count; i++) {
         TRY(flatten(pl, items[i], &parts, conds));
     }

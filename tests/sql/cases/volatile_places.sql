@@ -15,6 +15,8 @@ SELECT count(*) FROM a WHERE v IN (SELECT y FROM b) AND nextval('s') % 3 = 0;
 SELECT calls();
 SELECT count(*) FROM a, b WHERE v IN (SELECT c.y FROM b c WHERE c.y = k) AND nextval('s') % 3 = 0;
 SELECT calls();
+SELECT count(*) FROM a WHERE v IN (SELECT y FROM b WHERE k < 7) AND nextval('s') % 3 = 0;
+SELECT calls();
 -- It follows those of a sub-query. A semi join tests it for each pair until one passes.
 SELECT count(*) FROM (SELECT k FROM a WHERE EXISTS (SELECT FROM b WHERE y > v)) z WHERE nextval('s') % 3 = 0;
 SELECT calls();
