@@ -199,6 +199,7 @@ commit_foreign(struct store *store, struct foreign *foreign, struct csn csn)
     for (size_t i = 0; i < foreign->delta_count; i++) {
         txn_commit_delta(store, &foreign->deltas[i]);
     }
+    catalog_keys_commit(&foreign->catalog_keys, store, csn);
     if (foreign->ddl.count > 0) {
         store->hash = hash128_subtract(store->hash, ddl_commit(store, &foreign->ddl, csn));
     }

@@ -7,6 +7,7 @@
 
 #include "storage/heap/table_apply.h"
 #include "storage/store_shared.h"
+#include "storage/txn/catalog_keys.h"
 #include "storage/txn/commit.h"
 
 #include <stdlib.h>
@@ -21,6 +22,7 @@ struct foreign {
     size_t delta_count, delta_capacity;
     struct ddl_list ddl;
     struct buf messages; /* of the transaction in hand */
+    struct catalog_keys catalog_keys;
 };
 
 /* A large transaction that has not committed: its parts are applied as they arrive (walk H). */
@@ -98,8 +100,9 @@ store__take_messages(struct apply_scratch *a, struct slice messages)
 /* ---- store_rows.c ---- */
 struct row_work {
     struct applier applier;
-    struct buf *old;     /* scratch */
-    int64_t patience_ns; /* see store_pause_for_room() */
+    struct buf *old;                   /* scratch */
+    int64_t patience_ns;               /* see store_pause_for_room() */
+    struct catalog_keys *catalog_keys; /* may be NULL unless the table is a catalog */
 };
 /* An effect on rows or pieces. delta_out->body is NULL if nothing has changed. Any thread. */
 MUST_CHECK enum status store__apply_to_rows(struct row_work *work, const struct effect *effect,

@@ -66,7 +66,8 @@ apply_to_rows(struct store *store, const struct effect *effect, int64_t *patienc
                                         .view = view,
                                         .is_in_log_order = true},
                             .old = &a->old,
-                            .patience_ns = *patience_ns_io};
+                            .patience_ns = *patience_ns_io,
+                            .catalog_keys = &a->into->catalog_keys};
     struct txn_delta delta;
     TRY(diverged(store__apply_to_rows(&work, effect, &delta, diag), effect, diag));
     *patience_ns_io = work.patience_ns;
@@ -346,6 +347,7 @@ foreign_undo(struct store *store, struct foreign *foreign)
     }
     foreign->xid.v = 0;
     foreign->delta_count = 0;
+    catalog_keys_clear(&foreign->catalog_keys);
     buf_deinit(&foreign->messages);
 }
 

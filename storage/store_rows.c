@@ -28,6 +28,10 @@ apply_row(struct row_work *work, const struct effect *effect, struct txn_delta *
     }
     if (table->body->is_catalog && effect->kind != EFFECT_DELETE) {
         store__note_catalog_row(store, table, effect->bytes, old);
+        catalog_keys_add(work->catalog_keys, work->applier.view, effect->bytes);
+    }
+    if (table->body->is_catalog && effect->kind != EFFECT_INSERT) {
+        catalog_keys_add(work->catalog_keys, work->applier.view, old);
     }
     *delta_out = (struct txn_delta){.body = table->body,
                                     .hash = change,
@@ -79,6 +83,9 @@ store__apply_to_rows(struct row_work *work, const struct effect *effect,
     case EFFECT_INSERT_ROWS:
         delta_out->body = work->applier.view->table->body;
         delta_out->rows = (int64_t)effect->number;
+        if (delta_out->body->is_catalog) {
+            catalog_keys_add(work->catalog_keys, work->applier.view, (struct slice){0});
+        }
         return table_apply_rows(&work->applier, effect, &delta_out->hash, diag);
     case EFFECT_PIECE:
         return apply_piece(work, effect, delta_out, diag);

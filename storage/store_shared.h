@@ -7,6 +7,7 @@
 #pragma once
 
 #include "storage/store.h"
+#include "storage/txn/catalog_keys.h"
 #include "storage/txn/gtids.h"
 #include "storage/txn/locks/lock_table.h"
 #include "storage/txn/objects/object_table.h"
@@ -60,6 +61,7 @@ struct store {
     _Atomic(const struct defining_column *) defining_columns; /* store_redefined.c */
     _Atomic(const uint32_t *) relation_catalogs;
     _Atomic(uint64_t) common_catalog_csn, foreign_catalog_csn; /* published before it */
+    _Atomic(uint64_t) catalog_key_csns[CATALOG_KEY_SLOTS];     /* these, too */
     _Atomic(uint64_t) redefined_csns[REDEFINED_SLOTS];
     _Atomic(uint64_t) upkeep_marks[REDEFINED_SLOTS], last_upkeep_mark;
 

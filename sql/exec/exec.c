@@ -64,6 +64,20 @@ exec__ops_of(enum plan_kind kind)
     return ops[kind];
 }
 
+/* Between runs, a writer keeps the conditions of its triggers and the routes to partitions, and
+ * the scan of a catalog or a foreign table keeps what it has looked up. What a function or a
+ * parallel worker keeps ends with the run. */
+static bool
+may_keep_definitions(const struct plan_node *plan, const struct node_ops *ops)
+{
+    if (plan->kind == PLAN_INSERT || plan->kind == PLAN_UPDATE || plan->kind == PLAN_DELETE ||
+        plan->kind == PLAN_MERGE) {
+        const struct table_def *table = plan->modify.table;
+        return table->triggers != NULL || table_has_tables_below(table) || table->parent.v != 0;
+    }
+    return plan->kind == PLAN_VIEW_SCAN || ops == &exec__view_look_up_ops;
+}
+
 struct node *
 exec__make_node(struct execution *ex, const struct plan_node *plan, const struct node_ops *ops)
 {
@@ -77,6 +91,7 @@ exec__make_node(struct execution *ex, const struct plan_node *plan, const struct
     node->late = plan->late != NULL ? arena_new(&ex->arena, struct late_rows) : NULL;
     node->older = ex->newest;
     ex->newest = node;
+    ex->may_keep_definitions |= may_keep_definitions(plan, ops);
     return node;
 }
 
@@ -363,6 +378,12 @@ bool
 execution_is_worth_keeping(const struct execution *ex)
 {
     return !ex->has_spilled && bytes_of_runs(ex) <= IDLE_BYTES_MAX;
+}
+
+bool
+execution_needs_only_its_plan(const struct execution *ex)
+{
+    return !ex->may_keep_definitions && ex->plan->steps == NULL;
 }
 
 void

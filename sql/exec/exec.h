@@ -40,6 +40,9 @@ struct working_set;
 void execution_add_working_set(const struct execution *ex, struct working_set *set);
 /* false: it may hold temporary files or many rows, which execution_close() gives back. */
 bool execution_is_worth_keeping(const struct execution *execution);
+/* Does a stopped execution hold no definition besides those of its plan? Then it can be
+ * restarted under newer definitions for as long as the plan stands. */
+bool execution_needs_only_its_plan(const struct execution *execution);
 uint64_t execution_bytes(const struct execution *execution); /* that it holds */
 /* Makes the execution of a closed-off run ready again: same plan, new parameters in cx. For
  * prepared statements: no allocation in the common case. */

@@ -94,12 +94,13 @@ struct execution {
     struct clock *clock;
     bool done;
     uint64_t changed;
-    struct object_id awaited; /* the first table during whose locking definitions changed */
-    uint64_t run_no;          /* what was kept from an older run is void */
-    uint64_t memory_used;     /* by rows kept, of all operators */
-    bool has_spilled;         /* an operator has made a temporary file */
-    bool is_clone;            /* of a pipeline, for a parallel worker */
-    enum constancy failed;    /* the highest among the scalars that have failed in this run */
+    struct object_id awaited;  /* the first table during whose locking definitions changed */
+    uint64_t run_no;           /* what was kept from an older run is void */
+    uint64_t memory_used;      /* by rows kept, of all operators */
+    bool has_spilled;          /* an operator has made a temporary file */
+    bool may_keep_definitions; /* an operator may hold some that the plan lacks */
+    bool is_clone;             /* of a pipeline, for a parallel worker */
+    enum constancy failed;     /* the highest among the scalars that have failed in this run */
 };
 
 static inline enum status

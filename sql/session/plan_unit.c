@@ -86,7 +86,7 @@ reads_stand(const struct plan_unit *unit, const struct sql_context *cx)
     bool stands = catalog_reads_stand(unit->reads, unit->catalog, cx);
     for (const struct plan_variant *one = unit->variants; stands && one != NULL;
          one = one->next) {
-        stands = catalog_answers_alike(one->reads, cx);
+        stands = catalog_reads_stand(one->reads, unit->catalog, cx);
     }
     return stands;
 }
@@ -109,8 +109,10 @@ plan_unit_outlive(struct plan_unit *unit, struct sql_session *session)
     if (!reads_stand(unit, &session->cx)) {
         return;
     }
-    execution_close(unit->idle); /* it may have looked up definitions, too */
-    unit->idle = NULL;
+    if (unit->idle != NULL && !execution_needs_only_its_plan(unit->idle)) {
+        execution_close(unit->idle);
+        unit->idle = NULL;
+    }
     if (unit->first_catalog == NULL) {
         unit->first_catalog = unit->catalog;
     } else {

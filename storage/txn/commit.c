@@ -88,6 +88,7 @@ txn_commit_changes(struct txn *txn, struct csn csn)
                          MAX(end, atomic_load(&body->committed_xid_end)));
         }
     }
+    catalog_keys_commit(&txn->catalog_keys, store, csn);
     if (txn->ddl.count > 0) {
         store->hash = hash128_subtract(store->hash, ddl_commit(store, &txn->ddl, csn));
     }

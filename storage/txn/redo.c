@@ -143,6 +143,16 @@ count_rows(struct txn *txn, struct body *body, int64_t rows)
     txn_add_delta(txn, body, (struct hash128){0}, rows);
 }
 
+/* Returns what a row that is written or removed adds to the state hash. */
+static struct hash128
+note_row(struct txn *txn, const struct generation *g, struct row_id row, struct slice tuple)
+{
+    if (g->body->is_catalog) {
+        catalog_keys_add(&txn->catalog_keys, objects_table_write(txn, g->id), tuple);
+    }
+    return row_hash(g->table_def, g->id, row, tuple);
+}
+
 void
 txn_log_insert(struct txn *txn, struct object_id table, struct row_id row, struct slice tuple)
 {
@@ -152,7 +162,7 @@ txn_log_insert(struct txn *txn, struct object_id table, struct row_id row, struc
         return;
     }
     log_row(txn, EFFECT_INSERT, table, row, tuple);
-    txn_add_delta(txn, g->body, row_hash(g->table_def, table, row, tuple), 1);
+    txn_add_delta(txn, g->body, note_row(txn, g, row, tuple), 1);
 }
 
 void
@@ -168,7 +178,7 @@ txn_log_insert_rows(struct txn *txn, struct object_id table, struct row_id first
     size_t size = EFFECT_HEAD_MAX;
     for (unsigned i = 0; i < count; i++) {
         struct row_id row = {first.v + i};
-        change = hash128_add(change, row_hash(g->table_def, table, row, tuples[i]));
+        change = hash128_add(change, note_row(txn, g, row, tuples[i]));
         size += tuples[i].size + 5;
     }
     effect_encode_rows(redo_for(txn, size), table, first, tuples, count);
@@ -190,8 +200,8 @@ txn_log_update(struct txn *txn, struct object_id table, struct row_id row, uint8
                                   .revision = revision,
                                   .bytes = tuple};
     effect_encode(redo_for(txn, tuple.size + EFFECT_HEAD_MAX), &effect);
-    struct hash128 change = hash128_subtract(row_hash(g->table_def, table, row, tuple),
-                                             row_hash(g->table_def, table, row, old));
+    struct hash128 change =
+        hash128_subtract(note_row(txn, g, row, tuple), note_row(txn, g, row, old));
     txn_add_delta(txn, g->body, change, 0);
 }
 
@@ -204,8 +214,7 @@ txn_log_delete(struct txn *txn, struct object_id table, struct row_id row, struc
         return;
     }
     log_row(txn, EFFECT_DELETE, table, row, slice_make(NULL, 0));
-    struct hash128 change =
-        hash128_subtract((struct hash128){0}, row_hash(g->table_def, table, row, old));
+    struct hash128 change = hash128_subtract((struct hash128){0}, note_row(txn, g, row, old));
     txn_add_delta(txn, g->body, change, -1);
 }
 

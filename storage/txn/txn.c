@@ -128,6 +128,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->own_csn = txn->keep_from = txn->catalog_csn_at_lock = 0;
     buf_clear(&txn->left_tables);
     buf_clear(&txn->late_tables);
+    catalog_keys_clear(&txn->catalog_keys);
     txn->lock_timeout_ns = 0;
     txn->build_workers = (struct build_workers){0};
     txn->command = txn->last_command = txn->snapshot.command = 1;

@@ -4,6 +4,7 @@
 
 #include "base/memory.h"
 #include "storage/store_workers.h"
+#include "storage/txn/catalog_keys.h"
 #include "storage/txn/objects/directory.h"
 #include "storage/txn/snapshot.h"
 
@@ -190,6 +191,8 @@ struct txn {
     /* Holders. The list is the owner's; another thread adds to it only while the owner stands
      * in a queue, and under the mutex of that queue. */
     struct list row_locks;
+    struct catalog_keys
+        catalog_keys; /* it has written them, maybe in a savepoint that is gone */
 };
 
 /* ---- txn.c ---- */

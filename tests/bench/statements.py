@@ -55,7 +55,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--ours", type=int, required=True)
     parser.add_argument("--theirs", type=int, required=True)
-    parser.add_argument("--rounds", type=int, default=7)
+    # PostgreSQL plans the first five runs of a prepared statement anew. They must not decide the median.
+    parser.add_argument("--rounds", type=int, default=21)
     parser.add_argument("--only", default="", help="the rows whose names have this pattern")
     options = parser.parse_args()
     servers = cliffs.Server(options.ours, True), cliffs.Server(options.theirs, False)

@@ -157,6 +157,7 @@ CREATE SEQUENCE round;
 DO $$ BEGIN
     FOR n IN 1..40 LOOP
         EXECUTE format('PREPARE join%s(int) AS SELECT o.id, d.v + %s FROM o JOIN u ON u.id = a JOIN d%s d ON d.id = b WHERE o.id = $1', n, n, 1 + n % 14);
+        EXECUTE format('PREPARE change%s(int) AS UPDATE d%s SET v = v + %s WHERE id = $1 + %s', n, 1 + n % 14, n, 100 * n);
     END LOOP;
 END $$
 
@@ -168,6 +169,11 @@ VACUUM versions
 -- made: one text
 SELECT 'BEGIN; ALTER TABLE sink ALTER n SET DEFAULT ' || nextval('round') || '; COMMIT;' ||
     (SELECT string_agg(format('EXECUTE join%s(7)', n), '; ') FROM generate_series(1, 40) n)
+
+-- row: a DDL, and 40 prepared changes of other tables
+-- made: one text
+SELECT 'BEGIN; ALTER TABLE sink ALTER n SET DEFAULT ' || nextval('round') || '; COMMIT;' ||
+    (SELECT string_agg(format('EXECUTE change%s(7)', n), '; ') FROM generate_series(1, 40) n)
 
 -- row: an INSERT of 1,000 literal rows
 -- made: with new values each time

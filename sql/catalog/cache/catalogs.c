@@ -476,14 +476,13 @@ add_cached(struct catalog *catalog, struct cached_table *table)
 static enum status
 load(struct sql_context *cx, uint32_t key, const char *name, struct cached_table **table_out)
 {
-    struct catalog_reads *outer = cx->reads, rows = {0};
+    struct catalog_reads *outer = cx->reads;
+    struct catalog_reads rows = catalog__begin_load(holder_of(cx, (struct object_id){key}));
     cx->reads = &rows;
     const enum status status = name != NULL ? catalog__load_by_name(cx, key, name, table_out)
                                             : catalog__load_by_id(cx, key, table_out);
     cx->reads = outer;
-    if (status == STATUS_OK && *table_out != NULL) {
-        (*table_out)->stamp = rows.stamp;
-    }
+    catalog__finish_load(&rows, status == STATUS_OK ? *table_out : NULL);
     return status;
 }
 

@@ -9,6 +9,7 @@
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/change.h"
 
+struct catalog_reads;
 struct known_fact;
 struct known_type;
 struct mentions;
@@ -19,7 +20,11 @@ struct mentions;
 struct cached_table {
     struct cached_table *next_by_name, *next_by_id;
     struct arena arena;
-    uint64_t stamp;          /* of the rows that it was loaded from: reads.h */
+    uint64_t stamp; /* of the rows that it was loaded from: reads.h */
+    /* What its load has read, and a catalog CSN at which a load would give the same stamp.
+     * NULL: only a new load can tell, as in a generation that is not shared. */
+    const struct catalog_reads *reads;
+    _Atomic(uint64_t) alike_csn;
     bool has_dropped_column; /* it is the snapshot's, and shows a column that is gone */
     bool is_nameless;        /* it is the snapshot's, and only its id finds it */
     struct table_def def;

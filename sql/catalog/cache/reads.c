@@ -8,6 +8,7 @@
 #include "sql/catalog/rows/temporary.h"
 #include "storage/heap/table.h"
 #include "storage/store.h"
+#include "storage/txn/catalog_keys.h"
 
 #define NOTES_MAX 512U /* they are searched one by one; a plan with more is made anew */
 #define NO_CSN UINT64_MAX
@@ -18,6 +19,7 @@ struct note {
     uint32_t numbers[4];
     uint32_t key_offset, key_size;
     uint64_t answer;
+    struct cached_table *found; /* by a plan's look-up of a relation; else NULL */
 };
 
 /* All that a plan reads of these catalogs is noted. A change of any other voids all plans. */
@@ -78,7 +80,31 @@ catalog_reads_finish(struct catalog_reads *reads)
 {
     move_to_arena(reads, &reads->notes);
     move_to_arena(reads, &reads->keys);
+    move_to_arena(reads, &reads->slots);
     reads->is_finished = true;
+}
+
+struct catalog_reads
+catalog__begin_load(const struct catalog *holder)
+{
+    return (struct catalog_reads){
+        .catalog = holder, .is_incomplete = holder->is_private || holder->shared != NULL};
+}
+
+void
+catalog__finish_load(struct catalog_reads *reads, struct cached_table *table)
+{
+    reads->is_incomplete |= table == NULL;
+    reads->arena = table == NULL ? NULL : &table->arena;
+    catalog_reads_finish(reads);
+    if (table != NULL) {
+        table->stamp = reads->stamp;
+    }
+    if (table != NULL && !reads->is_incomplete) {
+        table->reads =
+            memcpy(arena_new(&table->arena, struct catalog_reads), reads, sizeof(*reads));
+        atomic_init(&table->alike_csn, reads->catalog->csn.v);
+    }
 }
 
 static size_t
@@ -137,26 +163,51 @@ is_noted(const struct catalog_reads *reads, const struct catalog_question *quest
 }
 
 static void
-add_note(struct catalog_reads *reads, const struct catalog_question *question, uint64_t answer)
+add_note(struct catalog_reads *reads, const struct catalog_question *question, uint64_t answer,
+         struct cached_table *found)
 {
     struct note note = {.ask = question->ask,
                         .key_offset = (uint32_t)reads->keys.size,
                         .key_size = (uint32_t)question->key.size,
-                        .answer = answer};
+                        .answer = answer,
+                        .found = found};
     memcpy(note.numbers, question->numbers, sizeof(note.numbers));
     buf_append(&reads->notes, &note, sizeof(note));
     buf_append(&reads->keys, question->key.data, question->key.size);
     reads->is_incomplete |= note_count(reads) > NOTES_MAX;
 }
 
+static void
+add_to_stamp(struct catalog_reads *reads, uint64_t answer)
+{
+    reads->stamp = hash_word(reads->stamp ^ answer) + 1;
+}
+
 void
 catalog__note_answer(struct catalog_reads *reads, const struct catalog_question *question,
                      uint64_t answer)
 {
-    if (reads != NULL && reads->arena == NULL) {
-        reads->stamp = hash_word(reads->stamp ^ answer) + 1;
-    } else if (reads != NULL && !is_noted(reads, question)) {
-        add_note(reads, question, answer);
+    if (reads == NULL) {
+        return;
+    }
+    add_to_stamp(reads, answer);
+    if (!reads->is_incomplete && !is_noted(reads, question)) {
+        add_note(reads, question, answer, NULL);
+    }
+}
+
+void
+catalog__note_rows(struct catalog_reads *reads, const struct catalog_question *question,
+                   uint64_t answer, uint16_t slot)
+{
+    if (reads->arena != NULL) {
+        catalog__note_answer(reads, question, answer);
+        return;
+    }
+    add_to_stamp(reads, answer);
+    reads->is_incomplete |= slot == NO_KEY_SLOT;
+    if (!reads->is_incomplete) {
+        buf_append(&reads->slots, &slot, sizeof(slot));
     }
 }
 
@@ -190,17 +241,17 @@ ask_relation(struct sql_context *cx, const struct catalog_question *question,
 
 void
 catalog__note_lookup(struct sql_context *cx, uint32_t key, const char *name,
-                     const struct cached_table *found)
+                     struct cached_table *found)
 {
     struct catalog_reads *reads = catalog__reads_of(cx);
     if (reads == NULL) {
         return;
     }
     const struct catalog_question question = {ask_relation, {key}, catalog__name_key(name)};
-    if (reads->arena == NULL) {
-        catalog__note_answer(reads, &question, found == NULL ? 0 : found->stamp);
-    } else if (!is_noted(reads, &question)) {
-        add_note(reads, &question, stamp_with_storage(cx, found));
+    const bool is_of_load = reads->arena == NULL;
+    add_to_stamp(reads, found == NULL ? 0 : found->stamp);
+    if (!reads->is_incomplete && !is_noted(reads, &question)) {
+        add_note(reads, &question, stamp_with_storage(cx, found), is_of_load ? NULL : found);
     }
 }
 
@@ -231,17 +282,54 @@ catalog_reads_may_stand(const struct catalog_reads *reads, const struct catalog 
            store_common_catalog_csn(store) <= shared_csn(before);
 }
 
-bool
-catalog_reads_stand(const struct catalog_reads *reads, const struct catalog *before,
-                    const struct sql_context *cx)
+static bool
+is_answered_alike(struct sql_context *cx, const struct catalog_reads *reads,
+                  const struct note *note)
 {
-    return shared_csn(cx->catalog) != NO_CSN && shared_csn(cx->catalog) >= shared_csn(before) &&
-           catalog_reads_may_stand(reads, before, cx->store) &&
-           catalog_answers_alike(reads, cx);
+    struct catalog_question question = {.ask = note->ask, .key = key_of(reads, note)};
+    uint64_t answer = 0;
+    memcpy(question.numbers, note->numbers, sizeof(question.numbers));
+    return note->ask(cx, &question, &answer) == STATUS_OK && answer == note->answer;
 }
 
-bool
-catalog_answers_alike(const struct catalog_reads *reads, const struct sql_context *cx)
+/* Is it known without a load that the shared generation of `cx` has the same definition? */
+static bool
+is_unchanged(struct sql_context *cx, const struct cached_table *table)
+{
+    const struct catalog_reads *reads = table->reads;
+    const uint64_t since = atomic_load(&table->alike_csn), now = shared_csn(cx->catalog);
+    if (reads == NULL || now <= since) {
+        return reads != NULL && now == since;
+    }
+    const uint16_t *slots = (const uint16_t *)(const void *)reads->slots.data;
+    bool is = store_common_catalog_csn(cx->store) <= since;
+    for (size_t i = 0; is && i < reads->slots.size / sizeof(*slots); i++) {
+        is = catalog_key_csn(cx->store, slots[i]) <= since;
+    }
+    for (size_t i = 0; is && i < note_count(reads); i++) {
+        is = is_answered_alike(cx, reads, note_at(reads, i));
+    }
+    return is;
+}
+
+/* The note is about a relation that was found. `cx` has shared definitions. */
+static bool
+is_found_alike(struct sql_context *cx, const struct catalog_reads *reads,
+               const struct note *note)
+{
+    struct cached_table *table = note->found;
+    const bool is_alike = is_unchanged(cx, table)
+                              ? stamp_with_storage(cx, table) == note->answer
+                              : is_answered_alike(cx, reads, note);
+    if (is_alike && atomic_load(&table->alike_csn) < shared_csn(cx->catalog)) {
+        atomic_store(&table->alike_csn, shared_csn(cx->catalog));
+    }
+    return is_alike;
+}
+
+/* With `uses_found`, the definitions that the reads have found are still there. */
+static bool
+are_alike(const struct catalog_reads *reads, const struct sql_context *cx, bool uses_found)
 {
     if (reads->is_incomplete || cx->off_path.v != 0 || reads->temporary != hash_temporary(cx)) {
         return false;
@@ -257,11 +345,23 @@ catalog_answers_alike(const struct catalog_reads *reads, const struct sql_contex
     bool stands = true;
     for (size_t i = 0; stands && i < note_count(reads); i++) {
         const struct note *note = note_at(reads, i);
-        struct catalog_question question = {.ask = note->ask, .key = key_of(reads, note)};
-        uint64_t answer = 0;
-        memcpy(question.numbers, note->numbers, sizeof(question.numbers));
-        stands = note->ask(&asking, &question, &answer) == STATUS_OK && answer == note->answer;
+        stands = uses_found && note->found != NULL ? is_found_alike(&asking, reads, note)
+                                                   : is_answered_alike(&asking, reads, note);
     }
     arena_deinit(&arena);
     return stands;
+}
+
+bool
+catalog_reads_stand(const struct catalog_reads *reads, const struct catalog *before,
+                    const struct sql_context *cx)
+{
+    return shared_csn(cx->catalog) != NO_CSN && shared_csn(cx->catalog) >= shared_csn(before) &&
+           catalog_reads_may_stand(reads, before, cx->store) && are_alike(reads, cx, true);
+}
+
+bool
+catalog_answers_alike(const struct catalog_reads *reads, const struct sql_context *cx)
+{
+    return are_alike(reads, cx, false);
 }

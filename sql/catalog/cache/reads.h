@@ -17,7 +17,7 @@ struct catalog_question;
 
 /* sql_context.reads points to it while a plan is made or a definition is loaded. */
 struct catalog_reads {
-    struct arena *arena;           /* NULL: it is of a load, and only has `stamp` */
+    struct arena *arena;           /* NULL: it is of a load */
     const struct catalog *catalog; /* only compared */
     uint32_t database;
     uint64_t stamp; /* a hash of all answers */
@@ -25,6 +25,8 @@ struct catalog_reads {
         temporary; /* where the session kept temporary definitions, as a hash; 0: nowhere */
     bool is_incomplete, is_finished;
     struct buf notes, keys; /* not in the arena at first, because its users rewind it */
+    struct buf
+        slots; /* of a load: uint16_t, in place of the notes about rows (catalog_keys.h) */
 };
 
 /* Asks the question again, in a newer generation. */
@@ -44,7 +46,8 @@ void catalog_reads_finish(struct catalog_reads *reads);
 /* They stood in `before`. Is it worth asking catalog_reads_stand()? It needs no transaction. */
 bool catalog_reads_may_stand(const struct catalog_reads *reads, const struct catalog *before,
                              struct store *store);
-/* They stood in `before`. Do they in cx->catalog? */
+/* They stood in `before`. Do they in cx->catalog? The generation in which they were noted must
+ * still be alive, because a definition whose rows nobody has written is not loaded again. */
 bool catalog_reads_stand(const struct catalog_reads *reads, const struct catalog *before,
                          const struct sql_context *cx);
 /* Does cx->catalog give the same answers? Unlike catalog_reads_stand(), it asks any catalog,
@@ -61,9 +64,16 @@ struct catalog_reads *catalog__reads_of(const struct sql_context *cx);
 /* The key is copied. `reads` may be NULL. */
 void catalog__note_answer(struct catalog_reads *reads, const struct catalog_question *question,
                           uint64_t answer);
+/* The same for a scan. `slot` is that of its key, or NO_KEY_SLOT. */
+#define NO_KEY_SLOT UINT16_MAX
+void catalog__note_rows(struct catalog_reads *reads, const struct catalog_question *question,
+                        uint64_t answer, uint16_t slot);
 /* `key` is a schema, or without a `name` the id of the relation. `found` may be NULL. */
 void catalog__note_lookup(struct sql_context *cx, uint32_t key, const char *name,
-                          const struct cached_table *found);
+                          struct cached_table *found);
+/* The reads of a load for the generation `holder`. The table takes them, unless it is NULL. */
+struct catalog_reads catalog__begin_load(const struct catalog *holder);
+void catalog__finish_load(struct catalog_reads *reads, struct cached_table *table);
 /* A scan without an index begins. */
 void catalog__note_whole_scan(const struct sql_context *cx, uint32_t catalog);
 

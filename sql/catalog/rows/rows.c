@@ -17,6 +17,7 @@
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
 #include "storage/heap/index/next_keys.h"
+#include "storage/txn/catalog_keys.h"
 #include "storage/txn/snapshot.h"
 
 #define FIXED_BYTES                                                                            \
@@ -141,6 +142,9 @@ catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *key
     }
     scan->note.reads = catalog__reads_of(cx);
     scan->note.index = index_id;
+    scan->note.slot = key_count == 0 || columns[0].is_null
+                          ? NO_KEY_SLOT
+                          : catalog_key_slot(index->storage.index, columns[0].bytes);
     index_key_encode(&scan->note.key, &index->storage, columns, key_count);
     return open_index(cx, index, buf_slice(&scan->note.key), scan);
 }
@@ -153,6 +157,7 @@ catalog__scan_all(struct sql_context *cx, uint32_t table_id, struct catalog_scan
     scan->column_count = scan->table->column_count;
     catalog__note_whole_scan(cx, table_id);
     scan->note.reads = cx->reads != NULL && cx->reads->arena == NULL ? cx->reads : NULL;
+    scan->note.slot = NO_KEY_SLOT;
     TRY(table_scan_open(cx->txn, scan->table->id, &scan->heap, cx->diag));
     struct object_id copy = temporary_copy_of(cx, scan->table->id);
     if (copy.v == 0) {
@@ -267,7 +272,7 @@ catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *foun
 static enum status
 ask_rows(struct sql_context *cx, const struct catalog_question *question, uint64_t *answer_out)
 {
-    struct catalog_reads unused = {0};
+    struct catalog_reads unused = {.is_incomplete = true};
     struct catalog_scan scan;
     enum status status = STATUS_OK;
     bool found = true;
@@ -293,7 +298,7 @@ end_note(struct catalog_scan *scan)
             ask_rows,
             {note->index, note->step_count, scan->column_count},
             buf_slice(&note->key)};
-        catalog__note_answer(note->reads, &question, note->stamp);
+        catalog__note_rows(note->reads, &question, note->stamp, note->slot);
     }
     buf_deinit(&note->key);
     *note = (struct scan_note){0};

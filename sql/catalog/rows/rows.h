@@ -27,6 +27,7 @@ struct scan_note {
     struct catalog_reads *reads; /* NULL: it is not noted */
     uint32_t index;
     struct buf key;
+    uint16_t slot;       /* of the key: reads.h */
     uint32_t step_count; /* one for each row, and one for the end */
     uint64_t stamp;      /* of the rows */
 };

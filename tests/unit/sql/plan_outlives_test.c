@@ -1,5 +1,7 @@
 /* plan_outlives_test.c: which changes of definitions void a kept plan.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/generation.h"
+#include "sql/exec/exec_internal.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_text.h"
@@ -283,6 +285,60 @@ prepared__indirect_dependency_changes__is_voided(void **state)
 }
 
 static void
+prepared__plan_outlives__keeps_an_execution_without_other_definitions(void **state)
+{
+    static const struct {
+        const char *statement;
+        bool keeps;
+    } cases[] = {
+        {"SELECT f(v), count(*) FROM t JOIN c USING (id) GROUP BY 1 ORDER BY 1", true},
+        {UPSERT, true},
+        {"INSERT INTO p VALUES (1)", false},
+        {"UPDATE q0 SET v = 2", false},
+        {"UPDATE d SET id = id", false},
+        {"INSERT INTO c VALUES (2)", false},
+    };
+    struct fixture *f = *state;
+    char text[128];
+    lab_finalize(&f->lab);
+    expect_state(&f->b, schema, NULL);
+    expect_state(&f->b,
+                 "CREATE TRIGGER s BEFORE INSERT ON c FOR EACH ROW WHEN (f(NEW.id) > 0) "
+                 "EXECUTE FUNCTION skip()",
+                 NULL);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        expect_state(&f->a, keep_statement(f, BY_NAME, cases[i].statement), NULL);
+        struct plan_unit *unit = plan_of(&f->a, "s");
+        snprintf(text, sizeof(text), "ALTER TABLE apart ADD c%zu int", i);
+        expect_state(&f->b, text, NULL);
+        expect_state(&f->a, "EXECUTE s", NULL);
+        assert_non_null(unit->first_catalog);
+        if ((unit->idle->run_no > 1) != cases[i].keeps) {
+            fail_msg("%s: its execution is %s", cases[i].statement,
+                     cases[i].keeps ? "new" : "kept");
+        }
+        plan_unit_unref(unit);
+        expect_state(&f->a, "DEALLOCATE s", NULL);
+    }
+}
+
+static void
+prepared__rows_of_its_tables_are_not_written__loads_no_definition(void **state)
+{
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    expect_state(&f->b, schema, NULL);
+    expect_state(&f->a, "PREPARE s AS SELECT m FROM t JOIN q USING (id) WHERE id = 1", NULL);
+    expect_state(&f->a, "EXECUTE s", NULL);
+    expect_state(&f->b, "ALTER TABLE apart ADD v int; ANALYZE apart", NULL);
+    expect_state(&f->a, "EXECUTE s", NULL);
+    struct plan_unit *unit = plan_of(&f->a, "s");
+    assert_non_null(unit->first_catalog);
+    assert_int_equal(unit->catalog->table_count, 0);
+    plan_unit_unref(unit);
+}
+
+static void
 prepared__same_names_change_in_another_database__is_kept(void **state)
 {
     struct fixture *f = *state;
@@ -393,6 +449,12 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(prepared__definitions_change__is_voided_by_what_it_has_read),
         cmocka_unit_test(prepared__indirect_dependency_changes__is_voided),
+        cmocka_unit_test_setup_teardown(
+            prepared__plan_outlives__keeps_an_execution_without_other_definitions, fixture_open,
+            fixture_close),
+        cmocka_unit_test_setup_teardown(
+            prepared__rows_of_its_tables_are_not_written__loads_no_definition, fixture_open,
+            fixture_close),
         cmocka_unit_test_setup_teardown(
             prepared__same_names_change_in_another_database__is_kept, fixture_open,
             fixture_close),
