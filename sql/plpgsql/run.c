@@ -127,7 +127,11 @@ pl__run_list(struct pl_frame *f, const struct pl_statement *list)
         if (!only_computes(s)) {
             pl__end_stretch(f);
         }
-        arena_rewind(&f->scratch, mark);
+        if (mark.chunk == NULL) { /* the next statement finds a chunk */
+            arena_reset(&f->scratch);
+        } else {
+            arena_rewind(&f->scratch, mark);
+        }
         status = pl__locate(f, status, s->line, kinds[s->kind].where);
     }
     f->asked = asked;
