@@ -8,6 +8,7 @@
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
+#include "sql/types/numeric.h"
 #include "sql/types/record.h"
 
 /* ---- scalars ---- */
@@ -318,6 +319,14 @@ func__json_node(struct func_call *call, const struct type *type, const struct va
     if (type == TYPE_JSONB) {
         struct json document = json_open(true, value->bytes);
         *out = json_node_of(call->arena, &document);
+        return STATUS_OK;
+    }
+    if (type_is_integer(type)) {
+        struct numeric number;
+        struct slice bytes;
+        numeric_from_int64(value_integer(type, value), call->arena, &number);
+        TRY(numeric_encode(&number, call->arena, &bytes, call->diag));
+        *out = json_node_new(call->arena, JSON_NUMBER, bytes);
         return STATUS_OK;
     }
     if (has_own_json(type)) {
