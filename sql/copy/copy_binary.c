@@ -114,8 +114,8 @@ read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *
                                    type_base_typmod(column->type, column->typmod),
                                    arena_copy(&copy->line_arena, bytes), copy->options.map};
     enum status status = value_receive(&source, &copy->line_arena, value_out, diag);
-    if (copy__retry_with_newest(copy, no, status)) {
-        source.type = copy->newest_types[no];
+    if (copy__retry_with_first(copy, no, status)) {
+        source.type = copy->first_types[no];
         status = value_receive(&source, &copy->line_arena, value_out, diag);
     }
     TRY(status);

@@ -131,9 +131,9 @@ copy__init(struct copy_in *copy, struct sql_context *cx, const struct table_def 
     mark_columns(copy, &options->force_null, copy->null_if_quoted);
     copy->values = arena_array(cx->arena, struct value, table->column_count + 1);
     copy->types = arena_array(cx->arena, const struct type *, table->column_count + 1);
-    copy->newest_types = arena_array(cx->arena, const struct type *, table->column_count + 1);
+    copy->first_types = arena_array(cx->arena, const struct type *, table->column_count + 1);
     for (unsigned i = 0; i < count; i++) {
-        copy->types[columns[i]] = copy->newest_types[columns[i]] =
+        copy->types[columns[i]] = copy->first_types[columns[i]] =
             type_without_domain(table->columns[columns[i]].type);
     }
 }
@@ -330,9 +330,9 @@ read_field(struct copy_in *copy, const uint8_t **at, const uint8_t *end, bool *i
 }
 
 bool
-copy__retry_with_newest(struct copy_in *copy, unsigned no, enum status status)
+copy__retry_with_first(struct copy_in *copy, unsigned no, enum status status)
 {
-    if (status == STATUS_OK || copy->newest_types[no] == copy->types[no] ||
+    if (status == STATUS_OK || copy->first_types[no] == copy->types[no] ||
         strcmp(copy->cx->diag->sqlstate, SQLSTATE_INVALID_TEXT_REPRESENTATION) != 0) {
         return false;
     }
@@ -353,8 +353,8 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
     struct value_source source = {copy->types[no],
                                   type_base_typmod(column->type, column->typmod), text};
     enum status status = value_read(copy->cx, &source, &copy->line_arena, value_out, diag);
-    if (copy__retry_with_newest(copy, no, status)) {
-        source.type = copy->newest_types[no];
+    if (copy__retry_with_first(copy, no, status)) {
+        source.type = copy->first_types[no];
         status = value_read(copy->cx, &source, &copy->line_arena, value_out, diag);
     }
     if (status == STATUS_OK && column->typmod >= 0) {
@@ -834,8 +834,8 @@ renew_types(struct copy_in *copy)
         const struct type *now = copy->types[no];
         status = type_can_be_altered(now) ? catalog_renew_type(&cx, &now) : STATUS_OK;
         if (type_is_relabeled(copy->types[no], now)) {
-            copy->newest_types[no] = now;
-            copy->types[no] = copy->line_no == 0 ? now : copy->types[no];
+            copy->types[no] = now;
+            copy->first_types[no] = copy->line_no == 0 ? now : copy->first_types[no];
         }
     }
     catalog_unref(cx.present);

@@ -40,9 +40,9 @@ struct copy_in {
     struct copy_options options;
     unsigned column_count;
     const unsigned *columns;
-    /* By column_no: how values are read, with the labels of enums as the first line found them,
-     * and with the newest ones. */
-    const struct type **types, **newest_types;
+    /* By column_no: how values are read, with the newest labels of enums, and with those that
+     * the first line found. */
+    const struct type **types, **first_types;
     uint64_t types_csn;              /* the newest have the definitions up to this CSN */
     bool *not_null, *null_if_quoted; /* by place: FORCE_NOT_NULL, FORCE_NULL */
     struct row_inserter *inserter;
@@ -131,6 +131,6 @@ MUST_CHECK enum status copy__check_forced(struct sql_context *cx, const struct t
 MUST_CHECK enum status copy__columns(struct sql_context *cx, const struct table_def *table,
                                      const struct ast_name_list *names, unsigned **numbers_out,
                                      unsigned *count_out);
-/* Has a value of column `no` failed by a label that `newest_types` may have? If so, the error
+/* Has a value of column `no` failed by a label that `first_types` may have? If so, the error
  * is cleared. PostgreSQL, too, keeps taking a label that it has looked up before a rename. */
-bool copy__retry_with_newest(struct copy_in *copy, unsigned no, enum status status);
+bool copy__retry_with_first(struct copy_in *copy, unsigned no, enum status status);

@@ -92,6 +92,13 @@ stored_value_check_labels(struct sql_context *cx, const struct type *type,
     if (!lacks_label(type, value)) {
         return STATUS_OK;
     }
+    struct sql_context now = *cx; /* or another session, while a COPY waited for its client */
+    now.present = catalogs_present(cx->catalog->catalogs, cx->txn, true, NULL);
+    const enum status status = catalog_renew_type(&now, &type);
+    catalog_unref(now.present);
+    if (status != STATUS_OK || !lacks_label(type, value)) {
+        return status;
+    }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNSAFE_NEW_ENUM_VALUE_USAGE,
               "unsafe use of a new enum value in type %s", type->sql_name);
     diag_hint(cx->diag, "Its label was rolled back. Commit a new label before you use it.");

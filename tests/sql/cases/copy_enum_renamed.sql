@@ -13,5 +13,11 @@ CREATE TABLE t (v m, x m[]);
 \setenv FEED :feed
 \copy t FROM PROGRAM 'eval "$FEED"' (FORMAT csv)
 SELECT v, x, count(*) FROM t GROUP BY 1, 2;
+-- A label that has the old name now comes first.
+ALTER TYPE m ADD VALUE 'e';
+\set feed 'seq 9000 | sed s/.*/d,{d}/; until psql -XAtc "SELECT tuples_processed > 0 FROM pg_stat_progress_copy" | grep -q t; do sleep 0.01; done; psql -Xqc "ALTER TYPE m RENAME VALUE $(printf \'\\47e\\47 TO \\47old\\47; ALTER TYPE m ADD VALUE \\47e\\47\')"; echo e,{e}'
+\setenv FEED :feed
+\copy t FROM PROGRAM 'eval "$FEED"' (FORMAT csv)
+SELECT v, x FROM t WHERE v <> 'd';
 DROP TABLE t;
 DROP TYPE m;
