@@ -45,7 +45,8 @@ expr__is_joined_in_postgres(const struct expr *term)
     if (test.in != NULL) {
         return !test.negated && query__mask(test.query) == 0;
     }
-    return row_test__is_plain(&test) && !query__reads_outer_in_from(test.query) &&
+    return test.query->where != NULL && expr__outer_mask(test.query->where) != 0 &&
+           row_test__is_plain(&test) && !query__reads_outer_in_from(test.query) &&
            !query_has_effects(test.query);
 }
 

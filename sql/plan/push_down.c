@@ -172,8 +172,11 @@ takes(const struct query *query, unsigned range_no, const struct expr *condition
         query->set_operation == SET_EXCEPT || query->set_operation == SET_EXCEPT_ALL) {
         return false;
     }
-    /* As in PostgreSQL, only these steps keep a volatile condition out. UNION does not. */
-    if (is_volatile && (query->distinct || query->window_count > 0 || query->has_set_calls)) {
+    /* As in PostgreSQL, these steps keep a volatile condition out, and UNION does not. It also
+     * stays above an order. PostgreSQL stops early there if an index gives the order, and a job
+     * queue relies on that. Below a sort, pg_try_advisory_lock() would lock every job. */
+    if (is_volatile && (query->distinct || query->window_count > 0 || query->has_set_calls ||
+                        query->sort_count > 0)) {
         return false;
     }
     /* Below a window the condition meets rows that another one on its result would drop. */

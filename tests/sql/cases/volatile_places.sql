@@ -28,13 +28,22 @@ SELECT count(*) FROM (SELECT k FROM a WHERE v IN (SELECT y FROM b)) z WHERE next
 SELECT calls();
 SELECT n, (SELECT count(*) FROM (SELECT k FROM a WHERE EXISTS (SELECT FROM b WHERE y > v)) z WHERE nextval('s') % n = 0) FROM generate_series(2, 3) n;
 SELECT calls();
--- It goes into HAVING, below a sort, and into the arms of UNION and INTERSECT.
+-- It goes into HAVING, and into the arms of UNION and INTERSECT.
 SELECT count(*) FROM (SELECT v FROM a GROUP BY v HAVING (SELECT v) > 1) z WHERE nextval('s') > 0;
 SELECT calls();
 SELECT count(*) FROM (SELECT v FROM a GROUP BY v HAVING (SELECT v) > 1) z WHERE nextval('s') + v > 0;
 SELECT calls();
-SELECT * FROM (SELECT k FROM a ORDER BY k DESC) z WHERE nextval('s') % 4 = 0;
+SELECT * FROM (SELECT k FROM a WHERE EXISTS (SELECT a.k FROM b)) z WHERE nextval('s') < 0;
 SELECT calls();
+-- A job queue locks one job.
+CREATE TABLE jobs (id int PRIMARY KEY, s text);
+INSERT INTO jobs SELECT i, 'new' FROM generate_series(1, 1000) i;
+ANALYZE jobs;
+BEGIN;
+SELECT * FROM (SELECT * FROM jobs ORDER BY id) z WHERE pg_try_advisory_xact_lock(id) LIMIT 1;
+SELECT count(*) FROM pg_locks WHERE locktype = 'advisory';
+COMMIT;
+DROP TABLE jobs;
 SELECT count(*) FROM (SELECT v FROM a UNION SELECT y FROM b) z WHERE nextval('s') % 3 = 0;
 SELECT calls();
 SELECT count(*) FROM (SELECT v FROM a INTERSECT SELECT y FROM b) z WHERE nextval('s') % 3 = 0;
