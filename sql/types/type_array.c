@@ -10,6 +10,8 @@
 #define SIZE_OF_NULL UINT32_MAX
 #define ELEMENT_STEPS 4
 
+#define BUILTIN_OID_END 10000U /* lower numbers are the same in every cluster of PostgreSQL */
+
 /* ---- text ---- */
 
 static enum status
@@ -97,7 +99,9 @@ receive_shape(const struct type *type, struct reader *reader, struct array_shape
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_BINARY_REPRESENTATION,
                          "invalid array flags");
     }
-    if (sent != wanted->oid) {
+    /* Types of users have other numbers in the cluster that a dump comes from. And where an
+     * array of a domain is read, `wanted` is the domain's base type. */
+    if (sent != wanted->oid && sent < BUILTIN_OID_END && wanted->oid < BUILTIN_OID_END) {
         const struct type *known = type_by_oid(sent);
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "binary data has array element type %u (%s) instead of expected %u "
