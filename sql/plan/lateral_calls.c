@@ -18,15 +18,22 @@ query__names_outer_row(const struct query *query)
     return found;
 }
 
+bool
+expr__names_outer_row(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, note_outer_column, &found);
+    return found;
+}
+
 /* Does a term of the condition read an outer row together with one of the ranges? */
 static bool
 links_outer_row(struct arena *arena, const struct expr *where, uint64_t ranges)
 {
     const struct expr *terms = where == NULL ? NULL : expr__flatten(arena, where, EXPR_AND);
     for (unsigned i = 0; terms != NULL && i < terms->arg_count; i++) {
-        bool is_outer = false;
-        expr_walk(terms->args[i], 0, note_outer_column, &is_outer);
-        if (is_outer && (expr__mask(terms->args[i]) & ranges) != 0) {
+        if (expr__names_outer_row(terms->args[i]) &&
+            (expr__mask(terms->args[i]) & ranges) != 0) {
             return true;
         }
     }

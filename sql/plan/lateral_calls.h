@@ -10,6 +10,7 @@
 
 /* Columns that nobody reads count, too. */
 bool query__names_outer_row(const struct query *query);
+bool expr__names_outer_row(const struct expr *expr);
 
 /* A volatile join that reads no outer row gets a sub-query of its own, which runs once.
  *

@@ -103,7 +103,7 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
     for (unsigned i = 0; i < conjuncts->count; i++) {
         const struct expr *expr = conjuncts->list[i].expr;
         const bool may_push =
-            i < PUSHED_CONDITIONS_MAX && !(runs_apart && expr__outer_mask(expr) != 0);
+            i < PUSHED_CONDITIONS_MAX && !(runs_apart && expr__names_outer_row(expr));
         if (!may_push || !push_condition(pl, range_no, expr, &query)) {
             conjuncts__add(pl, &outside, expr);
         }

@@ -35,6 +35,10 @@ SELECT count(*) FROM (SELECT v FROM a GROUP BY v HAVING (SELECT v) > 1) z WHERE 
 SELECT calls();
 SELECT * FROM (SELECT k FROM a WHERE EXISTS (SELECT a.k FROM b)) z WHERE nextval('s') < 0;
 SELECT calls();
+-- A term with a value of a query further out stays above a volatile join.
+SELECT count(*) FROM b o, LATERAL (SELECT FROM (SELECT o.y FROM a, LATERAL (SELECT a.k FROM b WHERE nextval('s') > 0) l) x
+    WHERE nextval('s') > x.y * 0) z;
+SELECT calls() > 0;
 -- A job queue locks one job.
 CREATE TABLE jobs (id int PRIMARY KEY, s text);
 INSERT INTO jobs SELECT i, 'new' FROM generate_series(1, 1000) i;
