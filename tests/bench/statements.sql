@@ -149,7 +149,6 @@ SELECT count(*) FROM priced WHERE price < 3750
 
 CREATE TABLE versions (id int PRIMARY KEY, v int);
 CREATE INDEX ON versions (v);
-INSERT INTO versions VALUES (1, 0);
 CREATE PROCEDURE add_versions() LANGUAGE plpgsql AS $$ BEGIN FOR n IN 1..1000 LOOP UPDATE versions SET v = v + 1; COMMIT; END LOOP; END $$;
 CREATE PROCEDURE hold() LANGUAGE sql AS 'SELECT count(*) FROM versions';
 CREATE TABLE loaded (id int, s text, n numeric);
@@ -162,7 +161,7 @@ DO $$ BEGIN
 END $$
 
 -- row: VACUUM of one row with 2,000 versions
--- before: [["a", "BEGIN ISOLATION LEVEL REPEATABLE READ; CALL hold()"], ["w", "CALL add_versions()"], ["b", "BEGIN ISOLATION LEVEL REPEATABLE READ; CALL hold()"], ["w", "CALL add_versions()"], ["a", "COMMIT"]]
+-- before: [["w", "TRUNCATE versions; INSERT INTO versions VALUES (1, 0)"], ["a", "BEGIN ISOLATION LEVEL REPEATABLE READ; CALL hold()"], ["w", "CALL add_versions()"], ["b", "BEGIN ISOLATION LEVEL REPEATABLE READ; CALL hold()"], ["w", "CALL add_versions()"], ["a", "COMMIT"]]
 VACUUM versions
 
 -- row: a DDL, and 40 prepared joins of other tables
