@@ -7,7 +7,8 @@
 struct removal {
     const struct btree *tree;
     const struct key_list *list;
-    size_t at; /* in the list: what is to go next */
+    size_t at;     /* in the list: what is to go next */
+    unsigned slot; /* of the last entry: in a run of dead ones, the next has moved there */
     struct warm *warm;
     btree_keep_fn keep;
     void *arg;
@@ -38,15 +39,17 @@ remove_entry(struct removal *removal, struct page *leaf, struct btree_entry entr
              struct diag *diag)
 {
     uint8_t *data = page_data(leaf);
-    unsigned slot = btree_page_lower_bound(data, entry);
     bool stays = false;
-    if (!btree_leaf_has(data, slot, entry)) {
-        return STATUS_OK; /* it is gone */
+    if (removal->slot > btree_page_count(data) || !btree_leaf_has(data, removal->slot, entry)) {
+        removal->slot = btree_page_lower_bound(data, entry);
+        if (!btree_leaf_has(data, removal->slot, entry)) {
+            return STATUS_OK; /* it is gone */
+        }
     }
     TRY(removal->keep(removal->arg, entry, &stays, diag));
     if (!stays) {
         page_dirty(leaf);
-        btree_leaf_remove(data, slot, entry);
+        btree_leaf_remove(data, removal->slot, entry);
         removal->removed++;
     }
     return STATUS_OK;

@@ -43,6 +43,12 @@ entry_of(const struct heap *heap, struct page *page, struct row_id row)
     return (_Atomic(uint64_t) *)(void *)(page_data(page) + offset_of(heap, row));
 }
 
+bool
+row_map_covers(const struct heap *heap, struct page *page, struct row_id row)
+{
+    return page_of(heap, row).v == page_number(page).v;
+}
+
 struct version_at
 row_map_get(const struct heap *heap, struct page *page, struct row_id row)
 {

@@ -24,6 +24,7 @@ void row_map_read_ahead(const struct heap *heap, struct row_id row); /* as page_
 MUST_CHECK enum status row_map_pin(const struct heap *heap, struct row_id row,
                                    struct warm *warm, struct page **page_out,
                                    struct diag *diag);
+bool row_map_covers(const struct heap *heap, struct page *page, struct row_id row);
 struct version_at row_map_get(const struct heap *heap, struct page *page, struct row_id row);
 /* Under the exclusive latch, dirty. */
 void row_map_put(const struct heap *heap, struct page *page, struct row_id row,

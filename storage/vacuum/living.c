@@ -59,7 +59,8 @@ visit_chain(struct living *living, struct walk *walk, struct diag *diag)
     unsigned pages_checked = walk->pages_visited;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && there && version->tuple.data != living->mark.tuple.data &&
-           !vacuum__has_ended(living->vacuum, version) && !is_covered(living, version)) {
+           !vacuum__has_ended(living->vacuum, version) && !is_covered(living, version) &&
+           !(living->stops_if_long && living->versions_walked > LONG_CHAIN_VERSIONS)) {
         living->versions_walked++;
         if (!vacuum__is_dead(living->vacuum, version) &&
             !repeats(living, &living->mark, version->tuple) &&
@@ -196,7 +197,17 @@ vacuum__guess_living(struct living *living, struct diag *diag)
 {
     struct indexed_row of = indexed_row_of(living);
     if (!long_chains_covered(&living->vacuum->chains, of, &living->covered)) {
-        return vacuum__visit_living(living, false, diag);
+        living->stops_if_long = !living->vacuum->heap.body->is_temporary;
+        const enum status status = vacuum__visit_living(living, false, diag);
+        living->stops_if_long = false;
+        if (status != STATUS_OK || living->answered ||
+            living->versions_walked <= LONG_CHAIN_VERSIONS) {
+            return status;
+        }
+        vacuum__forget_living(living); /* the walk did not reach all behind its mark */
+        if (!long_chains_covered(&living->vacuum->chains, of, &living->covered)) {
+            return STATUS_OK;
+        }
     }
     TRY(update_notes(living, diag));
     living->recall(living->arg, of, false);

@@ -183,7 +183,9 @@ vacuum__unlink(struct vacuum *vacuum, const struct dead *dead, struct diag *diag
     struct row_id row = dead->version.row;
     struct page *map_page = NULL;
     bool is_undone = version_undone(vacuum->store, &dead->version);
-    if (!is_undone && long_chains_is_cut(&vacuum->chains, row)) {
+    const bool follows_cut = dead != vacuum->dead && dead[-1].version.row.v == row.v &&
+                             !version_undone(vacuum->store, &dead[-1].version);
+    if (!is_undone && (follows_cut || long_chains_is_cut(&vacuum->chains, row))) {
         return STATUS_OK;
     }
     TRY(row_map_pin(&vacuum->heap, row, &vacuum->warm, &map_page, diag));

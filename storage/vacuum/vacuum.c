@@ -62,29 +62,42 @@ holds_still(const struct vacuum *vacuum, const struct dead *dead, struct version
            now_out->tuple.data == dead->version.tuple.data;
 }
 
-/* It has no index entries any more, and is in no chain but as an undone head. */
-static enum status
-free_version(struct vacuum *vacuum, const struct dead *dead, struct diag *diag)
+/* It has no index entries any more, and is in no chain but as an undone head. Under the latches
+ * of both pages. */
+static void
+free_version(struct vacuum *vacuum, const struct dead *dead, struct page *map_page)
 {
     struct version now;
     struct row_id row = dead->version.row;
     struct version_at at = {.page = page_number(vacuum->page), .line = (uint16_t)dead->line};
-    bool undone = version_undone(vacuum->store, &dead->version);
+    if (!holds_still(vacuum, dead, &now)) { /* a writer swung the line meanwhile */
+        return;
+    }
+    if (version_undone(vacuum->store, &dead->version) &&
+        version_at_equal(row_map_get(&vacuum->heap, map_page, row), at)) {
+        page_dirty(map_page);
+        row_map_put(&vacuum->heap, map_page, row, now.prev);
+    }
+    page_dirty(vacuum->page);
+    heap_page_free(page_data(vacuum->page), dead->line);
+    vacuum->result->versions_removed++;
+    atomic_fetch_sub_explicit(&vacuum->heap.body->dead_rows, 1, memory_order_relaxed);
+}
+
+/* Frees the dead version *no_io, and the next ones with the same page of the row map. */
+static enum status
+free_versions(struct vacuum *vacuum, unsigned *no_io, struct diag *diag)
+{
+    const struct dead *dead = vacuum->dead;
     struct page *map_page = NULL;
-    TRY(row_map_pin(&vacuum->heap, row, &vacuum->warm, &map_page, diag));
+    TRY(row_map_pin(&vacuum->heap, dead[*no_io].version.row, &vacuum->warm, &map_page, diag));
     gate_enter(vacuum->heap.pages);
     page_latch_exclusive(map_page);
     page_latch_exclusive(vacuum->page);
-    if (holds_still(vacuum, dead, &now)) { /* else a writer swung the line meanwhile */
-        if (undone && version_at_equal(row_map_get(&vacuum->heap, map_page, row), at)) {
-            page_dirty(map_page);
-            row_map_put(&vacuum->heap, map_page, row, now.prev);
-        }
-        page_dirty(vacuum->page);
-        heap_page_free(page_data(vacuum->page), dead->line);
-        vacuum->result->versions_removed++;
-        atomic_fetch_sub_explicit(&vacuum->heap.body->dead_rows, 1, memory_order_relaxed);
-    }
+    do {
+        free_version(vacuum, &dead[(*no_io)++], map_page);
+    } while (*no_io < vacuum->dead_count &&
+             row_map_covers(&vacuum->heap, map_page, dead[*no_io].version.row));
     page_unlatch(vacuum->page);
     page_unlatch(map_page);
     gate_leave(vacuum->heap.pages);
@@ -161,8 +174,8 @@ note_what_is_left(struct vacuum *vacuum, uint64_t epoch)
 static enum status
 finish_page(struct vacuum *vacuum, bool stampable, uint64_t epoch, struct diag *diag)
 {
-    for (unsigned i = 0; i < vacuum->dead_count; i++) {
-        TRY(free_version(vacuum, &vacuum->dead[i], diag));
+    for (unsigned no = 0; no < vacuum->dead_count;) {
+        TRY(free_versions(vacuum, &no, diag));
     }
     if (stampable || vacuum->dead_count > 0) {
         TRY(tidy_page(vacuum, diag));

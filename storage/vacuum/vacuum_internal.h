@@ -121,6 +121,7 @@ struct living {
     /* The head at the last walk outside the gate, and its page, pinned; NULL: there is none. */
     struct version mark;
     struct page *mark_page;
+    bool stops_if_long; /* the notes will walk a long chain */
 };
 /* Visits the versions that no earlier call outside the gate has covered. */
 MUST_CHECK enum status vacuum__visit_living(struct living *living, bool in_gate,
