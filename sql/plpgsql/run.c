@@ -127,7 +127,7 @@ pl__run_list(struct pl_frame *f, const struct pl_statement *list)
         if (!only_computes(s)) {
             pl__end_stretch(f);
         }
-        if (mark.chunk == NULL) { /* the next statement finds a chunk */
+        if (mark.chunk == NULL) { /* keeps one chunk, so the next statement allocates none */
             arena_reset(&f->scratch);
         } else {
             arena_rewind(&f->scratch, mark);

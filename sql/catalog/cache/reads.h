@@ -17,8 +17,8 @@ struct catalog_question;
 
 /* sql_context.reads points to it while a plan is made or a definition is loaded. */
 struct catalog_reads {
-    struct arena *arena;           /* NULL: it is of a load */
-    const struct catalog *catalog; /* only compared */
+    struct arena *arena;           /* NULL while a definition is being loaded */
+    const struct catalog *catalog; /* where they are noted; not read once they are finished */
     uint32_t database;
     uint64_t stamp; /* a hash of all answers */
     uint64_t
@@ -71,8 +71,9 @@ void catalog__note_rows(struct catalog_reads *reads, const struct catalog_questi
 /* `key` is a schema, or without a `name` the id of the relation. `found` may be NULL. */
 void catalog__note_lookup(struct sql_context *cx, uint32_t key, const char *name,
                           struct cached_table *found);
-/* The reads of a load for the generation `holder`. The table takes them, unless it is NULL. */
+/* The reads of a definition that is loaded for the generation `holder`. */
 struct catalog_reads catalog__begin_load(const struct catalog *holder);
+/* Must follow. It moves the reads into the arena of `table`, or frees them if that is NULL. */
 void catalog__finish_load(struct catalog_reads *reads, struct cached_table *table);
 /* A scan without an index begins. */
 void catalog__note_whole_scan(const struct sql_context *cx, uint32_t catalog);
