@@ -2,7 +2,7 @@
 #include "sql/session/large_objects.h"
 #include "sql/catalog/objects/large_object.h"
 #include "sql/session/session.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <inttypes.h>
 
@@ -359,9 +359,7 @@ large_objects__call(struct func_call *call, const struct large_request *request,
     if (request->verb == LARGE_CREATE || request->verb == LARGE_UNLINK ||
         request->verb == LARGE_PUT || request->verb == LARGE_WRITE ||
         request->verb == LARGE_TRUNCATE) { /* the binder does not see a domain's CHECK */
-        const char *what = "a change of a large object";
-        TRY(session__in_recovery(&cx) ? session_forbid_read_only(cx.session, what) : STATUS_OK);
-        TRY(session_forbid_maintenance(cx.session, what));
+        TRY(session_forbid_maintenance(cx.session, "a change of a large object"));
     }
     TRY(txn_check(cx.txn, call->diag)); /* each call takes a command number */
     const struct snapshot own = txn_snapshot(cx.txn);

@@ -710,14 +710,13 @@ require_superuser(struct sql_session *session, const char *tag)
     return STATUS_OK;
 }
 
-/* As in PostgreSQL, these change no row, and so a read-only transaction of the primary may run
- * them. */
+/* As in PostgreSQL, these change no row, and so a read-only transaction may run them. */
 static bool
 is_exempt_from_read_only(struct sql_session *session, const struct ast_statement *ast)
 {
     return (ast->kind == AST_VACUUM || ast->kind == AST_ANALYZE || ast->kind == AST_REINDEX ||
             ast->kind == AST_CLUSTER) &&
-           txn_read_only(session->transaction.txn) && !session__in_recovery(&session->cx);
+           txn_read_only(session->transaction.txn);
 }
 
 /* Leaves no write behind if the statement fails. */

@@ -4,7 +4,7 @@
 source "$(dirname "$0")/lib.sh"
 up 3
 replica=$(all_ports | grep -vx "$P" | head -n 1)
-must "$P" "CREATE TABLE t AS SELECT 1 AS n; CREATE FUNCTION tell() RETURNS int LANGUAGE plpgsql AS 'BEGIN NOTIFY c; RETURN 7; END'"
+must "$P" "CREATE TABLE t AS SELECT 1 AS n; CREATE INDEX t_n ON t (n); CREATE FUNCTION tell() RETURNS int LANGUAGE plpgsql AS 'BEGIN NOTIFY c; RETURN 7; END'"
 
 # answers SESSION TEXT PATTERN
 answers() {
@@ -21,7 +21,8 @@ WHERE="SELECT 'on ' || CASE WHEN pg_is_in_recovery() THEN 'replica' ELSE 'primar
 open_session 1 "$replica"
 
 say "under READ COMMITTED its earlier answers do not count, and it keeps its modes and its now()"
-for text in "NOTIFY c" "SELECT tell()" "SELECT txid_current()" "SELECT txid_current_snapshot()" "SELECT pg_advisory_xact_lock(1)"; do
+for text in "NOTIFY c" "SELECT tell()" "SELECT txid_current()" "SELECT txid_current_snapshot()" "SELECT pg_advisory_xact_lock(1)" \
+    "SELECT lo_create(0)" "ANALYZE t" "REINDEX TABLE t" "CLUSTER t USING t_n"; do
     answers 1 "BEGIN READ ONLY; SELECT n, clock_timestamp() FROM t; $WHERE" "*on replica*"
     answers 1 "SELECT now()" "*"
     began=$GOT
@@ -45,6 +46,12 @@ answers 1 "SELECT 'unlocked ' || pg_advisory_unlock(2)" "*unlocked true*"
 ask 2 "SELECT 1"
 equal "notifications" 1 "$(grep -o '"moved"' <<<"$GOT" | wc -l)"
 close_session 2
+
+say "its descriptor of a large object moves with it, and its change is committed"
+must "$P" "SELECT lo_from_bytea(7, 'abc')" >/dev/null
+answers 1 "SET rustydb.read_consistency = strong; BEGIN READ ONLY; $WHERE; SELECT loread(lo_open(7, 393216), 1)" "*on replica*"
+answers 1 "SELECT lowrite(0, 'x'); COMMIT; RESET ALL" "*COMMIT*"
+equal "the object" axc "$(must "$P" "SELECT encode(lo_get(7), 'escape')")"
 
 say "a block with a snapshot, settings, a savepoint or a cursor is replayed"
 kept="SET LOCAL work_mem = '7MB'; SAVEPOINT s; DECLARE k CURSOR FOR VALUES (11), (22); FETCH k; SELECT n FROM t"
