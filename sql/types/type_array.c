@@ -7,10 +7,7 @@
 #include "sql/types/number_text.h"
 #include "sql/types/type_internal.h"
 
-#define SIZE_OF_NULL UINT32_MAX
 #define ELEMENT_STEPS 4
-
-#define BUILTIN_OID_END 10000U /* lower numbers are the same in every cluster of PostgreSQL */
 
 /* ---- text ---- */
 
@@ -99,15 +96,12 @@ receive_shape(const struct type *type, struct reader *reader, struct array_shape
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_BINARY_REPRESENTATION,
                          "invalid array flags");
     }
-    /* Types of users have other numbers in the cluster that a dump comes from. And where an
-     * array of a domain is read, `wanted` is the domain's base type. */
-    if (sent != wanted->oid && sent < BUILTIN_OID_END && wanted->oid < BUILTIN_OID_END) {
-        const struct type *known = type_by_oid(sent);
+    const char *wrong = type__wrongly_sent(sent, wanted);
+    if (wrong != NULL) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                          "binary data has array element type %u (%s) instead of expected %u "
                          "(%s)",
-                         sent, known == NULL ? "???" : known->sql_name, wanted->oid,
-                         wanted->sql_name);
+                         sent, wrong, wanted->oid, wanted->sql_name);
     }
     shape->dimensions = dimensions;
     *count_out = dimensions > 0;
@@ -116,13 +110,19 @@ receive_shape(const struct type *type, struct reader *reader, struct array_shape
         shape->sizes[i] = (int32_t)size;
         shape->lower[i] = (int32_t)read_be32(reader);
         *count_out = MIN(*count_out * size, (uint64_t)ARRAY_ELEMENTS_MAX + 1);
-        if (size > 0 && (int64_t)shape->lower[i] + size - 1 > INT32_MAX) {
-            return diag_fail(diag, STATUS_INVALID, SQLSTATE_NUMERIC_VALUE_OUT_OF_RANGE,
+    }
+    TRY(reader->failed ? type__short_binary(slice_make("", 1), diag)
+                       : array_check_count(*count_out, diag));
+    for (unsigned i = 0; i < dimensions; i++) {
+        if (shape->sizes[i] < 0) { /* an empty dimension has hidden it in the count */
+            return array_check_count((uint32_t)shape->sizes[i], diag);
+        }
+        if ((int64_t)shape->lower[i] + shape->sizes[i] - 1 > INT32_MAX) {
+            return diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                              "array lower bound is too large: %d", shape->lower[i]);
         }
     }
-    return reader->failed ? type__short_binary(slice_make("", 1), diag)
-                          : array_check_count(*count_out, diag);
+    return STATUS_OK;
 }
 
 static enum status
@@ -139,16 +139,9 @@ array_receive(const struct binary_source *source, struct arena *arena, struct va
     array_begin(&builder, type->element_type);
     enum status status = STATUS_OK;
     for (uint64_t i = 0; i < count && status == STATUS_OK; i++) {
-        uint32_t size = read_be32(&reader);
-        struct value value = {.is_null = true};
-        if (size != SIZE_OF_NULL) {
-            const struct binary_source element = {type->element_type, source->typmod,
-                                                  read_slice(&reader, size), source->map};
-            status = reader.failed ? type__short_binary(bytes, diag)
-                                   : value_receive(&element, arena, &value, diag);
-        } else if (reader.failed) {
-            status = type__short_binary(bytes, diag);
-        }
+        struct value value;
+        status = type__receive_part(source, type->element_type, source->typmod, &reader, arena,
+                                    &value, diag);
         if (status == STATUS_OK) {
             array_add(&builder, &value);
         }

@@ -29,6 +29,16 @@ MUST_CHECK enum status type__check_utf8(struct slice text, struct diag *diag);
 /* 22P03, and 08P01 for a message that ends too early. */
 MUST_CHECK enum status type__bad_binary(struct diag *diag);
 MUST_CHECK enum status type__short_binary(struct slice bytes, struct diag *diag);
+#define SIZE_OF_NULL UINT32_MAX
+/* Reads the size and the bytes of an element of an array or a field of a row. 22P03 if the size
+ * overruns the whole. */
+MUST_CHECK enum status type__receive_part(const struct binary_source *whole,
+                                          const struct type *type, int32_t typmod,
+                                          struct reader *in, struct arena *arena,
+                                          struct value *value_out, struct diag *diag);
+/* The name of the type `sent` if a binary value must not name it in place of `wanted`; else
+ * NULL. */
+const char *type__wrongly_sent(uint32_t sent, const struct type *wanted);
 /* The plain receive and send: the bytes of `physical`, the highest first. */
 MUST_CHECK enum status type__receive_fixed(enum physical physical, struct slice bytes,
                                            struct value *value_out, struct diag *diag);

@@ -574,6 +574,15 @@ receive_sized(const struct type *type, const struct binary_source *whole, struct
 }
 
 static enum status
+check_end(const struct reader *reader, struct diag *diag)
+{
+    return reader_left(reader) == 0
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
+                           "invalid message format");
+}
+
+static enum status
 range_receive(const struct binary_source *source, struct arena *arena, struct value *out,
               struct diag *diag)
 {
@@ -596,9 +605,8 @@ range_receive(const struct binary_source *source, struct arena *arena, struct va
     if (!is_empty && !span.upper.infinite) {
         TRY(receive_sized(type->element_type, source, &reader, arena, &span.upper.value, diag));
     }
-    return reader_left(&reader) != 0
-               ? type__bad_binary(diag)
-               : span_encode(type, is_empty ? NULL : &span, arena, &out->bytes, diag);
+    TRY(check_end(&reader, diag));
+    return span_encode(type, is_empty ? NULL : &span, arena, &out->bytes, diag);
 }
 
 static enum status
@@ -643,10 +651,8 @@ multirange_receive(const struct binary_source *source, struct arena *arena, stru
         struct span *next = add_span(&list, arena);
         list.spans.count += span_open(range, value.bytes, next);
     }
-    return reader.failed ? type__short_binary(bytes, diag)
-           : reader_left(&reader) != 0
-               ? type__bad_binary(diag)
-               : spans_encode(range, &list.spans, arena, &out->bytes, diag);
+    TRY(reader.failed ? type__short_binary(bytes, diag) : check_end(&reader, diag));
+    return spans_encode(range, &list.spans, arena, &out->bytes, diag);
 }
 
 static enum status

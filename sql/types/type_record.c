@@ -7,8 +7,6 @@
 #include "sql/types/record.h"
 #include "sql/types/type_internal.h"
 
-#define SIZE_OF_NULL UINT32_MAX
-
 /* ---- text ---- */
 
 static bool
@@ -184,28 +182,19 @@ record_read(const struct styled_text *source, struct arena *arena, struct value 
 /* ---- the wire's binary form: the number of fields; of each its type, size, own form ---- */
 
 static enum status
-receive_field(struct reader *in, const struct encoding_map *map, struct record_field *field,
+receive_field(const struct binary_source *row, struct reader *in, struct record_field *field,
               struct record_builder *builder, struct arena *arena, struct diag *diag)
 {
-    const struct type *sent = type_by_oid(read_be32(in));
-    uint32_t size = read_be32(in);
-    struct slice bytes = read_slice(in, size == SIZE_OF_NULL ? 0 : size);
-    if (in->failed) {
-        return type__short_binary(slice_make("", 1), diag);
-    }
-    /* Types of users have other numbers in the cluster that a dump comes from. */
-    if (sent != NULL && sent != field->type && type_by_oid(field->type->oid) != NULL) {
+    const uint32_t sent = read_be32(in);
+    const char *wrong = in->failed ? NULL : type__wrongly_sent(sent, field->type);
+    if (wrong != NULL) {
         return diag_fail(
             diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
             "binary data has type %u (%s) instead of expected %u (%s) in record column %u",
-            sent->oid, sent->sql_name, field->type->oid, field->type->sql_name,
-            builder->count + 1);
+            sent, wrong, field->type->oid, field->type->sql_name, builder->count + 1);
     }
-    if (size != SIZE_OF_NULL) {
-        const struct binary_source source = {type_without_domain(field->type), field->typmod,
-                                             bytes, map};
-        TRY(value_receive(&source, arena, &field->value, diag));
-    }
+    TRY(type__receive_part(row, type_without_domain(field->type), field->typmod, in, arena,
+                           &field->value, diag));
     record_add(builder, field);
     return STATUS_OK;
 }
@@ -233,7 +222,7 @@ record_receive(const struct binary_source *source, struct arena *arena, struct v
     enum status status = STATUS_OK;
     record_begin(&builder, type);
     while (status == STATUS_OK && record_next(&shape, &field)) {
-        status = receive_field(&in, source->map, &field, &builder, arena, diag);
+        status = receive_field(source, &in, &field, &builder, arena, diag);
     }
     if (status == STATUS_OK && reader_left(&in) > 0) {
         status = type__bad_binary(diag);

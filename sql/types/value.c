@@ -144,6 +144,38 @@ type__receive_fixed(enum physical physical, struct slice bytes, struct value *ou
 }
 
 enum status
+type__receive_part(const struct binary_source *whole, const struct type *type, int32_t typmod,
+                   struct reader *in, struct arena *arena, struct value *out, struct diag *diag)
+{
+    const uint32_t size = read_be32(in);
+    if (in->failed) {
+        return type__short_binary(whole->bytes, diag);
+    }
+    if (size == SIZE_OF_NULL) {
+        *out = (struct value){.is_null = true};
+        return STATUS_OK;
+    }
+    const struct binary_source part = {type, typmod, read_slice(in, size), whole->map};
+    return in->failed ? diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_BINARY_REPRESENTATION,
+                                  "insufficient data left in message")
+                      : value_receive(&part, arena, out, diag);
+}
+
+#define BUILTIN_OID_END 10000U /* lower numbers are the same in every cluster of PostgreSQL */
+
+/* Types of users have other numbers in the cluster that a dump comes from. And where an array
+ * of a domain is read, `wanted` is the domain's base type. */
+const char *
+type__wrongly_sent(uint32_t sent, const struct type *wanted)
+{
+    if (sent == wanted->oid || sent >= BUILTIN_OID_END || wanted->oid >= BUILTIN_OID_END) {
+        return NULL;
+    }
+    const struct type *known = type_by_oid(sent);
+    return known != NULL ? known->sql_name : sent == 0 ? "-" : "???";
+}
+
+enum status
 type_recode_text(const struct binary_source *source, recode_fn *each, struct buf *out,
                  struct diag *diag)
 {
