@@ -186,6 +186,21 @@ compare_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
+/* A sub-query that is written twice has to be recognised inside an aggregate or a frame, and
+ * with GROUP BY or DISTINCT. With ORDER BY or a window that shows only in its effects. */
+static bool
+may_be_repeated(const struct scope *scope, const struct query *query)
+{
+    const struct ast_select *select = scope->select;
+    const enum clause clause = scope->clause;
+    if (select == NULL) {
+        return false;
+    }
+    return clause == CLAUSE_AGGREGATE || clause == CLAUSE_FILTER || clause == CLAUSE_FRAME ||
+           ((bind__may_aggregate(clause) || clause == CLAUSE_GROUP_BY) &&
+            (select->group_by.count > 0 || select->distinct || query_has_effects(query)));
+}
+
 enum status
 bind__row_with_query(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                      struct expr **expr_out)
@@ -193,7 +208,10 @@ bind__row_with_query(struct binder *b, struct scope *scope, const struct ast_exp
     struct query *query = NULL;
     TRY(bind_inner_query(b, scope, ast->args.items[1], &query));
     TRY(compare_rows(b, scope, ast, &query));
-    return bind_scalar_subquery(b, ast, query, expr_out);
+    TRY(bind_scalar_subquery(b, ast, query, expr_out));
+    return may_be_repeated(scope, query)
+               ? bind__subquery_text(b, scope, query, &(*expr_out)->op.subquery_text)
+               : STATUS_OK;
 }
 
 void
@@ -304,17 +322,6 @@ bind__text_over(struct binder *b, struct query *query, const char *text, struct 
     }
     return bind__expr(&own, &scope, script.statements[0]->select.targets.items[0].expr,
                       expr_out);
-}
-
-/* With GROUP BY or DISTINCT, a sub-query that is written twice has to be recognised. With
- * ORDER BY or a window that shows only in its effects. */
-static bool
-may_be_repeated(const struct scope *scope, const struct query *query)
-{
-    const struct ast_select *select = scope->select;
-    return select != NULL &&
-           (bind__may_aggregate(scope->clause) || scope->clause == CLAUSE_GROUP_BY) &&
-           (select->group_by.count > 0 || select->distinct || query_has_effects(query));
 }
 
 struct numbering {
