@@ -127,11 +127,7 @@ pl__run_list(struct pl_frame *f, const struct pl_statement *list)
         if (!only_computes(s)) {
             pl__end_stretch(f);
         }
-        if (mark.chunk == NULL) { /* keeps one chunk, so the next statement allocates none */
-            arena_reset(&f->scratch);
-        } else {
-            arena_rewind(&f->scratch, mark);
-        }
+        arena_rewind(&f->scratch, mark);
         status = pl__locate(f, status, s->line, kinds[s->kind].where);
     }
     f->asked = asked;
