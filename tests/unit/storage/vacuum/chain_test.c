@@ -90,6 +90,70 @@ vacuum__many_dead_and_living_versions__cost_their_sum(void **state)
     assert_in_range(after.hits + after.reads - before.hits - before.reads, 1, 2 * 5000);
 }
 
+/* Method: only the oldest living version has the key of the dead one, and the chain in front of
+ * it is a little shorter or longer than what vacuum walks before it takes notes. */
+static void
+vacuum__key_at_end_of_long_chain__keeps_its_entry(void **state)
+{
+    struct table_fixture *f = *state;
+    for (unsigned newer = LONG_CHAIN_VERSIONS - 2; newer <= LONG_CHAIN_VERSIONS + 2; newer++) {
+        const int64_t id = INT64_C(100) * newer;
+        struct vacuum_result result;
+        session_begin(&f->a, ISOLATION_READ_COMMITTED);
+        assert_int_equal(table_fixture_insert(f, &f->a, id, 0), STATUS_OK);
+        struct row_id row = f->result.row;
+        session_next(&f->a);
+        update(f, row, id + 1, 1);
+        update(f, row, id, 1);
+        session_commit(&f->a);
+        session_begin(&f->b, ISOLATION_REPEATABLE_READ);
+        session_begin(&f->a, ISOLATION_READ_COMMITTED);
+        update(f, row, id + 2, newer);
+        session_commit(&f->a);
+        assert_int_equal(store_vacuum(f->world.store, WORLD_TABLE, NULL, &result, NULL),
+                         STATUS_OK);
+        assert_int_equal(result.versions_removed, 2);
+        assert_int_equal(result.index_entries_removed, 1);
+        assert_true(world_find(&f->b, id, &row, NULL));
+        session_commit(&f->b);
+        assert_int_equal(store_vacuum(f->world.store, WORLD_TABLE, NULL, &result, NULL),
+                         STATUS_OK);
+        assert_int_equal(result.versions_removed, newer);
+    }
+}
+
+/* Method: the first and the last row, which lie on different pages of the row map, are updated
+ * in turn, so their versions share pages. The newest of each is undone. */
+static void
+vacuum__mixed_dead_versions_on_a_page__each_row_keeps_its_head(void **state)
+{
+    enum { ROWS = 1100 };
+    struct table_fixture *f = *state;
+    struct vacuum_result result;
+    struct row_id row;
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    for (int64_t id = 1; id <= ROWS; id++) {
+        assert_int_equal(table_fixture_insert(f, &f->a, id, 0), STATUS_OK);
+    }
+    session_commit(&f->a);
+    for (int64_t round = 1; round <= 2; round++) {
+        session_begin(&f->a, ISOLATION_READ_COMMITTED);
+        for (int64_t n = 0; n < 4; n++) {
+            row.v = n < 2 ? 1 : ROWS;
+            assert_int_equal(
+                table_fixture_update(f, &f->a, row, (int64_t)row.v, 10 * round + n), STATUS_OK);
+            session_next(&f->a);
+        }
+        (round == 1 ? session_commit : session_abort)(&f->a);
+    }
+    assert_int_equal(store_vacuum(f->world.store, WORLD_TABLE, NULL, &result, NULL), STATUS_OK);
+    assert_int_equal(result.versions_removed, 8);
+    assert_int_equal(result.index_entries_removed, 8);
+    session_begin(&f->b, ISOLATION_READ_COMMITTED);
+    assert_true(world_find(&f->b, 1, &row, NULL));
+    assert_true(world_find(&f->b, ROWS, &row, NULL));
+}
+
 static void
 unique_check__chain_longer_than_pool__ends(void **state)
 {
@@ -199,6 +263,8 @@ main(void)
         T(vacuum__line_used_again_by_same_row__cuts_nothing),
         T(vacuum__chain_longer_than_pool__ends),
         T(vacuum__many_dead_and_living_versions__cost_their_sum),
+        T(vacuum__key_at_end_of_long_chain__keeps_its_entry),
+        T(vacuum__mixed_dead_versions_on_a_page__each_row_keeps_its_head),
         T(unique_check__chain_longer_than_pool__ends),
         T(unique_check__row_gets_key_back__is_read_again),
         T(unique_check__rows_of_key_exceed_pool__ends),
