@@ -3,6 +3,7 @@
  *
  *   name LIKE 'abc' || '%'      nullif('', '') IS NULL OR guest = 77      n <= 2 * 10
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/dead_calls.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/premises.h"
 #include "sql/plan/rewrite.h"
@@ -33,15 +34,21 @@ find_result(struct planner *pl, const struct expr *expr, struct value *value_out
     if (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_DOMAIN) {
         return false;
     }
+    bool has_unknown = false;
     for (unsigned i = 0; i < expr->arg_count; i++) {
         struct value value;
         if (!find_value(pl, expr->args[i], &value)) {
-            return false;
-        }
-        if (expr->args[i]->kind != EXPR_CONST) {
+            has_unknown = true;
+        } else if (value.is_null && i < expr_strict_arg_count(expr)) {
+            *value_out = value;
+            return true;
+        } else if (expr->args[i]->kind != EXPR_CONST) {
             folded = expr__with_arg(arena, expr, folded, i,
                                     new_constant(arena, expr->args[i], value));
         }
+    }
+    if (has_unknown) {
+        return false;
     }
     struct diag *diag = pl->cx->diag, ignored;
     struct px *px;
@@ -124,6 +131,27 @@ find_first(struct planner *pl, const struct expr *coalesce, struct value *value_
     return true;
 }
 
+/* Of GREATEST and LEAST. */
+static bool
+find_extreme(struct planner *pl, const struct expr *list, struct value *value_out)
+{
+    *value_out = (struct value){.is_null = true};
+    for (unsigned i = 0; i < list->arg_count; i++) {
+        struct value value;
+        if (list->args[i]->type != list->type || !find_value(pl, list->args[i], &value)) {
+            return false;
+        }
+        if (value.is_null) {
+            continue;
+        }
+        const int order = value_out->is_null ? 0 : value_compare(list->type, &value, value_out);
+        if (value_out->is_null || (list->kind == EXPR_GREATEST ? order > 0 : order < 0)) {
+            *value_out = value;
+        }
+    }
+    return true;
+}
+
 /* An arm that is not reached may be anything. */
 static bool
 find_arm(struct planner *pl, const struct expr *choice, struct value *value_out)
@@ -201,8 +229,8 @@ find_value(struct planner *pl, const struct expr *expr, struct value *value_out)
     case EXPR_COALESCE:
         return find_first(pl, expr, value_out);
     case EXPR_GREATEST:
-    case EXPR_LEAST: /* only a NULL is found */
-        return find_first(pl, expr, value_out) && value_out->is_null;
+    case EXPR_LEAST:
+        return find_extreme(pl, expr, value_out);
     case EXPR_CASE:
         return find_arm(pl, expr, value_out);
     case EXPR_AND:
@@ -258,20 +286,34 @@ plan__as_constant(struct planner *pl, const struct expr *expr)
     return find_value(pl, expr, &value) ? new_constant(pl->cx->arena, expr, value) : NULL;
 }
 
-/* Is there a way to its value that needs no row? */
-static bool
-may_be_constant(const struct expr *expr)
+/* What is seen of an expression without computing anything. */
+enum prospect { NEEDS_A_ROW, MAY_BE_CONSTANT, IS_NULL };
+
+/* It looks at no more than *budget_io nodes. */
+static enum prospect
+prospect_of(const struct expr *expr, unsigned *budget_io)
 {
+    if (*budget_io == 0) {
+        return NEEDS_A_ROW;
+    }
+    --*budget_io;
     if (expr->kind == EXPR_CONST || expr__is_client_param(expr)) {
-        return true;
+        return expr->kind == EXPR_CONST && expr->constant.is_null ? IS_NULL : MAY_BE_CONSTANT;
+    }
+    if (expr->arg_count == 0 || expr_has_query(expr) || expr->kind == EXPR_AGGREGATE ||
+        expr->kind == EXPR_WINDOW) {
+        return NEEDS_A_ROW;
     }
     const bool is_lazy = expr->kind == EXPR_CASE || expr->kind == EXPR_COALESCE;
-    bool may = expr->arg_count > 0 && !expr_has_query(expr) && expr->kind != EXPR_AGGREGATE &&
-               expr->kind != EXPR_WINDOW;
-    for (unsigned i = 0; may && i < (is_lazy ? 1 : expr->arg_count); i++) {
-        may = may_be_constant(expr->args[i]);
+    enum prospect least = MAY_BE_CONSTANT;
+    for (unsigned i = 0; i < (is_lazy ? 1 : MIN(expr->arg_count, NODES_MAX)); i++) {
+        const enum prospect of_arg = prospect_of(expr->args[i], budget_io);
+        if (of_arg == IS_NULL && i < expr_strict_arg_count(expr)) {
+            return IS_NULL;
+        }
+        least = MIN(least, of_arg);
     }
-    return may;
+    return least;
 }
 
 /* expr_visit_fn */
@@ -287,7 +329,8 @@ bool
 plan__always_passes(struct planner *pl, const struct expr *operand, enum expr_kind test)
 {
     const bool is_param = expr__is_client_param(operand); /* no literal is NULL */
-    if ((is_param && test == EXPR_IS_NULL) || !may_be_constant(operand) ||
+    unsigned budget = NODES_MAX;
+    if ((is_param && test == EXPR_IS_NULL) || prospect_of(operand, &budget) == NEEDS_A_ROW ||
         expr__node_count(operand) > NODES_MAX) {
         return false;
     }

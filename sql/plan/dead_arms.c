@@ -88,13 +88,13 @@ drop_dead(void *arg, const struct expr *expr, unsigned depth)
     struct arena *arena = search->pl->cx->arena;
     struct expr *result = (struct expr *)expr;
     for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (is_dead(search, expr, i)) {
-            result =
-                expr__with_arg(arena, expr, result, i, expr__null_like(arena, expr->args[i]));
+        if (!is_dead(search, expr, i)) {
+            continue;
         }
-    }
-    if (result != expr && expr->kind == EXPR_CASE) {
-        result->op.has_operand = false; /* it was a constant, and a NULL does not compare it */
+        result = expr__with_arg(arena, expr, result, i, expr__null_like(arena, expr->args[i]));
+        if (expr->kind == EXPR_CASE && i % 2 == 0 && i + 1 < expr->arg_count) {
+            result->op.has_operand = false; /* a constant, which a NULL does not compare */
+        }
     }
     return result == expr
                ? NULL

@@ -267,13 +267,23 @@ plan__fold_params(struct planner *pl, const struct expr *expr, struct px *px)
     px->is_safe = true;
 }
 
+/* The search for a NULL among choices, such as COALESCE, may cost a premise. It is made only if
+ * the call has effects, or if another operand has effects or may fail. */
 void
 plan__fold_null(struct planner *pl, const struct expr *expr, struct px *px)
 {
+    const unsigned count = MIN(expr_strict_arg_count(expr), px->arg_count);
+    unsigned unsafe_count = 0;
+    for (unsigned i = 0; count > 0 && i < px->arg_count; i++) {
+        unsafe_count += !px->args[i]->is_safe;
+    }
     bool is_null = false;
-    for (unsigned i = MIN(expr_strict_arg_count(expr), px->arg_count); !is_null && i > 0; i--) {
-        is_null = is_null_constant(px->args[i - 1]) ||
-                  (px->is_volatile && plan__always_passes(pl, expr->args[i - 1], EXPR_IS_NULL));
+    for (unsigned i = 0; !is_null && i < count; i++) {
+        const struct px *arg = px->args[i];
+        const bool is_settled = arg->kind == EXPR_CONST || (is_foldable(arg) && all_known(arg));
+        const bool matters = px->is_volatile || (!is_settled && unsafe_count > !arg->is_safe);
+        is_null = is_null_constant(arg) ||
+                  (matters && plan__always_passes(pl, expr->args[i], EXPR_IS_NULL));
     }
     if (is_null) {
         *px = (struct px){.kind = EXPR_CONST,

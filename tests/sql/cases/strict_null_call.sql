@@ -19,6 +19,16 @@ SELECT nextval('s') + nullif(2, 3);
 SELECT nextval('s') + nullif(2, 4);
 SELECT nextval('s') + nullif(2, 2);
 SELECT nextval('s') + nullif(2, 5);
+-- Nor does an operand fail that is not needed. Each text may find the plan of the one before it.
+SELECT 1 / i + nullif(2, 2), 1 / i - lower(coalesce('(,4]'::int4range, int4range(i, 9))),
+       lower(greatest('empty'::int4range, '(,4]')) - 1 / i, 1 / i + nullif(least(3, NULL, 2), 2),
+       1 / i + coalesce(i + NULL, NULL)
+  FROM generate_series(0, 1) i;
+SELECT 1 / i + nullif(greatest(1, 2), 2) FROM generate_series(0, 1) i;
+SELECT 1 / i + nullif(greatest(1, 3), 3) FROM generate_series(0, 1) i;
+SELECT 1 / i + nullif(greatest(4, 3), 3) FROM generate_series(0, 1) i;
+SELECT 1 / i + nullif(greatest(4, 3), 3) FROM generate_series(1, 1) i;
+SELECT 1 / i + nullif(greatest(4, 5), 5) FROM generate_series(0, 1) i;
 -- These are no strict calls of a NULL.
 SELECT lax(nextval('s'), NULL), listed(nextval('s'), NULL), (ARRAY[nextval('s')])[NULL],
        jsonb_extract_path(to_jsonb(nextval('s')), NULL);
