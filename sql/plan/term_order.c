@@ -58,6 +58,13 @@ lone_expression(struct sql_context *cx, const struct user_function *function)
 
 static void add_function(struct costing *costing, const struct user_function *function);
 
+/* GREATEST and LEAST cost one call, however many operands they have. */
+static bool
+is_extreme(enum expr_kind kind)
+{
+    return kind == EXPR_GREATEST || kind == EXPR_LEAST;
+}
+
 /* expr_visit_fn */
 static void
 add_call(void *arg, struct expr *expr, unsigned depth)
@@ -67,7 +74,7 @@ add_call(void *arg, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
         add_function(costing, expr->op.user_call->function);
     } else {
-        costing->cost += expr->kind == EXPR_FUNC;
+        costing->cost += expr->kind == EXPR_FUNC || is_extreme(expr->kind);
     }
 }
 
@@ -116,7 +123,7 @@ add_scalar(struct costing *costing, const struct px *px)
     } else if (px->kind == EXPR_CAST) {
         costing->cost += px->cast.method != CAST_RELABEL;
     } else {
-        costing->cost += px->kind != EXPR_CONST && px->func != NULL;
+        costing->cost += (px->kind != EXPR_CONST && px->func != NULL) || is_extreme(px->kind);
     }
     if (px->subplan != NULL && !px->subplan->is_constant) {
         costing->cost += px->is_ordered ? COST_OF_ORDERED_SUBQUERY : COST_OF_SUBQUERY;

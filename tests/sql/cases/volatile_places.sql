@@ -81,6 +81,9 @@ SELECT rank() OVER (ORDER BY (SELECT nextval('s') + k)), count(*) OVER (PARTITIO
 SELECT calls();
 SELECT (SELECT nextval('s') * 0 + k) + nextval('s') * 0 FROM a GROUP BY k ORDER BY (SELECT nextval('s') * 0 + k);
 SELECT calls();
+-- GREATEST and LEAST count as a call when terms are ordered by their cost.
+SELECT count(*) FROM a WHERE greatest(k, v) + 1 > 6 AND nextval('s') > 0;
+SELECT calls();
 -- The key of an unused window is computed.
 SELECT k FROM a WINDOW w AS (ORDER BY nextval('s'));
 SELECT nextval('s') + 1 FROM a WINDOW w AS (ORDER BY nextval('s'));
