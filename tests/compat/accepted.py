@@ -4,6 +4,8 @@ SPDX-License-Identifier: Apache-2.0
 import itertools
 import re
 
+import equivalents
+
 # Of single calls: a pattern of the query, of our SQLSTATE and of PostgreSQL's ("": rows), and the name.
 CALLS = [
     (r' \*[<=>]+ |text"? @@ |"length"\(\S*bytea"?, ', "0A000", ".*", "not built"),
@@ -25,6 +27,11 @@ FORMATS = [
 # The methods that PostgreSQL's planner can be told to avoid, by the names of their enable_ settings.
 METHODS = [["hashjoin"], ["mergejoin"], ["nestloop"], ["hashagg"], ["sort"], ["material", "memoize"], ["seqscan"],
            ["indexscan", "indexonlyscan"], ["bitmapscan"]]
+# In volatile_queries.py, the end of the sub-query and a volatile condition above it.
+VOLATILE_CONDITION = re.compile(r"\) z WHERE (nextval\('calls'\))[^;)]*")
+# Paths into PostgreSQL's plan: the condition has stayed above the sub-query, and the plan has more than one way to run.
+STAYS_ABOVE = '$.** ? (@."Node Type" == "Subquery Scan" && @.Alias == "z" && @.Filter like_regex "nextval")'
+HAS_CHOICES = '$.** ? (exists(@."Join Type") || exists(@."Group Key") || exists(@."One-Time Filter") || exists(@."Subplan Name"))'
 
 
 def sqlstate(rows):
@@ -42,6 +49,22 @@ def comes_from_another_plan(query, ours, ask_postgres_all):
     return False
 
 
+def is_order_of_conditions(query, ask_ours_all, ask_postgres_all):
+    """Do the servers differ only in the place of a volatile condition among the joins and groups of a sub-query?
+
+    PostgreSQL must have moved the condition there. Both servers must agree if OFFSET 0 keeps it above the sub-query, in the
+    count of calls, too. They must also give the same rows if it may move, but is always true or always false.
+    """
+    if not VOLATILE_CONDITION.search(query):
+        return False
+    before, statement, _ = query.split("; ")
+    asked = f"SELECT p @? '{HAS_CHOICES}' AND NOT p @? '{STAYS_ABOVE}' FROM equivalent.plan($q${statement}$q$) p"
+    fenced = re.sub(r"FROM (\(.*\) z) WHERE (?=nextval)", r"FROM (SELECT * FROM \1 OFFSET 0) z WHERE ", query)
+    texts = [fenced] + [f"{before}; " + VOLATILE_CONDITION.sub(rf") z WHERE \1 {test}", statement) for test in ("> 0", "< 0")]
+    ours = ask_ours_all(texts)
+    return ask_postgres_all([asked]) == [["t"]] and ours == ask_postgres_all(texts) and not any(map(sqlstate, ours))
+
+
 def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
     """The name of the accepted difference, or None. Values are accepted only if PostgreSQL gives them, too."""
     def ask_ours(text):
@@ -54,11 +77,12 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
     for pattern, our_pattern, their_pattern, name in {"calls": CALLS, "formats": FORMATS}.get(kind, []):
         if re.search(pattern, query) and re.fullmatch(our_pattern, our_error) and re.fullmatch(their_pattern, their_error):
             return name
+    for text, name in equivalents.texts(kind, query):
+        if not our_error and ask_postgres(text) == ours:
+            return name
     if kind == "formats" and their_error == "22007":
         if "conflicting values" in "".join(ask_postgres(f"\\set VERBOSITY terse\n{query}")):
             return "a field that a format has twice"
-    if their_error == "22003" and re.search('inet"? - ', query) and "-9223372036854775808" in query + "".join(ours):
-        return "an overflow in PostgreSQL's negation"
     if our_error == "22023" and re.search('"timezone"|"date_trunc"', query) and any("infinity|" in row for row in theirs):
         return "a wrong zone for an infinite time"
     if our_error == "22023" and not their_error and re.search('"timezone"|"date_trunc"', query):
@@ -72,11 +96,13 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
             return "a minimum that inherits WITH TIES"
     if kind == "volatile" and not our_error and not their_error and comes_from_another_plan(query, ours, ask_postgres_all):
         return "the answer of another plan of PostgreSQL"
+    if kind == "volatile" and not our_error and not their_error and is_order_of_conditions(query, ask_ours_all, ask_postgres_all):
+        return "another place of a volatile condition"
     if kind == "types" and our_error.startswith("22") and not their_error and " IN (" in query:
         return "a failing member of an IN list"
-    if kind == "types" and their_error.startswith("22"):
-        if our_error.startswith("22"):
-            return "another of several errors"
-        if not our_error and sqlstate(ask_postgres("EXPLAIN " + query)) == their_error:
-            return "a failing constant that no row needs"
+    if kind == "types" and their_error.startswith("22") and our_error.startswith("22"):
+        return "another of several errors"
+    has_unneeded = kind == "types" or (kind == "calls" and all("~|" in row for row in ours))
+    if has_unneeded and their_error.startswith("22") and not our_error and sqlstate(ask_postgres("EXPLAIN " + query)) == their_error:
+        return "a failing constant that no row needs"
     return None

@@ -18,6 +18,7 @@ import sys
 import accepted
 import call_queries
 import column_queries
+import equivalents
 import format_queries
 import literal_queries
 import queries
@@ -34,12 +35,14 @@ VARIED_MIX = MIX + ["literals"] * 5
 SETTINGS = ["statement_timeout = '60s'", "jit = off", "TimeZone = 'Europe/Berlin'", "client_min_messages = error"]
 MARK = "---- "
 BATCH = 500
+CLIENT_BYTES_MAX = 512 << 20  # A few of the joins have hundreds of millions of rows.
 
 
 def play(port, text):
     """What psql shows, errors in their place."""
     env = dict(os.environ, PGOPTIONS="", PSQLRC="/dev/null", PGHOST="127.0.0.1", PGUSER="postgres", PGDATABASE="postgres")
-    done = subprocess.run(["psql", "-X", "-q", "-A", "-t", "-p", str(port), "-v", "VERBOSITY=sqlstate", "-P", "null=~"],
+    done = subprocess.run(["prlimit", f"--data={CLIENT_BYTES_MAX}",
+                           "psql", "-X", "-q", "-A", "-t", "-p", str(port), "-v", "VERBOSITY=sqlstate", "-P", "null=~"],
                           input=text, env=env, errors="backslashreplace", stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     return done.stdout
 
@@ -52,6 +55,11 @@ def answers(port, texts, settings):
     if len(parts) <= len(texts):
         sys.exit(f"port {port} does not answer any more: {texts[len(parts) - 1] if parts else ''}")
     return [sorted(part.splitlines()) for part in parts[:-1]]
+
+
+def is_too_costly(rows):
+    """Has the query timed out, or has its answer filled the memory of psql?"""
+    return accepted.sqlstate(rows) == "57014" or any(row.startswith("out of memory") for row in rows)
 
 
 def asker(port, settings):
@@ -69,6 +77,8 @@ def prepare(args):
         out = play(port, "".join(dict.fromkeys(kind.schema() for kind in KINDS.values())))
         if "ERROR" in out:
             sys.exit(f"port {port}: {out}")
+    if "ERROR" in (out := play(args.theirs, equivalents.SCHEMA)):
+        sys.exit(f"port {args.theirs}: {out}")
     call_queries.prepare(lambda query: play(args.ours, query).splitlines(), lambda query: play(args.theirs, query).splitlines())
 
 
@@ -78,11 +88,11 @@ def compare(args, seeds, outcomes):
     ours = answers(args.ours, [pair[0] for pair in pairs], args.set)
     theirs = answers(args.ours if args.rewrite else args.theirs, [pair[1] for pair in pairs], args.set)
     for seed, kind, pair, a, b in zip(seeds, kinds, pairs, ours, theirs):
-        if a == b and accepted.sqlstate(a) != "57014":
+        if a == b and not is_too_costly(a):
             outcomes["the same error" if accepted.sqlstate(a) else "the same rows" if a else "no rows in both"] += 1
-        elif not args.rewrite and accepted.sqlstate(a) == accepted.sqlstate(b) == "57014":
-            outcomes["too slow on both servers"] += 1
-            print(f"too slow on both servers: {seed}")
+        elif not args.rewrite and is_too_costly(a) and is_too_costly(b):
+            outcomes["too costly on both servers"] += 1
+            print(f"too costly on both servers: {seed}")
         elif reason := accepted.reason(kind, pair[0], a, b, asker(args.ours, args.set), asker(args.theirs, args.set)):
             outcomes[f"accepted: {reason}"] += 1
         else:
@@ -106,7 +116,7 @@ def compare_varied(args, seeds, outcomes):
         if any(a != b for a, b in pairs):
             alone = answers(args.ours, texts, settings + ["plan_cache_mode = force_custom_plan"])
         for text, (a, b), own in zip(texts, pairs, alone):
-            if "57014" in (accepted.sqlstate(b), accepted.sqlstate(own)):
+            if is_too_costly(b) or is_too_costly(own):
                 outcomes["texts that take too long"] += 1
             elif a == b:
                 outcomes["texts with the same error" if accepted.sqlstate(a) else "texts with the same rows"] += 1
