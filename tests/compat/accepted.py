@@ -65,6 +65,12 @@ def is_order_of_conditions(query, ask_ours_all, ask_postgres_all):
     return ask_postgres_all([asked]) == [["t"]] and ours == ask_postgres_all(texts) and not any(map(sqlstate, ours))
 
 
+def fails_in_planner(query, error, ask_postgres_all):
+    """Is the query valid for PostgreSQL, which then fails while it computes constants for the plan?"""
+    prepared, explained = ask_postgres_all([f"PREPARE valid AS {query}", f"EXPLAIN {query}"])
+    return not prepared and sqlstate(explained) == error
+
+
 def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
     """The name of the accepted difference, or None. Values are accepted only if PostgreSQL gives them, too."""
     def ask_ours(text):
@@ -102,7 +108,7 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
         return "a failing member of an IN list"
     if kind == "types" and their_error.startswith("22") and our_error.startswith("22"):
         return "another of several errors"
-    has_unneeded = kind == "types" or (kind == "calls" and all("~|" in row for row in ours))
-    if has_unneeded and their_error.startswith("22") and not our_error and sqlstate(ask_postgres("EXPLAIN " + query)) == their_error:
+    may_be_unneeded = kind == "types" or not ours or (kind == "calls" and all("~|" in row for row in ours))
+    if may_be_unneeded and their_error and not our_error and fails_in_planner(query, their_error, ask_postgres_all):
         return "a failing constant that no row needs"
     return None

@@ -90,9 +90,10 @@ def compare(args, seeds, outcomes):
     for seed, kind, pair, a, b in zip(seeds, kinds, pairs, ours, theirs):
         if a == b and not is_too_costly(a):
             outcomes["the same error" if accepted.sqlstate(a) else "the same rows" if a else "no rows in both"] += 1
-        elif not args.rewrite and is_too_costly(a) and is_too_costly(b):
-            outcomes["too costly on both servers"] += 1
-            print(f"too costly on both servers: {seed}")
+        elif not args.rewrite and is_too_costly(b) and (is_too_costly(a) or not accepted.sqlstate(a)):
+            outcome = "too costly on both servers" if is_too_costly(a) else "too costly for PostgreSQL"
+            outcomes[outcome] += 1
+            print(f"{outcome}: {seed}")
         elif reason := accepted.reason(kind, pair[0], a, b, asker(args.ours, args.set), asker(args.theirs, args.set)):
             outcomes[f"accepted: {reason}"] += 1
         else:

@@ -16,8 +16,10 @@ CREATE FUNCTION equivalent.part(a int[], i int, j int) RETURNS int[] IMMUTABLE S
 CREATE FUNCTION equivalent.bucket(x numeric, low numeric, high numeric, n int) RETURNS int LANGUAGE sql
     RETURN CASE WHEN x > least(low, high) AND x < greatest(low, high) AND n > 0 AND abs(high - low) < 'Infinity'
                 THEN div((x - low) * n, high - low) + 1 ELSE width_bucket(x, low, high, n) END;
+CREATE FUNCTION equivalent.scaled(x float8) RETURNS float8 LANGUAGE sql
+    RETURN CASE WHEN abs(x) < 1e-280 THEN x ELSE x / 2 ^ 40 END;
 CREATE FUNCTION equivalent.bucket(x float8, low float8, high float8, n int) RETURNS int LANGUAGE sql
-    RETURN equivalent.bucket(x::text::numeric, low::text::numeric, high::text::numeric, n);
+    RETURN width_bucket(equivalent.scaled(x), equivalent.scaled(low), equivalent.scaled(high), n);
 CREATE FUNCTION equivalent.minus(a inet, n bigint) RETURNS inet LANGUAGE sql RETURN a - n / 2 - (n - n / 2);
 CREATE OPERATOR equivalent.- (FUNCTION = equivalent.minus, LEFTARG = inet, RIGHTARG = bigint);
 CREATE FUNCTION equivalent.plan(query text, OUT plan jsonb) LANGUAGE plpgsql
@@ -27,7 +29,10 @@ CREATE FUNCTION equivalent.plan(query text, OUT plan jsonb) LANGUAGE plpgsql
 REPLACEMENTS = [
     (r"^(SELECT count\(\*\) FROM \(SELECT) c_\w+ (FROM \w+ UNION ALL SELECT) c_\w+", r"\1 \2",
      "a failing column that nothing reads"),
-    (r'"width_bucket"\(', "equivalent.bucket(", "a rounded bucket"),
+    (r'"width_bucket"\(', "equivalent.bucket(", "a bucket that PostgreSQL misses"),
+    (r'(c_\w+), ("date_part"\(\1, .*) AS result', r"\1, CASE WHEN \1 IS NOT NULL THEN \2 END AS result",
+     "a failing operand that is not needed"),
+    (r"(.* JOIN LATERAL )", r"SET enable_memoize = off; \1", "a wrong row from PostgreSQL's Memoize"),
     (r'(inet"?) - ', r"\1 OPERATOR(equivalent.-) ", "an overflow in PostgreSQL's negation"),
 ]
 
@@ -61,7 +66,7 @@ def with_lazy_operands(query):
 
 def texts(kind, query):
     """Pairs of another text and the name of the difference that it explains."""
-    others = [(re.sub(pattern, replacement, query), name) for pattern, replacement, name in REPLACEMENTS]
+    others = [(re.sub(pattern, replacement, query, count=1), name) for pattern, replacement, name in REPLACEMENTS]
     if kind == "types":
         others.append((with_lazy_operands(query), "a failing operand that is not needed"))
     return [(text, name) for text, name in others if text != query]

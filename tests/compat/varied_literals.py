@@ -2,11 +2,14 @@
 
 SPDX-License-Identifier: Apache-2.0
 """
+import itertools
 import random
 import re
 
 TEXT_COUNT = 10
 TOKEN = re.compile(r"""("[^"]*"|[A-Za-z_$][\w$]*(?:'(?:[^']|'')*')?|'(?:[^']|'')*'|\d+(?:\.\d*)?(?:e[-+]?\d+)?)""")
+# These literals stay, because others would leave the answer undefined: a total order, and the counter of calls.
+FIXED = re.compile(r"ORDER BY (?:[\w.]+, )*\d+|setval\('calls', 1|'calls'|'next'")
 
 
 def other(rng, literal, all_literals):
@@ -27,7 +30,9 @@ def texts(query, seed):
     """A few literals change from text to text. In most texts, those that were equal stay equal."""
     rng = random.Random(seed)
     parts = TOKEN.split(query)
-    places = [at for at in range(1, len(parts), 2) if parts[at][0] == "'" or parts[at][0].isdigit()]
+    starts = [0, *itertools.accumulate(map(len, parts))]
+    fixed = {offset for found in FIXED.finditer(query) for offset in range(*found.span())}
+    places = [at for at in range(1, len(parts), 2) if re.match(r"['\d]", parts[at]) and starts[at] not in fixed]
     literals = [parts[at] for at in places]
     varying = rng.sample(literals, min(len(literals), rng.choice([1, 2, 4])))
     result = []
