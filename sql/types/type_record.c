@@ -186,7 +186,9 @@ receive_field(const struct binary_source *row, struct reader *in, struct record_
               struct record_builder *builder, struct arena *arena, struct diag *diag)
 {
     const uint32_t sent = read_be32(in);
-    const char *wrong = in->failed ? NULL : type__wrongly_sent(sent, field->type);
+    /* Release 0.6.0 takes a number that names no type, such as 0, for the right one. */
+    const char *wrong =
+        type_by_oid(sent) == NULL ? NULL : type__wrongly_sent(sent, field->type);
     if (wrong != NULL) {
         return diag_fail(
             diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,

@@ -11,9 +11,9 @@ CREATE TABLE t (a int[], r single, s int4range, m int4multirange);
 \copy t (a) FROM PROGRAM 'eval $SEND 00000001 00000000 00000017 ffffffff 00000001' (FORMAT binary)
 \copy t (a) FROM PROGRAM 'eval $SEND 00000002 00000000 00000017 00000000 00000001 ffffffff 00000001' (FORMAT binary)
 \copy t (a) FROM PROGRAM 'eval $SEND 00000001 00000000 00000017 00000002 7fffffff ffffffff ffffffff' (FORMAT binary)
--- A field overruns the value, or names no type.
+-- A field overruns the value, or names another type.
 \copy t (r) FROM PROGRAM 'eval $SEND 00000001 00000017 00000005 00000007' (FORMAT binary)
-\copy t (r) FROM PROGRAM 'eval $SEND 00000001 00000000 00000004 00000007' (FORMAT binary)
+\copy t (r) FROM PROGRAM 'eval $SEND 00000001 00000019 00000004 00000007' (FORMAT binary)
 -- A bound or a range overruns the value, or a byte is left.
 \copy t (s) FROM PROGRAM 'eval $SEND 12 00000005 00000007' (FORMAT binary)
 \copy t (s) FROM PROGRAM 'eval $SEND 01 00' (FORMAT binary)
