@@ -5,31 +5,20 @@
 #include <string.h>
 
 /* ---- POSIX texts ---- */
-static bool
-is_letter(char c)
-{
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
-/* "CET" or "<+02>": three characters at least; or nothing, as in "+02:00". */
+/* "CET" or "<+02>". As in PostgreSQL it may have any length, and any character that cannot
+ * begin an offset or a rule. */
 static bool
 read_abbreviation(const char **at, struct arena *arena, const char **out)
 {
-    const char *begin = *at, *end = begin;
-    bool is_quoted = *begin == '<';
-    if (is_quoted) {
-        end = strchr(++begin, '>');
-        if (end == NULL) {
-            return false;
-        }
-    } else {
-        while (is_letter(*end)) {
-            end++;
-        }
+    const bool is_quoted = **at == '<';
+    const char *begin = *at + is_quoted;
+    const size_t size = strcspn(begin, is_quoted ? ">" : "0123456789,+-");
+    if (is_quoted && begin[size] == 0) {
+        return false;
     }
-    *at = end + is_quoted;
-    *out = arena_strndup(arena, begin, (size_t)(end - begin));
-    return end - begin >= 3 || (end == begin && strchr(end, ':') != NULL);
+    *at = begin + size + is_quoted;
+    *out = arena_strndup(arena, begin, size);
+    return true;
 }
 
 static bool
@@ -107,7 +96,8 @@ zone__read_rule(const char *text, struct arena *arena, struct zone_rule *out)
         return true;
     }
     out->has_daylight = out->daylight.is_daylight = true;
-    if (!read_abbreviation(&at, arena, &out->daylight.abbreviation)) {
+    if (!read_abbreviation(&at, arena, &out->daylight.abbreviation) ||
+        out->daylight.abbreviation[0] == 0) {
         return false;
     }
     out->daylight.offset = out->standard.offset + 3600;

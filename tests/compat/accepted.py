@@ -73,9 +73,6 @@ def fails_in_planner(query, error, ask_postgres_all):
 
 def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
     """The name of the accepted difference, or None. Values are accepted only if PostgreSQL gives them, too."""
-    def ask_ours(text):
-        return ask_ours_all([text])[0]
-
     def ask_postgres(text):
         return ask_postgres_all([text])[0]
 
@@ -91,9 +88,6 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
             return "a field that a format has twice"
     if our_error == "22023" and re.search('"timezone"|"date_trunc"', query) and any("infinity|" in row for row in theirs):
         return "a wrong zone for an infinite time"
-    if our_error == "22023" and not their_error and re.search('"timezone"|"date_trunc"', query):
-        if re.search(r'zone "(\d+|-?\d+\.\d+)" not recognized', "".join(ask_ours(f"\\set VERBOSITY terse\n{query}"))):
-            return "a bare number as a time zone"
     if kind == "volatile" and our_error and our_error == their_error:
         if all(row.startswith("next|") for row in set(ours) ^ set(theirs)):
             return "calls before an error"

@@ -480,14 +480,14 @@ func__find_clock(struct func_call *call, struct slice text, struct wall_clock *c
     const struct text_style *style = call->cx != NULL ? call->cx->style : NULL;
     struct zones *zones = style != NULL ? style->zones : NULL;
     *clock_out = (struct wall_clock){0};
-    enum status status = wall_clock_find(zones, name, clock_out)
-                             ? STATUS_OK
-                             : zones_find(zones, name, &clock_out->zone, call->diag);
     int west;
-    if (status == STATUS_NOT_FOUND && zone_offset_from_text(name, &west) == STATUS_OK) {
+    if (zone_offset_from_text(name, &west) == STATUS_OK) {
         clock_out->offset_us = -west * SECOND_US; /* the sign is that of POSIX */
         return STATUS_OK;
     }
+    enum status status = wall_clock_find(zones, name, clock_out)
+                             ? STATUS_OK
+                             : zones_find(zones, name, &clock_out->zone, call->diag);
     if (status != STATUS_NOT_FOUND) {
         return status;
     }

@@ -82,3 +82,14 @@ SET TimeZone = UTC;
 SELECT zone, (moment || ' ' || zone)::timestamptz, moment::timestamp AT TIME ZONE zone, moment::timestamptz AT TIME ZONE zone
     FROM unnest('{ART,CLT,IRKT,LKT,MSK,VLAST,YEKT}'::text[]) zone, unnest('{2000-01-15 12:00,2008-01-15 12:00,2012-06-15 12:00}'::text[]) moment
     ORDER BY 1, 2;
+-- The abbreviation of a POSIX form may be short or missing, and need not be made of letters.
+SELECT zone, timestamptz '2024-01-15 12:00+00' AT TIME ZONE zone, timestamp '2024-07-15 12:00' AT TIME ZONE zone
+    FROM unnest('{5,0,+20,-2.5,A5,UT+3,a_b-1,X3Y,<A>2,<>2,+02:30}'::text[]) zone;
+SELECT date_trunc('day', timestamptz '2024-01-15 02:00+00', '5'), make_timestamptz(2024, 1, 15, 2, 0, 0, '-2.5');
+SELECT timestamptz '2024-01-15 12:00 ut+3';
+SELECT now() AT TIME ZONE '5<>';
+SELECT now() AT TIME ZONE '168';
+SELECT now() AT TIME ZONE '<A5';
+SET TimeZone = 'x3y';
+SELECT current_setting('TimeZone'), to_char(timestamptz '2024-07-15 12:00+00', 'HH24 TZ');
+RESET TimeZone;

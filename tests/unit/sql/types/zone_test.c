@@ -46,15 +46,9 @@ zone__posix_rules__offsets(void **state)
         assert_int_equal(zone_at(zone, at).offset_seconds, cases[i].offset * 60);
         assert_int_equal(zone_from_local(zone, zone_to_local(zone, at)), at);
     }
-    static const char *const wrong[] = {"CE-1",
-                                        "CET",
-                                        "CET-1CEST,M13.1.0,M10.5.0",
-                                        "",
-                                        "CET-1x",
-                                        "CET-1CEST,M3.5.0",
-                                        "<+02",
-                                        "CET-1CEST,J0,J1",
-                                        "../CET"};
+    static const char *const wrong[] = {
+        "CET-168",          "CET",  "CET-1CEST,M13.1.0,M10.5.0", "",      "CET-1<>",
+        "CET-1CEST,M3.5.0", "<+02", "CET-1CEST,J0,J1",           "../CET"};
     for (unsigned i = 0; i < ARRAY_SIZE(wrong); i++) {
         struct diag diag = {0};
         const struct zone *zone = NULL;
