@@ -532,13 +532,9 @@ walk_method(struct run *run, const struct path_item *item, const struct json *va
 /* ---- arithmetic ---- */
 
 static bool
-find_operand(struct run *run, const struct path_item *operand, const struct path_item *of,
-             const struct json *value, const char *side, struct numeric *out)
+find_operand(struct run *run, struct path_items found, const struct path_item *of,
+             const char *side, struct numeric *out)
 {
-    struct path_items found = {0};
-    if (walk(run, operand, value, &found, is_lax(run)) == PATH_FAILED) {
-        return false;
-    }
     found = unwrapped(run, &found);
     if (found.count == 1 && found.items[0].kind == JSON_NUMBER) {
         *out = number_of(run, &found.items[0]);
@@ -559,8 +555,11 @@ walk_computed(struct run *run, const struct path_item *item, const struct json *
     struct arena *arena = run->call->arena;
     struct numeric a, b, result;
     enum status status = STATUS_OK;
-    if (!find_operand(run, item->left, item, value, "left", &a) ||
-        !find_operand(run, item->right, item, value, "right", &b)) {
+    struct path_items left = {0}, right = {0};
+    if (walk(run, item->left, value, &left, is_lax(run)) == PATH_FAILED ||
+        walk(run, item->right, value, &right, is_lax(run)) == PATH_FAILED ||
+        !find_operand(run, left, item, "left", &a) ||
+        !find_operand(run, right, item, "right", &b)) {
         return PATH_FAILED;
     }
     struct diag *diag = run->throws ? run->call->diag : NULL;

@@ -42,3 +42,6 @@ SELECT id, p, jsonb_path_query_array('{"a": 1, "b": 2}', p) FROM paths ORDER BY 
 DROP TABLE paths;
 SELECT jsonb_path_query('0', '1e100000 * 1e100000');
 SELECT jsonb_path_query_array('[1e100000]', '$[0] * $[0]', silent => true), jsonb_path_exists('1e100000', '$ ? (@ * @ > 0)');
+-- Both operands are found before either must be a single number.
+SELECT jsonb_path_match('[]', '$[0] + $a', '{}', true);
+SELECT jsonb_path_query('{}', 'strict "x" + $.b');
