@@ -22,6 +22,8 @@ must "$P" "CREATE TABLE people (id int, name text); CREATE TABLE members (name t
            INSERT INTO people VALUES (1, 'Mr Smith'), (2, 'Mrs Smith'); INSERT INTO members SELECT name FROM people"
 must "$P" "CREATE TABLE documents (j json); CREATE UNIQUE INDEX ON documents ((j ->> 'id'));
            INSERT INTO documents VALUES ('{\"id\": 1, \"cut\": \"\\ud83d\"}')"
+# A query of 0.6.1 fails on the missing variable.
+must "$P" "CREATE TABLE sums (j jsonb); CREATE UNIQUE INDEX ON sums (jsonb_path_query_first(j, '\$[0] + \$a', '{}', true))"
 must "$P" "CREATE TABLE plain (w text COLLATE \"C\"); CREATE UNIQUE INDEX all_letters ON plain (initcap(w)); INSERT INTO plain VALUES ('éa')"
 CONSTANT=${SURNAME/name/"'Mrs Smith'"} # a key program keeps only the result of this call
 FOLDED="w || $CONSTANT"
@@ -38,6 +40,7 @@ equal "0.6.0" 1 "$(by_index "$P" "$(named Smith)")"
 
 cluster upgrade --to 0.6.1 >/dev/null || fail "upgrade"
 must "$P" "INSERT INTO people VALUES (3, 'Mrs Smith'); CREATE INDEX words ON people (id) WHERE name ~ '^\\w+ \\w+\$'"
+must "$P" "INSERT INTO sums VALUES ('[]'); DROP TABLE sums"
 must "$P" "CREATE TABLE folded_later AS TABLE folded; CREATE INDEX of_later_constant ON folded_later (($FOLDED)); REINDEX TABLE folded"
 ASCII="SELECT count(*) FROM plain WHERE initcap(w) = 'éA'" # 0.6.0 gives "Éa", whatever the collation
 must "$P" "CREATE INDEX ascii_letters ON plain (initcap(w)); CREATE VIEW titles AS SELECT initcap(w) FROM plain"

@@ -8,6 +8,7 @@
 #include "base/thread.h"
 #include "sql/func/json/json_search.h"
 #include "sql/func/json/jsonpath_internal.h"
+#include "sql/func/key_basis.h"
 #include "sql/func/text/regex.h"
 #include "sql/types/number_text.h"
 #include "sql/types/numeric.h"
@@ -556,7 +557,10 @@ walk_computed(struct run *run, const struct path_item *item, const struct json *
     struct numeric a, b, result;
     enum status status = STATUS_OK;
     struct path_items left = {0}, right = {0};
+    /* Release 0.6.0 checks the left operand before it walks the right one, which may fail. */
+    const bool checks_early = !func_follows_release(run->call, RELEASE_NUMBER(0, 6, 1));
     if (walk(run, item->left, value, &left, is_lax(run)) == PATH_FAILED ||
+        (checks_early && !find_operand(run, left, item, "left", &a)) ||
         walk(run, item->right, value, &right, is_lax(run)) == PATH_FAILED ||
         !find_operand(run, left, item, "left", &a) ||
         !find_operand(run, right, item, "right", &b)) {
