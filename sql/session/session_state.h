@@ -289,6 +289,7 @@ struct sql_session {
     /* While `only_reads`: its statement, or NULL once another has run in it. Else stale. */
     const struct run *reader;
     bool commits_itself;      /* statement__commits_itself() of the last step */
+    bool lifts_read_only;     /* the statement may write in READ ONLY; its routines may not */
     bool runs_executed;       /* the statement has taken the place of an EXECUTE */
     enum read_gate read_gate; /* until the statement that asked has run */
     bool read_awaited;        /* it or its message has waited for a fresh enough state */

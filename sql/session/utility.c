@@ -828,8 +828,10 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     snprintf(result->tag, sizeof(result->tag), "%s", ast->tag);
     enum status status = STATUS_OK;
     bool is_exempt = is_exempt_from_read_only(session, ast);
+    const bool was_lifted = session->lifts_read_only;
     if (is_exempt) {
         txn_set_read_only(session->transaction.txn, false);
+        session->lifts_read_only = true;
     }
     bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 &&
                    !ddl_skips_extension(session, ast);
@@ -850,6 +852,7 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
         status = defines ? run_definition(session, run, sink, result)
                          : run_function(ast->kind)(session, run, sink, result);
     }
+    session->lifts_read_only = was_lifted;
     if (is_exempt && session->transaction.txn != NULL) {
         txn_set_read_only(session->transaction.txn, true);
     }

@@ -422,7 +422,7 @@ run_in_own_modes(struct routine_call *call, enum status (*body)(struct routine_c
 {
     const struct user_function *function = call->routine->function;
     struct sql_session *session = call->session;
-    bool is_read_only = false;
+    bool is_read_only = session->lifts_read_only;
     for (unsigned i = 0; i < function->setting_count; i++) {
         const struct routine_setting *one = &function->settings[i];
         TRY(settings_is_transaction_mode(one->name)
@@ -475,7 +475,8 @@ visit(struct sql_context *caller, struct routine_call *call,
     session__pass_lock_timeout(session);
     status = status == STATUS_OK ? look_as_queued(call) : status;
     if (status == STATUS_OK) {
-        status = user_function_has_other_settings(call->routine->function)
+        status = session->lifts_read_only ||
+                         user_function_has_other_settings(call->routine->function)
                      ? run_in_own_modes(call, body)
                      : run_with_path(call, body);
     }

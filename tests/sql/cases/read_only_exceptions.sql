@@ -14,3 +14,26 @@ MERGE INTO t USING (VALUES (1)) s (k) ON t.k = s.k WHEN MATCHED THEN DO NOTHING;
 SELECT lo_get(7001), lo_unlink(7001);
 RESET default_transaction_read_only;
 DROP TABLE t;
+-- CLUSTER may write, but the functions that its index calls may not.
+CREATE TABLE sorted (n int);
+CREATE TABLE calls (n int);
+CREATE FUNCTION note(n int) RETURNS int LANGUAGE plpgsql AS $$
+BEGIN
+    IF current_setting('application_name') = 'writes' THEN INSERT INTO calls VALUES (n); END IF;
+    RETURN n;
+END$$;
+CREATE FUNCTION key(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN note(n); END';
+INSERT INTO sorted VALUES (2), (1);
+SET client_min_messages = error;
+CREATE INDEX by_key ON sorted (key(n));
+RESET client_min_messages;
+\set VERBOSITY sqlstate
+BEGIN READ ONLY;
+CLUSTER sorted USING by_key;
+SET LOCAL application_name = 'writes';
+CLUSTER sorted USING by_key;
+COMMIT;
+\set VERBOSITY default
+SELECT count(*) FROM calls;
+DROP TABLE sorted, calls;
+DROP FUNCTION key, note;
