@@ -291,6 +291,9 @@ bind_quantified(struct binder *b, struct scope *scope, const struct ast_expr *as
     const struct ast_expr as_array = {.kind = AST_ARRAY_SUBQUERY, .position = ast->position};
     TRY(bind_scalar_subquery(b, &as_array, query, &array));
     array->op.sql_syntax = true;
+    TRY(may_be_repeated(scope, query)
+            ? bind__subquery_text(b, scope, query, &array->op.subquery_text)
+            : STATUS_OK);
     return bind__any_of_array(b, scope, ast, left, array, expr_out);
 }
 

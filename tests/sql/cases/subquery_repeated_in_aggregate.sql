@@ -15,3 +15,9 @@ SELECT (n, k) < (SELECT 2, 2), count(*) FROM t GROUP BY (n, k) < (SELECT 2, 2) O
 SELECT DISTINCT (n, k) < (SELECT 2, 2), (k, n) < (SELECT 2, 2), (n, k) > (SELECT 2, 2) FROM t ORDER BY (n, k) < (SELECT 2, 2);
 DROP TABLE t;
 DROP SEQUENCE s;
+-- So is the sub-query of ANY or ALL, which the text of a view writes twice.
+SELECT i > ANY (SELECT generate_series(2, 3)), count(*) FROM generate_series(1, 4) i
+ GROUP BY i > ANY (SELECT generate_series(2, 3)) ORDER BY 1;
+SELECT DISTINCT i <= ALL (SELECT 2) FROM generate_series(1, 4) i ORDER BY i <= ALL (SELECT 2);
+SELECT array_agg(DISTINCT i > ANY (SELECT 2) ORDER BY i > ANY (SELECT 2)) FROM generate_series(1, 4) i;
+SELECT DISTINCT i <= ALL (SELECT 2) FROM generate_series(1, 4) i ORDER BY i <= ALL (SELECT 3);
