@@ -287,7 +287,7 @@ plan__as_constant(struct planner *pl, const struct expr *expr)
 }
 
 /* What is seen of an expression without computing anything. */
-enum prospect { NEEDS_A_ROW, MAY_BE_CONSTANT, IS_NULL };
+enum prospect { NEEDS_A_ROW, MAY_BE_CONSTANT, MAY_BE_NULL };
 
 /* It looks at no more than *budget_io nodes. */
 static enum prospect
@@ -298,7 +298,8 @@ prospect_of(const struct expr *expr, unsigned *budget_io)
     }
     --*budget_io;
     if (expr->kind == EXPR_CONST || expr__is_client_param(expr)) {
-        return expr->kind == EXPR_CONST && expr->constant.is_null ? IS_NULL : MAY_BE_CONSTANT;
+        return expr->kind == EXPR_CONST && expr->constant.is_null ? MAY_BE_NULL
+                                                                  : MAY_BE_CONSTANT;
     }
     if (expr->arg_count == 0 || expr_has_query(expr) || expr->kind == EXPR_AGGREGATE ||
         expr->kind == EXPR_WINDOW) {
@@ -308,12 +309,14 @@ prospect_of(const struct expr *expr, unsigned *budget_io)
     enum prospect least = MAY_BE_CONSTANT;
     for (unsigned i = 0; i < (is_lazy ? 1 : MIN(expr->arg_count, NODES_MAX)); i++) {
         const enum prospect of_arg = prospect_of(expr->args[i], budget_io);
-        if (of_arg == IS_NULL && i < expr_strict_arg_count(expr)) {
-            return IS_NULL;
+        if (of_arg == MAY_BE_NULL && i < expr_strict_arg_count(expr)) {
+            return MAY_BE_NULL;
         }
         least = MIN(least, of_arg);
     }
-    return least;
+    /* A NULL from a call such as lower() of a range is not looked for beside a column. */
+    const bool is_call = expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST;
+    return least == MAY_BE_CONSTANT && !is_call ? MAY_BE_NULL : least;
 }
 
 /* expr_visit_fn */
