@@ -551,9 +551,9 @@ DEFINE_ROWS(date_trunc_timestamptz, 2)
 }
 DEFINE_ROWS(date_trunc_in_zone, 3)
 {
-    struct wall_clock clock;
-    TRY(func__find_clock(call, v[2].bytes, &clock));
-    int64_t offset_us = timestamp_is_finite(v[1].i64) ? clock.offset_us : 0;
+    struct wall_clock clock = {0};
+    TRY(timestamp_is_finite(v[1].i64) ? func__find_clock(call, v[2].bytes, &clock) : STATUS_OK);
+    int64_t offset_us = clock.offset_us;
     const struct value moved[] = {v[0], {.i64 = v[1].i64 + offset_us}};
     TRY(truncate_in_zone(call, moved, clock.zone, out));
     out->i64 -= offset_us;

@@ -541,14 +541,14 @@ when_clock_shows(const struct wall_clock *clock, int64_t local, int64_t *out, st
 /* timestamptz AT TIME ZONE z: the clock on the wall there. */
 DEFINE_ROWS(timezone_of_timestamptz, 2)
 {
-    struct wall_clock clock;
-    TRY(func__find_clock(call, v[0].bytes, &clock));
+    struct wall_clock clock = {0};
+    TRY(timestamp_is_finite(v[1].i64) ? func__find_clock(call, v[0].bytes, &clock) : STATUS_OK);
     return read_clock(&clock, v[1].i64, &out->i64, call->diag);
 }
 DEFINE_ROWS(timezone_of_timestamp, 2)
 {
-    struct wall_clock clock;
-    TRY(func__find_clock(call, v[0].bytes, &clock));
+    struct wall_clock clock = {0};
+    TRY(timestamp_is_finite(v[1].i64) ? func__find_clock(call, v[0].bytes, &clock) : STATUS_OK);
     return when_clock_shows(&clock, v[1].i64, &out->i64, call->diag);
 }
 DEFINE_ROWS(interval_zone_of_timestamptz, 2)

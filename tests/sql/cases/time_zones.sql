@@ -93,3 +93,6 @@ SELECT now() AT TIME ZONE '<A5';
 SET TimeZone = 'x3y';
 SELECT current_setting('TimeZone'), to_char(timestamptz '2024-07-15 12:00+00', 'HH24 TZ');
 RESET TimeZone;
+-- An infinite time needs no zone.
+SELECT timestamptz 'infinity' AT TIME ZONE 'nowhere', timestamp '-infinity' AT TIME ZONE 'nowhere',
+       date_trunc('day', timestamptz 'infinity', 'nowhere');
