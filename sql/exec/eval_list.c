@@ -95,6 +95,35 @@ eval_left(struct execution *ex, const struct px *px, const struct batch *in,
                                                 found->unknown, is_done_out);
 }
 
+/* Compares the rows that no member has matched yet with one more. */
+static enum status
+compare_open_rows(struct execution *ex, const struct px *px, const struct px *member,
+                  const struct batch *in, const struct vector *left, struct arena *arena,
+                  struct found *found)
+{
+    uint16_t *open = arena_array(arena, uint16_t, in->row_count + 1);
+    unsigned count = 0;
+    for (unsigned i = 0; i < in->row_count; i++) {
+        open[count] = (uint16_t)i;
+        count += !found->hit[i];
+    }
+    if (count == 0) {
+        return STATUS_OK;
+    }
+    struct vector some, element;
+    struct found part = start_found(count, arena);
+    vector__gather(&some, left, open, count, arena);
+    TRY(px__eval_rows(ex, member, in, open, count, arena, &element));
+    TRY(compare_element(ex, px, &some, &element, count, true, arena, &part));
+    for (unsigned i = 0; i < count; i++) {
+        found->hit[open[i]] = part.hit[i];
+        found->unknown[open[i]] |= part.unknown[i];
+    }
+    return STATUS_OK;
+}
+
+/* As in PostgreSQL, several members without columns are an array, which is searched first. The
+ * others are the arms of an OR. */
 static enum status
 eval_in_list(struct execution *ex, const struct px *px, const struct batch *in,
              struct arena *arena, struct vector *out)
@@ -103,10 +132,25 @@ eval_in_list(struct execution *ex, const struct px *px, const struct batch *in,
     struct found found = start_found(in->row_count, arena);
     bool is_done;
     TRY(eval_left(ex, px, in, arena, &left, &found, &is_done));
+    unsigned in_array = 0;
     for (unsigned a = 1; !is_done && a < px->arg_count; a++) {
-        struct vector element;
-        TRY(px__eval(ex, px->args[a], in, arena, &element));
-        TRY(compare_element(ex, px, &left, &element, in->row_count, true, arena, &found));
+        in_array += px->args[a]->slot_count == 0;
+    }
+    for (unsigned pass = 0; !is_done && pass < 2; pass++) {
+        for (unsigned a = 1; a < px->arg_count; a++) {
+            const struct px *member = px->args[a];
+            const bool is_arm = member->slot_count > 0 || in_array == 1;
+            struct vector element;
+            if (is_arm != (pass == 1)) {
+                continue;
+            }
+            if (is_arm && px->stops_at_match && !member->is_safe) {
+                TRY(compare_open_rows(ex, px, member, in, &left, arena, &found));
+                continue;
+            }
+            TRY(px__eval(ex, member, in, arena, &element));
+            TRY(compare_element(ex, px, &left, &element, in->row_count, true, arena, &found));
+        }
     }
     answer(&found, in->row_count, !px->negated, arena, out);
     return STATUS_OK;

@@ -382,6 +382,8 @@ static void
 take_operation(struct planner *pl, const struct expr *expr, struct px *px)
 {
     px->negated = expr->op.negated;
+    /* A key program must fail for the same rows on the nodes of every release. */
+    px->stops_at_match = expr->kind == EXPR_IN_LIST && pl->query != NULL;
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
         px->aggregate = expr->op.aggregate;

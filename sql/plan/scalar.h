@@ -38,6 +38,7 @@ struct px {
     bool runs_routine; /* it calls a function in SQL or PL/pgSQL for each row */
     bool of_executor;  /* EXPR_PARAM */
     bool cast_explicit, negated;
+    bool stops_at_match;   /* IN: a member that may fail is computed only for the rows left */
     bool is_ascii;         /* for struct func_call */
     bool counts_bytes;     /* a call that looks only at the size of its argument */
     bool compares_sizes;   /* = or <> that looks at bytes only if both sides are equally long */

@@ -86,8 +86,6 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
     if kind == "formats" and their_error == "22007":
         if "conflicting values" in "".join(ask_postgres(f"\\set VERBOSITY terse\n{query}")):
             return "a field that a format has twice"
-    if our_error == "22023" and re.search('"timezone"|"date_trunc"', query) and any("infinity|" in row for row in theirs):
-        return "a wrong zone for an infinite time"
     if kind == "volatile" and our_error and our_error == their_error:
         if all(row.startswith("next|") for row in set(ours) ^ set(theirs)):
             return "calls before an error"
@@ -98,11 +96,9 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
         return "the answer of another plan of PostgreSQL"
     if kind == "volatile" and not our_error and not their_error and is_order_of_conditions(query, ask_ours_all, ask_postgres_all):
         return "another place of a volatile condition"
-    if kind == "types" and our_error.startswith("22") and not their_error and " IN (" in query:
-        return "a failing member of an IN list"
     if kind == "types" and their_error.startswith("22") and our_error.startswith("22"):
         return "another of several errors"
-    may_be_unneeded = kind == "types" or not ours or (kind == "calls" and all("~|" in row for row in ours))
+    may_be_unneeded = kind in ("types", "joins") or not ours or (kind == "calls" and all("~|" in row for row in ours))
     if may_be_unneeded and their_error and not our_error and fails_in_planner(query, their_error, ask_postgres_all):
         return "a failing constant that no row needs"
     return None

@@ -30,3 +30,11 @@ SELECT * FROM mv;
 SELECT g FROM m;
 SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'm'::regclass;
 DROP TABLE m CASCADE;
+-- A member that reads a column is computed only for the rows that no earlier member has matched.
+SELECT i, i IN (0, 4 / i), i NOT IN (0, 4 / i), i IN (4 / i, 0, 7), i IN (nullif(i, 1), 4 / i, NULL)
+  FROM generate_series(0, 3) i;
+SELECT i IN (4 / i, 0) FROM generate_series(0, 3) i;
+CREATE SEQUENCE members;
+SELECT i IN (i % 2, nextval('members') + i) FROM generate_series(0, 3) i;
+SELECT nextval('members');
+DROP SEQUENCE members;
