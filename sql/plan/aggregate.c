@@ -86,6 +86,23 @@ plan__grouping(struct planner *pl, const struct expr *expr, const struct layout 
     }
 }
 
+/* A set may have only one of two equal keys. As in PostgreSQL, an expression that is neither of
+ * them takes the value of the one that stands first among the targets. */
+bool
+query__is_second_key(const struct query *query, unsigned no)
+{
+    const unsigned own = query->group_targets[no];
+    bool is = false;
+    for (unsigned i = 0; !is && query->grouping_set_count > 0 && i < query->group_count; i++) {
+        const unsigned other = query->group_targets[i];
+        const struct expr *a = query->targets[other].expr, *b = query->targets[own].expr;
+        is = other < own && expr_equal(a, b) &&
+             expr_without_bare_casts(a)->is_constant_key ==
+                 expr_without_bare_casts(b)->is_constant_key;
+    }
+    return is;
+}
+
 /* A set comes before all that lie within it. */
 static int
 compare_sets(const void *a, const void *b)

@@ -334,7 +334,9 @@ plan_groups(struct planner *pl, struct rel *rel)
         /* equal groups stay apart: a grouping set may have only one of them */
         const struct expr *group = query->targets[query->group_targets[i]].expr;
         layout__add(pl, &parts.layout,
-                    (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = group});
+                    (struct slot_ref){.range_no = RANGE_NO_EXPR,
+                                      .is_second = query__is_second_key(query, i),
+                                      .expr = group});
     }
     if (query->group_count > 0) {
         for (unsigned i = 0; i < query->target_count; i++) {

@@ -19,6 +19,7 @@
 struct slot_ref {
     unsigned level; /* of the query whose range it is; 0: the one being planned */
     unsigned range_no, column_no;
+    bool is_second; /* a key of grouping sets that equals the key of an earlier target */
     const struct expr *expr;
 };
 
@@ -246,6 +247,8 @@ MUST_CHECK enum status plan__aggregate(struct planner *pl, const struct expr *ex
 void plan__grouping(struct planner *pl, const struct expr *expr, const struct layout *layout,
                     struct plan_aggregate *out);
 void plan__grouping_sets(struct planner *pl, unsigned group_count, struct plan_node *node);
+/* Is key `no` of the grouping sets equal to a key that stands before it among the targets? */
+bool query__is_second_key(const struct query *query, unsigned no);
 /* Plans FROM if only the first groups of nested grouping sets may be read. */
 MUST_CHECK enum status plan__from_for_rollup(struct planner *pl, struct rel *rel_out,
                                              bool *is_planned_out);

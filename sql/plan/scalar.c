@@ -61,7 +61,7 @@ layout__find_expr(const struct layout *layout, const struct expr *expr)
         }
     }
     for (unsigned i = 0; i < layout->count; i++) {
-        if (layout->slots[i].range_no == RANGE_NO_EXPR &&
+        if (layout->slots[i].range_no == RANGE_NO_EXPR && !layout->slots[i].is_second &&
             expr_equal(layout->slots[i].expr, expr) &&
             is_constant_key(layout->slots[i].expr) == is_constant_key(expr) &&
             (expr->kind != EXPR_AGGREGATE || !expr__is_volatile(expr))) {

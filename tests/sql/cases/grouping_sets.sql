@@ -13,4 +13,7 @@ SELECT brand, sum(sum(sales)) OVER (PARTITION BY grouping(brand) ORDER BY brand)
 SELECT grouping(brand) FROM item GROUP BY size;
 SELECT brand, size FROM item GROUP BY ROLLUP (brand);
 SELECT brand FROM item WHERE grouping(brand) = 1 GROUP BY brand;
+-- Of two equal keys, a third target takes the value of the first in the select list.
+SELECT z::text FROM (SELECT k, k, k, k + 1, grouping(k) FROM (VALUES (2), (3)) v (k) GROUP BY ROLLUP (3, 2)) z ORDER BY 1;
+SELECT z::text FROM (SELECT k, k FROM (VALUES (2), (3)) v (k) GROUP BY ROLLUP (2, 1) HAVING k IS NULL) z ORDER BY 1;
 DROP TABLE item;
