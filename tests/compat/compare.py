@@ -94,6 +94,8 @@ def compare(args, seeds, outcomes):
             outcome = "too costly on both servers" if is_too_costly(a) else "too costly for PostgreSQL"
             outcomes[outcome] += 1
             print(f"{outcome}: {seed}")
+        elif args.rewrite and accepted.sqlstate(b) and answers(args.theirs, [pair[1]], args.set) == [b]:
+            outcomes["the added condition fails, as in PostgreSQL"] += 1
         elif reason := accepted.reason(kind, pair[0], a, b, asker(args.ours, args.set), asker(args.theirs, args.set)):
             outcomes[f"accepted: {reason}"] += 1
         else:
