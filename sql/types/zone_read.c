@@ -5,14 +5,14 @@
 #include <string.h>
 
 /* ---- POSIX texts ---- */
-/* "CET" or "<+02>". As in PostgreSQL it may have any length, and any character that cannot
- * begin an offset or a rule. */
+/* "CET" or "<+02>". As in PostgreSQL it may have any length, also none. */
 static bool
 read_abbreviation(const char **at, struct arena *arena, const char **out)
 {
+    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_/.";
     const bool is_quoted = **at == '<';
     const char *begin = *at + is_quoted;
-    const size_t size = strcspn(begin, is_quoted ? ">" : "0123456789,+-");
+    const size_t size = is_quoted ? strcspn(begin, ">") : strspn(begin, plain);
     if (is_quoted && begin[size] == 0) {
         return false;
     }

@@ -89,6 +89,7 @@ SELECT date_trunc('day', timestamptz '2024-01-15 02:00+00', '5'), make_timestamp
 SELECT timestamptz '2024-01-15 12:00 ut+3';
 SELECT now() AT TIME ZONE '5<>';
 SELECT now() AT TIME ZONE '168';
+SELECT now() AT TIME ZONE ':5';
 SELECT now() AT TIME ZONE '<A5';
 SET TimeZone = 'x3y';
 SELECT current_setting('TimeZone'), to_char(timestamptz '2024-07-15 12:00+00', 'HH24 TZ');
