@@ -5,6 +5,7 @@
 #include "sql/func/func.h"
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
+#include "sql/func/key_basis.h"
 #include "sql/types/datetime.h"
 #include "sql/types/number_text.h"
 #include "sql/types/zone.h"
@@ -551,16 +552,24 @@ DEFINE_ROWS(timezone_of_timestamp, 2)
     TRY(timestamp_is_finite(v[1].i64) ? func__find_clock(call, v[0].bytes, &clock) : STATUS_OK);
     return when_clock_shows(&clock, v[1].i64, &out->i64, call->diag);
 }
+/* An infinite time needs no zone, but an index refuses the same rows as in release 0.6.0. */
+static bool
+reads_interval(const struct func_call *call, int64_t time)
+{
+    return timestamp_is_finite(time) || !func_follows_release(call, RELEASE_NUMBER(0, 6, 1));
+}
 DEFINE_ROWS(interval_zone_of_timestamptz, 2)
 {
-    struct wall_clock clock;
-    TRY(clock_of_interval(call, &v[0].interval, &clock));
+    struct wall_clock clock = {0};
+    TRY(reads_interval(call, v[1].i64) ? clock_of_interval(call, &v[0].interval, &clock)
+                                       : STATUS_OK);
     return read_clock(&clock, v[1].i64, &out->i64, call->diag);
 }
 DEFINE_ROWS(interval_zone_of_timestamp, 2)
 {
-    struct wall_clock clock;
-    TRY(clock_of_interval(call, &v[0].interval, &clock));
+    struct wall_clock clock = {0};
+    TRY(reads_interval(call, v[1].i64) ? clock_of_interval(call, &v[0].interval, &clock)
+                                       : STATUS_OK);
     return when_clock_shows(&clock, v[1].i64, &out->i64, call->diag);
 }
 

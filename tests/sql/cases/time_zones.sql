@@ -97,3 +97,4 @@ RESET TimeZone;
 -- An infinite time needs no zone.
 SELECT timestamptz 'infinity' AT TIME ZONE 'nowhere', timestamp '-infinity' AT TIME ZONE 'nowhere',
        date_trunc('day', timestamptz 'infinity', 'nowhere');
+SELECT timestamptz 'infinity' AT TIME ZONE interval '1 day', timestamp '-infinity' AT TIME ZONE interval '1 mon';
