@@ -58,6 +58,9 @@ int_from_text(struct slice text, int64_t min, int64_t max, const char *type, int
     bool too_large = false;
     for (; p < end; p++) {
         unsigned digit = (unsigned)*p - '0';
+        if (digit > 9 && too_large && (minus || sum != limit + 1)) {
+            break; /* PostgreSQL reports the first fault, and counts toward the least value */
+        }
         if (digit > 9) {
             return bad_syntax(text, type, diag);
         }

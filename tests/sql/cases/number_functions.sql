@@ -15,3 +15,7 @@ SELECT corr(y, x) FROM (VALUES ('inf'::float8, 1e308::float8), (1, 1e308)) v (y,
 SELECT covar_samp(y, x) FROM (VALUES (1e300::float8, 'nan'::float8), (-1e300, 1)) v (y, x);
 SELECT corr(y, x), regr_sxx(y, x), regr_avgy(y, x) FROM (VALUES ('inf'::float8, 1::float8), (1e308, 2), (1e308, 3)) v (y, x);
 SELECT regr_count(1e308, x) FROM unnest('{1e308,NULL,1e308}'::float8[]) x;
+-- An integer that overflows before its first wrong character is out of range.
+SELECT '12345678901.5'::int;
+SELECT '2147483648.5'::int;
+SELECT '-32769x'::smallint;
