@@ -123,7 +123,7 @@ compare_open_rows(struct execution *ex, const struct px *px, const struct px *me
 }
 
 /* As in PostgreSQL, several members without columns are an array, which is searched first. The
- * others are the arms of an OR. */
+ * others are the arms of an OR, in which a comparison of constants comes first. */
 static enum status
 eval_in_list(struct execution *ex, const struct px *px, const struct batch *in,
              struct arena *arena, struct vector *out)
@@ -139,7 +139,9 @@ eval_in_list(struct execution *ex, const struct px *px, const struct batch *in,
     for (unsigned pass = 0; !is_done && pass < 2; pass++) {
         for (unsigned a = 1; a < px->arg_count; a++) {
             const struct px *member = px->args[a];
-            const bool is_arm = member->slot_count > 0 || in_array == 1;
+            const bool is_folded = px->args[0]->slot_count == 0 && !px->args[0]->is_volatile &&
+                                   !member->is_volatile;
+            const bool is_arm = member->slot_count > 0 || (in_array == 1 && !is_folded);
             struct vector element;
             if (is_arm != (pass == 1)) {
                 continue;

@@ -34,6 +34,7 @@ DROP TABLE m CASCADE;
 SELECT i, i IN (0, 4 / i), i NOT IN (0, 4 / i), i IN (4 / i, 0, 7), i IN (nullif(i, 1), 4 / i, NULL)
   FROM generate_series(0, 3) i;
 SELECT i IN (4 / i, 0) FROM generate_series(0, 3) i;
+SELECT 2 IN (4 / i, 1 + 1) FROM generate_series(0, 1) i;
 CREATE SEQUENCE members;
 SELECT i IN (i % 2, nextval('members') + i) FROM generate_series(0, 3) i;
 SELECT nextval('members');
