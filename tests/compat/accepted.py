@@ -92,9 +92,10 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
     if their_error == "21000" and not our_error and "WITH TIES" in query:
         if ask_postgres(f"BEGIN; UPDATE pg_aggregate SET aggsortop = 0; {query}; ROLLBACK") == ours:
             return "a minimum that inherits WITH TIES"
-    if kind == "volatile" and not our_error and not their_error and comes_from_another_plan(query, ours, ask_postgres_all):
+    have_rows = not our_error and not their_error
+    if kind in ("volatile", "types") and have_rows and comes_from_another_plan(query, ours, ask_postgres_all):
         return "the answer of another plan of PostgreSQL"
-    if kind == "volatile" and not our_error and not their_error and is_order_of_conditions(query, ask_ours_all, ask_postgres_all):
+    if kind == "volatile" and have_rows and is_order_of_conditions(query, ask_ours_all, ask_postgres_all):
         return "another place of a volatile condition"
     if kind == "types" and their_error.startswith("22") and our_error.startswith("22"):
         return "another of several errors"

@@ -3,8 +3,8 @@
 
 Puts random queries to RustyDB and to PostgreSQL, or with --rewrite two equivalent queries to RustyDB. It prints each
 query whose rows or SQLSTATE differ, unless accepted.py has a reason, and has status 1 if there is one.
-With --vary each query is sent several times with other literals. No reason is accepted for an answer that RustyDB
-gives only with shared plans.
+With --vary each query is sent several times with other literals. No reason is accepted for rows or an error that
+RustyDB gives only with shared plans.
 
 `run.sh` beside it starts both servers. The number before a query repeats it: --seed NUMBER --count 1.
 SPDX-License-Identifier: Apache-2.0
@@ -123,7 +123,7 @@ def compare_varied(args, seeds, outcomes):
                 outcomes["texts that take too long"] += 1
             elif a == b:
                 outcomes["texts with the same error" if accepted.sqlstate(a) else "texts with the same rows"] += 1
-            elif a == own and (reason := accepted.reason(kind, text, a, b, *askers)):
+            elif (a == own or "" != accepted.sqlstate(a) == accepted.sqlstate(own)) and (reason := accepted.reason(kind, text, a, b, *askers)):
                 outcomes[f"accepted: {reason}"] += 1
             else:
                 outcomes["different"] += 1

@@ -30,8 +30,10 @@ REPLACEMENTS = [
     (r"^(SELECT count\(\*\) FROM \(SELECT) c_\w+ (FROM \w+ UNION ALL SELECT) c_\w+", r"\1 \2",
      "a failing column that nothing reads"),
     (r'"width_bucket"\(', "equivalent.bucket(", "a bucket that PostgreSQL misses"),
-    (r'(c_\w+), ("date_part"\(\1, .*) AS result', r"\1, CASE WHEN \1 IS NOT NULL THEN \2 END AS result",
+    (r'("date_part"\((c_\w+), .*) AS result', r"CASE WHEN \2 IS NOT NULL THEN \1 END AS result",
      "a failing operand that is not needed"),
+    (r"((x\d+\.\w+) AS c\d, (?:[^,]+ AS c\d, )?)\2( AS c\d)(?=.* ROLLUP .* ORDER BY )", r"\1coalesce(\2)\3",
+     "a sort key that PostgreSQL drops"),
     (r"(.* JOIN LATERAL )", r"SET enable_memoize = off; \1", "a wrong row from PostgreSQL's Memoize"),
     (r'(inet"?) - ', r"\1 OPERATOR(equivalent.-) ", "an overflow in PostgreSQL's negation"),
 ]
@@ -66,7 +68,7 @@ def with_lazy_operands(query):
 
 def texts(kind, query):
     """Pairs of another text and the name of the difference that it explains."""
-    others = [(re.sub(pattern, replacement, query, count=1), name) for pattern, replacement, name in REPLACEMENTS]
+    others = [(re.sub(pattern, replacement, query), name) for pattern, replacement, name in REPLACEMENTS]
     if kind == "types":
         others.append((with_lazy_operands(query), "a failing operand that is not needed"))
     return [(text, name) for text, name in others if text != query]
