@@ -263,7 +263,9 @@ take_joined(struct decoder *d, char *text, bool may_be_date)
         take_date(d, text);
     } else if (!isdigit((uint8_t)text[0])) {
         take_zone(d, text,
-                  d->style->zones != NULL ? DATETIME_ZONE_UNKNOWN : DATETIME_NO_SESSION);
+                  d->style->zones == NULL ? DATETIME_NO_SESSION
+                  : d->label != 0         ? DATETIME_SYNTAX
+                                          : DATETIME_ZONE_UNKNOWN);
     } else if (offset == NULL || has_all(d, PARTS_TIME)) {
         fail(d, DATETIME_SYNTAX);
     } else { /* 040506-08 */

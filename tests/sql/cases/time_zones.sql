@@ -98,3 +98,5 @@ RESET TimeZone;
 SELECT timestamptz 'infinity' AT TIME ZONE 'nowhere', timestamp '-infinity' AT TIME ZONE 'nowhere',
        date_trunc('day', timestamptz 'infinity', 'nowhere');
 SELECT timestamptz 'infinity' AT TIME ZONE interval '1 day', timestamp '-infinity' AT TIME ZONE interval '1 mon';
+-- After the label of a field, an unknown word is not taken for a zone.
+SELECT timestamp 'mm no-where';
