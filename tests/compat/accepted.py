@@ -102,4 +102,6 @@ def reason(kind, query, ours, theirs, ask_ours_all, ask_postgres_all):
     may_be_unneeded = kind in ("types", "joins") or not ours or (kind == "calls" and all("~|" in row for row in ours))
     if may_be_unneeded and their_error and not our_error and fails_in_planner(query, their_error, ask_postgres_all):
         return "a failing constant that no row needs"
+    if kind == "joins" and their_error == "22012" and not our_error and comes_from_another_plan(query, ours, ask_postgres_all):
+        return "the answer of another plan of PostgreSQL"
     return None
