@@ -303,14 +303,16 @@ find_changed_keys(struct change *change)
     }
 }
 
-/* An update changes a key if it differs from the version that the caller has read. That it
- * differs from a newer version may be the other writer's doing. */
+/* An update changes a key if it differs from the version that the caller has read. A newer
+ * version says nothing about that: its writer may have set another key, or just this one.
+ * The latter decides only the place in the row's queue, so one that has its turn need not walk
+ * back through all versions of a busy row. */
 static enum status
 choose_update_mode(struct change *change, struct diag *diag)
 {
     find_changed_keys(change);
-    if (LIKELY(change->access.mode != ROW_LOCK_UPDATE ||
-               row_access_has_read(&change->access, &change->walk.version))) {
+    if (LIKELY(row_access_has_read(&change->access, &change->walk.version)) ||
+        (change->access.mode != ROW_LOCK_UPDATE && change->access.lock.has_turn)) {
         return STATUS_OK;
     }
     struct walk read;
@@ -322,7 +324,9 @@ choose_update_mode(struct change *change, struct diag *diag)
             !index_is_key(definition) || keeps_key(change, definition, read.version.tuple);
     }
     walk_end(&read);
-    change->access.mode = there && keeps_keys ? ROW_LOCK_NO_KEY_UPDATE : ROW_LOCK_UPDATE;
+    if (there) {
+        change->access.mode = keeps_keys ? ROW_LOCK_NO_KEY_UPDATE : ROW_LOCK_UPDATE;
+    }
     return status;
 }
 
