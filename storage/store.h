@@ -54,6 +54,8 @@ MUST_CHECK enum status store_apply(struct store *store, uint64_t index, uint64_t
  * their rows, which stay invisible until each entry has its turn. */
 unsigned store_prefetch(struct store *store, const struct slice *entries, unsigned count);
 uint64_t store_applied_index(struct store *store);
+/* The same, but a commit that is visible counts only once the receiver has had its messages. */
+uint64_t store_told_index(struct store *store);
 uint64_t store_visible_csn(struct store *store); /* a snapshot taken now would have it */
 uint64_t store_applied_term(struct store *store);
 /* The applied entries are of `term`, or of the one that directly follows it in the log. */

@@ -373,6 +373,7 @@ tell_sessions(struct store *store, uint64_t index)
             store->receive(store->receive_arg, (struct csn){index}, buf_slice(&a->messages));
         }
         buf_deinit(&a->messages);
+        atomic_store(&store->telling_csn, 0);
     }
     for (size_t i = 0; i < a->mine_count; i++) {
         txn_tell_committed(a->mine[i], (struct csn){index});
@@ -427,6 +428,9 @@ store_apply(struct store *store, uint64_t index, uint64_t term, struct slice byt
     }
     if (a->has_part) {
         note_part(store, index);
+    }
+    if (UNLIKELY(a->messages.size > 0)) {
+        atomic_store(&store->telling_csn, index); /* before the commit is visible */
     }
     one_step(store, index, term);
     early_forget_committed(store);

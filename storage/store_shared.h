@@ -54,6 +54,7 @@ struct store {
 
     _Atomic(uint64_t) visible_csn; /* published last (rule 6); pairs with txn_take_snapshot */
     _Atomic(uint64_t) catalog_csn; /* published just before it; see sql/session/transaction.c */
+    _Atomic(uint64_t) telling_csn; /* of a commit whose messages are being passed on; or 0 */
     _Atomic(uint64_t) writer_term; /* 0: writers are refused (rules 3 and 5) */
     _Atomic(bool) damaged;
     _Atomic(int64_t) applied_commit_time_us;

@@ -18,6 +18,14 @@ store_applied_index(struct store *store)
 }
 
 uint64_t
+store_told_index(struct store *store)
+{
+    const uint64_t applied = store_applied_index(store);
+    const uint64_t telling = atomic_load(&store->telling_csn);
+    return telling != 0 ? MIN(applied, telling - 1) : applied;
+}
+
+uint64_t
 store_catalog_csn(struct store *store)
 {
     return atomic_load_explicit(&store->catalog_csn, memory_order_acquire);

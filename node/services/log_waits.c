@@ -52,7 +52,7 @@ void
 log_waits_add(struct log_waits *waits, struct applied_wait *wait)
 {
     mutex_lock(&waits->mu);
-    if (store_applied_index(waits->services->store) >= wait->index) {
+    if (store_told_index(waits->services->store) >= wait->index) {
         list_init(&wait->link);
         wait->reached(wait->arg);
     } else {
@@ -96,14 +96,14 @@ enum status
 log_waits_await(struct log_waits *waits, uint64_t index, struct waiter *waiter,
                 int64_t deadline_ns, struct diag *diag)
 {
-    if (store_applied_index(waits->services->store) >= index) {
+    if (store_told_index(waits->services->store) >= index) {
         return STATUS_OK;
     }
     struct applied_wait wait = {.index = index, .reached = wake, .arg = waiter};
     waiter_arm(waiter);
     log_waits_add(waits, &wait);
     enum status status = STATUS_OK;
-    while (store_applied_index(waits->services->store) < index && status == STATUS_OK) {
+    while (store_told_index(waits->services->store) < index && status == STATUS_OK) {
         status = waiter_wait(waiter, deadline_ns);
     }
     remove_wait(waits, &wait);
@@ -222,7 +222,7 @@ log_waits_reads_at_once(struct log_waits *waits)
 {
     uint64_t index = 0;
     return cluster_read_index_now(waits->services->cluster, &index) &&
-           store_applied_index(waits->services->store) >= index;
+           store_told_index(waits->services->store) >= index;
 }
 
 bool
@@ -314,7 +314,7 @@ log_waits_await_read(struct log_waits *waits, struct waiter *waiter, int64_t max
 {
     uint64_t seen = atomic_load(&waits->seen_index), index = 0;
     bool is_bounded = max_staleness_ns != STALENESS_UNBOUNDED;
-    if (!is_bounded && store_applied_index(waits->services->store) >= seen) {
+    if (!is_bounded && store_told_index(waits->services->store) >= seen) {
         return STATUS_OK;
     }
     int64_t now_ns = clock_monotonic_ns(waits->services->env.clock);

@@ -96,6 +96,13 @@ def large(port, other_port):
     Listener(other_port).must("SELECT count(pg_notify('a', lpad(n::text, 500))) FROM generate_series(1, 10000) n")
     listener.await_payload("10000".rjust(500))
     assert [int(one[2]) for one in listener.heard] == list(range(1, 10001))
+    # A read that waits for a commit also waits until all of its notifications are published, however long that takes.
+    sender = Listener(other_port)
+    for _ in range(3):
+        listener.heard.clear()
+        sender.must("SELECT count(pg_notify('other', n::text)) FROM generate_series(1, 200000) n; NOTIFY a, 'last'")
+        listener.must("SELECT FROM pg_class LIMIT 1")
+        assert [one[2] for one in listener.heard] == ["last"], listener.heard
 
 
 def overflow(port):
@@ -129,7 +136,6 @@ def limits(port):
     late.send("Q", b"BEGIN; LISTEN a; COMMIT; SELECT pg_advisory_xact_lock(1)\0")
     while sender.query("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted") != "1 SELECT 1 I":
         time.sleep(0.05)
-    # A commit is visible before all of its notifications are published, so a read would not wait long enough.
     witness.must("LISTEN b")
     sender.must(flood % 2200 + "; NOTIFY b, 'last'")
     witness.await_payload("last")
