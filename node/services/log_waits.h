@@ -31,7 +31,7 @@ void log_waits_add(struct log_waits *waits, struct applied_wait *wait);
 /* Apply thread: the log is applied up to `index`. */
 void log_waits_wake(struct log_waits *waits, uint64_t index);
 
-/* Waits until `index` is applied here. */
+/* Waits until `index` is applied here, and its notifications are published. */
 MUST_CHECK enum status log_waits_await(struct log_waits *waits, uint64_t index,
                                        struct waiter *waiter, int64_t deadline_ns,
                                        struct diag *diag);

@@ -304,9 +304,9 @@ find_changed_keys(struct change *change)
 }
 
 /* An update changes a key if it differs from the version that the caller has read. A newer
- * version says nothing about that: its writer may have set another key, or just this one.
- * The latter decides only the place in the row's queue, so one that has its turn need not walk
- * back through all versions of a busy row. */
+ * version cannot tell: its writer may have set another key, or the same new key as this update.
+ * A mode that is too weak only gives the update too early a place in the row's queue. So an
+ * update that has its turn is spared the walk back through all versions of a busy row. */
 static enum status
 choose_update_mode(struct change *change, struct diag *diag)
 {
