@@ -37,10 +37,23 @@ must "$P" "CREATE TABLE twins (id int, w text); CREATE UNIQUE INDEX one_twin ON 
            INSERT INTO twins VALUES (1, 'Smith'), (2, 'Smith')"
 CHOSEN="SELECT w FROM chosen WHERE w = $CONSTANT AND s = 'fresh'"
 equal "0.6.0" 1 "$(by_index "$P" "$(named Smith)")"
+BUCKET="width_bucket(x, 1e308, -7.25, 5)" # 0.6.0 gives 6 for -1
+must "$P" "CREATE TABLE floats (x float8); CREATE INDEX by_bucket ON floats ($BUCKET); INSERT INTO floats VALUES (-1)"
+in_bucket() { echo "SELECT count(*) FROM floats WHERE $BUCKET = $1"; }
+# A query of 0.6.1 accepts these rows. A replica of 0.6.0 could not compute their keys.
+must "$P" "CREATE TABLE strict (n int, at timestamptz, zone interval);
+           CREATE INDEX ON strict ((n IN (0, 10 / n))); CREATE INDEX ON strict ((at AT TIME ZONE zone))"
+refuses_like_first_release() {
+    equal "a failing member of a list $1" 22012 "$(sqlstate_of "$P" "INSERT INTO strict (n) VALUES (0)")"
+    equal "months as the zone of infinity $1" 22023 "$(sqlstate_of "$P" "INSERT INTO strict VALUES (1, 'infinity', '1 month')")"
+}
+refuses_like_first_release "in 0.6.0"
 
 cluster upgrade --to 0.6.1 >/dev/null || fail "upgrade"
 must "$P" "INSERT INTO people VALUES (3, 'Mrs Smith'); CREATE INDEX words ON people (id) WHERE name ~ '^\\w+ \\w+\$'"
 must "$P" "INSERT INTO sums VALUES ('[]'); DROP TABLE sums"
+must "$P" "INSERT INTO floats VALUES (-1); REINDEX TABLE strict"
+refuses_like_first_release "before finalize"
 must "$P" "CREATE TABLE folded_later AS TABLE folded; CREATE INDEX of_later_constant ON folded_later (($FOLDED)); REINDEX TABLE folded"
 ASCII="SELECT count(*) FROM plain WHERE initcap(w) = 'éA'" # 0.6.0 gives "Éa", whatever the collation
 must "$P" "CREATE INDEX ascii_letters ON plain (initcap(w)); CREATE VIEW titles AS SELECT initcap(w) FROM plain"
@@ -50,6 +63,7 @@ for port in $(all_ports); do
     equal "a collation before finalize" 1 "$(by_index "$port" "$ASCII")"
     equal "a constant call before finalize" x "$(by_index "$port" "SELECT w FROM folded WHERE $FOLDED = 'xSmith'")"
     equal "a constant condition before finalize" Smith "$(by_index "$port" "$CHOSEN")"
+    equal "a bucket before finalize" 2 "$(by_index "$port" "$(in_bucket 5)")"
     equal "before finalize" "1 2 3" "$(by_index "$port" "$(named Smith)")"
     uses "$port" by_lower "SELECT id FROM people WHERE lower(name) = 'x'" || fail "an index without a corrected function is not used"
 done
@@ -67,6 +81,7 @@ for port in $(all_ports); do
     for table in folded folded_later; do
         equal "a constant call after the rollback" x "$(by_index "$port" "SELECT w FROM $table WHERE $FOLDED = 'xs Smith'")"
     done
+    equal "a bucket after the rollback" 2 "$(by_index "$port" "$(in_bucket 6)")"
     equal "after the rollback" "2 3" "$(by_index "$port" "$(named 's Smith')")"
 done
 must "$P" "INSERT INTO people VALUES (4, 'Mrs Smith')"
@@ -83,6 +98,8 @@ for port in $(all_ports); do
     equal "a constant condition after finalize" Smith "$(by_index "$port" "$CHOSEN")"
     equal "a collation after finalize" 1 "$(by_index "$port" "$ASCII")"
     equal "a constant call after finalize" x "$(by_index "$port" "SELECT w FROM folded WHERE $FOLDED = 'xSmith'")"
+    wait_for 60 uses "$port" by_bucket "$(in_bucket 5)"
+    equal "a bucket after finalize" 2 "$(by_index "$port" "$(in_bucket 5)")"
     equal "after finalize" "1 2 3 4" "$(by_index "$port" "$(named Smith)")"
 done
 equal "uniqueness by a corrected constant" 23505 "$(sqlstate_of "$P" "INSERT INTO chosen VALUES ('Smith')")"

@@ -16,10 +16,8 @@ CREATE FUNCTION equivalent.part(a int[], i int, j int) RETURNS int[] IMMUTABLE S
 CREATE FUNCTION equivalent.bucket(x numeric, low numeric, high numeric, n int) RETURNS int LANGUAGE sql
     RETURN CASE WHEN x > least(low, high) AND x < greatest(low, high) AND n > 0 AND abs(high - low) < 'Infinity'
                 THEN div((x - low) * n, high - low) + 1 ELSE width_bucket(x, low, high, n) END;
-CREATE FUNCTION equivalent.scaled(x float8) RETURNS float8 LANGUAGE sql
-    RETURN CASE WHEN abs(x) < 1e-280 THEN x ELSE x / 2 ^ 40 END;
 CREATE FUNCTION equivalent.bucket(x float8, low float8, high float8, n int) RETURNS int LANGUAGE sql
-    RETURN width_bucket(equivalent.scaled(x), equivalent.scaled(low), equivalent.scaled(high), n);
+    RETURN equivalent.bucket(x::text::numeric, low::text::numeric, high::text::numeric, n);
 CREATE FUNCTION equivalent.minus(a inet, n bigint) RETURNS inet LANGUAGE sql RETURN a - n / 2 - (n - n / 2);
 CREATE OPERATOR equivalent.- (FUNCTION = equivalent.minus, LEFTARG = inet, RIGHTARG = bigint);
 CREATE FUNCTION equivalent.plan(query text, OUT plan jsonb) LANGUAGE plpgsql

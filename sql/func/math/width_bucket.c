@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "sql/func/func.h"
 #include "sql/func/implement.h"
+#include "sql/func/key_basis.h"
 #include "sql/types/array.h"
 #include "sql/types/numeric.h"
 
@@ -37,9 +38,23 @@ buckets_before(const struct numeric n[3], int32_t count, struct arena *arena)
     return before;
 }
 
-DEFINE_ROWS_OF(width_bucket, 4)
+/* For an operand between the bounds. It is rounded as in PostgreSQL, unless that overflows. */
+static int64_t
+float_buckets_before(const struct func_call *call, const double x[3], int32_t count)
 {
-    const struct type *type = types[0];
+    const bool overflows = isinf(count * (x[2] - x[1]));
+    const double scale = overflows ? 0x1p-40 : 1;
+    const int64_t before =
+        (int64_t)(count * (x[0] * scale - x[1] * scale) / (x[2] * scale - x[1] * scale));
+    return overflows && func_follows_release(call, RELEASE_NUMBER(0, 6, 1))
+               ? MIN(before, count - 1)
+               : before;
+}
+
+static enum status
+find_bucket(struct func_call *call, const struct type *type, const struct value *v,
+            struct value *out)
+{
     struct numeric n[3];
     double x[3];
     int32_t count = v[3].i32;
@@ -59,12 +74,20 @@ DEFINE_ROWS_OF(width_bucket, 4)
     } else if (type == TYPE_NUMERIC) {
         before = buckets_before(n, count, call->arena);
     } else {
-        double scale = isinf(count * (x[2] - x[1])) ? 0x1p-40 : 1;
-        before =
-            (int64_t)(count * (x[0] * scale - x[1] * scale) / (x[2] * scale - x[1] * scale));
+        before = float_buckets_before(call, x, count);
     }
     return __builtin_add_overflow(before, 1, &out->i32) ? func__out_of_range(call, "integer")
                                                         : STATUS_OK;
+}
+
+DEFINE_ROWS(width_bucket, 4)
+{
+    return find_bucket(call, TYPE_NUMERIC, v, out);
+}
+
+DEFINE_ROWS(width_bucket_f64, 4)
+{
+    return find_bucket(call, TYPE_FLOAT8, v, out);
 }
 
 /* The array has the lower bounds of the buckets, in order. */
