@@ -40,7 +40,7 @@ struct lock_request {
     struct txn *txn;
     unsigned mode;
     unsigned held;      /* bits: what the transaction has of the entry already */
-    bool passes;        /* goes in front of those that are arriving: let_pass() */
+    bool passes;        /* goes in front of waiters and those arriving: let_pass() */
     bool only_locks;    /* of a row: as in struct row_request */
     uint64_t queued_at; /* the same */
     bool upgrades_row;  /* it holds the row in a weaker mode, and keeps no waiter behind it */

@@ -216,7 +216,7 @@ holders_conflict(const struct lock_request *request)
 static bool
 request_conflicts(const struct lock_request *request, const struct lock_request *other)
 {
-    return other->txn != request->txn && !other->upgrades_row &&
+    return other->txn != request->txn && !other->upgrades_row && !request->passes &&
            (BIT(other->mode) & conflicts_of(request)) != 0 && txn__alive(other->txn);
 }
 
@@ -254,8 +254,7 @@ queue_conflicts(const struct lock_request *request, const struct list *place)
 bool
 locks__is_blocked(const struct lock_request *request)
 {
-    return holders_conflict(request) ||
-           (!request->passes && queue_conflicts(request, &request->entry->queue));
+    return holders_conflict(request) || queue_conflicts(request, &request->entry->queue);
 }
 
 unsigned
@@ -807,20 +806,21 @@ locks__visit_before_arrival(const struct lock_holder *holder, txn_visit_fn visit
  * nothing moves. Looking and joining are one step (`sleeps`): of two that close a cycle at once
  * the second finds it, and the first, whose edges it followed, gets its lock.
  *
- * An edge by the order of a queue alone is no reason to fail anybody: who waits only for its
- * turn, and would get its lock at once without that, is let pass, as in PostgreSQL. */
+ * An edge by the order of a queue alone is no reason to fail anybody. As in PostgreSQL, its
+ * waiter is let pass: from then on it waits only for the holders. */
 
 struct walk {
     uint64_t mark;
     struct txn *start, *first, **tail;
     struct txn *last; /* waits for `start` and closes the cycle; NULL: there is none */
     bool last_by_turn;
+    bool skips_turns; /* follows no edge by the order of a queue */
 };
 
 static void
 walk_to(struct walk *walk, struct txn *from, struct txn *txn, bool by_turn)
 {
-    if (!txn__alive(txn)) {
+    if (!txn__alive(txn) || (by_turn && walk->skips_turns)) {
         return;
     }
     if (txn == walk->start && walk->last == NULL) {
@@ -868,9 +868,10 @@ walk_edges(struct walk *walk, struct txn *txn)
 }
 
 static bool
-find_cycle(struct store *store, struct txn *txn, struct walk *walk)
+find_cycle(struct txn *txn, bool skips_turns, struct walk *walk)
 {
-    *walk = (struct walk){.mark = ++store->deadlock_walks, .start = txn};
+    *walk = (struct walk){
+        .mark = ++txn->store->deadlock_walks, .start = txn, .skips_turns = skips_turns};
     walk->tail = &walk->first;
     walk_edges(walk, txn);
     for (struct txn *it = walk->first; it != NULL && walk->last == NULL; it = it->walk_next) {
@@ -881,28 +882,29 @@ find_cycle(struct store *store, struct txn *txn, struct walk *walk)
     return walk->last != NULL;
 }
 
-/* Lets one of the cycle pass that waits for its turn alone. It holds its lock then and does not
- * wait, so that no other cycle can come of it. False: there is none. */
-static bool
+/* Of the cycle's members that wait for their turn, lets one pass: preferably one that then gets
+ * its lock at once. That only takes edges away, so no other cycle can come of it. */
+static void
 let_pass(const struct walk *walk)
 {
-    struct txn *waiter = walk->last;
+    struct lock_request *chosen = NULL;
     bool by_turn = walk->last_by_turn;
-    for (;;) {
+    for (struct txn *it = walk->last;; by_turn = it->walk_by_turn, it = it->walk_from) {
         if (by_turn) {
-            waiter->requests->passes = true;
-            if (!holders_conflict(waiter->requests)) {
-                grant(waiter->requests);
-                return true;
+            chosen = it->requests;
+            chosen->passes = true;
+            if (!holders_conflict(chosen)) {
+                grant(chosen);
+                return;
             }
-            waiter->requests->passes = false;
+            chosen->passes = false;
         }
-        if (waiter == walk->start) {
-            return false;
+        if (it == walk->start) {
+            break;
         }
-        by_turn = waiter->walk_by_turn;
-        waiter = waiter->walk_from;
     }
+    ASSERT(chosen != NULL);
+    chosen->passes = true;
 }
 
 static void
@@ -941,9 +943,13 @@ deadlock_check(struct txn *txn, struct diag *diag)
     struct store *store = txn->store;
     locks__freeze(store);
     struct walk walk;
-    bool found = find_cycle(store, txn, &walk);
-    while (found && (let_pass(&walk) || turn_away(&walk))) {
-        found = find_cycle(store, txn, &walk);
+    const bool has_cycle = find_cycle(txn, false, &walk);
+    bool found = has_cycle && find_cycle(txn, true, &walk);
+    while (found && turn_away(&walk)) {
+        found = find_cycle(txn, true, &walk);
+    }
+    while (has_cycle && !found && find_cycle(txn, false, &walk)) {
+        let_pass(&walk);
     }
     if (found) {
         note_winner(txn, walk.last);
@@ -965,7 +971,7 @@ locks_visit_awaited(struct store *store, const struct waiter *waiter,
     }
     struct walk walk = {0};
     if (txn != NULL) {
-        (void)find_cycle(store, txn, &walk);
+        (void)find_cycle(txn, false, &walk);
     }
     for (const struct txn *it = walk.first; it != NULL; it = it->walk_next) {
         mutex_lock(&it->shelf->mu); /* or the waiter might go with its session */
