@@ -379,8 +379,9 @@ txn__sleep_until_end(struct txn *txn, struct txn *owner, int64_t deadline_ns,
     list_push_back(&owner->end_waiters, &wait.link);
     atomic_store(&owner->has_end_waiters, true);
     txn->waits_for = owner;
-    /* No cycle leads through one that is awake. It will look itself before it sleeps. */
-    const bool may_close_cycle = owner->sleeps;
+    /* No cycle leads through one that is awake. It will look itself before it sleeps. An
+     * arriving lock also waits for others than `owner`. */
+    const bool may_close_cycle = owner->sleeps || txn->arrival != NULL;
     if (!may_close_cycle) {
         txn->sleeps = true;
         txn->sleeps_since_us = clock_wall_us(txn->store->env->clock);

@@ -177,10 +177,11 @@ struct txn {
     /* ---- waits-for graph; under locks__freeze() to read, under one mutex to write ---- */
     struct txn *waits_for;         /* txns.mu: sleeps until that one ends */
     struct lock_request *requests; /* the lock it queues for, or NULL; that lock table's mu */
-    _Atomic(bool) sleeps;          /* its edges are in the graph; set only under txns.mu */
-    bool gives_way;                /* its request fails, whoever closes a cycle through it */
-    bool prevails;                 /* when it closes a cycle, another one's request fails */
-    struct txn *winner;            /* waited for it in the last deadlock that it lost */
+    struct lock_request *arrival; /* its strong lock that awaits weak ones; read if it sleeps */
+    _Atomic(bool) sleeps;         /* its edges are in the graph; set only under txns.mu */
+    bool gives_way;               /* its request fails, whoever closes a cycle through it */
+    bool prevails;                /* when it closes a cycle, another one's request fails */
+    struct txn *winner;           /* waited for it in the last deadlock that it lost */
     uint64_t winner_life_no;
     int64_t sleeps_since_us; /* wall clock */
     uint64_t walk_mark;      /* of the deadlock walk */

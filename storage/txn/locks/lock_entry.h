@@ -40,7 +40,7 @@ struct lock_request {
     struct txn *txn;
     unsigned mode;
     unsigned held;      /* bits: what the transaction has of the entry already */
-    bool passes;        /* goes in front of waiters and those arriving: let_pass() */
+    bool passes;        /* goes in front of waiters and those arriving */
     bool only_locks;    /* of a row: as in struct row_request */
     uint64_t queued_at; /* the same */
     bool upgrades_row;  /* it holds the row in a weaker mode, and keeps no waiter behind it */
@@ -98,9 +98,12 @@ void locks__give_back(struct txn *txn, struct lock_table *locks, uint32_t table,
                       unsigned mode);
 
 /* ---- locks.c; under locks__freeze() ---- */
-typedef void (*txn_visit_fn)(void *arg, const struct txn *txn);
-/* The holders that keep a queued request from being granted, and who queues in front of it. */
-void locks__visit_in_the_way(const struct lock_request *request, txn_visit_fn visit, void *arg);
-/* The transactions whose ends an arriving holder waits for. */
-void locks__visit_before_arrival(const struct lock_holder *holder, txn_visit_fn visit,
-                                 void *arg);
+/* The queued or arriving request of a transaction that sleeps or is about to; or NULL. */
+struct lock_request *locks__awaited(const struct txn *txn);
+/* `by_turn`: the blocker holds nothing that conflicts, and has only come earlier. */
+typedef void (*blocker_visit_fn)(void *arg, struct txn *blocker, bool by_turn);
+/* Visits all that keep such a request from its lock, perhaps some of them twice. */
+void locks__visit_in_the_way(const struct lock_request *request, blocker_visit_fn visit,
+                             void *arg);
+/* From now on such a request waits only for holders. */
+void locks__let_pass(struct lock_request *request);

@@ -19,8 +19,9 @@ add(struct listing *listing)
 }
 
 static void
-add_blocker(void *arg, const struct txn *blocker)
+add_blocker(void *arg, struct txn *blocker, bool by_turn)
 {
+    UNUSED(by_turn);
     struct listing *listing = arg;
     listing->report.blocker = blocker->owner;
     add(listing);
@@ -63,21 +64,6 @@ list_held(struct listing *listing, struct txn *txn)
     }
 }
 
-/* The strong table lock that the transaction has its place for, while it waits for the ends of
- * those who came before. NULL: none. */
-static const struct lock_holder *
-find_arriving(const struct txn *txn)
-{
-    LIST_EACH(it, &txn->table_locks)
-    {
-        const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
-        if (holder->arriving != 0) {
-            return holder;
-        }
-    }
-    return NULL;
-}
-
 static void
 list_wait(struct listing *listing, struct txn *txn)
 {
@@ -86,11 +72,10 @@ list_wait(struct listing *listing, struct txn *txn)
         [ROW_LOCK_SHARE] = TABLE_LOCK_ROW_SHARE,
         [ROW_LOCK_NO_KEY_UPDATE] = TABLE_LOCK_EXCLUSIVE,
         [ROW_LOCK_UPDATE] = TABLE_LOCK_ACCESS_EXCLUSIVE};
-    const struct lock_request *request = txn->requests;
-    const struct lock_holder *arriving = find_arriving(txn);
+    const struct lock_request *request = locks__awaited(txn);
     struct lock_report *report = &listing->report;
     *report = (struct lock_report){.owner = txn->owner, .waits_since_us = txn->sleeps_since_us};
-    if (request != NULL && !request->granted) {
+    if (request != NULL) {
         bool of_row = request->entry->row != 0;
         report->kind = of_row ? LOCK_OF_ROW : LOCK_OF_TABLE;
         report->table = request->entry->table;
@@ -98,16 +83,11 @@ list_wait(struct listing *listing, struct txn *txn)
         report->mode =
             of_row ? shown_for_row[request->mode] : (enum table_lock_mode)request->mode;
         locks__visit_in_the_way(request, add_blocker, listing);
-    } else if (arriving != NULL) {
-        report->kind = LOCK_OF_TABLE;
-        report->table = arriving->entry->table;
-        report->mode = (enum table_lock_mode)arriving->arriving;
-        locks__visit_before_arrival(arriving, add_blocker, listing);
     } else if (txn->waits_for != NULL) {
         report->kind = LOCK_OF_TRANSACTION; /* a gentle lock awaits some that have no xid */
         report->number = txn->waits_for->in_running ? txn_id(txn->waits_for) : 0;
         report->mode = TABLE_LOCK_SHARE;
-        add_blocker(listing, txn->waits_for);
+        add_blocker(listing, txn->waits_for, false);
     }
 }
 
@@ -130,10 +110,11 @@ locks_list(struct store *store, struct buf *reports_out)
     locks__thaw(store);
 }
 
-/* txn_visit_fn */
+/* blocker_visit_fn */
 static void
-strike_off(void *sought, const struct txn *blocker)
+strike_off(void *sought, struct txn *blocker, bool by_turn)
 {
+    UNUSED(by_turn);
     if (*(const struct txn **)sought == blocker) {
         *(const struct txn **)sought = NULL;
     }
@@ -149,10 +130,11 @@ locks_keep_waiting(const struct txn *holder)
         if (!txn__alive(txn) || !txn->sleeps) {
             continue;
         }
-        if (txn->requests != NULL && !txn->requests->granted) {
-            locks__visit_in_the_way(txn->requests, strike_off, &sought);
+        const struct lock_request *request = locks__awaited(txn);
+        if (request != NULL) {
+            locks__visit_in_the_way(request, strike_off, &sought);
         } else if (txn->waits_for != NULL) {
-            strike_off(&sought, txn->waits_for);
+            strike_off(&sought, txn->waits_for, false);
         }
     }
     locks__thaw(store);

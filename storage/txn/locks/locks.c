@@ -326,12 +326,6 @@ withdraw(struct store *store, struct lock_request *request)
 }
 
 static enum status
-report_deadlock(struct diag *diag)
-{
-    return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_DEADLOCK_DETECTED, "deadlock detected");
-}
-
-static enum status
 queue_and_sleep(struct store *store, struct lock_request *request, struct list *place,
                 int64_t deadline_ns, struct diag *diag) RELEASE(request->locks->mu)
 {
@@ -351,7 +345,7 @@ queue_and_sleep(struct store *store, struct lock_request *request, struct list *
             grant_queue(request->entry); /* a holder died by rule 4 */
         }
         if (!request->granted && status == STATUS_OK && request->is_turned_away) {
-            status = report_deadlock(diag);
+            status = deadlock_report(diag);
         }
         if (request->granted || status != STATUS_OK) {
             withdraw(store, request);
@@ -510,7 +504,7 @@ weak_holder(struct txn *txn, uint32_t table, unsigned mode)
  * of weak modes, and who was let pass meanwhile. Then it counts for everybody.
  * For the analysis: txn__sleep_until_end() gives the mutex back. */
 static enum status
-arrive(const struct lock_request *request, uint32_t table, bool no_wait, int64_t deadline_ns,
+arrive(struct lock_request *request, uint32_t table, bool no_wait, int64_t deadline_ns,
        bool *busy_out, struct diag *diag) NO_THREAD_SAFETY_ANALYSIS
 {
     struct txn *txn = request->txn;
@@ -536,7 +530,10 @@ arrive(const struct lock_request *request, uint32_t table, bool no_wait, int64_t
             mutex_unlock(&txns->mu);
             return STATUS_OK;
         }
-        TRY(txn__sleep_until_end(txn, before, deadline_ns, diag));
+        txn->arrival = request;
+        const enum status status = txn__sleep_until_end(txn, before, deadline_ns, diag);
+        txn->arrival = NULL;
+        TRY(status);
     }
 }
 
@@ -752,231 +749,61 @@ locks__move_up(struct txn *txn, unsigned depth)
     change_holders(txn, depth, move_holder_up);
 }
 
-/* ---- for lock_list.c ---- */
+/* ---- who waits for whom ---- */
+
+struct lock_request *
+locks__awaited(const struct txn *txn)
+{
+    return txn->requests != NULL && !txn->requests->granted ? txn->requests : txn->arrival;
+}
 
 static void
-visit_holders(const struct lock_request *request, txn_visit_fn visit, void *arg)
+visit_fast_holders(const struct lock_request *request, blocker_visit_fn visit, void *arg)
 {
+    struct txn *txn = request->txn;
+    for (struct txn *it = atomic_load(&txn->store->txns.all); it != NULL; it = it->all_next) {
+        mutex_lock(&it->shelf->mu);
+        if (it != txn && txn__alive(it) &&
+            (fast_modes(it, request->entry->table) & conflicts_of(request)) != 0) {
+            visit(arg, it, false);
+        }
+        mutex_unlock(&it->shelf->mu);
+    }
+}
+
+void
+locks__visit_in_the_way(const struct lock_request *request, blocker_visit_fn visit, void *arg)
+{
+    if (request->entry->row == 0 && !weak(request->mode)) {
+        visit_fast_holders(request, visit, arg);
+    }
     LIST_EACH(it, &request->entry->holders)
     {
         const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, entry_link);
         if (holder_conflicts(request, holder)) {
-            visit(arg, holder->txn);
+            visit(arg, holder->txn, (holder->modes & conflicts_of(request)) == 0);
         }
     }
-}
-
-void
-locks__visit_in_the_way(const struct lock_request *request, txn_visit_fn visit, void *arg)
-{
-    visit_holders(request, visit, arg);
+    if (request == request->txn->arrival) {
+        return;
+    }
     for (struct list *it = request->entry->queue.next; it != &request->link; it = it->next) {
         const struct lock_request *other = LIST_ITEM(it, struct lock_request, link);
         if (request_conflicts(request, other)) {
-            visit(arg, other->txn);
+            visit(arg, other->txn, true);
         }
     }
 }
 
 void
-locks__visit_before_arrival(const struct lock_holder *holder, txn_visit_fn visit, void *arg)
+locks__let_pass(struct lock_request *request)
 {
-    struct txn *txn = holder->txn;
-    struct lock_entry *entry = holder->entry;
-    struct lock_request request = {.locks = &txn->store->table_locks,
-                                   .entry = entry,
-                                   .txn = txn,
-                                   .mode = holder->arriving,
-                                   .passes = true};
-    visit_holders(&request, visit, arg);
-    for (struct txn *it = atomic_load(&txn->store->txns.all); it != NULL; it = it->all_next) {
-        mutex_lock(&it->shelf->mu);
-        if (it != txn && txn__alive(it) &&
-            (fast_modes(it, entry->table) & table_conflicts[holder->arriving]) != 0) {
-            visit(arg, it);
-        }
-        mutex_unlock(&it->shelf->mu);
+    struct txn *txn = request->txn;
+    request->passes = true;
+    if (request == txn->arrival) {
+        txn->waits_for = NULL; /* it looks again for whom to wait */
+        waiter_wake(txn->waiter);
+    } else if (!holders_conflict(request)) {
+        grant(request);
     }
-}
-
-/* ---- deadlocks ----
- * A cycle closes with the last sleeper that joins it, so each looks once, before it sleeps: is
- * it reachable from itself? Edges: the transaction whose end it sleeps for; the holders of what
- * it queues for, and those in front of it whose mode conflicts. All lock mutexes are held, so
- * nothing moves. Looking and joining are one step (`sleeps`): of two that close a cycle at once
- * the second finds it, and the first, whose edges it followed, gets its lock.
- *
- * An edge by the order of a queue alone is no reason to fail anybody. As in PostgreSQL, its
- * waiter is let pass: from then on it waits only for the holders. */
-
-struct walk {
-    uint64_t mark;
-    struct txn *start, *first, **tail;
-    struct txn *last; /* waits for `start` and closes the cycle; NULL: there is none */
-    bool last_by_turn;
-    bool skips_turns; /* follows no edge by the order of a queue */
-};
-
-static void
-walk_to(struct walk *walk, struct txn *from, struct txn *txn, bool by_turn)
-{
-    if (!txn__alive(txn) || (by_turn && walk->skips_turns)) {
-        return;
-    }
-    if (txn == walk->start && walk->last == NULL) {
-        walk->last = from;
-        walk->last_by_turn = by_turn;
-    } else if (txn != walk->start && txn->walk_mark != walk->mark) {
-        txn->walk_mark = walk->mark;
-        txn->walk_from = from;
-        txn->walk_by_turn = by_turn;
-        txn->walk_next = NULL;
-        *walk->tail = txn;
-        walk->tail = &txn->walk_next;
-    }
-}
-
-static void
-walk_edges(struct walk *walk, struct txn *txn)
-{
-    if (txn->waits_for != NULL) {
-        walk_to(walk, txn, txn->waits_for, false);
-    }
-    const struct lock_request *mine = txn->requests;
-    if (mine == NULL || mine->granted) {
-        return;
-    }
-    struct lock_request passing = *mine;
-    passing.passes = true;
-    LIST_EACH(it, &mine->entry->holders)
-    {
-        struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, entry_link);
-        if (holder_conflicts(mine, holder)) {
-            walk_to(walk, txn, holder->txn, !holder_conflicts(&passing, holder));
-        }
-    }
-    LIST_EACH(it, &mine->entry->queue)
-    {
-        struct lock_request *request = LIST_ITEM(it, struct lock_request, link);
-        if (request == mine) {
-            break;
-        }
-        if (request_conflicts(mine, request)) {
-            walk_to(walk, txn, request->txn, true);
-        }
-    }
-}
-
-static bool
-find_cycle(struct txn *txn, bool skips_turns, struct walk *walk)
-{
-    *walk = (struct walk){
-        .mark = ++txn->store->deadlock_walks, .start = txn, .skips_turns = skips_turns};
-    walk->tail = &walk->first;
-    walk_edges(walk, txn);
-    for (struct txn *it = walk->first; it != NULL && walk->last == NULL; it = it->walk_next) {
-        if (it->sleeps) {
-            walk_edges(walk, it);
-        }
-    }
-    return walk->last != NULL;
-}
-
-/* Of the cycle's members that wait for their turn, lets one pass: preferably one that then gets
- * its lock at once. That only takes edges away, so no other cycle can come of it. */
-static void
-let_pass(const struct walk *walk)
-{
-    struct lock_request *chosen = NULL;
-    bool by_turn = walk->last_by_turn;
-    for (struct txn *it = walk->last;; by_turn = it->walk_by_turn, it = it->walk_from) {
-        if (by_turn) {
-            chosen = it->requests;
-            chosen->passes = true;
-            if (!holders_conflict(chosen)) {
-                grant(chosen);
-                return;
-            }
-            chosen->passes = false;
-        }
-        if (it == walk->start) {
-            break;
-        }
-    }
-    ASSERT(chosen != NULL);
-    chosen->passes = true;
-}
-
-static void
-note_winner(struct txn *loser, struct txn *winner)
-{
-    loser->winner = winner;
-    loser->winner_life_no = winner->life_no;
-}
-
-/* Fails the request of another one of the cycle that gives way. One that stands in no queue is
- * only woken: it sleeps anew, and so closes the cycle itself. False: there is none, or the one
- * that looks gives way itself. */
-static bool
-turn_away(const struct walk *walk)
-{
-    if (walk->start->gives_way) {
-        return false;
-    }
-    for (struct txn *it = walk->last; it != walk->start; it = it->walk_from) {
-        if (it->gives_way || (walk->start->prevails && it->requests != NULL)) {
-            if (it->requests != NULL) {
-                it->requests->is_turned_away = true;
-            }
-            note_winner(it, it->walk_from);
-            it->sleeps = false;
-            waiter_wake(it->waiter);
-            return true;
-        }
-    }
-    return false;
-}
-
-enum status
-deadlock_check(struct txn *txn, struct diag *diag)
-{
-    struct store *store = txn->store;
-    locks__freeze(store);
-    struct walk walk;
-    const bool has_cycle = find_cycle(txn, false, &walk);
-    bool found = has_cycle && find_cycle(txn, true, &walk);
-    while (found && turn_away(&walk)) {
-        found = find_cycle(txn, true, &walk);
-    }
-    while (has_cycle && !found && find_cycle(txn, false, &walk)) {
-        let_pass(&walk);
-    }
-    if (found) {
-        note_winner(txn, walk.last);
-    }
-    txn->sleeps = !found;
-    txn->sleeps_since_us = clock_wall_us(store->env->clock);
-    locks__thaw(store);
-    return found ? report_deadlock(diag) : STATUS_OK;
-}
-
-void
-locks_visit_awaited(struct store *store, const struct waiter *waiter,
-                    void (*visit)(void *arg, const struct waiter *awaited), void *arg)
-{
-    locks__freeze(store);
-    struct txn *txn = atomic_load(&store->txns.all);
-    while (txn != NULL && !(txn->sleeps && txn->waiter == waiter)) {
-        txn = txn->all_next;
-    }
-    struct walk walk = {0};
-    if (txn != NULL) {
-        (void)find_cycle(txn, false, &walk);
-    }
-    for (const struct txn *it = walk.first; it != NULL; it = it->walk_next) {
-        mutex_lock(&it->shelf->mu); /* or the waiter might go with its session */
-        visit(arg, it->waiter);
-        mutex_unlock(&it->shelf->mu);
-    }
-    locks__thaw(store);
 }

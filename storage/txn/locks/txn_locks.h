@@ -20,6 +20,9 @@ void locks__move_up(struct txn *txn, unsigned depth); /* RELEASE SAVEPOINT */
  * graph moves. Transactions that nobody waits for may still begin and end. */
 void locks__freeze(struct store *store);
 void locks__thaw(struct store *store);
+
+/* ---- deadlock.c ---- */
 /* 40P01 when `txn`, about to sleep, would close a cycle of sleepers; else it is one from here
  * on, until it clears `sleeps`. Calls locks__freeze(). */
 MUST_CHECK enum status deadlock_check(struct txn *txn, struct diag *diag);
+enum status deadlock_report(struct diag *diag); /* 40P01 */
